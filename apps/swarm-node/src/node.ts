@@ -1,5 +1,6 @@
 import { createEngineApi } from "@waggle/engine-api";
 import { formatAddress } from "@waggle/transport";
+import { createConditions } from "./conditions.ts";
 import { createEnginePorts } from "./engine/engine-ports.ts";
 import { messageOf } from "./errors.ts";
 import { readIdentity } from "./identity/identity-file.ts";
@@ -13,7 +14,10 @@ import type { NodeContext } from "./swarm/context.ts";
 import { resumeSwarm } from "./swarm/resume-swarm.ts";
 import { stopLockedTasks } from "./worker.ts";
 
-export interface NodeOptions extends Omit<NodeContext, "inTurn" | "onManagerFailed"> {
+export interface NodeOptions extends Omit<
+  NodeContext,
+  "conditions" | "inTurn" | "onManagerFailed"
+> {
   readonly socketPath: string;
   /** For TCP and UDP, as typed by the user. Port 0: that of the stored membership, otherwise any free port. */
   readonly listenAddress: string | undefined;
@@ -45,6 +49,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     ...options,
     listenAddress: listen && formatAddress(listen),
     peerAddresses: options.peerAddresses?.map(readPeerAddress),
+    conditions: createConditions(logger),
     inTurn: (change) => state.inTurn(change),
     onManagerFailed: (error) => {
       state.error = `The manager stopped: ${messageOf(error)}. Its tasks continue. Solve the problem, then restart the node.`;

@@ -57,6 +57,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       ...containerNetworks.describeHost(),
       // The swarm relies on it, so it must survive a crash.
       tls: options.usesCertificates ? describeTls(identity.stored) : undefined,
+      conditions: options.conditions.all(),
     }),
     onTrust: (trust, { isFirst }) => {
       // Any worker can answer a session with the shared key. A manager has its own state to rely on.
@@ -73,6 +74,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
     tasksWhenRemoved: options.tasksWhenRemoved,
   });
   options.relay.relay.subscribe(() => agent.refreshDescription());
+  options.conditions.reportWith(() => agent.refreshDescription());
   identity.onStored(() => agent.refreshDescription());
   agent.subscribe((event) => options.logger.debug({ event }, "agent"));
   const logs = createLogServer((request, streamOptions) =>

@@ -1,3 +1,4 @@
+import { limitConditions } from "@waggle/swarm-state";
 import type { GenericResource, NodeDescription } from "@waggle/swarm-state";
 import type { Executor, ExecutorDescription } from "./executor.ts";
 
@@ -15,8 +16,13 @@ export function describeNode(
   const processLimits = able.flatMap((each) => each.processLimits ?? []);
   const features = [node.engine, ...able].flatMap((each) => each.features ?? []);
   const generic = genericOf(node, able);
+  const conditions = limitConditions([
+    ...(node.conditions ?? []),
+    ...executors.flatMap((executor) => executor.conditions?.() ?? []),
+  ]);
   return {
     ...node,
+    ...(conditions.length === 0 ? {} : { conditions }),
     ...(generic.length === 0 ? {} : { resources: { ...node.resources, generic } }),
     engine: {
       ...node.engine,

@@ -4,6 +4,7 @@ import type {
   FileContent,
   GenericResource,
   Labels,
+  NodeCondition,
   PortConfig,
   Task,
   TaskAccess,
@@ -138,7 +139,7 @@ export interface Executor {
   removeUnused?(): Promise<void>;
   /**
    * Called when the agent starts. Must resolve when `describe` is up to date, or after a few seconds. Call `onChange`
-   * whenever `describe` changes, until `close`. Optional.
+   * whenever `describe` or `conditions` changes, until `close`. Optional.
    */
   open?(options: { readonly onChange: () => void }): Promise<void>;
   /**
@@ -146,6 +147,8 @@ export interface Executor {
    * always can.
    */
   describe?(): ExecutorDescription | undefined;
+  /** The problems that the executor has now. They become conditions of the node. Optional. */
+  conditions?(): readonly NodeCondition[];
   /** Called when the agent stops. Must not stop tasks. */
   close?(): Promise<void>;
 }

@@ -1,3 +1,4 @@
+import { NODE_CONDITIONS_MAX } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { describeNode } from "../src/describe-node.ts";
 import type { Executor } from "../src/index.ts";
@@ -21,4 +22,19 @@ test("the generic resources of the node have priority over those of its Engine",
   const described = describeNode({ ...description, resources }, [engine]);
   expect(described.resources.generic).toEqual([own, { kind: "SSD", count: 3 }]);
   expect(describeNode(description, []).resources).toEqual(description.resources);
+});
+
+test("a description is valid with any conditions, and keeps those of the whole node", () => {
+  const down = { kind: "engine", message: "down" } as const;
+  const conditions = Array.from({ length: 500 }, (_, port) => ({
+    kind: "port" as const,
+    subject: `${port}/tcp`,
+    message: "x".repeat(5_000),
+  }));
+  const described = describeNode({ ...description, conditions }, [
+    { ...engine, describe: () => undefined, conditions: () => [down] },
+  ]);
+  expect(described.conditions?.[1]?.message).toHaveLength(1_024);
+  expect(described.conditions).toHaveLength(NODE_CONDITIONS_MAX);
+  expect(described.conditions?.[0]).toEqual(down);
 });

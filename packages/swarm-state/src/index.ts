@@ -106,7 +106,9 @@ export {
 export { textKeys } from "./tables/text-index.ts";
 export type { HostRouteSearch } from "./tables/subnet-index.ts";
 export type { HostRoute } from "./objects/node.ts";
-export { HOST_ROUTES_MAX } from "./limits.ts";
+export { limitConditions } from "./objects/node-condition.ts";
+export type { NodeCondition, NodeConditionKind } from "./objects/node-condition.ts";
+export { HOST_ROUTES_MAX, NODE_CONDITIONS_MAX } from "./limits.ts";
 export type { IndexName } from "./tables/index-keys.ts";
 export { dependencyKey } from "./session/dependencies.ts";
 export type { Dependency, NetworkMember, NetworkService } from "./session/dependencies.ts";

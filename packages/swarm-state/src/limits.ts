@@ -78,3 +78,6 @@ export const FORKS_MAX = 4;
 
 /** Subnets and routes of its machine that a node reports. It leaves out further ones. */
 export const HOST_ROUTES_MAX = 100;
+
+/** Problems that a node reports at once. It leaves out further ones. */
+export const NODE_CONDITIONS_MAX = 100;

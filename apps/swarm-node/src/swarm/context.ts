@@ -1,4 +1,5 @@
 import type { Availability, GenericResource, Labels } from "@waggle/swarm-state";
+import type { Conditions } from "../conditions.ts";
 import type { DashboardSettings } from "../dashboard/dashboard.ts";
 import type { Logger } from "../logger.ts";
 
@@ -30,6 +31,7 @@ export interface NodeContext {
   /** Whether the tasks are to stop with the node. Its relay then ends with its process. Default: no. */
   readonly stopsTasks?: boolean | undefined;
   readonly logger: Logger;
+  readonly conditions: Conditions;
   /** Runs `change` when no join, leave or other change of the membership is in progress. */
   readonly inTurn: (change: () => Promise<void>) => Promise<void>;
   /** Called when the log of this manager failed. */

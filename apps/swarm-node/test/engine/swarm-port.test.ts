@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createSwarmSecret, parseJoinToken, swarmFingerprint } from "@waggle/swarm-identity";
 import { describe, expect, it } from "vitest";
+import { createConditions } from "../../src/conditions.ts";
 import { createSwarmPort } from "../../src/engine/swarm-port.ts";
 import { createNodeState } from "../../src/node-state.ts";
 import type { NodeContext } from "../../src/swarm/context.ts";
@@ -15,6 +16,7 @@ const context: NodeContext = {
   listenAddress: "127.0.0.1:0",
   engineSocket: undefined,
   logger: createSilentLogger(),
+  conditions: createConditions(createSilentLogger()),
   inTurn: (change) => change(),
   onManagerFailed: () => undefined,
 };

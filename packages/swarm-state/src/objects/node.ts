@@ -23,6 +23,8 @@ import { annotationFields, metaFields } from "./meta.ts";
 import type { Annotations, Labels, ObjectMeta } from "./meta.ts";
 import { networkAddressSchema } from "./network-address.ts";
 import type { NetworkAddress } from "./network-address.ts";
+import { nodeConditionsSchema } from "./node-condition.ts";
+import type { NodeCondition } from "./node-condition.ts";
 
 /** What a node does: run tasks, and as a manager also keep the swarm's state. */
 export type NodeRole = "worker" | "manager";
@@ -105,6 +107,8 @@ export interface NodeDescription {
   readonly ipv6HostRoutes?: readonly HostRoute[] | undefined;
   /** Absent if the node does not support certificates. Only nodes with this field get `trust` messages. */
   readonly tls?: NodeTls | undefined;
+  /** The problems that the node has now. Absent: none. */
+  readonly conditions?: readonly NodeCondition[] | undefined;
 }
 
 /** Whether the node is available. `ready`: it has a session with a manager. */
@@ -206,6 +210,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
     matching(/^[0-9a-f]{1,4}:[0-9a-f:]{1,34}\/\d{1,3}$/, "an IPv6 subnet"),
   ),
   tls: optional(record<NodeTls>({ trustRoot: longText, issuer: optional(issuerSchema) })),
+  conditions: optional(nodeConditionsSchema),
 });
 
 export const nodeSchema: Schema<Node> = record<Node>({

@@ -1,0 +1,38 @@
+import type { NodeCondition } from "@waggle/swarm-state";
+import type { Logger } from "./logger.ts";
+
+/** The problems that the parts of this node have now. The agent reports them to the managers. */
+export interface Conditions {
+  /** Replaces the conditions of one part. An empty list says that it works. */
+  set(source: string, conditions: readonly NodeCondition[]): void;
+  all(): readonly NodeCondition[];
+  /** Calls `report` after each change, instead of the function of an earlier agent. */
+  reportWith(report: () => void): void;
+}
+
+export function createConditions(logger: Logger): Conditions {
+  const bySource = new Map<string, readonly NodeCondition[]>();
+  let onChange: (() => void) | undefined;
+  return {
+    set: (source, conditions) => {
+      const before = bySource.get(source) ?? [];
+      const [begun, ended] = [without(conditions, before), without(before, conditions)];
+      if (begun.length === 0 && ended.length === 0) return;
+      bySource.set(source, conditions);
+      for (const condition of ended) logger.info({ condition }, "a problem of this node ended");
+      for (const condition of begun) logger.warn({ condition }, "this node has a problem");
+      onChange?.();
+    },
+    all: () => [...bySource.values()].flat(),
+    reportWith: (report) => {
+      onChange = report;
+    },
+  };
+}
+
+function without(all: readonly NodeCondition[], others: readonly NodeCondition[]): NodeCondition[] {
+  const keyOf = ({ kind, subject = "", message }: NodeCondition): string =>
+    `${kind} ${subject} ${message}`;
+  const known = new Set(others.map(keyOf));
+  return all.filter((condition) => !known.has(keyOf(condition)));
+}

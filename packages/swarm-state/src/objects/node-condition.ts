@@ -1,0 +1,45 @@
+import { list, optional, record } from "../schema/composites.ts";
+import type { Schema } from "../schema/schema.ts";
+import { NODE_CONDITIONS_MAX, SHORT_TEXT_MAX } from "../limits.ts";
+import { shortText } from "./fields.ts";
+
+/**
+ * The part of a node that has a problem. Later releases may report other kinds.
+ *
+ * - `engine`: the Docker Engine does not answer.
+ * - `disk`: a disk is full or cannot be written.
+ * - `network`: an overlay network cannot be set up. The subject is its id; without one, all networks.
+ * - `port`: a published port cannot be opened. The subject is e.g. `8080/tcp`.
+ * - `manager`: the node cannot work as a manager.
+ * - `identity`: another machine uses the node's identity.
+ */
+export type NodeConditionKind = "engine" | "disk" | "network" | "port" | "manager" | "identity";
+
+/** A problem that a node has now. It reports the problem until it is solved. */
+export interface NodeCondition {
+  readonly kind: NodeConditionKind;
+  /** The network or port concerned. */
+  readonly subject?: string | undefined;
+  /** What is wrong, and what to do. */
+  readonly message: string;
+}
+
+export const nodeConditionsSchema: Schema<readonly NodeCondition[]> = list(
+  record<NodeCondition>({
+    // Any text, so that a new kind needs no new state version.
+    kind: shortText as Schema<NodeConditionKind>,
+    subject: optional(shortText),
+    message: shortText,
+  }),
+  NODE_CONDITIONS_MAX,
+);
+
+/** Cuts conditions to what a description can hold. Those of the whole node come first. */
+export function limitConditions(conditions: readonly NodeCondition[]): readonly NodeCondition[] {
+  return [
+    ...conditions.filter(({ subject }) => subject === undefined),
+    ...conditions.filter(({ subject }) => subject !== undefined),
+  ]
+    .slice(0, NODE_CONDITIONS_MAX)
+    .map((condition) => ({ ...condition, message: condition.message.slice(0, SHORT_TEXT_MAX) }));
+}
