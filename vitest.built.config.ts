@@ -4,7 +4,7 @@
 import { availableParallelism } from "node:os";
 import { dirname, resolve } from "node:path";
 import { defineConfig } from "vitest/config";
-import { onHosts, packages, setupFiles } from "./vitest.config.ts";
+import { common, onHosts, packages } from "./vitest.config.ts";
 
 const SOURCE = /(\/packages\/[^/]+)\/src\/(.+)\.ts$/;
 
@@ -35,12 +35,7 @@ export default defineConfig({
   // Compiles `using` in tests for Node 20.
   esbuild: { target: "node20" },
   test: {
-    isolate: false,
-    setupFiles,
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
-    // The default of one second is too short for a process to start on a busy machine.
-    expect: { poll: { timeout: 20_000 } },
+    ...common,
     // The default leaves one core free. With two cores, the files would run one after the other.
     maxWorkers: availableParallelism(),
     server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },

@@ -2,6 +2,9 @@ import { readdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
+import type { TestUserConfig } from "vitest/node";
+import { needsReporter } from "./scripts/needs-reporter.ts";
+import { findMissing, NEEDS } from "./scripts/needs.ts";
 
 /** Tests on hosts in network namespaces. Most of these hosts have a Docker Engine. */
 export const onHosts: readonly string[] = [
@@ -14,10 +17,20 @@ export const packages: readonly string[] = readdirSync("packages").filter(
   (name) => name !== "test-hosts",
 );
 
-export const setupFiles: string[] = [
-  resolve("scripts/seed-tests.ts"),
-  resolve("scripts/test-host.ts"),
-];
+/** Also for the tests of the built packages. */
+export const common: TestUserConfig = {
+  isolate: false,
+  setupFiles: [resolve("scripts/seed-tests.ts"), resolve("scripts/test-host.ts")],
+  tags: NEEDS.map((name) => (findMissing([name]).length > 0 ? { name, skip: true } : { name })),
+  reporters: ["default", "json", needsReporter],
+  outputFile: "node_modules/.cache/vitest-report.json",
+  // Green also on a busy machine; most tests take milliseconds.
+  testTimeout: 60_000,
+  // Some hooks start Docker Engines or swarms.
+  hookTimeout: 60_000,
+  // The default of one second is too short for a process to start on a busy machine.
+  expect: { poll: { timeout: 20_000 } },
+};
 
 /** Long enough for real nodes and Docker Engines on a busy machine. A wait ends before its test, and says what it saw. */
 const END_TO_END_TIMEOUTS = {
@@ -29,15 +42,8 @@ const END_TO_END_TIMEOUTS = {
 export default defineConfig({
   ssr: { resolve: { conditions: ["@waggle/source", "node", "import", "module", "default"] } },
   test: {
-    isolate: false,
-    setupFiles,
+    ...common,
     execArgv: ["--conditions=@waggle/source"],
-    // Green also on a busy machine; most tests take milliseconds.
-    testTimeout: 60_000,
-    // Some hooks start Docker Engines or swarms.
-    hookTimeout: 60_000,
-    // The default of one second is too short for a process to start on a busy machine.
-    expect: { poll: { timeout: 20_000 } },
     // Some tests wait for sockets, disks and processes. One worker more than cores keeps all cores busy.
     maxWorkers: availableParallelism() + 1,
     projects: [

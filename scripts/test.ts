@@ -38,7 +38,7 @@ function vitestStage(name: string, hint: string, ...args: string[]): Stage {
 }
 
 function vitestArguments(report: string, args: readonly string[]): string[] {
-  return ["run", "--reporter=default", "--reporter=json", `--outputFile.json=${report}`, ...args];
+  return ["run", `--outputFile=${report}`, ...args];
 }
 
 /** The packages with most of the code that depends on the platform. */

@@ -28,8 +28,7 @@ export interface HostsNeeds {
 }
 
 /**
- * Why this machine cannot run test hosts, in one sentence without a full stop; undefined if it can. For
- * `describe.skipIf`.
+ * Why this machine cannot run test hosts, in one sentence without a full stop; undefined if it can.
  */
 export function missingForHosts(needs: HostsNeeds): string | undefined {
   if (process.platform !== "linux") {
@@ -56,7 +55,7 @@ function missingPrograms({ engines, registry = false, programs }: HostsNeeds): s
 }
 
 /** Makes each kind of device once, in a network namespace that is gone at once. */
-function missingInKernel(): string | undefined {
+export function missingInKernel(): string | undefined {
   const input = DEVICES.map(([, line]) => `${line}\n`).join("");
   const probe = spawnSync("unshare", ["--net", "ip", "-batch", "-"], { input, encoding: "utf8" });
   if (probe.status === 0) return undefined;

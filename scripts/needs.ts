@@ -1,0 +1,116 @@
+// What tests and stages need of the machine. A test names its needs as tags: `test("…", { tags: ["serf"] }, …)`.
+import { existsSync } from "node:fs";
+import { findProgram } from "../packages/test-hosts/src/find-program.ts";
+import { missingInKernel } from "../packages/test-hosts/src/requirements.ts";
+
+/** Something that this machine does not have. */
+export interface Missing {
+  readonly name: string;
+  /** How to get it. */
+  readonly remedy: string;
+}
+
+const LIBRARIES = `/usr/lib/${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux-gnu`;
+
+/** The Debian package of each program. */
+const PROGRAMS: Readonly<Record<string, string>> = {
+  busybox: "busybox-static",
+  cc: "gcc",
+  chromium: "chromium",
+  conntrack: "conntrack",
+  containerd: "containerd",
+  curl: "curl",
+  dnsmasq: "dnsmasq-base",
+  dnsperf: "dnsperf",
+  docker: "docker.io",
+  "docker-registry": "docker-registry",
+  dockerd: "docker.io",
+  etcd: "etcd-server",
+  etcdctl: "etcd-client",
+  hostname: "hostname",
+  htpasswd: "apache2-utils",
+  ip: "iproute2",
+  iperf3: "iperf3",
+  iptables: "iptables",
+  jq: "jq",
+  libfaketime: "libfaketime",
+  mount: "mount",
+  nft: "nftables",
+  nginx: "nginx",
+  "nginx-stream": "libnginx-mod-stream",
+  nsenter: "util-linux",
+  openssl: "openssl",
+  prometheus: "prometheus",
+  promtool: "prometheus",
+  ps: "procps",
+  "redis-server": "redis-server",
+  runc: "runc",
+  script: "bsdutils",
+  serf: "serf",
+  setpriv: "util-linux",
+  ss: "iproute2",
+  systemd: "systemd",
+  "systemd-analyze": "systemd",
+  tc: "iproute2",
+  tcpdump: "tcpdump",
+  unshare: "util-linux",
+  wg: "wireguard-tools",
+  "wireguard-go": "wireguard-go",
+  wrk: "wrk",
+};
+
+/** Where those are that the PATH does not have. */
+const FILES: Readonly<Record<string, string | undefined>> = {
+  chromium: process.env["CHROMIUM"],
+  libfaketime: `${LIBRARIES}/faketime/libfaketimeMT.so.1`,
+  "nginx-stream": "/usr/lib/nginx/modules/ngx_stream_module.so",
+  systemd: "/usr/lib/systemd/systemd",
+};
+
+/** Needs that consist of others. They match `missingForHosts` of `@waggle/test-hosts`. */
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  hosts: ["root", "ip", "nsenter", "unshare", "hostname", "namespaces"],
+  engines: ["hosts", "dockerd", "docker", "containerd", "runc", "iptables", "busybox"],
+  registry: ["engines", "docker-registry", "htpasswd"],
+};
+
+export const NEEDS: readonly string[] = ["root", ...Object.keys(GROUPS), ...Object.keys(PROGRAMS)];
+
+/** With `CI` set, anything that is missing is a failure. */
+export const isCi: boolean = (process.env["CI"] ?? "") !== "";
+
+const remedies = new Map<string, string | undefined>();
+
+/** What this machine does not have of these needs, each once. */
+export function findMissing(needs: readonly string[]): Missing[] {
+  return [...new Set(needs.flatMap(partsOf))].flatMap((name) => {
+    if (!remedies.has(name)) remedies.set(name, findRemedy(name));
+    const remedy = remedies.get(name);
+    return remedy === undefined ? [] : [{ name, remedy }];
+  });
+}
+
+/** The Debian packages of all programs that are missing. */
+export function missingPackages(): string[] {
+  return [...new Set(findMissing(Object.keys(PROGRAMS)).map(({ name }) => PROGRAMS[name]!))];
+}
+
+function partsOf(need: string): readonly string[] {
+  return GROUPS[need]?.flatMap(partsOf) ?? [need];
+}
+
+/** Returns undefined if the machine has it. */
+function findRemedy(name: string): string | undefined {
+  if (name === "root") {
+    const isRoot = process.platform === "linux" && process.getuid?.() === 0;
+    return isRoot ? undefined : "run the tests as root on Linux";
+  }
+  // Only root can find out, with these programs.
+  if (name === "namespaces")
+    return findMissing(["root", "ip", "unshare"]).length === 0 ? missingInKernel() : undefined;
+  const debianPackage = PROGRAMS[name];
+  if (debianPackage === undefined) throw new RangeError(`no such need: ${name}`);
+  const file = FILES[name];
+  const isInstalled = file === undefined ? findProgram(name) !== undefined : existsSync(file);
+  return isInstalled ? undefined : `apt-get install ${debianPackage}`;
+}
