@@ -2,6 +2,8 @@ import { withResolvers } from "./with-resolvers.ts";
 
 /** Resolves like `work`, but rejects as soon as `signal` is aborted. */
 export async function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  // Nobody may wait for `work` any more when it fails.
+  work.catch(() => undefined);
   signal.throwIfAborted();
   const aborted = withResolvers<never>();
   const onAbort = (): void => aborted.reject(signal.reason as Error);

@@ -1,8 +1,7 @@
-import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { COMMAND_OUTPUT_CHARS_MAX } from "./limits.ts";
+import { startHelper } from "./start-helper.ts";
 
 /** A running shell that takes one command at a time. It saves entering a task's namespace or user for each command. */
 export interface Shell {
@@ -29,11 +28,8 @@ export function quote(...words: readonly string[]): string {
 
 /** Resolves when the shell takes commands. @throws Error with the output of the prefix if that fails. */
 export async function openShell({ enter, path, signal }: ShellOptions): Promise<Shell> {
-  const [program, ...args] = [...enter, "/bin/sh"];
   const env = { PATH: path, LC_ALL: "C" };
-  const child = spawn(program, args, { cwd: "/", env, signal, killSignal: "SIGKILL" });
-  // Without free file descriptors, the child has no streams.
-  await once(child, "spawn");
+  const child = await startHelper([...enter, "/bin/sh"], { env, signal });
   const marker = randomUUID();
   const lastLine = new RegExp(`${marker} (\\d+)\\n$`);
   let output = "";
@@ -48,13 +44,12 @@ export async function openShell({ enter, path, signal }: ShellOptions): Promise<
     if (match[1] === "0") result.resolve(printed);
     else result.reject(new Error(printed.trim() || `exit code ${match[1]}`));
   };
-  const fail = (error: Error): void => result.reject((failure ??= error));
   child.stdout.setEncoding("utf8").on("data", onOutput);
   child.stderr.setEncoding("utf8").on("data", onOutput);
-  // The event `close` reports why the shell does not read.
-  child.stdin.on("error", () => undefined);
-  child.on("error", fail);
-  child.on("close", () => fail(new Error(output.trim() || "the shell ended")));
+  child.on("close", () => {
+    failure = new Error(output.trim() || "the shell ended");
+    result.reject(failure);
+  });
   const run = (line: string): Promise<string> => {
     if (failure !== undefined) return Promise.reject(failure);
     result = withResolvers<string>();

@@ -1,12 +1,10 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { TaskAccessError } from "@waggle/swarm-state";
-import { textOf } from "../../internal/text.ts";
 import { PATH_DEFAULT } from "../environment.ts";
 import { COMMAND_OUTPUT_CHARS_MAX } from "../limits.ts";
 import { openShell } from "../shell.ts";
 import type { Shell } from "../shell.ts";
+import { startHelper } from "../start-helper.ts";
 
 /** How to run a helper program so that it sees the files of a task, with the rights of the task's user. */
 export interface TaskView {
@@ -35,15 +33,7 @@ export async function startTar(
   args: readonly string[],
 ): Promise<RunningTar> {
   const script = 'cd -P "$1" && shift && exec tar "$@"';
-  const [program = "", ...rest] = [
-    ...view.enter,
-    "/bin/sh",
-    "-c",
-    script,
-    "waggle-cp",
-    folder,
-    ...args,
-  ];
+  const argv = [...view.enter, "/bin/sh", "-c", script, "waggle-cp", folder, ...args];
   const env = {
     PATH: nodePath(),
     LC_ALL: process.platform === "darwin" ? "en_US.UTF-8" : "C",
@@ -52,9 +42,7 @@ export async function startTar(
     // Otherwise GNU tar reads a backslash in a name as an escape. Other versions do not know the option.
     TAR_OPTIONS: "--no-unquote",
   };
-  const child = spawn(program, rest, { cwd: "/", env, signal: view.signal, killSignal: "SIGKILL" });
-  // Without free file descriptors, the child has no streams.
-  await once(child, "spawn");
+  const child = await startHelper(argv, { env, signal: view.signal });
   let errors = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     errors = (errors + text).slice(0, COMMAND_OUTPUT_CHARS_MAX);
@@ -62,7 +50,6 @@ export async function startTar(
   // With this listener, Node keeps unread output when the child exits.
   child.stdout.on("readable", () => undefined);
   const ended = new Promise<TaskAccessError | undefined>((resolve) => {
-    child.on("error", (cause) => resolve(new TaskAccessError("failed", textOf(cause), { cause })));
     child.once("close", (code) => {
       const isDone = code === 0 || (code === 1 && HARMLESS.test(errors));
       const [reason = ""] = errors.split("\n");

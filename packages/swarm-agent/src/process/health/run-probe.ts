@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
-import { systemCodeOf, textOf } from "../../internal/text.ts";
+import { textOf } from "../../internal/text.ts";
 import { HEALTH_OUTPUT_CHARS_MAX } from "../limits.ts";
 import type { ProbeResult } from "./health-monitor.ts";
 
@@ -26,6 +26,9 @@ export function runProbe(command: ProbeCommand, signal: AbortSignal): Promise<Pr
       detached: true,
       stdio: ["ignore", "pipe", "pipe"],
     });
+    child.on("error", (error) => resolve({ isHealthy: false, output: textOf(error) }));
+    // The error follows. Without free file descriptors, the child has no streams.
+    if (child.pid === undefined) return;
     let output = "";
     const stop = (): void => {
       killGroup(child);
@@ -43,7 +46,6 @@ export function runProbe(command: ProbeCommand, signal: AbortSignal): Promise<Pr
     }
     signal.addEventListener("abort", stop, { once: true });
     if (signal.aborted) stop();
-    child.once("error", (error) => end(false, textOf(error)));
     // A process that the check left in the background would keep its output open.
     child.once("exit", () => killGroup(child));
     child.once("close", (code) => end(code === 0, output));
@@ -54,7 +56,7 @@ function killGroup({ pid }: ChildProcess): void {
   if (pid === undefined) return;
   try {
     process.kill(-pid, "SIGKILL");
-  } catch (error) {
-    if (systemCodeOf(error) !== "ESRCH") throw error;
+  } catch {
+    // The group has ended, or has only processes of another user. This runs in listeners, which must not throw.
   }
 }
