@@ -4,7 +4,7 @@
 import { availableParallelism } from "node:os";
 import { dirname, resolve } from "node:path";
 import { defineConfig } from "vitest/config";
-import { common, onHosts, packages } from "./vitest.config.ts";
+import { common, packages } from "./vitest.config.ts";
 
 const SOURCE = /(\/packages\/[^/]+)\/src\/(.+)\.ts$/;
 
@@ -42,7 +42,11 @@ export default defineConfig({
     projects: packages.map((name) => ({
       extends: true as const,
       root: `packages/${name}`,
-      test: { name, include: ["test/**/*.test.ts"], exclude: [...onHosts, ...STARTING_TYPESCRIPT] },
+      test: {
+        name,
+        include: ["test/**/*.test.ts"],
+        exclude: ["test/hosts/**", ...STARTING_TYPESCRIPT],
+      },
     })),
   },
 });

@@ -6,16 +6,7 @@ import type { TestUserConfig } from "vitest/node";
 import { needsReporter } from "./scripts/needs-reporter.ts";
 import { findMissing, NEEDS } from "./scripts/needs.ts";
 
-/** Tests on hosts in network namespaces. Most of these hosts have a Docker Engine. */
-export const onHosts: readonly string[] = [
-  "test/hosts/**",
-  "test/docker/engines/**",
-  "test/engine/real-engine.test.ts",
-];
-
-export const packages: readonly string[] = readdirSync("packages").filter(
-  (name) => name !== "test-hosts",
-);
+export const packages: readonly string[] = readdirSync("packages");
 
 /** Also for the tests of the built packages. */
 export const common: TestUserConfig = {
@@ -32,12 +23,24 @@ export const common: TestUserConfig = {
   expect: { poll: { timeout: 20_000 } },
 };
 
+/** These tests mostly wait. Projects with different numbers of workers cannot run at the same time. */
+const MANY_PROCESSES = { maxWorkers: 2, sequence: { groupOrder: 1 } };
+
 /** Long enough for real nodes and Docker Engines on a busy machine. A wait ends before its test, and says what it saw. */
-const END_TO_END_TIMEOUTS = {
+const END_TO_END = {
+  ...MANY_PROCESSES,
   testTimeout: 240_000,
   hookTimeout: 240_000,
   expect: { poll: { timeout: 60_000 } },
 };
+
+const APP = "apps/swarm-node";
+
+/** The tests in a folder, and in those below it. */
+function project(name: string, root: string, folder: string, more: TestUserConfig) {
+  const include = [`${folder}/**/*.test.ts`];
+  return { extends: true as const, root, test: { name, include, ...more } };
+}
 
 export default defineConfig({
   ssr: { resolve: { conditions: ["@waggle/source", "node", "import", "module", "default"] } },
@@ -47,83 +50,22 @@ export default defineConfig({
     // Some tests wait for sockets, disks and processes. One worker more than cores keeps all cores busy.
     maxWorkers: availableParallelism() + 1,
     projects: [
-      {
-        extends: true as const,
-        root: "scripts",
-        test: { name: "repository", include: ["test/**/*.test.ts"], testTimeout: 60_000 },
-      },
-      ...packages.map((name) => ({
-        extends: true as const,
-        root: `packages/${name}`,
-        test: { name, include: ["test/**/*.test.ts"], exclude: [...onHosts] },
-      })),
-      {
-        extends: true as const,
-        root: "apps/swarm-node",
-        test: {
-          name: "swarm-node",
-          include: ["test/**/*.test.ts"],
-          exclude: ["test/e2e/**", "test/browser/**", "test/install/**", "test/security/**"],
-        },
-      },
-      {
-        extends: true as const,
-        root: "packages",
-        test: {
-          name: "hosts",
-          include: [
-            ...onHosts.map((path) => `*/${path.replace(/\*\*$/, "**/*.test.ts")}`),
-            "test-hosts/test/**/*.test.ts",
-          ],
-          // They run after the others, because they start many processes and would slow them down.
-          maxWorkers: 2,
-          sequence: { groupOrder: 1 },
-        },
-      },
-      {
-        extends: true as const,
-        root: "apps/swarm-node",
-        test: {
-          name: "e2e-install",
-          include: ["test/install/**/*.test.ts"],
-          globalSetup: ["test/install/pack-app.ts"],
-          testTimeout: 300_000,
-          hookTimeout: 300_000,
-        },
-      },
-      {
-        extends: true as const,
-        root: "apps/swarm-node",
-        test: {
-          name: "e2e-browser",
-          include: ["test/browser/**/*.test.ts"],
-          ...END_TO_END_TIMEOUTS,
-        },
-      },
-      {
-        extends: true as const,
-        root: "apps/swarm-node",
-        test: {
-          name: "e2e-security",
-          include: ["test/security/**/*.test.ts"],
-          maxWorkers: 2,
-          sequence: { groupOrder: 1 },
-          ...END_TO_END_TIMEOUTS,
-        },
-      },
-      {
-        extends: true as const,
-        root: "apps/swarm-node",
-        test: {
-          name: "e2e",
-          include: ["test/e2e/**/*.test.ts"],
-          // Swarms mostly wait. More than two at the same time would slow each other down.
-          maxWorkers: 2,
-          // Projects with different numbers of workers cannot run at the same time.
-          sequence: { groupOrder: 1 },
-          ...END_TO_END_TIMEOUTS,
-        },
-      },
+      project("repository", "scripts", "test", { exclude: ["test/hosts/**"] }),
+      ...packages.map((name) =>
+        project(name, `packages/${name}`, "test", { exclude: ["test/hosts/**"] }),
+      ),
+      project("swarm-node", APP, "test", { exclude: ["test/{e2e,browser,install,security}/**"] }),
+      project("hosts", ".", "{packages/*,scripts}/test/hosts", MANY_PROCESSES),
+      project("e2e", APP, "test/e2e", { ...END_TO_END, exclude: ["test/e2e/long/**"] }),
+      project("e2e-long", APP, "test/e2e/long", END_TO_END),
+      project("e2e-security", APP, "test/security", END_TO_END),
+      project("e2e-browser", APP, "test/browser", END_TO_END),
+      project("e2e-install", APP, "test/install", {
+        ...END_TO_END,
+        globalSetup: ["test/install/pack-app.ts"],
+        testTimeout: 300_000,
+        hookTimeout: 300_000,
+      }),
     ],
   },
 });

@@ -1,7 +1,7 @@
 // `npm test`: runs every check of the repository, static ones first, and prints the totals. `npm test -- NAME…` runs
 // only these stages.
 import { spawn } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type Failure, readTestReport } from "./test-report.ts";
 
@@ -68,45 +68,6 @@ function builtStage(version: string, ...args: string[]): Stage {
   };
 }
 
-/** End-to-end tests that take ten seconds or more each. With them, `npm test` would take over ten minutes. */
-const LONG_E2E = [
-  "attachable",
-  "doctor-network",
-  "encrypted-networks",
-  "events",
-  "exec",
-  "explain",
-  "host-settings",
-  "ipv6-networks",
-  "jobs",
-  "membership",
-  "new-addresses",
-  "process-networks",
-  "prometheus",
-  "rebalance",
-  "recovery",
-  "relay-hosts",
-  "restore",
-  "self-repair",
-  "shop",
-  "stack",
-].map((name) => `${name}.test.ts`);
-
-/** Long tests that depend on timing. They have their own stage, so that they do not run beside Docker Engines. */
-const TIMED_E2E = ["cli", "faults", "hand-over", "logs", "partition", "writers"].map(
-  (name) => `${name}.test.ts`,
-);
-
-function e2eStage(name: string, isIncluded: (file: string) => boolean): Stage {
-  const files = readdirSync(join(root, "apps/swarm-node/test/e2e"), {
-    recursive: true,
-    encoding: "utf8",
-  })
-    .filter((file) => file.endsWith(".test.ts") && isIncluded(file))
-    .map((file) => `e2e/${file}`);
-  return vitestStage(name, "vitest run --project e2e FILE", "--project=e2e", ...files);
-}
-
 const stages: readonly Stage[] = [
   {
     name: "format",
@@ -141,9 +102,11 @@ const stages: readonly Stage[] = [
     ...vitestStage("install", "vitest run --project e2e-install", "--project=e2e-install"),
     ciOnly: true,
   },
-  e2eStage("e2e", (file) => !LONG_E2E.includes(file) && !TIMED_E2E.includes(file)),
-  { ...e2eStage("e2e-timed", (file) => TIMED_E2E.includes(file)), ciOnly: true },
-  { ...e2eStage("e2e-long", (file) => LONG_E2E.includes(file)), ciOnly: true },
+  vitestStage("e2e", "vitest run --project e2e FILE", "--project=e2e"),
+  {
+    ...vitestStage("e2e-long", "vitest run --project e2e-long FILE", "--project=e2e-long"),
+    ciOnly: true,
+  },
   {
     ...vitestStage("security", "vitest run --project e2e-security", "--project=e2e-security"),
     ciOnly: true,

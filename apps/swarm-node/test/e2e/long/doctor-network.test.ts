@@ -1,0 +1,199 @@
+import { mkdir, symlink, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { createHosts, type Host, type Hosts, missingForHosts } from "@waggle/test-hosts";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { nothing, swarmSchema } from "../../../src/cli/api-types.ts";
+import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
+import type { Finding } from "../../../src/doctor/finding.ts";
+import { swarmNodeProgram } from "../../../src/own-files.ts";
+import { createDocker } from "../docker-cli.ts";
+import { createRootlessNode } from "../rootless.ts";
+import { type CommandResult, startCommand } from "../run-command.ts";
+
+const programs = {
+  docker: "docker-cli",
+  nft: "nftables",
+  conntrack: "conntrack",
+  setpriv: "util-linux",
+  wg: "wireguard-tools",
+  "wireguard-go": "wireguard-go",
+};
+const missing = missingForHosts({ engines: false, programs });
+if (missing !== undefined) console.warn(`left out: doctor network: ${missing}`);
+
+describe.skipIf(missing !== undefined)("doctor network", () => {
+  let hosts: Hosts;
+  let nodes: LocalNode[] = [];
+
+  const nodeOn = (host: Host, prefix: readonly string[] = []): LocalNode =>
+    createLocalNode({
+      name: host.name,
+      directory: host.directory,
+      launcher: host.command(prefix),
+      listenAddress: `${host.address}:2377`,
+      engine: "none",
+    });
+
+  const doctor = (...args: string[]): Promise<CommandResult> => {
+    const [command, ...program] = swarmNodeProgram();
+    const line = [...program, `--socket=${nodes[0]!.socketPath}`, "doctor", "network", ...args];
+    return startCommand(command, line).result;
+  };
+
+  /** Waits until the doctor reports exactly these problems, and returns them. A busy machine may cause others at first. */
+  async function untilProblems(args: string[], expected: readonly string[]): Promise<Finding[]> {
+    let problems: Finding[] = [];
+    const look = async (): Promise<string[]> => {
+      const { code, stdout } = await doctor("--format=json", ...args);
+      problems = (JSON.parse(stdout) as Finding[]).filter(({ level }) => level !== "ok");
+      expect(code).toBe(problems.some(({ level }) => level === "fault") ? 1 : 0);
+      return problems.map(({ level, subject, check }) => `${level} ${subject} ${check}`).sort();
+    };
+    await expect.poll(look).toEqual(expected.toSorted());
+    return problems;
+  }
+
+  /** Runs the printed commands, as an administrator would. */
+  async function applyFixes(problems: readonly Finding[]): Promise<void> {
+    for (const { fix = "" } of problems) {
+      const [, host = "", command = ""] = /on (h\d): (.*)/.exec(fix) ?? [];
+      await hosts.get(host).run(["sh", "-ec", command]);
+    }
+  }
+
+  const setFirewall = (host: string, input: string, forward = ""): Promise<string> =>
+    hosts.get(host).run(["nft", "-f", "-"], {
+      input: `add table inet wall; delete table inet wall; table inet wall {
+        chain in { type filter hook input priority 0; ${input}
+        }
+        chain through { type filter hook forward priority 0; ${forward}
+        }
+      }\n`,
+    });
+
+  async function restartThird(prefix: readonly string[]): Promise<void> {
+    await nodes[2]!.stop();
+    nodes[2] = nodeOn(hosts.get("h3"), prefix);
+    await nodes[2].start();
+  }
+
+  beforeAll(async () => {
+    hosts = await createHosts({ count: 3, engines: false });
+    nodes = hosts.all.map((host) => nodeOn(host));
+    await Promise.all(nodes.map((node) => node.start()));
+    await formSwarm(nodes.slice(0, 1), nodes.slice(1));
+    const { directory } = hosts.get("h1");
+    const docker = createDocker({ directory, socketPath: nodes[0]!.socketPath });
+    const run = (line: string): Promise<string> => docker.run(...line.split(" "));
+    await run("network create --driver overlay --opt encrypted --subnet 10.50.0.0/24 back");
+    await run("service create -d --name web --mode global -p 8080:80 process sleep 1000");
+    await run(
+      "service create -d --name db --mode global --network back --constraint node.hostname!=h3 process sleep 1000",
+    );
+  });
+
+  afterAll(() => hosts.close());
+
+  test("says what works, and leaves nothing behind", async () => {
+    const passed = "TCP 2377, UDP 2377, UDP 4789, UDP 4788, MTU 1500";
+    const expected = [
+      "ok       h1: kernel, programs, addresses, forwarding and DNS",
+      "ok       h3: kernel, programs, addresses, forwarding and DNS",
+      `ok       h1 -> h3: ${passed}, network ingress`,
+      `ok       h3 -> h1: ${passed}, network ingress`,
+      expect.stringMatching(/^ok {7}h2 -> h1: .*network back/),
+    ];
+    await expect
+      .poll(async () => (await doctor()).stdout.split("\n"))
+      .toEqual(expect.arrayContaining(expected));
+    const list = "nft list tables; ip route; ip link";
+    await expect
+      .poll(() => hosts.get("h2").run(["sh", "-c", list]))
+      .not.toMatch(/doctor|198\.18\./);
+    expect(await doctor("h1", "h9")).toMatchObject({ code: 1, stdout: "" });
+  });
+
+  test("names each port that a firewall blocks, with a command that opens it", async () => {
+    await setFirewall(
+      "h2",
+      `ip saddr ${hosts.get("h3").address} th dport { 2377, 4788, 4789 } drop; iifname "wgl-*" drop;`,
+      "policy drop;",
+    );
+    const problems = await untilProblems(
+      ["h3", "h2"],
+      [
+        "fault h3 -> h2 node-port",
+        "fault h3 -> h2 gossip-port",
+        "fault h3 -> h2 vxlan-port",
+        // They share no encrypted network.
+        "warning h3 -> h2 wireguard-port",
+        "fault h2 dns-port",
+        "fault h2 forwarding",
+      ],
+    );
+    await applyFixes(problems);
+    await untilProblems(["h3", "h2"], []);
+    await setFirewall("h2", "");
+  });
+
+  test("names rules of iptables, and a node that the manager cannot reach", async () => {
+    const block = (rule: string) => hosts.get("h2").run(`iptables -A INPUT ${rule}`.split(" "));
+    await block("-p tcp --dport 2377 -j DROP");
+    await block("-p udp --dport 4788 -j DROP");
+    await applyFixes(await untilProblems(["h1", "h2"], ["fault h1 -> h2 node-port"]));
+    const problems = await untilProblems(["h1", "h2"], ["fault h1 -> h2 wireguard-port"]);
+    expect(problems[0]?.fix).toBe("on h2: iptables -I INPUT -p udp --dport 4788 -j ACCEPT");
+    await hosts.get("h2").run(["iptables", "-F", "INPUT"]);
+  });
+
+  test("names a path that loses large packets, and a route that overlaps a network", async () => {
+    await setFirewall("h2", "udp dport 4789 meta length > 1410 drop;");
+    await hosts.get("h2").run("ip route add 10.50.0.128/25 via 10.88.0.1".split(" "));
+    const [overlap, mtu] = await untilProblems(
+      ["h3", "h2"],
+      ["fault h2 address-overlap", "fault h3 -> h2 mtu"],
+    );
+    expect(overlap?.message).toBe(
+      "the subnet 10.50.0.0/24 of the network back overlaps 10.50.0.128/25 on the device eth0",
+    );
+    expect(mtu?.message).toContain("packets of 1500 bytes are lost, and those of 1400 arrive");
+    expect(mtu?.fix).toBe("on h3: ip link set eth0 mtu 1400 && systemctl restart swarm-node");
+    await setFirewall("h2", "");
+    await hosts.get("h2").run("ip route del 10.50.0.128/25".split(" "));
+  });
+
+  test("names a missing program and a missing kernel module", async () => {
+    const host = hosts.get("h3");
+    const bin = join(host.directory, "bin");
+    await mkdir(bin);
+    for (const name of ["ip", "bridge", "sh"])
+      await symlink((await host.run(["which", name])).trim(), join(bin, name));
+    await restartThird(["env", `PATH=${bin}`]);
+    const [program] = await untilProblems(["h3", "h3"], ["fault h3 overlay"]);
+    expect(program?.fix).toBe("on h3: apt-get install nftables && systemctl restart swarm-node");
+
+    // All hosts share one kernel. So this `ip` answers as it does without the module.
+    const script =
+      '#!/bin/sh\n[ "$1" = -V ] || { echo "Error: Unknown device type." >&2; exit 2; }\n';
+    await writeFile(join(host.directory, "ip"), script, { mode: 0o755 });
+    await restartThird(["env", `PATH=${host.directory}:${bin}`]);
+    const [kernel] = await untilProblems(["h3", "h3"], ["fault h3 overlay"]);
+    expect(kernel?.fix).toBe("on h3: modprobe vxlan && systemctl restart swarm-node");
+  });
+
+  test("warns of a node without root, and names the blocked port of its relay", async () => {
+    await nodes[2]!.stop();
+    const rootless = await createRootlessNode(hosts.get("h3"), { name: "n3" });
+    await rootless.start();
+    const { JoinTokens: tokens } = await nodes[0]!.client.get("/swarm", swarmSchema);
+    const request = { RemoteAddrs: [`${hosts.get("h1").address}:2377`], JoinToken: tokens.Worker };
+    await rootless.client.post("/swarm/join", { ListenAddr: "0.0.0.0:2377", ...request }, nothing);
+    await setFirewall("h3", "tcp dport 4789 reject with tcp reset;");
+    const [overlay, relay] = await untilProblems(
+      ["h1", "n3"],
+      ["warning n3 overlay", "fault h1 -> n3 relay-port"],
+    );
+    expect(overlay?.message).toContain("requires root");
+    expect(relay?.fix).toContain("on n3: iptables -I INPUT -p tcp --dport 4789 -j ACCEPT");
+  });
+});

@@ -1,0 +1,78 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { streamServiceLogs } from "../../../src/cli/commands/service-logs.ts";
+import { assertDockerCli, createDocker, type Docker, lines } from "../docker-cli.ts";
+import { startSwarm, type TestSwarm } from "../harness.ts";
+import { waitUntil } from "../wait-until.ts";
+
+let swarm: TestSwarm;
+let docker: Docker;
+
+beforeAll(async () => {
+  await assertDockerCli();
+  swarm = await startSwarm({ managers: 1, workers: 1 });
+  const { socketPath } = swarm.managers[0]!;
+  docker = createDocker({ directory: swarm.directory, socketPath });
+});
+
+afterAll(() => swarm.stop());
+
+/** Prints `SLOT NUMBER` again and again. */
+const COUNT =
+  'n=0; while [ $n -lt "$0" ]; do n=$((n+1)); echo "{{.Task.Slot}} $n"; sleep 0.05; done';
+
+test("the lines of tasks on two nodes are sorted by time, and the last ones are those of the service", async () => {
+  await docker.run(
+    ...[
+      "service",
+      "create",
+      "--detach",
+      "--name",
+      "sorted",
+      "--replicas",
+      "4",
+      "--restart-condition",
+      "none",
+    ],
+    ...["process", "sh", "-c", COUNT, "20"],
+  );
+  const read = async (...options: string[]): Promise<readonly string[]> =>
+    lines(await docker.run("service", "logs", "--raw", "--timestamps", ...options, "sorted"));
+  const all = await waitUntil("all lines", async () => {
+    const found = await read();
+    return found.length === 80 ? found : undefined;
+  });
+  const times = all.map((line) => line.split(" ")[0]!);
+  expect(times).toEqual(times.toSorted());
+  expect(await read("--tail", "7")).toEqual(all.slice(-7));
+});
+
+test("a log that is followed continues after a restart of the task's node", async () => {
+  const worker = swarm.workers[0]!;
+  await docker.run(
+    ...["service", "create", "--detach", "--name", "followed", "--constraint", "node.role==worker"],
+    ...["process", "sh", "-c", COUNT, "100000"],
+  );
+  const abort = new AbortController();
+  /** `TASK | SLOT NUMBER` */
+  const seen: string[] = [];
+  const add = (line: string): void => void seen.push(line.trim());
+  const options = { service: "followed", follow: true, tail: "all", timestamps: false };
+  const io = { out: add, err: add, env: {}, signal: abort.signal };
+  const following = streamServiceLogs(swarm.managers[0]!.client, options, io);
+  const untilLine = (count: number): Promise<true> =>
+    waitUntil(`line ${count}`, async () => Promise.resolve(seen.length >= count || undefined));
+  await untilLine(10);
+  await swarm.kill(worker);
+  const before = seen.length;
+  await worker.start();
+  await untilLine(before + 20);
+  abort.abort();
+  await following.catch(() => undefined);
+  // On a slow machine, the node counts as down for a moment, and its task is replaced.
+  for (const task of new Set(seen.map((line) => line.split(" ")[0]!))) {
+    const numbers = seen
+      .filter((line) => line.startsWith(task))
+      .map((line) => Number(line.split(" ").at(-1)));
+    expect(numbers).toEqual(numbers.map((_, index) => index + 1));
+  }
+});

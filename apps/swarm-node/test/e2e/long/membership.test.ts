@@ -1,0 +1,320 @@
+import { readFile } from "node:fs/promises";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { z } from "zod";
+import {
+  type ApiNode,
+  type ApiTask,
+  infoSchema,
+  nodeSchema,
+  nothing,
+  serviceSchema,
+  swarmSchema,
+} from "../../../src/cli/api-types.ts";
+import type { LocalNode } from "../../../src/demo/local-swarm.ts";
+import { startSwarm, type TestSwarm } from "../harness.ts";
+import { waitUntil } from "../wait-until.ts";
+
+const REPLICAS = 6;
+/** One more replica per node. So each of the nodes with the fewest tasks gets at least one. */
+const GROWN = REPLICAS + 4;
+
+let swarm: TestSwarm;
+let service: string;
+let first: LocalNode;
+let second: LocalNode;
+let third: LocalNode;
+let worker: LocalNode;
+
+beforeAll(async () => {
+  swarm = await startSwarm({ managers: 0, workers: 0 });
+  [first, second, third, worker] = await Promise.all([
+    swarm.startNode("first"),
+    swarm.startNode("second"),
+    swarm.startNode("third"),
+    swarm.startNode("worker"),
+  ]);
+  await first.client.post("/swarm/init", { Spec: {} }, nothing);
+  await join(worker, "Worker");
+  // A new node is ready a moment after it joined. Before that, all tasks would go to the other node and stay there.
+  await untilReady(first, worker);
+  service = await swarm.createService("sleepers", REPLICAS);
+  await swarm.running(service, REPLICAS);
+});
+
+afterAll(() => swarm.stop());
+
+async function join(node: LocalNode, role: "Manager" | "Worker"): Promise<string> {
+  const api = await swarm.api();
+  const { JoinTokens: tokens } = await api.get("/swarm", swarmSchema);
+  const { Swarm: info } = await api.get("/info", infoSchema);
+  const remotes = (info.RemoteManagers ?? []).map((peer) => peer.Addr);
+  const body = { RemoteAddrs: remotes, JoinToken: tokens[role] };
+  await node.client.post("/swarm/join", body, nothing);
+  return swarm.nodeIdOf(node);
+}
+
+function nodesAsSeenBy(node: LocalNode): Promise<ApiNode[]> {
+  return node.client.get("/nodes", z.array(nodeSchema));
+}
+
+async function nodeById(id: string): Promise<ApiNode | undefined> {
+  return (await swarm.listNodes()).find((node) => node.ID === id);
+}
+
+async function changeNode(id: string, change: Partial<ApiNode["Spec"]>): Promise<void> {
+  const api = await swarm.api();
+  const found = await api.get(`/nodes/${id}`, nodeSchema);
+  const path = `/nodes/${id}/update?version=${found.Version.Index}`;
+  await api.post(path, { ...found.Spec, ...change }, nothing);
+}
+
+/** Writes through one node and reads through others. */
+async function expectWritable(through: LocalNode, ...readers: LocalNode[]): Promise<void> {
+  const mark = String(performance.now());
+  const found = await through.client.get(`/services/${service}`, serviceSchema);
+  const path = `/services/${service}/update?version=${found.Version.Index}`;
+  await through.client.post(path, { ...found.Spec, Labels: { mark } }, nothing);
+  for (const reader of readers) {
+    const seen = await reader.client.get(`/services/${service}`, serviceSchema);
+    expect(seen.Spec.Labels).toEqual({ mark });
+  }
+}
+
+async function untilManagers(seenBy: LocalNode, ids: readonly string[]): Promise<void> {
+  const managers = async (): Promise<ApiNode[]> =>
+    (await nodesAsSeenBy(seenBy)).filter((node) => node.ManagerStatus !== undefined);
+  await waitUntil(
+    `${ids.length} reachable managers, one of them leading`,
+    async () => {
+      const found = await managers();
+      const sound =
+        found.length === ids.length &&
+        found.every((node) => ids.includes(node.ID)) &&
+        found.every((node) => node.ManagerStatus?.Reachability === "reachable") &&
+        found.filter((node) => node.ManagerStatus?.Leader === true).length === 1;
+      return sound ? true : undefined;
+    },
+    {
+      describe: async () => JSON.stringify((await managers()).map((node) => node.ManagerStatus)),
+    },
+  );
+}
+
+async function untilReady(...nodes: LocalNode[]): Promise<void> {
+  for (const node of nodes) {
+    const id = await swarm.nodeIdOf(node);
+    await waitUntil(
+      `${node.name} to be ready`,
+      async () => ((await nodeById(id))?.Status.State === "ready" ? true : undefined),
+      { describe: async () => JSON.stringify(await nodeById(id)) },
+    );
+  }
+}
+
+async function followerOf(...managers: LocalNode[]): Promise<LocalNode> {
+  const leader = await swarm.leader();
+  return managers.find((manager) => manager !== leader)!;
+}
+
+/** Returns the process of each slot on the given node. */
+function processesOn(tasks: readonly ApiTask[], nodeId: string): (number | undefined)[] {
+  return tasks
+    .filter((task) => task.NodeID === nodeId)
+    .map((task) => task.Status.ContainerStatus?.PID);
+}
+
+test("a second manager joins; then both are needed for a quorum", async () => {
+  const ids = [await swarm.nodeIdOf(first), await join(second, "Manager")];
+  await untilManagers(first, ids);
+  await untilManagers(second, ids);
+  await expectWritable(second, first);
+  await expectWritable(first, second);
+
+  await swarm.kill(second);
+  await expect(expectWritable(first)).rejects.toThrow();
+  await second.start();
+  await waitUntil("writes to go on", async () => {
+    await expectWritable(first, second);
+    return true;
+  });
+  await untilManagers(second, ids);
+});
+
+test("a third manager joins, also through a follower", async () => {
+  const ids = [await swarm.nodeIdOf(first), await swarm.nodeIdOf(second)];
+  ids.push(await join(third, "Manager"));
+  for (const node of [first, second, third]) await untilManagers(node, ids);
+  await expectWritable(third, first, second);
+});
+
+test("a manager whose missing entries were compacted catches up with a snapshot", async () => {
+  const api = await swarm.api();
+  const { Version: version, Spec: spec } = await api.get("/swarm", swarmSchema);
+  const raft = { SnapshotInterval: 30, LogEntriesForSlowFollowers: 5 };
+  await api.post(`/swarm/update?version=${version.Index}`, { ...spec, Raft: raft }, nothing);
+  const behind = await followerOf(first, second, third);
+  const behindId = await swarm.nodeIdOf(behind);
+  await swarm.kill(behind);
+  // The leader keeps the log for a manager that it heard a moment ago.
+  await expect
+    .poll(async () => (await nodeById(behindId))?.ManagerStatus?.Reachability)
+    .toBe("unreachable");
+  for (let round = 0; round < 80; round += 1) await expectWritable(await swarm.leader());
+  await behind.start();
+  await waitUntil("the manager that was down to know what was written meanwhile", async () => {
+    await expectWritable(behind, behind);
+    return true;
+  });
+  expect(await readFile(behind.logFile, "utf8")).toContain("state restored from");
+  // It also counts in the quorum: with it, two of three managers are enough.
+  const other = [first, second, third].find((node) => node !== behind)!;
+  await swarm.kill(other);
+  await waitUntil("writes to go on without the other", async () => {
+    await expectWritable(behind, behind);
+    return true;
+  });
+  await other.start();
+  // Its node may still count as ready. But the leader can leave properly only when it reaches this manager again.
+  const ids = await Promise.all([first, second, third].map((node) => swarm.nodeIdOf(node)));
+  for (const node of [first, second, third]) await untilManagers(node, ids);
+  await untilReady(first, second, third, worker);
+  await swarm.running(service, REPLICAS);
+});
+
+test("the leader leaves with --force: the others continue, and its node can be removed", async () => {
+  const leader = await swarm.leader();
+  const id = await swarm.nodeIdOf(leader);
+  const workerId = await swarm.nodeIdOf(worker);
+  const before = processesOn(await swarm.running(service, REPLICAS), workerId);
+  expect(before).not.toEqual([]);
+  await leader.client.post("/swarm/leave?force=1", undefined, nothing);
+  const others = [first, second, third].filter((node) => node !== leader);
+  // The Raft group has removed it by now. Its node loses the manager status with a later write.
+  for (const node of others) {
+    expect((await node.client.get(`/nodes/${id}`, nodeSchema)).Spec.Role).toBe("worker");
+    expect((await node.client.get("/info", infoSchema)).Swarm.Raft?.Voters).toBe(2);
+  }
+  const otherIds = await Promise.all(others.map((node) => swarm.nodeIdOf(node)));
+  for (const node of others) await untilManagers(node, otherIds);
+  await expectWritable(others[0]!, others[1]!);
+  const after = await swarm.runningOutside([id], service, REPLICAS);
+  expect(processesOn(after, workerId)).toEqual(expect.arrayContaining(before));
+  await waitUntil("the node that left to be removed", async () => {
+    await (await swarm.api()).delete(`/nodes/${id}`);
+    return true;
+  });
+  expect(await nodeById(id)).toBeUndefined();
+  const info = await leader.client.get("/info", infoSchema);
+  expect(info.Swarm).toMatchObject({ LocalNodeState: "inactive", NodeID: "" });
+});
+
+test("one of two managers leaves: the other continues alone", async () => {
+  const managers = [first, second, third].filter((node) => node.pid !== undefined);
+  const states = await Promise.all(
+    managers.map(async (node) => (await node.client.get("/info", infoSchema)).Swarm),
+  );
+  const active = managers.filter((_, at) => states[at]!.ControlAvailable);
+  expect(active).toHaveLength(2);
+  const leader = await swarm.leader();
+  const left = active.find((node) => node !== leader)!;
+  await leader.client.post("/swarm/leave?force=1", undefined, nothing);
+  await untilManagers(left, [await swarm.nodeIdOf(left)]);
+  await expectWritable(left, left);
+  await swarm.running(service, REPLICAS);
+});
+
+test("a demoted manager continues as a worker", async () => {
+  const [alone] = await managersNow();
+  const others = [first, second, third].filter((node) => node !== alone);
+  for (const node of others) await join(node, "Manager");
+  await untilReady(first, second, third);
+  for (const pick of ["a follower", "the leader"]) {
+    const leader = await swarm.leader();
+    const managers = await managersNow();
+    const demoted = pick === "the leader" ? leader : managers.find((node) => node !== leader)!;
+    const id = await swarm.nodeIdOf(demoted);
+    await changeNode(id, { Role: "worker" });
+    await waitUntil(
+      `${pick} to be a worker`,
+      async () => {
+        const info = await demoted.client.get("/info", infoSchema);
+        const node = await nodeById(id);
+        return !info.Swarm.ControlAvailable && node?.ManagerStatus === undefined ? true : undefined;
+      },
+      { describe: async () => JSON.stringify(await nodeById(id)) },
+    );
+    await expect(nodesAsSeenBy(demoted)).rejects.toThrow(/not a swarm manager/);
+    await untilReady(demoted);
+    const there = await swarm.createService(pick.replace(" ", "-"), 1, {
+      constraint: [`node.id==${id}`],
+    });
+    const [task] = await swarm.running(there, 1);
+    expect(task!.NodeID).toBe(id);
+    await (await swarm.api()).delete(`/services/${there}`);
+  }
+  expect(await managersNow()).toHaveLength(1);
+  // It is still a manager after a restart.
+  const [manager] = await managersNow();
+  const restarted = [first, second, third].find((node) => node !== manager)!;
+  await swarm.kill(restarted);
+  await restarted.start();
+  const { Swarm: info } = await restarted.client.get("/info", infoSchema);
+  expect(info).toMatchObject({ LocalNodeState: "active", ControlAvailable: false });
+  await untilReady(first, second, third, worker);
+});
+
+async function managersNow(): Promise<LocalNode[]> {
+  const found: LocalNode[] = [];
+  for (const node of [first, second, third]) {
+    if ((await node.client.get("/info", infoSchema)).Swarm.ControlAvailable) found.push(node);
+  }
+  return found;
+}
+
+test("drain moves the tasks of a node, and active allows new ones", async () => {
+  const id = await swarm.nodeIdOf(worker);
+  const elsewhere = (await swarm.running(service, REPLICAS)).filter((task) => task.NodeID !== id);
+  const before = (await swarm.tasks(service)).map((task) => [task.NodeID, task.Status]);
+  expect(elsewhere.length, `no task is on ${id}: ${JSON.stringify(before)}`).toBeLessThan(REPLICAS);
+  await changeNode(id, { Availability: "drain" });
+  const moved = await swarm.runningOutside([id], service, REPLICAS);
+  for (const task of elsewhere)
+    expect(moved.find(({ ID: same }) => same === task.ID)?.Status).toEqual(task.Status);
+  await changeNode(id, { Availability: "active" });
+  await swarm.updateService(service, (spec) => ({
+    ...spec,
+    Mode: { Replicated: { Replicas: GROWN } },
+  }));
+  const grown = await swarm.running(service, GROWN);
+  const history = (await swarm.tasks(service)).map((task) => [task.NodeID, task.Status]);
+  const seen = JSON.stringify({ elsewhere, node: await nodeById(id), history }, undefined, 1);
+  expect(
+    grown.map((task) => task.NodeID),
+    `nothing was placed on ${id}: ${seen}`,
+  ).toContain(id);
+});
+
+test("a worker leaves: its tasks run on other nodes, and node rm removes it", async () => {
+  const id = await swarm.nodeIdOf(worker);
+  await worker.client.post("/swarm/leave", undefined, nothing);
+  const after = await swarm.runningOutside([id], service, GROWN);
+  expect(after).toHaveLength(GROWN);
+  expect((await nodeById(id))?.Status.State).toBe("down");
+  await (await swarm.api()).delete(`/nodes/${id}`);
+  expect(await nodeById(id)).toBeUndefined();
+});
+
+test("a manager without a quorum can leave with --force", async () => {
+  const [alone] = await managersNow();
+  await join(worker, "Manager");
+  await untilManagers(alone!, await Promise.all([alone!, worker].map((n) => swarm.nodeIdOf(n))));
+  await swarm.kill(worker);
+  await expect(alone!.client.post("/swarm/leave", undefined, nothing)).rejects.toThrow(/--force/);
+  await alone!.client.post("/swarm/leave?force=1", undefined, nothing);
+  const { Swarm: info } = await alone!.client.get("/info", infoSchema);
+  expect(info).toMatchObject({ LocalNodeState: "inactive", NodeID: "" });
+  await alone!.client.post("/swarm/init", { Spec: {} }, nothing);
+  await waitUntil("the new swarm to have one node", async () =>
+    (await nodesAsSeenBy(alone!)).length === 1 ? true : undefined,
+  );
+});

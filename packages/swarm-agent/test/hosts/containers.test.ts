@@ -1,0 +1,328 @@
+import { randomUUID } from "node:crypto";
+import { stat } from "node:fs/promises";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { defaultTaskSpec } from "@waggle/swarm-state";
+import type { ContainerSpec } from "@waggle/swarm-state";
+import { createHosts, loadTestImage, startRegistry } from "@waggle/test-hosts";
+import type { Host, Hosts } from "@waggle/test-hosts";
+import type { TaskNetwork } from "../../src/docker/index.ts";
+import type { Controller } from "../../src/index.ts";
+import { AS_DOCKER_CP, archiveOf, contentsOfArchive, run } from "../support/access.ts";
+import { setup, untilState } from "../support/agent.ts";
+import { contentsOf, networksOf } from "../support/docker.ts";
+import { logTexts, never, untilLine } from "../support/processes.ts";
+import { areEnginesMissing, openExecutor, openTask, startTask } from "../support/real-engine.ts";
+import { id, testTask } from "../support/tasks.ts";
+
+const step = { signal: never };
+
+// Engines are slow on a machine that is busy.
+vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
+
+describe.skipIf(areEnginesMissing({ engines: true, registry: true }))("a real Engine", () => {
+  let hosts: Hosts;
+  let host: Host;
+  /** By its id, so that no registry is asked for it. */
+  let image: string;
+
+  beforeAll(async () => {
+    hosts = await createHosts({ count: 1, engines: true, engineFlags: ["--live-restore"] });
+    host = hosts.get("h1");
+    image = await loadTestImage(host);
+  });
+  afterAll(() => hosts.close());
+
+  const shell = (script: string): { image: string; command: string[] } => ({
+    image,
+    command: ["sh", "-c", script],
+  });
+
+  test("runs commands in a container and copies its files", async () => {
+    const controller = await startTask(await openExecutor(host), {
+      container: shell("sleep 1000"),
+    });
+    const access = await controller.access!(step);
+    await access.writeArchive("/tmp", archiveOf([{ name: "new", text: "copied" }]), AS_DOCKER_CP);
+    const changes = { env: ["A=b"], dir: "/tmp", user: "1000" };
+    expect(
+      await run(access, 'echo "$A $(id -u) $(cat new)"; cat >&2; exit 7', changes, "input"),
+    ).toEqual({
+      stdout: "b 1000 copied\n",
+      stderr: "input",
+      exitCode: 7,
+    });
+    const sized = 'until [ "$(stty size 2>&1)" = "30 100" ]; do sleep 0.05; done; echo sized';
+    const terminal = { tty: true, size: { rows: 30, columns: 100 } };
+    expect((await run(access, sized, terminal)).stdout).toBe("sized\r\n");
+    expect((await run(access, "exit 3", { stdout: false, stderr: false })).exitCode).toBe(3);
+    expect(await run(access, "", { argv: ["nosuch"] })).toMatchObject({
+      exitCode: expect.toBeOneOf([126, 127]) as number,
+    });
+    expect(await access.stat("/tmp/new")).toMatchObject({ name: "new", size: 6, mode: 0o644 });
+    expect(await contentsOfArchive(access.readArchive("/tmp/new"))).toEqual({ new: "copied" });
+    await expect(access.stat("/nosuch")).rejects.toMatchObject({ code: "not-found" });
+    const misplaced = access.writeArchive("/nosuch", archiveOf([]), AS_DOCKER_CP);
+    await expect(misplaced).rejects.toMatchObject({ code: "not-found" });
+  });
+
+  test("gives a container all that its spec asks for", async () => {
+    const memoryFolder = `/dev/shm/waggle-test-${randomUUID()}`;
+    const executor = await openExecutor(host, { memoryFolder });
+    const script = `
+      hostname; id -u; id -G; pwd; echo "$GREETING"; ulimit -n; cat /proc/sys/net/core/somaxconn
+      cat /run/secrets/password /app.conf; stat -c '%a %u' /run/secrets/password
+      touch /file 2>/dev/null || echo read-only; touch /scratch/file && echo scratch
+      grep -c 192.0.2.1 /etc/hosts; cat /proc/1/comm; grep CapBnd /proc/self/status; ls -d /data`;
+    const secret = { uid: "1000", gid: "0", mode: 0o400 };
+    const container = {
+      ...shell(script),
+      hostname: "{{.Service.Name}}-{{.Task.Slot}}",
+      env: ["GREETING=hello {{.Node.Hostname}}"],
+      user: "app",
+      groups: ["50"],
+      dir: "/tmp",
+      init: true,
+      readOnly: true,
+      hosts: ["192.0.2.1 db"],
+      sysctls: { "net.core.somaxconn": "777" },
+      ulimits: [{ name: "nofile", soft: 1234, hard: 2345 }],
+      capabilityDrop: ["ALL"],
+      privileges: { noNewPrivileges: true },
+      mounts: [
+        { type: "tmpfs", source: "", target: "/scratch", readOnly: false, tmpfs: { mode: 0o1777 } },
+        { type: "volume", source: "", target: "/data", readOnly: false },
+      ],
+      secrets: [{ id: id("s"), name: "s", file: { name: "password", ...secret } }],
+      configs: [
+        { id: id("c"), name: "c", file: { name: "app.conf", uid: "0", gid: "0", mode: 0o444 } },
+      ],
+    } as const;
+    const context = contentsOf({
+      [id("s")]: { data: "hidden\n" },
+      [id("c")]: { data: "for {{.Service.Name}}\n", templating: "golang" },
+    });
+    const spec = {
+      ...defaultTaskSpec(container),
+      limits: { nanoCpus: 5e8, memoryBytes: 64 << 20, pids: 50 },
+    };
+    const task = await startTask(executor, { container, task: { spec }, context });
+    expect(await task.wait(step)).toEqual({ exitCode: 0 });
+    await expect(stat(memoryFolder)).rejects.toThrow("ENOENT");
+    expect(await logTexts(task)).toEqual(
+      [
+        ...[
+          "web-3",
+          "1000",
+          "1000 50",
+          "/tmp",
+          "hello",
+          "1234",
+          "777",
+          "hidden",
+          "for web",
+          "400 1000",
+        ],
+        ...["read-only", "scratch", "1", "docker-init", "CapBnd:\t0000000000000000", "/data"],
+      ].map((line) => expect.stringContaining(line) as string),
+    );
+    await task.remove();
+    expect(await host.docker(["ps", "-aq"])).toBe("");
+    expect(await host.docker(["volume", "ls", "-q"])).toBe("");
+    expect(await executor.heldTaskIds!()).toEqual([]);
+  });
+
+  test("a health check decides when a task runs, and ends it", async () => {
+    const executor = await openExecutor(host);
+    const script = "trap 'exit 0' TERM; touch /tmp/ok; sleep 100 & wait";
+    const healthCheck = {
+      ...{ timeoutMs: 0, startPeriodMs: 0, startIntervalMs: 0, intervalMs: 100, retries: 5 },
+      test: ["CMD-SHELL", "test -e /tmp/ok || { echo not yet; exit 1; }"],
+    };
+    const task = await startTask(executor, { container: { ...shell(script), healthCheck } });
+    const name = `web.3.${(await executor.heldTaskIds!())[0]!}`;
+    expect(await host.docker(["exec", name, "ls", "/tmp"])).toBe("ok\n");
+    const waiting = expect(task.wait(step)).rejects.toThrow("unhealthy container: not yet");
+    await host.docker(["exec", name, "rm", "/tmp/ok"]);
+    await waiting;
+    expect(task.status()).toMatchObject({ exitCode: 0 });
+  });
+
+  test("a task that takes more memory than it may says so", async () => {
+    const executor = await openExecutor(host);
+    // The Engine can miss a lack of memory right after a container's start, or right before its end.
+    const container = shell(
+      "trap 'tail /dev/zero' USR1; trap 'exit 137' TERM; echo up; sleep 100 & wait; wait",
+    );
+    const limits = { nanoCpus: 0, memoryBytes: 16 << 20 };
+    const spec = { ...defaultTaskSpec(container), limits };
+    const task = await startTask(executor, { container, task: { spec } });
+    await untilLine(task, "up");
+    const { containerId, pid } = task.status()!;
+    process.kill(pid, "SIGUSR1");
+    const events = ["events", "--since=1", "--until=0s", `--filter=container=${containerId}`];
+    await expect.poll(() => host.docker(events)).toContain("container oom");
+    process.kill(pid, "SIGTERM");
+    expect(await task.wait(step)).toEqual({
+      exitCode: 137,
+      reason: "out of memory (limit 16 MiB)",
+    });
+  });
+
+  test("what cannot be started says why", async () => {
+    const executor = await openExecutor(host);
+    const start = async (container: Partial<ContainerSpec>): Promise<unknown> =>
+      startTask(executor, { container: { image, ...container } }).catch((error: unknown) => error);
+    expect(await start({ command: ["nosuch"] })).toMatchObject({
+      code: "start-failed",
+      message: expect.stringContaining('"nosuch": executable file not found in $PATH') as string,
+    });
+    const mount = { type: "bind", source: "/no/such", target: "/x", readOnly: true } as const;
+    expect(await start({ mounts: [mount] })).toMatchObject({
+      code: "start-failed",
+      message: expect.stringContaining("bind source path does not exist: /no/such") as string,
+    });
+  });
+
+  test("a killed Engine interrupts neither a task nor who follows its log", async () => {
+    const executor = await openExecutor(host);
+    // It is silent during the kill, because a killed Engine loses the line that it has just read.
+    const script = `trap 'echo 3; echo 4' USR1; trap 'echo bye; exit 5' TERM
+      echo 1; echo 2; sleep 100 & wait; wait`;
+    const task = await startTask(executor, { container: shell(script) });
+    const texts: string[] = [];
+    const options = { stdout: true, stderr: true, follow: true, signal: never };
+    const followed = (async (): Promise<void> => {
+      for await (const { text } of task.logs(options)) texts.push(Buffer.from(text).toString());
+    })();
+    await expect.poll(() => texts).toEqual(["1", "2"]);
+    const { pid } = task.status()!;
+    const waiting = task.wait(step);
+    await host.killEngine();
+    await expect.poll(() => executor.describe!()).toBeUndefined();
+    process.kill(pid, "SIGUSR1");
+    await host.startEngine();
+    await expect.poll(() => texts).toContain("4");
+    process.kill(pid, "SIGTERM");
+    expect(await waiting).toEqual({ exitCode: 5 });
+    await followed;
+    expect(texts).toEqual(["1", "2", "3", "4", "bye"]);
+  });
+
+  test("a volume is made as the spec says, and outlives its task", async () => {
+    const executor = await openExecutor(host);
+    const driver = { name: "local", options: { type: "tmpfs", device: "tmpfs", o: "size=1m" } };
+    const mount = { type: "volume", source: "kept", target: "/kept", readOnly: false } as const;
+    const mounts = [{ ...mount, volume: { driver, labels: { of: "{{.Service.Name}}" } } }];
+    const task = await startTask(executor, { container: { ...shell("df /kept"), mounts } });
+    await task.wait(step);
+    expect((await logTexts(task)).at(-1)).toMatch(/^stdout tmpfs +1024 /);
+    await task.remove();
+    const format = "{{.Options.type}} {{.Labels.of}}";
+    expect(await host.docker(["volume", "inspect", "-f", format, "kept"])).toBe("tmpfs web\n");
+    await host.docker(["volume", "rm", "kept"]);
+  });
+
+  test("an agent goes on with the containers of the one before", async () => {
+    const options = { executors: [await openExecutor(host)] };
+    const first = await setup(options);
+    const container = shell("trap 'exit 4' TERM; echo up; sleep 100 & wait");
+    const taskId = id("adopted");
+    (await first.session(0)).accept([testTask({ id: taskId }, container)]);
+    await untilState(first.agent, taskId, "running");
+    const { containerId, pid } = first.agent.taskStatuses()[0]!.status.container!;
+    // Before the trap is set, the signal would be lost.
+    await expect.poll(() => host.docker(["logs", containerId])).toBe("up\n");
+    await first.agent.stop({ tasks: "leave-running" });
+    const second = await setup({ ...options, directory: first.directory });
+    process.kill(pid, "SIGTERM");
+    await untilState(second.agent, taskId, "failed");
+    const { container: status, error } = second.agent.taskStatuses()[0]!.status;
+    expect(status).toMatchObject({ containerId, exitCode: 4 });
+    expect(error).toBe("task: non-zero exit (4)");
+    (await second.session(0)).accept();
+    await expect.poll(() => host.docker(["ps", "-aq"])).toBe("");
+  });
+
+  test("a task takes part in several networks, which go with it", async () => {
+    const bridge = async (name: string): Promise<string> => {
+      await host.run(["ip", "link", "add", name, "type", "bridge"]);
+      await host.run(["ip", "link", "set", name, "up"]);
+      return name;
+    };
+    const network = (networkId: string, third: number): Omit<TaskNetwork, "bridge"> => ({
+      networkId: id(networkId),
+      subnet: `10.20.${third}.0/24`,
+      gateway: `10.20.${third}.251`,
+      engineRange: `10.20.${third}.240/29`,
+      mtu: 1400,
+      internal: networkId === "inner",
+      address: `10.20.${third}.11`,
+      dnsServers: [`10.20.${third}.251`],
+    });
+    const networks = networksOf(
+      { ...network("inner", 1), bridge: await bridge("wgl-1") },
+      { ...network("outer", 2), bridge: await bridge("wgl-2") },
+    );
+    const executor = await openExecutor(host, { networks });
+    const container = shell("ip -o addr; ip link; ip route");
+    const addresses = [{ networkId: id("inner"), address: "10.20.1.11" }];
+    const task = await startTask(executor, { container, task: { addresses } });
+    expect(await task.wait(step)).toEqual({ exitCode: 0 });
+    const output = (await logTexts(task)).join("\n");
+    for (const part of [
+      ...["10.20.1.11/24", "10.20.2.11/24", "02:42:0a:14:01:0b", "02:42:0a:14:02:0b"],
+      ...["mtu 1400", "default via 10.20.2.251"],
+    ]) {
+      expect(output).toContain(part);
+    }
+    const names = async (): Promise<string> =>
+      host.docker(["network", "ls", "--format", "{{.Name}}"]);
+    expect(await names()).toContain(`waggle-${id("inner")}`);
+    await task.remove();
+    expect(await names()).not.toContain("waggle");
+    await host.run(["ip", "link", "show", "wgl-1"]);
+  });
+
+  test("an image comes from a private registry with the credentials of its service", async () => {
+    const credentials = { username: "ada", password: "secret" };
+    await using registry = await startRegistry(host, credentials);
+    const reference = `${registry.address}/team/web:1`;
+    await host.docker(["tag", image, reference]);
+    await host.docker(["login", "-u", "ada", "--password-stdin", registry.address], {
+      input: "secret",
+    });
+    await host.docker(["push", reference]);
+    await host.docker(["rmi", reference]);
+    const auth = (password: string): string =>
+      Buffer.from(JSON.stringify({ ...credentials, password })).toString("base64");
+    const executor = await openExecutor(host);
+    const open = (registryAuth: string): Promise<Controller> =>
+      openTask(executor, {
+        container: { ...shell("echo pulled"), image: reference, registryAuth },
+      });
+    await expect((await open(auth("wrong"))).prepare(step)).rejects.toMatchObject({
+      code: "image-unavailable",
+      message: expect.stringMatching(/^pulling .* failed: .*(unauthorized|basic auth)/) as string,
+    });
+    const task = await open(auth("secret"));
+    await task.prepare(step);
+    await task.start(step);
+    await task.wait(step);
+    expect(await logTexts(task)).toEqual(["stdout pulled"]);
+  });
+});
+
+test.skipIf(areEnginesMissing({ engines: true }))(
+  "without live-restore, tasks end with their Engine, and fail whatever their exit code",
+  async () => {
+    await using hosts = await createHosts({ count: 1, engines: true });
+    const host = hosts.get("h1");
+    const image = await loadTestImage(host);
+    const executor = await openExecutor(host);
+    const command = ["sh", "-c", "trap 'exit 0' TERM; sleep 100 & wait"];
+    const task = await startTask(executor, { container: { image, command } });
+    const waiting = expect(task.wait(step)).rejects.toMatchObject({ code: "interrupted" });
+    await host.stopEngine();
+    await waiting;
+  },
+);
