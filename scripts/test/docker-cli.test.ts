@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -6,10 +5,9 @@ import { parsePage, renderPage } from "../docker-cli/page.ts";
 import { optionsIn, readCommands, subcommandsIn } from "../docker-cli/read-help.ts";
 
 const page = join(resolve(import.meta.dirname, "..", ".."), "docs", "DOCKER-CLI.md");
-const hasDocker = spawnSync("docker", ["--version"]).status === 0;
 
 describe("docs/DOCKER-CLI.md", () => {
-  test.runIf(hasDocker)("lists every command and option of the installed command line", () => {
+  test("lists every command and option of the installed command line", { tags: ["docker"] }, () => {
     const listed = parsePage(readFileSync(page, "utf8"));
     const missing = [...readCommands("docker")].flatMap(([command, options]) =>
       [command, ...options.map((option) => `${command} ${option}`)].filter(

@@ -1,17 +1,11 @@
-import { execFile, spawnSync } from "node:child_process";
+// @module-tag docker
+import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { BEE, QUEEN } from "./support/swarm.ts";
 import { type Engine, line, linesOf, openEngine } from "./support/engine.ts";
-
-const hasDocker = spawnSync("docker", ["--version"]).status === 0;
-if (!hasDocker) {
-  process.stderr.write(
-    "docker is not in PATH, so its command line is not tried: apt-get install docker.io\n",
-  );
-}
 
 let engine: Engine;
 
@@ -30,7 +24,7 @@ interface Outcome {
 
 const versions = ["newest", "1.41"] as const;
 
-describe.runIf(hasDocker).each(versions)("the docker command line, API %s", (api) => {
+describe.each(versions)("the docker command line, API %s", (api) => {
   const run = async (...args: readonly string[]): Promise<Outcome> => {
     // Nothing of the user's own settings.
     const env = {

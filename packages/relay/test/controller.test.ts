@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -131,17 +131,14 @@ test("each process serves the ports, and follows changes", async () => {
   await expect(exchange(port)).rejects.toThrow(/ECONNREFUSED/);
 });
 
-test.runIf(spawnSync("ss", ["-V"]).status === 0)(
-  "a further process keeps the backlog",
-  async () => {
-    const backlogOf = (port: number): string | undefined =>
-      execFileSync("ss", ["-Hltn", `src ${HOST}:${port}`], { encoding: "utf8" }).split(/ +/)[2];
-    const [one, two] = [await echoRelay(), await echoRelay({ processesMin: 2, processesMax: 2 })];
-    await expect.poll(async () => (await two.relay.stats()).processes).toBe(2);
-    expect(Number(backlogOf(one.port))).toBeGreaterThan(0);
-    expect(backlogOf(two.port)).toBe(backlogOf(one.port));
-  },
-);
+test("a further process keeps the backlog", { tags: ["ss"] }, async () => {
+  const backlogOf = (port: number): string | undefined =>
+    execFileSync("ss", ["-Hltn", `src ${HOST}:${port}`], { encoding: "utf8" }).split(/ +/)[2];
+  const [one, two] = [await echoRelay(), await echoRelay({ processesMin: 2, processesMax: 2 })];
+  await expect.poll(async () => (await two.relay.stats()).processes).toBe(2);
+  expect(Number(backlogOf(one.port))).toBeGreaterThan(0);
+  expect(backlogOf(two.port)).toBe(backlogOf(one.port));
+});
 
 test("a taken port is reported once, and opened when it is free", async () => {
   const other = await serve(() => undefined);

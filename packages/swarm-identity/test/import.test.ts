@@ -1,3 +1,4 @@
+// @module-tag openssl
 import { expect, test } from "vitest";
 import { createAuthority, crossSignAuthority, importAuthority } from "../src/authority.ts";
 import { createCertificateRequest } from "../src/certificate-request.ts";

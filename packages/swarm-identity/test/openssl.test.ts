@@ -1,3 +1,4 @@
+// @module-tag openssl
 import { expect, test } from "vitest";
 import { authorityFingerprint, createAuthority, crossSignAuthority } from "../src/authority.ts";
 import { createCertificateRequest, readCertificateRequest } from "../src/certificate-request.ts";

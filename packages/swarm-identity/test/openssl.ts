@@ -1,10 +1,8 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeEach } from "vitest";
-
-const isInstalled = spawnSync("openssl", ["version"]).status === 0;
+import { afterAll } from "vitest";
 
 export interface OpenSsl {
   /** Runs `openssl` in the folder and returns its output. */
@@ -13,11 +11,10 @@ export interface OpenSsl {
   write(name: string, text: string): string;
 }
 
-/** Gives the tests of a file the program `openssl` and a folder. Skips them on machines without the program. */
+/** Gives the tests of a file the program `openssl` and a folder. */
 export function useOpenSsl(): OpenSsl {
   const cwd = mkdtempSync(join(tmpdir(), "waggle-openssl-"));
   afterAll(() => rmSync(cwd, { recursive: true }));
-  beforeEach(({ skip }) => skip(!isInstalled, "the program openssl is not installed"));
   return {
     run: (...args) =>
       execFileSync("openssl", args, { cwd, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] }),

@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { missingForHosts } from "../../../packages/test-hosts/src/index.ts";
 
 const run = promisify(execFile);
 const script = resolve(import.meta.dirname, "../../hosts.ts");
 
-test.skipIf(missingForHosts({ engines: true }) !== undefined)(
+test(
   "hosts continue to run after the command, until they are removed",
+  { tags: ["engines"] },
   async () => {
     // Uses its own folder, so that hosts of the user who runs this test stay.
     const TMPDIR = await mkdtemp(join(tmpdir(), "w"));

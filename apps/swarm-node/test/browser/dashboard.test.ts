@@ -1,3 +1,4 @@
+// @module-tag chromium
 // The tests share one swarm and one page. The last ones kill nodes.
 import { once } from "node:events";
 import { existsSync } from "node:fs";

@@ -19,16 +19,6 @@ export interface DockerOptions {
   readonly apiVersion?: string;
 }
 
-export async function assertDockerCli(): Promise<void> {
-  try {
-    await startCommand("docker", ["--version"]).result;
-  } catch (cause) {
-    throw new Error("these tests drive the docker command line: apt-get install docker.io", {
-      cause,
-    });
-  }
-}
-
 export function createDocker({
   directory,
   socketPath,

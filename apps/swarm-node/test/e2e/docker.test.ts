@@ -1,8 +1,9 @@
+// @module-tag docker
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import type { ApiTask } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
-import { assertDockerCli, createDocker, type Docker, lines } from "./docker-cli.ts";
+import { createDocker, type Docker, lines } from "./docker-cli.ts";
 import { SLEEPER, startSwarm, type TestSwarm } from "./harness.ts";
 import { waitUntil } from "./wait-until.ts";
 
@@ -22,7 +23,6 @@ let swarm: TestSwarm;
 let manager: LocalNode;
 
 beforeAll(async () => {
-  await assertDockerCli();
   swarm = await startSwarm({ managers: 1, workers: 1 });
   manager = swarm.managers[0]!;
 });

@@ -17,7 +17,7 @@ import {
 import { newSpec, type ServiceFlags } from "../../src/cli/commands/service-spec.ts";
 import type { EngineClient } from "../../src/cli/engine-client.ts";
 import { createLocalNode, formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
-import { createNetworkLab, type NetworkLab } from "./network-lab.ts";
+import { createNetworkLab, labHost, type NetworkLab } from "./network-lab.ts";
 import { waitUntil } from "./wait-until.ts";
 
 /** A real swarm for one test file, with its own processes, sockets and disks. `stop` removes everything. */
@@ -113,7 +113,7 @@ class ProcessSwarm implements TestSwarm {
           logLevel: options.logLevel ?? "debug",
           launcher: options.launcher ?? [],
           listenAddress: LISTEN_ADDRESS,
-          ...lab?.host(index++),
+          ...(lab && labHost(index++)),
         }),
       );
     this.managers = make("manager", options.managers);

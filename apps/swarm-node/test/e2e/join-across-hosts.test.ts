@@ -1,13 +1,10 @@
-import { createHosts, type Host, type Hosts, missingForHosts } from "@waggle/test-hosts";
+import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { infoSchema, nothing, swarmSchema } from "../../src/cli/api-types.ts";
 import { createLocalNode, type LocalNode } from "../../src/demo/local-swarm.ts";
 
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: joining across hosts: ${missing}`);
-
-describe.skipIf(missing !== undefined)("joining across hosts", () => {
+describe("joining across hosts", { tags: ["hosts"] }, () => {
   let hosts: Hosts;
   let manager: LocalNode;
   let token: string;

@@ -24,27 +24,31 @@ beforeAll(async () => {
 
 afterAll(() => swarm.stop());
 
-test("promtool accepts the metrics of a manager, a worker and a node without a swarm", async () => {
-  const [ofManager, ofWorker] = await Promise.all([scrape(manager), scrape(worker)]);
-  for (const text of [ofManager, ofWorker, withoutSwarm])
-    await promtool(["check", "metrics"], text);
-  expect(withoutSwarm).toContain('role="none"');
-  expect(ofManager.split("\n")).toEqual(
-    expect.arrayContaining([
-      "waggle_raft_is_leader 1",
-      "waggle_dispatcher_sessions 2",
-      'waggle_store_objects{kind="node"} 2',
-      'waggle_service_tasks{service="web",state="running"} 2',
-      'waggle_service_replicas_desired{service="web"} 2',
-      'waggle_service_replicas_running{service="web"} 2',
-    ]),
-  );
-  expect(ofWorker.split("\n")).toEqual(
-    expect.arrayContaining(["waggle_agent_connected 1", 'waggle_agent_tasks{state="running"} 1']),
-  );
-  expect(ofManager).toMatch(/waggle_planner_changes_total\{planner="scheduler"\} [1-9]/);
-  expect(ofWorker).not.toContain("waggle_raft");
-});
+test(
+  "promtool accepts the metrics of a manager, a worker and a node without a swarm",
+  { tags: ["promtool"] },
+  async () => {
+    const [ofManager, ofWorker] = await Promise.all([scrape(manager), scrape(worker)]);
+    for (const text of [ofManager, ofWorker, withoutSwarm])
+      await promtool(["check", "metrics"], text);
+    expect(withoutSwarm).toContain('role="none"');
+    expect(ofManager.split("\n")).toEqual(
+      expect.arrayContaining([
+        "waggle_raft_is_leader 1",
+        "waggle_dispatcher_sessions 2",
+        'waggle_store_objects{kind="node"} 2',
+        'waggle_service_tasks{service="web",state="running"} 2',
+        'waggle_service_replicas_desired{service="web"} 2',
+        'waggle_service_replicas_running{service="web"} 2',
+      ]),
+    );
+    expect(ofWorker.split("\n")).toEqual(
+      expect.arrayContaining(["waggle_agent_connected 1", 'waggle_agent_tasks{state="running"} 1']),
+    );
+    expect(ofManager).toMatch(/waggle_planner_changes_total\{planner="scheduler"\} [1-9]/);
+    expect(ofWorker).not.toContain("waggle_raft");
+  },
+);
 
 test.each([
   "examples/monitoring/alerts.yml",
@@ -60,7 +64,7 @@ test.each([
   expect(used.filter((name) => !known.includes(name.replace(/_bucket$/, "")))).toEqual([]);
 });
 
-test("the alert rules pass their tests", async () => {
+test("the alert rules pass their tests", { tags: ["promtool"] }, async () => {
   await expect(
     promtool(["test", "rules", join(MONITORING, "alerts.test.yml")]),
   ).resolves.toBeUndefined();

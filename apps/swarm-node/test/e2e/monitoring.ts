@@ -20,10 +20,6 @@ export async function scrape(node: LocalNode): Promise<string> {
 
 /** @throws if promtool finds a problem. */
 export async function promtool(args: readonly string[], input?: string): Promise<void> {
-  const { code, stdout, stderr } = await startCommand("promtool", args, { input }).result.catch(
-    (cause: unknown) => {
-      throw new Error("cannot run promtool: apt-get install prometheus", { cause });
-    },
-  );
+  const { code, stdout, stderr } = await startCommand("promtool", args, { input }).result;
   if (code !== 0) throw new Error(`promtool ${args.join(" ")}: ${stdout}${stderr}`);
 }

@@ -1,27 +1,30 @@
 import { execFileSync } from "node:child_process";
-import { userInfo } from "node:os";
 
 /**
  * Creates a network namespace for each node on one bridge. So a node can be disconnected and reconnected like a cable.
- * Needs root and `ip` (Debian: apt-get install iproute2).
+ * Needs the tag `hosts`.
  */
 export interface NetworkLab {
-  /** The command that starts the n-th node's process, and its listen address. */
-  host(index: number): { readonly launcher: readonly string[]; readonly listenAddress: string };
   cut(index: number): void;
   heal(index: number): void;
   remove(): void;
 }
 
 const PORT = 2377;
+const tag = `lab${process.pid}`;
+const subnet = `10.${200 + (process.pid % 50)}.${Math.floor(process.pid / 50) % 250}`;
+const namespace = (index: number): string => `${tag}n${index}`;
+const cable = (index: number): string => `${tag}v${index}`;
+
+/** The command that starts the n-th node's process in the lab, and its listen address. */
+export function labHost(index: number): { launcher: readonly string[]; listenAddress: string } {
+  return {
+    launcher: ["nsenter", `--net=/run/netns/${namespace(index)}`],
+    listenAddress: `${subnet}.${index + 1}:${PORT}`,
+  };
+}
 
 export function createNetworkLab(hosts: number): NetworkLab {
-  if (userInfo().uid !== 0)
-    throw new Error("the network lab needs root: run the e2e tests as root");
-  const tag = `lab${process.pid}`;
-  const subnet = `10.${200 + (process.pid % 50)}.${Math.floor(process.pid / 50) % 250}`;
-  const namespace = (index: number): string => `${tag}n${index}`;
-  const cable = (index: number): string => `${tag}v${index}`;
   const made: (() => void)[] = [];
   const remove = (): void => {
     for (const undo of made.reverse()) undo();
@@ -50,10 +53,6 @@ export function createNetworkLab(hosts: number): NetworkLab {
     throw error;
   }
   return {
-    host: (index) => ({
-      launcher: ["nsenter", `--net=/run/netns/${namespace(index)}`],
-      listenAddress: `${subnet}.${index + 1}:${PORT}`,
-    }),
     cut: (index) => ip("link", "set", cable(index), "down"),
     heal: (index) => ip("link", "set", cable(index), "up"),
     remove,
@@ -61,11 +60,5 @@ export function createNetworkLab(hosts: number): NetworkLab {
 }
 
 function ip(...args: string[]): void {
-  try {
-    execFileSync("ip", args, { stdio: ["ignore", "ignore", "pipe"] });
-  } catch (cause) {
-    throw new Error(`ip ${args.join(" ")} failed; if \`ip\` is missing: apt-get install iproute2`, {
-      cause,
-    });
-  }
+  execFileSync("ip", args, { stdio: ["ignore", "ignore", "pipe"] });
 }

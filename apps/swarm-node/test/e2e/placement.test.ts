@@ -1,7 +1,8 @@
+// @module-tag docker
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { nothing } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
-import { assertDockerCli, createDocker, type Docker, lines } from "./docker-cli.ts";
+import { createDocker, type Docker, lines } from "./docker-cli.ts";
 import { startSwarm, type TestSwarm } from "./harness.ts";
 import { waitUntil } from "./wait-until.ts";
 
@@ -16,7 +17,6 @@ let node: LocalNode;
 let docker: Docker;
 
 beforeAll(async () => {
-  await assertDockerCli();
   swarm = await startSwarm({ managers: 0, workers: 0 });
   node = await swarm.startNode("gpu-node", ...MACHINE);
   docker = createDocker({ directory: swarm.directory, socketPath: node.socketPath });

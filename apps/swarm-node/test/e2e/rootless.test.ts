@@ -2,15 +2,13 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { createHosts, type Host, type Hosts, missingForHosts } from "@waggle/test-hosts";
+import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
 import { createDocker, type Docker } from "./docker-cli.ts";
 import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "./rootless.ts";
 
-const programs = { curl: "curl", docker: "docker-cli", setpriv: "util-linux" };
-const missing = missingForHosts({ engines: false, programs });
-if (missing !== undefined) console.warn(`left out: nodes without root: ${missing}`);
+const tags = ["hosts", "curl", "docker", "setpriv"];
 
 const ADDRESSES = ["127.0.0.1", "127.0.0.2"];
 const EXAMPLE = resolve(import.meta.dirname, "../../../../examples/counter");
@@ -19,7 +17,7 @@ const EXAMPLE = resolve(import.meta.dirname, "../../../../examples/counter");
 const FIRST_LINE_SERVER = `require("node:net").createServer((socket) => socket.on("error", () => {}).once("data",
   (data) => socket.end("HTTP/1.0 200 OK\\r\\n\\r\\n" + String(data).split("\\r")[0]))).listen(process.env.PORT)`;
 
-describe.skipIf(missing !== undefined)("two nodes without root on one machine", () => {
+describe("two nodes without root on one machine", { tags }, () => {
   let set: Hosts | undefined;
   let host: Host;
   let nodes: readonly LocalNode[] = [];

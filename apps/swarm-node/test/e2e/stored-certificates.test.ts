@@ -1,3 +1,4 @@
+// @module-tag hosts
 import { expect, onTestFinished, test } from "vitest";
 import { nodeSchema, nothing } from "../../src/cli/api-types.ts";
 import { openStoredSwarm } from "./open-stored-swarm.ts";

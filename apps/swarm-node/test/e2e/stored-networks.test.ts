@@ -1,3 +1,4 @@
+// @module-tag hosts
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
 import { openStoredSwarm, type StoredSwarm } from "./open-stored-swarm.ts";

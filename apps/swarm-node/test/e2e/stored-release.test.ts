@@ -1,3 +1,4 @@
+// @module-tag hosts
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
 import { nodeSchema, serviceSchema, taskSchema } from "../../src/cli/api-types.ts";

@@ -1,22 +1,14 @@
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
-import {
-  createHosts,
-  type Host,
-  type Hosts,
-  loadTestImage,
-  missingForHosts,
-} from "@waggle/test-hosts";
+import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { createDocker, type Docker } from "../e2e/docker-cli.ts";
 import { waitUntil } from "../e2e/wait-until.ts";
 import { createPlainProject, type PlainProject } from "./plain-project.ts";
 
-const APP = resolve(import.meta.dirname, "..", "..");
-const PROGRAMS = { nft: "nftables", conntrack: "conntrack", curl: "curl" };
+const tags = ["engines", "nft", "conntrack", "curl"];
 
-const missing = missingForHosts({ engines: true, programs: PROGRAMS });
-if (missing !== undefined) console.warn(`left out: the node in a container: ${missing}`);
+const APP = resolve(import.meta.dirname, "..", "..");
 
 /** Builds `node:test`, which replaces `node:24-slim`, because test hosts cannot reach a registry. */
 async function makeBaseImage(host: Host, context: string): Promise<void> {
@@ -30,7 +22,7 @@ async function makeBaseImage(host: Host, context: string): Promise<void> {
   await host.docker(["build", "--tag", "node:test", context]);
 }
 
-describe.skipIf(missing !== undefined)("the node in a container", () => {
+describe("the node in a container", { tags }, () => {
   let project: PlainProject;
   let hosts: Hosts;
   let host: Host;

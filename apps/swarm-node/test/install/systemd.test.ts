@@ -18,11 +18,7 @@ const GROUP = join(
   `waggle-test-${process.pid}`,
 );
 
-const isPossible =
-  process.getuid?.() === 0 && existsSync("/usr/lib/systemd/systemd") && existsSync("/sbin/ip");
-if (!isPossible) console.warn("left out: the node under systemd: needs root, systemd and iproute2");
-
-describe.skipIf(!isPossible)("the node under systemd", () => {
+describe("the node under systemd", { tags: ["hosts", "systemd"] }, () => {
   let project: PlainProject;
   let machine: ChildProcess;
   let systemd: string;

@@ -1,13 +1,10 @@
-import { createHosts, type Host, type Hosts, missingForHosts } from "@waggle/test-hosts";
+import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import type { RunningCommand } from "../e2e/run-command.ts";
 import { waitUntil } from "../e2e/wait-until.ts";
 import { createPlainProject, installApp, type PlainProject } from "./plain-project.ts";
 
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: the installed app on two hosts: ${missing}`);
-
-describe.skipIf(missing !== undefined)("the installed app on two hosts", () => {
+describe("the installed app on two hosts", { tags: ["hosts"] }, () => {
   let project: PlainProject;
   let hosts: Hosts;
 

@@ -1,3 +1,5 @@
+// @module-tag hosts
+// @module-tag docker
 import { mkdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag hosts
+// @module-tag docker
+// @module-tag openssl
+// @module-tag libfaketime
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { AUTHORITY_VALIDITY_MS, createAuthority } from "@waggle/swarm-identity";

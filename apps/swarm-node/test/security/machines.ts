@@ -1,10 +1,11 @@
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll } from "vitest";
+import { beforeAll } from "vitest";
 import { createLocalNode, type LocalNode } from "../../src/demo/local-swarm.ts";
 import { killLeftTasks } from "../e2e/harness.ts";
-import { createNetworkLab } from "../e2e/network-lab.ts";
+import { createNetworkLab, labHost } from "../e2e/network-lab.ts";
 import { type RunningCommand, startCommand } from "../e2e/run-command.ts";
 
 /** A node with default addresses in its own network namespace. */
@@ -17,21 +18,19 @@ export interface Machine extends LocalNode {
   setClock(offset: string): void;
 }
 
-/** Creates machines for the tests of one file. Own clocks need Debian's package libfaketime. */
+/** Creates machines for the tests of one file. Own clocks need the tag `libfaketime`. */
 export function createMachines<const Name extends string>(
   names: readonly Name[],
   { ownClocks = false } = {},
 ): Record<Name, Machine> & { readonly directory: string } {
-  const directory = mkdtempSync(join(tmpdir(), "waggle-security-"));
-  const lab = createNetworkLab(names.length);
+  const directory = join(tmpdir(), `waggle-security-${randomUUID().slice(0, 8)}`);
   const machines = names.map((name, index): Machine => {
-    const { launcher, listenAddress: address } = lab.host(index);
+    const { launcher, listenAddress: address } = labHost(index);
     const clock = join(directory, `${name}.clock`);
     const setClock = (offset: string): void => {
       writeFileSync(`${clock}.new`, offset);
       renameSync(`${clock}.new`, clock);
     };
-    setClock("+0");
     const faketime = [
       "env",
       "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1",
@@ -51,11 +50,16 @@ export function createMachines<const Name extends string>(
       startCommand(launcher[0]!, [...launcher.slice(1), ...words], { timeoutMs: 180_000 });
     return Object.assign(node, { address, run, setClock });
   });
-  afterAll(async () => {
-    await Promise.all(machines.map((machine) => machine.stop()));
-    killLeftTasks(directory);
-    lab.remove();
-    rmSync(directory, { recursive: true, force: true });
+  beforeAll(() => {
+    mkdirSync(directory, { mode: 0o700 });
+    const lab = createNetworkLab(names.length);
+    for (const machine of machines) machine.setClock("+0");
+    return async () => {
+      await Promise.all(machines.map((machine) => machine.stop()));
+      killLeftTasks(directory);
+      lab.remove();
+      rmSync(directory, { recursive: true, force: true });
+    };
   });
   const byName = Object.fromEntries(machines.map((machine) => [machine.name, machine]));
   return { ...(byName as Record<Name, Machine>), directory };

@@ -1,3 +1,7 @@
+// @module-tag hosts
+// @module-tag docker
+// @module-tag openssl
+// @module-tag tcpdump
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

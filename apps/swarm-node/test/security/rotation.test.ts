@@ -1,3 +1,6 @@
+// @module-tag hosts
+// @module-tag docker
+// @module-tag openssl
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readCertificate } from "@waggle/swarm-identity";

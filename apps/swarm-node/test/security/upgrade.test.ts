@@ -1,3 +1,5 @@
+// @module-tag hosts
+// @module-tag docker
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { swarmSchema } from "../../src/cli/api-types.ts";

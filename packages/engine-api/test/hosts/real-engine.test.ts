@@ -9,20 +9,14 @@ import {
   type Host,
   type Hosts,
   loadTestImage,
-  missingForHosts,
   startRegistry,
 } from "@waggle/test-hosts";
 import { createEventHistory } from "../../src/index.ts";
 import { type Engine, openEngine } from "../support/engine.ts";
 
-const missing = missingForHosts({ engines: true });
-if (missing !== undefined) {
-  process.stderr.write(`left out: passing requests on to a real Docker Engine: ${missing}\n`);
-}
-
 const IMAGE = "waggle-test:1";
 
-describe.skipIf(missing !== undefined)("with a real Docker Engine", { timeout: 60_000 }, () => {
+describe("with a real Docker Engine", { tags: ["engines"], timeout: 60_000 }, () => {
   let hosts: Hosts;
   let host: Host;
   let engine: Engine;
@@ -170,24 +164,25 @@ describe.skipIf(missing !== undefined)("with a real Docker Engine", { timeout: 6
     ]);
   });
 
-  test("images are pinned by the digest that the registry has", async () => {
-    const needs = missingForHosts({ engines: true, registry: true });
-    if (needs !== undefined) {
-      process.stderr.write(`left out: pinning images: ${needs}\n`);
-      return;
-    }
-    await using registry = await startRegistry(host, { username: "me", password: "secret" });
-    const image = `${registry.address}/web:1`;
-    await docker(["login", "-u", "me", "--password-stdin", registry.address], { input: "secret" });
-    await docker(["tag", IMAGE, image]);
-    await docker(["push", "-q", image]);
-    await docker(["pull", "-q", image]);
-    await docker(["service", "create", "-d", "--name", "web", "--with-registry-auth", image]);
-    const [view] = await engine.swarm.control.listServices();
-    expect(view!.service.spec.task.container.image).toMatch(/\/web:1@sha256:[0-9a-f]{64}$/);
-    expect(view!.service.spec.task.placement.platforms).toMatchObject([{ os: "linux" }]);
-    await docker(["service", "rm", "web"]);
-  });
+  test(
+    "images are pinned by the digest that the registry has",
+    { tags: ["registry"] },
+    async () => {
+      await using registry = await startRegistry(host, { username: "me", password: "secret" });
+      const image = `${registry.address}/web:1`;
+      await docker(["login", "-u", "me", "--password-stdin", registry.address], {
+        input: "secret",
+      });
+      await docker(["tag", IMAGE, image]);
+      await docker(["push", "-q", image]);
+      await docker(["pull", "-q", image]);
+      await docker(["service", "create", "-d", "--name", "web", "--with-registry-auth", image]);
+      const [view] = await engine.swarm.control.listServices();
+      expect(view!.service.spec.task.container.image).toMatch(/\/web:1@sha256:[0-9a-f]{64}$/);
+      expect(view!.service.spec.task.placement.platforms).toMatchObject([{ os: "linux" }]);
+      await docker(["service", "rm", "web"]);
+    },
+  );
 
   test("events of the engine", async () => {
     const since = String(Math.floor(Date.now() / 1_000));

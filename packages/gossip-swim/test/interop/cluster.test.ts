@@ -1,3 +1,4 @@
+// @module-tag serf
 import { test } from "vitest";
 import { type Agent, sees } from "./agents.ts";
 import { startOurs } from "./our-agent.ts";

@@ -1,3 +1,4 @@
+// @module-tag serf
 import { expect, test } from "vitest";
 import { startPair } from "./pair.ts";
 import { insist } from "./serf-agent.ts";

@@ -1,3 +1,4 @@
+// @module-tag serf
 import { expect, test } from "vitest";
 import { newKey, sees } from "./agents.ts";
 import { startOurs } from "./our-agent.ts";

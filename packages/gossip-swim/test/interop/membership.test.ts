@@ -1,3 +1,4 @@
+// @module-tag serf
 import { describe, expect, test } from "vitest";
 import { newKey, sees } from "./agents.ts";
 import { startPair } from "./pair.ts";

@@ -1,3 +1,4 @@
+// @module-tag serf
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Agent } from "./agents.ts";
 import {

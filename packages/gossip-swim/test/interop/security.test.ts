@@ -1,3 +1,4 @@
+// @module-tag serf
 import { expect, test } from "vitest";
 import type { Address } from "../../src/address.ts";
 import { createKeyRing } from "../../src/security/key-ring.ts";

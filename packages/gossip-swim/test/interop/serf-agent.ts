@@ -1,4 +1,3 @@
-import { execFile, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, vi } from "vitest";
 import { HOST, openSockets } from "../node/open-sockets.ts";
@@ -22,8 +21,6 @@ export async function startSerf(
   { name, at, join, tags = {}, key }: AgentOptions,
   ...more: string[]
 ): Promise<SerfAgent> {
-  if (spawnSync("serf", ["version"]).status !== 0)
-    throw new Error("these tests need HashiCorp's agent: apt-get install serf");
   const address = await freeAddress(at);
   // Not on a shared host, where another test could take the port before the agent does.
   const rpc = await freeAddress(HOST);

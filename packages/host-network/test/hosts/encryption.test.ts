@@ -1,4 +1,4 @@
-import { missingForHosts, startCapture } from "@waggle/test-hosts";
+import { startCapture } from "@waggle/test-hosts";
 import type { Capture } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { HostCapabilities, Member, NetworkState } from "../../src/index.ts";
@@ -6,13 +6,11 @@ import type { Lab } from "../support/lab.ts";
 import { createLab } from "../support/lab.ts";
 import type { RemoteProcess } from "../support/remote-calls.ts";
 
+const tags = ["hosts", "wg", "wireguard-go", "tcpdump"];
+
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-const programs = { wg: "wireguard-tools", "wireguard-go": "wireguard-go", tcpdump: "tcpdump" };
-const missing = missingForHosts({ engines: false, programs });
-if (missing !== undefined) console.warn(`left out: encrypted networks: ${missing}`);
-
-describe.skipIf(missing !== undefined)("a plain network 1 and an encrypted network 2", () => {
+describe("a plain network 1 and an encrypted network 2", { tags }, () => {
   let lab: Lab;
   let capture: Capture;
   /** On host 1, in both networks. */

@@ -1,16 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { createHosts, missingForHosts } from "@waggle/test-hosts";
+import { createHosts } from "@waggle/test-hosts";
 import { expect, test, vi } from "vitest";
 import { programArgv } from "../support/remote-calls.ts";
 
 // Processes on hosts of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: the example: ${missing}`);
-
-test.skipIf(missing !== undefined)("the example joins two hosts, and leaves nothing", async () => {
+test("the example joins two hosts, and leaves nothing", { tags: ["hosts"] }, async () => {
   const hosts = await createHosts({ count: 2, engines: false });
   try {
     const addresses = hosts.all.map(({ address }) => address);

@@ -1,4 +1,3 @@
-import { missingForHosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { Lab } from "../support/lab.ts";
 import { createLab } from "../support/lab.ts";
@@ -8,12 +7,9 @@ import { startWeb, webState } from "../support/web.ts";
 // Processes on hosts of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: lost members and hosts: ${missing}`);
-
 const vip = "10.20.1.5";
 
-describe.skipIf(missing !== undefined)("when members and hosts are lost", () => {
+describe("when members and hosts are lost", { tags: ["hosts"] }, () => {
   let lab: Lab;
   let tasks: RemoteProcess[];
   let client: RemoteProcess;

@@ -1,4 +1,3 @@
-import { missingForHosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { Lab } from "../support/lab.ts";
 import { createLab } from "../support/lab.ts";
@@ -8,10 +7,7 @@ import { startWeb } from "../support/web.ts";
 // Processes on hosts of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: hosts that forward packets: ${missing}`);
-
-describe.skipIf(missing !== undefined)("a host that forwards packets for its members", () => {
+describe("a host that forwards packets for its members", { tags: ["hosts"] }, () => {
   let lab: Lab;
   let tasks: RemoteProcess[];
   let neighbour: RemoteProcess;

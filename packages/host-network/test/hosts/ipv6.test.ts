@@ -1,4 +1,3 @@
-import { missingForHosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { NetworkService, NetworkState } from "../../src/index.ts";
 import type { Lab } from "../support/lab.ts";
@@ -7,9 +6,6 @@ import type { RemoteProcess } from "../support/remote-calls.ts";
 import { web, webState } from "../support/web.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
-
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: IPv6: ${missing}`);
 
 const idle: NetworkService = {
   id: "idle",
@@ -20,7 +16,7 @@ const idle: NetworkService = {
 /** The address of a host, between the hosts. */
 const addressOf = (host: number): string => `2001:db8::${host}`;
 
-describe.skipIf(missing !== undefined)("networks with IPv6, on hosts with IPv6 addresses", () => {
+describe("networks with IPv6, on hosts with IPv6 addresses", { tags: ["hosts"] }, () => {
   let lab: Lab;
   /** The tasks of `web` in network 1. */
   let tasks: RemoteProcess[];

@@ -1,4 +1,3 @@
-import { missingForHosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { Member, NetworkService } from "../../src/index.ts";
 import type { Lab } from "../support/lab.ts";
@@ -8,9 +7,6 @@ import { startWeb } from "../support/web.ts";
 
 // Processes on hosts of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
-
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: names and separate networks: ${missing}`);
 
 /** Without a virtual IP, in an internal network. */
 const db: NetworkService = {
@@ -27,7 +23,7 @@ function member(id: string, networkIds: readonly string[], more: Partial<Member>
   return { id, host: undefined, addresses, names: [id], ready: true, ...more };
 }
 
-describe.skipIf(missing !== undefined)("two networks, one of them internal", () => {
+describe("two networks, one of them internal", { tags: ["hosts"] }, () => {
   let lab: Lab;
   let tasks: RemoteProcess[];
   let outside: RemoteProcess;

@@ -1,4 +1,3 @@
-import { missingForHosts } from "@waggle/test-hosts";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { createLab } from "../support/lab.ts";
@@ -7,11 +6,9 @@ import { changes } from "../support/random-state.ts";
 // Processes on hosts of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: random changes of a real host: ${missing}`);
-
-test.skipIf(missing !== undefined)(
+test(
   "after random changes a host has what it should, and none failed on the way",
+  { tags: ["hosts"] },
   async () => {
     const lab = await createLab(1);
     try {

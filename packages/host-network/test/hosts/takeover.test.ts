@@ -1,4 +1,3 @@
-import { missingForHosts } from "@waggle/test-hosts";
 import type { Host } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { Lab } from "../support/lab.ts";
@@ -8,9 +7,6 @@ import { startWeb, webState } from "../support/web.ts";
 
 // Processes on hosts of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
-
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: taking over a host's networks: ${missing}`);
 
 /** All that programs can leave in the network of a host. */
 async function tracesOn(host: Host): Promise<string> {
@@ -28,7 +24,7 @@ async function tracesOn(host: Host): Promise<string> {
   return outputs.join("\n").replaceAll(/^#.*\n|\[\d+:\d+\]/gm, "");
 }
 
-describe.skipIf(missing !== undefined)("a host whose networks another process takes over", () => {
+describe("a host whose networks another process takes over", { tags: ["hosts"] }, () => {
   let lab: Lab;
   let before: string;
   let tasks: RemoteProcess[];

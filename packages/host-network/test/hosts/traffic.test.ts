@@ -1,4 +1,3 @@
-import { missingForHosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { NetworkService } from "../../src/index.ts";
 import type { Lab } from "../support/lab.ts";
@@ -9,9 +8,6 @@ import { startWeb } from "../support/web.ts";
 // Processes on hosts of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: traffic between hosts: ${missing}`);
-
 const idle: NetworkService = {
   id: "idle",
   addresses: [{ networkId: "1", virtualIp: "10.20.1.6", names: ["idle"] }],
@@ -21,7 +17,7 @@ const idle: NetworkService = {
   ],
 };
 
-describe.skipIf(missing !== undefined)("a service with a task on each of three hosts", () => {
+describe("a service with a task on each of three hosts", { tags: ["hosts"] }, () => {
   const numbers = [1, 2, 3];
   let lab: Lab;
   let tasks: RemoteProcess[];

@@ -1,14 +1,10 @@
-import { missingForHosts } from "@waggle/test-hosts";
 import { expect, test, vi } from "vitest";
 import { RemoteProcess, programArgv } from "../support/remote-calls.ts";
 
 // Processes in networks of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
 
-const missing = missingForHosts({ engines: false });
-if (missing !== undefined) console.warn(`left out: a name server out of reach: ${missing}`);
-
-test.skipIf(missing !== undefined)("a name server out of reach is passed over", async () => {
+test("a name server out of reach is passed over", { tags: ["hosts"] }, async () => {
   // In a new network even the loopback device is down, so the system refuses to connect, and nothing is sent.
   const argv = ["--net", ...programArgv("member-process.ts", "alone")];
   const alone = new RemoteProcess(["unshare", ...argv]);

@@ -11,7 +11,7 @@ import { AS_DOCKER_CP, archiveOf, contentsOfArchive, run } from "../support/acce
 import { setup, untilState } from "../support/agent.ts";
 import { contentsOf, networksOf } from "../support/docker.ts";
 import { logTexts, never, untilLine } from "../support/processes.ts";
-import { areEnginesMissing, openExecutor, openTask, startTask } from "../support/real-engine.ts";
+import { openExecutor, openTask, startTask } from "../support/real-engine.ts";
 import { id, testTask } from "../support/tasks.ts";
 
 const step = { signal: never };
@@ -19,7 +19,7 @@ const step = { signal: never };
 // Engines are slow on a machine that is busy.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
-describe.skipIf(areEnginesMissing({ engines: true, registry: true }))("a real Engine", () => {
+describe("a real Engine", { tags: ["registry"] }, () => {
   let hosts: Hosts;
   let host: Host;
   /** By its id, so that no registry is asked for it. */
@@ -312,8 +312,9 @@ describe.skipIf(areEnginesMissing({ engines: true, registry: true }))("a real En
   });
 });
 
-test.skipIf(areEnginesMissing({ engines: true }))(
+test(
   "without live-restore, tasks end with their Engine, and fail whatever their exit code",
+  { tags: ["engines"] },
   async () => {
     await using hosts = await createHosts({ count: 1, engines: true });
     const host = hosts.get("h1");

@@ -26,11 +26,6 @@ async function groupsAt(path: string): Promise<string> {
   return file;
 }
 
-const canLimit =
-  process.getuid?.() === 0 &&
-  (await findHierarchies({ ownGroups: "/proc/self/cgroup" })).length > 0;
-if (!canLimit) console.warn("tests of resource limits are left out: they need Linux and root");
-
 /** Starts a shell in groups of its own, which are deleted with the test. */
 async function start(script: string, limits: Partial<ResourceAmounts>): Promise<Controller> {
   const name = `waggle-test-${randomUUID()}`;
@@ -76,7 +71,7 @@ async function start(script: string, limits: Partial<ResourceAmounts>): Promise<
   return controller;
 }
 
-describe.skipIf(!canLimit)("the limits of a process", () => {
+describe("the limits of a process", { tags: ["hosts"] }, () => {
   test("a process that needs more memory is killed, and the reason is known", async () => {
     const controller = await start('echo begin; x=$(head -c 64000000 /dev/zero | tr "\\0" x)', {
       memoryBytes: 16 * 1024 * 1024,

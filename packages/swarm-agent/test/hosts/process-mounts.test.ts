@@ -3,15 +3,11 @@ import { mkdir, readFile, readdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Mount } from "@waggle/swarm-state";
-import { findFeatures } from "../../src/process/features.ts";
 import { AS_DOCKER_CP, archiveOf, contentsOfArchive, run } from "../support/access.ts";
 import { fileReference, withFiles } from "../support/files.ts";
 import { testFolder } from "../support/folder.ts";
 import { logTexts, never, runScript, startTask, testExecutor } from "../support/processes.ts";
 import { testTask } from "../support/tasks.ts";
-
-const mayMount = (await findFeatures(process.env["PATH"] ?? "")).includes("process-mounts");
-if (!mayMount) console.warn("tests of mounts of processes are left out: they need Linux and root");
 
 const files = withFiles({
   key: "hunter2\n",
@@ -23,7 +19,7 @@ function bind(source: string, target: string, more: Partial<Mount> = {}): Mount 
   return { type: "bind", source, target, readOnly: false, ...more };
 }
 
-describe.skipIf(!mayMount)("a process with a mount namespace", () => {
+describe("a process with a mount namespace", { tags: ["hosts", "mount"] }, () => {
   test("has its secrets and configs at their targets, in memory, with owner and mode", async () => {
     const output = await runScript(
       `cat /run/secrets/key "$WAGGLE_SECRETS_DIR/key" /waggle-test.conf /etc/waggle-test/a.conf

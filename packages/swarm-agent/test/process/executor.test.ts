@@ -133,29 +133,26 @@ test("without a log, the output is not kept, and reading it is refused", async (
   await controller.remove();
 });
 
-test.skipIf(process.getuid?.() !== 0)(
-  "a node that runs as root runs tasks as other users",
-  async () => {
-    const executor = await testExecutor({ defaultWorkingDirectory: "/" });
-    const controller = await startTask(executor, {
-      command: ["sh", "-c", 'echo "$(id -u) $(id -g) $(id -G) $HOME $USER"'],
-      user: "nobody",
-    });
-    expect(await controller.wait({ signal: never })).toEqual({ exitCode: 0 });
-    const [, , uid, gid, , home] = (await readFile("/etc/passwd", "utf8"))
-      .split("\n")
-      .find((line) => line.startsWith("nobody:"))!
-      .split(":");
-    expect(await logTexts(controller)).toEqual([`stdout ${uid} ${gid} ${gid} ${home} nobody`]);
-    await controller.remove();
-    const numbers = await startTask(executor, {
-      command: ["sh", "-c", "id -u; id -G"],
-      user: "12345:54321",
-    });
-    await numbers.wait({ signal: never });
-    expect(await logTexts(numbers)).toEqual(["stdout 12345", "stdout 54321"]);
-  },
-);
+test("a node that runs as root runs tasks as other users", { tags: ["root"] }, async () => {
+  const executor = await testExecutor({ defaultWorkingDirectory: "/" });
+  const controller = await startTask(executor, {
+    command: ["sh", "-c", 'echo "$(id -u) $(id -g) $(id -G) $HOME $USER"'],
+    user: "nobody",
+  });
+  expect(await controller.wait({ signal: never })).toEqual({ exitCode: 0 });
+  const [, , uid, gid, , home] = (await readFile("/etc/passwd", "utf8"))
+    .split("\n")
+    .find((line) => line.startsWith("nobody:"))!
+    .split(":");
+  expect(await logTexts(controller)).toEqual([`stdout ${uid} ${gid} ${gid} ${home} nobody`]);
+  await controller.remove();
+  const numbers = await startTask(executor, {
+    command: ["sh", "-c", "id -u; id -G"],
+    user: "12345:54321",
+  });
+  await numbers.wait({ signal: never });
+  expect(await logTexts(numbers)).toEqual(["stdout 12345", "stdout 54321"]);
+});
 
 test("a task with a health check runs when it is healthy, and is stopped when it is not", async () => {
   const folder = await testFolder();

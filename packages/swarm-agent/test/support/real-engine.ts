@@ -1,20 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { onTestFinished } from "vitest";
 import type { ContainerSpec, Task } from "@waggle/swarm-state";
-import { missingForHosts } from "@waggle/test-hosts";
-import type { Host, HostsNeeds } from "@waggle/test-hosts";
+import type { Host } from "@waggle/test-hosts";
 import { createDockerExecutor } from "../../src/docker/index.ts";
 import type { DockerExecutorOptions } from "../../src/docker/index.ts";
 import type { Controller, Executor, TaskContext } from "../../src/index.ts";
 import { never } from "./processes.ts";
 import { id, testTask } from "./tasks.ts";
-
-/** Whether this machine can run no Engines for tests. Says why, so that nobody takes the tests for passed. */
-export function areEnginesMissing(needs: HostsNeeds): boolean {
-  const missing = missingForHosts(needs);
-  if (missing !== undefined) console.warn(`tests of containers are left out: ${missing}`);
-  return missing !== undefined;
-}
 
 /** An executor for the Engine of a host, closed after the test. */
 export async function openExecutor(

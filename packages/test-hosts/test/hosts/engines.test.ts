@@ -1,16 +1,14 @@
+// @module-tag engines
 import { once } from "node:events";
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { createHosts, type Hosts, loadTestImage } from "../../src/index.ts";
-import { areLeftOut } from "./left-out.ts";
 import { startSleeper } from "./sleeper.ts";
 import { findTraces, tracesOf } from "./traces.ts";
 
-const isLeftOut = areLeftOut({ engines: true });
-
-describe.skipIf(isLeftOut)("hosts with Engines", () => {
+describe("hosts with Engines", () => {
   let hosts: Hosts;
   let imageId: string;
 
@@ -104,7 +102,7 @@ describe.skipIf(isLeftOut)("hosts with Engines", () => {
   });
 });
 
-test.skipIf(isLeftOut)("an Engine that does not start says why, and nothing is left", async () => {
+test("an Engine that does not start says why, and nothing is left", async () => {
   const folder = await mkdtemp(join(tmpdir(), "w"));
   vi.stubEnv("TMPDIR", folder);
   try {

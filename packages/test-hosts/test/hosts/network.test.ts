@@ -1,19 +1,17 @@
+// @module-tag hosts
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CommandError, createHosts, type Host, type Hosts } from "../../src/index.ts";
-import { areLeftOut } from "./left-out.ts";
 import { startSleeper } from "./sleeper.ts";
 import { findTraces, tracesOf } from "./traces.ts";
-
-const isLeftOut = areLeftOut({ engines: false });
 
 /** Fails when no answer comes in time. */
 function ping(from: Host, to: Host, seconds = 10): Promise<string> {
   return from.run(["busybox", "ping", "-c", "1", "-W", `${seconds}`, to.address]);
 }
 
-describe.skipIf(isLeftOut)("hosts without Engines", () => {
+describe("hosts without Engines", () => {
   let hosts: Hosts;
   let first: Host;
   let second: Host;
@@ -65,7 +63,7 @@ describe.skipIf(isLeftOut)("hosts without Engines", () => {
   });
 });
 
-describe.skipIf(isLeftOut)("close", () => {
+describe("close", () => {
   test("leaves nothing, and can be called again", async () => {
     const hosts = await createHosts({ count: 2, engines: false });
     const exited = once(await startSleeper(hosts.get("h1")), "exit");

@@ -1,10 +1,8 @@
+// @module-tag registry
 import { describe, expect, test } from "vitest";
 import { createHosts, loadTestImage, startRegistry } from "../../src/index.ts";
-import { areLeftOut } from "./left-out.ts";
 
-const isLeftOut = areLeftOut({ engines: true, registry: true });
-
-describe.skipIf(isLeftOut)("a registry", () => {
+describe("a registry", () => {
   test("gives its images to the Engines of all hosts, if they know the password", async () => {
     await using hosts = await createHosts({ count: 2, engines: true });
     const [first, second] = [hosts.get("h1"), hosts.get("h2")];

@@ -1,12 +1,12 @@
-import { loadTestImage, missingForHosts } from "@waggle/test-hosts";
+import { loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { lines } from "../docker-cli.ts";
 import { HostSwarm, type Machine } from "../host-swarm.ts";
 import { waitUntil } from "../wait-until.ts";
 
+const tags = ["engines", "curl", "nft"];
+
 const IMAGE = "waggle-test:1";
-const missing = missingForHosts({ engines: true, programs: { curl: "curl", nft: "nftables" } });
-if (missing !== undefined) console.warn(`left out: attachable networks: ${missing}`);
 
 /** Arguments for a container that answers HTTP requests with this text. */
 const server = (text: string): string[] => [
@@ -14,7 +14,7 @@ const server = (text: string): string[] => [
   `echo ${text} >/tmp/index.html; exec httpd -f -h /tmp`,
 ];
 
-describe.skipIf(missing !== undefined)("containers of `docker run` in the swarm's networks", () => {
+describe("containers of `docker run` in the swarm's networks", { tags }, () => {
   let swarm: HostSwarm;
   let manager: Machine;
   let worker: Machine;

@@ -1,6 +1,6 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { createHosts, type Host, type Hosts, missingForHosts } from "@waggle/test-hosts";
+import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { nothing, swarmSchema } from "../../../src/cli/api-types.ts";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
@@ -10,18 +10,9 @@ import { createDocker } from "../docker-cli.ts";
 import { createRootlessNode } from "../rootless.ts";
 import { type CommandResult, startCommand } from "../run-command.ts";
 
-const programs = {
-  docker: "docker-cli",
-  nft: "nftables",
-  conntrack: "conntrack",
-  setpriv: "util-linux",
-  wg: "wireguard-tools",
-  "wireguard-go": "wireguard-go",
-};
-const missing = missingForHosts({ engines: false, programs });
-if (missing !== undefined) console.warn(`left out: doctor network: ${missing}`);
+const tags = ["hosts", "docker", "nft", "conntrack", "setpriv", "wg", "wireguard-go"];
 
-describe.skipIf(missing !== undefined)("doctor network", () => {
+describe("doctor network", { tags }, () => {
   let hosts: Hosts;
   let nodes: LocalNode[] = [];
 

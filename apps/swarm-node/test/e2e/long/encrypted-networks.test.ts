@@ -1,6 +1,6 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { createHosts, missingForHosts, startCapture } from "@waggle/test-hosts";
+import { createHosts, startCapture } from "@waggle/test-hosts";
 import type { Capture, Host, Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
@@ -8,17 +8,9 @@ import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { waitUntil } from "../wait-until.ts";
 import { removeWireGuardSockets } from "../wireguard-sockets.ts";
 
+const tags = ["hosts", "curl", "docker", "nft", "tcpdump", "wg", "wireguard-go"];
+
 const WAIT = { pollMs: 200 };
-const programs = {
-  curl: "curl",
-  docker: "docker-cli",
-  nft: "nftables",
-  tcpdump: "tcpdump",
-  wg: "wireguard-tools",
-  "wireguard-go": "wireguard-go",
-};
-const missing = missingForHosts({ engines: false, programs });
-if (missing !== undefined) console.warn(`left out: encrypted networks: ${missing}`);
 
 /** Answers `/TEXT` with the text, and `/NAME/TEXT` with the answer of the service of that name. */
 const SERVER = `
@@ -47,7 +39,7 @@ const STACK = {
   networks: { open: {}, safe: { driver_opts: { encrypted: "" } } },
 };
 
-describe.skipIf(missing !== undefined)("encrypted networks, where h3 has no WireGuard", () => {
+describe("encrypted networks, where h3 has no WireGuard", { tags }, () => {
   let set: Hosts | undefined;
   let hosts: readonly Host[] = [];
   let nodes: readonly LocalNode[] = [];

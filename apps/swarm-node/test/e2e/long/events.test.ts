@@ -1,9 +1,10 @@
+// @module-tag docker
 import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { assertDockerCli, createDocker, type Docker, lines } from "../docker-cli.ts";
+import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { startCommand } from "../run-command.ts";
 import { waitUntil } from "../wait-until.ts";
@@ -14,7 +15,6 @@ const SWARM = ["--filter", "scope=swarm"];
 let swarm: TestSwarm;
 
 beforeAll(async () => {
-  await assertDockerCli();
   swarm = await startSwarm({ managers: 3, workers: 0 });
 });
 

@@ -1,8 +1,9 @@
+// @module-tag docker
 import { randomBytes } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { assertDockerCli, createDocker, type Docker } from "../docker-cli.ts";
+import { createDocker, type Docker } from "../docker-cli.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { type CommandResult, startCommand } from "../run-command.ts";
 
@@ -18,7 +19,6 @@ const withInput = (input: string): Docker =>
   createDocker({ directory: swarm.directory, socketPath, input });
 
 beforeAll(async () => {
-  await assertDockerCli();
   swarm = await startSwarm({ managers: 1, workers: 1 });
   ({ socketPath } = swarm.managers[0]!);
   docker = withInput("");
@@ -107,15 +107,19 @@ function inTerminal(command: string): Promise<CommandResult> {
   return startCommand("script", ["-qec", line, "/dev/null"], { env }).result;
 }
 
-test.skipIf(process.platform !== "linux").each([
+test.each([
   ["docker", "docker exec"],
   ["swarm-node", `${process.execPath} --conditions=@waggle/source ${MAIN} exec`],
-])("%s gives a command a terminal that follows its own size", async (_name, command) => {
-  expect(await inTerminal(command)).toMatchObject({
-    code: 5,
-    stdout: expect.stringContaining("resized") as string,
-  });
-});
+])(
+  "%s gives a command a terminal that follows its own size",
+  { tags: ["script"] },
+  async (_name, command) => {
+    expect(await inTerminal(command)).toMatchObject({
+      code: 5,
+      stdout: expect.stringContaining("resized") as string,
+    });
+  },
+);
 
 test.skipIf(process.platform !== "linux")(
   "a terminal is hung up when its client is killed",

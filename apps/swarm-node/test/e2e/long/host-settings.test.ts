@@ -1,12 +1,10 @@
-import { createHosts, type Host, type Hosts, missingForHosts } from "@waggle/test-hosts";
+import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createLocalNode, type LocalNode } from "../../../src/demo/local-swarm.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { waitUntil } from "../wait-until.ts";
 
-const programs = { curl: "curl", docker: "docker-cli", nft: "nftables" };
-const missing = missingForHosts({ engines: false, programs });
-if (missing !== undefined) console.warn(`left out: networks that adapt to their hosts: ${missing}`);
+const tags = ["hosts", "curl", "docker", "nft"];
 
 const LARGE = 300_000;
 
@@ -52,7 +50,7 @@ const UDP_CLIENT = `
   }, 100);
   setTimeout(() => process.exit(1), 20000);`;
 
-describe.skipIf(missing !== undefined)("networks that adapt to their hosts", () => {
+describe("networks that adapt to their hosts", { tags }, () => {
   let set: Hosts | undefined;
   let first: Host, second: Host, small: Host;
   let nodes: readonly LocalNode[] = [];

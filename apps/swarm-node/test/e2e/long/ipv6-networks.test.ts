@@ -1,4 +1,4 @@
-import { createHosts, loadTestImage, missingForHosts } from "@waggle/test-hosts";
+import { createHosts, loadTestImage } from "@waggle/test-hosts";
 import type { Host, Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
@@ -6,15 +6,9 @@ import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { waitUntil } from "../wait-until.ts";
 import { removeWireGuardSockets } from "../wireguard-sockets.ts";
 
+const tags = ["engines", "curl", "nft", "wg", "wireguard-go"];
+
 const WAIT = { pollMs: 200 };
-const programs = {
-  curl: "curl",
-  nft: "nftables",
-  wg: "wireguard-tools",
-  "wireguard-go": "wireguard-go",
-};
-const missing = missingForHosts({ engines: true, programs });
-if (missing !== undefined) console.warn(`left out: networks with IPv6: ${missing}`);
 
 /** Answers with the client's address, and at `/NAME` with the status from the IPv6 address of that name. */
 const SERVER = `
@@ -29,7 +23,7 @@ const SERVER = `
 
 const addressOf = ({ name }: Host): string => `2001:db8::${name.slice(1)}`;
 
-describe.skipIf(missing !== undefined)("networks with IPv6, on nodes with IPv6 addresses", () => {
+describe("networks with IPv6, on nodes with IPv6 addresses", { tags }, () => {
   let set: Hosts | undefined;
   let hosts: readonly Host[] = [];
   let nodes: readonly LocalNode[] = [];

@@ -1,6 +1,7 @@
+// @module-tag docker
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ApiTask } from "../../../src/cli/api-types.ts";
-import { assertDockerCli, createDocker, type Docker, lines } from "../docker-cli.ts";
+import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { SLEEPER, startSwarm, type TestSwarm } from "../harness.ts";
 import { waitUntil } from "../wait-until.ts";
 
@@ -8,7 +9,6 @@ let swarm: TestSwarm;
 let docker: Docker;
 
 beforeAll(async () => {
-  await assertDockerCli();
   swarm = await startSwarm({ managers: 1, workers: 1 });
   const { socketPath } = swarm.managers[0]!;
   docker = createDocker({ directory: swarm.directory, socketPath });

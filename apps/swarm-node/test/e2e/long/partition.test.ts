@@ -1,3 +1,4 @@
+// @module-tag hosts
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
 import { infoSchema, nodeSchema, nothing, serviceSchema } from "../../../src/cli/api-types.ts";

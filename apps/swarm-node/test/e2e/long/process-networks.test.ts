@@ -1,16 +1,14 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
-import { createHosts, type Host, type Hosts, missingForHosts } from "@waggle/test-hosts";
+import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { promtool } from "../monitoring.ts";
 import { waitUntil } from "../wait-until.ts";
 
-const programs = { curl: "curl", docker: "docker-cli", nft: "nftables" };
-const missing = missingForHosts({ engines: false, programs });
-if (missing !== undefined) console.warn(`left out: networks of processes: ${missing}`);
+const tags = ["hosts", "curl", "docker", "nft"];
 
 /** Answers with its name, or at `/back` with the answer of the service `back`. */
 const SERVER = `
@@ -35,7 +33,7 @@ function nodeOn(host: Host, ...flags: string[]): LocalNode {
   });
 }
 
-describe.skipIf(missing !== undefined)("processes in networks", () => {
+describe("processes in networks", { tags }, () => {
   let set: Hosts | undefined;
   let hosts: readonly Host[] = [];
   let nodes: readonly LocalNode[] = [];

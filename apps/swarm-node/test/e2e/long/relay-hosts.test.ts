@@ -1,11 +1,5 @@
 import { join, resolve } from "node:path";
-import {
-  createHosts,
-  type Host,
-  type Hosts,
-  loadTestImage,
-  missingForHosts,
-} from "@waggle/test-hosts";
+import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
@@ -13,14 +7,7 @@ import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "../r
 import { startCommand } from "../run-command.ts";
 import { waitUntil } from "../wait-until.ts";
 
-const programs = {
-  curl: "curl",
-  nft: "nftables",
-  setpriv: "util-linux",
-  busybox: "busybox-static",
-};
-const missing = missingForHosts({ engines: true, programs });
-if (missing !== undefined) console.warn(`left out: relays between hosts: ${missing}`);
+const tags = ["engines", "curl", "nft", "setpriv"];
 
 const EXAMPLE = resolve(import.meta.dirname, "../../../../../examples/counter");
 
@@ -49,7 +36,7 @@ const IDLE_CLIENT = `
       .write("POST / HTTP/1.1\\r\\nHost: web\\r\\nContent-Length: 9\\r\\n\\r\\n");`;
 
 /** h1 has overlay networks and an Engine. h2 runs without root. h3 has an Engine, and no overlay networks. */
-describe.skipIf(missing !== undefined)("a swarm with and without overlay networks", () => {
+describe("a swarm with and without overlay networks", { tags }, () => {
   let set: Hosts | undefined;
   let hosts: readonly [Host, Host, Host];
   let nodes: readonly [LocalNode, LocalNode, LocalNode];

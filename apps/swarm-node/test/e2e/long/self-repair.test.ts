@@ -2,21 +2,13 @@ import { spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import {
-  createHosts,
-  type Host,
-  type Hosts,
-  loadTestImage,
-  missingForHosts,
-} from "@waggle/test-hosts";
+import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { waitUntil } from "../wait-until.ts";
 
-const programs = { curl: "curl", nft: "nftables", conntrack: "conntrack" };
-const missing = missingForHosts({ engines: true, programs });
-if (missing !== undefined) console.warn(`left out: self-repair of networks: ${missing}`);
+const tags = ["engines", "curl", "nft", "conntrack"];
 
 /** Half the time between two regular comparisons. So these cannot be what repairs all cases. */
 const BY_EVENT_MS = 30_000;
@@ -33,7 +25,7 @@ const SERVER = `
   echo.on("message", (data, { address, port }) => echo.send(data, port, address));`;
 
 // The manager h1 and the worker h2 each run a process. Only h2 has an Engine and a container. Clients are on h3.
-describe.skipIf(missing !== undefined)("the networks of a worker repair themselves", () => {
+describe("the networks of a worker repair themselves", { tags }, () => {
   let hosts: Hosts | undefined;
   let host: Host;
   let outside: Host;

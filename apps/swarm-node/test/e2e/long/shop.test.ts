@@ -3,14 +3,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HostSwarm, type Machine } from "../host-swarm.ts";
 import { readTraces, type Traces } from "../host-traces.ts";
-import { loadShopImages, missingForShop } from "../shop-images.ts";
+import { loadShopImages } from "../shop-images.ts";
 import { Shop, type ShopTask } from "../shop.ts";
 import { waitUntil } from "../wait-until.ts";
 
-const missing = missingForShop();
-if (missing !== undefined) console.warn(`left out: a stack on several hosts: ${missing}`);
+const tags = ["engines", "nft", "conntrack", "curl", "nginx", "redis-server"];
 
-describe.skipIf(missing !== undefined)("the stack of examples/shop on three hosts", () => {
+describe("the stack of examples/shop on three hosts", { tags }, () => {
   let swarm: HostSwarm;
   let shop: Shop;
   let before: readonly Traces[];

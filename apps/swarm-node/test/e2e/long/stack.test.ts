@@ -1,8 +1,9 @@
+// @module-tag docker
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ApiTask } from "../../../src/cli/api-types.ts";
-import { assertDockerCli, createDocker, type Docker, lines } from "../docker-cli.ts";
+import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { waitUntil } from "../wait-until.ts";
 
@@ -14,7 +15,6 @@ let swarm: TestSwarm;
 let docker: Docker;
 
 beforeAll(async () => {
-  await assertDockerCli();
   // The services of a stack share a network. Only one node per machine supports networks.
   swarm = await startSwarm({ managers: 1, workers: 1, lab: true });
   const { socketPath } = swarm.managers[0]!;

@@ -12,7 +12,6 @@ import { id, testTask } from "../../support/tasks.ts";
 const node = { hostname: "host1", os: "linux", architecture: "x64" };
 const isLinux = process.platform === "linux";
 const isInMemory = ({ type }: { type: number }): boolean => type === 0x01021994;
-const isRoot = process.getuid?.() === 0;
 const own = { uid: String(process.getuid?.()), gid: String(process.getgid?.()) };
 
 function file(name: string, changes: Partial<FileReference["file"]> = {}): FileReference {
@@ -94,7 +93,7 @@ test.skipIf(!isLinux)("a name that the Engine would misread is refused", async (
   await expect(written).rejects.toThrow('cannot have a colon in its name: "a:b"');
 });
 
-test.skipIf(!isLinux || !isRoot)("with user namespaces, owners are shifted", async () => {
+test("with user namespaces, owners are shifted", { tags: ["root"] }, async () => {
   const files = setup();
   const task = testTask({}, { secrets: [file("a", { uid: "1000", gid: "" })] });
   const { files: contents } = contentsOf({ a: { data: "x" } });
