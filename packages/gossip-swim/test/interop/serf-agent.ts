@@ -1,3 +1,4 @@
+import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, vi } from "vitest";
 import { HOST, openSockets } from "../node/open-sockets.ts";
