@@ -58,6 +58,15 @@ export const SESSION_NEXT_MANAGER_MS_MAX = 1_000;
  */
 export const SESSION_STABLE_MS = 1_000;
 
+/**
+ * Time without a heartbeat of its manager, after which an agent asks another one for a session. It waits up to a third
+ * longer, at random. Managers send a heartbeat every 5 s.
+ */
+export const MANAGER_SILENCE_MS = 15_000;
+
+/** Additional time of silence per node of the swarm, in milliseconds. Without a quorum, all agents ask other managers. */
+export const MANAGER_SILENCE_MS_PER_NODE = 10;
+
 /** How often the node's description is checked for changes. */
 export const DESCRIPTION_REFRESH_MS = 20_000;
 

@@ -3,6 +3,7 @@ import type {
   Dependency,
   ManagerPeer,
   NodeDescription,
+  SessionAccepted,
   Task,
 } from "@waggle/swarm-state";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
@@ -15,6 +16,8 @@ import {
   ASSIGNED_TASKS_MAX,
   DESCRIPTION_REFRESH_MS,
   DIAL_TIMEOUT_MS_PER_NODE,
+  MANAGER_SILENCE_MS,
+  MANAGER_SILENCE_MS_PER_NODE,
   RECONNECT_SPREAD_MS_PER_NODE,
   SESSION_BACKOFF_MS_MAX,
   SESSION_NEXT_MANAGER_MS_MAX,
@@ -22,6 +25,7 @@ import {
   SESSION_STABLE_MS,
 } from "../limits.ts";
 import type { AgentOptions } from "../options.ts";
+import { AppliedIndex } from "./applied-index.ts";
 import { backoffMs } from "./backoff.ts";
 import type { DialManager } from "./connection.ts";
 import type { ManagerList } from "./manager-list.ts";
@@ -49,6 +53,15 @@ interface PartialSet {
   readonly dependencies: readonly Dependency[];
 }
 
+/** A session with one manager, from dialling to its end. */
+interface Attempt {
+  readonly manager: ManagerPeer;
+  /** The description in its `hello`, as JSON. */
+  readonly describedAs: string;
+  readonly abandon: AbortController;
+  readonly outcome: Promise<SessionOutcome>;
+}
+
 /** Keeps a session with any of the managers. */
 export interface SessionLoop {
   /** Resolves when the loop has ended. */
@@ -71,8 +84,11 @@ class Loop implements SessionLoop {
   readonly #options: SessionLoopOptions;
   readonly #stopped = new AbortController();
   #session: Session | undefined;
-  #manager: ManagerPeer | undefined;
-  #abandon = new AbortController();
+  #current: Attempt | undefined;
+  /** An attempt with another manager while the current one is silent. It replaces the current one if it is accepted. */
+  #alternative: Attempt | undefined;
+  #silenceTimer: AgentTimer | undefined;
+  readonly #applied = new AppliedIndex();
   /** Ends the current pause between two attempts. */
   #pause = new AbortController();
   #complete = false;
@@ -102,7 +118,7 @@ class Loop implements SessionLoop {
   }
 
   leaveManager(nodeId: string): void {
-    if (this.#manager?.nodeId === nodeId) this.#abandon.abort();
+    if (this.#current?.manager.nodeId === nodeId) this.#current.abandon.abort();
   }
 
   retryNow(): void {
@@ -169,10 +185,7 @@ class Loop implements SessionLoop {
     const { managers, random, logger } = this.#options;
     try {
       const manager = managers.pick(random);
-      if (manager === undefined) return undefined;
-      const outcome = await this.#runOne(manager);
-      managers.failed(manager);
-      return outcome;
+      return manager === undefined ? undefined : await this.#runOne(manager);
     } catch (error) {
       // An error of a callback must not end the loop.
       logger.warn("could not connect to a manager", { error: textOf(error) });
@@ -180,43 +193,105 @@ class Loop implements SessionLoop {
     }
   }
 
-  async #runOne(manager: ManagerPeer): Promise<SessionOutcome> {
-    const { nodeId, dial, clock, emit, describe } = this.#options;
-    const description = describe();
-    this.#describedAs = JSON.stringify(description);
-    this.#abandon = new AbortController();
-    const release = forwardAbort(this.#stopped.signal, this.#abandon);
-    this.#manager = manager;
-    this.#complete = false;
-    this.#hasTrust = false;
-    this.#partial = undefined;
-    const outcome = await runSession({
-      manager,
-      nodeId,
-      description,
-      dial,
-      dialTimeoutMs: SESSION_OPEN_TIMEOUT_MS + this.#swarmSize() * DIAL_TIMEOUT_MS_PER_NODE,
-      clock,
-      signal: this.#abandon.signal,
-      handlers: {
-        onOpened: (session, accepted) => {
-          this.#session = session;
-          this.#options.managers.succeeded();
-          emit({ type: "session:opened", manager, sessionId: accepted.sessionId });
-          this.#learn(accepted.managers);
-          this.#scheduleDescription();
-        },
-        onMessage: (session, message) => this.#take(session, message),
-      },
-    });
-    release();
+  async #runOne(first: ManagerPeer): Promise<SessionOutcome> {
+    const { managers, emit } = this.#options;
+    let attempt = this.#begin(first);
+    this.#current = attempt;
+    let outcome = await attempt.outcome;
+    while (this.#current !== attempt) {
+      attempt = this.#current;
+      outcome = await attempt.outcome;
+    }
+    const { manager } = attempt;
+    this.#current = undefined;
+    this.#alternative?.abandon.abort();
     this.#endSession();
+    managers.failed(manager);
     if (outcome.kind === "refused") {
       emit({ type: "session:refused", manager, fatal: outcome.fatal, reason: outcome.reason });
     } else if (!this.#stopped.signal.aborted) {
       emit({ type: "session:lost", manager, opened: outcome.opened, reason: outcome.reason });
     }
     return outcome;
+  }
+
+  #begin(manager: ManagerPeer): Attempt {
+    const { nodeId, dial, clock, describe } = this.#options;
+    const description = describe();
+    const abandon = new AbortController();
+    const release = forwardAbort(this.#stopped.signal, abandon);
+    const outcome = runSession({
+      manager,
+      nodeId,
+      description,
+      dial,
+      dialTimeoutMs: SESSION_OPEN_TIMEOUT_MS + this.#swarmSize() * DIAL_TIMEOUT_MS_PER_NODE,
+      clock,
+      signal: abandon.signal,
+      handlers: {
+        onOpened: (session, accepted) => this.#opened(attempt, session, accepted),
+        onMessage: (session, message) => this.#take(session, message),
+      },
+    }).finally(release);
+    const attempt = { manager, describedAs: JSON.stringify(description), abandon, outcome };
+    return attempt;
+  }
+
+  #opened(attempt: Attempt, session: Session, accepted: SessionAccepted): void {
+    const { managers, emit } = this.#options;
+    const { manager } = attempt;
+    if (!this.#applied.accepts(manager, accepted.index)) {
+      session.abandon("the manager's state is older than this node's assignments");
+      return;
+    }
+    const before = this.#current;
+    if (before !== undefined && before !== attempt) {
+      this.#current = attempt;
+      this.#alternative = undefined;
+      before.abandon.abort();
+      this.#endSession();
+      const reason = "the manager sends no heartbeats";
+      emit({ type: "session:lost", manager: before.manager, opened: true, reason });
+    }
+    this.#session = session;
+    this.#describedAs = attempt.describedAs;
+    managers.succeeded();
+    emit({ type: "session:opened", manager, sessionId: accepted.sessionId });
+    this.#learn(accepted.managers);
+    this.#scheduleDescription();
+    this.#watchSilence();
+  }
+
+  /**
+   * A silent manager may be stale, or of an earlier release, or the swarm has no quorum. So the session stays until another
+   * manager accepts one, which it does only if it follows the log. `turn` selects the manager to ask.
+   */
+  #watchSilence(turn?: number): void {
+    const { clock, random, managers } = this.#options;
+    const silenceMs = MANAGER_SILENCE_MS + this.#swarmSize() * MANAGER_SILENCE_MS_PER_NODE;
+    this.#silenceTimer?.cancel();
+    this.#silenceTimer = clock.setTimer(silenceMs * (1 + random() / 3), () => {
+      const ownId = this.#current?.manager.nodeId;
+      const others = managers.current().filter(({ nodeId }) => nodeId !== ownId);
+      const at = turn ?? Math.floor(random() * others.length);
+      this.#watchSilence(at + 1);
+      const other = others[at % others.length];
+      if (other !== undefined && this.#alternative === undefined) void this.#tryAlternative(other);
+    });
+  }
+
+  async #tryAlternative(manager: ManagerPeer): Promise<void> {
+    try {
+      const attempt = this.#begin(manager);
+      this.#alternative = attempt;
+      const outcome = await attempt.outcome;
+      if (this.#alternative !== attempt) return;
+      this.#alternative = undefined;
+      // The silent manager may not know that this node was removed.
+      if (outcome.kind === "refused" && outcome.fatal) this.#current?.abandon.abort();
+    } catch (error) {
+      this.#options.logger.warn("could not connect to a manager", { error: textOf(error) });
+    }
   }
 
   #take(session: Session, message: SessionMessage): void {
@@ -226,6 +301,7 @@ class Loop implements SessionLoop {
         return;
       case "status-acknowledged":
         this.#options.reporter.acknowledged(message.sequence);
+        if (message.heartbeat === true) this.#watchSilence();
         return;
       case "trust":
         this.#options.onTrust?.(message.trust, { isFirst: !this.#hasTrust });
@@ -240,7 +316,7 @@ class Loop implements SessionLoop {
   #assigned(session: Session, message: Assignments): void {
     if (message.mode === "incremental") {
       // Changes must come after a complete set, and not between its messages.
-      if (this.#complete && this.#partial === undefined) this.#options.onAssignments(message);
+      if (this.#complete && this.#partial === undefined) this.#apply(message);
       else session.abandon("incremental assignments before the complete set");
       return;
     }
@@ -254,10 +330,15 @@ class Loop implements SessionLoop {
     }
     this.#partial = message.more === true ? { tasks, dependencies } : undefined;
     if (message.more === true) return;
-    this.#options.onAssignments({ ...message, tasks, dependencies });
+    this.#apply({ ...message, tasks, dependencies });
     if (this.#complete) return;
     this.#complete = true;
     this.#attachReporter(session);
+  }
+
+  #apply(assignments: Assignments): void {
+    this.#applied.note(assignments);
+    this.#options.onAssignments(assignments);
   }
 
   #attachReporter(session: Session): void {
@@ -282,7 +363,10 @@ class Loop implements SessionLoop {
 
   #endSession(): void {
     this.#session = undefined;
-    this.#manager = undefined;
+    this.#complete = false;
+    this.#hasTrust = false;
+    this.#partial = undefined;
+    this.#silenceTimer?.cancel();
     this.#options.reporter.detach();
     this.#descriptionTimer?.cancel();
     this.#descriptionTimer = undefined;

@@ -62,6 +62,11 @@ export interface Dispatcher {
   announce(): Promise<void>;
   /** Sends the list of managers to all agents if it changed. Changes of the state are detected without this call. */
   managersChanged(): void;
+  /** Tells all agents that this manager follows the log. An agent that does not hear this for 15 s tries other managers. */
+  heartbeat(): void;
+  /** Closes all sessions, and refuses new ones with this reason until `resume`. */
+  shed(reason: string): void;
+  resume(): void;
   /** Closes all sessions; the agents connect to other managers. Cannot be started again. */
   stop(): Promise<void>;
 }
@@ -90,6 +95,8 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   #stateVersion: number;
   #swarmSize = 0;
   #repeating: Spread | undefined;
+  /** Why sessions are refused, between `shed` and `resume`. */
+  #shedReason: string | undefined;
   #stopped = false;
 
   constructor(options: DispatcherOptions) {
@@ -132,6 +139,20 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     for (const session of this.#byNode.values()) session.setManagers(managers);
   }
 
+  heartbeat(): void {
+    for (const session of this.#byNode.values()) session.heartbeat();
+  }
+
+  shed(reason: string): void {
+    this.#shedReason = reason;
+    // Not refused: agents spread their next connections only after a lost session.
+    for (const session of [...this.#sessions.keys()]) session.drop();
+  }
+
+  resume(): void {
+    this.#shedReason = undefined;
+  }
+
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#unsubscribe();
@@ -149,6 +170,10 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
       const fields = { nodeId: session.peer.nodeId, claimed: hello.nodeId };
       this.logger.warn(fields, "session refused: a node pretends to be another one");
       session.refuse(false, "the certificate belongs to another node");
+      return;
+    }
+    if (this.#shedReason !== undefined) {
+      session.refuse(false, this.#shedReason);
       return;
     }
     try {
@@ -177,7 +202,11 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
       () => session.flush(),
       hello.description,
     );
-    session.accept(this.#options.newId(), this.#managers, assignments);
+    const { index } = this.#options.store.view();
+    session.accept(
+      { sessionId: this.#options.newId(), managers: this.#managers, index },
+      assignments,
+    );
     this.#byNode.set(hello.nodeId, session);
     this.described(session, hello.description);
     // Open the new session before closing the old one, so that the leader always sees a session of this node.

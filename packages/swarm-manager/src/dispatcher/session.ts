@@ -4,6 +4,7 @@ import type {
   DispatcherMessage,
   ManagerPeer,
   NodeDescription,
+  SessionAccepted,
   SessionHello,
   Trust,
 } from "@waggle/swarm-state";
@@ -53,6 +54,7 @@ export class Session {
   #opening: DispatcherMessage | undefined;
   #acknowledged = 0;
   #acknowledgedSent = 0;
+  #isHeartbeatDue = false;
   #managers: readonly ManagerPeer[] | undefined;
   #trustSent: Trust | undefined;
   #isTrustDue = true;
@@ -110,6 +112,11 @@ export class Session {
 
   setManagers(managers: readonly ManagerPeer[]): void {
     this.#managers = managers;
+    this.flush();
+  }
+
+  heartbeat(): void {
+    this.#isHeartbeatDue = true;
     this.flush();
   }
 
@@ -176,11 +183,11 @@ export class Session {
   }
 
   /** Opens the session; assignments are sent from now on. */
-  accept(sessionId: string, managers: readonly ManagerPeer[], assignments: AssignmentSet): void {
+  accept(accepted: Omit<SessionAccepted, "type">, assignments: AssignmentSet): void {
     this.#state = "open";
-    this.#sessionId = sessionId;
+    this.#sessionId = accepted.sessionId;
     this.#cancelHelloTimer();
-    this.#opening = { type: "accepted", sessionId, managers };
+    this.#opening = { type: "accepted", ...accepted };
     this.#assignments = assignments;
     this.flush();
   }
@@ -225,6 +232,11 @@ export class Session {
     if (this.#acknowledged > this.#acknowledgedSent) {
       this.#acknowledgedSent = this.#acknowledged;
       return { type: "status-acknowledged", sequence: this.#acknowledged };
+    }
+    if (this.#isHeartbeatDue) {
+      this.#isHeartbeatDue = false;
+      // Not a message of its own: agents of earlier releases end the session at an unknown one.
+      return { type: "status-acknowledged", sequence: this.#acknowledged, heartbeat: true };
     }
     if (this.#managers !== undefined) {
       const managers = this.#managers;

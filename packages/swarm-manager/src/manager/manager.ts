@@ -5,12 +5,14 @@ import { createForwardingControlApi, type ForwardingOptions } from "../control/f
 import { contentTooNew, managersTooOld } from "../control/managers-too-old.ts";
 import type { SessionChannel, SessionPeer } from "../dispatcher/session-channel.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
+import { silentLogger } from "../logger.ts";
 import { createSteadyClock } from "../steady-clock.ts";
 import { askStateVersions, type AskStateVersionsOptions } from "./ask-state-versions.ts";
 import { findQuorum } from "./find-quorum.ts";
 import { type EndReason, followRaft } from "./follow-raft.ts";
 import type { JoinService } from "./join-service.ts";
 import type { LeaderRoute } from "./leader-route.ts";
+import { LogWatch } from "./log-watch.ts";
 import type { ManagerOptions } from "./options.ts";
 import { createPeerDirectory, type KnownManager } from "./peer-directory.ts";
 import { isRaftMember } from "./raft-membership.ts";
@@ -49,7 +51,7 @@ export interface Manager {
 
 /** Creates and starts the services of a manager: control API, dispatcher, planners, node monitor and joins. */
 export function createManager(options: ManagerOptions): Manager {
-  const { self, store, raft, channels } = options;
+  const { self, store, raft, channels, gossip, logger = silentLogger } = options;
   const clock = createSteadyClock(options.clock);
   const peers = options.peers ?? createPeerDirectory({ store });
   const services = createServices(options, clock, peers);
@@ -65,6 +67,7 @@ export function createManager(options: ManagerOptions): Manager {
       options.onEnded?.(reason);
     },
   });
+  const logWatch = new LogWatch({ raft, peers, gossip, dispatcher, clock, logger });
   return {
     control: createForwardingControlApi({
       local,
@@ -86,6 +89,7 @@ export function createManager(options: ManagerOptions): Manager {
     sessions: () => dispatcher.nodes().length,
     managers: () => peers.all(),
     stop: async () => {
+      logWatch.stop();
       await dispatcher.stop();
       await raft.stop();
       leadership.end();

@@ -99,6 +99,7 @@ export const dispatcherMessageSchema: Schema<DispatcherMessage> = variants<
     schema: record<SessionAccepted>({
       type: oneOf(["accepted"]),
       sessionId: shortText,
+      index: optional(count),
       managers: peers,
     }),
   },
@@ -125,7 +126,11 @@ export const dispatcherMessageSchema: Schema<DispatcherMessage> = variants<
     }),
   },
   "status-acknowledged": {
-    schema: record<StatusAcknowledged>({ type: oneOf(["status-acknowledged"]), sequence: count }),
+    schema: record<StatusAcknowledged>({
+      type: oneOf(["status-acknowledged"]),
+      sequence: count,
+      heartbeat: optional(flag),
+    }),
   },
   trust: { schema: record<TrustChanged>({ type: oneOf(["trust"]), trust: trustSchema }) },
   managers: {

@@ -40,6 +40,8 @@ export interface SessionAccepted {
   readonly type: "accepted";
   readonly sessionId: string;
   readonly managers: readonly ManagerPeer[];
+  /** The last log index that the manager has applied. Absent from earlier releases. */
+  readonly index?: number | undefined;
 }
 
 /** A manager that the agent can connect to. */
@@ -92,6 +94,8 @@ export type Assignments = AssignmentsComplete | AssignmentsIncremental;
 export interface StatusAcknowledged {
   readonly type: "status-acknowledged";
   readonly sequence: number;
+  /** Whether the manager has just confirmed that it follows the log. It then repeats the last `sequence`. */
+  readonly heartbeat?: boolean | undefined;
 }
 
 /** The list of managers changed, manager → agent. */
