@@ -9,6 +9,7 @@ import { describeTls } from "./certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "./containers/node-networks.ts";
 import { describeNode } from "./engine/system.ts";
 import { messageOf, NodeError } from "./errors.ts";
+import type { Reachability } from "./gossip/reachability.ts";
 import type { IdentityStore } from "./identity/identity-store.ts";
 import type { Identity } from "./identity/identity.ts";
 import { LOCKED } from "./identity/lock.ts";
@@ -35,6 +36,7 @@ export interface StartAgentOptions extends NodeContext {
   readonly containerNetworks: NodeNetworks;
   readonly relay: RunningRelay;
   readonly attachments: NodeAttachments;
+  readonly reachability: Reachability;
 }
 
 /** Starts the agent with its executors, and serves the output of its tasks. All nodes do this, managers too. */
@@ -70,6 +72,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       // It passes on what concerns the overlay networks.
       options.relay.routing.update(update);
       options.attachments.update(update);
+      options.reachability.update(update);
     },
     tasksWhenRemoved: options.tasksWhenRemoved,
   });

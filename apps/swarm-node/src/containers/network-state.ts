@@ -19,8 +19,6 @@ export interface NetworkTranslator {
   /** Converts an incremental update into a change. */
   toChange(update: Omit<NetworkUpdate, "complete">): NetworkChange;
   network(id: string): Network | undefined;
-  /** The advertised address of a node that has an address in one of the networks. */
-  hostOf(nodeId: string): string | undefined;
 }
 
 export interface NetworkTranslatorOptions {
@@ -39,7 +37,6 @@ export function createNetworkTranslator({
 }: NetworkTranslatorOptions): NetworkTranslator {
   const networks = new Map<string, Network>();
   const ownAddresses = new Map<string, string>();
-  const hosts = new Map<string, string>();
   const mtus = new SmallestMtus();
 
   const takeOwn = (member: NetworkMember): void => {
@@ -54,19 +51,15 @@ export function createNetworkTranslator({
   const take = (changed: NetworkUpdate["changed"]): void => {
     for (const item of changed) {
       if (item.kind === "network") networks.set(item.id, item);
-      if (item.kind !== "member") continue;
-      if (item.id === ownNodeId) takeOwn(item);
-      hosts.set(item.nodeId, item.host);
+      if (item.kind === "member" && item.id === ownNodeId) takeOwn(item);
     }
   };
 
   return {
     network: (id) => networks.get(id),
-    hostOf: (nodeId) => hosts.get(nodeId),
     toState: (changed) => {
       networks.clear();
       ownAddresses.clear();
-      hosts.clear();
       mtus.clear();
       mtus.apply(changed, []);
       take(changed);

@@ -53,8 +53,8 @@ export interface NodeNetworks extends TaskNetworks {
   update(update: NetworkUpdate): void;
   /** Resolves when all updates so far were applied or refused. */
   applied(): Promise<void>;
-  /** Call it when gossip detects that a node failed or returned. */
-  nodeChanged(nodeId: string, isGone: boolean): void;
+  /** Call it when a host is lost, and when it no longer is. */
+  hostChanged(host: string, isLost: boolean): void;
   /** `keep: true` leaves the networks working for the next process. */
   close(options: { readonly keep: boolean }): Promise<void>;
 }
@@ -127,7 +127,7 @@ const withoutNetworks: Omit<NodeNetworks, "diagnose"> = {
   drivers: [],
   update: () => undefined,
   applied: () => Promise.resolve(),
-  nodeChanged: () => undefined,
+  hostChanged: () => undefined,
   networksAt: () => Promise.resolve([]),
   gatewayOf: () => undefined,
   containerStarted: () => Promise.resolve(),
@@ -191,13 +191,11 @@ class HostNodeNetworks implements NodeNetworks {
     return this.#changes.applied;
   }
 
-  nodeChanged(nodeId: string, isGone: boolean): void {
-    const address = this.#translator.hostOf(nodeId);
-    if (address === undefined) return;
-    const done = isGone ? this.#host.hostLost(address) : this.#host.hostReturned(address);
+  hostChanged(host: string, isLost: boolean): void {
+    const done = isLost ? this.#host.hostLost(host) : this.#host.hostReturned(host);
     done.catch((error: unknown) => {
       this.#logger.warn(
-        { nodeId, error: messageOf(error) },
+        { host, error: messageOf(error) },
         "the tasks of a failed or returned node may get wrong connections",
       );
     });

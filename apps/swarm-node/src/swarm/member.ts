@@ -13,6 +13,7 @@ import { type NodeNetworks, openNodeNetworks } from "../containers/node-networks
 import type { Dashboard } from "../dashboard/dashboard.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { type GossipNetwork, startGossip } from "../gossip/gossip-network.ts";
+import { Reachability } from "../gossip/reachability.ts";
 import { writeIdentity } from "../identity/identity-file.ts";
 import { IdentityStore } from "../identity/identity-store.ts";
 import { dialsWithSharedKeys, type Identity } from "../identity/identity.ts";
@@ -193,6 +194,7 @@ class RunningMember implements Member {
       dashboardPort: () => this.dashboard?.port,
       containerNetworks: this.#containerNetworks,
       relay: this.#relay,
+      reachability: this.#followReachability(gossip),
     });
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);
@@ -268,12 +270,19 @@ class RunningMember implements Member {
   /** Gossip detects a failed manager before the connection to it fails. */
   #followGossip(gossip: GossipNetwork, agent: Agent): void {
     gossip.subscribe((nodeId) => {
-      const isDead = gossip.stateOf(nodeId) === "dead";
-      if (isDead) agent.leaveManager(nodeId);
+      if (gossip.stateOf(nodeId) === "dead") agent.leaveManager(nodeId);
       if (this.#hasMoved(nodeId, gossip)) agent.retrySession();
-      this.#containerNetworks?.nodeChanged(nodeId, isDead);
-      this.#relay?.routing.nodeChanged(nodeId, isDead);
     });
+  }
+
+  #followReachability(gossip: GossipNetwork): Reachability {
+    const reachability = new Reachability({
+      isDead: (nodeId) => gossip.stateOf(nodeId) === "dead",
+      onNode: (nodeId, isLost) => this.#relay?.routing.nodeChanged(nodeId, isLost),
+      onHost: (host, isLost) => this.#containerNetworks?.hostChanged(host, isLost),
+    });
+    gossip.subscribe((nodeId) => reachability.nodeChanged(nodeId));
+    return reachability;
   }
 
   #followAgent(agent: Agent): void {
