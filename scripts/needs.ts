@@ -34,6 +34,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   iptables: "iptables",
   jq: "jq",
   libfaketime: "libfaketime",
+  "mkfs.ext4": "e2fsprogs",
   mount: "mount",
   nft: "nftables",
   nginx: "nginx",

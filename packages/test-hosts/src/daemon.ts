@@ -60,6 +60,11 @@ export class Daemon {
     return this.#isRunning;
   }
 
+  /** Does nothing if the program has ended. */
+  signal(signal: "SIGSTOP" | "SIGCONT"): void {
+    this.#child.kill(signal);
+  }
+
   /** Resolves when the program has ended; at once if it has already. */
   async end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     if (!this.#isRunning) return;

@@ -47,6 +47,10 @@ export class Engine {
     await (await this.#daemon)?.end("SIGKILL");
   }
 
+  async signal(signal: "SIGSTOP" | "SIGCONT"): Promise<void> {
+    (await this.#daemon)?.signal(signal);
+  }
+
   async #start(): Promise<Daemon> {
     const { directory, host, socketPath } = this.#options;
     await mkdir(directory, { recursive: true });

@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { type CommandOptions, runCommand } from "./command.ts";
 import { Engine } from "./engine.ts";
 import { REMOVAL_TIMEOUT_MS } from "./limits.ts";
-import { enter, type HostNamespaces, plug, resetNetwork } from "./network.ts";
-import { killProcesses } from "./processes.ts";
+import { dropPackets, enter, type HostNamespaces, plug, resetNetwork } from "./network.ts";
+import { findProcesses, killProcesses } from "./processes.ts";
 
 /**
  * A host with its own network and host name, and, if wanted, its own Docker Engine. Files and pids are the machine's: all
@@ -33,6 +33,11 @@ export interface Host {
   cutOff(): Promise<void>;
   /** Puts the cable back. Hosts that looked for each other meanwhile may need a second more. */
   reconnect(): Promise<void>;
+  /**
+   * Lets the switch drop this share of the host's IP packets to those hosts. The other direction is not changed. Resolves
+   * to a function that ends the loss. Needs `nft`.
+   */
+  dropPackets(to: readonly Host[], percent: number): Promise<() => Promise<void>>;
 
   /** Starts the Engine, if it does not run; resolves when it answers. */
   startEngine(): Promise<void>;
@@ -40,6 +45,12 @@ export interface Host {
   stopEngine(): Promise<void>;
   /** Ends the Engine by `SIGKILL`. Its containers run on. */
   killEngine(): Promise<void>;
+  /** Freezes the Engine until `thawEngine()`: it accepts connections and answers none. Its containers run on. */
+  freezeEngine(): Promise<void>;
+  thawEngine(): Promise<void>;
+
+  /** The pids of all that runs on the host, containers included. */
+  processes(): Promise<number[]>;
 
   /**
    * Ends the host as a power failure does: cuts it off, then kills whatever runs on it, containers included. Its network is
@@ -69,6 +80,7 @@ export function createHost(parts: HostParts): Host {
     controlGroup,
     flags: parts.engineFlags,
   });
+  const belongings = { namespaces: [namespaces.net, namespaces.uts], controlGroup };
   const cutOff = (): Promise<void> => plug(switchFile, namespaces.port, "down");
   return {
     name: namespaces.name,
@@ -90,15 +102,16 @@ export function createHost(parts: HostParts): Host {
       }),
     cutOff,
     reconnect: () => plug(switchFile, namespaces.port, "up"),
+    dropPackets: (to, percent) => dropPackets(switchFile, { from: namespaces, to, percent }),
     startEngine: () => engine.start(),
     stopEngine: () => engine.stop(),
     killEngine: () => engine.kill(),
+    freezeEngine: () => engine.signal("SIGSTOP"),
+    thawEngine: () => engine.signal("SIGCONT"),
+    processes: () => findProcesses(belongings),
     crash: async () => {
       await cutOff();
-      await killProcesses(
-        { namespaces: [namespaces.net, namespaces.uts], controlGroup },
-        REMOVAL_TIMEOUT_MS,
-      );
+      await killProcesses(belongings, REMOVAL_TIMEOUT_MS);
       // Its exit is reported only after its last thread, which may wait for the disk. Until then it counts as running.
       await engine.kill();
       await resetNetwork(switchFile, namespaces);

@@ -1,4 +1,5 @@
 export { type CommandOptions, CommandError } from "./command.ts";
+export { type Disk, mountDisk } from "./disk.ts";
 export { type Host } from "./host.ts";
 export { createHosts, removeKeptHosts, type Hosts, type HostsOptions } from "./hosts.ts";
 export { loadTestImage, type ImageConfig, type TestImageOptions } from "./image.ts";

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { runCommand } from "./command.ts";
 
@@ -82,6 +83,31 @@ async function setUp({ net, address }: HostNamespaces): Promise<void> {
 /** Pulls a host's cable out of the switch, or puts it back. The host keeps its address, routes and neighbours. */
 export async function plug(switchFile: string, port: string, state: "up" | "down"): Promise<void> {
   await configure(switchFile, [`link set ${port} ${state}`]);
+}
+
+interface Loss {
+  readonly from: HostNamespaces;
+  readonly to: readonly Pick<HostNamespaces, "address">[];
+  readonly percent: number;
+}
+
+/** Each loss has its own table in the switch. So losses can overlap, and the hosts' firewalls do not see them. */
+export async function dropPackets(
+  switchFile: string,
+  { from, to, percent }: Loss,
+): Promise<() => Promise<void>> {
+  const nft = async (input: string): Promise<void> => {
+    await runCommand(["nsenter", `--net=${switchFile}`, "nft", "-f", "-"], { input });
+  };
+  const table = `table bridge loss_${randomBytes(4).toString("hex")}`;
+  const addresses = to.map(({ address }) => address).join(", ");
+  await nft(`${table} {
+    chain forward {
+      type filter hook forward priority 0;
+      iifname ${from.port} ip daddr { ${addresses} } numgen random mod 100 <= ${percent - 1} drop
+    }
+  }`);
+  return () => nft(`delete ${table}`);
 }
 
 /** Commands of `ip` in the network namespace that a file holds. */

@@ -15,7 +15,7 @@ const ENGINE_RAW_TABLE = /^table ip6? raw |hook prerouting priority raw;/;
  */
 export type Traces = ReadonlySet<string>;
 
-export async function readTraces({ host }: Machine): Promise<Traces> {
+export async function readTraces({ host }: Pick<Machine, "host">): Promise<Traces> {
   const [devices, rules, ...lists] = await Promise.all([
     host.run(["ip", "-brief", "link"]),
     host.run(["nft", "--stateless", "list", "ruleset"]),
@@ -27,6 +27,9 @@ export async function readTraces({ host }: Machine): Promise<Traces> {
 }
 
 /** Returns the lines that were not there before. */
-export async function findLeftovers(machine: Machine, before: Traces): Promise<string[]> {
+export async function findLeftovers(
+  machine: Pick<Machine, "host">,
+  before: Traces,
+): Promise<string[]> {
   return [...(await readTraces(machine))].filter((line) => !before.has(line));
 }

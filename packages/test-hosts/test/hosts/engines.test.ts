@@ -51,6 +51,14 @@ describe("hosts with Engines", () => {
     expect(await state()).toBe(before);
   });
 
+  test("a frozen Engine answers only after it is thawed", async () => {
+    const host = hosts.get("h1");
+    await host.freezeEngine();
+    await expect(host.docker(["ps"], { timeoutMs: 500 })).rejects.toThrow("SIGKILL");
+    await host.thawEngine();
+    expect(await host.docker(["ps"])).toContain("CONTAINER ID");
+  });
+
   test("an image can have programs of this machine, with their libraries", async () => {
     const host = hosts.get("h2");
     const reference = "waggle-test:programs";

@@ -36,6 +36,21 @@ describe("hosts without Engines", () => {
     await expect.poll(() => ping(second, first, 1)).toContain("1 packets received");
   });
 
+  test("lose packets in one direction, until the loss ends", { tags: ["nft"] }, async () => {
+    const received = async (host: Host): Promise<number> =>
+      Number(/IcmpInEchos +(\d+)/.exec(await host.run(["nstat", "-asz", "IcmpInEchos"]))![1]);
+    const [atFirst, atSecond] = [await received(first), await received(second)];
+    const end = await first.dropPackets([second], 100);
+    const lost = [ping(first, second, 1), ping(second, first, 1)].map((pinged) =>
+      expect(pinged).rejects.toThrow("100% packet loss"),
+    );
+    await Promise.all(lost);
+    await expect.poll(() => received(first)).toBe(atFirst + 1);
+    expect(await received(second)).toBe(atSecond);
+    await end();
+    await ping(first, second);
+  });
+
   test("have names of their own", async () => {
     expect(await first.run(["hostname"])).toBe("first\n");
     expect(await second.run(["hostname"])).toBe("second\n");

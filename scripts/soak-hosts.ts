@@ -1,0 +1,69 @@
+// `npm run soak -- --only hosts`: faults on a real swarm of five hosts, while users change it. See docs/TESTING.md.
+import { randomInt } from "node:crypto";
+import { parseArgs } from "node:util";
+import { messageOf } from "../apps/swarm-node/src/errors.ts";
+import { abortWithNpm } from "../apps/swarm-node/src/processes/abort-with-npm.ts";
+import { missingForHosts } from "../packages/test-hosts/src/index.ts";
+import { type CampaignOptions, runCampaign } from "./soak-hosts/campaign.ts";
+import { FAULTS } from "./soak-hosts/faults.ts";
+
+const NAMES = FAULTS.map(({ name }) => name);
+const USAGE = `usage: npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…]
+faults: ${NAMES.join(", ")}`;
+
+const PROGRAMS = {
+  busybox: "busybox-static",
+  conntrack: "conntrack",
+  flock: "util-linux",
+  "mkfs.ext4": "e2fsprogs",
+  nft: "nftables",
+  wg: "wireguard-tools",
+  "wireguard-go": "wireguard-go",
+};
+
+function readOptions(): CampaignOptions {
+  const { values } = parseArgs({
+    options: {
+      only: { type: "string" },
+      minutes: { type: "string", default: "20" },
+      seed: { type: "string", default: String(randomInt(1e9)) },
+      faults: { type: "string" },
+      without: { type: "string" },
+    },
+  });
+  const [chosen, without] = [values.faults?.split(",") ?? NAMES, values.without?.split(",") ?? []];
+  const unknown = [...chosen, ...without].find((name) => !NAMES.includes(name));
+  if (unknown !== undefined) throw new Error(`there is no fault "${unknown}"`);
+  if (!/^\d{1,15}$/.test(values.seed)) throw new Error("--seed takes a whole number");
+  if (!(Number(values.minutes) > 0)) throw new Error("--minutes takes a number above 0");
+  const faults = FAULTS.filter(({ name }) => chosen.includes(name) && !without.includes(name));
+  if (faults.length === 0) throw new Error("--without leaves no fault");
+  return { seed: Number(values.seed), minutes: Number(values.minutes), faults };
+}
+
+async function main(): Promise<number> {
+  let options: CampaignOptions;
+  try {
+    options = readOptions();
+  } catch (error) {
+    console.error(`${messageOf(error)}\n${USAGE}`);
+    return 2;
+  }
+  // Some shells of root do not have these folders in their PATH, but `ip` and others are there.
+  process.env["PATH"] = `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`;
+  const missing = missingForHosts({ engines: true, programs: PROGRAMS });
+  if (missing !== undefined) {
+    console.error(`the campaign cannot run here: ${missing}`);
+    return 2;
+  }
+  const interrupted = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    process.on(signal, () => interrupted.abort());
+  }
+  await abortWithNpm(interrupted);
+  const hasPassed = await runCampaign(options, interrupted.signal);
+  return interrupted.signal.aborted ? 130 : hasPassed ? 0 : 1;
+}
+
+// Requests that got no answer would keep the process alive.
+process.exit(await main());

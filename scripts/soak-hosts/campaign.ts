@@ -1,0 +1,118 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { messageOf } from "../../apps/swarm-node/src/errors.ts";
+import { removeWireGuardSockets } from "../../apps/swarm-node/test/e2e/wireguard-sockets.ts";
+import { createRandom, type Random } from "../../packages/simkit/src/index.ts";
+import { createHosts, type Hosts } from "../../packages/test-hosts/src/index.ts";
+import { checkSwarm, checkWrites } from "./checks.ts";
+import { saveEvidence } from "./evidence.ts";
+import { type Fault, FAULTS } from "./faults.ts";
+import { recordHost } from "./leftovers.ts";
+import { leave } from "./operator.ts";
+import { playFaults } from "./round.ts";
+import { refuse, Run } from "./run.ts";
+import { Swarm } from "./swarm.ts";
+import { watchTraffic } from "./traffic.ts";
+import { Users } from "./users.ts";
+
+export interface CampaignOptions {
+  readonly seed: number;
+  /** No round begins after this time. */
+  readonly minutes: number;
+  readonly faults: readonly Fault[];
+}
+
+/** Resolves to whether it found nothing. The hosts are removed in any case. */
+export async function runCampaign(
+  options: CampaignOptions,
+  interrupted: AbortSignal,
+): Promise<boolean> {
+  const { seed, minutes, faults } = options;
+  const run = new Run(await mkdtemp(join(tmpdir(), `waggle-soak-${seed}-`)), interrupted);
+  const swarm = new Swarm(run);
+  run.say(`hosts seed ${seed}: building the program, and starting five hosts`);
+  let hosts: Hosts | undefined;
+  try {
+    hosts = await createHosts({ count: 5, engines: true });
+    await swarm.install(hosts);
+    await playRounds(swarm, options);
+  } catch (error) {
+    run.fail(messageOf(error));
+  }
+  const { finding } = run;
+  // Ctrl-C also ends the programs that this process runs, which may be noticed first.
+  const hasFailed = finding !== undefined && !interrupted.aborted;
+  if (hasFailed) {
+    const only =
+      faults.length < FAULTS.length ? ` --faults ${faults.map(({ name }) => name).join()}` : "";
+    run.say(`hosts seed ${seed} FAILED: ${finding}`);
+    await saveEvidence(swarm);
+    run.say(`logs: ${run.folder}`);
+    run.say(`again: npm run soak -- --only hosts --minutes ${minutes} --seed ${seed}${only}`);
+  }
+  if (hosts !== undefined) await removeHosts(swarm, hosts);
+  if (!hasFailed) await rm(run.folder, { recursive: true });
+  return !hasFailed;
+}
+
+async function playRounds(swarm: Swarm, { seed, minutes, faults }: CampaignOptions): Promise<void> {
+  const { run } = swarm;
+  const random = createRandom(seed);
+  const users = new Users(swarm);
+  const records = await Promise.all(swarm.machines.map(recordHost));
+  await swarm.form();
+  await users.deploy(random.fork("deploy"));
+  await checkSwarm(swarm, users);
+  let rounds = 0;
+  do {
+    const { confirmed, unconfirmed } = users.ledger;
+    run.say(`round ${++rounds} (writes so far: ${confirmed} confirmed, ${unconfirmed} not)`);
+    await playRound(swarm, users, faults, random.fork(`round ${rounds}`));
+  } while (run.minutes < minutes);
+
+  run.say("removing all objects, and leaving the swarm");
+  await run.until("all objects to be removed", async () => {
+    await checkWrites(swarm, users);
+    await users.removeAll();
+  });
+  await checkSwarm(swarm, users);
+  for (const machine of swarm.machines.toReversed()) await leave(swarm, machine, true);
+  await run.until("nothing to be left on the hosts", async () => {
+    refuse((await Promise.all(records.map((findAdded) => findAdded()))).flat());
+  });
+  for (const machine of swarm.machines) await machine.end("SIGTERM");
+  run.signal.throwIfAborted();
+  run.say(
+    `hosts seed ${seed}: ${rounds} rounds and ${users.ledger.confirmed} confirmed writes, nothing found`,
+  );
+}
+
+async function playRound(
+  swarm: Swarm,
+  users: Users,
+  faults: readonly Fault[],
+  random: Random,
+): Promise<void> {
+  const { run } = swarm;
+  let [isHealed, isChecked] = [false, false];
+  const playAndCheck = async (): Promise<void> => {
+    await run.all([
+      playFaults(swarm, faults, random.fork("faults")).then(() => (isHealed = true)),
+      users.work(random.fork("users"), () => isHealed),
+    ]);
+    await checkSwarm(swarm, users);
+    isChecked = true;
+  };
+  await run.all([
+    playAndCheck(),
+    watchTraffic(swarm, users, random.fork("traffic"), () => isChecked),
+  ]);
+}
+
+async function removeHosts({ machines }: Swarm, hosts: Hosts): Promise<void> {
+  await removeWireGuardSockets(hosts.all).catch(() => undefined);
+  // A second Ctrl-C ends the programs that remove the hosts, but not this process, which then tries again.
+  await hosts.close().catch(() => hosts.close());
+  for (const machine of machines) await machine.clearMemory();
+}

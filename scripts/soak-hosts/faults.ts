@@ -1,0 +1,215 @@
+import type { Random } from "../../packages/simkit/src/index.ts";
+import type { Machine } from "./machine.ts";
+import { join, leave, removeNode, rotateRoot, setAutolock, setRole } from "./operator.ts";
+import { MANAGERS_MIN, type Swarm } from "./swarm.ts";
+
+export interface Scene {
+  readonly swarm: Swarm;
+  /** No other fault of the round has this machine. */
+  readonly machine: Machine;
+  /** The id of its node before the round. */
+  readonly nodeId: string;
+  readonly random: Random;
+  /** Resolves when the fault has lasted long enough. */
+  readonly hold: () => Promise<void>;
+}
+
+export interface Fault {
+  readonly name: string;
+  /** The role that the machine must have. */
+  readonly role?: Machine["role"];
+  /** It changes the members, or loses a manager's data. A round has one of these at most: two can end the quorum. */
+  readonly changesMembers?: true;
+  /** It is over before the other faults of the round begin. */
+  readonly isFirst?: true;
+  /** Causes the fault and heals it. */
+  readonly play: (scene: Scene) => Promise<void>;
+}
+
+/** A fault that begins, lasts and ends. */
+function lasting(
+  name: string,
+  begin: (machine: Machine) => Promise<void> | void,
+  end: (machine: Machine) => Promise<void> | void,
+): Fault {
+  const play = async ({ machine, hold }: Scene): Promise<void> => {
+    await begin(machine);
+    await hold();
+    await end(machine);
+  };
+  return { name, play };
+}
+
+/** Drops packets between the machine's side, which may have a second machine, and all others. */
+async function dropPackets(scene: Scene, percent: number, isOneWay: boolean): Promise<void> {
+  const { swarm, machine, random, hold } = scene;
+  const hosts = swarm.machines.map(({ host }) => host);
+  const side = [...new Set([machine.host, random.pick(hosts)].slice(0, 1 + random.integer(2)))];
+  const rest = hosts.filter((host) => !side.includes(host));
+  const ways = random.shuffle([
+    { from: side, to: rest },
+    { from: rest, to: side },
+  ]);
+  const ends: (() => Promise<void>)[] = [];
+  for (const { from, to } of ways.slice(isOneWay ? 1 : 0)) {
+    const [senders, receivers] = [from, to].map((each) => each.map(({ name }) => name).join(" "));
+    swarm.run.note(`${percent} % of the packets from ${senders} to ${receivers} are lost`);
+    for (const host of from) ends.push(await host.dropPackets(to, percent));
+  }
+  await hold();
+  for (const end of ends) await end();
+}
+
+async function changeRole({ swarm, machine, nodeId }: Scene, role: Machine["role"]): Promise<void> {
+  await setRole(swarm, nodeId, role);
+  machine.role = role;
+}
+
+const PROCESS_FAULTS: readonly Fault[] = [
+  lasting(
+    "kill",
+    (machine) => machine.end("SIGKILL"),
+    (machine) => machine.start(),
+  ),
+  lasting(
+    "restart",
+    (machine) => machine.end("SIGTERM"),
+    (machine) => machine.start(),
+  ),
+  lasting(
+    "freeze",
+    ({ node }) => node.signal("SIGSTOP"),
+    ({ node }) => node.signal("SIGCONT"),
+  ),
+  lasting(
+    "reboot",
+    (machine) => machine.powerOff(),
+    (machine) => machine.powerOn(),
+  ),
+  lasting(
+    "dead-engine",
+    ({ host }) => host.killEngine(),
+    ({ host }) => host.startEngine(),
+  ),
+  lasting(
+    "frozen-engine",
+    ({ host }) => host.freezeEngine(),
+    ({ host }) => host.thawEngine(),
+  ),
+  {
+    name: "prune",
+    play: async ({ machine, hold }) => {
+      await machine.host.docker(["system", "prune", "--force", "--volumes"], {
+        timeoutMs: 120_000,
+      });
+      await hold();
+    },
+  },
+];
+
+const NETWORK_FAULTS: readonly Fault[] = [
+  lasting(
+    "cable",
+    ({ host }) => host.cutOff(),
+    ({ host }) => host.reconnect(),
+  ),
+  { name: "partition", play: (scene) => dropPackets(scene, 100, false) },
+  { name: "one-way", play: (scene) => dropPackets(scene, 100, true) },
+  { name: "loss", play: (scene) => dropPackets(scene, 5 + scene.random.integer(45), false) },
+];
+
+const DISK_FAULTS: readonly Fault[] = [
+  lasting(
+    "full-disk",
+    ({ disk }) => disk.fill(),
+    ({ disk }) => disk.free(),
+  ),
+  lasting(
+    "read-only-disk",
+    ({ disk }) => disk.fail(),
+    async (machine) => {
+      await machine.powerOff();
+      await machine.powerOn();
+    },
+  ),
+  {
+    name: "lost-log",
+    role: "manager",
+    changesMembers: true,
+    play: async ({ machine, hold }) => {
+      await machine.end("SIGKILL");
+      await machine.delete(/^raft(-\d+)?$/);
+      await hold();
+      await machine.start();
+    },
+  },
+  {
+    name: "lost-data",
+    changesMembers: true,
+    play: async ({ swarm, machine, nodeId, hold }) => {
+      await machine.end("SIGKILL");
+      await machine.delete(/./);
+      await hold();
+      await machine.start();
+      await setRole(swarm, nodeId, "worker");
+      await removeNode(swarm, nodeId);
+      await join(swarm, machine);
+    },
+  },
+];
+
+const OPERATIONS: readonly Fault[] = [
+  {
+    name: "promote",
+    role: "worker",
+    changesMembers: true,
+    play: (scene) => changeRole(scene, "manager"),
+  },
+  {
+    name: "demote",
+    role: "manager",
+    changesMembers: true,
+    play: async (scene) => {
+      await changeRole(scene, "worker");
+      await scene.hold();
+      if (scene.swarm.managers.length < MANAGERS_MIN) await changeRole(scene, "manager");
+    },
+  },
+  {
+    name: "leave",
+    changesMembers: true,
+    play: async ({ swarm, machine, nodeId, hold }) => {
+      await setRole(swarm, nodeId, "worker");
+      await leave(swarm, machine, false);
+      await hold();
+      await removeNode(swarm, nodeId);
+      await join(swarm, machine);
+    },
+  },
+  {
+    // The node is removed while it runs.
+    name: "rejoin",
+    changesMembers: true,
+    play: async ({ swarm, machine, nodeId, hold }) => {
+      await setRole(swarm, nodeId, "worker");
+      await removeNode(swarm, nodeId);
+      await hold();
+      await leave(swarm, machine, true);
+      await join(swarm, machine);
+    },
+  },
+  { name: "root-rotation", play: ({ swarm }) => rotateRoot(swarm) },
+  // The operator must have the key before a manager restarts.
+  {
+    name: "autolock",
+    isFirst: true,
+    play: ({ swarm, random }) => setAutolock(swarm, random.chance(0.7)),
+  },
+];
+
+export const FAULTS: readonly Fault[] = [
+  ...PROCESS_FAULTS,
+  ...NETWORK_FAULTS,
+  ...DISK_FAULTS,
+  ...OPERATIONS,
+];

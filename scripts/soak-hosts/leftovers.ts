@@ -1,0 +1,33 @@
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { findLeftovers, readTraces } from "../../apps/swarm-node/test/e2e/host-traces.ts";
+import type { Machine } from "./machine.ts";
+import { read } from "./replicas.ts";
+
+/** What belongs to a host with an Engine, also if it has never had a node. */
+const ENGINE_PROGRAMS = ["dockerd\n", "containerd\n"];
+
+/**
+ * Records what is on a host before its node starts. Resolves to a function that lists what has been added since:
+ * containers, networks, devices, rules, processes, and the files of tasks.
+ */
+export async function recordHost(machine: Machine): Promise<() => Promise<string[]>> {
+  const before = await readTraces(machine);
+  return async () => {
+    const { host, node, memoryFolders } = machine;
+    const traces = await findLeftovers(machine, before);
+    const processes = (await host.processes())
+      .filter((pid) => pid !== node.pid && !ENGINE_PROGRAMS.includes(read(pid, "comm")))
+      .map((pid) => `process ${read(pid, "cmdline").replaceAll("\0", " ")}`);
+    const files = await Promise.all(
+      [join(node.dataDirectory, "processes"), ...memoryFolders].map(listFolder),
+    );
+    return [...traces, ...processes, ...files.flat()].map(
+      (line) => `${machine.name}: ${line.trim()}`,
+    );
+  };
+}
+
+async function listFolder(path: string): Promise<string[]> {
+  return (await readdir(path).catch(() => [])).map((name) => `file ${join(path, name)}`);
+}

@@ -1,0 +1,125 @@
+import { readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { infoSchema, nothing } from "../../apps/swarm-node/src/cli/api-types.ts";
+import { createLocalNode, type LocalNode } from "../../apps/swarm-node/src/demo/local-swarm.ts";
+import type { Disk, Host } from "../../packages/test-hosts/src/index.ts";
+import type { Run } from "./run.ts";
+
+/** The host without overlay networks. */
+export const RELAY_HOST = "h5";
+
+interface MachineParts {
+  readonly run: Run;
+  readonly host: Host;
+  /** Holds the data directory. */
+  readonly disk: Disk;
+  readonly program: readonly string[];
+  /** All unlock keys that the swarm has had. */
+  readonly unlockKeys: ReadonlySet<string>;
+}
+
+/** A host with its node. A node that ends by itself is a finding. */
+export class Machine {
+  readonly name: string;
+  readonly host: Host;
+  readonly disk: Disk;
+  readonly node: LocalNode;
+  /** The role that the operator has given it. */
+  role: "manager" | "worker" = "worker";
+  hasPower = true;
+  /** All ids that its node has had. */
+  readonly nodeIds = new Set<string>();
+  readonly #parts: MachineParts;
+  #shouldRun = false;
+
+  constructor(parts: MachineParts) {
+    const { host, program } = parts;
+    this.#parts = parts;
+    this.name = host.name;
+    this.host = host;
+    this.disk = parts.disk;
+    this.node = createLocalNode({
+      name: host.name,
+      directory: host.directory,
+      launcher: host.command([]),
+      program,
+      listenAddress: `${host.address}:2377`,
+      engine: host.engineSocket,
+      flags: host.name === RELAY_HOST ? ["--no-overlay"] : [],
+      keepsTasks: true,
+    });
+  }
+
+  /** Where its nodes keep the secrets of containers. All hosts share the memory of this machine. */
+  get memoryFolders(): string[] {
+    return [...this.nodeIds].flatMap((id) => [`/run/waggle-${id}`, `/dev/shm/waggle-${id}`]);
+  }
+
+  async info() {
+    const { Swarm: swarm } = await this.#parts.run.limit(this.node.client.get("/info", infoSchema));
+    if (swarm.NodeID !== "") this.nodeIds.add(swarm.NodeID);
+    return swarm;
+  }
+
+  post(path: string, body?: object): Promise<unknown> {
+    return this.#parts.run.limit(this.node.client.post(path, body, nothing));
+  }
+
+  /** Starts the node, and unlocks it if it asks for that. */
+  async start(): Promise<void> {
+    const { run, unlockKeys } = this.#parts;
+    run.signal.throwIfAborted();
+    await this.node.start();
+    this.#shouldRun = true;
+    void this.node.exited().then(() => {
+      if (this.#shouldRun) run.fail(`the node of ${this.name} crashed: see ${this.name}.log`);
+    });
+    await run.until(`${this.name} to be unlocked`, async () => {
+      // A manager that was down while the key changed needs a former key.
+      for (const key of [...unlockKeys].reverse()) {
+        if ((await this.info()).LocalNodeState !== "locked") return;
+        await this.post("/swarm/unlock", { UnlockKey: key }).catch(() => undefined);
+      }
+      if ((await this.info()).LocalNodeState === "locked") throw new Error("no key opens it");
+    });
+  }
+
+  /** Ends the node. Its tasks run on. */
+  async end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
+    this.#shouldRun = false;
+    const exited = this.node.exited();
+    this.node.signal(signal);
+    await this.#parts.run.until(`the node of ${this.name} to end`, () =>
+      this.#parts.run.limit(exited),
+    );
+  }
+
+  async powerOff(): Promise<void> {
+    this.#shouldRun = false;
+    this.hasPower = false;
+    const exited = this.node.exited();
+    await this.host.crash();
+    await exited;
+    await this.disk.remount();
+    await this.clearMemory();
+  }
+
+  async powerOn(): Promise<void> {
+    await this.host.reconnect();
+    this.hasPower = true;
+    await this.#parts.run.all([this.host.startEngine(), this.start()]);
+  }
+
+  /** Deletes the entries of the data directory whose names match. */
+  async delete(names: RegExp): Promise<void> {
+    const { dataDirectory } = this.node;
+    const found = (await readdir(dataDirectory)).filter((name) => names.test(name));
+    // Tasks may still write there.
+    for (const name of found)
+      await rm(join(dataDirectory, name), { recursive: true, maxRetries: 5 });
+  }
+
+  async clearMemory(): Promise<void> {
+    for (const path of this.memoryFolders) await rm(path, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,81 @@
+import { execFile } from "node:child_process";
+import { join, resolve } from "node:path";
+import { promisify } from "node:util";
+import { type ApiNode, nodeSchema } from "../../apps/swarm-node/src/cli/api-types.ts";
+import type { EngineClient } from "../../apps/swarm-node/src/cli/engine-client.ts";
+import { formSwarm } from "../../apps/swarm-node/src/demo/local-swarm.ts";
+import { type Hosts, loadTestImage, mountDisk } from "../../packages/test-hosts/src/index.ts";
+import { Machine } from "./machine.ts";
+import type { Run } from "./run.ts";
+
+/** With fewer, the loss of one manager's data is the loss of the quorum. */
+export const MANAGERS_MIN = 3;
+const DISK_MEGABYTES = 512;
+
+/** The machines of a campaign, and the way to their managers. */
+export class Swarm {
+  readonly run: Run;
+  readonly machines: Machine[] = [];
+  readonly unlockKeys = new Set<string>();
+  #requests = 0;
+
+  constructor(run: Run) {
+    this.run = run;
+  }
+
+  get managers(): Machine[] {
+    return this.machines.filter(({ role }) => role === "manager");
+  }
+
+  /** Installs the program, the image and a disk on each host. */
+  async install(hosts: Hosts): Promise<void> {
+    const { run, unlockKeys } = this;
+    const program = await buildCopy(hosts.get("h1").directory);
+    await loadTestImage(hosts.all);
+    for (const host of hosts.all) {
+      const disk = await mountDisk(host, host.name, DISK_MEGABYTES);
+      this.machines.push(new Machine({ run, host, disk, program, unlockKeys }));
+    }
+  }
+
+  async form(): Promise<void> {
+    await this.run.all(this.machines.map((machine) => machine.start()));
+    for (const machine of this.machines.slice(0, MANAGERS_MIN)) machine.role = "manager";
+    const nodes = this.machines.map(({ node }) => node);
+    await formSwarm(nodes.slice(0, MANAGERS_MIN), nodes.slice(MANAGERS_MIN));
+  }
+
+  /** Each call uses the next manager whose node has a process. That one may be frozen or cut off. */
+  ask<T>(request: (client: EngineClient) => Promise<T>): Promise<T> {
+    const running = this.managers.filter(({ node }) => node.pid !== undefined);
+    const manager = running[this.#requests++ % running.length];
+    if (manager === undefined) return Promise.reject(new Error("no manager runs"));
+    return this.run.limit(request(manager.node.client));
+  }
+
+  nodes(): Promise<ApiNode[]> {
+    return this.ask((client) => client.get("/nodes", nodeSchema.array()));
+  }
+
+  leader(): Promise<Machine> {
+    return this.run.until("a leader", async () => {
+      const leader = (await this.nodes()).find((node) => node.ManagerStatus?.Leader === true);
+      const machine = this.machines.find(({ name }) => name === leader?.Description?.Hostname);
+      if (machine === undefined) throw new Error("no node is listed as the leader");
+      return machine;
+    });
+  }
+}
+
+/** A build first deletes the former one. So campaigns build one after the other, and each runs its own copy. */
+async function buildCopy(folder: string): Promise<string[]> {
+  const script = '"$1" bundler/bundle.mjs && cp -r bin bundle package.json "$2"';
+  await promisify(execFile)(
+    "flock",
+    ["bundler", "sh", "-c", script, "sh", process.execPath, folder],
+    {
+      cwd: resolve(import.meta.dirname, "../../apps/swarm-node"),
+    },
+  );
+  return [process.execPath, join(folder, "bin/swarm-node.cjs")];
+}
