@@ -69,6 +69,8 @@ tests:
           series: 'waggle_node_ready{hostname="voter",role="manager",availability="drain"}',
           values: 0x10,
         }
+      - { series: 'waggle_node_condition{hostname="frozen",kind="engine"}', values: 1x10 }
+      - { series: 'waggle_node_condition{hostname="up",kind="port"}', values: 1x10 }
       - { series: 'waggle_disk_size_bytes{instance="full"}', values: 50e9x10 }
       - { series: 'waggle_disk_free_bytes{instance="full"}', values: 2e9x10 }
       - { series: 'waggle_disk_size_bytes{instance="huge"}', values: 4e12x10 }
@@ -97,6 +99,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="WaggleNodeDown",hostname="down"}', value: 1 }
           - { labels: '{alertname="WaggleNodeDown",hostname="voter"}', value: 1 }
+          - { labels: '{alertname="WaggleNodeImpaired",hostname="frozen"}', value: 1 }
           - { labels: '{alertname="WaggleDiskNearlyFull",instance="full"}', value: 1 }
           - { labels: '{alertname="WaggleDiskNearlyFull",instance="tiny"}', value: 1 }
           - { labels: '{alertname="WaggleCertificateEndsSoon",instance="late"}', value: 1 }

@@ -51,6 +51,15 @@ groups:
           summary: The {{ $labels.role }} {{ $labels.hostname }} is down.
           action: Start it, or remove it with `docker node rm`.
 
+      - alert: WaggleNodeImpaired
+        # Ports have an alert of their own.
+        expr: max by (job, node_id, hostname, kind) (waggle_node_condition{kind!="port"})
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: Node {{ $labels.hostname }} has a problem with its {{ $labels.kind }}.
+          action: Run `swarm-node explain node {{ $labels.node_id }}`.
+
       - alert: WaggleDiskNearlyFull
         expr: |
           waggle_disk_free_bytes < 0.1 * waggle_disk_size_bytes and waggle_disk_free_bytes < 20e9

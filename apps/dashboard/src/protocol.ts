@@ -11,6 +11,8 @@ export interface NodeRow {
   readonly availability: "active" | "pause" | "drain";
   readonly state: "unknown" | "down" | "ready" | "disconnected";
   readonly message: string;
+  /** The kinds of its conditions, such as `disk`. Absent if it has none. */
+  readonly problems?: readonly string[] | undefined;
   readonly address: string;
   readonly nanoCpus: number;
   readonly memoryBytes: number;

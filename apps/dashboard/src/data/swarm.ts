@@ -39,9 +39,11 @@ export function roleOf({ id, isManager }: NodeRow): string {
   return id === leaderId.value ? "leader" : "manager";
 }
 
-/** The state, or the availability if that matters more. */
-export function conditionOf({ state, availability }: NodeRow): string {
-  return state === "ready" && availability !== "active" ? availability : state;
+/** The state, or a problem or the availability if that matters more. */
+export function conditionOf({ state, availability, problems }: NodeRow): string {
+  if (state !== "ready") return state;
+  if (problems !== undefined) return "impaired";
+  return availability === "active" ? state : availability;
 }
 
 /** Does not subscribe to the services: their names never change. */

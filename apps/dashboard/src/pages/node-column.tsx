@@ -35,6 +35,7 @@ export function NodeColumn(
       <p class="words">
         <Badge word={roleOf(node)} /> <Badge word={conditionOf(node)} />
       </p>
+      {node.problems && <p>Problem: {node.problems.join(", ")}</p>}
       <LoadMeters load={node.state === "down" ? undefined : props.load} />
       <p class="muted">{count(tasks.filter(isRunning).length, "task")} running</p>
       <Tiles tasks={tasks} search={search} />

@@ -15,7 +15,7 @@ export function NodePage({ id }: { readonly id: string }) {
   const node = nodes.value.get(id);
   if (node === undefined) return <Gone kind="node" />;
   const tasks = tasksByNode.list(id).filter(({ hasEnded }) => !hasEnded);
-  const revision = `${conditionOf(node)} ${tasksByNode.revision(id)}`;
+  const revision = `${node.version} ${tasksByNode.revision(id)}`;
   return (
     <>
       <PageHead kind="Node" title={node.name}>

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { activity } from "../data/activity.ts";
 import { loads } from "../data/measurements.ts";
 import {
+  conditionOf,
   leaderId,
   nodeName,
   replicasOf,
@@ -82,11 +83,13 @@ function Summary() {
 
 function NodeGrid({ search }: { readonly search: string }) {
   const isLarge = sortedNodes.value.length > NAMED_NODES_MAX;
-  // Among hundreds of nodes, one that is down would be hard to find.
-  const isFirst = (node: NodeRow): number => Number(isLarge && node.state === "down");
+  // Among hundreds of nodes, one that is down or impaired would be hard to find.
+  const isFirst = (node: NodeRow): number =>
+    Number(isLarge && (node.state === "down" || node.problems !== undefined));
   const ordered = sortedNodes.value.toSorted((a, b) => isFirst(b) - isFirst(a));
   const shown = ordered.flatMap((node) => {
-    const words = `${node.name} ${node.state} ${node.availability}`.toLowerCase();
+    const words =
+      `${node.name} ${node.state} ${node.availability} ${conditionOf(node)}`.toLowerCase();
     if (words.includes(search)) return [{ node, search: "" }];
     const tasks = tasksByNode.list(node.id);
     const hasService = tasks.some((task) =>

@@ -49,6 +49,7 @@ const TONES: Readonly<Record<string, readonly string[]>> = {
   good: ["ready", "running", "complete", "completed", "refuted"],
   bad: [
     "down",
+    "impaired",
     "failed",
     "rejected",
     "orphaned",

@@ -23,6 +23,7 @@ export const nodeSchema = z.looseObject({
   Status: z.looseObject({
     State: z.string(),
     Message: z.string().optional(),
+    Conditions: z.array(z.looseObject({ Kind: z.string() })).optional(),
     Addr: z.string().optional(),
   }),
   ManagerStatus: z

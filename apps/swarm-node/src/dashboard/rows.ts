@@ -1,5 +1,6 @@
 import type { NodeRow, Rows, ServiceRow, TaskRow } from "@waggle/dashboard/protocol";
 import {
+  conditionsOf,
   executorFor,
   hostnameOf,
   type Node,
@@ -31,6 +32,7 @@ export function hasEnded({ status }: Task): boolean {
 
 function nodeRow(node: Node): NodeRow {
   const { id, description, status, manager } = node;
+  const problems = [...new Set(conditionsOf(node).map(({ kind }) => kind))];
   return {
     id,
     name: hostnameOf(node) || id,
@@ -39,6 +41,7 @@ function nodeRow(node: Node): NodeRow {
     availability: node.spec.availability,
     state: status.state,
     message: shortened(status.message),
+    problems: problems.length > 0 ? problems : undefined,
     address: description?.address ?? status.address,
     nanoCpus: description?.resources.nanoCpus ?? 0,
     memoryBytes: description?.resources.memoryBytes ?? 0,

@@ -1,4 +1,5 @@
 import {
+  conditionsOf,
   hostnameOf,
   type Node,
   type ObjectKind,
@@ -111,6 +112,11 @@ function nodeMetrics(store: Store): Family[] {
   return [
     gauge("node_ready", "1 if the node is ready, else 0", function* () {
       for (const node of [...store.view().list("node")]) yield sampleOf(node);
+    }),
+    gauge("node_condition", "1 for each kind of problem that a node reports", function* () {
+      for (const node of [...store.view().list("node")])
+        for (const kind of new Set(conditionsOf(node).map((condition) => condition.kind)))
+          yield { labels: { node_id: node.id, hostname: hostnameOf(node), kind }, value: 1 };
     }),
     gauge(
       "root_certificate_expiry_timestamp_seconds",

@@ -1,5 +1,5 @@
 import type { NodeView } from "@waggle/swarm-manager";
-import { hostnameOf } from "@waggle/swarm-state";
+import { conditionsOf, hostnameOf } from "@waggle/swarm-state";
 import type { Availability, NodeDescription, NodeSpec } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
 import { field, record, type RecordCodec, shown } from "../json/record.ts";
@@ -27,6 +27,11 @@ export const nodeSpec: RecordCodec<NodeSpec> = record<NodeSpec>("NodeSpec", {
 
 export function writeNode({ node, manager }: NodeView): object {
   const { status, description } = node;
+  const conditions = conditionsOf(node).map(({ kind, subject, message }) => ({
+    Kind: visibleText(kind),
+    Subject: subject && visibleText(subject),
+    Message: visibleText(message),
+  }));
   return {
     ...writeMeta(node),
     Spec: nodeSpec.write(node.spec, { insertDefaults: false }),
@@ -36,7 +41,9 @@ export function writeNode({ node, manager }: NodeView): object {
         : writeDescription(description),
     Status: {
       State: status.state,
-      Message: visibleText(status.message) || undefined,
+      Message: visibleText(status.message) || conditions[0]?.Message,
+      // Not part of Docker's API. The docker command shows only the message.
+      Conditions: conditions.length > 0 ? conditions : undefined,
       Addr: hostOf(status.address) || undefined,
     },
     ManagerStatus: manager && {

@@ -6,6 +6,7 @@ import type { Suspicion } from "../liveness/gossip-port.ts";
 import { accusersOf } from "../liveness/outage.ts";
 import { countTask, emptyUsage } from "../planner/node-usage.ts";
 import { isLive } from "../planner/task-facts.ts";
+import { conditionFindings } from "./conditions.ts";
 import { info, problem, ranked } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
@@ -27,7 +28,7 @@ export async function explainNode(
 ): Promise<Explanation> {
   const { view } = context;
   const name = nodeArgument(view, node.id);
-  const findings = [...liveness(view, node, suspicion)];
+  const findings = [...liveness(view, node, suspicion), ...conditionFindings(view, node)];
   if (manager?.reachability === "unreachable") {
     const advice = [`If it is lost: \`docker node demote ${name}\`, then add another manager.`];
     const text = `As a manager it does not answer at ${manager.address}, but still counts for the quorum.`;

@@ -3,6 +3,7 @@ import { serviceView } from "../control/service-view.ts";
 import { hostPortsOf } from "../planner/host-ports.ts";
 import { isResult, replicaOf, toReplica } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
+import { closedPorts } from "./conditions.ts";
 import { info, problem, ranked } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
@@ -35,7 +36,10 @@ export async function explainService(
   const { view } = context;
   const { name, mode } = service.spec;
   const survey = await surveyTasks(context, service);
-  const findings = [...explainUpdate(context, service, survey)];
+  const findings = [
+    ...explainUpdate(context, service, survey),
+    ...(await closedPorts(context, service)),
+  ];
   for (const group of survey.groups) findings.push(await explainGroup(view, group));
   if (mode.type === "global" || mode.type === "global-job")
     findings.push(...(await nodesWithoutTask(context, service, survey.nodeIds)));

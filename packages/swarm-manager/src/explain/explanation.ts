@@ -32,6 +32,8 @@ export type FindingCause =
   | "node-down"
   | "node-was-down"
   | "node-suspected"
+  | "node-condition"
+  | "port-not-open"
   | "node-never-connected"
   | "node-drained"
   | "node-paused"

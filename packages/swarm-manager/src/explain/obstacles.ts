@@ -2,8 +2,11 @@ import { NO_RESOURCES, portKey } from "@waggle/swarm-state";
 import type { Node, View } from "@waggle/swarm-state";
 import { createConstraintMatcher, parseConstraint } from "../planner/constraints.ts";
 import { freeUnits, unitsOf } from "../planner/generic-resources.ts";
+import { hindranceOn } from "../planner/hindrance.ts";
 import type { FilteredTask, NodeFilter } from "../planner/node-filters.ts";
 import type { UsedNode } from "../planner/node-usage.ts";
+import { networksOf } from "../planner/task-networks.ts";
+import { partOf } from "./conditions.ts";
 import { bytesText, counted, cpusText, nodeArgument, quoted } from "./words.ts";
 
 /** One reason why a node cannot run a task. */
@@ -30,6 +33,8 @@ export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obst
   switch (filter.name) {
     case "availability":
       return unavailable(attempt);
+    case "conditions":
+      return hindered(attempt);
     case "units":
       return [{ text: filter.details ?? "", remedy: "add units, or reserve fewer" }];
     case "resources":
@@ -74,6 +79,14 @@ function unavailable({ view, usage: { node } }: Attempt): Obstacle[] {
     });
   }
   return found;
+}
+
+function hindered({ view, task, usage: { node } }: Attempt): Obstacle[] {
+  const networkIds = networksOf(task.spec, view.get("service", task.serviceId));
+  const condition = hindranceOn(node, task.spec, networkIds);
+  if (condition === undefined) return [];
+  const remedy = `solve the problem (see \`swarm-node explain node ${nodeArgument(view, node.id)}\`)`;
+  return [{ text: `problem with ${partOf(view, condition)}`, remedy }];
 }
 
 function shortages({ task, usage }: Attempt): Obstacle[] {

@@ -1,7 +1,9 @@
 import type { Task, View } from "@waggle/swarm-state";
+import { impairmentOf } from "../planner/hindrance.ts";
 import { isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
 import { hasEnded, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
+import { impairedFinding } from "./conditions.ts";
 import { info, problem } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
 import type { Finding } from "./explanation.ts";
@@ -38,6 +40,10 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
   else if (state !== "running") {
     const finding = notStarted(context, task, history);
     add(`${finding.cause}/${finding.severity}`, () => finding);
+  } else {
+    const condition = impairmentOf(view, task);
+    if (condition !== undefined)
+      add(`impaired/${task.nodeId}`, () => impairedFinding(view, task.nodeId, condition));
   }
   if (!isLive(task) && task === history.at(-1) && isGivenUp(view, task, history))
     add("not-restarted", () => notRestarted(task));

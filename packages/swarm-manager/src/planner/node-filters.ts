@@ -3,6 +3,7 @@ import type { Service, Task } from "@waggle/swarm-state";
 import type { AddressBook } from "./address-book.ts";
 import { capabilitiesFor, isCapable } from "./capabilities.ts";
 import { freeUnits, unitsOf } from "./generic-resources.ts";
+import { hindranceOn } from "./hindrance.ts";
 import { portsOnNode } from "./node-usage.ts";
 import type { UsedNode } from "./node-usage.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
@@ -11,6 +12,7 @@ import { hasOverlay, networksOf } from "./task-networks.ts";
 /** The kinds of conditions that a node must meet. */
 export type FilterName =
   | "availability"
+  | "conditions"
   | "units"
   | "resources"
   | "capability"
@@ -52,6 +54,7 @@ export function createNodeFilters(
 ): NodeFilters {
   const filters = [
     readyFilter,
+    conditionFilter(task, service),
     ...resourceFilters(task),
     ...capabilitiesFor(task.spec, service, book.view).map((need): NodeFilter => ({
       name: "capability",
@@ -97,6 +100,15 @@ const readyFilter: NodeFilter = {
   passes: ({ node }) => node.status.state === "ready" && node.spec.availability === "active",
   explain: (nodes) => `${nodes} not available for new tasks`,
 };
+
+function conditionFilter({ spec }: FilteredTask, service: Service | undefined): NodeFilter {
+  const networkIds = networksOf(spec, service);
+  return {
+    name: "conditions",
+    passes: ({ node }) => hindranceOn(node, spec, networkIds) === undefined,
+    explain: (nodes) => `problem with engine, disk or network on ${nodes}`,
+  };
+}
 
 const missingPlugin = (nodes: string): string => `missing plugin on ${nodes}`;
 

@@ -7,7 +7,7 @@ import { shortText } from "./fields.ts";
  * The part of a node that has a problem. Later releases may report other kinds.
  *
  * - `engine`: the Docker Engine does not answer.
- * - `disk`: a disk is full or cannot be written.
+ * - `disk`: a disk is full or cannot be written. With the subject `engine`, it is only that of the Docker Engine.
  * - `network`: an overlay network cannot be set up. The subject is its id; without one, all networks.
  * - `port`: a published port cannot be opened. The subject is e.g. `8080/tcp`.
  * - `manager`: the node cannot work as a manager.
@@ -18,7 +18,7 @@ export type NodeConditionKind = "engine" | "disk" | "network" | "port" | "manage
 /** A problem that a node has now. It reports the problem until it is solved. */
 export interface NodeCondition {
   readonly kind: NodeConditionKind;
-  /** The network or port concerned. */
+  /** What is concerned, depending on the kind. */
   readonly subject?: string | undefined;
   /** What is wrong, and what to do. */
   readonly message: string;

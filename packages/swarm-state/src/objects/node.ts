@@ -159,6 +159,13 @@ export function hostnameOf({ description, hostname = "" }: Node): string {
   return description?.hostname ?? hostname;
 }
 
+const NO_CONDITIONS: readonly NodeCondition[] = Object.freeze([]);
+
+/** The problems that the node has now. None if it is down, because its last report is outdated then. */
+export function conditionsOf({ description, status }: Node): readonly NodeCondition[] {
+  return (status.state === "down" ? undefined : description?.conditions) ?? NO_CONDITIONS;
+}
+
 /** Whether a node supports overlay networks, with an address of either family. */
 export function offersOverlay({ networks = [] }: NodeDescription["engine"]): boolean {
   return networks.includes("overlay") || networks.includes("overlay-over-ipv6");

@@ -113,13 +113,22 @@ async function listNodes(options: FormatOptions, io: CliIo): Promise<void> {
     const rows = nodes.map((node) => [
       node.ID + (node.ID === swarm.NodeID ? " *" : ""),
       node.Description?.Hostname ?? "",
-      node.Status.State,
+      statusColumn(node),
       node.Spec.Availability,
       managerColumn(node),
       node.Status.Addr ?? "",
     ]);
     io.out(renderTable(["ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER", "ADDRESS"], rows));
+    const troubled = nodes.find(({ Status }) => Status.Conditions !== undefined);
+    if (troubled !== undefined)
+      io.err(`For the problems of a node, run \`swarm-node explain node ${troubled.ID}\`.\n`);
   });
+}
+
+/** e.g. `ready (problem: disk, port)` */
+function statusColumn({ Status: { State: state, Conditions: conditions = [] } }: ApiNode): string {
+  const kinds = new Set(conditions.map(({ Kind: kind }) => kind));
+  return kinds.size === 0 ? state : `${state} (problem: ${[...kinds].join(", ")})`;
 }
 
 export function managerColumn(node: ApiNode): string {

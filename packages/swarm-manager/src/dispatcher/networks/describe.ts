@@ -28,14 +28,12 @@ export type NetworkItem = Network | NetworkMember | NetworkService;
 
 const NONE: readonly never[] = Object.freeze([]);
 
-/** Converts an object to what agents get for it. Undefined if it is in no network. */
+/** Converts a node, service or network to what agents get for it. Undefined if it is in no network. */
 export function describeObject(
   view: View,
   object: SwarmObject | undefined,
 ): NetworkItem | undefined {
   switch (object?.kind) {
-    case "task":
-      return describeTask(view, object);
     case "node":
       return describeNode(view, object);
     case "service":
@@ -48,7 +46,7 @@ export function describeObject(
 }
 
 /** Undefined if the task is in no network or has ended, or if its node has no known address. */
-function describeTask(view: View, task: Task): NetworkMember | undefined {
+export function describeTask(view: View, task: Task): NetworkMember | undefined {
   const { addresses = NONE, relayNetworkIds, targetPorts } = task;
   if ((addresses.length === 0 && relayNetworkIds === undefined) || !holdsAddresses(task))
     return undefined;

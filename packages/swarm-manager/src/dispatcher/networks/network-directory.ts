@@ -12,6 +12,7 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { DEPENDENCIES_PER_MESSAGE_MAX, NETWORK_CONTENTS_KEPT_MAX } from "../limits.ts";
 import { describeAttachments, describeObject } from "./describe.ts";
 import type { NetworkItem } from "./describe.ts";
+import { ImpairedTasks } from "./impaired-tasks.ts";
 import { NetworkFeed } from "./network-feed.ts";
 import type { NetworkFollower } from "./network-feed.ts";
 import { Participant } from "./participant.ts";
@@ -38,6 +39,7 @@ export class NetworkDirectory {
   readonly #changed = new Map<NetworkFeed, boolean>();
   /** Cached results of `contentsOf`. */
   readonly #contents = new Map<string, readonly AssignmentsComplete[]>();
+  readonly #impaired = new ImpairedTasks();
 
   constructor(view: () => View) {
     this.#view = view;
@@ -53,7 +55,7 @@ export class NetworkDirectory {
     feed.followers.delete(follower);
     if (feed.followers.size > 0 || this.#feeds.get(feed.networkId) !== feed) return;
     this.#feeds.delete(feed.networkId);
-    if (this.#feeds.size === 0) this.#attachments.clear();
+    if (this.#feeds.size === 0) this.clear();
     this.#contents.clear();
     for (const [key, participant] of feed.participants)
       if (!this.#isFollowed(participant)) this.#participants.delete(key);
@@ -103,16 +105,18 @@ export class NetworkDirectory {
         for (const node of this.#view().listBy("node", "mode", "relay")) this.#refresh(node);
       }
     }
+    for (const task of this.#impaired.takeOutdated(this.#view())) this.#refresh(task);
     for (const [feed, isUrgent] of this.#changed)
       for (const follower of feed.followers) follower.networkChanged(isUrgent);
     this.#changed.clear();
   }
 
-  /** Drops everything after a snapshot restore. Sessions have to follow their networks again. */
+  /** Drops everything, as after a snapshot restore. Sessions have to follow their networks again. */
   clear(): void {
     this.#feeds.clear();
     this.#attachments.clear();
     this.#participants.clear();
+    this.#impaired.clear();
     this.#contents.clear();
   }
 
@@ -134,10 +138,10 @@ export class NetworkDirectory {
     this.#feeds.set(networkId, feed);
     const add = (object: SwarmObject | undefined): void => {
       const key = object && keyOf(object);
-      if (key === undefined) return;
+      if (object === undefined || key === undefined) return;
       let participant = this.#participants.get(key);
       if (participant === undefined) {
-        const item = describeObject(view, object);
+        const item = this.#describe(object);
         if (item === undefined) return;
         participant = new Participant(item);
         if (this.#isFollowed(participant)) this.#participants.set(key, participant);
@@ -176,9 +180,15 @@ export class NetworkDirectory {
 
   #refresh(object: SwarmObject): void {
     const key = keyOf(object);
-    if (key === undefined) return;
+    if (key !== undefined) this.#replace(key, this.#describe(object));
+  }
+
+  /** Describes the present version of the object. */
+  #describe(object: SwarmObject): NetworkItem | undefined {
     const view = this.#view();
-    this.#replace(key, describeObject(view, view.get(object.kind, object.id)));
+    return object.kind === "task"
+      ? this.#impaired.describe(view, object)
+      : describeObject(view, view.get(object.kind, object.id));
   }
 
   #replace(key: string, item: NetworkItem | undefined): void {

@@ -1,9 +1,11 @@
 import type { Node, Service, View } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
+import { hindranceOn } from "../hindrance.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
 import { toReplica } from "../replicas.ts";
 import type { Replica } from "../replicas.ts";
 import { isTaskDirty } from "../task-dirt.ts";
+import { networksOf } from "../task-networks.ts";
 import type { Decision, Mode } from "./mode.ts";
 
 /** One replica on each node that can run it. */
@@ -41,7 +43,10 @@ export function decideOnNode(view: View, service: Service, replica: Replica): De
   if (node.status.state === "down" || availability === "drain") return "stop";
   if (availability === "pause") return "keep";
   if (!isWanted(node, service)) return "stop";
-  if (missingCapability(node, service.spec.task, service, view) === undefined) return "run";
+  const { task: spec } = service.spec;
+  // A new task could not start. An update passes the node, and comes back to it later.
+  if (hindranceOn(node, spec, networksOf(spec, service)) !== undefined) return "keep";
+  if (missingCapability(node, spec, service, view) === undefined) return "run";
   // A Docker Engine is unavailable for a moment during its upgrade. Keep its tasks, unless they are outdated.
   return replica.live.some((task) => isTaskDirty(service, task, node)) ? "stop" : "keep";
 }

@@ -1,0 +1,80 @@
+import { conditionsOf } from "@waggle/swarm-state";
+import type { Node, NodeCondition, Service, View } from "@waggle/swarm-state";
+import { problem } from "./context.ts";
+import type { ExplainContext } from "./context.ts";
+import type { Finding } from "./explanation.ts";
+import { NAMED_NODES_MAX } from "./limits.ts";
+import { counted, namedNode, nodeNames } from "./words.ts";
+
+const NO_TASKS = "The node gets no new tasks";
+
+/** What a condition of a node means for its tasks. */
+function effectOf({ kind, subject }: NodeCondition): string | undefined {
+  const spared = "Those that run get traffic only if their service has no others.";
+  if (kind === "engine") return `${NO_TASKS} with containers. ${spared}`;
+  if (kind === "disk") return `${NO_TASKS}${subject === "engine" ? " with containers" : ""}.`;
+  if (kind !== "network") return undefined;
+  return `${NO_TASKS} in ${subject === undefined ? "overlay networks" : "this network"}. ${spared}`;
+}
+
+/** e.g. `the Docker Engine`, `network back` */
+export function partOf(view: View, { kind, subject = "" }: NodeCondition): string {
+  switch (kind) {
+    case "engine":
+      return "the Docker Engine";
+    case "network":
+      return subject === ""
+        ? "overlay networks"
+        : `network ${view.get("network", subject)?.spec.name ?? subject}`;
+    case "port":
+      return `port ${subject}`;
+    case "manager":
+      return "its role as a manager";
+    default:
+      return `its ${kind}`;
+  }
+}
+
+export function conditionFindings(view: View, node: Node): readonly Finding[] {
+  return conditionsOf(node).map((condition) => {
+    const effect = effectOf(condition);
+    const details = effect === undefined ? [condition.message] : [condition.message, effect];
+    return problem("node-condition", `It has a problem with ${partOf(view, condition)}.`, {
+      details,
+    });
+  });
+}
+
+/** For a task that runs on the node. */
+export function impairedFinding(view: View, nodeId: string, condition: NodeCondition): Finding {
+  const node = namedNode(view, nodeId);
+  const text = `Node ${node.name} has a problem with ${partOf(view, condition)}, so it gets traffic only if no other task is ready.`;
+  return problem("node-condition", text, { details: [condition.message], related: [node] });
+}
+
+/** The published ports of the service that some nodes cannot open. */
+export async function closedPorts(
+  { view, pause }: ExplainContext,
+  { endpoint }: Service,
+): Promise<readonly Finding[]> {
+  const closed = new Map<string, Map<string, string>>();
+  for (const { publishedPort, protocol } of endpoint?.ports ?? [])
+    closed.set(`${publishedPort}/${protocol}`, new Map());
+  for (const node of closed.size === 0 ? [] : view.list("node")) {
+    for (const { kind, subject = "", message } of conditionsOf(node))
+      if (kind === "port") closed.get(subject)?.set(node.id, message);
+    await pause();
+  }
+  return [...closed]
+    .filter(([, messages]) => messages.size > 0)
+    .map(([port, messages]) => {
+      const nodeIds = [...messages.keys()];
+      const text = `Its port ${port} is not open on ${counted(nodeIds.length, "node")} (${nodeNames(view, nodeIds)}).`;
+      return problem("port-not-open", text, {
+        details: [...messages]
+          .slice(0, NAMED_NODES_MAX)
+          .map(([id, message]) => `${namedNode(view, id).name}: ${message}`),
+        related: nodeIds.map((id) => namedNode(view, id)),
+      });
+    });
+}

@@ -1,0 +1,35 @@
+import { conditionsOf, executorFor } from "@waggle/swarm-state";
+import type { Node, NodeCondition, Task, TaskSpec, View } from "@waggle/swarm-state";
+
+/** The condition of the node that keeps a new task with this spec and these networks from starting there. */
+export function hindranceOn(
+  node: Node,
+  spec: TaskSpec,
+  networkIds: readonly string[],
+): NodeCondition | undefined {
+  return conditionsOf(node).find((condition) => concerns(condition, spec, networkIds));
+}
+
+/**
+ * The condition of its node that may keep a running task from answering: a network fails, or a container is without its
+ * Engine, and so without DNS and health checks. A full disk does not count, because many programs do not write.
+ */
+export function impairmentOf(view: View, task: Task): NodeCondition | undefined {
+  const node = view.get("node", task.nodeId);
+  if (node === undefined) return undefined;
+  return conditionsOf(node).find((condition) => {
+    const networkIds = task.addresses?.map(({ networkId }) => networkId) ?? [];
+    return condition.kind !== "disk" && concerns(condition, task.spec, networkIds);
+  });
+}
+
+function concerns(
+  { kind, subject }: NodeCondition,
+  { container }: TaskSpec,
+  networkIds: readonly string[],
+): boolean {
+  if (kind === "network")
+    return subject === undefined ? networkIds.length > 0 : networkIds.includes(subject);
+  const isOfEngine = kind === "engine" || (kind === "disk" && subject === "engine");
+  return isOfEngine ? executorFor(container.image) !== "process" : kind === "disk";
+}
