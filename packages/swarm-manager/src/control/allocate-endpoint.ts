@@ -5,12 +5,11 @@ import type {
   PortConfig,
   ServiceEndpoint,
   ServiceSpec,
-  Transaction,
+  View,
 } from "@waggle/swarm-state";
 import { chooseAddress } from "../addressing/choose-address.ts";
 import { ControlError } from "./errors.ts";
 import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "./limits.ts";
-import { requireIngress } from "./network-methods.ts";
 import { proxyProtocolOf } from "./proxy-protocol.ts";
 import { requireObject } from "./require.ts";
 
@@ -20,7 +19,8 @@ export interface EndpointRequest {
   readonly spec: ServiceSpec;
   /** The current endpoint. Addresses and ports that are still needed stay the same. */
   readonly before: ServiceEndpoint | undefined;
-  readonly newId: () => string;
+  /** Returns the ingress network. Called only if the service needs it. */
+  readonly ingress: () => Network;
 }
 
 /**
@@ -29,29 +29,28 @@ export interface EndpointRequest {
  * @throws ControlError `failed-precondition` if a network has no free address, or no port is free.
  */
 export function allocateEndpoint(
-  tx: Transaction,
-  { serviceId, spec, before, newId }: EndpointRequest,
+  view: View,
+  { serviceId, spec, before, ingress }: EndpointRequest,
 ): ServiceEndpoint | undefined {
   const networks = (spec.task.networks ?? []).map(({ networkId }) =>
-    requireObject(tx, "network", networkId),
+    requireObject(view, "network", networkId),
   );
   const published = spec.endpoint?.ports ?? [];
-  const proxyProtocol = proxyProtocolOf(tx, spec);
+  const proxyProtocol = proxyProtocolOf(view, spec);
   if (networks.length === 0 && published.length === 0) return undefined;
-  if (published.some((port) => port.publishMode === "ingress"))
-    networks.unshift(requireIngress(tx, newId));
+  if (published.some((port) => port.publishMode === "ingress")) networks.unshift(ingress());
   const isVirtual = spec.endpoint?.mode !== "dnsrr";
   return {
     virtualAddresses: isVirtual
-      ? networks.map((network) => virtualAddress(tx, network, { serviceId, before }))
+      ? networks.map((network) => virtualAddress(view, network, { serviceId, before }))
       : [],
-    ports: choosePorts(tx, published, before?.ports ?? []),
+    ports: choosePorts(view, published, before?.ports ?? []),
     ...(proxyProtocol !== undefined && { proxyProtocol }),
   };
 }
 
 function virtualAddress(
-  tx: Transaction,
+  view: View,
   network: Network,
   { serviceId, before }: Pick<EndpointRequest, "serviceId" | "before">,
 ): NetworkAddress {
@@ -60,7 +59,7 @@ function virtualAddress(
   if (kept !== undefined) return kept;
   const address = chooseAddress(network, {
     holderId: serviceId,
-    isTaken: (candidate) => isAddressTaken(tx, { networkId, address: candidate }),
+    isTaken: (candidate) => isAddressTaken(view, { networkId, address: candidate }),
     isRecent: () => false,
   });
   if (address !== undefined) return { networkId, address };
@@ -70,17 +69,17 @@ function virtualAddress(
   );
 }
 
-function isAddressTaken(tx: Transaction, address: NetworkAddress): boolean {
+function isAddressTaken(view: View, address: NetworkAddress): boolean {
   const key = addressKey(address);
   for (const kind of ["task", "node", "service"] as const)
-    for (const holder of tx.listBy(kind, "address", key))
+    for (const holder of view.listBy(kind, "address", key))
       if (holdsAddresses(holder) && addressesOf(holder).length > 0) return true;
   return false;
 }
 
 /** In mode `host`, the task's node chooses the port if none is given. */
 function choosePorts(
-  tx: Transaction,
+  view: View,
   published: readonly PortConfig[],
   before: readonly PortConfig[],
 ): readonly PortConfig[] {
@@ -96,18 +95,18 @@ function choosePorts(
     );
     const result =
       kept === undefined
-        ? freePort(tx, port, chosen)
+        ? freePort(view, port, chosen)
         : { ...port, publishedPort: kept.publishedPort };
     chosen.add(portKey(result));
     return result;
   });
 }
 
-function freePort(tx: Transaction, port: PortConfig, chosen: ReadonlySet<string>): PortConfig {
+function freePort(view: View, port: PortConfig, chosen: ReadonlySet<string>): PortConfig {
   for (let publishedPort = CHOSEN_PORT_MIN; publishedPort <= CHOSEN_PORT_MAX; publishedPort++) {
     const candidate = { ...port, publishedPort };
     const key = portKey(candidate);
-    const [user] = tx.listBy("service", "port", key);
+    const [user] = view.listBy("service", "port", key);
     if (user === undefined && !chosen.has(key)) return candidate;
   }
   throw new ControlError(

@@ -10,6 +10,7 @@ import { readParameters, requestId } from "./method.ts";
 import type { ReadMethods, WriteMethods } from "./method.ts";
 import { networkWarnings } from "./network-warnings.ts";
 import { withAnyKey } from "./read-list.ts";
+import { requireIngress } from "./network-methods.ts";
 import { requireObject, requireSpecSeen } from "./require.ts";
 import { selectObjects } from "./select-objects.ts";
 import { allocateEndpoint } from "./allocate-endpoint.ts";
@@ -94,7 +95,7 @@ export function writeNewService(
     );
   }
   validateStopSignal(spec.task.container.stopSignal);
-  validateReferences(tx, spec);
+  validateReferences(tx, spec.task);
   validatePortsFree(tx, spec.endpoint, undefined);
   tx.create<Service>({
     kind: "service",
@@ -104,7 +105,12 @@ export function writeNewService(
     previousSpec: undefined,
     previousSpecVersion: undefined,
     updateStatus: undefined,
-    endpoint: allocateEndpoint(tx, { serviceId: id, spec, before: undefined, newId }),
+    endpoint: allocateEndpoint(tx, {
+      serviceId: id,
+      spec,
+      before: undefined,
+      ingress: () => requireIngress(tx, newId),
+    }),
     jobStatus: isJob(spec) ? { iteration: 0, startedAtMs: tx.nowMs } : undefined,
   });
 }
@@ -139,7 +145,7 @@ export function writeServiceUpdate(
   // Earlier releases accepted any signal. A service that has one of those can still be changed in other ways.
   const { stopSignal } = spec.task.container;
   if (stopSignal !== service.spec.task.container.stopSignal) validateStopSignal(stopSignal);
-  validateReferences(tx, spec);
+  validateReferences(tx, spec.task);
   validatePortsFree(tx, spec.endpoint, id);
   const sameTasks = needsSameTasks(spec, service.spec);
   tx.update({
@@ -149,7 +155,12 @@ export function writeServiceUpdate(
     ...previousOf(service, spec, sameTasks),
     updateStatus:
       isRollback && service.jobStatus === undefined ? rollbackStarted(tx.nowMs) : undefined,
-    endpoint: allocateEndpoint(tx, { serviceId: id, spec, before: service.endpoint, newId }),
+    endpoint: allocateEndpoint(tx, {
+      serviceId: id,
+      spec,
+      before: service.endpoint,
+      ingress: () => requireIngress(tx, newId),
+    }),
     jobStatus:
       service.jobStatus === undefined || sameTasks
         ? service.jobStatus

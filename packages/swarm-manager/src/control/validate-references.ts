@@ -1,12 +1,11 @@
-import type { FileReference, ServiceSpec, View } from "@waggle/swarm-state";
+import type { FileReference, TaskSpec, View } from "@waggle/swarm-state";
 import { ControlError } from "./errors.ts";
 
 /**
  * Checks that the networks, secrets and configs of a service exist. Call it in the transaction that writes the service.
  * @throws ControlError `invalid-argument`, `not-found` with Docker's text.
  */
-export function validateReferences(view: View, spec: ServiceSpec): void {
-  const { container, networks = [] } = spec.task;
+export function validateReferences(view: View, { container, networks = [] }: TaskSpec): void {
   for (const { networkId } of networks) {
     const network = view.get("network", networkId);
     if (network === undefined)
@@ -18,6 +17,17 @@ export function validateReferences(view: View, spec: ServiceSpec): void {
   }
   validateFiles(view, "secret", container.secrets ?? []);
   validateFiles(view, "config", container.configs ?? []);
+}
+
+/** Whether the networks, secrets and configs of an earlier spec still exist. */
+export function hasReferences(view: View, spec: TaskSpec): boolean {
+  try {
+    validateReferences(view, spec);
+    return true;
+  } catch (error) {
+    if (error instanceof ControlError) return false;
+    throw error;
+  }
 }
 
 function validateFiles(

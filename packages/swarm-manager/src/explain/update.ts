@@ -1,4 +1,5 @@
 import type { Service, UpdateFailure, View } from "@waggle/swarm-state";
+import { prepareRollback } from "../planner/rollback.ts";
 import { updateConfigOf } from "../planner/update-progress.ts";
 import { info, problem } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
@@ -31,8 +32,11 @@ export function explainUpdate(
     const share = `more than ${Math.round(100 * maxFailureRatio)}% of the new tasks end`;
     const rule = `it pauses if ${maxFailureRatio === 0 ? "a new task ends" : share} within ${durationText(monitorMs)} after the start`;
     const advice = [`Correct the service and continue: \`docker service update … ${spec.name}\`.`];
-    if (!isRollback) advice.push(`Go back: \`docker service rollback ${spec.name}\`.`);
     const details = [...parts.details, rule, ...progressOf(counts)];
+    const previous = isRollback ? undefined : prepareRollback(view, service);
+    if (previous !== undefined && "obstacle" in previous)
+      details.push(`it cannot be rolled back: ${previous.obstacle}`);
+    else if (!isRollback) advice.push(`Go back: \`docker service rollback ${spec.name}\`.`);
     const text = `The ${what} is paused, because a new task failed.`;
     return [problem("update-paused", text, { ...parts, details, advice })];
   }

@@ -1,4 +1,5 @@
 import type { StopCause, Task, View } from "@waggle/swarm-state";
+import { hasReferences } from "../control/validate-references.ts";
 import { ifStorable, originOf } from "./causes.ts";
 import { STOP_WAIT_MS_MAX } from "./limits.ts";
 import { newTask } from "./new-task.ts";
@@ -136,8 +137,8 @@ function createReplacement(context: ServiceContext, replica: Replica, old: Task)
     startAfterMs: delayMs > 0 ? out.nowMs + delayMs : undefined,
     nowMs: out.nowMs,
     restarts: restartsAfter(old, replica.tasks),
-    // While an update is paused, a restarted replica keeps its old spec.
-    like: isPaused ? old : undefined,
+    // While an update is paused, a restarted replica keeps its old spec, if that can still run.
+    like: isPaused && hasReferences(view, old.spec) ? old : undefined,
     movedFrom: originOf(old, causeToLeave(view, old)),
   });
   out.create(replicaGroup(service.id, replica), draft);

@@ -1,13 +1,13 @@
 import { taskStateRank } from "@waggle/swarm-state";
 import type {
   Service,
-  ServiceSpec,
   StopCause,
   Task,
   UpdateConfig,
   UpdateStatus,
   View,
 } from "@waggle/swarm-state";
+import { deepEqual } from "../internal/deep-equal.ts";
 import { failureOf, ifStorable, originOf } from "./causes.ts";
 import { START_FIRST_WAIT_MS, UPDATE_TASKS_PER_PLAN_MAX } from "./limits.ts";
 import { newTask } from "./new-task.ts";
@@ -17,6 +17,7 @@ import type { ChangedIds, Planner } from "./planner.ts";
 import { shutDown } from "./replica-tasks.ts";
 import { describeReplica, replicaGroup, replicaOf } from "./replicas.ts";
 import { endedByItself } from "./restart-policy.ts";
+import { prepareRollback } from "./rollback.ts";
 import type { ServiceContext } from "./service-context.ts";
 import { hasSameSpec, isOutdated } from "./task-dirt.ts";
 import { isLive, mayStillRun } from "./task-facts.ts";
@@ -347,24 +348,24 @@ function complete(context: ServiceContext, tracker: UpdateTracker): void {
 
 /** Too many failures: pauses the update or rolls it back. A failed rollback is always paused. */
 function stopUpdate(context: ServiceContext, failed: Task, tracker: UpdateTracker): void {
-  const { service, out } = context;
-  const { previousSpec, previousSpecVersion, specVersion } = service;
+  const { view, service, out } = context;
   const cause = `due to failure or early termination of task ${failed.id}`;
-  const failure = ifStorable(context.view, failureOf(failed));
+  const failure = ifStorable(view, failureOf(failed));
   const rollback = tracker.phase === "rolling-back";
   const startedAtMs = service.updateStatus?.startedAtMs ?? out.nowMs;
   out.addReason(service.id, `${rollback ? "rollback" : "update"} stopped ${cause}`);
-  // If both specs need the same tasks, as in a rebalance, a rollback would not help.
-  const canRollBack = previousSpec !== undefined && previousSpecVersion !== specVersion;
-  if (!rollback && tracker.config.failureAction === "rollback" && canRollBack) {
-    rollBack(context, previousSpec, { message: `update rolled back ${cause}`, failure });
+  const wantsRollback = !rollback && tracker.config.failureAction === "rollback";
+  const previous = wantsRollback ? prepareRollback(view, service) : undefined;
+  if (previous !== undefined && "spec" in previous) {
+    rollBack(context, previous, { message: `update rolled back ${cause}`, failure });
     return;
   }
+  const obstacle = previous === undefined ? "" : `; cannot roll back: ${previous.obstacle}`;
   setStatus(context, service, {
     state: rollback ? "rollback-paused" : "paused",
     startedAtMs,
     completedAtMs: undefined,
-    message: `${rollback ? "rollback" : "update"} paused ${cause}`,
+    message: `${rollback ? "rollback" : "update"} paused ${cause}${obstacle}`,
     failure,
   });
   mergeTasks(context, tracker, "paused");
@@ -373,34 +374,34 @@ function stopUpdate(context: ServiceContext, failed: Task, tracker: UpdateTracke
 /** Restores the previous spec and starts to apply it. */
 function rollBack(
   context: ServiceContext,
-  spec: ServiceSpec,
+  previous: Pick<Service, "spec" | "endpoint">,
   why: Pick<UpdateStatus, "message" | "failure">,
 ): void {
   const { service, out } = context;
-  const startedAtMs = out.nowMs;
-  const updateStatus: UpdateStatus = {
-    state: "rollback-started",
-    startedAtMs,
-    completedAtMs: undefined,
-    ...why,
-  };
   const restored: Service = {
     ...service,
-    spec,
+    ...previous,
     // Versions never decrease. Tasks that already match the previous spec get the new version and stay.
     specVersion: service.specVersion + 1,
     previousSpec: undefined,
     previousSpecVersion: undefined,
-    updateStatus,
+    updateStatus: {
+      state: "rollback-started",
+      startedAtMs: out.nowMs,
+      completedAtMs: undefined,
+      ...why,
+    },
   };
-  setStatus(context, restored, updateStatus);
+  // Another transaction may remove a secret or take a port meanwhile.
+  out.update(service.id, restored, (view) => deepEqual(prepareRollback(view, service), previous));
+  out.addReason(service.id, why.message);
   const rolling = { ...context, service: restored };
   const tracker = new UpdateTracker(restored);
   // The next plan reads the rest of a large service, and continues.
   if (!tracker.read(context.view)) return;
   const isMerging = mergeTasks(rolling, tracker);
   if (tracker.outdatedCount > 0) advance(rolling, tracker);
-  else if (!isMerging) out.wakeAt(startedAtMs + 1, service);
+  else if (!isMerging) out.wakeAt(out.nowMs + 1, service);
 }
 
 function setStatus({ out }: ServiceContext, service: Service, updateStatus: UpdateStatus): void {
