@@ -23,6 +23,9 @@ export const REPLICAS_MAX = 100_000;
 /** Length of an id in a request. Ids have 25 characters. */
 export const ID_LENGTH_MAX = 64;
 
+/** Longest time between the stop signal and SIGKILL: one day, as on the nodes. Longer ones are refused. */
+export const STOP_GRACE_PERIOD_MS_MAX = 86_400_000;
+
 /** Longest duration in a request: a hundred years in milliseconds, so that timestamps stay exact. */
 export const DURATION_MS_MAX: number = 100 * 365 * 86_400_000;
 

@@ -1,5 +1,11 @@
 import { targetPortsOf } from "@waggle/swarm-state";
-import type { Service, ServiceSpec, Transaction, UpdateStatus } from "@waggle/swarm-state";
+import type {
+  ContainerSpec,
+  Service,
+  ServiceSpec,
+  Transaction,
+  UpdateStatus,
+} from "@waggle/swarm-state";
 import { flag, integer, optional, record, serviceSpecSchema } from "@waggle/swarm-state/schema";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { hostPortsOf } from "../planner/host-ports.ts";
@@ -15,6 +21,7 @@ import { requireObject, requireSpecSeen } from "./require.ts";
 import { selectObjects } from "./select-objects.ts";
 import { allocateEndpoint } from "./allocate-endpoint.ts";
 import { serviceView, serviceViews } from "./service-view.ts";
+import { validateGracePeriod } from "./validate-duration.ts";
 import { validatePortsFree } from "./validate-endpoint.ts";
 import { validateReferences } from "./validate-references.ts";
 import { validateService } from "./validate-service.ts";
@@ -94,7 +101,7 @@ export function writeNewService(
       `name conflicts with an existing object: service ${spec.name} already exists`,
     );
   }
-  validateStopSignal(spec.task.container.stopSignal);
+  validateStopping(spec.task.container, undefined);
   validateReferences(tx, spec.task);
   validatePortsFree(tx, spec.endpoint, undefined);
   tx.create<Service>({
@@ -113,6 +120,15 @@ export function writeNewService(
     }),
     jobStatus: isJob(spec) ? { iteration: 0, startedAtMs: tx.nowMs } : undefined,
   });
+}
+
+/** Earlier releases accepted any signal and grace period. A service that has one of those can still be changed in other ways. */
+function validateStopping(
+  { stopSignal, stopGracePeriodMs }: ContainerSpec,
+  before: ContainerSpec | undefined,
+): void {
+  if (stopSignal !== before?.stopSignal) validateStopSignal(stopSignal);
+  if (stopGracePeriodMs !== before?.stopGracePeriodMs) validateGracePeriod(stopGracePeriodMs);
 }
 
 function isJob({ mode }: ServiceSpec): boolean {
@@ -142,9 +158,7 @@ export function writeServiceUpdate(
   if (spec.name !== service.spec.name) {
     throw new ControlError("unimplemented", "renaming services is not supported");
   }
-  // Earlier releases accepted any signal. A service that has one of those can still be changed in other ways.
-  const { stopSignal } = spec.task.container;
-  if (stopSignal !== service.spec.task.container.stopSignal) validateStopSignal(stopSignal);
+  validateStopping(spec.task.container, service.spec.task.container);
   validateReferences(tx, spec.task);
   validatePortsFree(tx, spec.endpoint, id);
   const sameTasks = needsSameTasks(spec, service.spec);

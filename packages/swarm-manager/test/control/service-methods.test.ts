@@ -29,6 +29,22 @@ describe("services", () => {
     expect((await api.getService(id)).desiredTasks).toBe(3);
   });
 
+  test("have a grace period of at most a day, unless an earlier release stored a longer one", async () => {
+    const { task: base } = serviceSpec();
+    const graceful = (hours: number) =>
+      serviceSpec("web", {
+        task: { ...base, container: { ...base.container, stopGracePeriodMs: hours * 3_600_000 } },
+      });
+    const tooLong = /^invalid-argument: .*stop-grace-period is longer than the limit of one day/;
+    expect(await refused(api.createService({ spec: graceful(25) }))).toMatch(tooLong);
+    const { id, version } = await api.createService({ spec: graceful(24) });
+    expect(await refused(api.updateService({ id, version, spec: graceful(25) }))).toMatch(tooLong);
+    await change(store, ["service", id], (stored) => ({ ...stored, spec: graceful(25) }));
+    const spec = { ...graceful(25), mode: replicas(3) };
+    await api.updateService({ id, version: store.view().get("service", id)!.version, spec });
+    expect((await api.getService(id)).desiredTasks).toBe(3);
+  });
+
   test("are created, listed with their counts, and removed", async () => {
     const service = await api.createService({ spec: serviceSpec() });
     expect(service.specVersion).toBe(1);
