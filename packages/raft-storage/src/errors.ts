@@ -12,7 +12,8 @@ import type { LogIndex } from "@waggle/raft-core";
  * | `compacted` | the newest snapshot covers the entries, or does not cover the compaction | unchanged | no |
  * | `stale-snapshot` | a newer snapshot is already stored | unchanged | no |
  * | `too-large` | a batch, entry or member list exceeds its limit | unchanged | split it |
- * | `corrupt` | data on disk is damaged | unchanged | no: restore the file, or let this member join again |
+ * | `corrupt` | data on disk is damaged | unchanged | no: replace the member by one with a new id and an empty store |
+ * | `log-lost` | the log is missing, or ends before the point in `witnessFile` | unchanged | with the complete log; otherwise as for `corrupt` |
  * | `locked` | another store has the directory open | unchanged | when that store is closed |
  * | `wrong-key` | the key is missing, or does not decrypt the data | unchanged | with the right key |
  * | `not-staged` | the snapshot to install was not received completely | unchanged | when it was |
@@ -30,6 +31,7 @@ export type RaftStoreErrorCode =
   | "stale-snapshot"
   | "too-large"
   | "corrupt"
+  | "log-lost"
   | "locked"
   | "wrong-key"
   | "not-staged"

@@ -22,7 +22,7 @@ dump and verify change nothing. You can run them while the store is open; an inc
 
 truncate fails while a process has the store open. Without --yes, it only prints what it would do. A member that forgets
 acknowledged entries or votes can violate the guarantees of Raft. If possible, remove the member from the group, delete its
-directory, and add it again. Copy the directory before you change it.
+directory, and add it with a new id. Copy the directory before you change it.
 
 Exit status
   0  the log is valid (an incomplete write at the end is normal after a crash), or the command succeeded

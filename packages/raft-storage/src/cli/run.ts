@@ -78,7 +78,7 @@ function adviceOn(code: RaftStoreErrorCode): string | undefined {
     case "corrupt":
       return [
         "Nothing was changed. If the other members have a quorum, remove this member from the group, delete its directory,",
-        "and add it again. 'raft-log --help' describes how to delete the damaged part, and the risks.",
+        "and add it with a new id. 'raft-log --help' describes how to delete the damaged part, and the risks.",
       ].join("\n");
     default:
       return undefined;

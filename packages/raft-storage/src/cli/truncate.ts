@@ -140,7 +140,7 @@ function checkCut(records: readonly WalkedRecord[], cut: Place): void {
   }
   if (!records.some((record) => isBefore(record, cut))) {
     throw new UsageError(
-      "nothing would remain; delete the directory and add the member again instead",
+      "nothing would remain; delete the directory and add the member with a new id instead",
     );
   }
 }

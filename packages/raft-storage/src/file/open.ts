@@ -4,6 +4,7 @@ import type { Recovered, SegmentSummary } from "./recovery.ts";
 import type { Vfs } from "./vfs/vfs.ts";
 import { join } from "node:path";
 import { isRaftStoreError, RaftStoreError } from "../errors.ts";
+import { classify } from "./names.ts";
 import { resolveOptions } from "./options.ts";
 import { recover } from "./recovery.ts";
 import { KeyRing } from "./keys/key-ring.ts";
@@ -16,33 +17,34 @@ import { superseded } from "./snapshot/retention.ts";
 import { SnapshotShelf } from "./snapshot/shelf.ts";
 import { type FileRaftStore, FileStore } from "./store.ts";
 import { Pace } from "./vfs/pace.ts";
-import { fillWithZeros, isNoRoom, writeAgain } from "./vfs/vfs.ts";
+import { fillWithZeros, isNoRoom, reasonOf, systemCode, writeAgain } from "./vfs/vfs.ts";
+import { checkReached, type LogPoint, readWitness, Witness } from "./witness.ts";
 
 /**
  * Opens the store in a directory and locks the directory until `close()`. An incomplete write at the end of the log is
  * removed and reported. Any other damage rejects the call and changes nothing.
- * @throws RaftStoreError `locked`, `corrupt` (with file and offset), `wrong-key`, `disk-full`, `failed`,
- * `invalid-argument`.
+ * @throws RaftStoreError `locked`, `corrupt` (with file and offset), `log-lost`, `wrong-key`, `disk-full`,
+ * `failed`, `invalid-argument`.
  */
 export async function openFileStore(options: FileStoreOptions): Promise<FileRaftStore> {
   const resolved = resolveOptions(options);
-  const { vfs, directory } = resolved;
+  const { vfs, directory, witnessFile, mustExist } = resolved;
   try {
+    const reached = witnessFile === undefined ? undefined : await readWitness(vfs, witnessFile);
+    if (mustExist || reached !== undefined) await checkExists(resolved);
     await vfs.makeDirectory(directory);
     const unlock = await vfs.lock(directory);
     try {
-      return await openLocked(resolved, unlock);
+      return await openLocked(resolved, unlock, reached);
     } catch (error) {
       await unlock();
       throw error;
     }
   } catch (cause) {
     if (isRaftStoreError(cause)) throw cause;
-    const isFull = isNoRoom(cause);
-    const reason = isFull ? "the disk is full" : cause instanceof Error ? cause.message : "";
     throw new RaftStoreError(
-      isFull ? "disk-full" : "failed",
-      `cannot open ${directory}: ${reason}`,
+      isNoRoom(cause) ? "disk-full" : "failed",
+      `cannot open ${directory}: ${reasonOf(cause)}`,
       {
         file: directory,
         cause,
@@ -51,18 +53,34 @@ export async function openFileStore(options: FileStoreOptions): Promise<FileRaft
   }
 }
 
+// Runs before the directory is created, so that the missing one can still be moved into its place.
+async function checkExists({ vfs, directory }: ResolvedOptions): Promise<void> {
+  const names = await vfs.list(directory).catch((error: unknown) => {
+    if (systemCode(error) !== "ENOENT") throw error;
+    return [];
+  });
+  if (names.some((name) => classify(name).type === "segment")) return;
+  throw new RaftStoreError("log-lost", `the log in ${directory} is missing`, { file: directory });
+}
+
 async function openLocked(
   options: ResolvedOptions,
   unlock: () => Promise<void>,
+  reached: LogPoint | undefined,
 ): Promise<FileRaftStore> {
-  const { vfs, directory } = options;
+  const { vfs, directory, witnessFile } = options;
   const keys = await loadKeys(options);
   const recovered = await recover({ vfs, directory, keys });
+  const { end } = recovered;
+  if (reached !== undefined && end !== undefined) {
+    checkReached(directory, { sequence: end.header.sequence, offset: end.offset }, reached);
+  }
   if (keys?.isEmpty === true) await keys.rotate();
   const old = superseded(recovered.snapshots, options, options.nowMs());
   const removed = [...recovered.obsolete, ...old.map(({ name }) => name)];
   const snapshots = recovered.snapshots.filter((file) => !old.includes(file));
   const log = await openLog(options, recovered, keys);
+  let witness: Witness | undefined;
   try {
     // In any order, because none of them is part of the current log.
     for (const name of removed) await vfs.remove(join(directory, name));
@@ -71,12 +89,13 @@ async function openLocked(
     const used = [...log.segments, ...snapshots].map(({ keyId }) => keyId ?? 0);
     await keys?.keepOnly(new Set(used));
     options.onRecovery(reportOf(directory, recovered, removed));
+    if (witnessFile !== undefined) witness = await Witness.open(vfs, witnessFile, log.durable);
   } catch (error) {
     await log.close();
     throw error;
   }
   const shelf = new SnapshotShelf({ ...options, keys }, options, snapshots);
-  return new FileStore({ options, unlock, keys, log, shelf, initial: recovered.state });
+  return new FileStore({ options, unlock, keys, log, witness, shelf, initial: recovered.state });
 }
 
 // Without a provider, the first encrypted file causes an error that names it.

@@ -27,6 +27,13 @@ export interface RecoveryReport {
 export interface FileStoreOptions {
   /** Created if missing. Only this store may use it. */
   readonly directory: string;
+  /**
+   * A file outside of `directory`, in which the store records how far its log goes. If the log is later missing,
+   * truncated or an older copy, the open rejects with `log-lost`. Created if missing. Default: none.
+   */
+  readonly witnessFile?: string;
+  /** Whether to reject with `log-lost` if there is no log, instead of creating one. Default false. */
+  readonly mustExist?: boolean;
   /** Size of a log segment in bytes, 4 KiB to 1 GiB, a multiple of 8. Default {@link SEGMENT_BYTES_DEFAULT}. */
   readonly segmentBytes?: number;
   /** Number of snapshots to keep, including the newest, 1 to 64. Default {@link SNAPSHOTS_MAX_DEFAULT}. */
@@ -61,6 +68,8 @@ export interface FileStoreOptions {
 /** Options with all defaults filled in. */
 export interface ResolvedOptions {
   readonly directory: string;
+  readonly witnessFile: string | undefined;
+  readonly mustExist: boolean;
   readonly segmentBytes: number;
   readonly snapshotsMax: number;
   readonly snapshotAgeMsMax: number;
@@ -108,6 +117,8 @@ export function resolveOptions(options: FileStoreOptions): ResolvedOptions {
     throw new RaftStoreError("invalid-argument", "directory must not be empty");
   return {
     directory: options.directory,
+    witnessFile: options.witnessFile,
+    mustExist: options.mustExist ?? false,
     segmentBytes,
     snapshotsMax,
     snapshotAgeMsMax,

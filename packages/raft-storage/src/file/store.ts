@@ -11,6 +11,7 @@ import type { KeyRing } from "./keys/key-ring.ts";
 import type { ResolvedOptions } from "./options.ts";
 import type { SegmentLog } from "./segment/log.ts";
 import type { SnapshotShelf } from "./snapshot/shelf.ts";
+import type { Witness } from "./witness.ts";
 import { join } from "node:path";
 import { isRaftStoreError, RaftStoreError } from "../errors.ts";
 import {
@@ -30,7 +31,7 @@ import { CommitQueue, type QueuedBatch } from "./commit-queue.ts";
 import { snapshotName } from "./names.ts";
 import { batchBytes, batchesBody, snapshotBody, startBody } from "./segment/items.ts";
 import { type SnapshotPlace, SnapshotWriter } from "./snapshot/writer.ts";
-import { isNoRoom } from "./vfs/vfs.ts";
+import { isNoRoom, reasonOf } from "./vfs/vfs.ts";
 
 /** The parts of an open store. */
 export interface FileStoreParts {
@@ -38,6 +39,7 @@ export interface FileStoreParts {
   readonly unlock: () => Promise<void>;
   readonly keys: KeyRing | undefined;
   readonly log: SegmentLog;
+  readonly witness: Witness | undefined;
   readonly shelf: SnapshotShelf;
   readonly initial: StoredState;
 }
@@ -63,6 +65,7 @@ export class FileStore implements FileRaftStore {
   readonly #staging: Staging<SnapshotWriter>;
   readonly #keys: KeyRing | undefined;
   readonly #log: SegmentLog;
+  readonly #witness: Witness | undefined;
   readonly #start: () => Body;
   #initial: StoredState | undefined;
   #hardState: HardState | undefined;
@@ -78,6 +81,7 @@ export class FileStore implements FileRaftStore {
     this.#unlock = parts.unlock;
     this.#keys = parts.keys;
     this.#log = parts.log;
+    this.#witness = parts.witness;
     this.#start = () => startBody(this.#hardState, this.#bounds.snapshot);
     this.#initial = parts.initial;
     const { hardState, snapshot, entries } = parts.initial;
@@ -205,6 +209,7 @@ export class FileStore implements FileRaftStore {
       try {
         if (this.#queue.failure === undefined) await this.#guard(() => this.#log.mark());
       } finally {
+        await this.#witness?.close(this.#log.durable);
         await this.#log.close();
         await this.#unlock();
       }
@@ -226,14 +231,29 @@ export class FileStore implements FileRaftStore {
       if (committing !== undefined) {
         return this.#guard(() => committing.then(() => this.#committed(accepted)));
       }
-      this.#committed(accepted);
-      return undefined;
+      return this.#committed(accepted);
     } catch (cause) {
       throw this.#faultOf(cause);
     }
   }
 
-  #committed(accepted: readonly QueuedBatch[]): void {
+  // A new term or vote waits until the witness is durable. They are rare, and no leader can detect their loss.
+  #committed(accepted: readonly QueuedBatch[]): Promise<void> | undefined {
+    const witness = this.#witness;
+    if (witness !== undefined && accepted.some(({ batch }) => this.#changesVote(batch))) {
+      return witness.save(this.#log.durable).then(() => this.#resolve(accepted));
+    }
+    witness?.note(this.#log.durable);
+    this.#resolve(accepted);
+    return undefined;
+  }
+
+  #changesVote({ hardState }: AppendBatch): boolean {
+    if (hardState === undefined) return false;
+    return hardState.term !== this.#hardState?.term || hardState.vote !== this.#hardState.vote;
+  }
+
+  #resolve(accepted: readonly QueuedBatch[]): void {
     this.#initial = undefined;
     for (const { batch, resolve } of accepted) {
       this.#bounds.last = lastAfter(this.#bounds, batch);
@@ -334,7 +354,11 @@ export class FileStore implements FileRaftStore {
 
   async #exclusive<T>(operation: () => Promise<T>): Promise<T> {
     this.#checkOpen();
-    return this.#queue.exclusive(() => this.#guard(operation));
+    return this.#queue.exclusive(async () => {
+      const result = await this.#guard(operation);
+      if (this.#witness !== undefined) await this.#witness.save(this.#log.durable);
+      return result;
+    });
   }
 
   // Converts errors of the disk to RaftStoreError. Any error except a full disk stops the store.
@@ -362,7 +386,7 @@ function typed(cause: unknown, file: string): RaftStoreError {
   if (isRaftStoreError(cause)) return cause;
   return isNoRoom(cause)
     ? new RaftStoreError("disk-full", "the disk is full", { file, cause })
-    : new RaftStoreError("failed", "a disk operation failed; the store must be opened again", {
+    : new RaftStoreError("failed", `a disk operation in ${file} failed: ${reasonOf(cause)}`, {
         file,
         cause,
       });

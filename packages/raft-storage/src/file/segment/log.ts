@@ -1,6 +1,7 @@
 import type { Body } from "./items.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
 import type { LogIndex } from "@waggle/raft-core";
+import type { LogPoint } from "../witness.ts";
 import type { SegmentSummary } from "../recovery.ts";
 import type { SegmentSupply } from "./supply.ts";
 import type { Vfs } from "../vfs/vfs.ts";
@@ -47,6 +48,11 @@ export class SegmentLog {
     return this.#segments;
   }
 
+  /** Everything before this point is durable. */
+  get durable(): LogPoint {
+    return { sequence: this.#writer.sequence, offset: this.#writer.durable };
+  }
+
   /**
    * Appends one record, and makes everything durable if requested. Returns undefined if it completed synchronously.
    * Errors of the file system are thrown unchanged.
@@ -72,9 +78,9 @@ export class SegmentLog {
     await this.#drop(this.#segments.length - 1);
   }
 
-  /** Starts a new segment with the current key. */
+  /** Starts a new segment with the current key, and frees the unused rest of the previous one. */
   async begin(start: Body): Promise<void> {
-    await this.#roll({ start, reset: false, nextBodyBytes: 0 });
+    await this.#roll({ start, reset: false, nextBodyBytes: 0, trims: true });
   }
 
   /** Deletes segments without entries above `through`, except the current one. */
@@ -105,6 +111,7 @@ export class SegmentLog {
     readonly start: Body;
     readonly reset: boolean;
     readonly nextBodyBytes: number;
+    readonly trims?: boolean;
   }): Promise<void> {
     const { vfs, directory, supply } = this.#parts;
     // The next segment states where this one ends, so everything in this one must be durable first.
@@ -115,6 +122,7 @@ export class SegmentLog {
       const name = await publishSegment(vfs, directory, made);
       const writer = await this.#writer.next(made.file, made.end);
       this.#segments.push({ name, indexMax: 0, keyId: made.end.header.key?.id });
+      if (plan.trims === true) await this.#writer.trim();
       await this.#writer.close();
       this.#writer = writer;
     } catch (cause) {

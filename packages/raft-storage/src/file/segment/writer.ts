@@ -5,7 +5,7 @@ import type { Pace } from "../vfs/pace.ts";
 import type { VfsFile } from "../vfs/vfs.ts";
 import { assert } from "../../internal/assert.ts";
 import { UNWRITTEN_BYTES_MAX } from "../../limits.ts";
-import { isNoRoom, writeDurably } from "../vfs/vfs.ts";
+import { blockEnd, isNoRoom, writeDurably } from "../vfs/vfs.ts";
 import { SEAL_BYTES } from "../keys/cipher.ts";
 import { RECORD_HEADER_BYTES, recordBytes, type RecordPlace, sealRecord } from "./format.ts";
 import { MARK_BODY } from "./items.ts";
@@ -71,6 +71,11 @@ export class SegmentWriter {
     return this.#end;
   }
 
+  /** Everything before this offset is durable. */
+  get durable(): number {
+    return this.#durable;
+  }
+
   /** Whether a record and a mark after it fit. */
   hasRoom(bodyBytes: number): boolean {
     return this.#end + this.#bytesOf(bodyBytes) + this.#markBytes <= this.#fileBytes;
@@ -103,6 +108,11 @@ export class SegmentWriter {
       // The mark is optional.
       if (!isNoRoom(error)) throw error;
     }
+  }
+
+  /** Frees the space after the last record. Call it only when the segment has a successor. Never rejects. */
+  async trim(): Promise<void> {
+    await this.#file.truncate?.(blockEnd(this.#end)).catch(() => undefined);
   }
 
   close(): Promise<void> {

@@ -68,7 +68,9 @@ async function takeFile(file: string, directory: string): Promise<void> {
     if (holder !== undefined && (await isAlive(holder))) {
       throw locked(directory, `process ${holder.pid}`);
     }
-    await unlink(file).catch(() => undefined);
+    await unlink(file).catch((error: unknown) => {
+      if (systemCode(error) !== "ENOENT") throw error;
+    });
   }
   throw locked(directory, "another process that started at the same time");
 }

@@ -137,6 +137,7 @@ function fileOf(path: string, descriptor: number): VfsFile {
           else reject(error);
         });
       }),
+    truncate: (bytes) => settle((done) => fs.ftruncate(descriptor, bytes, done)),
     close: () => closeDescriptor(descriptor),
   };
 }

@@ -31,6 +31,8 @@ export interface VfsFile {
   /** Like {@link VfsFile.writeDurably}, but synchronous. Undefined if not available. */
   writeDurablyNow?: ((data: Uint8Array, position: number) => number) | undefined;
   size(): Promise<number>;
+  /** Shortens the file, to free space. Need not be durable. Undefined if not available. */
+  truncate?: ((bytes: number) => Promise<void>) | undefined;
   close(): Promise<void>;
 }
 
@@ -125,6 +127,14 @@ export function systemCode(error: unknown): string | undefined {
   if (typeof error !== "object" || error === null) return undefined;
   const code: unknown = Reflect.get(error, "code");
   return typeof code === "string" ? code : undefined;
+}
+
+/** Describes an error of the file system for users. */
+export function reasonOf(error: unknown): string {
+  if (isNoRoom(error)) return "the disk is full";
+  if (systemCode(error) === "EROFS") return "the file system is read-only";
+  if (!(error instanceof Error)) return String(error);
+  return error.cause === undefined ? error.message : `${error.message}: ${reasonOf(error.cause)}`;
 }
 
 /** Whether an error means that the disk, the quota or the maximum file size is exhausted. */

@@ -1,6 +1,6 @@
 import type { HeldKeys, KeyProvider, Vfs, VfsFile } from "../../../src/file/index.ts";
 import type { VfsFault, VfsOperation } from "../../../src/testing/index.ts";
-import { readdir, readFile, writeFile } from "node:fs/promises";
+import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { createKeyProvider, createNodeVfs, openFileStore } from "../../../src/file/index.ts";
@@ -45,6 +45,20 @@ async function fill(directory: string): Promise<void> {
 }
 
 describe("encrypted file store", () => {
+  it("does not use the space of a whole segment for each open", () =>
+    withDirectory(async (directory) => {
+      const options = { directory, keyProvider, segmentBytes: 65_536 };
+      for (const entry of entriesOf(1, 3)) {
+        const store = await openFileStore(options);
+        holds(store.initial(), entriesOf(1, entry.index - 1));
+        await store.append({ entries: [entry], sync: true });
+        await store.close();
+      }
+      const segments = (await readdir(directory)).filter((name) => name.endsWith(".wal")).sort();
+      const sizes = segments.map(async (name) => (await stat(join(directory, name))).size);
+      expect(await Promise.all(sizes)).toEqual([4_096, 4_096, 65_536]);
+    }));
+
   for (const testCase of complianceCases) {
     it(testCase.name, () =>
       withDirectory((directory) => {

@@ -1,0 +1,125 @@
+import type { Vfs, VfsFile } from "./vfs/vfs.ts";
+import { dirname } from "node:path";
+import { RaftStoreError } from "../errors.ts";
+import { readU32, readU64, writeU32, writeU64 } from "../internal/integers.ts";
+import { crc32 } from "./crc32.ts";
+import { segmentName } from "./names.ts";
+import { readFully, systemCode, writeFully } from "./vfs/vfs.ts";
+
+/** The file: u64 sequence, u64 offset, u32 crc32 of both. Little-endian, and within one sector. */
+const WITNESS_BYTES = 20;
+const CRC_AT = 16;
+
+/** A position in the log. The end of a log never moves back. */
+export interface LogPoint {
+  readonly sequence: number;
+  readonly offset: number;
+}
+
+/** Returns undefined if the file is missing or invalid: its first write may have been interrupted. */
+export async function readWitness(vfs: Vfs, path: string): Promise<LogPoint | undefined> {
+  const file = await openExisting(vfs, path, "read");
+  if (file === undefined) return undefined;
+  const bytes = await readFully(file, 0, WITNESS_BYTES).finally(() => file.close());
+  const [sequence, offset] = [readU64(bytes, 0), readU64(bytes, 8)];
+  if (sequence === undefined || offset === undefined) return undefined;
+  const isValid = sequence > 0 && readU32(bytes, CRC_AT) === crc32(bytes.subarray(0, CRC_AT));
+  return isValid ? { sequence, offset } : undefined;
+}
+
+/** @throws RaftStoreError `log-lost` if the log ends before the point that it had reached. */
+export function checkReached(directory: string, end: LogPoint, reached: LogPoint): void {
+  if (!isBefore(end, reached)) return;
+  const [now, before] = [end, reached].map((at) => `${segmentName(at.sequence)}@${at.offset}`);
+  throw new RaftStoreError(
+    "log-lost",
+    `the log in ${directory} is truncated or an older copy: it ends at ${now}, but had reached ${before}`,
+    { file: directory },
+  );
+}
+
+/**
+ * Records the durable end of the log in a file outside of its directory. The file is written after the log, so it is
+ * never ahead of an intact log. A failed write is ignored: it only leaves the file behind.
+ */
+export class Witness {
+  readonly #file: VfsFile;
+  #latest: LogPoint;
+  #written: LogPoint;
+  #synced: LogPoint;
+  #writing: Promise<void> | undefined;
+
+  private constructor(file: VfsFile, end: LogPoint) {
+    this.#file = file;
+    this.#latest = end;
+    this.#written = end;
+    this.#synced = end;
+  }
+
+  /** Creates or overwrites the file durably. Throws errors of the file system. */
+  static async open(vfs: Vfs, path: string, end: LogPoint): Promise<Witness> {
+    const file = (await openExisting(vfs, path, "update")) ?? (await vfs.open(path, "create"));
+    try {
+      await writeFully(file, encode(end), 0);
+      await file.sync();
+      await vfs.syncDirectory(dirname(path));
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+    return new Witness(file, end);
+  }
+
+  /** Writes in the background, without a sync. That survives the end of the process, but not a power loss. */
+  note(end: LogPoint): void {
+    if (!isBefore(this.#latest, end)) return;
+    this.#latest = end;
+    this.#writing ??= this.#write();
+  }
+
+  /** Writes and syncs. Never rejects. */
+  async save(end: LogPoint): Promise<void> {
+    this.note(end);
+    await this.#writing;
+    if (this.#synced === this.#written) return;
+    this.#synced = this.#written;
+    await this.#file.sync().catch(() => undefined);
+  }
+
+  /** Never rejects. */
+  async close(end: LogPoint): Promise<void> {
+    await this.save(end);
+    await this.#file.close().catch(() => undefined);
+  }
+
+  async #write(): Promise<void> {
+    while (this.#written !== this.#latest) {
+      this.#written = this.#latest;
+      await writeFully(this.#file, encode(this.#written), 0).catch(() => undefined);
+    }
+    this.#writing = undefined;
+  }
+}
+
+function isBefore(one: LogPoint, other: LogPoint): boolean {
+  return (one.sequence - other.sequence || one.offset - other.offset) < 0;
+}
+
+function encode({ sequence, offset }: LogPoint): Uint8Array {
+  const bytes = new Uint8Array(WITNESS_BYTES);
+  writeU64(bytes, 0, sequence);
+  writeU64(bytes, 8, offset);
+  writeU32(bytes, CRC_AT, crc32(bytes.subarray(0, CRC_AT)));
+  return bytes;
+}
+
+function openExisting(
+  vfs: Vfs,
+  path: string,
+  mode: "read" | "update",
+): Promise<VfsFile | undefined> {
+  return vfs.open(path, mode).catch((error: unknown) => {
+    if (systemCode(error) !== "ENOENT") throw error;
+    return undefined;
+  });
+}
