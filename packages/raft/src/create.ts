@@ -5,14 +5,15 @@ import type { RaftNodeOptions, ResolvedOptions } from "./options.ts";
 import { bootstrapState, createRaftCore, NO_NODE } from "@waggle/raft-core";
 import { resolveOptions } from "./options.ts";
 import { restoreNewest } from "./replica/applier.ts";
+import { checkLogComplete } from "./replica/lost-log.ts";
 import { Replica } from "./replica/replica.ts";
 import { RaftNodeImpl } from "./raft-node-impl.ts";
 import { registerGauges } from "./telemetry/gauges.ts";
 
 /**
  * Starts a member: restores the state machine from the snapshot, replays committed entries, and joins the group.
- * @throws RaftNodeError `invalid-argument`, `state-machine`; RaftOptionsError if the stored data is inconsistent;
- * errors of the store and of the transport's `listen`. In each case, the store is closed.
+ * @throws RaftNodeError `invalid-argument`, `log-lost`, `state-machine`; RaftOptionsError if the stored data is
+ * inconsistent; errors of the store and of the transport's `listen`. In each case, the store is closed.
  */
 export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode> {
   const { storage: store, stateMachine, transport } = options;
@@ -55,6 +56,7 @@ async function prepare(
   bootstrap: ResolvedOptions["bootstrap"],
 ): Promise<InitialState> {
   const stored = store.initial();
+  checkLogComplete(stored);
   const isEmpty =
     stored.hardState === undefined && stored.snapshot === undefined && stored.entries.length === 0;
   const state = isEmpty && bootstrap !== undefined ? bootstrapState(bootstrap.voters) : stored;

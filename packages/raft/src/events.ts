@@ -47,7 +47,10 @@ export type RaftNodeEvent =
    * that. After a restart, this can happen before you subscribe, so check `status` too.
    */
   | { readonly type: "removed"; readonly index: LogIndex }
-  /** The store or the state machine failed, and the node stopped. */
+  /**
+   * The store or the state machine failed, and the node stopped. If `error` has the code `log-lost`, the store has lost
+   * acknowledged entries, and the member must be replaced.
+   */
   | { readonly type: "failed"; readonly error: unknown };
 
 /** Called for each event, in order. Must not throw. */

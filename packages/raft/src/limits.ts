@@ -159,3 +159,9 @@ export const STOP_STORE_MS = 5_000;
 
 /** Maximum size of the context of a new member, 64 KiB. A larger one is refused with `invalid-argument`. */
 export const MEMBER_CONTEXT_BYTES_MAX = 65_536;
+
+/** Default for the bytes of entries after which a snapshot is taken, 64 MiB. A larger state waits for its own size. */
+export const SNAPSHOT_INTERVAL_BYTES_DEFAULT = 67_108_864;
+
+/** Default for the maximum size of the entries that are kept before a snapshot, 16 MiB. */
+export const TRAILING_BYTES_DEFAULT = 16_777_216;

@@ -15,6 +15,8 @@ import {
   PENDING_PROPOSALS_MAX_DEFAULT,
   PENDING_PROPOSALS_MAX_LIMIT,
   SNAPSHOT_BYTES_MAX_DEFAULT,
+  SNAPSHOT_INTERVAL_BYTES_DEFAULT,
+  TRAILING_BYTES_DEFAULT,
   TURN_BYTES_MAX_LIMIT,
 } from "./limits.ts";
 import { Recorder } from "./telemetry/recorder.ts";
@@ -85,6 +87,13 @@ export interface SnapshotSettings {
    * least 0. A function is called at every snapshot. Default 500.
    */
   readonly trailingEntries?: number | (() => number) | undefined;
+  /**
+   * A snapshot is also taken when the entries since the last one have this many bytes, and at least as many as that
+   * snapshot. At least 1. Default 64 MiB.
+   */
+  readonly intervalBytes?: number | undefined;
+  /** Maximum size of the trailing entries in bytes, at least 0. Default 16 MiB. */
+  readonly trailingBytes?: number | undefined;
 }
 
 /** Options of a Raft member. */
@@ -136,6 +145,8 @@ export interface ResolvedOptions {
   readonly trace: RaftTracer | undefined;
   readonly snapshotIntervalEntries: () => number;
   readonly trailingEntries: () => number;
+  readonly snapshotIntervalBytes: number;
+  readonly trailingBytes: number;
   readonly diskStallMs: number;
   readonly limits: RaftNodeLimits;
   readonly logger: RaftLogger;
@@ -183,6 +194,8 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
       1,
     ),
     trailingEntries: asked("snapshots.trailingEntries", snapshots.trailingEntries ?? 500, 0),
+    snapshotIntervalBytes: snapshots.intervalBytes ?? SNAPSHOT_INTERVAL_BYTES_DEFAULT,
+    trailingBytes: snapshots.trailingBytes ?? TRAILING_BYTES_DEFAULT,
     diskStallMs: options.diskStallMs ?? DISK_STALL_MS_DEFAULT,
     logger: options.logger ?? silent,
     limits: {
@@ -195,6 +208,8 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     },
   };
   check("id", resolved.id, 1);
+  check("snapshots.intervalBytes", resolved.snapshotIntervalBytes, 1);
+  check("snapshots.trailingBytes", resolved.trailingBytes, 0);
   check("diskStallMs", resolved.diskStallMs, 1);
   check("core.tickMs", resolved.tickMs, 1);
   check("core.heartbeatTicks", resolved.heartbeatTicks, 1);

@@ -19,4 +19,9 @@ export interface StateMachine {
   snapshot(): AsyncIterable<Uint8Array>;
   /** Replaces the whole state by a snapshot, which includes all entries up to `index`. */
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  /**
+   * Estimates by how many bytes all entries so far have made the state smaller. With it, small entries that delete much
+   * data lead to a snapshot, which frees the disk. Default: 0.
+   */
+  releasedBytes?(): number;
 }

@@ -3,6 +3,8 @@ import { LOG_HOLD_BYTES_MAX } from "../limits.ts";
 
 /** Typical memory of an applied entry, without its data. */
 const ENTRY_BYTES = 64;
+/** Bytes of entries between two marks. */
+const MARK_BYTES = 65_536;
 
 /**
  * Decides how much of the log to keep for members that are alive and behind. Otherwise, under load, a member that
@@ -11,14 +13,22 @@ const ENTRY_BYTES = 64;
  */
 export class LogRetention {
   /**
-   * Total size of applied entries at each snapshot, in ascending order. Used to estimate the size of a part of the log.
+   * Total size of applied entries at each snapshot and every {@link MARK_BYTES}, in ascending order. Used to estimate
+   * the size of a part of the log.
    */
   #marks: { readonly index: number; readonly bytes: number }[] = [];
   #bytes = 0;
 
-  /** Records applied entries. */
-  applied(entries: number, dataBytes: number): void {
+  /** Records applied entries, which end at `index`. */
+  applied(entries: number, dataBytes: number, index: number): void {
     this.#bytes += entries * ENTRY_BYTES + dataBytes;
+    if (this.#bytes - (this.#marks.at(-1)?.bytes ?? 0) >= MARK_BYTES) this.mark(index);
+  }
+
+  /** Returns an index after which the applied entries have at most this size; 0 if all together do. */
+  startOfLast(bytesMax: number): number {
+    if (this.#bytes <= bytesMax) return 0;
+    return this.#marks.find(({ bytes }) => this.#bytes - bytes <= bytesMax)?.index ?? 0;
   }
 
   /** Records a snapshot at the last applied index. */
@@ -42,7 +52,7 @@ export class LogRetention {
     return through;
   }
 
-  // Overestimates slightly: counts from the last snapshot at or before the index.
+  // Overestimates slightly: counts from the last mark at or before the index.
   #bytesAfter(index: number): number {
     const mark = this.#marks.findLast((other) => other.index <= index);
     return this.#bytes - (mark?.bytes ?? 0);

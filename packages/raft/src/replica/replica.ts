@@ -27,6 +27,7 @@ import { type AppliedBatch, Applier } from "./applier.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { DurableMembers } from "./durable-members.ts";
 import { Leadership } from "./leadership.ts";
+import { findLostLog } from "./lost-log.ts";
 import { membersOf } from "./members.ts";
 import { RemovalDetector } from "./removal-detector.ts";
 import { type Place, Proposals } from "./proposals.ts";
@@ -102,7 +103,7 @@ export class Replica {
     this.applier = this.#createApplier(store);
     const isAlive = (peer: NodeId): boolean => this.sender.isSending(peer) || this.isAlive(peer);
     this.#snapshotter = new Snapshotter(
-      { options, store, core, onFailed, isAlive },
+      { options, store, core, applier: this.applier, onFailed, isAlive },
       snapshot?.index ?? 0,
     );
     this.links = new PeerLinks({
@@ -450,6 +451,11 @@ export class Replica {
       this.core.step(message);
     } catch (error) {
       if (!isRaftError(error)) this.fail(error);
+      const lost = findLostLog(this.core.status(), message);
+      if (lost !== undefined) {
+        this.writer.write(lost.record, true);
+        this.fail(lost.error);
+      }
       throw error;
     }
   }

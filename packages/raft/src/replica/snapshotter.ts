@@ -1,4 +1,4 @@
-import type { AppliedBatch } from "./applier.ts";
+import type { AppliedBatch, Applier } from "./applier.ts";
 import type { LogIndex, NodeId, RaftCore, SnapshotMetadata } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
@@ -12,19 +12,35 @@ import { membersOf } from "./members.ts";
 export interface SnapshotterPorts {
   readonly options: Pick<
     ResolvedOptions,
-    "clock" | "snapshotIntervalEntries" | "trailingEntries" | "stateMachine" | "logger" | "recorder"
+    | "clock"
+    | "snapshotIntervalEntries"
+    | "snapshotIntervalBytes"
+    | "trailingEntries"
+    | "trailingBytes"
+    | "stateMachine"
+    | "logger"
+    | "recorder"
   >;
   readonly store: Pick<RaftStore, "saveSnapshot" | "compact">;
   readonly core: Pick<RaftCore, "compact" | "id" | "status">;
+  readonly applier: Pick<Applier, "applied" | "queuedEntries">;
   readonly isAlive: (peer: NodeId) => boolean;
   readonly onFailed: (error: unknown) => void;
 }
 
-/** Takes a snapshot after a number of entries, then deletes the log that it covers. */
+/** Takes a snapshot after a number of entries or bytes, then deletes the log that it covers. */
 export class Snapshotter {
   readonly #ports: SnapshotterPorts;
   readonly #logRetention = new LogRetention();
   #newestIndex: number;
+  /** Size of the last snapshot that this node took. */
+  #newestBytes = 0;
+  /** Data of all applied entries. */
+  #dataBytes = 0;
+  /** The value of `#staleBytes` at the newest snapshot. */
+  #staleBytesBefore = 0;
+  #position: SnapshotMetadata | undefined;
+  #isStopped = false;
   #running: Promise<void> | undefined;
   #waitsUntilMs = -Infinity;
 
@@ -35,14 +51,12 @@ export class Snapshotter {
 
   /** Takes a snapshot if one is due. The state machine is exactly at the end of the batch. */
   consider({ results, position, dataBytes }: AppliedBatch): void {
-    const { options } = this.#ports;
-    this.#logRetention.applied(results.length, dataBytes);
-    const due = position.index - this.#newestIndex >= options.snapshotIntervalEntries();
-    if (!due || this.#running !== undefined || options.clock.now() < this.#waitsUntilMs) return;
-    // After a restart, a removed member must find its removal in the log, which a snapshot would replace.
-    if (!membersOf(position.confState).has(this.#ports.core.id)) return;
-    this.#logRetention.mark(position.index);
-    this.#running = this.#take(position).finally(() => (this.#running = undefined));
+    this.#logRetention.applied(results.length, dataBytes, position.index);
+    this.#dataBytes += dataBytes;
+    this.#position = position;
+    const entries = position.index - this.#newestIndex;
+    const isDue = entries >= this.#ports.options.snapshotIntervalEntries() || this.#isDueByBytes();
+    if (isDue) this.#start(position);
   }
 
   /** Called when a snapshot from the leader was installed. */
@@ -51,7 +65,49 @@ export class Snapshotter {
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true;
     await this.#running;
+  }
+
+  // A snapshot is due when log and snapshot together are about twice the state. So released bytes count twice.
+  #staleBytes(): number {
+    return this.#dataBytes + 2 * (this.#ports.options.stateMachine.releasedBytes?.() ?? 0);
+  }
+
+  #isDueByBytes(): boolean {
+    const bytesMax = Math.max(this.#ports.options.snapshotIntervalBytes, this.#newestBytes);
+    return this.#staleBytes() - this.#staleBytesBefore >= bytesMax;
+  }
+
+  #start(position: SnapshotMetadata): void {
+    const { options } = this.#ports;
+    if (this.#running !== undefined || options.clock.now() < this.#waitsUntilMs) return;
+    if (position.index <= this.#newestIndex) return;
+    // After a restart, a removed member must find its removal in the log, which a snapshot would replace.
+    if (!membersOf(position.confState).has(this.#ports.core.id)) return;
+    this.#logRetention.mark(position.index);
+    this.#running = this.#take(position).finally(() => {
+      this.#running = undefined;
+      this.#catchUp(position);
+    });
+  }
+
+  // Large entries may have been applied during the snapshot, and no further entry may follow.
+  #catchUp(taken: SnapshotMetadata): void {
+    const { applier } = this.#ports;
+    const position = this.#position;
+    if (this.#isStopped || position === undefined || position === taken) return;
+    const isIdle = applier.queuedEntries === 0 && applier.applied === position.index;
+    if (isIdle && this.#isDueByBytes()) this.#start(position);
+  }
+
+  async *#measured(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    let bytes = 0;
+    for await (const chunk of chunks) {
+      bytes += chunk.byteLength;
+      yield chunk;
+    }
+    this.#newestBytes = bytes;
   }
 
   #compactable(wanted: number): LogIndex {
@@ -65,13 +121,18 @@ export class Snapshotter {
     const { options, store, core, onFailed } = this.#ports;
     const startedMs = options.clock.now();
     try {
-      const chunks = options.stateMachine.snapshot();
+      const staleBytes = this.#staleBytes();
+      const trailing = this.#logRetention.startOfLast(options.trailingBytes);
+      const chunks = this.#measured(options.stateMachine.snapshot());
       await store.saveSnapshot(position, chunks, { truncateLog: false });
+      this.#staleBytesBefore = staleBytes;
       options.recorder.snapshotTaken(position.index, startedMs);
       // A newer snapshot from the leader may have arrived meanwhile. Then the core has already moved on.
       if (position.index <= this.#newestIndex) return;
       this.#newestIndex = position.index;
-      const through = this.#compactable(position.index - options.trailingEntries());
+      const through = this.#compactable(
+        Math.max(position.index - options.trailingEntries(), trailing),
+      );
       core.compact(position, through);
       await store.compact(through);
       options.logger.info("took a snapshot", { index: position.index });

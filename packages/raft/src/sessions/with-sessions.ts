@@ -38,6 +38,7 @@ export function withSessions(inner: StateMachine, options: SessionOptions = {}):
   return {
     apply: (entries) => applyAll(inner, table, entries),
     snapshot: () => joinTable(table.save(), inner.snapshot()),
+    releasedBytes: () => inner.releasedBytes?.() ?? 0,
     restore: async (index, chunks) => {
       const { saved, rest } = await splitTable(chunks);
       await inner.restore(index, rest);

@@ -37,6 +37,7 @@ export class AppliedChecker {
         return machine.apply(entries.map(copied));
       },
       snapshot: () => machine.snapshot(),
+      releasedBytes: () => machine.releasedBytes?.() ?? 0,
       restore: async (index, chunks) => {
         if (index <= last) this.#report(`member ${by} went back from ${last} to ${index}`);
         last = index;

@@ -28,7 +28,7 @@ function through(
 ) {
   const hold = new LogRetention();
   for (const [index, bytes] of snapshots) {
-    hold.applied(0, bytes);
+    hold.applied(0, bytes, index);
     hold.mark(index);
   }
   const wanted = snapshots.at(-1)![0];
@@ -70,7 +70,7 @@ describe("the hold on the log", () => {
     const both = [peer({ match: logIndex(15) }), peer({ match: logIndex(20) })];
     expect(through(large, both)).toBe(20);
     const hold = new LogRetention();
-    hold.applied(LOG_HOLD_BYTES_MAX / 32, 0);
+    hold.applied(LOG_HOLD_BYTES_MAX / 32, 0, 9);
     const behind = [peer({ match: logIndex(3) })];
     expect(hold.deletableUpTo(9, { firstIndex: logIndex(1), behind })).toBe(9);
   });
@@ -79,13 +79,13 @@ describe("the hold on the log", () => {
     const hold = new LogRetention();
     const behind = [peer({ match: logIndex(20) })];
     for (const index of [10, 20, 30]) {
-      hold.applied(0, LOG_HOLD_BYTES_MAX);
+      hold.applied(0, LOG_HOLD_BYTES_MAX, index);
       hold.mark(index);
       if (index > 20) continue;
       expect(hold.deletableUpTo(index, { firstIndex: logIndex(1), behind })).toBe(index);
     }
     expect(hold.deletableUpTo(30, { firstIndex: logIndex(20), behind })).toBe(20);
-    hold.applied(1, 0);
+    hold.applied(1, 0, 31);
     expect(hold.deletableUpTo(30, { firstIndex: logIndex(21), behind })).toBe(30);
   });
 });
