@@ -3,7 +3,7 @@ import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
-import { UNIT_MARK } from "./unit.ts";
+import { TASKS_UNIT, UNIT_MARK } from "./unit.ts";
 
 export const UNIT = "swarm-node.service";
 
@@ -49,6 +49,8 @@ export async function uninstallUnit(target: SystemdTarget): Promise<boolean> {
   const file = join(target.folder, UNIT);
   if ((await readUnit(file)) === undefined) return false;
   await systemctl(target, "disable", "--now", UNIT);
+  // Ends only its own process. Units of earlier releases did not start it.
+  await systemctl(target, "stop", TASKS_UNIT).catch(() => undefined);
   await rm(file);
   await systemctl(target, "daemon-reload");
   return true;

@@ -1,3 +1,8 @@
+import { NodeError } from "../errors.ts";
+
+/** The unit in which the executor for processes creates the control groups of tasks. */
+export const TASKS_UNIT = "waggle-tasks.service";
+
 /** The first line of units written by this program. Others are not changed. */
 export const UNIT_MARK = "# Written by `swarm-node systemd install`, which replaces it.";
 
@@ -8,8 +13,9 @@ export interface UnitOptions {
   readonly target: "multi-user.target" | "default.target";
 }
 
-/** Returns the systemd unit of a node. */
+/** Returns the systemd unit of a node. @throws NodeError `invalid-argument` */
 export function renderUnit({ command, target }: UnitOptions): string {
+  const systemdRun = target === "default.target" ? "systemd-run --user" : "systemd-run";
   return `${UNIT_MARK}
 # To change it, use \`systemctl edit\`, or install it again with other options.
 [Unit]
@@ -21,9 +27,16 @@ After=network-online.target docker.service
 Type=notify
 # The node runs the program systemd-notify when it is ready.
 NotifyAccess=all
+# Tasks with limits get control groups in a unit of their own. In this one, they would keep the node from starting again.
+ExecStartPre=-${systemdRun} --quiet --collect --unit=${TASKS_UNIT} --property=Delegate=yes --property=OOMPolicy=continue \\
+  --property=KillMode=process --property=TasksMax=infinity sleep infinity
 ExecStart=${command.map(quoteArgument).join(" ")}
 # Tasks continue while the node is stopped. The next start finds them.
 KillMode=process
+# A task that runs out of memory does not stop the node.
+OOMPolicy=continue
+# With control groups of version 1, those of tasks are below the node's.
+Delegate=yes
 Restart=on-failure
 RestartSec=2
 # Exit code 2: the options are wrong. A restart does not change that.
@@ -41,7 +54,15 @@ WantedBy=${target}
 
 /** Quotes an argument for `ExecStart`, in which systemd replaces `%` and `$`. */
 function quoteArgument(text: string): string {
+  if (text.includes("\r")) {
+    throw new NodeError(
+      "invalid-argument",
+      `${JSON.stringify(text)} contains a carriage return, probably from a file with Windows line ends. Nothing was changed.` +
+        " Remove it.",
+    );
+  }
   const expanded = text.replaceAll("%", "%%").replaceAll("$", "$$$$");
   if (/^[\w./:@%$+,=-]+$/.test(expanded)) return expanded;
-  return `"${expanded.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n")}"`;
+  // systemd reads the escapes of JSON, also those of control characters.
+  return JSON.stringify(expanded);
 }

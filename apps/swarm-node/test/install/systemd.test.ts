@@ -69,16 +69,26 @@ describe("the node under systemd", { tags: ["hosts", "systemd"] }, () => {
     const before = await task();
     expect(before).toBeDefined();
 
+    const show = (unit: string) =>
+      on("systemctl", "show", "-pActiveState,Delegate,OOMPolicy", unit);
+    for (const unit of ["swarm-node", "waggle-tasks"])
+      expect((await show(unit)).trim().split("\n").sort()).toEqual([
+        "ActiveState=active",
+        "Delegate=yes",
+        "OOMPolicy=continue",
+      ]);
+
     await on("systemctl", "stop", "swarm-node");
     expect(await on("systemctl", "show", "--property=Result,ExecMainStatus", "swarm-node")).toBe(
       "Result=success\nExecMainStatus=0\n",
     );
-    expect(await on("pgrep", "--exact", "sleep")).toMatch(/^\d+\n$/);
+    expect(await on("pgrep", "--exact", "--full", "[^ ]*sleep 600")).toMatch(/^\d+\n$/);
     await on("systemctl", "start", "swarm-node");
     expect(await task()).toBe(before);
 
     await swarmNode("leave", "--force", data);
     expect(await swarmNode("systemd", "uninstall")).toContain("Stopped the node");
     expect(await swarmNode("systemd", "uninstall")).toContain("There is no");
+    expect(await show("waggle-tasks")).toContain("ActiveState=inactive");
   });
 });

@@ -57,6 +57,7 @@ describe("a node under systemd", () => {
     expect(await uninstallUnit(target)).toBe(true);
     expect(await calls()).toEqual([
       `systemctl --user disable --now ${UNIT}`,
+      "systemctl --user stop waggle-tasks.service",
       "systemctl --user daemon-reload",
     ]);
     expect(await readdir(folder)).toEqual([]);

@@ -18,6 +18,13 @@ describe("the unit of a node", () => {
     );
   });
 
+  it("escapes control characters, and refuses the line end of a Windows file", () => {
+    const render = (argument: string) =>
+      renderUnit({ command: ["/node", argument], target: "multi-user.target" });
+    expect(startLine(render("a\n\t\u001b"))).toBe(String.raw`/node "a\n\t\u001b"`);
+    expect(() => render("--label=disk=ssd\r")).toThrow("contains a carriage return");
+  });
+
   it("is printed with the options of `run`, and with absolute paths", async () => {
     let printed = "";
     const program = createProgram({

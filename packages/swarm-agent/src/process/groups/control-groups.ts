@@ -68,6 +68,7 @@ async function createGroup(
 ): Promise<void> {
   const tasks = join(hierarchy.parent, TASKS_GROUP);
   const group = join(tasks, taskId);
+  if (hierarchy.isDelegated === true) await moveToLeaf(hierarchy.parent);
   if (hierarchy.version === 2) {
     const enabled = hierarchy.resources.map((resource) => `+${resource}`).join(" ");
     await writeFile(join(hierarchy.parent, "cgroup.subtree_control"), enabled);
@@ -82,6 +83,14 @@ async function createGroup(
       if (!isOptional) throw error;
     }
   }
+}
+
+/** Only a group without processes can limit others. */
+async function moveToLeaf(group: string): Promise<void> {
+  const leaf = join(group, "init");
+  await mkdir(leaf, { recursive: true });
+  for (const pid of (await readFile(join(group, "cgroup.procs"), "utf8")).match(/\d+/g) ?? [])
+    await writeFile(join(leaf, "cgroup.procs"), pid);
 }
 
 /** Returns a command prefix that runs a command in the groups. */

@@ -7,12 +7,17 @@ export type LimitedResource = "memory" | "cpu" | "pids";
 
 const RESOURCES: readonly LimitedResource[] = ["memory", "cpu", "pids"];
 
+/** The unit that systemd delegates for tasks, if there is one. systemd alone may write to the groups of its slices. */
+const DELEGATED_UNIT = "waggle-tasks.service";
+
 /** A tree of control groups. Version 1 has a tree for each resource, version 2 has one for all. */
 export interface Hierarchy {
   readonly version: 1 | 2;
   readonly resources: readonly LimitedResource[];
   /** The group in which this node can create others. */
   readonly parent: string;
+  /** Whether `parent` is a unit of systemd, which starts with a process in it. */
+  readonly isDelegated?: boolean;
 }
 
 export interface HierarchySources {
@@ -31,7 +36,8 @@ interface Mount {
 
 /**
  * Finds the control groups that this node can use. Changes nothing. With version 1, tasks get groups below that of the node.
- * With version 2, only groups without processes can limit others, so they get groups next to that of the node.
+ * With version 2, only groups without processes can limit others, so they get groups in the delegated unit, or else
+ * next to that of the node.
  */
 export async function findHierarchies(
   sources: HierarchySources = {},
@@ -69,20 +75,21 @@ async function findSeparate(
 /** Looks for the next group above the node's own that has no processes. The root of the machine may have some. */
 async function findUnified(root: string, own: string): Promise<Hierarchy | undefined> {
   for (let parent = own; ; parent = dirname(parent)) {
-    const controllers = (await readText(join(parent, "cgroup.controllers"))).split(/\s+/);
+    const delegated = await asUnified(join(parent, DELEGATED_UNIT));
+    if (delegated !== undefined) return { ...delegated, isDelegated: true };
     const isMachineRoot = parent === root && !(await exists(join(parent, "cgroup.type")));
     const isFree = isMachineRoot || (await readText(join(parent, "cgroup.procs"))).trim() === "";
-    const files = ["cgroup.procs", "cgroup.subtree_control"].map((name) => join(parent, name));
-    const areWritable = await Promise.all([parent, ...files].map(isWritable));
-    if (isFree && areWritable.every(Boolean)) {
-      return {
-        version: 2,
-        resources: RESOURCES.filter((name) => controllers.includes(name)),
-        parent,
-      };
-    }
+    const found = isFree ? await asUnified(parent) : undefined;
+    if (found !== undefined) return found;
     if (parent === root || !parent.startsWith(root)) return undefined;
   }
+}
+
+async function asUnified(parent: string): Promise<Hierarchy | undefined> {
+  const files = ["cgroup.procs", "cgroup.subtree_control"].map((name) => join(parent, name));
+  if (!(await Promise.all([parent, ...files].map(isWritable))).every(Boolean)) return undefined;
+  const controllers = (await readText(join(parent, "cgroup.controllers"))).split(/\s+/);
+  return { version: 2, resources: RESOURCES.filter((name) => controllers.includes(name)), parent };
 }
 
 /** In a container, only a part of the tree may be mounted. */

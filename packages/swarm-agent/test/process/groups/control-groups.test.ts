@@ -58,6 +58,21 @@ test("version 2: tasks get groups next to that of the node, which has processes"
   expect(await read("system/waggle/task1/pids.max")).toBe("7");
 });
 
+test("version 2: tasks get groups in the unit that systemd delegates, and its slice is not written", async () => {
+  const unit = "system/waggle-tasks.service/";
+  const { root, groups, read } = await setup(2, {
+    ...filesAt("system/", ""),
+    ...filesAt("system/node/", "5\n"),
+    ...filesAt(unit, "6\n"),
+  });
+  expect(await groups.groupsFor("task1", limits)).toEqual([join(root, unit, "waggle/task1")]);
+  await groups.create("task1", limits);
+  expect(await read(`${unit}init/cgroup.procs`)).toBe("6");
+  expect(await read(`${unit}cgroup.subtree_control`)).toBe("+memory +cpu +pids");
+  expect(await read(`${unit}waggle/task1/memory.max`)).toBe("16777216");
+  expect(await read("system/cgroup.subtree_control")).toBe("memory");
+});
+
 test("version 2: a node in a container, whose only group has processes, cannot limit tasks", async () => {
   const { groups } = await setup(2, filesAt("", "1\n"));
   expect(await groups.resources()).toEqual([]);
