@@ -40,6 +40,27 @@ test("a manager and a worker", async () => {
   expect((await engine.call("GET", "/nodes/bee")).text).not.toContain("ManagerStatus");
 });
 
+test("a node shows its conditions, unless it is down", async () => {
+  const conditions = [{ kind: "port", subject: "53/tcp", message: "It is\u001b taken." }] as const;
+  const statusWhen = async (state: "ready" | "down") => {
+    await engine.swarm.store.update((tx) =>
+      tx.update({
+        ...node(BEE),
+        description: { ...description("bee"), conditions },
+        status: { state, message: "", address: "" },
+      }),
+    );
+    return ((await engine.call("GET", "/nodes/bee")).json as { Status: object }).Status;
+  };
+  const Message = expect.stringMatching(/^It is[ -\uffff]* taken\.$/) as string;
+  expect(await statusWhen("ready")).toEqual({
+    State: "ready",
+    Message,
+    Conditions: [{ Kind: "port", Subject: "53/tcp", Message }],
+  });
+  expect(await statusWhen("down")).toEqual({ State: "down" });
+});
+
 test("hostnames need not be unique", async () => {
   await engine.swarm.store.update((tx) =>
     tx.create<Node>({ ...node(BEE), id: idOf("other"), description: description("bee") }),
