@@ -129,10 +129,13 @@ export function systemCode(error: unknown): string | undefined {
   return typeof code === "string" ? code : undefined;
 }
 
-/** Describes an error of the file system for users. */
+/** Describes an error of the file system for users. Leaves out its path, which may be a random temporary name. */
 export function reasonOf(error: unknown): string {
   if (isNoRoom(error)) return "the disk is full";
-  if (systemCode(error) === "EROFS") return "the file system is read-only";
+  const code = systemCode(error);
+  if (code === "EROFS") return "the file system is read-only";
+  if (code === "EACCES" || code === "EPERM") return "permission denied";
+  if (code !== undefined) return `the file system reported ${code}`;
   if (!(error instanceof Error)) return String(error);
   return error.cause === undefined ? error.message : `${error.message}: ${reasonOf(error.cause)}`;
 }

@@ -8,7 +8,7 @@ import { withDirectory } from "../../directory.ts";
 
 it.each([
   ["EROFS", /the file system is read-only/],
-  ["EACCES", /EACCES/],
+  ["EACCES", /permission denied/],
 ])("reports %s for a lock file that a crash left and that cannot be deleted", (code, message) =>
   withDirectory(async (directory) => {
     await fs.writeFile(join(directory, "LOCK"), "");
