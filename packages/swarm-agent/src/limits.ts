@@ -77,6 +77,36 @@ export const MANAGERS_MAX = 64;
 export const STEP_RETRY_MS_MIN = 1_000;
 export const STEP_RETRY_MS_MAX = 16_000;
 
+/** Time for which a step with temporary errors is retried. After it the task ends, so that it can run on another node. */
+export const STEP_FAILING_MS_MAX = 60_000;
+
+/**
+ * Time for which a step may show no progress, besides the health check and grace period of its spec. After it the task
+ * ends. It is longer than the silence that ends a pull.
+ */
+export const STEP_SILENCE_MS_MAX = 360_000;
+
+/** Replaces both of these times while the node has a condition that concerns the task. */
+export const STEP_WITH_CONDITION_MS_MAX = 15_000;
+
+/** Interval at which a step is checked for progress. */
+export const STEP_CHECK_INTERVAL_MS = 5_000;
+
+/** Time to kill what a failed step has left. After it the failure is reported anyway. */
+export const TERMINATE_TIMEOUT_MS = 15_000;
+
+/** Interval at which tasks that are not assigned, and unused networks, are looked for and removed. */
+export const LEFTOVERS_INTERVAL_MS = 30_000;
+
+/** Interval at which the disks of the agent and of a local Docker Engine are checked. */
+export const DISK_CHECK_INTERVAL_MS = 5_000;
+
+/** A disk with less free space is full. It counts as full until it has twice as much. */
+export const DISK_FREE_BYTES_MIN: number = 1024 * 1024;
+
+/** Time for a small write. After it a status is reported without its record, and a check finds that the disk hangs. */
+export const DISK_TIMEOUT_MS = 15_000;
+
 /** Characters of an error in a status. More are cut off, since statuses are replicated to all managers. */
 export const ERROR_TEXT_CHARS_MAX = 1_024;
 
