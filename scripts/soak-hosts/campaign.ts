@@ -101,7 +101,9 @@ async function playRound(
       playFaults(swarm, faults, random.fork("faults")).then(() => (isHealed = true)),
       users.work(random.fork("users"), () => isHealed),
     ]);
+    const healedAt = run.minutes;
     await checkSwarm(swarm, users);
+    run.say(`  all checks passed ${Math.round((run.minutes - healedAt) * 60)} s after the faults`);
     isChecked = true;
   };
   await run.all([
