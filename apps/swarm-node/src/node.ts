@@ -12,6 +12,7 @@ import { DEFAULT_PORT, readTypedAddress, resolveListenAddress } from "./network/
 import { createNodeState, type NodeState } from "./node-state.ts";
 import type { NodeContext } from "./swarm/context.ts";
 import { resumeSwarm } from "./swarm/resume-swarm.ts";
+import { isMachineStopping } from "./systemd/machine-state.ts";
 import { stopLockedTasks } from "./worker.ts";
 
 export interface NodeOptions extends Omit<
@@ -56,9 +57,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     },
   };
   const metrics = await startMetrics(options, state);
-  const stop = async (tasks: "stop" | "leave-running"): Promise<void> => {
+  const stop = async (tasks: "stop" | "leave-running", announcesRestart = false): Promise<void> => {
     metrics?.close();
-    await state.member?.stop({ tasks });
+    await state.member?.stop({ tasks, announcesRestart });
     if (state.locked !== undefined && tasks === "stop")
       await stopLockedTasks(context, state.locked);
   };
@@ -82,11 +83,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       runUntil: async (signal, { stopTasks }) => {
         await aborted(signal);
         logger.info({ stopTasks }, "stopping the node");
+        const tasksSurvive = !stopTasks && !(await isMachineStopping(process.env));
         // First, because the rest takes time: meanwhile, the swarm has a leader.
         await state.member?.manager?.transferLeadership();
         await api.close();
         // Waits for a join in progress, which would otherwise continue and keep the process alive.
-        await state.inTurn(() => stop(stopTasks ? "stop" : "leave-running"));
+        await state.inTurn(() => stop(stopTasks ? "stop" : "leave-running", tasksSurvive));
         logger.info({}, "node stopped");
       },
     };

@@ -1,4 +1,4 @@
-import { taskStateRank } from "@waggle/swarm-state";
+import { RESTART_RECORDED, taskStateRank } from "@waggle/swarm-state";
 import type { ManagerPeer, TaskAccess, TaskStatus } from "@waggle/swarm-state";
 import { createSystemClock } from "./clock.ts";
 import { createDependencies } from "./dependencies/dependencies.ts";
@@ -8,6 +8,7 @@ import { describeNode } from "./describe-node.ts";
 import { AgentError } from "./errors.ts";
 import type { AgentEvent, AgentListener, AgentLogger } from "./events.ts";
 import type { Executor, LogLine, LogOptions, StepOptions } from "./executor.ts";
+import { delay } from "./internal/delay.ts";
 import { textOf } from "./internal/text.ts";
 import { TASKS_MAX } from "./limits.ts";
 import { validateAgentOptions } from "./options.ts";
@@ -25,10 +26,15 @@ import type { Worker } from "./worker/worker.ts";
 /** What happens to the tasks when the agent stops. */
 export interface AgentStopOptions {
   /**
-   * - `leave-running`: the tasks continue, and the next agent with the same directory takes them over. The managers are not notified.
+   * - `leave-running`: the tasks continue, and the next agent with the same directory takes them over.
    * - `stop`: the agent reports its shutdown, so that the managers replace the tasks at once, and then stops them.
    */
   readonly tasks: "leave-running" | "stop";
+  /**
+   * With `leave-running`: first tells the managers that the node restarts, so that they wait for it. Takes up to 3 s. The
+   * event `restart:recorded` shows that it succeeded. Default: they are not notified.
+   */
+  readonly announcesRestart?: boolean | undefined;
 }
 
 /** The agent of a node: keeps a session with a manager and runs the tasks that it assigns. */
@@ -77,6 +83,9 @@ function hasEnded({ state }: TaskStatus): boolean {
   return taskStateRank(state) > taskStateRank("running");
 }
 
+/** How long a stop waits until the leader has stored the restart. */
+const RESTART_ANNOUNCEMENT_MS_MAX = 3_000;
+
 const silent: AgentLogger = { info: () => undefined, warn: () => undefined };
 
 class NodeAgent implements Agent {
@@ -90,6 +99,7 @@ class NodeAgent implements Agent {
   #worker: Worker | undefined;
   /** Whether the managers no longer know this node. */
   #isRemoved = false;
+  #isRestarting = false;
   #state: "new" | "started" | "stopped" = "new";
   #stopping: Promise<void> | undefined;
 
@@ -109,7 +119,10 @@ class NodeAgent implements Agent {
       dial: options.dial,
       managers: this.#managers,
       reporter: this.#reporter,
-      describe: () => describeNode(options.describe(), options.executors),
+      describe: () => ({
+        ...describeNode(options.describe(), options.executors),
+        ...(this.#isRestarting && { isRestarting: true }),
+      }),
       clock,
       logger: this.#logger,
       random: options.random ?? ((): number => Math.random()),
@@ -180,13 +193,35 @@ class NodeAgent implements Agent {
     return this.#stopping;
   }
 
-  async #stop({ tasks }: AgentStopOptions): Promise<void> {
+  async #stop({ tasks, announcesRestart = false }: AgentStopOptions): Promise<void> {
+    const isKnown = this.#worker !== undefined && !this.#isRemoved;
     this.#state = "stopped";
+    if (tasks === "leave-running" && announcesRestart && isKnown) await this.#announceRestart();
     // Send `bye` first, so that the managers replace the tasks while they are still stopping.
     await this.#session.stop({ bye: tasks === "stop" });
     if (tasks === "stop") await this.#worker?.stopAll();
     await this.#worker?.release();
     await this.#forExecutors((executor) => executor.close?.());
+  }
+
+  /** The announcement is a field of the description, which managers of earlier releases accept. They do not confirm it. */
+  async #announceRestart(): Promise<void> {
+    const recorded = new AbortController();
+    const unsubscribe = this.subscribe(({ type }) => {
+      if (type === "restart:recorded") recorded.abort();
+      else if (type === "session:opened") this.refreshDescription();
+    });
+    this.#isRestarting = true;
+    this.refreshDescription();
+    this.retrySession();
+    const { clock = createSystemClock() } = this.#options;
+    await delay(clock, RESTART_ANNOUNCEMENT_MS_MAX, recorded.signal);
+    unsubscribe();
+    if (!recorded.signal.aborted)
+      this.#logger.warn(
+        "no manager confirmed the restart; the tasks of this node may be replaced",
+        {},
+      );
   }
 
   subscribe(listener: AgentListener): () => void {
@@ -251,6 +286,10 @@ class NodeAgent implements Agent {
   }
 
   #emit(event: AgentEvent): void {
+    if (event.type === "session:refused" && event.reason === RESTART_RECORDED) {
+      this.#emit({ type: "restart:recorded" });
+      return;
+    }
     if (event.type === "session:opened") this.#isRemoved = false;
     // Later refusals bring nothing new.
     if (event.type === "session:refused" && event.fatal && !this.#isRemoved) {

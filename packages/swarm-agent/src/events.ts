@@ -27,6 +27,11 @@ export interface SessionRefusedEvent {
   readonly reason: string;
 }
 
+/** The leader has stored that this node restarts, and waits for it. */
+export interface RestartRecordedEvent {
+  readonly type: "restart:recorded";
+}
+
 /** The list of known managers changed. */
 export interface ManagersChangedEvent {
   readonly type: "managers:changed";
@@ -51,6 +56,7 @@ export type AgentEvent =
   | SessionOpenedEvent
   | SessionLostEvent
   | SessionRefusedEvent
+  | RestartRecordedEvent
   | ManagersChangedEvent
   | TaskStatusEvent
   | TaskRemovedEvent;

@@ -9,6 +9,12 @@ export const DEFAULT_STOP_GRACE_PERIOD_MS = 10_000;
 /** The stop signal if neither the service nor the image names one. */
 export const DEFAULT_STOP_SIGNAL = "SIGTERM";
 
+/** Default of `ClusterSpec.nodeDownMs`. Longer than an agent needs to connect to another manager. */
+export const DEFAULT_NODE_DOWN_MS = 2_500;
+
+/** Default of `ClusterSpec.nodeRestartMs`. */
+export const DEFAULT_NODE_RESTART_MS = 60_000;
+
 /** No limit, nothing reserved. */
 export const NO_RESOURCES: ResourceAmounts = Object.freeze({ nanoCpus: 0, memoryBytes: 0 });
 

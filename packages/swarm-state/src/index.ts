@@ -130,7 +130,7 @@ export type {
   StatusReport,
   TrustChanged,
 } from "./session/messages.ts";
-export { CERTIFICATE_NOT_ACCEPTED } from "./session/messages.ts";
+export { CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
 export type { Trust } from "./session/trust.ts";
 export { isSameTrust } from "./session/trust.ts";
 export { createSwarmStore } from "./create-store.ts";
@@ -158,6 +158,8 @@ export {
   DEFAULT_ADDRESS_POOL,
   DEFAULT_CLUSTER_NAME,
   DEFAULT_NODE_CERTIFICATE_MS,
+  DEFAULT_NODE_DOWN_MS,
+  DEFAULT_NODE_RESTART_MS,
   DEFAULT_RAFT_SNAPSHOT_INTERVAL_ENTRIES,
   DEFAULT_RAFT_TRAILING_ENTRIES,
   DEFAULT_RESTART_POLICY,

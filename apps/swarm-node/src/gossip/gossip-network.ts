@@ -1,8 +1,9 @@
 import type { LoadJson } from "@waggle/engine-api";
 import type { MemberState } from "@waggle/gossip-swim";
 import { createSwimDriver } from "@waggle/gossip-swim/driver";
-import type { GossipPort, Suspicion } from "@waggle/swarm-manager";
+import { createSilenceMeter, type GossipPort, type Suspicion } from "@waggle/swarm-manager";
 import type { Address } from "@waggle/transport";
+import { wallClock } from "../clock.ts";
 import { messageOf } from "../errors.ts";
 import type { Logger } from "../logger.ts";
 import { type Family, Registry } from "../metrics/registry.ts";
@@ -66,7 +67,11 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
     onListenerError: (error) =>
       logger.error({ error: messageOf(error) }, "error in a gossip listener"),
   });
-  network.onDatagram((from, data) => driver.handleDatagram(from, data));
+  const { heard, silence } = createSilenceMeter(wallClock.monotonic);
+  network.onDatagram((from, data) => {
+    heard();
+    driver.handleDatagram(from, data);
+  });
   network.serve(PROTOCOLS.gossip.name, (connection) => driver.acceptStream(connection));
   driver.subscribe((event) =>
     logger.debug({ event: event.type, node: event.member.name }, "gossip"),
@@ -83,6 +88,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
   return {
     ...createGossipPort(driver),
     ...suspicions,
+    silence,
     metrics: metrics.families,
     summary: () => {
       const members = { alive: 0, suspect: 0, dead: 0, left: 0 };

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { Agent } from "@waggle/swarm-agent";
+import type { Agent, AgentStopOptions } from "@waggle/swarm-agent";
 import type { NewClusterSettings } from "@waggle/swarm-manager";
 import { type Availability, CERTIFICATE_NOT_ACCEPTED, type ManagerPeer } from "@waggle/swarm-state";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
@@ -64,7 +64,7 @@ export interface Member {
   /**
    * `leave-running` is for a restart. `stop` is for leaving the swarm: it ends the tasks and informs the other nodes.
    */
-  stop(options: { readonly tasks: "leave-running" | "stop" }): Promise<void>;
+  stop(options: AgentStopOptions): Promise<void>;
 }
 
 /** Starts all parts of a member. If one fails, stops the others and closes the network. */
@@ -98,6 +98,7 @@ class RunningMember implements Member {
   #relay: RunningRelay | undefined;
   #agentMetrics: readonly Family[] = [];
   #removal = "";
+  #isRestartRecorded = false;
 
   constructor(context: NodeContext, options: StartMemberOptions) {
     const { dataDirectory, logger } = context;
@@ -216,13 +217,15 @@ class RunningMember implements Member {
     return this.#role?.isDemoted() === true;
   }
 
-  async stop({ tasks }: { readonly tasks: "leave-running" | "stop" }): Promise<void> {
+  async stop(options: AgentStopOptions): Promise<void> {
+    const { tasks } = options;
     this.#stopped.abort();
     await this.attachments?.close();
-    await this.#agent?.stop({ tasks });
+    await this.#agent?.stop(options);
     await this.#relay?.close({ keep: tasks === "leave-running" });
     await this.#containerNetworks?.close({ keep: tasks === "leave-running" });
-    if (tasks === "stop") {
+    // Other nodes take the tasks of a dead node out of load balancing, but not those of one that has left.
+    if (tasks === "stop" || this.#isRestartRecorded) {
       await this.#gossip?.leave(AbortSignal.timeout(LEAVE_TIMEOUT_MS)).catch((error: unknown) => {
         this.#context.logger.debug(
           { error: messageOf(error) },
@@ -304,6 +307,8 @@ class RunningMember implements Member {
         // The swarm may have changed to certificates, or to gossip keys without which moved managers cannot be found.
         const hasHints = (this.#context.peerAddresses ?? []).length > 0;
         if (hasHints || dialsWithSharedKeys(this.identity)) this.#keeper.refreshTrust();
+      } else if (event.type === "restart:recorded") {
+        this.#isRestartRecorded = true;
       } else if (event.type === "managers:changed" && this.identity.manager === undefined) {
         void this.#identity.update({ managers: [...event.managers] });
       }

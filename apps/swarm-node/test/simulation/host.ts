@@ -35,6 +35,7 @@ export class Host {
   readonly #records: RecordDisk;
   #life = 0;
   #isStarted = false;
+  #frozenUntilMs = 0;
   #process: NodeProcess | undefined;
 
   constructor(number: number, parts: HostParts, random: Random) {
@@ -109,6 +110,11 @@ export class Host {
     if (process !== undefined && process === this.#process) this.crash("process");
   }
 
+  /** Holds back the timers of the process, except those of Raft. Cut its links too. */
+  freeze(durationMs: number): void {
+    this.#frozenUntilMs = this.#parts.cluster.nowMs + durationMs;
+  }
+
   /** Ends the node and removes everything that it has stored. */
   wipe(): void {
     this.crash("power");
@@ -123,10 +129,15 @@ export class Host {
       clock: {
         now: () => this.now(),
         monotonic: () => cluster.nowMs,
-        setTimer: (delayMs, run) =>
-          cluster.clock.setTimer(delayMs, () => {
-            if (!isOver()) run();
-          }),
+        setTimer: (delayMs, run) => {
+          const fire = (): void => {
+            const frozenMs = this.#frozenUntilMs - cluster.nowMs;
+            if (frozenMs > 0) cancel = cluster.clock.setTimer(frozenMs, fire);
+            else if (!isOver()) run();
+          };
+          let cancel = cluster.clock.setTimer(delayMs, fire);
+          return () => cancel();
+        },
       },
       random: this.#random.fork(`life ${this.#life}`),
       openPort: (handlers) => network.open(this.number, handlers),

@@ -7,6 +7,8 @@ import {
   type Clock,
   createManager,
   createPeerDirectory,
+  createSilenceMeter,
+  type GossipPort,
   type KnownManager,
   type Manager,
 } from "@waggle/swarm-manager";
@@ -59,8 +61,12 @@ export interface NodeProcess {
 export async function startNode(platform: Platform): Promise<NodeProcess> {
   const { cluster, identity } = platform;
   const running: { manager?: Manager } = {};
+  const { heard, silence } = createSilenceMeter(() => platform.clock.monotonic());
   const port = await platform.openPort({
-    onDatagram: (from, data) => gossip.handleDatagram(from, data),
+    onDatagram: (from, data) => {
+      heard();
+      gossip.handleDatagram(from, data);
+    },
     onConnection: (protocol, connection) => {
       const { manager } = running;
       if (protocol === PROTOCOLS.gossip.name) gossip.acceptStream(connection);
@@ -73,7 +79,8 @@ export async function startNode(platform: Platform): Promise<NodeProcess> {
   const { raftId } = identity();
   const member = raftId === undefined ? undefined : await cluster.launch(raftId);
   if (member !== undefined) {
-    running.manager = createSimulatedManager(platform, { port, gossip, member }, () => {
+    const parts = { port, gossip: { ...createGossipPort(gossip), silence }, member };
+    running.manager = createSimulatedManager(platform, parts, () => {
       void running.manager?.stop();
       delete running.manager;
       platform.remember({ raftId: undefined });
@@ -91,11 +98,20 @@ export async function startNode(platform: Platform): Promise<NodeProcess> {
     },
     store: member?.stateMachine.store,
     stop: async () => {
-      await agent.stop({ tasks: "leave-running" });
+      const seen = new Set<string>();
+      agent.subscribe(({ type }) => seen.add(type));
+      await agent.stop({ tasks: "leave-running", announcesRestart: true });
+      if (seen.has("restart:recorded")) await leaveGossip(gossip, platform.clock);
       await running.manager?.stop();
       gossip.stop();
     },
   };
+}
+
+async function leaveGossip(gossip: SwimDriver, clock: Clock): Promise<void> {
+  const late = new AbortController();
+  clock.setTimer(3_000, () => late.abort());
+  await gossip.leave({ signal: late.signal }).catch(() => undefined);
 }
 
 function startGossip({ clock, ...platform }: Platform, port: HostPort): SwimDriver {
@@ -124,7 +140,7 @@ function startGossip({ clock, ...platform }: Platform, port: HostPort): SwimDriv
 
 interface ManagerParts {
   readonly port: HostPort;
-  readonly gossip: SwimDriver;
+  readonly gossip: GossipPort;
   readonly member: TestMember<StoreMachine>;
 }
 
@@ -150,7 +166,7 @@ function createSimulatedManager(
     store,
     raft,
     peers,
-    gossip: createGossipPort(gossip),
+    gossip,
     channels: createManagerChannels({
       dial: async (raftId) => dial(peers.addressOf(raftId) ?? "unknown"),
       dialAddress: dial,

@@ -64,9 +64,12 @@ export class StateChecker {
   }
 
   #checkProgress(before: Task, after: Task): void {
+    // Its agent was never told to stop it.
+    const stays = before.mayStay === true && after.desiredState === "running";
     const isBack =
       taskStateRank(after.status.state) < taskStateRank(before.status.state) ||
-      DESIRED_ORDER.indexOf(after.desiredState) < DESIRED_ORDER.indexOf(before.desiredState);
+      (!stays &&
+        DESIRED_ORDER.indexOf(after.desiredState) < DESIRED_ORDER.indexOf(before.desiredState));
     if (isBack) this.#fail(`a task went back: ${describeTask(before)} → ${describeTask(after)}`);
     if (before.nodeId !== "" && before.nodeId !== after.nodeId) {
       this.#fail(`a task changed its node: ${describeTask(after)}`);

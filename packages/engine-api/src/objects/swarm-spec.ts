@@ -1,9 +1,12 @@
 import type { CertificateAndKey } from "@waggle/swarm-manager";
-import { DEFAULT_NODE_CERTIFICATE_MS } from "@waggle/swarm-state";
+import {
+  DEFAULT_NODE_CERTIFICATE_MS,
+  DEFAULT_NODE_DOWN_MS,
+  DEFAULT_NODE_RESTART_MS,
+} from "@waggle/swarm-state";
 import type { ClusterSpec, Labels } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { field, record, type RecordCodec, shown } from "../json/record.ts";
-import { toNanoseconds } from "../json/times.ts";
 import {
   count,
   duration,
@@ -15,7 +18,8 @@ import {
   textMap,
 } from "../json/values.ts";
 
-const HEARTBEAT_PERIOD = toNanoseconds(5_000);
+/** There are no heartbeats. A node is down after half a period, so that Docker's default of 5 s means the default here. */
+const DOWN_AFTER_HEARTBEATS = 0.5;
 const FIXED_TICKS = "the timeouts of Raft are fixed";
 
 interface Orchestration {
@@ -44,16 +48,21 @@ export const raftConfig: RecordCodec<RaftConfig> = record<RaftConfig>("RaftConfi
   },
 });
 
-export const dispatcherConfig: RecordCodec<object> = record<object>("DispatcherConfig", {
-  fields: {},
-  settled: {
-    HeartbeatPeriod: {
-      values: [0, HEARTBEAT_PERIOD],
-      shows: HEARTBEAT_PERIOD,
-      reason: "failed nodes are detected by gossip",
+interface DispatcherConfig {
+  readonly heartbeatMs: number;
+  readonly restartMs: number;
+}
+
+export const dispatcherConfig: RecordCodec<DispatcherConfig> = record<DispatcherConfig>(
+  "DispatcherConfig",
+  {
+    fields: {
+      heartbeatMs: field("HeartbeatPeriod", duration),
+      // Not in Docker's API. Its clients leave it out, which keeps the value.
+      restartMs: field("RestartPeriod", duration),
     },
   },
-});
+);
 
 interface CaConfig {
   readonly expiryMs: number;
@@ -93,7 +102,7 @@ interface SwarmFields {
   readonly labels: Labels;
   readonly orchestration: Orchestration;
   readonly raft: RaftConfig;
-  readonly dispatcher: object;
+  readonly dispatcher: DispatcherConfig;
   readonly certificates: CaConfig;
   readonly taskDefaults: object;
   readonly encryption: Encryption;
@@ -118,16 +127,18 @@ export const swarmFields: RecordCodec<SwarmFields> = record<SwarmFields>("SwarmS
  * @throws EngineApiError 400, 501
  */
 export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
-  const { name, labels, orchestration, raft, certificates, encryption } = swarmFields.read(
-    json,
-    "",
-  );
+  const { name, labels, orchestration, raft, dispatcher, certificates, encryption } =
+    swarmFields.read(json, "");
   if (name !== "" && name !== "default") {
     throw new EngineApiError(400, 'swarm spec must be named "default"');
   }
   const nodeCertificateMs =
     certificates.expiryMs || (before.nodeCertificateMs ?? DEFAULT_NODE_CERTIFICATE_MS);
   const forceRotate = certificates.forceRotate || before.forceRotate;
+  const nodeDownMs =
+    Math.ceil(dispatcher.heartbeatMs * DOWN_AFTER_HEARTBEATS) ||
+    (before.nodeDownMs ?? DEFAULT_NODE_DOWN_MS);
+  const nodeRestartMs = dispatcher.restartMs || (before.nodeRestartMs ?? DEFAULT_NODE_RESTART_MS);
   return {
     name: "default",
     labels,
@@ -138,6 +149,8 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     ...(nodeCertificateMs === DEFAULT_NODE_CERTIFICATE_MS ? {} : { nodeCertificateMs }),
     ...(forceRotate === undefined ? {} : { forceRotate }),
     ...(encryption.autolock ? { autolock: true } : {}),
+    ...(nodeDownMs === DEFAULT_NODE_DOWN_MS ? {} : { nodeDownMs }),
+    ...(nodeRestartMs === DEFAULT_NODE_RESTART_MS ? {} : { nodeRestartMs }),
   };
 }
 
@@ -162,7 +175,10 @@ export function writeSwarmSpec(spec: ClusterSpec): unknown {
         snapshotInterval: spec.raftSnapshotIntervalEntries,
         trailingEntries: spec.raftTrailingEntries,
       },
-      dispatcher: {},
+      dispatcher: {
+        heartbeatMs: (spec.nodeDownMs ?? DEFAULT_NODE_DOWN_MS) / DOWN_AFTER_HEARTBEATS,
+        restartMs: spec.nodeRestartMs ?? 0,
+      },
       certificates: {
         expiryMs: spec.nodeCertificateMs ?? DEFAULT_NODE_CERTIFICATE_MS,
         forceRotate: spec.forceRotate ?? 0,

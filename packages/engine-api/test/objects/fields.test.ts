@@ -140,7 +140,7 @@ const docker: readonly (readonly [table: Outcomes, fields: string])[] = [
     raftConfig,
     "SnapshotInterval KeepOldSnapshots LogEntriesForSlowFollowers ElectionTick HeartbeatTick",
   ],
-  [dispatcherConfig, "HeartbeatPeriod"],
+  [dispatcherConfig, "HeartbeatPeriod RestartPeriod"],
   [caConfig, "NodeCertExpiry ExternalCAs SigningCACert SigningCAKey ForceRotate"],
   [taskDefaults, "LogDriver"],
   [encryptionConfig, "AutoLockManagers"],

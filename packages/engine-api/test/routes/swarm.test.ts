@@ -53,11 +53,6 @@ test("init answers the node's id as a JSON text", async () => {
 });
 
 test.each([
-  [
-    { Spec: { Dispatcher: { HeartbeatPeriod: 1e9 } } },
-    501,
-    /HeartbeatPeriod cannot be changed: .*gossip/,
-  ],
   [{ Spec: { Raft: { KeepOldSnapshots: 2 } } }, 501, /only the newest snapshot is kept/],
   [{ Spec: { CAConfig: { SigningCACert: "c", SigningCAKey: "k" } } }, 501, /creates its own root/],
   [{ Spec: { CAConfig: { SigningCACert: "c" } } }, 400, /both its certificate and its key/],
@@ -223,6 +218,20 @@ test("its settings can be changed, and sent back as they were read", async () =>
   });
 });
 
+test("the times for failed and restarting nodes stay if a client leaves them out", async () => {
+  const Dispatcher = { HeartbeatPeriod: 20e9, RestartPeriod: 120e9 };
+  expect(await update({ Dispatcher })).toEqual([200, ""]);
+  expect(await update({ Dispatcher: { HeartbeatPeriod: 20e9 } })).toEqual([200, ""]);
+  expect(await update({ Dispatcher: undefined })).toEqual([200, ""]);
+  expect(cluster().spec).toMatchObject({ nodeDownMs: 10_000, nodeRestartMs: 120_000 });
+  expect((await engine.call("GET", "/v1.50/swarm")).json).toMatchObject({ Spec: { Dispatcher } });
+  for (const tooShort of [{ HeartbeatPeriod: 1e9 }, { RestartPeriod: 1e6 }])
+    expect(await update({ Dispatcher: tooShort })).toEqual([
+      400,
+      expect.stringMatching(/1 s to 1 h/),
+    ]);
+});
+
 test("tokens are rotated one by one", async () => {
   const before = cluster().joinSecrets;
   await update({}, "&rotateWorkerToken=true&rotateManagerToken=false");
@@ -234,7 +243,6 @@ test("settings that are not carried out are refused", async () => {
   const { version } = cluster();
   const refused: readonly [object, string][] = [
     [{ EncryptionConfig: { AutoLockManagers: true } }, "this swarm has no certificates"],
-    [{ Dispatcher: { HeartbeatPeriod: 1e9 } }, "DispatcherConfig.HeartbeatPeriod"],
     [{ CAConfig: { ForceRotate: 1 } }, "this swarm has no certificates"],
     [{ CAConfig: { ExternalCAs: [{ Protocol: "cfssl" }] } }, "CAConfig.ExternalCAs"],
     [{ Raft: { KeepOldSnapshots: 2 } }, "RaftConfig.KeepOldSnapshots"],

@@ -4,6 +4,7 @@ import { overlaps, parseSubnet } from "../addressing/ipv4.ts";
 import type { Subnet } from "../addressing/ipv4.ts";
 import { NODE_CERTIFICATE_MS_MIN } from "../authority/limits.ts";
 import { reservedRangeIn } from "../addressing/reserved-ranges.ts";
+import { NODE_WAIT_MS_MAX, NODE_WAIT_MS_MIN } from "../liveness/limits.ts";
 import { ControlError } from "./errors.ts";
 import {
   DATA_PATH_PORT_MAX,
@@ -80,6 +81,18 @@ export function validateCluster(spec: ClusterSpec): void {
   if ((spec.nodeCertificateMs ?? Infinity) < NODE_CERTIFICATE_MS_MIN) {
     throw invalid("minimum certificate expiry time is: 1h0m0s");
   }
+  if (!isNodeWait(spec.nodeDownMs)) {
+    throw invalid(
+      "the time until a crashed node is down must be 1 s to 1 h, and the heartbeat period twice that",
+    );
+  }
+  if (!isNodeWait(spec.nodeRestartMs)) {
+    throw invalid("the time that a node gets for a restart must be 1 s to 1 h");
+  }
+}
+
+function isNodeWait(ms: number | undefined): boolean {
+  return ms === undefined || (ms >= NODE_WAIT_MS_MIN && ms <= NODE_WAIT_MS_MAX);
 }
 
 function invalid(message: string): ControlError {

@@ -1,4 +1,4 @@
-import { CERTIFICATE_NOT_ACCEPTED } from "@waggle/swarm-state";
+import { CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "@waggle/swarm-state";
 import type {
   ChangeEvent,
   ManagerPeer,
@@ -243,6 +243,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
         // The leader marked the node down. If it is still alive, it opens a new session.
         else if (object.status.state === "down") this.#onDown(object.id);
         else this.#checkAgain(this.#byNode.get(object.id));
+        if (type !== "delete") this.#confirmRestart(object);
         trustChanged ||= swarmSizeOf(this.#options.store.view()) !== this.#swarmSize;
       } else if (object.kind === "cluster") {
         this.#onStateVersion(object.stateVersion);
@@ -254,6 +255,12 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     if (!trustChanged) return;
     this.#swarmSize = swarmSizeOf(this.#options.store.view());
     for (const session of this.#byNode.values()) this.#checkAgain(session);
+  }
+
+  #confirmRestart({ id, status }: Node): void {
+    const session = this.#byNode.get(id);
+    if (status.state === "disconnected" && session?.description?.isRestarting === true)
+      session.refuse(false, RESTART_RECORDED);
   }
 
   /** TLS checks a peer only once. If its key was replaced since, the agent reconnects with the new one. */

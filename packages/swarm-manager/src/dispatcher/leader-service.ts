@@ -1,8 +1,9 @@
 import { taskStateRank } from "@waggle/swarm-state";
-import type { SwarmStore, Transaction } from "@waggle/swarm-state";
+import type { NodeStatus, SwarmStore, Transaction } from "@waggle/swarm-state";
 import { ControlError, controlErrorOf } from "../control/errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
+import { RESTARTING_MESSAGE } from "../liveness/restart.ts";
 import type {
   LeaderPort,
   ReportedStatus,
@@ -122,7 +123,10 @@ function writeSession(tx: Transaction, session: SessionOpened): void {
     throw new ControlError("not-found", `node ${session.nodeId} not found`);
   }
   const { description } = session;
-  const status = { state: "ready", message: "", address: session.address } as const;
+  const status: NodeStatus =
+    description.isRestarting === true
+      ? { state: "disconnected", message: RESTARTING_MESSAGE, address: session.address }
+      : { state: "ready", message: "", address: session.address };
   // A manager that was started at another address.
   const manager = node.manager && { ...node.manager, address: description.address };
   if (
@@ -137,5 +141,7 @@ function writeSession(tx: Transaction, session: SessionOpened): void {
 function markReady(tx: Transaction, nodeId: string): void {
   const node = tx.get("node", nodeId);
   if (node === undefined || node.status.state === "ready" || node.description === undefined) return;
+  // The session that announced the restart can still be open.
+  if (node.description.isRestarting === true) return;
   tx.update({ ...node, status: { ...node.status, state: "ready", message: "" } });
 }

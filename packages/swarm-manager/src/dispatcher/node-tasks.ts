@@ -25,7 +25,7 @@ export class NodeTasks {
     const before = new Set(this.#sent.keys());
     this.#sent.clear();
     for (const task of tasks)
-      if (before.has(task.id) || this.#canBeSent(task)) this.#sent.set(task.id, task);
+      if (before.has(task.id) || this.#canBeSent(task)) this.#sent.set(task.id, asAssigned(task));
     return [...this.#sent.values()];
   }
 
@@ -36,7 +36,8 @@ export class NodeTasks {
   }
 
   /** Processes a new or changed task. Returns false if there is nothing to send, e.g. if only its status changed. */
-  note(task: Task): boolean {
+  note(stored: Task): boolean {
+    const task = asAssigned(stored);
     if (!this.#sent.has(task.id) && !this.#canBeSent(task)) {
       this.#waiting.delete(task.id);
       return false;
@@ -81,6 +82,11 @@ export class NodeTasks {
     if (task.status.state !== "assigned" || !isLive(task)) return true;
     return (task.addresses ?? []).every(({ networkId }) => this.#networkIds.has(networkId));
   }
+}
+
+/** The agent of a node that returns must not stop a task before the leader has decided whether it stays. */
+function asAssigned(task: Task): Task {
+  return task.mayStay === true ? { ...task, desiredState: "running" } : task;
 }
 
 /** Whether two versions of a task mean the same for the agent. It needs neither the status nor times and versions. */

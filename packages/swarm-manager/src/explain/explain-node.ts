@@ -1,19 +1,29 @@
 import { NO_RESOURCES } from "@waggle/swarm-state";
 import type { Node, NodeOutage, Task, View } from "@waggle/swarm-state";
 import type { ManagerView } from "../control/control-api.ts";
-import { DOWN_MESSAGES } from "../liveness/decide.ts";
+import { DOWN_MESSAGES } from "../planner/causes.ts";
 import type { Suspicion } from "../liveness/gossip-port.ts";
+import { LIVENESS_DEFAULTS, withSwarmSettings } from "../liveness/options.ts";
 import { accusersOf } from "../liveness/outage.ts";
+import { EXPECT_RESTART_LABEL } from "../liveness/restart.ts";
 import { countTask, emptyUsage } from "../planner/node-usage.ts";
-import { isLive } from "../planner/task-facts.ts";
+import { isHeld, isLive } from "../planner/task-facts.ts";
 import { conditionFindings } from "./conditions.ts";
 import { info, problem, ranked } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
-import { downText, outageDetails } from "./outage.ts";
+import { downText, heldFinding, outageDetails } from "./outage.ts";
 import { createTrial } from "./placement.ts";
-import { bytesText, counted, cpusText, namedNode, nodeArgument, serviceOf } from "./words.ts";
+import {
+  bytesText,
+  counted,
+  cpusText,
+  durationText,
+  namedNode,
+  nodeArgument,
+  serviceOf,
+} from "./words.ts";
 
 /** What this manager knows of a node besides the state. */
 export interface LiveFacts {
@@ -52,7 +62,8 @@ export async function explainNode(
 
 function summaryOf(view: View, node: Node): string {
   const usage = emptyUsage();
-  for (const task of view.tasksOfNode(node.id)) countTask(usage, task, 1);
+  for (const task of view.tasksOfNode(node.id))
+    if (task.mayStay !== true) countTask(usage, task, 1);
   const total = node.description?.resources ?? NO_RESOURCES;
   const state = `State ${node.status.state}, availability ${node.spec.availability}, ${counted(usage.liveTasks, "task")}.`;
   if (usage.nanoCpus + usage.memoryBytes === 0 || node.status.state === "down") return state;
@@ -77,8 +88,11 @@ function* liveness(view: View, node: Node, suspicion: Suspicion | undefined): Ge
     const remove = `If it is gone for good, ${demote}remove it: \`docker node rm ${nodeArgument(view, node.id)}\`.`;
     const text = `It was marked as down because ${downText(status.message)}.`;
     yield problem("node-down", text, { ...partsOf(view, outage), advice: [first, remove] });
+    if (isHeld(node) && node.spec.availability !== "drain") yield heldFinding(view, node);
     return;
   }
+  yield* restart(view, node);
+  if (status.state === "disconnected") return;
   if (suspicion?.outcome === "open" || suspicion?.outcome === "failed") {
     const { startedAtMs: atMs } = suspicion;
     const parts = { ...partsOf(view, { atMs, ...accusersOf(suspicion) }), advice: [doctor] };
@@ -90,6 +104,20 @@ function* liveness(view: View, node: Node, suspicion: Suspicion | undefined): Ge
       `It was last down because ${downText(outage.message)}.`,
       partsOf(view, outage),
     );
+}
+
+function* restart(view: View, { id, spec, status }: Node): Generator<Finding> {
+  const { restartGraceMs = 0 } = withSwarmSettings(LIVENESS_DEFAULTS, view);
+  const wait = `keeps its tasks for ${durationText(restartGraceMs)}`;
+  if (status.state === "disconnected") {
+    const text = `It was stopped for a restart. It ${wait}, and gets no new ones.`;
+    yield info("node-restarting", text, { advice: ["Start it: `swarm-node run`."] });
+  } else if (spec.labels[EXPECT_RESTART_LABEL] === "true") {
+    const remove = `docker node update --label-rm ${EXPECT_RESTART_LABEL} ${nodeArgument(view, id)}`;
+    yield info("node-restarting", `A restart is expected, so it ${wait} after a crash too.`, {
+      advice: [`After the restart: \`${remove}\`.`],
+    });
+  }
 }
 
 function partsOf(

@@ -31,6 +31,8 @@ export type FindingCause =
   | "rolled-back"
   | "node-down"
   | "node-was-down"
+  | "node-restarting"
+  | "replacement-held"
   | "node-suspected"
   | "node-condition"
   | "port-not-open"

@@ -62,13 +62,19 @@ export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obst
   }
 }
 
+const NOT_READY = {
+  down: "down",
+  disconnected: "restarting",
+  unknown: "no session with a manager",
+} as const;
+
 function unavailable({ view, usage: { node } }: Attempt): Obstacle[] {
   const name = nodeArgument(view, node.id);
   const { availability } = node.spec;
   const found: Obstacle[] = [];
   if (node.status.state !== "ready") {
     found.push({
-      text: node.status.state === "down" ? "down" : "no session with a manager",
+      text: NOT_READY[node.status.state],
       remedy: `start it or repair its connection (see \`swarm-node explain node ${name}\`)`,
     });
   }

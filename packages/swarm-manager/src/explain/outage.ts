@@ -1,6 +1,9 @@
-import type { NodeOutage, View } from "@waggle/swarm-state";
-import { DOWN_MESSAGES } from "../liveness/decide.ts";
-import { durationText, nodeNames } from "./words.ts";
+import type { Node, NodeOutage, View } from "@waggle/swarm-state";
+import { DOWN_MESSAGES } from "../planner/causes.ts";
+import { HOLD_MS } from "../liveness/limits.ts";
+import { problem } from "./context.ts";
+import type { Finding } from "./explanation.ts";
+import { durationText, namedNode, nodeArgument, nodeNames } from "./words.ts";
 
 const CAUSES: Readonly<Record<keyof typeof DOWN_MESSAGES, string>> = {
   shutDown: "its agent was shut down",
@@ -8,7 +11,23 @@ const CAUSES: Readonly<Record<keyof typeof DOWN_MESSAGES, string>> = {
   unknownToLeader: "it opened no session after a change of leader, and did not answer in gossip",
   onlyGossip: "it lost its session and opened no new one, although it answered in gossip",
   unreachable: "it lost its session, and did not answer in gossip",
+  notRestarted: "it did not return from a restart in time",
 };
+
+/** Why the tasks of a node that is down are not replaced yet. */
+export function heldFinding(view: View, { id, outage }: Node): Finding {
+  const node = namedNode(view, id);
+  const text = `Node ${node.name} is down, but its tasks are not replaced yet, because many nodes failed at once.`;
+  const drain = `docker node update --availability drain ${nodeArgument(view, id)}`;
+  return problem("replacement-held", text, {
+    details: [
+      `the network is the likely cause, so replacement waits ${durationText(HOLD_MS)}, and then goes slowly, node by node`,
+    ],
+    advice: ["Check the network between the nodes.", `Replace its tasks now: \`${drain}\`.`],
+    atMs: outage?.atMs,
+    related: [node],
+  });
+}
 
 /** The end of the sentence `It was marked as down because …`, for a `NodeStatus.message`. */
 export function downText(message: string): string {

@@ -2,13 +2,13 @@ import type { Task, View } from "@waggle/swarm-state";
 import { impairmentOf } from "../planner/hindrance.ts";
 import { isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
-import { hasEnded, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
+import { hasEnded, isHeld, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
 import { impairedFinding } from "./conditions.ts";
 import { info, problem } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { RECENT_RESTART_MS, SHOWN_ERROR_CHARS_MAX } from "./limits.ts";
-import { outageAt } from "./outage.ts";
+import { heldFinding, outageAt } from "./outage.ts";
 import { explainPending } from "./placement.ts";
 import {
   counted,
@@ -33,8 +33,11 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
   const topics: Topic[] = [];
   const add = (key: string, explain: Topic["explain"]): void => void topics.push({ key, explain });
   const { state } = task.status;
+  const node = view.get("node", task.nodeId);
   if (endedByItself(task)) add(`${state}/${task.status.error}`, () => ended(view, task, history));
   else if (!isLive(task)) add(`stopped/${task.stopCause}`, () => stopped(view, task, history));
+  else if (node !== undefined && isHeld(node))
+    add(`held/${node.id}`, () => heldFinding(view, node));
   else if (isUnassigned(task))
     add(`pending/${task.specVersion}/${task.nodeId}`, () => explainPending(context, task));
   else if (state !== "running") {

@@ -1,6 +1,9 @@
+import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { NodeState } from "@waggle/swarm-state";
+import { DOWN_MESSAGES } from "../planner/causes.ts";
 import type { GossipState } from "./gossip-port.ts";
 import type { LivenessOptions } from "./options.ts";
+import { RESTARTING_MESSAGE } from "./restart.ts";
 
 /** What the leader knows of one node. Times are from the leader's clock. */
 export interface NodeFacts {
@@ -19,31 +22,27 @@ export interface NodeFacts {
   /** Since when gossip reports this state, or since when this manager is the leader. */
   readonly gossipSinceMs: number;
   readonly leadingSinceMs: number;
+  /** Whether the node restarts if it is missed. Default: no. */
+  readonly isRestartExpected?: boolean;
+  /** Since when it is stored as restarting. Default: it is not. */
+  readonly restartingSinceMs?: number | undefined;
 }
 
 /**
- * `down`: mark the node down. `keep`: change nothing, and decide again at `wakeAtMs` even if nothing changes until
+ * `down`: mark the node down, or with `isRestart` as restarting. `keep`: change nothing, and decide again at `wakeAtMs` even if nothing changes until
  * then.
  */
 export type Verdict =
   | { readonly type: "keep"; readonly wakeAtMs: number | undefined }
-  | { readonly type: "down"; readonly message: string };
+  | { readonly type: "down"; readonly message: string; readonly isRestart?: true };
 
 const KEEP: Verdict = { type: "keep", wakeAtMs: undefined };
-
-/** `NodeStatus.message` of a node that is down, by cause. */
-export const DOWN_MESSAGES = {
-  shutDown: "node shut down",
-  declaredDead: "heartbeat failure: reported dead by gossip",
-  unknownToLeader: "heartbeat failure: no session, and not alive in gossip",
-  onlyGossip: "heartbeat failure: no session, although alive in gossip",
-  unreachable: "heartbeat failure: session lost, and not alive in gossip",
-} as const;
 
 /**
  * Decides whether a node is down. A pure function. Two sources count: the node's session with a manager, and gossip. If
  * only one of them fails, the node is not down yet. It is down when both fail, when its agent has shut down, or after a
  * long time without a session. A node that freezes for a moment keeps its session, and gossip reports it alive again.
+ * For a node that restarts, only the time counts.
  */
 export function decideNodeLiveness(
   facts: NodeFacts,
@@ -53,6 +52,27 @@ export function decideNodeLiveness(
   // A node that is down, or that never connected, changes its state only by opening a session.
   if (facts.state === "down" || !facts.described) return KEEP;
   if (facts.bye && !facts.sessionOpen) return { type: "down", message: DOWN_MESSAGES.shutDown };
+  const { restartingSinceMs, leadingSinceMs } = facts;
+  const { restartGraceMs = DEFAULT_NODE_RESTART_MS, adoptionGraceMs } = options;
+  if (restartingSinceMs !== undefined) {
+    const dueAtMs = Math.max(restartingSinceMs + restartGraceMs, leadingSinceMs + adoptionGraceMs);
+    return downAt(dueAtMs, nowMs, DOWN_MESSAGES.notRestarted);
+  }
+  const verdict = decideBySources(facts, nowMs, options);
+  if (verdict.type === "keep" || facts.isRestartExpected !== true) return verdict;
+  // With a session, the node is probably back already, and gossip is late.
+  return facts.sessionOpen
+    ? downAt(facts.gossipSinceMs + restartGraceMs, nowMs, verdict.message)
+    : { type: "down", message: RESTARTING_MESSAGE, isRestart: true };
+}
+
+/** Whether gossip misses the node, and no newer session contradicts that. */
+export function seemsFailed(facts: NodeFacts): boolean {
+  if (facts.gossip === "alive" || facts.gossip === "left") return false;
+  return !facts.sessionOpen || isGossipNewerThanSession(facts);
+}
+
+function decideBySources(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
   if ((facts.gossip === "dead" || facts.gossip === "left") && isGossipNewerThanSession(facts)) {
     return decideDeadInGossip(facts, nowMs, options);
   }
@@ -72,8 +92,10 @@ function decideDeadInGossip(facts: NodeFacts, nowMs: number, options: LivenessOp
   // A new leader does not know how old the state in gossip is. Wait until the managers have announced their sessions.
   const inherited =
     facts.sessionOpenedAtMs === undefined && facts.gossipSinceMs === facts.leadingSinceMs;
-  if (!inherited) return { type: "down", message };
-  return downAt(facts.leadingSinceMs + options.sessionLossGraceMs, nowMs, message);
+  if (inherited) return downAt(facts.leadingSinceMs + options.sessionLossGraceMs, nowMs, message);
+  // Gossip itself takes longer than the default grace.
+  const restMs = facts.gossip === "left" ? 0 : options.sessionLossGraceMs - DEFAULT_NODE_DOWN_MS;
+  return downAt(facts.gossipSinceMs + restMs, nowMs, message);
 }
 
 /** This leader knows of no session. If gossip sees the node alive, its stored state stays. */

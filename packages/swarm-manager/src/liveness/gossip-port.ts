@@ -21,6 +21,14 @@ export interface Suspicion {
   readonly declaredBy: string;
 }
 
+/** How long this node has received no gossip from any other. It is then cut off, stalled, or alone. */
+export interface Silence {
+  /** Time since the last packet. */
+  readonly currentMs: number;
+  /** Time since a packet last ended a silence of `SILENCE_MS` or more. `Infinity` if there was none. */
+  readonly endedAgoMs: number;
+}
+
 /** The gossip network as the node monitor needs it. */
 export interface GossipPort {
   stateOf(nodeId: string): GossipState;
@@ -30,4 +38,6 @@ export interface GossipPort {
   probeNow(nodeId: string): void;
   /** The open or last suspicion of the node. Default: none is known. */
   suspicionOf?(nodeId: string): Suspicion | undefined;
+  /** Default: this node is never cut off. */
+  silence?(): Silence;
 }

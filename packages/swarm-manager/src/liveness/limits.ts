@@ -9,3 +9,30 @@ export const NODES_PER_TRANSACTION_MAX = 500;
 
 /** Delay before a failed write is tried again. */
 export const WRITE_RETRY_DELAY_MS = 500;
+
+/** Time without any gossip after which a leader takes itself for cut off. Otherwise two packets arrive per second. */
+export const SILENCE_MS = 2_000;
+
+/** A timer that is later than this shows that the leader was stalled. */
+export const TIMER_LATE_MS = 1_000;
+
+/** Nodes that fail within this time count as failed at once. */
+export const AT_ONCE_MS = 10_000;
+
+/** If at least two nodes and more than this share of all fail at once, their tasks are held. */
+export const FAILED_SHARE_MAX: number = 1 / 3;
+
+/** The shortest time for which tasks are held. */
+export const HOLD_MS = 30_000;
+
+/** After that, time between the replacement of the tasks of one node and the next. */
+export const RELEASE_INTERVAL_MS = 10_000;
+
+/** The interval is shorter if all held nodes would take longer than this. */
+export const RELEASE_ALL_MS = 300_000;
+
+/** The shortest value of the settings `nodeDownMs` and `nodeRestartMs` of a swarm. */
+export const NODE_WAIT_MS_MIN = 1_000;
+
+/** Their longest value. */
+export const NODE_WAIT_MS_MAX = 3_600_000;

@@ -3,15 +3,18 @@ import type { Clock } from "../clock.ts";
 import { ControlError } from "../control/errors.ts";
 import type { SessionObserver } from "../dispatcher/leader-service.ts";
 import type { SessionClosed, SessionOpened, SessionsAnnounced } from "../dispatcher/leader-port.ts";
+import { deepEqual } from "../internal/deep-equal.ts";
 import { writeHalved } from "../internal/write-halved.ts";
 import { silentLogger, type Logger } from "../logger.ts";
-import { ifStorable } from "../planner/causes.ts";
-import { decideNodeLiveness, type Verdict } from "./decide.ts";
+import { DOWN_MESSAGES, ifStorable } from "../planner/causes.ts";
+import { Brake, isMassFailure } from "./brake.ts";
+import { decideNodeLiveness, type NodeFacts, type Verdict } from "./decide.ts";
 import type { GossipPort, Suspicion } from "./gossip-port.ts";
 import { NODES_PER_TRANSACTION_MAX, WRITE_RETRY_DELAY_MS } from "./limits.ts";
 import { NodeRecord } from "./node-record.ts";
 import { accusersOf } from "./outage.ts";
-import { resolveLivenessOptions, type LivenessOptions } from "./options.ts";
+import { resolveLivenessOptions, withSwarmSettings, type LivenessOptions } from "./options.ts";
+import { OwnTrouble } from "./own-trouble.ts";
 
 /** Options of {@link createNodeMonitor}. */
 export interface NodeMonitorOptions {
@@ -52,11 +55,15 @@ class Monitor implements NodeMonitor {
   readonly #gossip: GossipPort;
   readonly #options: LivenessOptions;
   readonly #logger: Logger;
+  readonly #trouble: OwnTrouble;
+  readonly #brake: Brake;
   readonly #records = new Map<string, NodeRecord>();
   /** Managers that have or had sessions. Lets a failed worker skip the search for its sessions as a manager. */
   readonly #managerIds = new Set<string>();
-  /** Nodes that are down but not stored as down yet. */
+  /** Nodes that are down or restart, but are not stored as such yet. */
   readonly #downIds = new Set<string>();
+  /** `#options` with the settings of the swarm. */
+  #times: LivenessOptions;
   #leadingSinceMs = 0;
   #unsubscribe: (() => void) | undefined;
   #cancelRetry: () => void = () => undefined;
@@ -67,7 +74,10 @@ class Monitor implements NodeMonitor {
     this.#clock = clock;
     this.#gossip = gossip;
     this.#options = resolveLivenessOptions(options);
+    this.#times = this.#options;
     this.#logger = logger;
+    this.#trouble = new OwnTrouble(clock, gossip, this.#options);
+    this.#brake = new Brake({ store, clock, trouble: this.#trouble, logger });
   }
 
   start(): void {
@@ -88,6 +98,7 @@ class Monitor implements NodeMonitor {
     this.#cancelRetry();
     this.#cancelRetry = () => undefined;
     for (const record of this.#records.values()) record.cancelTimer();
+    this.#brake.stop();
     this.#records.clear();
     this.#managerIds.clear();
     this.#downIds.clear();
@@ -172,6 +183,7 @@ class Monitor implements NodeMonitor {
       return;
     }
     for (const { type, object } of changes) {
+      if (object.kind === "cluster" && this.#hasNewSettings()) this.#checkAll();
       if (object.kind !== "node") continue;
       if (this.#managerIds.has(object.id)) this.#closeAtFormer([object.id]);
       if (type === "delete") this.#forget(object.id);
@@ -179,8 +191,13 @@ class Monitor implements NodeMonitor {
     }
   }
 
+  #hasNewSettings(): boolean {
+    return !deepEqual(this.#times, withSwarmSettings(this.#options, this.#store.view()));
+  }
+
   #checkAll(): void {
     const view = this.#store.view();
+    this.#times = withSwarmSettings(this.#options, view);
     for (const nodeId of [...this.#records.keys()]) {
       if (view.get("node", nodeId) === undefined) this.#forget(nodeId);
     }
@@ -191,6 +208,7 @@ class Monitor implements NodeMonitor {
     this.#records.get(nodeId)?.cancelTimer();
     this.#records.delete(nodeId);
     this.#downIds.delete(nodeId);
+    this.#brake.stored(nodeId, undefined);
   }
 
   #recordOf(nodeId: string): NodeRecord {
@@ -202,24 +220,35 @@ class Monitor implements NodeMonitor {
     return record;
   }
 
+  #factsOf(node: Node): NodeFacts {
+    return this.#recordOf(node.id).facts(node, this.#leadingSinceMs);
+  }
+
   #decide(node: Node): Verdict {
-    const facts = this.#recordOf(node.id).facts(node, this.#leadingSinceMs);
-    return decideNodeLiveness(facts, this.#clock.now(), this.#options);
+    const facts = this.#factsOf(node);
+    const verdict = decideNodeLiveness(facts, this.#clock.now(), this.#times);
+    if (verdict.type === "keep" || verdict.message === DOWN_MESSAGES.shutDown) return verdict;
+    const wakeAtMs = this.#trouble.doubtsUntilMs(facts);
+    return wakeAtMs > this.#clock.now() ? { type: "keep", wakeAtMs } : verdict;
   }
 
   #check(nodeId: string): void {
     const node = this.#store.view().get("node", nodeId);
     if (node === undefined) return;
+    this.#recordOf(nodeId).stored(node);
+    this.#brake.stored(nodeId, node);
     const verdict = this.#decide(node);
+    this.#wake(nodeId, verdict.type === "keep" ? verdict.wakeAtMs : undefined);
+    if (verdict.type === "keep") return;
+    this.#downIds.add(nodeId);
+    void this.#writeDown();
+  }
+
+  #wake(nodeId: string, atMs: number | undefined): void {
     const record = this.#recordOf(nodeId);
     record.cancelTimer();
-    if (verdict.type === "down") {
-      this.#downIds.add(nodeId);
-      void this.#writeDown();
-    } else if (verdict.wakeAtMs !== undefined) {
-      const delayMs = Math.max(0, verdict.wakeAtMs - this.#clock.now());
-      record.cancelTimer = this.#clock.setTimer(delayMs, () => this.#check(nodeId));
-    }
+    if (atMs !== undefined)
+      record.cancelTimer = this.#trouble.setTimerAt(atMs, () => this.#check(nodeId));
   }
 
   /** Nodes that fail during one transaction are written together in the next. */
@@ -232,7 +261,10 @@ class Monitor implements NodeMonitor {
       for (const id of nodeIds) this.#downIds.delete(id);
       try {
         await writeHalved(nodeIds, (part) =>
-          this.#store.update((tx) => part.forEach((id) => this.#markDown(tx, id))),
+          this.#store.update((tx) => {
+            const isMass = isMassFailure(tx, (node) => this.#factsOf(node));
+            for (const id of part) this.#markDown(tx, id, isMass);
+          }),
         );
       } catch (error) {
         for (const id of nodeIds) this.#downIds.add(id);
@@ -247,7 +279,7 @@ class Monitor implements NodeMonitor {
     this.#writing = false;
   }
 
-  #markDown(tx: Transaction, nodeId: string): void {
+  #markDown(tx: Transaction, nodeId: string, isMass: boolean): void {
     const node = tx.get("node", nodeId);
     if (node === undefined) return;
     const accusers = accusersOf(this.#currentSuspicion(nodeId));
@@ -258,10 +290,22 @@ class Monitor implements NodeMonitor {
     }
     // Decide again: the node may have come back in the meantime.
     const verdict = this.#decide(node);
-    if (verdict.type === "keep") return;
+    if (verdict.type === "keep") {
+      if (verdict.wakeAtMs !== undefined) this.#wake(nodeId, verdict.wakeAtMs);
+      return;
+    }
     const { message } = verdict;
-    const { sessionLostAtMs } = this.#recordOf(nodeId).facts(node, this.#leadingSinceMs);
-    const outage = ifStorable(tx, { atMs: tx.nowMs, message, sessionLostAtMs, ...accusers });
+    if (verdict.isRestart === true) {
+      tx.update({ ...node, status: { ...node.status, state: "disconnected", message } });
+      return;
+    }
+    const outage = ifStorable(tx, {
+      atMs: tx.nowMs,
+      message,
+      sessionLostAtMs: this.#factsOf(node).sessionLostAtMs,
+      ...accusers,
+      ...(isMass && message !== DOWN_MESSAGES.shutDown && { isHeld: true }),
+    });
     tx.update({ ...node, status: { ...node.status, state: "down", message }, outage });
   }
 

@@ -2,6 +2,7 @@ import type { Node } from "@waggle/swarm-state";
 import type { NodeFacts } from "./decide.ts";
 import type { GossipState } from "./gossip-port.ts";
 import { SESSIONS_PER_NODE_MAX } from "./limits.ts";
+import { isRestartExpected } from "./restart.ts";
 
 /** What the current leader knows of one node. Not stored. */
 export class NodeRecord {
@@ -12,6 +13,7 @@ export class NodeRecord {
   #bye = false;
   #gossip: GossipState;
   #gossipSinceMs: number;
+  #restartingSinceMs: number | undefined;
   /** Cancels the timer for the next decision. */
   cancelTimer: () => void = () => undefined;
 
@@ -52,6 +54,12 @@ export class NodeRecord {
     this.#gossipSinceMs = nowMs;
   }
 
+  /** Call it for each stored version of the node. Later changes of a node that restarts do not give it more time. */
+  stored({ status, updatedAtMs }: Node): void {
+    if (status.state === "disconnected") this.#restartingSinceMs ??= updatedAtMs;
+    else this.#restartingSinceMs = undefined;
+  }
+
   facts(node: Node, leadingSinceMs: number): NodeFacts {
     return {
       state: node.status.state,
@@ -63,6 +71,11 @@ export class NodeRecord {
       gossip: this.#gossip,
       gossipSinceMs: this.#gossipSinceMs,
       leadingSinceMs,
+      isRestartExpected: isRestartExpected(node),
+      restartingSinceMs:
+        node.status.state === "disconnected"
+          ? (this.#restartingSinceMs ?? node.updatedAtMs)
+          : undefined,
     };
   }
 }

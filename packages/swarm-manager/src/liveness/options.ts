@@ -1,6 +1,8 @@
+import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
 import { ControlError } from "../control/errors.ts";
 
-/** After which time the leader marks silent nodes as down. All in milliseconds. */
+/** After which time the leader marks silent nodes as down. All in milliseconds. Settings of the swarm come first. */
 export interface LivenessOptions {
   /** For a node whose session ended and that is not alive in gossip. Default 2,500. */
   readonly sessionLossGraceMs: number;
@@ -8,16 +10,18 @@ export interface LivenessOptions {
   readonly sessionAbsenceMs: number;
   /** For a node without session and gossip, counted from the start of a new leader. Default 30,000. */
   readonly adoptionGraceMs: number;
+  /** For a node that restarts. Default 60,000. */
+  readonly restartGraceMs?: number;
 }
 
 /** Defaults of {@link LivenessOptions}. */
 export const LIVENESS_DEFAULTS: LivenessOptions = {
-  // Longer than an agent needs to connect to another manager.
-  sessionLossGraceMs: 2_500,
+  sessionLossGraceMs: DEFAULT_NODE_DOWN_MS,
   sessionAbsenceMs: 15_000,
   // Longer than the reconnection of all agents. While there was no leader, their delay between attempts has grown to 8 s, and
   // an attempt with a lost manager takes 3 s.
   adoptionGraceMs: 30_000,
+  restartGraceMs: DEFAULT_NODE_RESTART_MS,
 };
 
 /**
@@ -40,4 +44,19 @@ export function resolveLivenessOptions(options: Partial<LivenessOptions> = {}): 
     );
   }
   return resolved;
+}
+
+/** Applies the settings of the swarm. No node is marked as down earlier than one that has crashed. */
+export function withSwarmSettings(options: LivenessOptions, view: View): LivenessOptions {
+  const [cluster] = view.list("cluster");
+  const {
+    nodeDownMs = options.sessionLossGraceMs,
+    nodeRestartMs = options.restartGraceMs ?? DEFAULT_NODE_RESTART_MS,
+  } = cluster?.spec ?? {};
+  return {
+    sessionLossGraceMs: nodeDownMs,
+    sessionAbsenceMs: Math.max(nodeDownMs, options.sessionAbsenceMs),
+    adoptionGraceMs: Math.max(nodeDownMs, options.adoptionGraceMs),
+    restartGraceMs: Math.max(nodeDownMs, nodeRestartMs),
+  };
 }

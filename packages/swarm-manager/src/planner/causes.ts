@@ -9,6 +9,16 @@ export function ifStorable<T>(view: Pick<View, "list">, cause: T): T | undefined
   return cause;
 }
 
+/** `NodeStatus.message` of a node that is down, by cause. */
+export const DOWN_MESSAGES = {
+  shutDown: "node shut down",
+  declaredDead: "heartbeat failure: reported dead by gossip",
+  unknownToLeader: "heartbeat failure: no session, and not alive in gossip",
+  onlyGossip: "heartbeat failure: no session, although alive in gossip",
+  unreachable: "heartbeat failure: session lost, and not alive in gossip",
+  notRestarted: "heartbeat failure: not back from a restart",
+} as const;
+
 const MOVES: ReadonlySet<StopCause> = new Set<StopCause>([
   "node-down",
   "node-drained",

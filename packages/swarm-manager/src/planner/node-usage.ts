@@ -55,7 +55,7 @@ export function portsOnNode({ hostPorts = [] }: Pick<Task, "hostPorts">): string
 
 /**
  * Adds (`times` 1) or subtracts (-1) an assigned task. It uses its reservations and ports until it has ended, even if
- * it will be stopped. It counts as live only while it should run.
+ * it will be stopped. It counts as live only while it should run, or may stay when its node returns.
  */
 export function countTask(usage: NodeUsage, task: Task, times: 1 | -1): void {
   usage.tasks += times;
@@ -69,7 +69,7 @@ export function countTask(usage: NodeUsage, task: Task, times: 1 | -1): void {
   usage.memoryBytes += times * memoryBytes;
   for (const port of portsOnNode(task)) addTo(usage.hostPorts, port, times);
   countUnits(usage.generic, task, times);
-  if (!isLive(task)) return;
+  if (!isLive(task) && task.mayStay !== true) return;
   usage.liveTasks += times;
   addTo(usage.liveByService, task.serviceId, times);
 }

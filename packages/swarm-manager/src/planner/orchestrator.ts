@@ -15,6 +15,7 @@ import {
 } from "./replicas.ts";
 import type { Replica, ReplicaName } from "./replicas.ts";
 import { continueReplica, createFirstTask, remove, shutDown } from "./replica-tasks.ts";
+import { hasReturned, settleReturned } from "./returned-tasks.ts";
 import { SteadyServices } from "./steady-services.ts";
 import { causeToLeave, hasEnded, isLive, mustLeaveNode } from "./task-facts.ts";
 
@@ -32,7 +33,7 @@ export interface OrchestratorOptions {
  * tasks at once if their node is down, removed, drained, or no longer meets their constraints. A waiting task (desired
  * state `ready`) starts when its delay is over and the old task has stopped, or one minute after its grace period. Marks the tasks of
  * removed services for removal. Nodes in state `unknown` or `disconnected` keep their tasks, so a change of leader
- * restarts nothing.
+ * restarts nothing. A task whose node returns before its replacement runs stays.
  */
 export function createOrchestrator(options: OrchestratorOptions): Planner {
   const name = "orchestrator";
@@ -128,7 +129,8 @@ function affectedBy(view: View, changed: ChangedIds, steady: SteadyServices): Af
     if (task !== undefined && !needsNoAction(view, task)) addTask(task);
   for (const nodeId of changed.nodes) {
     for (const task of view.tasksOfNode(nodeId))
-      if ((isLive(task) || !hasEnded(task)) && !needsNoAction(view, task)) addTask(task);
+      if ((isLive(task) || !hasEnded(task) || task.mayStay === true) && !needsNoAction(view, task))
+        addTask(task);
     for (const mode of ["global", "global-job"])
       for (const service of view.listBy("service", "mode", mode)) add(service, { slot: 0, nodeId });
   }
@@ -143,6 +145,7 @@ function needsNoAction(view: View, task: Task): boolean {
   const isRemoved = task.desiredState === "remove";
   const service = view.get("service", task.serviceId);
   if (service === undefined) return isRemoved;
+  if (hasReturned(view, task)) return false;
   if (isLive(task)) return isInCurrentRun(service, task) && isRunningWell(view, task);
   let hasSuccessor = false;
   for (const sibling of view.tasksOfReplica(task)) {
@@ -216,6 +219,11 @@ function applyDecision(
   decision: Decision,
 ): void {
   const { out } = context;
+  if (decision !== "remove" && settleReturned(context, replica, decision !== "stop")) {
+    // The rest depends on the result.
+    for (const task of replica.tasks.slice(-1)) out.wakeAt(out.nowMs, task);
+    return;
+  }
   if (decision !== "remove")
     for (const task of replica.outdated) shutDown(context, task, "job-restarted");
   switch (decision) {

@@ -7,6 +7,7 @@ import type { PlanBuilder } from "./plan-builder.ts";
 import { describeReplica, replicaGroup, replicaOf } from "./replicas.ts";
 import type { Replica } from "./replicas.ts";
 import { isFinished, restartsAfter } from "./restart-policy.ts";
+import { mayStay } from "./returned-tasks.ts";
 import type { ServiceContext } from "./service-context.ts";
 import { causeToLeave, hasEnded, isStopping, mayStillRun, mustLeaveNode } from "./task-facts.ts";
 
@@ -100,7 +101,13 @@ export function shutDown(
   cause: StopCause | undefined,
 ): void {
   const stopCause = hasEnded(task) ? undefined : ifStorable(view, cause);
-  const stopped: Task = { ...task, desiredState: "shutdown", startAfterMs: undefined, stopCause };
+  const stopped: Task = {
+    ...task,
+    desiredState: "shutdown",
+    startAfterMs: undefined,
+    stopCause,
+    ...(stopCause === "node-down" && mayStay(view, task) && { mayStay: true }),
+  };
   out.update(replicaGroup(task.serviceId, replicaOf(task)), stopped);
 }
 
@@ -110,7 +117,12 @@ export function shutDown(
  */
 export function remove(out: PlanBuilder, task: Task): void {
   if (task.desiredState === "remove") return;
-  out.update(task.id, { ...task, desiredState: "remove", startAfterMs: undefined });
+  out.update(task.id, {
+    ...task,
+    desiredState: "remove",
+    startAfterMs: undefined,
+    mayStay: undefined,
+  });
   out.addReason(
     task.id,
     "no longer wanted: its service or node was removed, or the service scaled down",

@@ -1,5 +1,5 @@
 import { taskStateRank } from "@waggle/swarm-state";
-import type { StopCause, Task, View } from "@waggle/swarm-state";
+import type { Node, StopCause, Task, View } from "@waggle/swarm-state";
 import { meetsConstraints } from "./placement.ts";
 
 const runningRank = taskStateRank("running");
@@ -32,6 +32,11 @@ function isNodeLost(view: View, task: Task): boolean {
   return node === undefined || node.status.state === "down";
 }
 
+/** Whether the node is down but keeps its tasks for now, because many nodes failed at once. */
+export function isHeld({ status, outage }: Node): boolean {
+  return status.state === "down" && outage?.isHeld === true;
+}
+
 /**
  * Whether the task cannot stay on its node: the node was removed, is down or drained, or no longer meets the task's
  * constraints. A paused node keeps its tasks even if its labels change.
@@ -48,7 +53,7 @@ export function causeToLeave(
   if (nodeId === "") return undefined;
   const node = view.get("node", nodeId);
   if (node === undefined) return "node-removed";
-  if (node.status.state === "down") return "node-down";
+  if (node.status.state === "down" && !isHeld(node)) return "node-down";
   const { availability } = node.spec;
   if (availability === "drain") return "node-drained";
   const isExcluded = availability === "active" && !meetsConstraints(node, spec.placement);

@@ -1,6 +1,6 @@
 import { ACCUSERS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
-import { number, oneOf } from "../schema/scalars.ts";
+import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { shortText } from "./fields.ts";
 
@@ -66,6 +66,8 @@ export interface NodeOutage {
   readonly confirmedBy?: readonly string[] | undefined;
   /** Id of the node that declared it dead in gossip. This can happen after `atMs`. */
   readonly declaredBy?: string | undefined;
+  /** Whether the node's tasks are not replaced yet, because many nodes failed at once. Counts only while it is down. */
+  readonly isHeld?: boolean | undefined;
 }
 
 /** A field that is stored only to explain a decision. */
@@ -94,4 +96,6 @@ export const nodeOutageSchema: Schema<NodeOutage> = record<NodeOutage>({
   suspectedBy: optional(shortText),
   confirmedBy: optional(list(shortText, ACCUSERS_MAX)),
   declaredBy: optional(shortText),
+  // Needs no new state version: a leader that does not know it replaces the tasks at once.
+  isHeld: optional(flag),
 });

@@ -22,6 +22,10 @@ export interface ClusterSpec extends Annotations {
   readonly forceRotate?: number | undefined;
   /** Whether managers need the unlock key after each start. Default: no. */
   readonly autolock?: boolean | undefined;
+  /** Time from the crash of a node until it is marked as down. Default: `DEFAULT_NODE_DOWN_MS`. */
+  readonly nodeDownMs?: number | undefined;
+  /** Time that a node gets to return from an announced restart. Default: `DEFAULT_NODE_RESTART_MS`. */
+  readonly nodeRestartMs?: number | undefined;
 }
 
 /** The subnets that new networks get. Fixed when the swarm is created. */
@@ -60,6 +64,8 @@ export const clusterSpecSchema: Schema<ClusterSpec> = record<ClusterSpec>({
   nodeCertificateMs: optional(amount, { since: 4 }),
   forceRotate: optional(count, { since: 4 }),
   autolock: optional(flag, { since: 4 }),
+  nodeDownMs: optional(amount, { since: 6 }),
+  nodeRestartMs: optional(amount, { since: 6 }),
 });
 
 export const clusterSchema: Schema<Cluster> = record<Cluster>({

@@ -107,11 +107,13 @@ export interface NodeDescription {
   readonly ipv6HostRoutes?: readonly HostRoute[] | undefined;
   /** Absent if the node does not support certificates. Only nodes with this field get `trust` messages. */
   readonly tls?: NodeTls | undefined;
+  /** The node is about to stop, and its tasks continue. */
+  readonly isRestarting?: boolean | undefined;
   /** The problems that the node has now. Absent: none. */
   readonly conditions?: readonly NodeCondition[] | undefined;
 }
 
-/** Whether the node is available. `ready`: it has a session with a manager. */
+/** Whether the node is available. `ready`: it has a session with a manager. `disconnected`: it restarts. */
 export type NodeState = "unknown" | "down" | "ready" | "disconnected";
 
 /** The node's state as the leader sees it. */
@@ -217,6 +219,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
     matching(/^[0-9a-f]{1,4}:[0-9a-f:]{1,34}\/\d{1,3}$/, "an IPv6 subnet"),
   ),
   tls: optional(record<NodeTls>({ trustRoot: longText, issuer: optional(issuerSchema) })),
+  isRestarting: optional(flag),
   conditions: optional(nodeConditionsSchema),
 });
 

@@ -112,6 +112,11 @@ export interface Task extends ObjectMeta {
   readonly jobIteration?: number | undefined;
   /** Why the desired state became `shutdown`. Absent if the task had ended on its own. */
   readonly stopCause?: StopCause | undefined;
+  /**
+   * The task was stopped because its node is down, but its agent is not told yet. When the node returns, the task either
+   * gets the desired state `running` again, or loses this field.
+   */
+  readonly mayStay?: boolean | undefined;
   /** Present if the task before it in its replica had to leave a node. */
   readonly movedFrom?: TaskOrigin | undefined;
 }
@@ -186,6 +191,7 @@ export const taskSchema: Schema<Task> = record<Task>({
   jobIteration: optional(count, { since: 3 }),
   genericResources: optional(genericResources, { since: 3 }),
   stopCause: cause(stopCauseSchema),
+  mayStay: optional(flag, { since: 6 }),
   movedFrom: cause(taskOriginSchema),
 });
 

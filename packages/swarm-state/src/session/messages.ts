@@ -35,6 +35,9 @@ export type AgentMessage = SessionHello | StatusReport | DescriptionReport | Ses
 /** The `reason` of a refused session if the node must renew its certificate first. */
 export const CERTIFICATE_NOT_ACCEPTED = "the certificate of this node is outdated or was replaced";
 
+/** The `reason` with which a session ends when the leader has stored `NodeDescription.isRestarting`. */
+export const RESTART_RECORDED = "the restart of this node is recorded";
+
 /** The session is open, manager → agent. Reply to `hello`. */
 export interface SessionAccepted {
   readonly type: "accepted";

@@ -6,6 +6,14 @@ import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
 import { counted, type Format, formatOption, renderJson } from "../output.ts";
 import { useCliTerms } from "../cli-terms.ts";
 import { updateSwarm } from "../update-swarm.ts";
+import {
+  addUpdateCommand,
+  downAfterOption,
+  hasNodeWaits,
+  type NodeWaits,
+  nodeWaitsSpec,
+  restartWaitOption,
+} from "./node-waits.ts";
 import { type RecoveryOptions, recoverSwarm } from "./recovery.ts";
 
 interface AddressOptions extends GlobalOptions {
@@ -39,12 +47,13 @@ export function advertiseOption(): Option {
   );
 }
 
-/** Adds `init`, `join`, `leave`, `join-token` and `info`. */
+/** Adds `init`, `join`, `leave`, `join-token`, `update` and `info`. */
 export function addSwarmCommands(program: Command, io: CliIo): void {
   addInit(program, io);
   addJoin(program, io);
   addLeave(program, io);
   addJoinToken(program, io);
+  addUpdateCommand(program, io);
   addInfo(program, io);
 }
 
@@ -55,6 +64,8 @@ function addInit(program: Command, io: CliIo): void {
     .addOption(listenOption())
     .addOption(advertiseOption())
     .addOption(availabilityOption())
+    .addOption(downAfterOption())
+    .addOption(restartWaitOption())
     .option(
       "--force-new-cluster",
       "recover a swarm that permanently lost most managers: this node continues as the only manager, with all services",
@@ -63,11 +74,13 @@ function addInit(program: Command, io: CliIo): void {
     .option("--dry-run", "with --force-new-cluster: only print what would change", false)
     .addOption(formatOption())
     .action(async (_options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<AddressOptions & RecoveryOptions>();
+      const options = command.optsWithGlobals<AddressOptions & RecoveryOptions & NodeWaits>();
       if (options.forceNewCluster) {
         if (command.getOptionValueSource("availability") !== "default") {
           command.error("error: --availability cannot be used with --force-new-cluster");
         }
+        if (hasNodeWaits(options))
+          command.error("error: use `swarm-node update` after the recovery");
         await withClient(options, io, (client) => recoverSwarm(client, options, io));
         return;
       }
@@ -77,7 +90,7 @@ function addInit(program: Command, io: CliIo): void {
           ListenAddr: options.listenAddr ?? "",
           AdvertiseAddr: options.advertiseAddr ?? "",
           Availability: options.availability,
-          Spec: {},
+          Spec: nodeWaitsSpec(options),
         };
         const nodeId = await client.post("/swarm/init", body, z.string());
         const { JoinTokens: tokens } = await client.get("/swarm", swarmSchema);

@@ -5,6 +5,7 @@ import { hasPlatform, meetsConstraints } from "../placement.ts";
 import { toReplica } from "../replicas.ts";
 import type { Replica } from "../replicas.ts";
 import { isTaskDirty } from "../task-dirt.ts";
+import { isHeld } from "../task-facts.ts";
 import { networksOf } from "../task-networks.ts";
 import type { Decision, Mode } from "./mode.ts";
 
@@ -40,7 +41,8 @@ export function decideOnNode(view: View, service: Service, replica: Replica): De
   const node = view.get("node", replica.nodeId);
   if (node === undefined) return "remove";
   const { availability } = node.spec;
-  if (node.status.state === "down" || availability === "drain") return "stop";
+  if (availability === "drain") return "stop";
+  if (node.status.state === "down") return isHeld(node) ? "keep" : "stop";
   if (availability === "pause") return "keep";
   if (!isWanted(node, service)) return "stop";
   const { task: spec } = service.spec;

@@ -1,0 +1,64 @@
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { readDurationMs } from "../arguments.ts";
+import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
+import { updateSwarm } from "../update-swarm.ts";
+
+/** How long the swarm waits for its nodes, in milliseconds. */
+export interface NodeWaits {
+  readonly downAfter?: number;
+  readonly restartWait?: number;
+}
+
+export function downAfterOption(): Option {
+  return new Option(
+    "--down-after <duration>",
+    "time from the crash of a node until its tasks are replaced (new swarms: 2.5s)",
+  ).argParser(readWait);
+}
+
+export function restartWaitOption(): Option {
+  return new Option(
+    "--restart-wait <duration>",
+    "time that a node gets to return from an orderly stop (new swarms: 60s)",
+  ).argParser(readWait);
+}
+
+/** The part of a swarm's spec with these times. The API keeps those that are absent. */
+export function nodeWaitsSpec({ downAfter, restartWait }: NodeWaits): object {
+  const nanoseconds = (ms: number | undefined, factor: number): number | undefined =>
+    ms === undefined ? undefined : Math.round(ms) * factor * 1e6;
+  return {
+    Dispatcher: {
+      HeartbeatPeriod: nanoseconds(downAfter, 2),
+      RestartPeriod: nanoseconds(restartWait, 1),
+    },
+  };
+}
+
+/** Adds `update`. */
+export function addUpdateCommand(program: Command, io: CliIo): void {
+  program
+    .command("update")
+    .description("change how long the swarm waits for nodes that crash or restart")
+    .addOption(downAfterOption())
+    .addOption(restartWaitOption())
+    .action(async (_options: unknown, command: Command) => {
+      const options = command.optsWithGlobals<GlobalOptions & NodeWaits>();
+      if (!hasNodeWaits(options)) command.error("error: use --down-after or --restart-wait");
+      await withClient(options, io, (client) =>
+        updateSwarm(client, { change: () => nodeWaitsSpec(options) }),
+      );
+      io.out("Swarm updated.\n");
+    });
+}
+
+export function hasNodeWaits({ downAfter, restartWait }: NodeWaits): boolean {
+  return downAfter !== undefined || restartWait !== undefined;
+}
+
+/** The API takes 0 as absent. */
+function readWait(text: string): number {
+  const ms = readDurationMs(text) ?? 0;
+  if (ms < 1) throw new InvalidArgumentError("Expected a duration above 0, such as 10s or 2m.");
+  return ms;
+}

@@ -1,0 +1,151 @@
+import { createRandom } from "@waggle/simkit";
+import type { ControlApi } from "@waggle/swarm-manager";
+import {
+  type ClusterSpec,
+  defaultServiceSpec,
+  defaultTaskSpec,
+  type Node,
+  type NodeSpec,
+  type ServiceSpec,
+  type Task,
+} from "@waggle/swarm-state";
+import { expect, onTestFinished, vi } from "vitest";
+import { findDifference } from "./convergence.ts";
+import type { Host } from "./host.ts";
+import { StateChecker } from "./state-checker.ts";
+import { createSimulatedSwarm, type SimulatedSwarm } from "./swarm.ts";
+
+/** A simulated swarm with one service, in which only the test makes trouble. */
+export class Scenario {
+  readonly swarm: SimulatedSwarm;
+  /** Ids of the nodes that were ever stored as down. */
+  readonly everDown: ReadonlySet<string>;
+  #serviceId = "";
+
+  constructor(swarm: SimulatedSwarm, everDown: ReadonlySet<string>) {
+    this.swarm = swarm;
+    this.everDown = everDown;
+  }
+
+  get control(): ControlApi {
+    return this.swarm.leader!.manager!.control;
+  }
+
+  /** Hosts count from 1, managers first. */
+  host(number: number): Host {
+    return this.swarm.hosts[number - 1]!;
+  }
+
+  node(number: number): Node {
+    return this.swarm.leader!.store!.view().get("node", this.host(number).identity!.nodeId)!;
+  }
+
+  tasks(): Task[] {
+    return [...this.swarm.leader!.store!.view().list("task")];
+  }
+
+  /** The tasks that really run, as `host:id`. */
+  processes(): string[] {
+    return this.swarm.hosts.flatMap(({ number, machine }) =>
+      machine.running().map((id) => `${number}:${id}`),
+    );
+  }
+
+  /** Creates the service, and waits until it runs. Returns its processes. */
+  async serve(change: Partial<ServiceSpec>, constraints: string[] = []): Promise<string[]> {
+    const plain = defaultTaskSpec({ image: "process" });
+    const task = { ...plain, placement: { ...plain.placement, constraints } };
+    const spec = defaultServiceSpec({ name: "app", task, ...change });
+    this.#serviceId = (await this.settle(this.control.createService({ spec }))).id;
+    await this.advance(20_000);
+    return this.processes();
+  }
+
+  async changeNode(number: number, change: Partial<NodeSpec>): Promise<void> {
+    const { id, version, spec } = this.node(number);
+    await this.settle(this.control.updateNode({ id, version, spec: { ...spec, ...change } }));
+  }
+
+  async changeSwarm(change: Partial<ClusterSpec>): Promise<void> {
+    const { version, spec } = await this.settle(this.control.getCluster());
+    const rotate = { workerToken: false, managerToken: false };
+    await this.settle(
+      this.control.updateCluster({ version, spec: { ...spec, ...change }, rotate }),
+    );
+  }
+
+  /** The causes that `explain` names for a host's node, or else for the service. */
+  async explain(number?: number): Promise<string[]> {
+    const object =
+      number === undefined
+        ? ({ kind: "service", id: this.#serviceId } as const)
+        : ({ kind: "node", id: this.node(number).id } as const);
+    const explanation = this.control.explain(object);
+    // Its code is loaded on demand. Virtual time must not pass meanwhile.
+    await this.advance(100);
+    await vi.dynamicImportSettled();
+    return (await this.settle(explanation)).findings.map(({ cause }) => cause);
+  }
+
+  /** Cuts these hosts off from all others until `heal`. */
+  cutOff(...numbers: number[]): void {
+    for (const { number: other } of this.swarm.hosts) {
+      for (const number of numbers.includes(other) ? [] : numbers) {
+        this.swarm.network.cut(number, other);
+        this.swarm.network.cut(other, number);
+      }
+    }
+  }
+
+  /** Ends all cuts, and expects that the swarm becomes as its service wants it. */
+  async heal(): Promise<void> {
+    this.swarm.network.heal();
+    await this.advance(60_000);
+    expect(findDifference(this.swarm)).toBeUndefined();
+  }
+
+  advance(ms: number): Promise<void> {
+    return this.swarm.cluster.advance(ms);
+  }
+
+  settle<T>(promise: Promise<T>): Promise<T> {
+    return this.swarm.cluster.settle(promise);
+  }
+
+  /** Returns the virtual time until `isTrue`. */
+  async timeUntil(isTrue: () => boolean): Promise<number> {
+    for (let ms = 0; ms < 300_000; ms += 100) {
+      if (isTrue()) return ms;
+      await this.advance(100);
+    }
+    throw new Error("not true within 5 minutes");
+  }
+}
+
+/** Starts a swarm for the present test. The test fails if the checker of the state finds a violation. */
+export async function startScenario(managers: number, workers: number): Promise<Scenario> {
+  const violations: string[] = [];
+  const everDown = new Set<string>();
+  const fail = (text: string): void => void violations.push(text);
+  const checker = new StateChecker({ record: () => undefined, fail });
+  const seed = Number(process.env["TEST_SEED"] ?? 1);
+  const swarm = await createSimulatedSwarm({
+    seed,
+    random: createRandom(seed),
+    isTroubled: () => false,
+    onApplied: (event) => {
+      checker.onApplied(event);
+      for (const { object } of event.changes)
+        if (object.kind === "node" && object.status.state === "down") everDown.add(object.id);
+    },
+  });
+  onTestFinished(async () => {
+    await swarm.cluster[Symbol.asyncDispose]();
+    expect(violations).toEqual([]);
+  });
+  await swarm.cluster.settle(swarm.init());
+  for (let at = 1; at < managers + workers; at += 1)
+    await swarm.cluster.settle(swarm.join(swarm.addHost(), at < managers ? "manager" : "worker"));
+  await swarm.cluster.advance(2_000);
+  return new Scenario(swarm, everDown);
+}

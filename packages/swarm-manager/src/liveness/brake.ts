@@ -1,0 +1,104 @@
+import type { Node, SwarmStore, Transaction } from "@waggle/swarm-state";
+import type { Clock } from "../clock.ts";
+import type { Logger } from "../logger.ts";
+import { DOWN_MESSAGES } from "../planner/causes.ts";
+import { isHeld } from "../planner/task-facts.ts";
+import { seemsFailed, type NodeFacts } from "./decide.ts";
+import {
+  AT_ONCE_MS,
+  FAILED_SHARE_MAX,
+  HOLD_MS,
+  RELEASE_ALL_MS,
+  RELEASE_INTERVAL_MS,
+} from "./limits.ts";
+import type { OwnTrouble } from "./own-trouble.ts";
+
+/** Whether so many nodes fail at once that the network is the likely cause. Nodes that failed earlier do not count. */
+export function isMassFailure(tx: Transaction, factsOf: (node: Node) => NodeFacts): boolean {
+  let failed = 0;
+  let others = 0;
+  for (const node of tx.list("node")) {
+    if (node.description === undefined) continue;
+    const { status, outage } = node;
+    if (status.state !== "down") {
+      if (seemsFailed(factsOf(node))) failed++;
+      else others++;
+    } else if (status.message !== DOWN_MESSAGES.shutDown) {
+      if (isHeld(node) || tx.nowMs - (outage?.atMs ?? 0) < AT_ONCE_MS) failed++;
+    }
+  }
+  return failed >= 2 && failed > (failed + others) * FAILED_SHARE_MAX;
+}
+
+interface BrakeOptions {
+  readonly store: SwarmStore;
+  readonly clock: Clock;
+  readonly trouble: OwnTrouble;
+  readonly logger: Logger;
+}
+
+/** Lets the planners replace the tasks of held nodes: after a wait, and then one node after the other. */
+export class Brake {
+  readonly #options: BrakeOptions;
+  /** Since when this leader knows that a node is held, by node id, oldest first. */
+  readonly #heldSinceMs = new Map<string, number>();
+  #mostHeld = 0;
+  #releasedAtMs = -Infinity;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(options: BrakeOptions) {
+    this.#options = options;
+  }
+
+  /** Call it for each stored version of a node; with `undefined` for a removed one. */
+  stored(nodeId: string, node: Node | undefined): void {
+    if (node === undefined || !isHeld(node)) this.#heldSinceMs.delete(nodeId);
+    else if (!this.#heldSinceMs.has(nodeId))
+      this.#heldSinceMs.set(nodeId, this.#options.clock.now());
+    this.#mostHeld = Math.max(this.#mostHeld, this.#heldSinceMs.size);
+    if (this.#heldSinceMs.size === 0) this.stop();
+    else if (this.#cancelTimer === undefined) this.#advance();
+  }
+
+  stop(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+    this.#heldSinceMs.clear();
+    this.#mostHeld = 0;
+  }
+
+  /** A node stays first until its release is stored, so a failed write is repeated. */
+  #advance(): void {
+    const { clock, trouble } = this.#options;
+    const [first] = this.#heldSinceMs;
+    if (first === undefined) return;
+    const [nodeId, sinceMs] = first;
+    const intervalMs = Math.min(RELEASE_INTERVAL_MS, Math.ceil(RELEASE_ALL_MS / this.#mostHeld));
+    const dueAtMs = Math.max(
+      sinceMs + HOLD_MS,
+      this.#releasedAtMs + intervalMs,
+      trouble.recoveredAtMs(),
+    );
+    const nowMs = clock.now();
+    const isDue = dueAtMs <= nowMs;
+    this.#cancelTimer = trouble.setTimerAt(isDue ? nowMs + intervalMs : dueAtMs, () =>
+      this.#advance(),
+    );
+    if (!isDue) return;
+    this.#releasedAtMs = nowMs;
+    void this.#release(nodeId);
+  }
+
+  async #release(nodeId: string): Promise<void> {
+    const { store, logger } = this.#options;
+    try {
+      await store.update((tx) => {
+        const node = tx.get("node", nodeId);
+        if (node?.outage === undefined || !isHeld(node)) return;
+        tx.update({ ...node, outage: { ...node.outage, isHeld: undefined } });
+      });
+    } catch (error) {
+      logger.warn({ error, nodeId }, "could not release the tasks of a node; trying again");
+    }
+  }
+}

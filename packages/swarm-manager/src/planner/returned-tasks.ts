@@ -1,0 +1,81 @@
+import type { Service, Task, View } from "@waggle/swarm-state";
+import { stateVersionOf } from "../internal/state-version-of.ts";
+import { DOWN_MESSAGES } from "./causes.ts";
+import { isInCurrentRun, replicaGroup } from "./replicas.ts";
+import type { Replica } from "./replicas.ts";
+import type { ServiceContext } from "./service-context.ts";
+import { isTaskDirty } from "./task-dirt.ts";
+import { hasEnded, isLive, mustLeaveNode } from "./task-facts.ts";
+
+/** With the value `false`, a task of this service that was stopped because its node was down always ends. */
+const KEEP_RETURNED_LABEL = "waggle.keep-returned-tasks";
+
+/** The state version from which all dispatchers know `Task.mayStay`. */
+const MAY_STAY_STATE_VERSION = 6;
+
+/** Whether a task that is stopped because its node is down gets `Task.mayStay`. */
+export function mayStay(view: View, task: Task): boolean {
+  return (
+    task.status.state === "running" &&
+    stateVersionOf(view) >= MAY_STAY_STATE_VERSION &&
+    view.get("service", task.serviceId)?.spec.labels[KEEP_RETURNED_LABEL] !== "false" &&
+    // An agent that shuts down stops its tasks.
+    view.get("node", task.nodeId)?.status.message !== DOWN_MESSAGES.shutDown
+  );
+}
+
+/** Whether it is time to decide if the task stays. */
+export function hasReturned(view: View, task: Task): boolean {
+  return task.mayStay === true && view.get("node", task.nodeId)?.status.state !== "down";
+}
+
+/**
+ * Decides on the tasks whose node has returned. If the replica `isWanted` and no replacement runs, one of them stays, and
+ * the replacements are removed in the same transaction. The others are stopped. Returns whether there were any.
+ */
+export function settleReturned(
+  { view, service, out }: ServiceContext,
+  replica: Replica,
+  isWanted: boolean,
+): boolean {
+  const returned = replica.tasks.filter((task) => hasReturned(view, task));
+  if (returned.length === 0) return false;
+  const group = replicaGroup(service.id, replica);
+  const kept =
+    isWanted && needsTask(service, replica)
+      ? returned.findLast((task) => fits({ view, service }, replica, task))
+      : undefined;
+  // Without its successors, the task is the newest of its replica again.
+  const successors = kept === undefined ? [] : replica.tasks.slice(replica.tasks.indexOf(kept) + 1);
+  for (const task of replica.tasks) {
+    const settled = { ...task, mayStay: undefined, startAfterMs: undefined };
+    if (task === kept) {
+      out.update(group, { ...settled, desiredState: "running", stopCause: undefined });
+      out.addReason(task.id, "stays: its node returned before a replacement ran");
+    } else if (kept !== undefined && (isLive(task) || successors.includes(task))) {
+      if (task.desiredState !== "remove") out.update(group, { ...settled, desiredState: "remove" });
+    } else if (returned.includes(task)) out.update(group, settled);
+  }
+  return true;
+}
+
+function needsTask({ spec }: Service, { live }: Replica): boolean {
+  if (spec.labels[KEEP_RETURNED_LABEL] === "false") return false;
+  // Without a replacement, another replica of the job has taken the turn of this one.
+  if (spec.mode.type === "replicated-job" && live.length === 0) return false;
+  return live.every((task) => task.status.state !== "running");
+}
+
+/** An update of the service must not be undone. While it is paused, the replacement has the old spec too. */
+function fits(
+  { view, service }: Pick<ServiceContext, "view" | "service">,
+  { live }: Replica,
+  task: Task,
+): boolean {
+  if (hasEnded(task) || mustLeaveNode(view, task) || !isInCurrentRun(service, task)) return false;
+  if (task.mustMove === true) return false;
+  return (
+    live.at(-1)?.specVersion === task.specVersion ||
+    !isTaskDirty(service, task, view.get("node", task.nodeId))
+  );
+}
