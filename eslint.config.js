@@ -1,3 +1,5 @@
+import { existsSync, globSync } from "node:fs";
+import { join } from "node:path";
 import { defineConfig, globalIgnores } from "eslint/config";
 import node from "eslint-plugin-n";
 import tseslint from "typescript-eslint";
@@ -27,6 +29,18 @@ const coreGlobals = [
   "globalThis",
 ].map((name) => ({ name, message: "A core has no platform: take a port or an argument instead." }));
 
+/**
+ * Names the projects of a folder. The project service would load those of all packages to find that of a test. The
+ * tests' project is first, because it imports most sources, so that their types are computed once.
+ */
+function typesOf(folder) {
+  const root = import.meta.dirname;
+  const project = ["tsconfig.test.json", "tsconfig.json", "tsconfig.core.json"]
+    .map((name) => join(root, folder, name))
+    .filter((path) => existsSync(path));
+  return { parserOptions: { project, tsconfigRootDir: root } };
+}
+
 export default defineConfig(
   globalIgnores([
     "**/dist/**",
@@ -40,9 +54,7 @@ export default defineConfig(
   tseslint.configs.strictTypeChecked,
   tseslint.configs.stylisticTypeChecked,
   {
-    languageOptions: {
-      parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname },
-    },
+    languageOptions: typesOf("scripts"),
     rules: {
       "@typescript-eslint/consistent-type-imports": "error",
       "@typescript-eslint/switch-exhaustiveness-check": [
@@ -65,6 +77,10 @@ export default defineConfig(
       eqeqeq: "error",
     },
   },
+  globSync("{packages,apps}/*", { cwd: import.meta.dirname }).map((folder) => ({
+    files: [`${folder}/**/*.{ts,tsx}`],
+    languageOptions: typesOf(folder),
+  })),
   { files: ["packages/*/src/**/*.ts"], rules: { "no-console": "error" } },
   {
     // The types are those of the newest Node 20. This rule reports functions that are missing in the oldest supported

@@ -1,7 +1,6 @@
 // Runs the tests of the packages with their built files, on each supported release of Node. Tests import files of
 // `src`, because they also test internals. Here each such import is replaced by the built file in `dist`. Node loads
 // these files directly, without a compiler.
-import { availableParallelism } from "node:os";
 import { dirname, resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { common, packages } from "./vitest.config.ts";
@@ -36,8 +35,6 @@ export default defineConfig({
   esbuild: { target: "node20" },
   test: {
     ...common,
-    // The default leaves one core free. With two cores, the files would run one after the other.
-    maxWorkers: availableParallelism(),
     server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
     projects: packages.map((name) => ({
       extends: true as const,

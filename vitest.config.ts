@@ -1,20 +1,23 @@
 import { readdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { resolve } from "node:path";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import type { TestUserConfig } from "vitest/node";
 import { needsReporter } from "./scripts/needs-reporter.ts";
 import { findMissing, NEEDS } from "./scripts/needs.ts";
 
-export const packages: readonly string[] = readdirSync("packages");
+/** Not the working directory: turbo runs the tests of a package in its folder. */
+const root = import.meta.dirname;
+
+export const packages: readonly string[] = readdirSync(join(root, "packages"));
 
 /** Also for the tests of the built packages. */
 export const common: TestUserConfig = {
   isolate: false,
-  setupFiles: [resolve("scripts/seed-tests.ts"), resolve("scripts/test-host.ts")],
+  setupFiles: [join(root, "scripts/seed-tests.ts"), join(root, "scripts/test-host.ts")],
   tags: NEEDS.map((name) => (findMissing([name]).length > 0 ? { name, skip: true } : { name })),
-  reporters: ["default", "json", needsReporter],
-  outputFile: "node_modules/.cache/vitest-report.json",
+  reporters: ["default", needsReporter, "json"],
+  outputFile: ".cache/tests.json",
   // Green also on a busy machine; most tests take milliseconds.
   testTimeout: 60_000,
   // Some hooks start Docker Engines or swarms.
@@ -37,9 +40,9 @@ const END_TO_END = {
 const APP = "apps/swarm-node";
 
 /** The tests in a folder, and in those below it. */
-function project(name: string, root: string, folder: string, more: TestUserConfig) {
+function project(name: string, base: string, folder: string, more: TestUserConfig) {
   const include = [`${folder}/**/*.test.ts`];
-  return { extends: true as const, root, test: { name, include, ...more } };
+  return { extends: true as const, root: join(root, base), test: { name, include, ...more } };
 }
 
 export default defineConfig({
@@ -47,8 +50,8 @@ export default defineConfig({
   test: {
     ...common,
     execArgv: ["--conditions=@waggle/source"],
-    // Some tests wait for sockets, disks and processes. One worker more than cores keeps all cores busy.
-    maxWorkers: availableParallelism() + 1,
+    // The default leaves one core free.
+    maxWorkers: availableParallelism(),
     projects: [
       project("repository", "scripts", "test", { exclude: ["test/hosts/**"] }),
       ...packages.map((name) =>
@@ -62,6 +65,8 @@ export default defineConfig({
       project("e2e-browser", APP, "test/browser", END_TO_END),
       project("e2e-install", APP, "test/install", {
         ...END_TO_END,
+        maxWorkers: 1,
+        sequence: { groupOrder: 2 },
         globalSetup: ["test/install/pack-app.ts"],
         testTimeout: 300_000,
         hookTimeout: 300_000,

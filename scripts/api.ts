@@ -21,7 +21,12 @@ const promisedFolder = join(root, "api", "promised");
 function makeReports(): Map<string, Report> {
   // Does nothing if the declarations are newer than the sources.
   const tsc = join(root, "node_modules", "typescript7", "bin", "tsc");
-  const { status } = spawnSync(process.execPath, [tsc, "-b"], { cwd: root, stdio: "inherit" });
+  // The app refers to all published packages.
+  const projects = ["apps/swarm-node", "packages/raft/tsconfig.simkit.json"];
+  const { status } = spawnSync(process.execPath, [tsc, "-b", ...projects], {
+    cwd: root,
+    stdio: "inherit",
+  });
   if (status !== 0) {
     console.error(
       "The packages do not compile, so their exports are unknown. Nothing was changed.",

@@ -6,7 +6,7 @@ export const needsReporter: Reporter = {
   onTestRunEnd(files) {
     const tags = files.flatMap((file) => [...file.children.allTests()].flatMap(({ tags }) => tags));
     for (const { name, remedy } of findMissing(tags)) {
-      console.warn(`Tests that need ${name} were skipped: ${remedy}`);
+      console.warn(`skipped tests that need ${name}: ${remedy}`);
       if (isCi) process.exitCode = 1;
     }
   },

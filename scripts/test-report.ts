@@ -7,6 +7,8 @@ export interface TestReport {
   readonly passed: number;
   /** Failed tests, and files that failed outside of their tests. */
   readonly failures: readonly Failure[];
+  /** The tags of each skipped test. */
+  readonly skipped: readonly (readonly string[])[];
 }
 
 export interface Failure {
@@ -22,6 +24,7 @@ interface FileResult {
   readonly assertionResults: readonly {
     readonly fullName: string;
     readonly status: string;
+    readonly tags?: readonly string[];
     readonly failureMessages: readonly string[] | null;
   }[];
 }
@@ -35,7 +38,12 @@ export function readTestReport(file: string, root: string): TestReport | undefin
       numPassedTests: number;
       testResults: FileResult[];
     };
-    return { passed, failures: testResults.flatMap((result) => failuresOf(result, root)) };
+    const failures = testResults.flatMap((result) => failuresOf(result, root));
+    const skipped = testResults
+      .flatMap(({ assertionResults }) => assertionResults)
+      .filter(({ status }) => status === "skipped")
+      .map(({ tags = [] }) => tags);
+    return { passed, failures, skipped };
   } catch {
     return undefined;
   }

@@ -13,6 +13,7 @@ test("names failed tests and files, each with its place and the first line of it
   const stack = "Error: late\n at see (/repo/a.test.ts:3:9)\n at /repo/a.test.ts:12:5";
   const assertionResults = [
     { fullName: "adds", status: "passed", failureMessages: [] },
+    { fullName: "gossips", status: "skipped", failureMessages: [], tags: ["serf"] },
     { fullName: "divides", status: "failed", failureMessages: ["Error: by zero\n  at divide"] },
     { fullName: "waits", status: "failed", failureMessages: [stack] },
   ];
@@ -24,6 +25,7 @@ test("names failed tests and files, each with its place and the first line of it
   writeFileSync(file, JSON.stringify({ numPassedTests: 1, testResults }));
   expect(readTestReport(file, "/repo")).toEqual({
     passed: 1,
+    skipped: [["serf"]],
     failures: [
       { name: "a.test.ts > divides", error: "Error: by zero" },
       { name: "a.test.ts:12 > waits", error: "Error: late" },
