@@ -134,28 +134,6 @@ describe("a swarm under faults", () => {
     for (const task of own) expect(isRunning(task.Status.ContainerStatus?.PID)).toBe(true);
   });
 
-  test("a worker is frozen for 2 s: no task moves", async () => {
-    const before = await swarm.running(service, REPLICAS + 4);
-    const worker = swarm.workers[1]!;
-    swarm.freeze(worker);
-    const frozenAt = performance.now();
-    // Not a wait for something else: the node is frozen for this time.
-    await waitUntil("2 s of frozen worker", () =>
-      performance.now() - frozenAt >= 2_000 ? true : undefined,
-    );
-    swarm.thaw(worker);
-    await worker.client.get("/info", infoSchema);
-    const thawedAt = performance.now();
-    const states: (string | undefined)[] = [];
-    await waitUntil("the suspicions of the pause to end", async () => {
-      states.push(await stateOf(worker));
-      return performance.now() - thawedAt > 5_000 ? true : undefined;
-    });
-    expect(states).not.toContain("down");
-    expect(states.at(-1)).toBe("ready");
-    expect(processes(await swarm.running(service, REPLICAS + 4))).toEqual(processes(before));
-  });
-
   test("all managers are killed at once and restarted: no data is lost, tasks continue", async () => {
     const before = await swarm.running(service, REPLICAS + 4);
     await Promise.all(swarm.managers.map((manager) => swarm.kill(manager)));

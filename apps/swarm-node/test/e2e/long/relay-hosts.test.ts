@@ -1,7 +1,9 @@
 import { join, resolve } from "node:path";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { infoSchema, serviceSchema, taskSchema } from "../../../src/cli/api-types.ts";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
+import { TRAFFIC_DRAIN_MS } from "../../../src/limits.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "../rootless.ts";
 import { startCommand } from "../run-command.ts";
@@ -203,15 +205,22 @@ describe("a swarm with and without overlay networks", { tags }, () => {
     await untilAnswers(() => from(hosts[1], 8200, "/via/DB_ADDRESS"), ["db"]);
   });
 
-  test("no request fails while a node is drained", async () => {
+  test("the tasks of a drained node run on while they are taken out of load balancing", async () => {
     const runningOnH3 = (): Promise<string> =>
       docker.run("node", "ps", "h3", "--format", "{{.CurrentState}}");
-    const failures = await failuresDuring(`http://${hosts[1].address}:8000/`, async () => {
-      expect(await runningOnH3()).toContain("Running");
-      await docker.run("node", "update", "--availability", "drain", "h3");
-      await expect.poll(runningOnH3).not.toContain("Running");
-    });
-    expect(failures).toEqual([]);
+    expect(await runningOnH3()).toContain("Running");
+    const drainedAtMs = Date.now();
+    await docker.run("node", "update", "--availability", "drain", "h3");
+    await expect.poll(runningOnH3).not.toContain("Running");
+    const tasks = await nodes[0].client.get("/tasks", taskSchema.array());
+    const { Swarm: ofH3 } = await nodes[2].client.get("/info", infoSchema);
+    const { ID: web } = await nodes[0].client.get("/services/web", serviceSchema);
+    const { Status } = tasks.findLast(
+      (one) => one.NodeID === ofH3.NodeID && one.ServiceID === web,
+    )!;
+    // A stall makes this time only longer.
+    expect(Date.parse(Status.Timestamp) - drainedAtMs).toBeGreaterThanOrEqual(TRAFFIC_DRAIN_MS);
+    await expect.poll(() => from(hosts[1], 8000)).toMatch(/^web\.\d$/);
   });
 
   test("connections to a lost host are reset, and the other replicas go on", async () => {
