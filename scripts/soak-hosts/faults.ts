@@ -7,8 +7,9 @@ export interface Scene {
   readonly swarm: Swarm;
   /** No other fault of the round has this machine. */
   readonly machine: Machine;
-  /** The id of its node before the round. */
+  /** The id and the role of its node before the round. */
   readonly nodeId: string;
+  readonly role: Machine["role"];
   readonly random: Random;
   /** Resolves when the fault has lasted long enough. */
   readonly hold: () => Promise<void>;
@@ -146,14 +147,15 @@ const DISK_FAULTS: readonly Fault[] = [
   {
     name: "lost-data",
     changesMembers: true,
-    play: async ({ swarm, machine, nodeId, hold }) => {
+    play: async (scene) => {
+      const { swarm, machine, nodeId, hold, role } = scene;
       await machine.end("SIGKILL");
       await machine.delete(/./);
       await hold();
       await machine.start();
-      await setRole(swarm, nodeId, "worker");
+      await changeRole(scene, "worker");
       await removeNode(swarm, nodeId);
-      await join(swarm, machine);
+      await join(swarm, machine, role);
     },
   },
 ];
@@ -178,24 +180,26 @@ const OPERATIONS: readonly Fault[] = [
   {
     name: "leave",
     changesMembers: true,
-    play: async ({ swarm, machine, nodeId, hold }) => {
-      await setRole(swarm, nodeId, "worker");
+    play: async (scene) => {
+      const { swarm, machine, nodeId, hold, role } = scene;
+      await changeRole(scene, "worker");
       await leave(swarm, machine, false);
       await hold();
       await removeNode(swarm, nodeId);
-      await join(swarm, machine);
+      await join(swarm, machine, role);
     },
   },
   {
     // The node is removed while it runs.
     name: "rejoin",
     changesMembers: true,
-    play: async ({ swarm, machine, nodeId, hold }) => {
-      await setRole(swarm, nodeId, "worker");
+    play: async (scene) => {
+      const { swarm, machine, nodeId, hold, role } = scene;
+      await changeRole(scene, "worker");
       await removeNode(swarm, nodeId);
       await hold();
       await leave(swarm, machine, true);
-      await join(swarm, machine);
+      await join(swarm, machine, role);
     },
   },
   { name: "root-rotation", play: ({ swarm }) => rotateRoot(swarm) },

@@ -33,22 +33,22 @@ export async function leave(swarm: Swarm, machine: Machine, force: boolean): Pro
   });
 }
 
-/** Joins with the machine's role. Then removes the nodes that failed attempts have left in the list. */
-export async function join(swarm: Swarm, machine: Machine): Promise<void> {
-  const others = swarm.managers.filter((manager) => manager !== machine);
+/** Also removes the nodes that failed attempts have left in the list. */
+export async function join(swarm: Swarm, machine: Machine, role: Machine["role"]): Promise<void> {
   const id = await swarm.run.until(`${machine.name} to join`, async () => {
     if ((await machine.info()).LocalNodeState === "inactive") {
       const { JoinTokens: tokens } = await swarm.ask((client) => client.get("/swarm", swarmSchema));
       await machine.post("/swarm/join", {
         ListenAddr: "0.0.0.0:2377",
-        RemoteAddrs: others.map(({ host }) => `${host.address}:2377`),
-        JoinToken: machine.role === "manager" ? tokens.Manager : tokens.Worker,
+        RemoteAddrs: swarm.managers.map(({ host }) => `${host.address}:2377`),
+        JoinToken: role === "manager" ? tokens.Manager : tokens.Worker,
       });
     }
     const { LocalNodeState: state, NodeID: nodeId, Error: error = "" } = await machine.info();
     refuse(state === "active" ? [] : [`it is ${state} ${error}`]);
     return nodeId;
   });
+  machine.role = role;
   for (const node of await swarm.run.until("the list of nodes", () => swarm.nodes())) {
     if (node.ID === id || node.Description?.Hostname !== machine.name) continue;
     await setRole(swarm, node.ID, "worker");

@@ -33,7 +33,14 @@ export async function playFaults(
     if (fault.isFirst !== true) await run.sleep(own.range(0, SPREAD_MS));
     run.say(`  ${fault.name}: ${machine.name} (${machine === leader ? "leader" : machine.role})`);
     const hold = (): Promise<void> => run.sleep(durationMs);
-    await fault.play({ swarm, machine, nodeId: nodeIds.get(machine)!, random: own, hold });
+    await fault.play({
+      swarm,
+      machine,
+      nodeId: nodeIds.get(machine)!,
+      role: machine.role,
+      random: own,
+      hold,
+    });
     run.note(`  ${fault.name}: ${machine.name} is done`);
   };
   const machines = random.shuffle(swarm.machines);
