@@ -130,7 +130,7 @@ export type {
   StatusReport,
   TrustChanged,
 } from "./session/messages.ts";
-export { CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
+export { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
 export type { Trust } from "./session/trust.ts";
 export { isSameTrust } from "./session/trust.ts";
 export { createSwarmStore } from "./create-store.ts";

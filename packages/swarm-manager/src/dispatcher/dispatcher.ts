@@ -1,4 +1,4 @@
-import { CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "@waggle/swarm-state";
+import { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "@waggle/swarm-state";
 import type {
   ChangeEvent,
   ManagerPeer,
@@ -47,6 +47,12 @@ export interface DispatcherOptions {
   readonly sessionsMax?: number;
   /** Returns the state version that this manager announces to the leader. Default: `STATE_VERSION`. */
   readonly stateVersion?: () => number;
+  /**
+   * Asked when a session comes from another process than the node's last one: whether that one still runs. `claimed` is the
+   * description in the new session, and `host` its source. Must not reject. Default: no, the newer session wins.
+   */
+  readonly hasOtherHolder?:
+    ((node: Node, claimed: NodeDescription, host: string) => Promise<boolean>) | undefined;
 }
 
 /** Serves the agents that are connected to this manager, on the leader and on followers. */
@@ -74,6 +80,11 @@ export interface Dispatcher {
 /** Creates a dispatcher, which follows the store at once. */
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
   return new AgentDispatcher(options);
+}
+
+/** Whether two descriptions come from the same process. Earlier releases have no `runId`. */
+function isSameHolder(a: NodeDescription | undefined, b: NodeDescription | undefined): boolean {
+  return a?.runId === b?.runId && a?.address === b?.address;
 }
 
 class AgentDispatcher implements Dispatcher, SessionHooks {
@@ -186,6 +197,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
       session.refuse(false, "this manager cannot reach the leader");
       return;
     }
+    const holderAddress = await this.#findOtherHolder(session, hello);
     if (!session.admitting || this.#stopped) return;
     if (this.#options.store.view().get("node", hello.nodeId) === undefined) {
       session.refuse(true, "node not found");
@@ -193,6 +205,12 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     }
     if (!this.#isAuthentic(session)) {
       session.refuse(false, CERTIFICATE_NOT_ACCEPTED);
+      return;
+    }
+    if (holderAddress !== undefined) {
+      const fields = { nodeId: hello.nodeId, holderAddress, from: session.channel.remote.host };
+      this.logger.warn(fields, "session refused: it comes from a copy of a running node");
+      session.refuse(true, IDENTITY_IN_USE + holderAddress);
       return;
     }
     const before = this.#byNode.get(hello.nodeId);
@@ -236,8 +254,12 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     if (event.restored) this.#onRestored();
     let managersChanged = false;
     let trustChanged = event.restored;
-    for (const { type, object } of event.changes) {
+    for (const change of event.changes) {
+      const { type, object } = change;
       if (object.kind === "node") {
+        const previous = change.type === "update" ? change.previous : undefined;
+        if (previous?.kind === "node" && !isSameHolder(previous.description, object.description))
+          this.#checkHolder(object);
         managersChanged ||= this.#isManager(object);
         if (type === "delete") this.#byNode.get(object.id)?.refuse(true, "node not found");
         // The leader marked the node down. If it is still alive, it opens a new session.
@@ -261,6 +283,25 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     const session = this.#byNode.get(id);
     if (status.state === "disconnected" && session?.description?.isRestarting === true)
       session.refuse(false, RESTART_RECORDED);
+  }
+
+  /** Returns the stored address of the node, if another process than that of the session runs as the node. */
+  async #findOtherHolder(session: Session, hello: SessionHello): Promise<string | undefined> {
+    const { store, hasOtherHolder } = this.#options;
+    const node = store.view().get("node", hello.nodeId);
+    if (node?.description === undefined || !this.#isAuthentic(session)) return undefined;
+    if (isSameHolder(node.description, hello.description)) return undefined;
+    const isHeld = await hasOtherHolder?.(node, hello.description, session.channel.remote.host);
+    return isHeld === true ? node.description.address : undefined;
+  }
+
+  /**
+   * Ends the session if the state describes another process, which may have its session with another manager. The agent
+   * reconnects. It is then refused if that process still runs, and otherwise stored again with its own address.
+   */
+  #checkHolder({ id, description }: Node): void {
+    const session = this.#byNode.get(id);
+    if (session !== undefined && !isSameHolder(session.description, description)) session.drop();
   }
 
   /** TLS checks a peer only once. If its key was replaced since, the agent reconnects with the new one. */
@@ -314,8 +355,11 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
 
   #onRestored(): void {
     const view = this.#options.store.view();
-    for (const [nodeId, session] of [...this.#byNode])
-      if (view.get("node", nodeId) === undefined) session.refuse(true, "node not found");
+    for (const [nodeId, session] of [...this.#byNode]) {
+      const node = view.get("node", nodeId);
+      if (node === undefined) session.refuse(true, "node not found");
+      else this.#checkHolder(node);
+    }
     this.managersChanged();
     this.#onStateVersion(stateVersionOf(view));
   }

@@ -97,6 +97,8 @@ export interface NodeDescription {
   };
   /** Address of the node's transport: `host:port`. */
   readonly address: string;
+  /** A random id of the agent's process. It tells a copy of a node from the original, also at the same address. */
+  readonly runId?: string | undefined;
   /** The port of a manager's dashboard, on its loopback. */
   readonly dashboardPort?: number | undefined;
   /** Largest MTU of a plain overlay network that the node's interface can carry. Absent: unknown. */
@@ -212,6 +214,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
     ),
   }),
   address: shortText,
+  runId: optional(shortText),
   dashboardPort: optional(integer(1, 65_535)),
   overlayMtu: optional(integer(1)),
   hostRoutes: hostRoutes(matching(/^\d{1,3}(\.\d{1,3}){3}\/\d{1,2}$/, "an IPv4 subnet")),

@@ -38,6 +38,9 @@ export const CERTIFICATE_NOT_ACCEPTED = "the certificate of this node is outdate
 /** The `reason` with which a session ends when the leader has stored `NodeDescription.isRestarting`. */
 export const RESTART_RECORDED = "the restart of this node is recorded";
 
+/** Start of the `reason` of a refused session if another process runs as the node. The address of that one follows. */
+export const IDENTITY_IN_USE = "another process runs as this node, at ";
+
 /** The session is open, manager → agent. Reply to `hello`. */
 export interface SessionAccepted {
   readonly type: "accepted";
@@ -55,7 +58,7 @@ export interface ManagerPeer {
 }
 
 /**
- * The session is refused, manager → agent. `fatal`: the node is unknown or removed. Otherwise this manager cannot serve
+ * The session is refused, manager → agent. `fatal`: the node is unknown, removed, or runs elsewhere. Otherwise this manager cannot serve
  * now.
  */
 export interface SessionRefused {
