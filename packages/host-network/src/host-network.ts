@@ -23,12 +23,14 @@ export interface HostNetworkProblem {
   readonly serviceId: string;
   readonly protocol: "tcp" | "udp";
   readonly publishedPort: number;
+  /** The addresses at which the port is taken, if it works at the others. */
+  readonly addresses?: readonly string[];
 }
 
 /** The overlay networks of this host. Declare the wanted state; it is applied and maintained. */
 export interface HostNetwork {
   readonly capabilities: HostCapabilities;
-  /** Tried again every minute. */
+  /** Tried again every five seconds. A program that listens only on loopback addresses is no problem. */
   readonly problems: readonly HostNetworkProblem[];
   /**
    * Applies changes. Resolves when they are in effect. The cost depends on the size of the change, not of the state.

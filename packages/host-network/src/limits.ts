@@ -85,6 +85,9 @@ export const DNS_PORT_PREFERRED = 25_353;
 /** How often the kernel is compared with the wanted state, to revert changes of other programs. */
 export const COMPARISON_INTERVAL_MS = 60_000;
 
+/** How often ports that other programs use, and changes that failed, are tried again. */
+export const RETRY_INTERVAL_MS = 5_000;
+
 /**
  * Time from the removal of rules or devices by another program until the repair. Firewalls reload in several steps,
  * which are then repaired together.

@@ -12,6 +12,8 @@ export interface HostConfig {
   readonly wireGuardPort: number;
   /** This host's WireGuard key. Absent if it does not support encryption. */
   readonly publicKey?: string | undefined;
+  /** Whether the kernel has IPv6. */
+  readonly hasIpv6?: boolean;
   /** MTU of networks without their own. */
   readonly mtu: number;
 }

@@ -2,7 +2,7 @@ import type { NetworkService, OverlayNetwork } from "../types.ts";
 import type { HostConfig } from "./config.ts";
 import { bridgeName } from "./config.ts";
 import type { ServiceContext } from "./derive.ts";
-import { mappingOf } from "./ipv6.ts";
+import { isIpv6, mappingOf } from "./ipv6.ts";
 import type { Resource } from "./resource.ts";
 import { balancerResources, element } from "./resource.ts";
 
@@ -15,10 +15,14 @@ export const BRIDGE_LINK_LOCAL = "fe80::1";
 /** The resources that a network needs for IPv6. */
 export function ipv6NetworkResources(network: OverlayNetwork, config: HostConfig): Resource[] {
   const mapping = mappingOf(network);
-  if (mapping === undefined) return [];
   const bridge = bridgeName(config, network.vxlanId);
-  const gateway = mapping.toIpv6(network.address);
   const setting = (path: string, value: string): Resource => ({ kind: "setting", path, value });
+  if (mapping === undefined) {
+    // Otherwise members reach programs of this host at the bridge's link-local address.
+    const isClosed = network.internal && config.hasIpv6 === true;
+    return isClosed ? [setting(`net/ipv6/conf/${bridge}/disable_ipv6`, "1")] : [];
+  }
+  const gateway = mapping.toIpv6(network.address);
   return [
     setting(`net/ipv6/conf/${bridge}/disable_ipv6`, "0"),
     // Members must not configure this host.
@@ -32,6 +36,8 @@ export function ipv6NetworkResources(network: OverlayNetwork, config: HostConfig
     element("overlays6", bridge),
     element("bridged6", `${bridge} . ${bridge}`),
     element("gateways6", bridge, gateway),
+    element("gateway_addresses6", gateway),
+    element("gateway_bridges6", `${bridge} . ${gateway}`),
     network.internal ? element("internal6", bridge) : element("outbound6", mapping.subnet),
   ];
 }
@@ -52,7 +58,7 @@ export function ipv6MemberResources(
 
 /** The resources for a service's virtual IPs and published ports in networks with IPv6. */
 export function ipv6ServiceResources(service: NetworkService, context: ServiceContext): Resource[] {
-  const { config, networks, targets, isReserved } = context;
+  const { config, networks, targets, takenAt } = context;
   const vips = service.addresses.flatMap(({ networkId, virtualIp }): Resource[] => {
     const network = networks.get(networkId);
     const mapping = network && mappingOf(network);
@@ -74,11 +80,13 @@ export function ipv6ServiceResources(service: NetworkService, context: ServiceCo
     const { networkId, protocol, publishedPort, targetPort } = port;
     const network = networks.get(networkId);
     const mapping = network && mappingOf(network);
-    if (mapping === undefined || !isReserved(port)) return [];
+    const taken = takenAt(port).filter(isIpv6);
+    if (mapping === undefined || taken.includes("::")) return [];
     const key = `${protocol} . ${publishedPort}`;
     const members = targets(networkId, `${protocol}-${publishedPort}`);
     return [
       element("published6", key),
+      ...taken.map((address) => element("taken6", `${address} . ${key}`)),
       ...balancerResources(`${protocol}6-${publishedPort}`, members, {
         entries: [["ports6", key]],
         target: (address, index) =>

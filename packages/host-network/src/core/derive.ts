@@ -4,6 +4,7 @@ import { bridgeName } from "./config.ts";
 import { ipv6MemberResources, ipv6NetworkResources, ipv6ServiceResources } from "./derive-ipv6.ts";
 import { pathResources, tunnelResources } from "./derive-tunnels.ts";
 import { macOf } from "./ipv4.ts";
+import { isIpv6 } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
 import type { Resource } from "./resource.ts";
 import { balancerResources, element } from "./resource.ts";
@@ -21,6 +22,8 @@ export function networkResources(network: OverlayNetwork, config: HostConfig): R
     element("overlays", bridge),
     element("bridged", `${bridge} . ${bridge}`),
     element("gateways", bridge, address),
+    element("gateway_addresses", address),
+    element("gateway_bridges", `${bridge} . ${address}`),
     element("vips", `${bridge} . ${address}`, "jump names"),
     element("vips", `lo . ${address}`, "jump names"),
     internal ? element("internal", bridge) : element("outbound", subnet),
@@ -56,13 +59,16 @@ export interface ServiceContext {
   readonly networks: ReadonlyMap<string, OverlayNetwork>;
   /** Returns the addresses of ready members, ordered by their numbers. */
   readonly targets: (networkId: string, balancer: string) => readonly string[];
-  /** Whether this host has reserved the port. If not, another program may use it, and its traffic is not redirected. */
-  readonly isReserved: (port: PublishedPort) => boolean;
+  /**
+   * The addresses at which other programs listen on the port; `0.0.0.0` and `::` stand for all of their family. Their
+   * traffic is not redirected.
+   */
+  readonly takenAt: (port: PublishedPort) => readonly string[];
 }
 
 /** The resources for a service's virtual IPs and published ports. */
 export function serviceResources(service: NetworkService, context: ServiceContext): Resource[] {
-  const { config, networks, targets, isReserved } = context;
+  const { config, networks, targets, takenAt } = context;
   const vips = service.addresses.flatMap(({ networkId, virtualIp }): Resource[] => {
     const network = networks.get(networkId);
     if (network === undefined || virtualIp === undefined) return [];
@@ -79,11 +85,13 @@ export function serviceResources(service: NetworkService, context: ServiceContex
   });
   const ports = service.ports.flatMap((port): Resource[] => {
     const { networkId, protocol, publishedPort, targetPort } = port;
-    if (!networks.has(networkId) || !isReserved(port)) return [];
+    const taken = takenAt(port).filter((address) => !isIpv6(address));
+    if (!networks.has(networkId) || taken.includes("0.0.0.0")) return [];
     const balancer = `${protocol}-${publishedPort}`;
     const key = `${protocol} . ${publishedPort}`;
     return [
       element("published", key),
+      ...taken.map((address) => element("taken", `${address} . ${key}`)),
       ...balancerResources(balancer, targets(networkId, balancer), {
         entries: [["ports", key]],
         target: (address, index) =>

@@ -15,13 +15,13 @@ export class HostResources {
   readonly #config: HostConfig;
   readonly #model: NetworkModel;
   readonly #lostHosts = new Set<string>();
-  readonly #isReserved: ServiceContext["isReserved"];
+  readonly #takenAt: ServiceContext["takenAt"];
   #adopted: Arrangements = new Map();
 
-  constructor(config: HostConfig, model: NetworkModel, isReserved: ServiceContext["isReserved"]) {
+  constructor(config: HostConfig, model: NetworkModel, takenAt: ServiceContext["takenAt"]) {
     this.#config = config;
     this.#model = model;
-    this.#isReserved = isReserved;
+    this.#takenAt = takenAt;
   }
 
   /** Updates the resources that a change of the model affects. */
@@ -78,7 +78,7 @@ export class HostResources {
     const wanted = serviceResources(service, {
       config: this.#config,
       networks: this.#model.networks,
-      isReserved: this.#isReserved,
+      takenAt: this.#takenAt,
       targets: (networkId, balancer) =>
         arrange(
           previous.get(balancer) ?? this.#adopted.get(balancer) ?? [],

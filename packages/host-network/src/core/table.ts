@@ -26,8 +26,13 @@ const SETS: readonly string[] = [
   "map udp_targets { typeof udp dport . numgen inc mod 2 : ip daddr . udp dport; }",
   // Bridge → this host's address in its network.
   "map gateways { type ifname : ipv4_addr; }",
+  // These addresses again: alone, and with their bridge.
+  "set gateway_addresses { type ipv4_addr; }",
+  "set gateway_bridges { type ifname . ipv4_addr; }",
   "set vip_addresses { type ipv4_addr; }",
   "set published { type inet_proto . inet_service; }",
+  // Addresses at which another program listens on a published port.
+  "set taken { type ipv4_addr . inet_proto . inet_service; }",
   // Bridges: all; all as pairs with themselves; those of internal networks.
   "set overlays { type ifname; }",
   "set bridged { type ifname . ifname; }",
@@ -53,12 +58,21 @@ function chainsOf({ vxlanPort, dnsPort }: TableOptions): Readonly<Record<string,
     `${frames} ip saddr . @th,96,24 != @peers drop`,
     `${frames} iifname @overlays drop`,
   ];
+  const isFree = "ip daddr . meta l4proto . th dport != @taken";
+  const toPorts = `fib daddr type local ${isFree} meta l4proto . th dport vmap @ports`;
   return {
     names: [
       `udp dport 53 dnat to 127.0.0.1:${dnsPort}`,
       `tcp dport 53 dnat to 127.0.0.1:${dnsPort}`,
     ],
     refuse: ["meta l4proto tcp reject with tcp reset", "reject with icmp type port-unreachable"],
+    // Refuses before this or another program, such as Docker, translates the address. A later reset would not reach a
+    // member: with br_netfilter it is not translated back.
+    strays: [
+      "ip daddr @vip_addresses jump refuse",
+      "ip daddr @gateway_addresses iifname . ip daddr != @gateway_bridges jump refuse",
+      "iifname @internal fib daddr type local jump refuse",
+    ],
     // Runs before addresses are translated, so that the reset comes from the address that the client knows.
     lost_hosts: [
       "type filter hook prerouting priority -150; policy accept;",
@@ -67,13 +81,15 @@ function chainsOf({ vxlanPort, dnsPort }: TableOptions): Readonly<Record<string,
     prerouting: [
       "type nat hook prerouting priority -110; policy accept;",
       "iifname . ip daddr vmap @vips",
-      "fib daddr type local meta l4proto . th dport vmap @ports",
+      "ct state new jump strays",
+      toPorts,
     ],
     // The same for connections of processes on this host.
     output: [
       "type nat hook output priority -110; policy accept;",
       "oifname . ip daddr vmap @vips",
-      "fib daddr type local meta l4proto . th dport vmap @ports",
+      // Virtual IPs are addresses of this host, but have no published ports.
+      `ip daddr != @vip_addresses ${toPorts}`,
     ],
     postrouting: [
       "type nat hook postrouting priority 90; policy accept;",
@@ -87,6 +103,9 @@ function chainsOf({ vxlanPort, dnsPort }: TableOptions): Readonly<Record<string,
       "type filter hook input priority -10; policy accept;",
       ...frameRules,
       "ct state established,related accept",
+      // Members of internal networks reach only the DNS server.
+      `iifname @internal ct status dnat ip daddr 127.0.0.1 th dport ${dnsPort} accept`,
+      "iifname @internal jump refuse",
       "ct status dnat accept",
       // The SYN that wakes a process of this host; see `wake-clients.ts`. Its address may be a virtual IP.
       'iifname "lo" ct state untracked meta l4proto tcp accept',
@@ -94,7 +113,7 @@ function chainsOf({ vxlanPort, dnsPort }: TableOptions): Readonly<Record<string,
       "iifname @overlays ip daddr 127.0.0.0/8 drop",
       // Without ready members, refuse connections here, so that they do not reach a service of the host itself.
       "ip daddr @vip_addresses jump refuse",
-      "meta l4proto . th dport @published jump refuse",
+      `meta l4proto . th dport @published ${isFree} jump refuse`,
     ],
     forward: [
       "type filter hook forward priority -10; policy accept;",
@@ -110,6 +129,8 @@ function chainsOf({ vxlanPort, dnsPort }: TableOptions): Readonly<Record<string,
     local_output: [
       "type filter hook output priority -10; policy accept;",
       "ct direction original ct reply ip saddr @lost jump refuse",
+      // Another program has translated a virtual IP without ready members.
+      `ct state new ct status dnat ct original ip daddr @vip_addresses ct mark & ${CONNECTION_MARK} == 0 jump refuse`,
       // Members must keep using the virtual IP, so they must not learn a direct route.
       "oifname @overlays icmp type redirect drop",
     ],

@@ -10,8 +10,11 @@ const SETS: readonly string[] = [
   "map tcp_targets6 { typeof tcp dport . numgen inc mod 2 : ip6 daddr . tcp dport; }",
   "map udp_targets6 { typeof udp dport . numgen inc mod 2 : ip6 daddr . udp dport; }",
   "map gateways6 { type ifname : ipv6_addr; }",
+  "set gateway_addresses6 { type ipv6_addr; }",
+  "set gateway_bridges6 { type ifname . ipv6_addr; }",
   "set vip_addresses6 { type ipv6_addr; }",
   "set published6 { type inet_proto . inet_service; }",
+  "set taken6 { type ipv6_addr . inet_proto . inet_service; }",
   "set overlays6 { type ifname; }",
   "set bridged6 { type ifname . ifname; }",
   "set internal6 { type ifname; }",
@@ -32,8 +35,9 @@ export function ipv6Table(
   const { table, vxlanPort } = options;
   const bridges = `"${options.devicePrefix}-*"`;
   const wireGuard = `"${wireGuardPrefix(options)}*"`;
+  const isFree = "ip6 daddr . meta l4proto . th dport != @taken6";
   // The kernel does not route packets from ::1 to other devices.
-  const toPorts = "ip6 daddr != ::1 fib daddr type local meta l4proto . th dport vmap @ports6";
+  const toPorts = `ip6 daddr != ::1 fib daddr type local ${isFree} meta l4proto . th dport vmap @ports6`;
   const frames = `udp dport ${vxlanPort} @th,96,24 @vxlan_ids6`;
   const frameRules = [
     `${frames} ip6 saddr . @th,96,24 != @peers6 drop`,
@@ -41,6 +45,11 @@ export function ipv6Table(
   ];
   const chains = {
     refuse: ["meta l4proto tcp reject with tcp reset", "reject with icmpv6 type port-unreachable"],
+    strays: [
+      "ip6 daddr @vip_addresses6 jump refuse",
+      "ip6 daddr @gateway_addresses6 iifname . ip6 daddr != @gateway_bridges6 jump refuse",
+      "iifname @internal6 fib daddr type local jump refuse",
+    ],
     lost_hosts: [
       "type filter hook prerouting priority -150; policy accept;",
       // Other hosts get nothing but VXLAN through WireGuard.
@@ -51,6 +60,7 @@ export function ipv6Table(
     prerouting: [
       "type nat hook prerouting priority -110; policy accept;",
       "iifname . ip6 daddr vmap @vips6",
+      "ct state new jump strays",
       toPorts,
     ],
     output: [
@@ -67,7 +77,9 @@ export function ipv6Table(
       "type filter hook input priority -10; policy accept;",
       ...frameRules,
       "ct state established,related accept",
-      "ip6 daddr != ::1 meta l4proto . th dport @published6 jump refuse",
+      "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept",
+      "iifname @internal6 jump refuse",
+      `meta l4proto . th dport @published6 ${isFree} jump refuse`,
     ],
     forward: [
       "type filter hook forward priority -10; policy accept;",

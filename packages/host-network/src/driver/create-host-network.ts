@@ -35,7 +35,7 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
   const { publicKey, privateKey } = keys;
   const encryption = reason === undefined ? { publicKey } : { reason };
   const headerBytes = isIpv6(underlayAddress) ? VXLAN_OVER_IPV6_HEADER_BYTES : VXLAN_HEADER_BYTES;
-  const config = { ...checked, publicKey: encryption.publicKey, mtu: underlay.mtu - headerBytes };
+  const config = { ...checked, publicKey: encryption.publicKey, hasIpv6: ipv6, mtu: underlay.mtu - headerBytes };
   const capabilities = { ...basics, ipv6, encryption, mtu: config.mtu };
   const unlock = await lockTable(checked.table);
   const { resolvers } = options;

@@ -68,11 +68,11 @@ export class HostNetworkDriver implements HostNetwork {
   #closing: Promise<void> | undefined;
 
   constructor(parts: HostNetworkParts) {
-    const { config, system, logger } = parts;
+    const { config, system } = parts;
     this.#parts = parts;
     this.capabilities = parts.capabilities;
-    this.#ports = new PublishedPorts(this.#model, logger);
-    this.#wanted = new HostResources(config, this.#model, (port) => this.#ports.isHeld(port));
+    this.#ports = new PublishedPorts(this.#model, parts);
+    this.#wanted = new HostResources(config, this.#model, (port) => this.#ports.takenAt(port));
     this.#kernel = new Kernel(system, config, parts.privateKey);
     const { resources } = this.#wanted;
     this.#reconciler = new Reconciler({ ...parts, kernel: this.#kernel, resources });
@@ -253,7 +253,7 @@ export class HostNetworkDriver implements HostNetwork {
     if (!this.#hasState || this.#closing !== undefined) return;
     try {
       await this.#rounds.request(() => {
-        this.#ports.checkProblems();
+        this.#ports.checkShared();
         if (damage === "all") this.#reconciler.expectDifferences();
         else this.#reconciler.expectHostDifferences();
         return Promise.resolve();

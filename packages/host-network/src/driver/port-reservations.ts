@@ -5,6 +5,11 @@ import type { PublishedPort } from "../types.ts";
 
 type Port = Pick<PublishedPort, "protocol" | "publishedPort">;
 
+/** Such as `53/udp`. */
+export function nameOf({ protocol, publishedPort }: Port): string {
+  return `${publishedPort}/${protocol}`;
+}
+
 /**
  * Reserves published ports, so that no other program of this host uses them. The kernel redirects or refuses all
  * connections before they reach these sockets.
@@ -12,36 +17,35 @@ type Port = Pick<PublishedPort, "protocol" | "publishedPort">;
 export class PortReservations {
   readonly #held = new Map<string, () => Promise<void>>();
 
-  isHeld({ protocol, publishedPort }: Port): boolean {
-    return this.#held.has(`${protocol} ${publishedPort}`);
+  isHeld(port: Port): boolean {
+    return this.#held.has(nameOf(port));
   }
 
   /** Returns whether the port is now reserved. */
-  async reserve({ protocol, publishedPort }: Port): Promise<boolean> {
-    const key = `${protocol} ${publishedPort}`;
-    if (this.#held.has(key)) return true;
-    const release = await (protocol === "tcp" ? holdTcp : holdUdp)(publishedPort);
+  async reserve(port: Port, { withIpv6 }: { readonly withIpv6: boolean }): Promise<boolean> {
+    if (this.isHeld(port)) return true;
+    const hold = port.protocol === "tcp" ? holdTcp : holdUdp;
+    const release = await hold(port.publishedPort, withIpv6 ? "::" : "0.0.0.0");
     if (release === undefined) return false;
-    this.#held.set(key, release);
+    this.#held.set(nameOf(port), release);
     return true;
   }
 
   /** Releases all other ports. */
-  async keepOnly(ports: Iterable<Port>): Promise<void> {
-    const kept = new Set<string>();
-    for (const { protocol, publishedPort } of ports) kept.add(`${protocol} ${publishedPort}`);
-    for (const [key, release] of this.#held) {
-      if (kept.has(key)) continue;
-      this.#held.delete(key);
+  async keepOnly(ports: readonly Port[]): Promise<void> {
+    const kept = new Set(ports.map(nameOf));
+    for (const [name, release] of this.#held) {
+      if (kept.has(name)) continue;
+      this.#held.delete(name);
       await release();
     }
   }
 }
 
-async function holdTcp(port: number): Promise<(() => Promise<void>) | undefined> {
+async function holdTcp(port: number, host: string): Promise<(() => Promise<void>) | undefined> {
   const server = createServer((socket) => socket.destroy());
   try {
-    server.listen({ host: "0.0.0.0", port, exclusive: true });
+    server.listen({ host, port, exclusive: true });
     await once(server, "listening");
   } catch {
     return undefined;
@@ -52,12 +56,13 @@ async function holdTcp(port: number): Promise<(() => Promise<void>) | undefined>
   };
 }
 
-async function holdUdp(port: number): Promise<(() => Promise<void>) | undefined> {
-  const socket = createSocket("udp4");
+async function holdUdp(port: number, address: string): Promise<(() => Promise<void>) | undefined> {
+  const socket = createSocket(address === "::" ? "udp6" : "udp4");
   try {
-    socket.bind({ address: "0.0.0.0", port, exclusive: true });
+    socket.bind({ address, port, exclusive: true });
     await once(socket, "listening");
   } catch {
+    socket.close();
     return undefined;
   }
   socket.on("error", () => undefined);

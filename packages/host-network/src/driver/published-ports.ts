@@ -1,30 +1,55 @@
 import type { HostResources } from "../core/host-resources.ts";
+import { isIpv6 } from "../core/ipv6.ts";
+import { isEqual } from "../core/is-equal.ts";
 import type { NetworkModel } from "../core/model.ts";
+import type { Multimap } from "../core/multimap.ts";
+import { ALL_ADDRESSES, readListeners } from "../core/read-listeners.ts";
 import type { HostNetworkProblem } from "../host-network.ts";
 import type { HostNetworkLogger } from "../options.ts";
+import type { HostSystem } from "../system.ts";
 import type { PublishedPort } from "../types.ts";
-import { PortReservations } from "./port-reservations.ts";
+import { nameOf, PortReservations } from "./port-reservations.ts";
+import { runInSlices } from "./run-in-slices.ts";
 
-/** Reserves the published ports of all services, and records which ones other programs use. */
+interface Parts {
+  readonly system: HostSystem;
+  readonly logger: HostNetworkLogger;
+}
+
+/** A port that could not be reserved. It is served at all addresses but these. */
+interface SharedPort {
+  readonly serviceId: string;
+  readonly port: PublishedPort;
+  readonly addresses: readonly string[];
+}
+
+/** Reserves the published ports of all services, and records at which addresses other programs use them. */
 export class PublishedPorts {
   readonly #model: NetworkModel;
-  readonly #logger: HostNetworkLogger;
+  readonly #parts: Parts;
   readonly #reservations = new PortReservations();
-  readonly #problems = new Map<string, HostNetworkProblem>();
+  readonly #shared = new Map<string, SharedPort>();
   /** Services whose ports may not be reserved yet. */
   readonly #unchecked = new Set<string>();
+  #checksShared = false;
 
-  constructor(model: NetworkModel, logger: HostNetworkLogger) {
+  constructor(model: NetworkModel, parts: Parts) {
     this.#model = model;
-    this.#logger = logger;
+    this.#parts = parts;
   }
 
   get problems(): readonly HostNetworkProblem[] {
-    return [...this.#problems.values()];
+    return [...this.#shared.values()].flatMap((shared) => problemOf(shared) ?? []);
   }
 
-  isHeld(port: PublishedPort): boolean {
-    return this.#reservations.isHeld(port);
+  get areAllReserved(): boolean {
+    return this.#shared.size === 0;
+  }
+
+  /** See `ServiceContext.takenAt`. */
+  takenAt(port: PublishedPort): readonly string[] {
+    if (this.#reservations.isHeld(port)) return [];
+    return this.#shared.get(nameOf(port))?.addresses ?? ALL_ADDRESSES;
   }
 
   /** Marks services whose ports may have changed. */
@@ -32,23 +57,38 @@ export class PublishedPorts {
     for (const id of serviceIds) this.#unchecked.add(id);
   }
 
-  /** Tries again to reserve the ports that other programs used. */
-  checkProblems(): void {
-    this.check(this.problems.map(({ serviceId }) => serviceId));
+  /** Makes the next call of `reserve` look again at the ports that other programs used. */
+  checkShared(): void {
+    this.#checksShared = true;
+    this.check(Array.from(this.#shared.values(), ({ serviceId }) => serviceId));
   }
 
   /** Reserves missing ports, before connections are redirected. */
   async reserve(wanted: HostResources): Promise<void> {
-    const ids = [...this.#unchecked];
+    const [ids, checksShared] = [[...this.#unchecked], this.#checksShared];
     this.#unchecked.clear();
-    this.#forgetProblems();
-    for (const id of ids) {
-      const missing = this.#portsOf(id).filter((port) => !this.isHeld(port));
+    this.#checksShared = false;
+    this.#forgetUnwanted();
+    let listeners: Promise<Multimap | undefined> | undefined;
+    for (const serviceId of ids) {
+      const missing = this.#portsOf(serviceId).filter(
+        (port) =>
+          !this.#reservations.isHeld(port) && (checksShared || !this.#shared.has(nameOf(port))),
+      );
       for (const port of missing) {
-        if (await this.#reservations.reserve(port)) this.#problems.delete(nameOf(port));
-        else this.#addProblem(id, port);
+        const name = nameOf(port);
+        const withIpv6 = this.#model.networks.get(port.networkId)?.ipv6Subnet !== undefined;
+        // Only a port that was free at the last check too. A program that restarts must get its address back.
+        const seemsFree = (this.#shared.get(name)?.addresses.length ?? 0) === 0;
+        if (seemsFree && (await this.#reservations.reserve(port, { withIpv6 }))) {
+          this.#shared.delete(name);
+          continue;
+        }
+        const found = (await (listeners ??= this.#findListeners()))?.get(name) ?? ALL_ADDRESSES;
+        const addresses = [...found].filter((address) => withIpv6 || !isIpv6(address)).sort();
+        this.#share({ serviceId, port, addresses });
       }
-      if (missing.length > 0) wanted.updateService(id);
+      if (missing.length > 0) wanted.updateService(serviceId);
     }
   }
 
@@ -63,10 +103,15 @@ export class PublishedPorts {
     return this.#reservations.keepOnly([]);
   }
 
-  #forgetProblems(): void {
-    for (const [name, { serviceId }] of this.#problems) {
+  async #findListeners(): Promise<Multimap | undefined> {
+    const { exitCode, output } = await this.#parts.system.run("ss", ["-Hlntu"]);
+    return exitCode === 0 ? runInSlices(readListeners(output)) : undefined;
+  }
+
+  #forgetUnwanted(): void {
+    for (const [name, { serviceId }] of this.#shared) {
       const isWanted = this.#portsOf(serviceId).some((port) => nameOf(port) === name);
-      if (!isWanted) this.#problems.delete(name);
+      if (!isWanted) this.#shared.delete(name);
     }
   }
 
@@ -76,17 +121,21 @@ export class PublishedPorts {
     return ports.filter(({ networkId }) => this.#model.networks.has(networkId));
   }
 
-  #addProblem(serviceId: string, { protocol, publishedPort }: PublishedPort): void {
-    const name = nameOf({ protocol, publishedPort });
-    const message = `another program of this host uses port ${name}, so service ${serviceId} is not available there: stop that program or publish another port`;
-    if (!this.#problems.has(name)) this.#logger.warn(message);
-    this.#problems.set(name, { type: "port-taken", message, serviceId, protocol, publishedPort });
+  #share(shared: SharedPort): void {
+    const name = nameOf(shared.port);
+    const isKnown = isEqual(this.#shared.get(name)?.addresses, shared.addresses);
+    this.#shared.set(name, shared);
+    const problem = problemOf(shared);
+    if (!isKnown && problem !== undefined) this.#parts.logger.warn(problem.message);
   }
 }
 
-function nameOf({
-  protocol,
-  publishedPort,
-}: Pick<PublishedPort, "protocol" | "publishedPort">): string {
-  return `${publishedPort}/${protocol}`;
+function problemOf({ serviceId, port, addresses }: SharedPort): HostNetworkProblem | undefined {
+  if (addresses.every((address) => address.startsWith("127.") || address === "::1")) return;
+  const { protocol, publishedPort } = port;
+  const isEverywhere = addresses.includes("0.0.0.0");
+  const where = isEverywhere ? "" : ` at ${addresses.join(" and ")}`;
+  const message = `another program of this host uses port ${nameOf(port)}${where}, so service ${serviceId} is not available there: stop that program or publish another port`;
+  const problem = { type: "port-taken", message, serviceId, protocol, publishedPort } as const;
+  return isEverywhere ? problem : { ...problem, addresses };
 }

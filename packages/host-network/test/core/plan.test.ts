@@ -57,6 +57,8 @@ test("a network is a bridge with a tunnel that floods nothing", () => {
       "add element ip waggle overlays { wgl-4097 }",
       "add element ip waggle bridged { wgl-4097 . wgl-4097 }",
       "add element ip waggle gateways { wgl-4097 : 10.20.0.251 }",
+      "add element ip waggle gateway_addresses { 10.20.0.251 }",
+      "add element ip waggle gateway_bridges { wgl-4097 . 10.20.0.251 }",
       "add element ip waggle vips { wgl-4097 . 10.20.0.251 : jump names, lo . 10.20.0.251 : jump names }",
       "add element ip waggle outbound { 10.20.0.0/24 }",
     ],

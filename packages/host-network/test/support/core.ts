@@ -24,7 +24,7 @@ export function createCore(): {
   readonly plan: () => Plan;
 } {
   const model = new NetworkModel();
-  const wanted = new HostResources(config, model, () => true);
+  const wanted = new HostResources(config, model, () => []);
   const plan = (): Plan =>
     finish(
       planOf(withLosses(finish(wanted.resources.takeChanges()), wanted.resources), config.table),

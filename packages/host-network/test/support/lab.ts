@@ -22,7 +22,7 @@ export interface Lab {
     networks: Readonly<Record<string, string>>,
   ): Promise<RemoteProcess>;
   /** A process in the network of a host itself. */
-  startClient(host: number): RemoteProcess;
+  startClient(host: number, name?: string): RemoteProcess;
   /** Runs a program in a member's network. */
   runInside(host: number, member: RemoteProcess, argv: readonly string[]): Promise<string>;
   close(): Promise<void>;
@@ -99,7 +99,8 @@ export async function createLab(
       await member.call("listen", ipv6AddressOf !== undefined);
       return member;
     },
-    startClient: (number) => start(hostAt(number), programArgv("member-process.ts", "client")),
+    startClient: (number, name = "client") =>
+      start(hostAt(number), programArgv("member-process.ts", name)),
     runInside: (number, { pid }, argv) =>
       hostAt(number).run(["nsenter", `--net=/proc/${pid}/ns/net`, ...argv]),
     close: async () => {

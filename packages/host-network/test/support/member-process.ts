@@ -95,11 +95,25 @@ answerCalls({
       socket.send(text, port, address, () => socket.close(resolve));
     }),
   /** Answers at another port, in the name of another program. */
-  serve: async (port: number) => {
+  serve: async (port: number, host = "0.0.0.0") => {
     const other = createServer((socket) => {
       socket.on("error", () => undefined).end(`another program to ${socket.remoteAddress}`);
     });
-    await once(other.listen(port, "0.0.0.0"), "listening");
+    await once(other.listen(port, host), "listening");
+    const socket = createSocket(isIPv6(host) ? "udp6" : "udp4").on("message", (_, from) => {
+      socket.send(`another program to ${from.address}`, from.port, from.address);
+    });
+    await once(socket.bind(port, host), "listening");
+  },
+  /** Resolves with the name of the server that answers, with `refused`, or with another error. */
+  whoAnswers: async (protocol: string, address: string, port: number) => {
+    try {
+      const answer = await ask(connections.get(await open(protocol, address, port))!);
+      return answer.replace(/ to .*/, "");
+    } catch (error) {
+      const { code = "" } = error as NodeJS.ErrnoException;
+      return code === "ECONNREFUSED" ? "refused" : code;
+    }
   },
   /** A name server that has one answer to everything. */
   serveNames: async (port: number) => {
