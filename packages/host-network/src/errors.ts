@@ -5,7 +5,7 @@
  * - `unsupported`: this host does not support overlay networks, or not this one; the message says why. Nothing changed. Retry after fixing the host and
  *   restarting this process.
  * - `in-use`: another process, or this one, already manages the networks of this host. Nothing changed. Retry when it has ended.
- * - `incomplete`: some changes failed; the message names them. The others are in effect. The failed ones are tried again every minute, and with
+ * - `incomplete`: some changes failed; the message names them. The others are in effect. The failed ones are tried again every five seconds, and with
  *   every further call.
  * - `closed`: `close` was called. Nothing changed.
  */

@@ -1,6 +1,6 @@
 import type { HostCapabilities } from "./capabilities.ts";
 import type { MemberNamespace } from "./driver/return-path.ts";
-import type { NetworkChange, NetworkState } from "./types.ts";
+import type { HostNetworkObstacle, NetworkChange, NetworkState } from "./types.ts";
 
 /** What you need to connect a container or process to a network. */
 export interface NetworkBridge {
@@ -32,6 +32,10 @@ export interface HostNetwork {
   readonly capabilities: HostCapabilities;
   /** Tried again every five seconds. A program that listens only on loopback addresses is no problem. */
   readonly problems: readonly HostNetworkProblem[];
+  /** What the kernel has refused, and with the option `partial` the items that wait. */
+  readonly obstacles: readonly HostNetworkObstacle[];
+  /** Calls `listener` when `problems` or `obstacles` have changed. Returns an unsubscribe function. */
+  subscribe(listener: () => void): () => void;
   /**
    * Applies changes. Resolves when they are in effect. The cost depends on the size of the change, not of the state.
    *

@@ -4,6 +4,7 @@
  */
 export type {
   Changes,
+  HostNetworkObstacle,
   Member,
   MemberAddress,
   NetworkChange,

@@ -109,9 +109,12 @@ export const WOKEN_CLIENTS_MAX = 16_384;
 export const WOKEN_CLIENTS_AT_ONCE_MAX = 64;
 
 /**
- * Attempts to apply a change before `apply` rejects. Each attempt after the first compares everything with the kernel.
+ * Attempts to apply a change before `apply` rejects, unless the errors are known. Each attempt after the first compares everything with the kernel.
  */
 export const ATTEMPTS_MAX = 3;
+
+/** Time for one call of `ip`, `nft` or another program. Then it is killed, and the change counts as failed. */
+export const PROGRAM_TIMEOUT_MS = 60_000;
 
 /** Failures in an error message. The log contains all. */
 export const FAILURES_NAMED_MAX = 3;

@@ -27,6 +27,11 @@ export interface HostNetworkOptions {
   readonly devicePrefix?: string;
   /** DNS servers for external names, as `ADDRESS` or `ADDRESS:PORT`. Default: those of this host. */
   readonly resolvers?: readonly string[];
+  /**
+   * Whether the rest of a change is applied if an item is invalid, unsupported, or in conflict with another one. That item
+   * then waits in `obstacles`. Default: no, the whole change is refused.
+   */
+  readonly partial?: boolean;
   /** Default: the system clock. */
   readonly clock?: HostNetworkClock;
   /** Default: no logging. */

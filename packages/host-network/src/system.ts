@@ -1,5 +1,6 @@
 import { execFile, spawn } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
+import { PROGRAM_TIMEOUT_MS } from "./limits.ts";
 
 /** Result of a program. */
 export interface ProgramResult {
@@ -14,6 +15,8 @@ export interface RunningProgram {
   write(text: string): void;
   /** Closes its standard input, which ends the program. */
   close(): void;
+  /** Ends a program that does not answer. Optional. */
+  kill?(): void;
 }
 
 /**
@@ -61,7 +64,7 @@ function runProgram(program: string, args: readonly string[], input = ""): Promi
     const child = execFile(
       program,
       [...args],
-      { env, maxBuffer: OUTPUT_BYTES_MAX },
+      { env, maxBuffer: OUTPUT_BYTES_MAX, timeout: PROGRAM_TIMEOUT_MS, killSignal: "SIGKILL" },
       (error, output, errors) => {
         const code = error === null ? 0 : error.code;
         resolve({
@@ -95,5 +98,9 @@ function startProgram(
   child.stdin.on("error", () => undefined);
   child.stdout.setEncoding("utf8").on("data", onOutput);
   child.on("error", end).on("close", end);
-  return { write: (text) => void child.stdin.write(text), close: () => void child.stdin.end() };
+  return {
+    write: (text) => void child.stdin.write(text),
+    close: () => void child.stdin.end(),
+    kill: () => void child.kill("SIGKILL"),
+  };
 }

@@ -111,3 +111,13 @@ export interface NetworkState {
   readonly members: readonly Member[];
   readonly services: readonly NetworkService[];
 }
+
+/** Something that is wanted but not in effect. It is tried again by itself. */
+export interface HostNetworkObstacle {
+  /** `host`: no change takes effect, e.g. because `nft` fails. Otherwise the kind of the item that waits. */
+  readonly kind: "host" | "network" | "member" | "service";
+  /** Id of the item. */
+  readonly id?: string;
+  /** The reason. */
+  readonly message: string;
+}

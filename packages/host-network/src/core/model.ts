@@ -22,6 +22,10 @@ export interface Affected {
   readonly services: Set<string>;
 }
 
+export function nothingAffected(): Affected {
+  return { networks: new Set(), members: new Set(), services: new Set() };
+}
+
 /** The wanted state with its indexes. Changes are applied completely or not at all. */
 export class NetworkModel {
   readonly networks: Map<string, OverlayNetwork> = new Map<string, OverlayNetwork>();
@@ -38,12 +42,16 @@ export class NetworkModel {
   readonly membersByName: Multimap = new Multimap();
   readonly servicesByName: Multimap = new Multimap();
 
-  /**
-   * Applies a change.
-   * @throws HostNetworkError `invalid-argument`; nothing was changed.
-   */
-  *apply(change: NetworkChange): Steps<Affected> {
+  readonly #mustBeSupported: (network: OverlayNetwork) => void;
+
+  constructor(mustBeSupported: (network: OverlayNetwork) => void = () => undefined) {
+    this.#mustBeSupported = mustBeSupported;
+  }
+
+  /** @throws HostNetworkError `invalid-argument` or `unsupported` if `apply` would refuse the change. */
+  *check(change: NetworkChange): Steps<void> {
     const { networks = {}, members = {}, services = {} } = change;
+    yield* checkEach(networks.put, this.#mustBeSupported);
     yield* checkEach(networks.put, checkNetwork);
     yield* checkEach(members.put, checkMember);
     yield* checkEach(services.put, checkService);
@@ -52,8 +60,12 @@ export class NetworkModel {
     checkSize("services", sizeAfter(this.services, services), SERVICES_MAX);
     yield* checkClaims(this, change);
     yield* checkReferences(this, change);
+  }
 
-    const affected: Affected = { networks: new Set(), members: new Set(), services: new Set() };
+  /** Applies a change, and adds what it affects to `affected`. If `check` throws, nothing was changed. */
+  *apply(change: NetworkChange, affected: Affected = nothingAffected()): Steps<Affected> {
+    const { networks = {}, members = {}, services = {} } = change;
+    yield* this.check(change);
     yield* replace(this.networks, networks, (network, isThere) =>
       this.#indexNetwork(network, isThere, affected),
     );

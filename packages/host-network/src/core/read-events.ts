@@ -1,8 +1,11 @@
 /**
- * What must be checked after an event. `host`: the iptables rules and IP forwarding, which is cheap. `all`: also
- * everything else.
+ * What must be checked after an event. `members`: their ports in the bridges. `host`: also the iptables rules and IP
+ * forwarding, which is cheap. `all`: also everything else.
  */
-export type Damage = "host" | "all";
+export type Damage = (typeof DAMAGES)[number];
+
+/** Each includes the earlier ones. */
+export const DAMAGES = ["members", "host", "all"] as const;
 
 /** What tells damage from the changes that this package makes itself. */
 export interface EventContext {
@@ -36,7 +39,15 @@ export function damageInLinks(line: string, { isWanted }: EventContext): Damage 
     /^(Deleted )?\d+: ([^:@]+)\S* <(\S*)>(?: mtu \d+ qdisc (\S+))?/.exec(line) ?? [];
   // A new device is down too, but has no queue yet.
   const isDown = queue !== undefined && queue !== "noop" && !flags.split(",").includes("UP");
-  if (deleted === undefined && !isDown) return undefined;
+  if (deleted === undefined && !isDown) {
+    // A port gets an alias when it is set up. A container that starts again has a new one.
+    const [, bridge] = / master (\S+)/.exec(line) ?? [];
+    const isNewPort =
+      queue !== undefined && flags.includes("LOWER_UP") && !line.includes(" alias ");
+    return isNewPort && isWanted(`bridge ${bridge}`) && !isWanted(`tunnel ${name}`)
+      ? "members"
+      : undefined;
+  }
   const kinds = ["bridge", "tunnel", "wireguard"];
   return kinds.some((kind) => isWanted(`${kind} ${name}`)) ? "all" : undefined;
 }

@@ -50,16 +50,12 @@ const SETS: readonly string[] = [
   "set unrouted { type ifname; }",
 ];
 
-/** The chains that do not depend on the state. If a chain has a hook, it is the first line. */
-function chainsOf({ vxlanPort, dnsPort }: TableOptions): Readonly<Record<string, string[]>> {
-  const frames = `udp dport ${vxlanPort} @th,96,24 @vxlan_ids`;
-  // Only other hosts send frames. Those of a container would get this host's address, and could enter any of its networks.
-  const frameRules = [
-    `${frames} ip saddr . @th,96,24 != @peers drop`,
-    `${frames} iifname @overlays drop`,
-  ];
-  const isFree = "ip daddr . meta l4proto . th dport != @taken";
-  const toPorts = `fib daddr type local ${isFree} meta l4proto . th dport vmap @ports`;
+/** No other program listens at the destination. */
+const NOT_TAKEN = "ip daddr . meta l4proto . th dport != @taken";
+
+/** The chains that decide where a connection goes. If a chain has a hook, it is the first line. */
+function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"] {
+  const toPorts = `fib daddr type local ${NOT_TAKEN} meta l4proto . th dport vmap @ports`;
   return {
     names: [
       `udp dport 53 dnat to 127.0.0.1:${dnsPort}`,
@@ -99,6 +95,18 @@ function chainsOf({ vxlanPort, dnsPort }: TableOptions): Readonly<Record<string,
       `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} snat to oifname map @gateways`,
       'oifname != "lo" oifname != @overlays ip saddr @outbound masquerade',
     ],
+  };
+}
+
+/** The chains that check packets after their translation. */
+function filteringChains({ vxlanPort, dnsPort }: TableOptions): TableDefinition["chains"] {
+  const frames = `udp dport ${vxlanPort} @th,96,24 @vxlan_ids`;
+  // Only other hosts send frames. Those of a container would get this host's address, and could enter any of its networks.
+  const frameRules = [
+    `${frames} ip saddr . @th,96,24 != @peers drop`,
+    `${frames} iifname @overlays drop`,
+  ];
+  return {
     input: [
       "type filter hook input priority -10; policy accept;",
       ...frameRules,
@@ -113,7 +121,7 @@ function chainsOf({ vxlanPort, dnsPort }: TableOptions): Readonly<Record<string,
       "iifname @overlays ip daddr 127.0.0.0/8 drop",
       // Without ready members, refuse connections here, so that they do not reach a service of the host itself.
       "ip daddr @vip_addresses jump refuse",
-      `meta l4proto . th dport @published ${isFree} jump refuse`,
+      `meta l4proto . th dport @published ${NOT_TAKEN} jump refuse`,
     ],
     forward: [
       "type filter hook forward priority -10; policy accept;",
@@ -147,7 +155,8 @@ export interface TableDefinition {
 
 /** The table for IPv4 packets. */
 export function ipv4Table(options: TableOptions): TableDefinition {
-  return { family: "ip", table: options.table, sets: SETS, chains: chainsOf(options) };
+  const chains = { ...translatingChains(options), ...filteringChains(options) };
+  return { family: "ip", table: options.table, sets: SETS, chains };
 }
 
 /** The family of the table that has this set or balancer: `peers6` and `tcp6-80` are for IPv6. */

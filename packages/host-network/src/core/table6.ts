@@ -25,6 +25,11 @@ const SETS: readonly string[] = [
   "set unrouted6 { type ifname; }",
 ];
 
+const NOT_TAKEN = "ip6 daddr . meta l4proto . th dport != @taken6";
+
+/** The kernel does not route packets from ::1 to other devices. */
+const TO_PORTS = `ip6 daddr != ::1 fib daddr type local ${NOT_TAKEN} meta l4proto . th dport vmap @ports6`;
+
 /**
  * The table for IPv6 packets: those of networks with IPv6, and VXLAN between IPv6 addresses, which includes encrypted
  * networks. It follows the table for IPv4, whose comments apply.
@@ -35,9 +40,6 @@ export function ipv6Table(
   const { table, vxlanPort } = options;
   const bridges = `"${options.devicePrefix}-*"`;
   const wireGuard = `"${wireGuardPrefix(options)}*"`;
-  const isFree = "ip6 daddr . meta l4proto . th dport != @taken6";
-  // The kernel does not route packets from ::1 to other devices.
-  const toPorts = `ip6 daddr != ::1 fib daddr type local ${isFree} meta l4proto . th dport vmap @ports6`;
   const frames = `udp dport ${vxlanPort} @th,96,24 @vxlan_ids6`;
   const frameRules = [
     `${frames} ip6 saddr . @th,96,24 != @peers6 drop`,
@@ -61,12 +63,12 @@ export function ipv6Table(
       "type nat hook prerouting priority -110; policy accept;",
       "iifname . ip6 daddr vmap @vips6",
       "ct state new jump strays",
-      toPorts,
+      TO_PORTS,
     ],
     output: [
       "type nat hook output priority -110; policy accept;",
       "oifname . ip6 daddr vmap @vips6",
-      toPorts,
+      TO_PORTS,
     ],
     postrouting: [
       "type nat hook postrouting priority 90; policy accept;",
@@ -79,7 +81,7 @@ export function ipv6Table(
       "ct state established,related accept",
       "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept",
       "iifname @internal6 jump refuse",
-      `meta l4proto . th dport @published6 ${isFree} jump refuse`,
+      `meta l4proto . th dport @published6 ${NOT_TAKEN} jump refuse`,
     ],
     forward: [
       "type filter hook forward priority -10; policy accept;",

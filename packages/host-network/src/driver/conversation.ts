@@ -1,3 +1,4 @@
+import { PROGRAM_TIMEOUT_MS } from "../limits.ts";
 import type { HostSystem, RunningProgram } from "../system.ts";
 
 /** The protocol of a program that reads commands. */
@@ -52,8 +53,16 @@ export class Conversation {
     const { text, seen } = this.#dialect.end(this.#lines);
     this.#output = "";
     const hasAnswered = await new Promise<boolean>((resolve) => {
+      const timer = setTimeout(() => {
+        this.#running = undefined;
+        this.#output = `it did not answer for ${PROGRAM_TIMEOUT_MS / 1000} s`;
+        running.close();
+        running.kill?.();
+        this.#settle?.(false);
+      }, PROGRAM_TIMEOUT_MS);
       this.#settle = (isAlive) => {
         if (isAlive && !seen.test(this.#output)) return;
+        clearTimeout(timer);
         this.#settle = undefined;
         resolve(isAlive);
       };

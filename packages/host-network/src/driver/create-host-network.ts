@@ -35,12 +35,17 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
   const { publicKey, privateKey } = keys;
   const encryption = reason === undefined ? { publicKey } : { reason };
   const headerBytes = isIpv6(underlayAddress) ? VXLAN_OVER_IPV6_HEADER_BYTES : VXLAN_HEADER_BYTES;
-  const config = { ...checked, publicKey: encryption.publicKey, hasIpv6: ipv6, mtu: underlay.mtu - headerBytes };
+  const config = {
+    ...checked,
+    publicKey: encryption.publicKey,
+    hasIpv6: ipv6,
+    mtu: underlay.mtu - headerBytes,
+  };
   const capabilities = { ...basics, ipv6, encryption, mtu: config.mtu };
   const unlock = await lockTable(checked.table);
-  const { resolvers } = options;
+  const { resolvers, partial = false } = options;
   const parts = { config, capabilities, resolvers, system, clock, logger, underlay, unlock };
-  const network = new HostNetworkDriver({ ...parts, privateKey });
+  const network = new HostNetworkDriver({ ...parts, privateKey, partial });
   try {
     await network.start();
     return network;
@@ -61,6 +66,8 @@ function createUnableHostNetwork(capabilities: HostCapabilities): HostNetwork {
   return {
     capabilities,
     problems: [],
+    obstacles: [],
+    subscribe: () => () => undefined,
     apply: refuse,
     replaceAll: refuse,
     bridgeOf: () => undefined,

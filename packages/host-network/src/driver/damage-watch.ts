@@ -1,5 +1,5 @@
 import type { HostNetworkClock } from "../clock.ts";
-import { damageInLinks, damageInRules } from "../core/read-events.ts";
+import { DAMAGES, damageInLinks, damageInRules } from "../core/read-events.ts";
 import type { Damage, EventContext } from "../core/read-events.ts";
 import { REPAIR_DELAY_MS } from "../limits.ts";
 import type { HostSystem, RunningProgram } from "../system.ts";
@@ -70,7 +70,7 @@ export class DamageWatch {
 
   #report(damage: Damage | undefined): void {
     if (damage === undefined) return;
-    if (this.#damage !== "all") this.#damage = damage;
+    this.#damage = DAMAGES.findLast((each) => each === damage || each === this.#damage);
     this.#cancelRepair ??= this.#parts.clock.setTimer(REPAIR_DELAY_MS, () => void this.#repair());
   }
 

@@ -2,9 +2,11 @@ import { Resolver } from "node:dns";
 import type { HostCapabilities } from "../capabilities.ts";
 import { mustBeSupported } from "../capabilities.ts";
 import type { HostNetworkClock } from "../clock.ts";
+import { Admission } from "../core/admission.ts";
 import { invalid } from "../core/check-values.ts";
 import { bridgeName } from "../core/config.ts";
 import type { HostConfig } from "../core/config.ts";
+import { obstaclesOf } from "../core/failures.ts";
 import { HostResources } from "../core/host-resources.ts";
 import { mappingOf } from "../core/ipv6.ts";
 import { NetworkModel } from "../core/model.ts";
@@ -15,12 +17,12 @@ import type { Steps } from "../core/steps.ts";
 import { ipv4Table } from "../core/table.ts";
 import { Forwarder } from "../dns/forwarder.ts";
 import { NameServer } from "../dns/server.ts";
-import { HostNetworkError } from "../errors.ts";
+import { HostNetworkError, isHostNetworkError } from "../errors.ts";
 import type { HostNetwork, HostNetworkProblem, NetworkBridge } from "../host-network.ts";
-import { COMPARISON_INTERVAL_MS, DNS_PORT_PREFERRED } from "../limits.ts";
+import { COMPARISON_INTERVAL_MS, DNS_PORT_PREFERRED, RETRY_INTERVAL_MS } from "../limits.ts";
 import type { HostNetworkLogger } from "../options.ts";
 import type { HostSystem } from "../system.ts";
-import type { Member, NetworkChange, NetworkState } from "../types.ts";
+import type { HostNetworkObstacle, Member, NetworkChange, NetworkState } from "../types.ts";
 import { DamageWatch } from "./damage-watch.ts";
 import { Kernel } from "./kernel.ts";
 import { MemberMtus } from "./member-mtu.ts";
@@ -44,6 +46,8 @@ export interface HostNetworkParts {
   readonly underlay: Underlay;
   /** Belongs to the public key in `config`. */
   readonly privateKey: string;
+  /** See `HostNetworkOptions.partial`. */
+  readonly partial: boolean;
   readonly unlock: () => Promise<void>;
 }
 
@@ -51,7 +55,8 @@ export interface HostNetworkParts {
 export class HostNetworkDriver implements HostNetwork {
   readonly capabilities: HostCapabilities;
   readonly #parts: HostNetworkParts;
-  readonly #model = new NetworkModel();
+  readonly #model = new NetworkModel((network) => mustBeSupported(network, this.capabilities));
+  readonly #admission = new Admission(this.#model);
   readonly #wanted: HostResources;
   readonly #ports: PublishedPorts;
   readonly #kernel: Kernel;
@@ -61,6 +66,11 @@ export class HostNetworkDriver implements HostNetwork {
   readonly #watch: DamageWatch;
   readonly #memberMtus: MemberMtus;
   readonly #rounds = new Rounds(() => this.#round());
+  readonly #subscribers = new Set<() => void>();
+  #obstacles: readonly HostNetworkObstacle[] = [];
+  /** The problems and obstacles that the subscribers know. */
+  #reported = "[[],[]]";
+  #cancelRetry: (() => void) | undefined;
   #resolvers: readonly string[] = [];
   #cancelTimer: () => void = () => undefined;
   /** Before there is a state, nothing on the host may be removed. */
@@ -94,6 +104,15 @@ export class HostNetworkDriver implements HostNetwork {
     return this.#ports.problems;
   }
 
+  get obstacles(): readonly HostNetworkObstacle[] {
+    return this.#obstacles;
+  }
+
+  subscribe(listener: () => void): () => void {
+    this.#subscribers.add(listener);
+    return () => void this.#subscribers.delete(listener);
+  }
+
   async start(): Promise<void> {
     this.#wanted.adopt(await this.#reconciler.adopt());
     this.#refreshResolvers();
@@ -107,6 +126,7 @@ export class HostNetworkDriver implements HostNetwork {
   async replaceAll(state: NetworkState): Promise<void> {
     await this.#request(() => {
       this.#reconciler.expectDifferences();
+      this.#admission.forgetWaiting();
       return runInSlices(this.#model.changeTo(state));
     });
   }
@@ -147,11 +167,14 @@ export class HostNetworkDriver implements HostNetwork {
 
   async hostLost(host: string): Promise<void> {
     let gone: ReadonlySet<string> = new Set();
-    await this.#derive(() => {
-      gone = this.#servedAddresses(this.#model.membersByHost.get(host));
-      return this.#wanted.setLost(host, true);
-    });
-    if (gone.size > 0) await Promise.all([this.#flows.reset(gone), this.#flows.clean(gone)]);
+    try {
+      await this.#derive(() => {
+        gone = this.#servedAddresses(this.#model.membersByHost.get(host));
+        return this.#wanted.setLost(host, true);
+      });
+    } finally {
+      if (gone.size > 0) await Promise.all([this.#flows.reset(gone), this.#flows.clean(gone)]);
+    }
   }
 
   async hostReturned(host: string): Promise<void> {
@@ -166,6 +189,7 @@ export class HostNetworkDriver implements HostNetwork {
   async #close(keep: boolean): Promise<void> {
     this.#cancelTimer();
     await this.#rounds.idle();
+    this.#cancelRetry?.();
     this.#watch.stop();
     await this.#flows.idle();
     await Promise.all([this.#names.close(), this.#ports.close()]);
@@ -185,10 +209,8 @@ export class HostNetworkDriver implements HostNetwork {
     let gone: ReadonlySet<string> = new Set();
     let leaving: ReadonlySet<string> = new Set();
     let ended: ReadonlySet<string> = new Set();
-    await this.#derive(async () => {
+    const applied = this.#derive(async () => {
       const change = await find();
-      const networks = change.networks?.put ?? [];
-      for (const network of networks) mustBeSupported(network, this.capabilities);
       const unready = (change.members?.put ?? []).filter(
         ({ id, ready }) => !ready && this.#model.members.get(id)?.ready === true,
       );
@@ -196,17 +218,24 @@ export class HostNetworkDriver implements HostNetwork {
       const removedIds = change.members?.remove ?? [];
       const removed = this.#servedAddresses(removedIds);
       ended = this.#servedAddresses(removedIds.filter((id) => this.#model.members.get(id)?.ready));
-      const affected = await runInSlices(this.#model.apply(change));
+      const target = this.#parts.partial ? this.#admission : this.#model;
+      const affected = await runInSlices(target.apply(change));
       gone = removed;
+      const networks = [...affected.networks].flatMap((id) => this.#model.networks.get(id) ?? []);
       for (const network of networks) this.#reconciler.prepareFor(network);
       this.#memberMtus.note(networks);
       this.#ports.check(affected.services);
       return this.#wanted.update(affected);
     });
+    // If some commands failed, the others are in effect and need the same further steps.
+    await applied.catch((error: unknown) => {
+      if (!isHostNetworkError(error) || error.code !== "incomplete") throw error;
+    });
     await this.#flows.cut(ended);
     const isUnbalanced = this.#reconciler.takeUnbalancedFlows();
     if (isUnbalanced || gone.size + leaving.size > 0) await this.#flows.clean(gone);
     await this.#memberMtus.alignIfChanged();
+    await applied;
   }
 
   async #derive(change: () => Steps<void> | Promise<Steps<void>>): Promise<void> {
@@ -223,9 +252,31 @@ export class HostNetworkDriver implements HostNetwork {
     if (hasNetworks) this.#watch.start();
     else this.#watch.stop();
     await this.#ports.reserve(this.#wanted);
-    await this.#reconciler.reconcile(hasNetworks);
-    await this.#ports.release();
+    try {
+      await this.#reconciler.reconcile(hasNetworks);
+    } finally {
+      await this.#ports.release();
+      this.#report();
+    }
     if (!hasNetworks) await this.#names.close();
+  }
+
+  /** Publishes what is not in effect after a round, and plans the next attempt. */
+  #report(): void {
+    const { config, clock } = this.#parts;
+    const { failures } = this.#reconciler;
+    const refused = obstaclesOf(failures, this.#model.networks, config);
+    this.#obstacles = [...refused, ...this.#admission.obstacles];
+    if (failures.length > 0 || !this.#ports.areAllReserved) {
+      this.#cancelRetry ??= clock.setTimer(RETRY_INTERVAL_MS, () => {
+        this.#cancelRetry = undefined;
+        void this.#mend("none");
+      });
+    }
+    const now = JSON.stringify([this.problems, this.#obstacles]);
+    if (now === this.#reported) return;
+    this.#reported = now;
+    for (const subscriber of [...this.#subscribers]) subscriber();
   }
 
   /** Addresses of members to which services may have connections. */
@@ -247,22 +298,22 @@ export class HostNetworkDriver implements HostNetwork {
     });
   }
 
-  /** Finds and reverts changes of other programs. */
-  async #mend(damage: Damage): Promise<void> {
+  /** Finds and reverts changes of other programs. Also tries again what has failed. */
+  async #mend(damage: Damage | "none"): Promise<void> {
     this.#refreshResolvers();
     if (!this.#hasState || this.#closing !== undefined) return;
-    try {
-      await this.#rounds.request(() => {
-        this.#ports.checkShared();
+    // The reconciler has logged each error, and a timer tries again.
+    const ignore = (): void => undefined;
+    await this.#rounds
+      .request(async () => {
+        if (damage === "none" || damage === "all") this.#ports.checkShared();
+        if (damage === "host") this.#reconciler.expectHostDifferences();
         if (damage === "all") this.#reconciler.expectDifferences();
-        else this.#reconciler.expectHostDifferences();
-        return Promise.resolve();
-      });
-      if (this.#reconciler.takeUnbalancedFlows()) await this.#flows.clean(new Set());
-      await this.#memberMtus.align();
-    } catch {
-      // The reconciler has logged the error. The next comparison tries again.
-    }
+        else if (damage !== "none") await this.#reconciler.setUpPorts().catch(ignore);
+      })
+      .catch(ignore);
+    if (this.#reconciler.takeUnbalancedFlows()) await this.#flows.clean(new Set()).catch(ignore);
+    if (damage !== "none") await this.#memberMtus.align();
   }
 
   #refreshResolvers(): void {

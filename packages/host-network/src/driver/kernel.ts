@@ -1,5 +1,6 @@
 import { portLines } from "../core/bridge-ports.ts";
 import type { HostConfig } from "../core/config.ts";
+import { wireGuardPrefix } from "../core/encryption.ts";
 import type { Plan } from "../core/plan.ts";
 import { readLinks } from "../core/read-links.ts";
 import type { FoundTable } from "../core/read-table.ts";
@@ -51,15 +52,16 @@ export class Kernel {
 
   /** Executes a plan. Continues after errors, and returns them. */
   async carryOut(plan: Plan): Promise<string[]> {
-    const failures = [
-      ...(await this.#wireGuard.apply(plan.wireGuard)),
-      ...(await this.#changeLinks(plan.links)),
-      ...(await runLines(this.#bridge, plan.paths)),
-      ...(await this.#writeSettings(plan.settings)),
-      ...(await this.#changeTable(plan.table)),
-    ];
+    const failures = await this.#wireGuard.apply(plan.wireGuard);
+    // `ip` and `bridge` exit at a line whose WireGuard device is missing, and would skip the other networks.
+    const broken = failures.length === 0 ? undefined : ` ${wireGuardPrefix(this.#config)}`;
+    const isPossible = (line: string): boolean => broken === undefined || !line.includes(broken);
+    failures.push(...(await this.#changeLinks(plan.links.filter(isPossible))));
+    failures.push(...(await runLines(this.#bridge, plan.paths.filter(isPossible))));
+    failures.push(...(await this.#writeSettings(plan.settings)));
+    const refused = await this.#changeTable(plan.table);
     // Without its nftables rules, a virtual IP would lead to services of this host.
-    if (failures.length === 0) failures.push(...(await runLines(this.#ip, plan.virtualIps)));
+    failures.push(...(refused.length > 0 ? refused : await runLines(this.#ip, plan.virtualIps)));
     failures.push(...(await runLines(this.#bridge, plan.oldPaths)));
     failures.push(...(await this.#changeLinks(plan.oldLinks)));
     return failures;

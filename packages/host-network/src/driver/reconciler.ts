@@ -46,11 +46,17 @@ export class Reconciler {
   /** Whether nothing of this package is on the host. */
   #isHostEmpty = false;
   #wereRulesMissing = false;
+  #failures: readonly string[] = [];
 
   constructor(parts: ReconcilerParts) {
     this.#parts = parts;
     this.#firewall = new Firewall(parts.system, parts.config.table);
     this.#ipv6 = new Ipv6Routing(parts);
+  }
+
+  /** The errors of the last call of `reconcile`. */
+  get failures(): readonly string[] {
+    return this.#failures;
   }
 
   /** Makes the next call of `reconcile` set up what this network needs for IPv6, if it is the first. */
@@ -98,16 +104,25 @@ export class Reconciler {
    * @throws HostNetworkError `incomplete`.
    */
   async reconcile(hasNetworks: boolean): Promise<void> {
+    const known = new Set(this.#failures);
     for (let attempt = 1; ; attempt += 1) {
       const failures = hasNetworks ? await this.#attempt() : await this.#empty();
-      if (failures.length === 0) break;
-      this.#isStale = true;
-      this.#isSettled = false;
-      this.#parts.logger.warn("could not apply all network changes", { failures, attempt });
-      if (attempt === ATTEMPTS_MAX) throw incomplete(failures);
+      this.#isStale = failures.length > 0;
+      this.#isSettled = !this.#isStale;
+      const isNew = failures.some((failure) => !known.has(failure));
+      if (isNew)
+        this.#parts.logger.warn("could not apply all network changes", { failures, attempt });
+      if (isNew && attempt < ATTEMPTS_MAX) continue;
+      this.#failures = failures;
+      if (failures.length > 0) throw incomplete(failures);
+      return;
     }
-    this.#isStale = false;
-    this.#isSettled = true;
+  }
+
+  /** Sets up the ports of all members. They come and go at any time, so errors are normal, and ignored. */
+  async setUpPorts(): Promise<void> {
+    const { kernel, resources } = this.#parts;
+    await kernel.setUpPorts((bridge) => resources.has(`bridge ${bridge}`));
   }
 
   /** Removes everything. Returns the errors. */
@@ -145,8 +160,7 @@ export class Reconciler {
       const plan = await runInSlices(planOf(changes, config.table));
       this.#wereRulesMissing ||= this.#isStale ? changes.length > 0 : changes.some(isNewUdpPort);
       failures.push(...(await kernel.carryOut(plan)));
-      // Members come and go at any time, so errors are normal here.
-      if (this.#isStale) await kernel.setUpPorts((bridge) => resources.has(`bridge ${bridge}`));
+      if (this.#isStale) await this.setUpPorts();
       return failures;
     } catch (error) {
       return [messageOf(error)];
@@ -204,6 +218,6 @@ export function incomplete(failures: readonly string[]): HostNetworkError {
   const more = failures.length - FAILURES_NAMED_MAX;
   return new HostNetworkError(
     "incomplete",
-    `some network changes failed and will be tried again within a minute: ${named}${more > 0 ? `; and ${more} more` : ""}`,
+    `some network changes failed and will be tried again: ${named}${more > 0 ? `; and ${more} more` : ""}`,
   );
 }

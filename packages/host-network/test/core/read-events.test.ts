@@ -34,6 +34,11 @@ test.for([
   ["2: wgl-1: <BROADCAST,MULTICAST> mtu 1500 qdisc noqueue state DOWN", "all"],
   ["Deleted 2: wgl-1    inet 10.0.0.5/32 scope global wgl-1", "all"],
   ["inet all forwarding off ", "host"],
+  ["7: veth1@if2: <UP,LOWER_UP> mtu 1450 qdisc noqueue master wgl-1 state UP", "members"],
+  // Ports that are set up, or belong to others.
+  ["7: veth1@if2: <UP,LOWER_UP> mtu 1450 qdisc noqueue master wgl-1 \\    alias wgl-1", undefined],
+  ["7: veth1@if2: <UP,LOWER_UP> mtu 1500 qdisc noqueue master docker0 state UP", undefined],
+  ["3: wglx-1: <UP,LOWER_UP> mtu 1450 qdisc noqueue master wgl-1 state UNKNOWN", undefined],
   // A new device, a bridge without members, and things that are no longer wanted.
   ["2: wgl-1: <BROADCAST,MULTICAST> mtu 1500 qdisc noop state DOWN", undefined],
   ["3: wglx-1: <BROADCAST,MULTICAST> mtu 1500 master wgl-1 state DOWN", undefined],

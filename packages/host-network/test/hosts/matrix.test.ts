@@ -101,7 +101,10 @@ function stateOf(lab: Lab, self: number): NetworkState {
   const [otherHost] = lab.otherHosts(self, [1, 2, 3, 4]);
   return {
     networks: [1, 2, 3, 4].map((id) =>
-      lab.networkOn(self, id, { internal: id > 2, ...(id < 4 && { ipv6Subnet: `fd00:${id}::/64` }) }),
+      lab.networkOn(self, id, {
+        internal: id > 2,
+        ...(id < 4 && { ipv6Subnet: `fd00:${id}::/64` }),
+      }),
     ),
     members: [...tasks, { ...otherHost!, host: underlayOf(3 - self) }],
     services: [
@@ -177,7 +180,9 @@ describe("who reaches what", { tags: ["hosts", "nft", "ss"] }, () => {
         ["tcp", "udp"].map(async (protocol) => {
           const answer = await ask(source, protocol, address, port);
           const expected = sources.includes(source) ? server : "refused";
-          return answer === expected ? [] : [`${source}, ${protocol}, ${address}: ${String(answer)}`];
+          return answer === expected
+            ? []
+            : [`${source}, ${protocol}, ${address}: ${String(answer)}`];
         }),
       ),
     );
@@ -206,8 +211,12 @@ describe("who reaches what", { tags: ["hosts", "nft", "ss"] }, () => {
       expect(await ask("host", protocol, "127.0.0.1", SHARED)).toBe("web");
     }
     expect(await lab.agents[1]!.call("problems")).toEqual([
-      expect.stringContaining("port 8083/tcp at 10.88.0.101 and 127.0.0.53 and 2001:db8::101, so service web"),
-      expect.stringContaining("port 8083/udp at 10.88.0.101 and 127.0.0.53 and 2001:db8::101, so service web"),
+      expect.stringContaining(
+        "port 8083/tcp at 10.88.0.101 and 127.0.0.53 and 2001:db8::101, so service web",
+      ),
+      expect.stringContaining(
+        "port 8083/udp at 10.88.0.101 and 127.0.0.53 and 2001:db8::101, so service web",
+      ),
     ]);
   });
 

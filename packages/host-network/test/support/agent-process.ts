@@ -3,6 +3,7 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { createHostNetwork } from "../../src/index.ts";
 import type { HostNetwork, NetworkChange, NetworkState } from "../../src/index.ts";
 import { COMPARISON_INTERVAL_MS } from "../../src/limits.ts";
+import { createHostSystem } from "../../src/system.ts";
 import { answerCalls } from "./remote-calls.ts";
 
 const pauses = monitorEventLoopDelay({ resolution: 1 });
@@ -10,17 +11,28 @@ pauses.enable();
 const messages: string[] = [];
 let network: HostNetwork;
 let runComparison: () => void = () => undefined;
+const timers = new Set<() => void>();
+const system = createHostSystem();
+let broken: string | undefined;
 
 answerCalls({
   start: async (underlayAddress: string, resolvers: string[]) => {
     network = await createHostNetwork({
       underlayAddress,
       resolvers,
+      system: {
+        ...system,
+        run: (program, ...rest) =>
+          program === broken
+            ? Promise.resolve({ exitCode: 1, output: "", errors: "it is broken" })
+            : system.run(program, ...rest),
+      },
       clock: {
-        // Only `compare` repairs, so that tests can look at the damage before.
+        // Only `compare` and `runTimers` repair, so that tests can look at the damage before.
         setTimer: (delayMs, run) => {
           if (delayMs === COMPARISON_INTERVAL_MS) runComparison = run;
-          return () => undefined;
+          else timers.add(run);
+          return () => void timers.delete(run);
         },
       },
       logger: {
@@ -39,6 +51,17 @@ answerCalls({
   hostLost: (host: string) => network.hostLost(host),
   hostReturned: (host: string) => network.hostReturned(host),
   problems: () => network.problems.map(({ message }) => message),
+  obstacles: () => network.obstacles,
+  /** Makes all later calls of this program fail, or none. */
+  breakProgram: (program?: string) => void (broken = program),
+  /** Runs the timers for retries and repairs. Returns whether there were any. */
+  runTimers: async () => {
+    const due = [...timers];
+    timers.clear();
+    for (const run of due) run();
+    await network.apply({});
+    return due.length > 0;
+  },
   /** What was logged since the last call. */
   takeMessages: () => messages.splice(0),
   /** As if a minute had passed; resolves when what follows from it is done. */

@@ -1,0 +1,32 @@
+import type { HostNetworkObstacle, OverlayNetwork } from "../types.ts";
+import type { HostConfig } from "./config.ts";
+
+/** Commands for one member or virtual IP, and removals. The networks work without them. */
+const MINOR = /^(neigh |fdb |link del |addr del |addr add \S+\/32 )/;
+
+/** Finds out what does not work after these commands failed: single networks, or the whole host. */
+export function obstaclesOf(
+  failures: readonly string[],
+  networks: ReadonlyMap<string, OverlayNetwork>,
+  { devicePrefix }: HostConfig,
+): HostNetworkObstacle[] {
+  const device = new RegExp(`^(?:link|addr|/proc/sys)[^]*?[ /]${devicePrefix}x?-(\\d+)\\b`);
+  const concerns = (failure: string): ((network: OverlayNetwork) => boolean) | undefined => {
+    if (failure.startsWith("WireGuard")) return ({ encrypted }) => encrypted === true;
+    if (failure.startsWith("ip6tables")) return ({ ipv6Subnet }) => ipv6Subnet !== undefined;
+    const [, id] = device.exec(failure) ?? [];
+    return id === undefined ? undefined : ({ vxlanId }) => vxlanId === Number(id);
+  };
+  // The first failure of a network is the cause of its others.
+  const obstacles = new Map<string, HostNetworkObstacle>();
+  for (const message of failures.filter((failure) => !MINOR.test(failure))) {
+    const isConcerned = concerns(message);
+    if (isConcerned === undefined) return [{ kind: "host", message }];
+    for (const network of networks.values()) {
+      const { id } = network;
+      if (isConcerned(network) && !obstacles.has(id))
+        obstacles.set(id, { kind: "network", id, message });
+    }
+  }
+  return [...obstacles.values()];
+}
