@@ -176,6 +176,9 @@ importers:
       '@waggle/swarm-identity':
         specifier: workspace:^
         version: link:../swarm-identity
+      '@waggle/test-hosts':
+        specifier: workspace:^
+        version: link:../test-hosts
 
   packages/simkit: {}
 

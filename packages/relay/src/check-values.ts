@@ -21,13 +21,14 @@ function checkListener({ id, protocol, host, port, pool, proxyProtocol }: Listen
   if (protocol === "udp") throw invalid(`listener ${id}: the PROXY protocol needs TCP`);
 }
 
-function checkTarget({ id, protocol, pool, address, peer }: Target): void {
+function checkTarget({ id, protocol, pool, address, peer, pid }: Target): void {
   checkId("the id of a target", id);
   checkOneOf(`target ${id}: protocol`, protocol, ["tcp", "udp"]);
   checkId(`target ${id}: pool`, pool);
   if ((address === undefined) === (peer === undefined))
     throw invalid(`target ${id} needs either an address or a peer`);
   if (address !== undefined) checkAddress(`target ${id}`, address);
+  if (pid !== undefined) checkInteger(`target ${id}: pid`, pid, [1, 2 ** 31 - 1]);
 }
 
 function checkPeer({ id, address }: Peer): void {

@@ -6,6 +6,9 @@ export const PEERS_MAX = 20_000;
 /** Characters of an id or a pool's name. Longer ones are refused. */
 export const ID_LENGTH_MAX = 256;
 
+/** Addresses at which a port is opened one by one, if another program has it at some. Further ones are left out. */
+export const SINGLE_ADDRESSES_MAX = 64;
+
 /** Open TCP connections of one process, from clients and peers. Further ones are reset. */
 export const CONNECTIONS_MAX = 100_000;
 

@@ -11,7 +11,10 @@ export type Protocol = "tcp" | "udp";
 export interface Listener {
   readonly id: string;
   readonly protocol: Protocol;
-  /** An IP address of this host. `0.0.0.0` means all IPv4 addresses; `::` means all addresses, IPv4 too. */
+  /**
+   * An IP address of this host. `0.0.0.0` means all IPv4 addresses; `::` means all addresses, IPv4 too. On
+   * Linux, addresses at which another program has the port are left out.
+   */
   readonly host: string;
   /** Makes `::` mean only the IPv6 addresses. Default: false. */
   readonly ipv6Only?: boolean | undefined;
@@ -35,6 +38,11 @@ export interface Target {
   readonly ready: boolean;
   /** Where this relay connects to it. Peers can use such a target too, even if it is not ready here. */
   readonly address?: Address | undefined;
+  /**
+   * The process that serves `address`, in the relay's pid namespace. When it has ended, the target gets no connections, also while the
+   * relay has no controller: another program may have the port by then.
+   */
+  readonly pid?: number | undefined;
   /** Id of the peer whose relay has this target with an `address`. */
   readonly peer?: string | undefined;
 }
@@ -78,7 +86,7 @@ export interface RelayCredentials {
   readonly roots: readonly string[];
 }
 
-/** A listener whose port could not be opened. It is tried again twice a second. */
+/** A listener whose port could not be opened, at all or at one address that is not loopback. It is tried again twice a second. */
 export interface RelayProblem {
   readonly listenerId: string;
   /** The system's error code, e.g. `EADDRINUSE` or `EACCES`. */

@@ -1,6 +1,6 @@
 import { ATTEMPT_TIMEOUT_MS, ATTEMPTS_MAX, LAST_ATTEMPT_TIMEOUT_MS } from "../limits.ts";
 import { changedIds, type Model } from "../model.ts";
-import type { Address, Listener, Protocol, RelayChange, Target } from "../types.ts";
+import type { Listener, RelayChange, Target } from "../types.ts";
 import { TargetFlow } from "./datagram-stream.ts";
 import { Pools } from "./pools.ts";
 import { SocketStream } from "./socket-stream.ts";
@@ -64,7 +64,7 @@ export class Balancer {
 
   async #servePeer(tunnel: Tunnel, targetId: string): Promise<void> {
     const target = this.#model.targets.get(targetId);
-    const upstream = target?.address && connectTo(target.protocol, target.address);
+    const upstream = target && connectTo(target);
     if (target && upstream && (await isOpened(upstream, LAST_ATTEMPT_TIMEOUT_MS)))
       Stream.join(tunnel.accept(target.protocol), upstream);
     else tunnel.refuse();
@@ -73,8 +73,8 @@ export class Balancer {
   async #reach(target: Target, timeoutMs: number): Promise<Upstream | undefined> {
     const { id, protocol, address, peer = "" } = target;
     if (address !== undefined) {
-      const upstream = connectTo(protocol, address);
-      return (await isOpened(upstream, timeoutMs)) ? upstream : undefined;
+      const upstream = connectTo(target);
+      return upstream && (await isOpened(upstream, timeoutMs)) ? upstream : undefined;
     }
     const deadlineMs = performance.now() + timeoutMs;
     const reused = this.tunnels.takeIdle(peer)?.open(id, protocol);
@@ -88,8 +88,19 @@ export class Balancer {
   }
 }
 
-function connectTo(protocol: Protocol, address: Address): Upstream {
+/** `undefined` if the target has no address, or its process has ended. */
+function connectTo({ protocol, address, pid }: Target): Upstream | undefined {
+  if (address === undefined || (pid !== undefined && !isRunning(pid))) return undefined;
   return protocol === "tcp" ? new SocketStream(address) : new TargetFlow(address);
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    // Sends no signal.
+    return process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== "ESRCH";
+  }
 }
 
 function isOpened(upstream: Upstream, timeoutMs: number): Promise<boolean> {

@@ -1,14 +1,17 @@
 import type { Socket } from "node:dgram";
-import { type AddressInfo, Server } from "node:net";
+import { type AddressInfo, isIPv6, Server } from "node:net";
 import type { ListenerReport, PortsReport } from "../control/messages.ts";
 import { type Forwarder, PEER_PORT_ID } from "../forward/forwarder.ts";
 import type { Address, Listener, RelayProblem } from "../types.ts";
 import { bindTcp, bindUdp, problemOf } from "./bind.ts";
+import { isLoopback, ownAddresses, singleAddressesOf } from "./own-addresses.ts";
+import type { WorkerRequest } from "./worker.ts";
 import type { Workers } from "./workers.ts";
 
 interface OpenPort {
   readonly listener: Listener;
-  readonly socket: Server | Socket;
+  /** By address: that of the listener, or single addresses in place of all. */
+  readonly sockets: Map<string, Server | Socket>;
   readonly port: number;
 }
 
@@ -18,6 +21,8 @@ export class Ports {
   readonly #workers: Workers;
   readonly #open = new Map<string, OpenPort>();
   readonly #problems = new Map<string, RelayProblem>();
+  /** Ids of the listeners that are open at single addresses. */
+  readonly #spread = new Set<string>();
   /** Ports that a former relay had chosen. */
   readonly #preferred = new Map<string, number | undefined>();
 
@@ -30,9 +35,9 @@ export class Ports {
     return this.#open.get(PEER_PORT_ID)?.port;
   }
 
-  /** Ids of the listeners whose ports could not be opened. */
+  /** Ids of the listeners whose ports could not be opened, or only at single addresses. */
   get failedIds(): string[] {
-    return [...this.#problems.keys()];
+    return [...new Set([...this.#problems.keys(), ...this.#spread])];
   }
 
   get report(): PortsReport {
@@ -40,8 +45,11 @@ export class Ports {
     return { peerPort: this.peerPort, listeners: ids.map((id) => this.#reportOf(id)) };
   }
 
-  *servers(): Iterable<[string, Server]> {
-    for (const [id, { socket }] of this.#open) if (socket instanceof Server) yield [id, socket];
+  /** What a new worker needs to serve the open TCP ports. */
+  *servers(): Iterable<[WorkerRequest, Server]> {
+    for (const [id, { sockets }] of this.#open)
+      for (const [host, socket] of sockets)
+        if (socket instanceof Server) yield [{ type: "listen", id, host }, socket];
   }
 
   prefer({ peerPort, listeners }: PortsReport): void {
@@ -68,11 +76,14 @@ export class Ports {
         if (!isSamePort(this.#open.get(id)?.listener, listeners.get(id))) await this.#close(id);
       }),
     );
+    let addresses: readonly string[] | undefined;
     for (const id of ids) {
       const listener = listeners.get(id);
-      if (listener === undefined || this.#open.has(id)) continue;
+      if (listener === undefined) continue;
       const preferred = listener.port === 0 ? this.#preferred.get(id) : undefined;
-      await this.#bind(listener, [preferred, listener.port]);
+      if (!this.#open.has(id)) await this.#bind(listener, [preferred, listener.port]);
+      if (this.#spread.has(id) || this.#problems.get(id)?.code === "EADDRINUSE")
+        await this.#bindEach(listener, (addresses ??= ownAddresses()));
     }
     return ids
       .map((id) => this.#reportOf(id))
@@ -89,18 +100,13 @@ export class Ports {
 
   /** Opens the first of these ports that is free. */
   async #bind(listener: Listener, ports: readonly (number | undefined)[]): Promise<void> {
-    const { id, protocol } = listener;
+    const { id, host } = listener;
     this.#preferred.delete(id);
     for (const port of ports) {
       if (port === undefined) continue;
       try {
-        const socket = await (protocol === "tcp" ? bindTcp : bindUdp)({ ...listener, port });
-        this.#open.set(id, { listener, socket, port: (socket.address() as AddressInfo).port });
+        await this.#addSocket(listener, { host, port });
         this.#problems.delete(id);
-        if (socket instanceof Server) {
-          this.#forwarder.serveTcp(id, socket);
-          await this.#workers.tell({ type: "listen", id }, socket);
-        } else this.#forwarder.serveUdp(id, socket);
         return;
       } catch (error) {
         this.#problems.set(id, problemOf(listener, error));
@@ -108,11 +114,57 @@ export class Ports {
     }
   }
 
-  async #close(id: string): Promise<void> {
-    const { socket } = this.#open.get(id) ?? {};
-    this.#open.delete(id);
+  /**
+   * Opens a port that is taken at some addresses at each of the others. It stays that way when the other program ends, so
+   * that this one can start again.
+   */
+  async #bindEach(listener: Listener, addresses: readonly string[]): Promise<void> {
+    const { id, port, ipv6Only = false } = listener;
+    const hosts = singleAddressesOf(listener, addresses);
+    for (const host of this.#open.get(id)?.sockets.keys() ?? [])
+      if (!hosts.includes(host)) await this.#removeSocket(id, host);
+    let problem: RelayProblem | undefined;
+    for (const host of hosts) {
+      const sockets = this.#open.get(id)?.sockets;
+      // A program with all IPv4 addresses keeps its clients that try IPv6 first.
+      if (sockets?.has(host) === true || (sockets === undefined && isIPv6(host) && !ipv6Only))
+        continue;
+      await this.#addSocket(listener, { host, port }).catch((error: unknown) => {
+        if (!isLoopback(host)) problem ??= problemOf({ ...listener, host }, error);
+      });
+    }
+    if (!this.#open.has(id)) return;
+    this.#spread.add(id);
+    if (problem === undefined) this.#problems.delete(id);
+    else this.#problems.set(id, problem);
+  }
+
+  async #addSocket(listener: Listener, address: Address): Promise<void> {
+    const { id, protocol } = listener;
+    const socket = await (protocol === "tcp" ? bindTcp : bindUdp)({ ...listener, ...address });
+    const sockets = this.#open.get(id)?.sockets ?? new Map<string, Server | Socket>();
+    sockets.set(address.host, socket);
+    this.#open.set(id, { listener, sockets, port: (socket.address() as AddressInfo).port });
+    if (socket instanceof Server) {
+      this.#forwarder.serveTcp(id, socket);
+      await this.#workers.tell({ type: "listen", id, host: address.host }, socket);
+    } else this.#forwarder.serveUdp(id, socket);
+  }
+
+  async #removeSocket(id: string, host: string): Promise<void> {
+    const sockets = this.#open.get(id)?.sockets;
+    const socket = sockets?.get(host);
+    sockets?.delete(host);
     socket?.close();
-    if (socket instanceof Server) await this.#workers.tell({ type: "close", id });
+    if (socket instanceof Server) await this.#workers.tell({ type: "close", id, host });
+  }
+
+  async #close(id: string): Promise<void> {
+    const hosts = [...(this.#open.get(id)?.sockets.keys() ?? [])];
+    const removed = hosts.map((host) => this.#removeSocket(id, host));
+    this.#open.delete(id);
+    this.#spread.delete(id);
+    await Promise.all(removed);
   }
 }
 

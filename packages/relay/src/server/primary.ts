@@ -170,8 +170,7 @@ class Primary {
       const credentials = this.#credentials;
       await worker.ask({ type: "apply", change });
       if (credentials !== undefined) await worker.ask({ type: "credentials", credentials });
-      for (const [id, server] of this.#ports.servers())
-        await worker.ask({ type: "listen", id }, server);
+      for (const [request, server] of this.#ports.servers()) await worker.ask(request, server);
       this.#workers.add(worker);
       if (this.#isRetired) this.#workers.retire();
     });

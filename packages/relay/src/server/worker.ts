@@ -10,8 +10,8 @@ export type WorkerRequest =
   | { readonly type: "apply"; readonly change: RelayChange }
   | { readonly type: "credentials"; readonly credentials: RelayCredentials }
   /** Comes with the server. */
-  | { readonly type: "listen"; readonly id: string }
-  | { readonly type: "close"; readonly id: string }
+  | { readonly type: "listen"; readonly id: string; readonly host: string }
+  | { readonly type: "close"; readonly id: string; readonly host: string }
   | { readonly type: "ping" }
   | { readonly type: "load" }
   | { readonly type: "stats" };
@@ -35,11 +35,11 @@ export function runWorker(): void {
     if (request.type === "apply") forwarder.apply(request.change);
     else if (request.type === "credentials") forwarder.setCredentials(request.credentials);
     else if (request.type === "close") {
-      servers.get(request.id)?.close();
-      servers.delete(request.id);
+      servers.get(`${request.id} ${request.host}`)?.close();
+      servers.delete(`${request.id} ${request.host}`);
     } else if (server !== undefined) {
       const shared = takeShared(server);
-      servers.set(request.id, shared);
+      servers.set(`${request.id} ${request.host}`, shared);
       forwarder.serveTcp(request.id, shared);
     }
     return {};
