@@ -1,14 +1,9 @@
-import {
-  type HostNetwork,
-  isHostNetworkError,
-  type NetworkChange,
-  type NetworkState,
-} from "@waggle/host-network";
+import type { HostNetwork, NetworkChange, NetworkState } from "@waggle/host-network";
 import { isEmpty, mergeChanges } from "./merge-changes.ts";
 
 /**
- * Applies changes of networks in order, and everything that arrives meanwhile at once. Refused changes are tried again with
- * the next one: a new network may conflict with a removed one whose last tasks on this node are still stopping.
+ * Applies changes of networks in order, and everything that arrives meanwhile at once. The host network keeps what it cannot
+ * apply yet, and tries it again.
  */
 export class ChangeQueue {
   readonly #host: Pick<HostNetwork, "apply" | "replaceAll">;
@@ -40,27 +35,14 @@ export class ChangeQueue {
   }
 
   #start(): void {
-    this.#applied = this.#applied.then(() => this.#applyAll()).catch(this.#onError);
+    this.#applied = this.#applied.then(() => this.#applyAll());
   }
 
   async #applyAll(): Promise<void> {
     const [state, change] = [this.#state, this.#change];
     this.#state = undefined;
     this.#change = {};
-    try {
-      if (state !== undefined) await this.#host.replaceAll(state);
-      if (!isEmpty(change)) await this.#host.apply(change);
-    } catch (error) {
-      // Other errors are of the system. The host network repeats these changes itself.
-      if (isHostNetworkError(error) && error.code === "invalid-argument") this.#keep(state, change);
-      throw error;
-    }
-  }
-
-  /** Keeps refused changes, unless a complete state arrived meanwhile. */
-  #keep(state: NetworkState | undefined, change: NetworkChange): void {
-    if (this.#state !== undefined) return;
-    this.#state = state;
-    this.#change = mergeChanges(change, this.#change);
+    if (state !== undefined) await this.#host.replaceAll(state).catch(this.#onError);
+    if (!isEmpty(change)) await this.#host.apply(change).catch(this.#onError);
   }
 }

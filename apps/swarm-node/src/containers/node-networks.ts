@@ -5,7 +5,8 @@ import type { HostNetwork } from "@waggle/host-network";
 import { ExecutorError, type NetworkUpdate } from "@waggle/swarm-agent";
 import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
 import { directNetworkOf } from "@waggle/swarm-state";
-import type { NetworkAddress, NodeDescription, Task } from "@waggle/swarm-state";
+import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@waggle/swarm-state";
+import type { Conditions } from "../conditions.ts";
 import type { Facts } from "../doctor/network/messages.ts";
 import { messageOf } from "../errors.ts";
 import { LOOPBACK_NETWORK_MTU, TRAFFIC_DRAIN_MS } from "../limits.ts";
@@ -14,9 +15,12 @@ import { NetworkMetrics } from "../metrics/network-metrics.ts";
 import type { Family } from "../metrics/registry.ts";
 import { ChangeQueue } from "./change-queue.ts";
 import { readHostRoutes, readIpv6HostRoutes } from "./host-routes.ts";
+import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
 import { OverlayMarker } from "./overlay-marker.ts";
 import { toTaskNetwork } from "./task-network.ts";
+
+const NETWORK_CHANGES_WAIT_MS = 20_000;
 
 export interface NodeNetworksOptions {
   readonly nodeId: string;
@@ -27,6 +31,8 @@ export interface NodeNetworksOptions {
   readonly dataPathPort?: number | undefined;
   /** Default: yes, if this host supports them. */
   readonly usesOverlay?: boolean | undefined;
+  /** Gets the problems of the networks. */
+  readonly conditions?: Pick<Conditions, "set">;
   readonly logger: Logger;
 }
 
@@ -107,6 +113,7 @@ async function createCapableHostNetwork({
 }: Pick<NodeNetworksOptions, "address" | "dataPathPort" | "logger">): Promise<HostNetwork> {
   const host = await createHostNetwork({
     underlayAddress: address,
+    partial: true,
     ...(dataPathPort !== undefined && { vxlanPort: dataPathPort }),
     logger: {
       info: (message, fields = {}) => logger.info(fields, message),
@@ -152,11 +159,13 @@ class HostNodeNetworks implements NodeNetworks {
   readonly #translator;
   readonly #changes: ChangeQueue;
   readonly #metrics: NetworkMetrics;
+  readonly #report: (conditions: readonly NodeCondition[]) => void;
+  #conditions: readonly NodeCondition[] = [];
 
   constructor(
     host: HostNetwork,
     marker: OverlayMarker,
-    { nodeId, address, logger }: NodeNetworksOptions,
+    { nodeId, address, conditions, logger }: NodeNetworksOptions,
   ) {
     this.#marker = marker;
     this.#host = host;
@@ -174,6 +183,15 @@ class HostNodeNetworks implements NodeNetworks {
     this.#changes = new ChangeQueue(host, (error) => {
       this.#metrics.failures += 1;
       logger.warn({ error: messageOf(error) }, "network change not applied yet; it is retried");
+    });
+    this.#report = (list) => {
+      this.#conditions = list;
+      conditions?.set("networks", list);
+    };
+    host.subscribe(() => {
+      this.#report(networkConditions(host, (id) => this.#translator.network(id)?.spec.name));
+      const waiting = host.obstacles.filter(({ kind }) => kind === "member" || kind === "service");
+      if (waiting.length > 0) logger.warn({ waiting }, "parts of networks are not in effect yet");
     });
   }
 
@@ -228,8 +246,12 @@ class HostNodeNetworks implements NodeNetworks {
   }
 
   async networksAt(addresses: readonly NetworkAddress[]): Promise<readonly TaskNetwork[]> {
-    await this.#changes.applied;
+    await this.#untilApplied();
     return addresses.map(({ networkId, address }) => {
+      const obstacle = this.#conditions.find(
+        ({ kind, subject = networkId }) => kind === "network" && subject === networkId,
+      );
+      if (obstacle !== undefined) throw new ExecutorError("temporary", obstacle.message);
       const network = this.#translator.network(networkId);
       const bridge = this.#host.bridgeOf(networkId);
       if (network === undefined || bridge === undefined) {
@@ -247,7 +269,7 @@ class HostNodeNetworks implements NodeNetworks {
     const own = task.addresses?.find((address) => address.networkId === networkId);
     if (own === undefined) return;
     // After a restart of the agent, the host may not have the network yet.
-    await this.#changes.applied;
+    await this.#untilApplied();
     await this.#host.keepClientAddresses({ ...own, namespace });
   }
 
@@ -263,7 +285,17 @@ class HostNodeNetworks implements NodeNetworks {
   }
 
   async close(options: { readonly keep: boolean }): Promise<void> {
-    await this.#host.close(options);
+    await this.#host.close(options).finally(() => this.#report([]));
     if (!options.keep) await this.#marker.set(false);
+  }
+
+  /** @throws ExecutorError `temporary` if the programs of the host hang. */
+  #untilApplied(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => {
+        reject(new ExecutorError("temporary", "this node is still changing its networks"));
+      }, NETWORK_CHANGES_WAIT_MS);
+      void this.#changes.applied.then(resolve).finally(() => clearTimeout(timer));
+    });
   }
 }

@@ -1,19 +1,22 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Relay, RelayChange } from "@waggle/relay";
 import { ExecutorError } from "@waggle/swarm-agent";
-import type { LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@waggle/swarm-agent";
-import { STACK_LABEL, type Task } from "@waggle/swarm-state";
+import type { Agent, LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@waggle/swarm-agent";
+import { STACK_LABEL, type Task, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
+import type { Conditions } from "../conditions.ts";
 import { messageOf } from "../errors.ts";
 import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../logger.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
 import { LOOPBACK } from "./port-claims.ts";
+import { PortConditions } from "./port-conditions.ts";
 import { type Overlay, PublishedPorts } from "./published-ports.ts";
-import { Routes, type RoutesOptions } from "./routes.ts";
+import { type LocalTask, Routes, type RoutesOptions } from "./routes.ts";
 import { type Locate, numbersOf, portVariables, serviceVariables } from "./variables.ts";
 
 export interface NodeRelayOptions extends Pick<RoutesOptions, "nodeId" | "hasOverlay" | "host"> {
-  readonly relay: Pick<Relay, "apply" | "replaceAll">;
+  readonly relay: Pick<Relay, "apply" | "replaceAll" | "problems" | "portOf" | "subscribe">;
+  readonly conditions: Pick<Conditions, "set">;
   readonly ports: LocalPorts;
   readonly overlay: Overlay;
   readonly logger: Logger;
@@ -23,6 +26,8 @@ export interface NodeRelayOptions extends Pick<RoutesOptions, "nodeId" | "hasOve
 export class NodeRelay implements TaskRelay {
   readonly #options: NodeRelayOptions;
   readonly #published: PublishedPorts;
+  readonly #conditions: PortConditions;
+  readonly #localTasks = new Map<string, LocalTask>();
   readonly #lost = new Set<string>();
   /** `undefined` before the first update. Until then, the relay keeps the state of the previous process. */
   #routes: Routes | undefined;
@@ -35,6 +40,8 @@ export class NodeRelay implements TaskRelay {
       overlay: options.overlay,
       applyToRelay: (change) => this.#apply(change),
     });
+    this.#conditions = new PortConditions(options.relay);
+    options.relay.subscribe(() => this.#report());
   }
 
   /** Applies an update from the managers, and passes the rest of it on to the overlay networks. */
@@ -57,7 +64,8 @@ export class NodeRelay implements TaskRelay {
       for (const id of this.#lost) if (!routes.index.membersOfNode.has(id)) this.#lost.delete(id);
       const listeners = [...change.listeners.put, ...published.put];
       const state = { listeners, targets: change.targets.put, peers: change.peers.put };
-      void this.#logFailure(relay.replaceAll(state));
+      this.#conditions.clear();
+      void this.#follow(relay.replaceAll(state), { listeners: { put: listeners } });
     } else if (Object.values(change).some(({ put, remove }) => put.length + remove.length > 0)) {
       void this.#apply(change);
     }
@@ -82,6 +90,25 @@ export class NodeRelay implements TaskRelay {
     routes.nodeChanged(nodeId);
     const { targets, peers } = routes.take();
     void this.#apply({ targets, peers });
+  }
+
+  /** Keeps track of this node's tasks, whose ports must get no traffic after their end. */
+  follow(agent: Pick<Agent, "subscribe" | "taskStatuses">): void {
+    for (const { taskId, status } of agent.taskStatuses()) this.#taskChanged(taskId, status);
+    agent.subscribe((event) => {
+      if (event.type === "task:status") this.#taskChanged(event.taskId, event.status);
+      else if (event.type === "task:removed") this.#localTasks.delete(event.taskId);
+    });
+  }
+
+  #taskChanged(taskId: string, { state, container }: TaskStatus): void {
+    const hasEnded = taskStateRank(state) > taskStateRank("running");
+    const pid = container?.containerId === taskId && container.pid > 0 ? container.pid : undefined;
+    this.#localTasks.set(taskId, { hasEnded, pid });
+    if (this.#routes === undefined) return;
+    this.#routes.taskChanged(taskId);
+    const { targets } = this.#routes.take();
+    if (targets.put.length + targets.remove.length > 0) void this.#apply({ targets });
   }
 
   async localPorts(task: Task): Promise<readonly LocalPort[]> {
@@ -131,7 +158,14 @@ export class NodeRelay implements TaskRelay {
     const { nodeId, hasOverlay, host, ports } = this.#options;
     const localPortOf = (taskId: string, port: number): number | undefined =>
       ports.portOf(taskId, port);
-    const routes = new Routes({ nodeId, hasOverlay, host, localPortOf, lost: this.#lost });
+    const routes = new Routes({
+      nodeId,
+      hasOverlay,
+      host,
+      localPortOf,
+      localTaskOf: (taskId) => this.#localTasks.get(taskId),
+      lost: this.#lost,
+    });
     if (this.#servesIpv6) routes.serveIpv6();
     return routes;
   }
@@ -175,15 +209,20 @@ export class NodeRelay implements TaskRelay {
   }
 
   #apply(change: RelayChange): Promise<void> {
-    return this.#logFailure(this.#options.relay.apply(change));
+    return this.#follow(this.#options.relay.apply(change), change);
   }
 
-  async #logFailure(applied: Promise<void>): Promise<void> {
-    await applied.catch((error: unknown) => {
-      this.#options.logger.warn(
-        { error: messageOf(error) },
-        "a change of the relay is not in effect",
-      );
-    });
+  /** Never rejects: it reports a failure. */
+  async #follow(applied: Promise<void>, { listeners }: RelayChange): Promise<void> {
+    const error = await applied.then(() => undefined, messageOf);
+    if (error !== undefined)
+      this.#options.logger.warn({ error }, "a change of the relay is not in effect");
+    if (listeners === undefined) return;
+    this.#conditions.note(listeners, error);
+    this.#report();
+  }
+
+  #report(): void {
+    this.#options.conditions.set("relay", this.#conditions.list());
   }
 }

@@ -8,6 +8,12 @@ import { NetworkIndex } from "./network-index.ts";
 import { LOOPBACK } from "./port-claims.ts";
 import { idOf, planService, type ServicePlan } from "./service-plan.ts";
 
+export interface LocalTask {
+  readonly hasEnded: boolean;
+  /** Only of a process. A container's may be that of another machine. */
+  readonly pid: number | undefined;
+}
+
 export interface RoutesOptions {
   readonly nodeId: string;
   readonly hasOverlay: boolean;
@@ -15,6 +21,8 @@ export interface RoutesOptions {
   readonly host: string;
   /** The port that a task on this node uses in place of a target port. */
   readonly localPortOf: (taskId: string, targetPort: number) => number | undefined;
+  /** What the agent knows of a task on this node. The managers learn it later, or not at all while they are away. */
+  readonly localTaskOf?: (taskId: string) => LocalTask | undefined;
   /** Ids of the nodes that gossip has declared dead. Call `nodeChanged` after changing it. */
   readonly lost: ReadonlySet<string>;
 }
@@ -80,7 +88,7 @@ export class Routes {
     this.#areLinksStale = true;
   }
 
-  /** Call it when a task of this node has got its local ports. */
+  /** Call it when a task of this node has got its local ports, has started, or has ended. */
   taskChanged(taskId: string): void {
     this.#staleMembers.add(taskId);
   }
@@ -190,8 +198,11 @@ export class Routes {
     const member = this.index.members.get(memberId);
     const plan = member && this.#plans.get(member.serviceId);
     if (member === undefined || plan === undefined) return [];
-    const { nodeId, lost } = this.#options;
+    const { nodeId, lost, localTaskOf } = this.#options;
     const isOwn = member.nodeId === nodeId;
+    const { hasEnded = false, pid } = (isOwn ? localTaskOf?.(memberId) : undefined) ?? {};
+    // Another program may have its port by now.
+    if (hasEnded) return [];
     return (isOwn ? plan.offered : plan.used).flatMap((port): Target[] => {
       const address = this.#addressOf(member, port, plan);
       if (!listensOn(member, port) || (isOwn && address === undefined)) return [];
@@ -200,6 +211,7 @@ export class Routes {
         protocol: port.protocol,
         pool: idOf(member.serviceId, port),
         ready: member.ready && !lost.has(member.nodeId),
+        ...(pid !== undefined && { pid }),
       };
       return [address === undefined ? { ...target, peer: member.nodeId } : { ...target, address }];
     });

@@ -23,7 +23,7 @@ export interface RunningRelay {
 }
 
 export async function startNodeRelay(
-  { dataDirectory, logger, stopsTasks = false }: NodeContext,
+  { dataDirectory, logger, conditions, stopsTasks = false }: NodeContext,
   identity: IdentityStore,
   networks: NodeNetworks,
 ): Promise<RunningRelay> {
@@ -40,6 +40,7 @@ export async function startNodeRelay(
     relay,
     ports,
     overlay: networks,
+    conditions,
     logger,
   });
   // On most hosts, this spares the relay's process.
@@ -51,6 +52,7 @@ export async function startNodeRelay(
     close: async (options) => {
       stopWatching?.();
       await relay.close(options);
+      conditions.set("relay", []);
       ports.close();
       if (!options.keep) await rm(file, { force: true });
     },

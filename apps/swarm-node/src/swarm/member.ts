@@ -172,6 +172,7 @@ class RunningMember implements Member {
       address: advertise.host,
       dataPathPort: this.identity.trust?.dataPathPort,
       usesOverlay: context.usesOverlay,
+      conditions: context.conditions,
       logger,
     });
     this.#relay = await startNodeRelay(context, this.#identity, this.#containerNetworks);

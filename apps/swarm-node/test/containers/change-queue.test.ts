@@ -24,7 +24,7 @@ function setup() {
   return { queue, applied, refuse, errors };
 }
 
-const refused = new HostNetworkError("invalid-argument", "the VXLAN id is in use");
+const incomplete = new HostNetworkError("incomplete", "no memory");
 
 describe("the queue of network changes", () => {
   it("applies at once what arrives together", async () => {
@@ -37,32 +37,18 @@ describe("the queue of network changes", () => {
     expect(applied).toEqual([["a", "b"], ["c"]]);
   });
 
-  it("tries refused changes again with the next one", async () => {
+  it("applies the change after a complete state that failed in part", async () => {
     const { queue, applied, refuse, errors } = setup();
-    refuse.push(refused, refused);
+    refuse.push(incomplete);
     queue.replaceAll(empty);
-    await queue.applied;
     queue.apply(removal("a"));
     await queue.applied;
-    expect({ applied, errors }).toEqual({ applied: [], errors: [refused, refused] });
-    queue.apply(removal("b"));
-    await queue.applied;
-    expect(applied).toEqual(["all", ["a", "b"]]);
-  });
-
-  it("drops refused changes when it gets a complete state", async () => {
-    const { queue, applied, refuse } = setup();
-    refuse.push(refused);
-    queue.apply(removal("a"));
-    await queue.applied;
-    queue.replaceAll(empty);
-    await queue.applied;
-    expect(applied).toEqual(["all"]);
+    expect({ applied, errors }).toEqual({ applied: [["a"]], errors: [incomplete] });
   });
 
   it("does not repeat what the host network repeats itself", async () => {
     const { queue, applied, refuse } = setup();
-    refuse.push(new HostNetworkError("incomplete", "no memory"));
+    refuse.push(incomplete);
     queue.apply(removal("a"));
     await queue.applied;
     queue.apply(removal("b"));

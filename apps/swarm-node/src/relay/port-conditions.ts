@@ -1,0 +1,39 @@
+import type { Changes, Listener, Relay } from "@waggle/relay";
+import type { NodeCondition } from "@waggle/swarm-state";
+
+/** Finds the ports that the relay should have opened, but has not. */
+export class PortConditions {
+  readonly #relay: Pick<Relay, "problems" | "portOf">;
+  /** Why the relay did not get a listener, by its id. */
+  readonly #failures = new Map<string, string>();
+
+  constructor(relay: Pick<Relay, "problems" | "portOf">) {
+    this.#relay = relay;
+  }
+
+  /** Call it with the result of each change. */
+  note({ put = [], remove = [] }: Changes<Listener>, failure: string | undefined): void {
+    for (const id of remove) this.#failures.delete(id);
+    for (const { id, port, protocol } of put) {
+      if (failure === undefined) this.#failures.delete(id);
+      else this.#failures.set(id, `cannot open port ${port}/${protocol}: ${failure}`);
+    }
+  }
+
+  /** Call it before a complete state. */
+  clear(): void {
+    this.#failures.clear();
+  }
+
+  list(): NodeCondition[] {
+    const problems = new Map(this.#relay.problems.map((each) => [each.listenerId, each.message]));
+    // The relay has got these by now.
+    for (const id of this.#failures.keys())
+      if (problems.has(id) || this.#relay.portOf(id) !== undefined) this.#failures.delete(id);
+    return [...problems, ...this.#failures].map(([id, message]) => {
+      // Ids of listeners end with `PROTOCOL/PORT`.
+      const subject = id.split("/").slice(-2).reverse().join("/");
+      return { kind: "port", subject, message };
+    });
+  }
+}
