@@ -41,6 +41,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   "nginx-stream": "libnginx-mod-stream",
   nsenter: "util-linux",
   openssl: "openssl",
+  prlimit: "util-linux",
   prometheus: "prometheus",
   promtool: "prometheus",
   ps: "procps",

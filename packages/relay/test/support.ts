@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -174,6 +174,22 @@ export function markedCommand(mark: string): [string, ...string[]] {
 }
 
 export function pidsOf(mark: string): number[] {
-  const lines = execFileSync("ps", ["-Aww", "-o", "pid=,args="], { encoding: "utf8" }).split("\n");
-  return lines.filter((line) => line.endsWith(` ${mark}`)).map((line) => Number.parseInt(line));
+  return listProcesses()
+    .filter((line) => line.endsWith(` ${mark}`))
+    .map((line) => Number.parseInt(line));
+}
+
+/** The id and the arguments of each process. Linux may have no `ps`. */
+function listProcesses(): string[] {
+  if (process.platform !== "linux")
+    return execFileSync("ps", ["-Aww", "-o", "pid=,args="], { encoding: "utf8" }).split("\n");
+  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
+  return pids.flatMap((pid) => {
+    try {
+      return `${pid} ${readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ").trim()}`;
+    } catch {
+      // It has ended in the meantime.
+      return [];
+    }
+  });
 }

@@ -10,17 +10,17 @@ const lines = {
     `${pid} ${spawnSync("ps", ["-o", "lstart=", "-p", `${pid}`], { encoding: "utf8" }).stdout.trim()}`,
 };
 
-test.each(["proc", "ps"] as const)(
-  "a process is its number and its start time: %s",
-  async (source) => {
+for (const source of ["proc", "ps"] as const) {
+  const tags = source === "ps" ? ["ps"] : [];
+  test(`a process is its number and its start time: ${source}`, { tags }, async () => {
     const table = createProcessTable(source);
     const own = table.parseIdentity(lines[source]())!;
     expect(own.pid).toBe(pid);
     expect(await table.isAlive(own)).toBe(true);
     expect(await table.isAlive({ ...own, startedAt: `${own.startedAt}1` })).toBe(false);
     expect(await table.isAlive({ pid: 2 ** 30, startedAt: own.startedAt })).toBe(false);
-  },
-);
+  });
+}
 
 test("a name with blanks and brackets does not shift the fields", () => {
   const rest = Array.from({ length: 30 }, (_, index) => String(index + 4)).join(" ");

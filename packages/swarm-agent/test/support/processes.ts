@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { onTestFinished } from "vitest";
 import type { Controller, Executor, LogLine, TaskContext } from "../../src/executor.ts";
 import { createProcessExecutor } from "../../src/process/index.ts";
@@ -64,6 +65,9 @@ export async function untilLine(controller: Controller, text: string): Promise<v
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
+    // Linux may have no `ps`.
+    if (process.platform === "linux")
+      return !/\) [ZX] /.test(readFileSync(`/proc/${pid}/stat`, "latin1"));
   } catch {
     return false;
   }

@@ -94,7 +94,7 @@ test("commands end with the task, also those of an earlier agent and what they l
   await expect(run(access, "true")).rejects.toMatchObject({ code: "not-running" });
 });
 
-describe.skipIf(!isLinux)("a terminal", () => {
+describe.skipIf(!isLinux)("a terminal", { tags: ["script"] }, () => {
   test("has a size that can change, and passes Ctrl-C on", async () => {
     const { access } = await open({ env: ["SHELL=/bin/false"] });
     const input = new PassThrough();
