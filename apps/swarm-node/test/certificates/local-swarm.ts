@@ -86,6 +86,7 @@ export class LocalSwarm {
     return [...this.store.view().list("cluster")][0]!;
   }
 
+  /** Takes at most 1,000 steps, because a manager has a timer every second. Timers can be late by one step. */
   async advance(durationMs: number): Promise<void> {
     const endMs = this.nowMs + durationMs;
     for (;;) {
@@ -93,7 +94,8 @@ export class LocalSwarm {
       const [next] = [...this.#timers].sort((a, b) => a.dueMs - b.dueMs);
       if (next === undefined || next.dueMs > endMs) break;
       this.#timers.delete(next);
-      this.nowMs = Math.max(this.nowMs, next.dueMs);
+      const earliestMs = Math.min(endMs, this.nowMs + Math.floor(durationMs / 1_000));
+      if (next.dueMs > this.nowMs) this.nowMs = Math.max(earliestMs, next.dueMs);
       next.call();
     }
     this.nowMs = endMs;
