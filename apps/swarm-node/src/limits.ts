@@ -103,6 +103,14 @@ export const RENEWAL_RETRY_MS_MAX = 8_000;
 export const WRONG_CLOCK_RENEWAL_MS_MAX = 1_800_000;
 /** Delay before a node tries again to complete its promotion, or to change its unlock key. */
 export const ROLE_RETRY_MS = 1_000;
+/** Delay before a manager whose disk failed tries to start again. */
+export const MANAGER_RETRY_MS = 5_000;
+/** Bytes of a segment of the Raft log. A manager needs this much free space to start. */
+export const LOG_SEGMENT_BYTES = 4 * 1024 * 1024;
+/** Bytes of entries after which a manager takes a snapshot. A larger state waits for its own size. */
+export const SNAPSHOT_INTERVAL_BYTES = 8 * 1024 * 1024;
+/** Bytes of entries that a manager keeps before its snapshot, for managers that are slightly behind. */
+export const LOG_TRAILING_BYTES = 2 * 1024 * 1024;
 /** Bytes of entries that are copied at a time when the log of an earlier release is encrypted. */
 export const LOG_COPY_BYTES = 4 * 1024 * 1024;
 /** Bytes of a segment while the log of an earlier release is copied. Larger ones take longer to prepare. */

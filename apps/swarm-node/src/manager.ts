@@ -30,7 +30,12 @@ import { wallClock } from "./clock.ts";
 import { codeOf, messageOf, NodeError } from "./errors.ts";
 import type { GossipNetwork } from "./gossip/gossip-network.ts";
 import { type Identity, type ManagerKeys, toBase64 } from "./identity/identity.ts";
-import { APPLY_TURN_MS, GOSSIP_SEEDS_MAX } from "./limits.ts";
+import {
+  APPLY_TURN_MS,
+  GOSSIP_SEEDS_MAX,
+  LOG_TRAILING_BYTES,
+  SNAPSHOT_INTERVAL_BYTES,
+} from "./limits.ts";
 import type { Logger } from "./logger.ts";
 import type { Registry } from "./metrics/registry.ts";
 import { type ManagerMonitor, prepareMonitor } from "./monitoring/manager-monitor.ts";
@@ -45,7 +50,7 @@ import { createStoreStateMachine } from "./raft/state-machine.ts";
 import { raftStatusOf } from "./raft/status.ts";
 import { createManagerChannels } from "./rpc/manager-channels.ts";
 import { serveManager } from "./serve-manager.ts";
-import { logFolderOf } from "./swarm/data-directory.ts";
+import { hadLog, logFolderOf, witnessOf } from "./swarm/data-directory.ts";
 
 export type ManagerIdentity = Identity & {
   readonly manager: ManagerKeys;
@@ -75,6 +80,8 @@ export interface StartManagerOptions {
   readonly onManagersChanged: (managers: readonly KnownManager[]) => void;
   /** Called when this node was removed from the Raft group, or its log failed. */
   readonly onEnded: (reason: EndReason) => void;
+  /** Called when writes of the log have waited for seconds, and when they complete. */
+  readonly onDiskStalled: (isStalled: boolean) => void;
 }
 
 /** What a manager runs in addition to the agent. */
@@ -106,7 +113,7 @@ export interface RunningManager extends Omit<Manager, "acceptSession" | "answer"
 
 /**
  * Opens the Raft log, restores the state and joins the group.
- * @throws an error of the log if it is damaged or another process uses it. Nothing is running then.
+ * @throws an error of the log if it is damaged or lost, or cannot be written. Nothing is running then.
  */
 export async function startManager(options: StartManagerOptions): Promise<RunningManager> {
   const { identity, network, gossip, logger } = options;
@@ -206,7 +213,13 @@ async function openStorage(
     // Another manager may have room.
     handOver().catch(() => undefined);
   };
-  return { storage: await openLog(directory, logKeys, { onDiskFull }), room };
+  const witnessFile = witnessOf(dataDirectory, identity.manager);
+  const storage = await openLog(directory, logKeys, {
+    onDiskFull,
+    witnessFile,
+    mustExist: hadLog(identity),
+  });
+  return { storage, room };
 }
 
 interface RaftParts {
@@ -217,7 +230,7 @@ interface RaftParts {
 }
 
 async function startRaft(
-  { identity, isFirst, logger }: StartManagerOptions,
+  { identity, isFirst, logger, onDiskStalled }: StartManagerOptions,
   { store, storage, dial, metrics }: RaftParts,
 ): Promise<RaftNode> {
   const { raftId, formerRaftIds = [] } = identity.manager;
@@ -234,12 +247,16 @@ async function startRaft(
     snapshots: {
       intervalEntries: () => clusterSpec(store).raftSnapshotIntervalEntries,
       trailingEntries: () => clusterSpec(store).raftTrailingEntries,
+      intervalBytes: SNAPSHOT_INTERVAL_BYTES,
+      trailingBytes: LOG_TRAILING_BYTES,
     },
     metrics,
     logger: raftLogger(logger),
   });
   raft.subscribe((event) => {
     if (event.type === "role" && event.leader !== undefined) applyTurnMs = APPLY_TURN_MS;
+    if (event.type === "disk-stalled") onDiskStalled(true);
+    if (event.type === "disk-recovered") onDiskStalled(false);
   });
   return raft;
 }

@@ -2,7 +2,6 @@ import { createEngineApi } from "@waggle/engine-api";
 import { formatAddress } from "@waggle/transport";
 import { createConditions } from "./conditions.ts";
 import { createEnginePorts } from "./engine/engine-ports.ts";
-import { messageOf } from "./errors.ts";
 import { readIdentity } from "./identity/identity-file.ts";
 import { LOCKED } from "./identity/lock.ts";
 import type { MetricsServer } from "./metrics/server.ts";
@@ -15,10 +14,7 @@ import { resumeSwarm } from "./swarm/resume-swarm.ts";
 import { isMachineStopping } from "./systemd/machine-state.ts";
 import { stopLockedTasks } from "./worker.ts";
 
-export interface NodeOptions extends Omit<
-  NodeContext,
-  "conditions" | "inTurn" | "onManagerFailed"
-> {
+export interface NodeOptions extends Omit<NodeContext, "conditions" | "inTurn"> {
   readonly socketPath: string;
   /** For TCP and UDP, as typed by the user. Port 0: that of the stored membership, otherwise any free port. */
   readonly listenAddress: string | undefined;
@@ -52,9 +48,6 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     peerAddresses: options.peerAddresses?.map(readPeerAddress),
     conditions: createConditions(logger),
     inTurn: (change) => state.inTurn(change),
-    onManagerFailed: (error) => {
-      state.error = `The manager stopped: ${messageOf(error)}. Its tasks continue. Solve the problem, then restart the node.`;
-    },
   };
   const metrics = await startMetrics(options, state);
   const stop = async (tasks: "stop" | "leave-running", announcesRestart = false): Promise<void> => {

@@ -71,6 +71,7 @@ async function startFirst(
       logger: createSilentLogger(),
       onManagersChanged: () => undefined,
       onEnded: () => undefined,
+      onDiskStalled: () => undefined,
     });
   return { dataDirectory, served, start };
 }

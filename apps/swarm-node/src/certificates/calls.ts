@@ -14,6 +14,7 @@ export const authorityCallSchema = z.discriminatedUnion("type", [
     address: z.string().max(300),
     stateVersion: z.number().int().positive(),
   }),
+  z.object({ type: z.literal("retire-member") }),
 ]);
 
 export const authorityAnswerSchema = grantSchema.extend({ managers: knownManagersSchema });

@@ -54,5 +54,8 @@ async function grantOf(
     case "complete-promotion":
       await certificates.completePromotion(caller, call);
       return certificates.refresh(caller, undefined);
+    case "retire-member":
+      if (certificates.retireMember !== undefined) return certificates.retireMember(caller);
+      throw new NodeError("unimplemented", "this manager cannot remove members");
   }
 }

@@ -1,4 +1,4 @@
-import { mkdir, rm, stat, writeFile } from "node:fs/promises";
+import { access, constants, mkdir, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { assertSocketFree } from "../engine/socket-path.ts";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
@@ -34,9 +34,12 @@ async function usable(
     await prepare();
   } catch (cause) {
     const flag = what === "socket" ? "--socket" : "--data-dir";
+    const advice = (await exists(join(path, "identity.json")))
+      ? "Nothing was changed. Repair that, then start the node again."
+      : `Choose another ${flag}.`;
     throw new NodeError(
       "unavailable",
-      `the ${what} ${resolve(path)} cannot be used: ${reasonOf(cause)}. Choose another ${flag}.`,
+      `the ${what} ${resolve(path)} cannot be used: ${reasonOf(cause)}. ${advice}`,
       { cause },
     );
   }
@@ -65,7 +68,7 @@ async function exists(path: string): Promise<boolean> {
 
 /** A member of a swarm can continue with a full disk, but a new node would fail at its first step. */
 async function assertWritable(directory: string): Promise<void> {
-  if (await exists(join(directory, "identity.json"))) return;
+  if (await exists(join(directory, "identity.json"))) return access(directory, constants.W_OK);
   const probe = join(directory, "write-test");
   try {
     await writeFile(probe, Buffer.alloc(PROBE_BYTES));

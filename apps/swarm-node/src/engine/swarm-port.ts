@@ -21,6 +21,7 @@ import { deleteMemberData } from "../swarm/data-directory.ts";
 import { initSwarm } from "../swarm/init-swarm.ts";
 import { joinSwarm } from "../swarm/join-swarm.ts";
 import { leaveSwarm, stepDown } from "../swarm/leave-swarm.ts";
+import { managerProblem } from "../swarm/manager-outage.ts";
 import { resumeSwarm } from "../swarm/resume-swarm.ts";
 import { stopLockedTasks } from "../worker.ts";
 
@@ -39,7 +40,7 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
       return change();
     });
   return {
-    status: () => statusOf(state),
+    status: () => statusOf(context, state),
     init: (request) => whenUnlocked(() => init(context, state, request)),
     recover: (request) => whenUnlocked(() => recover(context, state, request)),
     join: (request) => whenUnlocked(() => join(context, state, request)),
@@ -104,7 +105,7 @@ async function unlock(context: NodeContext, state: NodeState, key: string): Prom
   state.locked = undefined;
 }
 
-function statusOf(state: NodeState): LocalSwarmStatus {
+function statusOf({ conditions }: NodeContext, state: NodeState): LocalSwarmStatus {
   const { member, locked } = state;
   if (member === undefined) {
     const unlocked = state.error === "" ? "inactive" : "error";
@@ -118,7 +119,7 @@ function statusOf(state: NodeState): LocalSwarmStatus {
     };
   }
   const { identity, manager } = member;
-  const error = state.error === "" ? member.problem : state.error;
+  const error = state.error || member.problem || managerProblem(conditions);
   const hasLeader = manager?.hasLeader() ?? true;
   return {
     state: error === "" ? "active" : "error",

@@ -2,8 +2,9 @@ import { readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod";
 import { replaceFile, syncDirectory, temporaryOf } from "../data-directory/replace-file.ts";
-import { NodeError } from "../errors.ts";
+import { messageOf, NodeError } from "../errors.ts";
 import { IDENTITY_FILE_BYTES_MAX } from "../limits.ts";
+import { areCredentialsSound, checksumOf, withChecksum } from "./checksum.ts";
 import { type Identity, identitySchema, toBase64 } from "./identity.ts";
 import { lock, unlock } from "./lock.ts";
 
@@ -23,7 +24,7 @@ export type LockedIdentity = z.output<typeof lockedSchema>;
 
 /**
  * Returns `undefined` if the node is not in a swarm.
- * @throws NodeError `damaged` if the file is invalid.
+ * @throws NodeError `damaged` if the file is invalid or was changed.
  */
 export async function readIdentity(
   directory: string,
@@ -35,17 +36,44 @@ export async function readIdentity(
     text = size > IDENTITY_FILE_BYTES_MAX ? "" : await readFile(path, "utf8");
   } catch (cause) {
     if (cause instanceof Error && "code" in cause && cause.code === "ENOENT") return undefined;
-    throw new NodeError("damaged", `${path} cannot be read; nothing was changed`, { cause });
+    throw new NodeError(
+      "damaged",
+      `${path} cannot be read: ${messageOf(cause)}. Nothing was changed.`,
+      { cause },
+    );
   }
   try {
-    return fileSchema.parse(JSON.parse(text));
+    return decode(text);
   } catch (cause) {
     throw new NodeError(
       "damaged",
       `${path} is damaged. Nothing was changed. Restore the file from a backup, or remove the` +
-        " data directory and join the swarm again.",
+        " data directory and join the swarm again. On the only manager, keep the directory until `swarm-node restore` has" +
+        " worked in another one.",
       { cause },
     );
+  }
+}
+
+function decode(text: string): Identity | LockedIdentity {
+  const { checksum, ...fields } = JSON.parse(text) as Record<string, unknown>;
+  const stored = fileSchema.parse(fields);
+  const isSound =
+    checksum === undefined
+      ? Object.keys(fields).every((name) => name in stored) &&
+        ("locked" in stored || areCredentialsSound(stored))
+      : checksum === checksumOf(fields);
+  if (!isSound) throw new RangeError("its content was changed");
+  return stored;
+}
+
+/** Writes the file again if an earlier release wrote it. Never rejects: without a checksum, the file still works. */
+export async function addChecksum(directory: string, identity: Identity): Promise<void> {
+  try {
+    const text = await readFile(join(directory, FILE_NAME), "utf8");
+    if (!text.includes('"checksum"')) await writeIdentity(directory, identity);
+  } catch {
+    // The next change of the identity adds it.
   }
 }
 
@@ -84,7 +112,7 @@ export function encodeIdentity(identity: Identity): string {
     // A new unlock key must not be written before it encrypts the file.
     trust: trust && { ...trust, unlockKey },
   };
-  if (unlockKey === undefined) return JSON.stringify(fields, undefined, 2);
+  if (unlockKey === undefined) return JSON.stringify(withChecksum(fields), undefined, 2);
   const locked = lock(JSON.stringify(fields), unlockKey);
-  return JSON.stringify({ version, nodeId, advertiseAddress, locked }, undefined, 2);
+  return JSON.stringify(withChecksum({ version, nodeId, advertiseAddress, locked }), undefined, 2);
 }

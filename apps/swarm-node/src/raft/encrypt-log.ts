@@ -7,7 +7,7 @@ import type { IdentityStore } from "../identity/identity-store.ts";
 import { createLogKey } from "../identity/identity.ts";
 import { LOG_COPY_BYTES, LOG_COPY_SEGMENT_BYTES } from "../limits.ts";
 import type { NodeContext } from "../swarm/context.ts";
-import { deleteLogs, logFolderOf } from "../swarm/data-directory.ts";
+import { deleteLogs, hadLog, logFolderOf, witnessOf } from "../swarm/data-directory.ts";
 import { openLog } from "./open-log.ts";
 
 const ENCRYPTED_FOLDER = "raft-0";
@@ -25,7 +25,11 @@ export async function encryptLog(
     const encrypted = { ...manager, logKey: createLogKey(), logFolder: ENCRYPTED_FOLDER };
     await rm(join(dataDirectory, ENCRYPTED_FOLDER), { recursive: true, force: true });
     const options = { segmentBytes: LOG_COPY_SEGMENT_BYTES };
-    const from = await openLog(join(dataDirectory, logFolderOf(manager)), () => manager, options);
+    const from = await openLog(join(dataDirectory, logFolderOf(manager)), () => manager, {
+      ...options,
+      witnessFile: witnessOf(dataDirectory, manager),
+      mustExist: hadLog(identity.current),
+    });
     try {
       const to = await openLog(join(dataDirectory, ENCRYPTED_FOLDER), () => encrypted, options);
       await copyLog(from, to).finally(() => to.close());

@@ -1,8 +1,6 @@
 import { statfs } from "node:fs/promises";
 import { ControlError } from "@waggle/swarm-manager";
-
-/** Bytes that the log needs next: one segment of the Raft log, which is created as a whole. */
-const NEEDED_BYTES = 16_777_216;
+import { LOG_SEGMENT_BYTES } from "../limits.ts";
 
 /** Whether the disk has room for the Raft log. */
 export interface LogRoom {
@@ -26,11 +24,11 @@ export function createLogRoom(directory: string, freeBytesOf = freeBytes): LogRo
     check: async () => {
       if (!isFull) return;
       const free = await freeBytesOf(directory);
-      isFull = free < NEEDED_BYTES;
+      isFull = free < LOG_SEGMENT_BYTES;
       if (!isFull) return;
       throw new ControlError(
         "unavailable",
-        `the disk of the leading manager is full: ${directory} needs ${inMegabytes(NEEDED_BYTES)} and has ${inMegabytes(free)}.` +
+        `the disk of the leading manager is full: ${directory} needs ${inMegabytes(LOG_SEGMENT_BYTES)} and has ${inMegabytes(free)}.` +
           " Nothing was changed. Free some space and try again.",
       );
     },

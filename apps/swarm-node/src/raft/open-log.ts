@@ -7,6 +7,7 @@ import {
 } from "@waggle/raft-storage/file";
 import { codeOf, NodeError } from "../errors.ts";
 import type { ManagerKeys } from "../identity/identity.ts";
+import { LOG_SEGMENT_BYTES } from "../limits.ts";
 
 /** Id of the encryption key in the files of the Raft log. */
 const LOG_KEY_ID = "log";
@@ -16,12 +17,12 @@ export type LogKeys = Pick<ManagerKeys, "logKey" | "formerLogKey">;
 
 /**
  * Opens a manager's Raft log, which is encrypted if there is a `logKey`. `keys` is called again by `rotateKeys`.
- * @throws NodeError `damaged` if the log has another key; the store's error if the log is damaged or in use.
+ * @throws NodeError `damaged` if the log has another key; the store's error if the log is damaged, lost or in use.
  */
 export async function openLog(
   directory: string,
   keys: () => LogKeys,
-  options: Pick<FileStoreOptions, "onDiskFull" | "segmentBytes"> = {},
+  options: Pick<FileStoreOptions, "onDiskFull" | "segmentBytes" | "witnessFile" | "mustExist"> = {},
 ): Promise<FileRaftStore> {
   const keyProvider: KeyProvider = {
     wrap: (dataKey) => providerOf(keys().logKey).wrap(dataKey),
@@ -31,13 +32,18 @@ export async function openLog(
         .catch(() => providerOf(keys().formerLogKey).unwrap(wrapped)),
   };
   try {
-    return await openFileStore({ directory, ...options, ...(keys().logKey && { keyProvider }) });
+    return await openFileStore({
+      directory,
+      segmentBytes: LOG_SEGMENT_BYTES,
+      snapshotsMax: 1,
+      ...options,
+      ...(keys().logKey && { keyProvider }),
+    });
   } catch (cause) {
     if (codeOf(cause) !== "wrong-key") throw cause;
     throw new NodeError(
       "damaged",
-      `the Raft log in ${directory} is encrypted with another key than the one in identity.json. Restore both from the same` +
-        " backup, or remove the data directory and let this node join the swarm again.",
+      `the Raft log in ${directory} is encrypted with another key than the one in identity.json`,
       { cause },
     );
   }

@@ -12,6 +12,14 @@ export function createStoreStateMachine(
 ): StateMachine {
   // Counts across calls, because Raft makes several in one turn.
   let spentMs = 0;
+  // Only secrets and configs are large enough to matter.
+  let releasedBytes = 0;
+  store.subscribe(({ changes }) => {
+    for (const { type, object } of changes) {
+      if (type !== "delete" || (object.kind !== "secret" && object.kind !== "config")) continue;
+      releasedBytes += object.spec.data.length;
+    }
+  });
   return {
     apply: async (entries) => {
       for (const { index, data } of entries) {
@@ -27,5 +35,6 @@ export function createStoreStateMachine(
     },
     snapshot: () => store.snapshot(),
     restore: (index, chunks) => store.restore(index, chunks),
+    releasedBytes: () => releasedBytes,
   };
 }

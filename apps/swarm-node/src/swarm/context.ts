@@ -34,8 +34,6 @@ export interface NodeContext {
   readonly conditions: Conditions;
   /** Runs `change` when no join, leave or other change of the membership is in progress. */
   readonly inTurn: (change: () => Promise<void>) => Promise<void>;
-  /** Called when the log of this manager failed. */
-  readonly onManagerFailed: (error: unknown) => void;
 }
 
 /** A user's options for a new member. */

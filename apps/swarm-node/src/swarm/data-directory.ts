@@ -2,13 +2,16 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { codeOf } from "../errors.ts";
 import { removeIdentity } from "../identity/identity-file.ts";
-import type { ManagerKeys } from "../identity/identity.ts";
+import type { Identity, ManagerKeys } from "../identity/identity.ts";
 import type { NodeNetwork } from "../network/node-network.ts";
 import { endRelay } from "../relay/start-node-relay.ts";
 
 /** The folder of the Raft log and snapshots of a new manager. */
 const FIRST_LOG_FOLDER = "raft";
 const LOG_FOLDER = /^raft(?:-[0-9]{1,16})?$/;
+
+/** The file that records how far a log goes. Its name has the folder of the log, and the Raft id. */
+const WITNESS = /^witness-(raft(?:-[0-9]+)?)\.[0-9]+$/;
 
 /** Folders in the data directory that belong to a membership, in addition to those of Raft logs. */
 const MEMBER_FOLDERS = ["agent", "processes"] as const;
@@ -18,21 +21,40 @@ export function logFolderOf({ logFolder }: ManagerKeys): string {
   return logFolder ?? FIRST_LOG_FOLDER;
 }
 
-/** Deletes Raft logs, those that a recovery left as a backup included. */
+/** The path of the file that reveals a lost log. */
+export function witnessOf(dataDirectory: string, manager: ManagerKeys): string {
+  return join(dataDirectory, `witness-${logFolderOf(manager)}.${manager.raftId}`);
+}
+
+/**
+ * Whether the identity shows that this manager has had a log. Earlier releases wrote no witness. A manager learns of its
+ * own membership only from its log, except the first one, which has no keys before its log exists.
+ */
+export function hadLog({ manager, managers, credentials, nodeKey }: Identity): boolean {
+  if (credentials === undefined && nodeKey === undefined) return false;
+  return managers.some(({ raftId }) => raftId === manager?.raftId);
+}
+
+/** Deletes Raft logs and their witnesses, those that a recovery left as a backup included. */
 export async function deleteLogs(
   dataDirectory: string,
   keep: readonly string[] = [],
 ): Promise<void> {
-  for (const name of await logFolders(dataDirectory)) {
-    if (keep.includes(name)) continue;
+  for (const name of await namesIn(dataDirectory)) {
+    const folder = WITNESS.exec(name)?.[1] ?? name;
+    if (!LOG_FOLDER.test(folder) || keep.includes(folder)) continue;
     await rm(join(dataDirectory, name), { recursive: true, force: true });
   }
 }
 
 /** The folders of all Raft logs in the data directory. */
 export async function logFolders(directory: string): Promise<readonly string[]> {
+  return (await namesIn(directory)).filter((name) => LOG_FOLDER.test(name));
+}
+
+async function namesIn(directory: string): Promise<readonly string[]> {
   try {
-    return (await readdir(directory)).filter((name) => LOG_FOLDER.test(name));
+    return await readdir(directory);
   } catch (error) {
     if (codeOf(error) === "ENOENT") return [];
     throw error;

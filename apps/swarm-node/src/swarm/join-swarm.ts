@@ -14,6 +14,7 @@ import { chooseAddresses, type MemberAddresses, memberAddresses } from "./addres
 import type { MemberOptions, NodeContext } from "./context.ts";
 import { deleteMemberData, undoOnFailure } from "./data-directory.ts";
 import { assertNotItself, assertReachableFrom, resolveJoinTargets } from "./join-targets.ts";
+import { managerProblem } from "./manager-outage.ts";
 import { type Member, startMember } from "./member.ts";
 
 export interface JoinSwarmOptions extends MemberOptions {
@@ -64,6 +65,9 @@ export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions)
     await writeIdentity(dataDirectory, identity);
     const member = await startMember(context, { network, identity, isFirst: false, availability });
     try {
+      const problem = managerProblem(context.conditions);
+      if (problem !== "")
+        throw new NodeError("unavailable", `This node has not joined. ${problem}`);
       await completeJoin(context, identity, join);
     } catch (error) {
       // Its agent has a session already, and may have tasks.

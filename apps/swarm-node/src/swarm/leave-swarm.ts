@@ -18,6 +18,10 @@ const WITHOUT_QUORUM =
   " --force-new-cluster`: this manager then continues alone, with all services. Or use `--force` to leave anyway. Nothing" +
   " changed.";
 
+const NOT_RUNNING =
+  "Its manager does not run now, and `docker info` says why. Nothing changed. Use `--force` to leave anyway, which deletes" +
+  " its copy of the swarm's state.";
+
 /**
  * Removes a manager from the Raft group before it leaves the swarm, if the other managers answer in time. Does nothing
  * for workers.
@@ -28,7 +32,10 @@ export async function stepDown(
   { force, logger }: { readonly force: boolean; readonly logger: Logger },
 ): Promise<void> {
   const { manager } = member;
-  if (manager === undefined) return;
+  if (manager === undefined) {
+    if (force || member.identity.manager === undefined) return;
+    throw new NodeError("last-manager", LEAVING_AS_MANAGER + NOT_RUNNING);
+  }
   const others = manager.managers().length - 1;
   if (!force) {
     const reason = others > 0 && !manager.hasLeader() ? WITHOUT_QUORUM : consequence(others);

@@ -1,20 +1,24 @@
 import { createRaftId } from "@waggle/swarm-identity";
 import type { EndReason } from "@waggle/swarm-manager";
 import { STATE_VERSION } from "@waggle/swarm-state";
-import type { AskManager } from "../certificates/calls.ts";
+import type { AskManager, AuthorityAnswer } from "../certificates/calls.ts";
 import { askAny } from "../certificates/client.ts";
 import { ownPeer } from "../certificates/own-certificate.ts";
 import type { Dashboard } from "../dashboard/dashboard.ts";
 import { messageOf } from "../errors.ts";
 import type { IdentityStore } from "../identity/identity-store.ts";
-import { createLogKey, type Identity } from "../identity/identity.ts";
+import { createLogKey, type Identity, type ManagerKeys } from "../identity/identity.ts";
 import { relock } from "../identity/relock.ts";
-import { ROLE_RETRY_MS } from "../limits.ts";
+import { MANAGER_RETRY_MS, ROLE_RETRY_MS } from "../limits.ts";
 import type { RunningManager, StartManagerOptions } from "../manager.ts";
 import type { NodeContext } from "./context.ts";
-import { deleteLogs, logFolders } from "./data-directory.ts";
+import { deleteLogs } from "./data-directory.ts";
+import { describeOutage, LOG_STALLED, type Outage, outageOf } from "./manager-outage.ts";
+import { retireOwnMember } from "./retire-member.ts";
 
 type NewSwarm = Pick<StartManagerOptions, "isFirst" | "availability" | "newCluster">;
+
+const AS_MEMBER: NewSwarm = { isFirst: false, availability: "active" };
 
 export interface ManagerRoleOptions extends Pick<StartManagerOptions, "network" | "gossip"> {
   readonly context: NodeContext;
@@ -26,11 +30,19 @@ export interface ManagerRoleOptions extends Pick<StartManagerOptions, "network" 
   readonly signal: AbortSignal;
 }
 
-/** Runs the manager of this node while it has that role: starts it after a promotion, and ends it after a demotion. */
+/**
+ * Runs the manager of this node while it has that role: starts it after a promotion, and ends it after a demotion. While
+ * the manager cannot use its log, the node runs without it.
+ */
 export class ManagerRole {
   manager: RunningManager | undefined;
   dashboard: Dashboard | undefined;
   readonly #options: ManagerRoleOptions;
+  #outage: Outage | undefined;
+  /** After a lost log: ends the requests to remove this node's member from the Raft group. */
+  #retiring: AbortController | undefined;
+  /** The answer to these requests. */
+  #retired: AuthorityAnswer | undefined;
   #isRemoved = false;
   #isQueued = false;
   #retry: NodeJS.Timeout | undefined;
@@ -40,33 +52,42 @@ export class ManagerRole {
     options.signal.addEventListener("abort", () => clearTimeout(this.#retry), { once: true });
   }
 
-  /** Starts the manager if the identity has one. */
+  /** Starts the manager if the identity has one. If it cannot use its log, only a new swarm fails. */
   async start(newSwarm: NewSwarm): Promise<void> {
     const { context, identity, network, gossip } = this.#options;
     if (identity.current.manager === undefined) return;
     // Workers do not load the code of a manager, which saves memory.
     const { encryptLog } = await import("../raft/encrypt-log.ts");
     const { startManager } = await import("../manager.ts");
-    if (context.holdsUpgrade !== true) await encryptLog(context, identity);
-    const manager = await startManager({
-      ...context,
-      ...newSwarm,
-      network,
-      gossip,
-      identity: { ...identity.current, manager: identity.current.manager },
-      logKeys: () => identity.current.manager ?? {},
-      onManagersChanged: (managers) => void identity.update({ managers: [...managers] }),
-      onEnded: (reason) => this.ended(reason),
-    });
-    this.manager = manager;
-    this.#followTrust(manager);
-    await this.#openDashboard(manager);
+    try {
+      if (context.holdsUpgrade !== true) await encryptLog(context, identity);
+      this.manager = await startManager({
+        ...context,
+        ...newSwarm,
+        network,
+        gossip,
+        identity: { ...identity.current, manager: identity.current.manager },
+        logKeys: () => identity.current.manager ?? {},
+        onManagersChanged: (managers) => void identity.update({ managers: [...managers] }),
+        onEnded: (reason) => this.ended(reason),
+        onDiskStalled: (isStalled) => this.#report(isStalled ? LOG_STALLED : ""),
+      });
+    } catch (error) {
+      const outage = outageOf(error);
+      if (newSwarm.isFirst || outage.kind === "other") throw error;
+      this.#setOutage(outage);
+      return;
+    }
+    this.#setOutage(undefined);
+    this.#followTrust(this.manager);
+    await this.#openDashboard(this.manager);
   }
 
   /** Stops the manager and its dashboard. */
   async stop(): Promise<void> {
     await this.#closeDashboard();
     await this.manager?.stop();
+    this.#setOutage(undefined);
   }
 
   /** Whether this manager knows that it was removed from the Raft group. It may still be running. */
@@ -77,9 +98,9 @@ export class ManagerRole {
     );
   }
 
-  /** A removed manager continues as a worker. One whose log failed shows the error until an operator restarts it. */
+  /** A removed manager continues as a worker. */
   ended(reason: EndReason): void {
-    if (reason !== "removed") this.#options.context.onManagerFailed(reason.error);
+    if (reason !== "removed") this.#setOutage(outageOf(reason.error));
     else if (this.#options.identity.current.manager !== undefined) this.#isRemoved = true;
     this.check();
   }
@@ -100,7 +121,8 @@ export class ManagerRole {
         );
         return false;
       });
-      if (!isDone) this.#retry = setTimeout(() => this.check(), ROLE_RETRY_MS);
+      const delayMs = this.#outage === undefined ? ROLE_RETRY_MS : MANAGER_RETRY_MS;
+      if (!isDone) this.#retry = setTimeout(() => this.check(), delayMs);
     });
   }
 
@@ -109,12 +131,64 @@ export class ManagerRole {
     const { context, identity } = this.#options;
     if (this.isDemoted()) await this.#demote();
     if (identity.current.manager === undefined) await this.#deleteState();
+    if (this.#outage !== undefined) await this.#repair(this.#outage);
+    if (this.#outage !== undefined) return this.#outage.kind === "other";
     if (this.#isPromoted()) await this.#promote();
     const { manager } = this;
     if (manager !== undefined) {
       await relock({ ...context, identity, rotateLogKey: () => manager.rotateLogKey() });
     }
     return !this.#isPromoted();
+  }
+
+  #setOutage(outage: Outage | undefined): void {
+    const { context, identity } = this.#options;
+    this.#outage = outage;
+    this.#retiring?.abort();
+    this.#retiring = undefined;
+    this.#retired = undefined;
+    this.#report(outage ? describeOutage(outage, identity.current, context.dataDirectory) : "");
+  }
+
+  #report(message: string): void {
+    const { conditions } = this.#options.context;
+    conditions.set("manager", message === "" ? [] : [{ kind: "manager", message }]);
+  }
+
+  /** Takes the next step to end an outage. */
+  async #repair({ kind }: Outage): Promise<void> {
+    if (this.manager !== undefined) await this.#stopManager();
+    else if (kind === "disk") await this.start(AS_MEMBER);
+    if (this.#outage?.kind !== "lost-log") return;
+    if (this.#retired === undefined) this.#retire();
+    else await this.#renew(this.#retired);
+  }
+
+  /** Runs outside of the node's turn: without a quorum it takes long, and must not delay a stop or a leave. */
+  #retire(): void {
+    if (this.#retiring !== undefined) return;
+    const { context, otherManagers } = this.#options;
+    this.#retiring = new AbortController();
+    const { signal } = this.#retiring;
+    void retireOwnMember(otherManagers, { logger: context.logger, signal }).then((answer) => {
+      if (signal.aborted) return;
+      this.#retired = answer;
+      this.check();
+    });
+  }
+
+  /**
+   * Replaces the Raft id after the group has removed it. Until then nothing was changed, so an operator could still put the
+   * log back. After a crash before the deletion, the old log does not fit the new key, and counts as lost again.
+   */
+  async #renew({ trust, managers }: AuthorityAnswer): Promise<void> {
+    const { context, identity } = this.#options;
+    const others = managers.filter(({ nodeId }) => nodeId !== identity.current.nodeId);
+    identity.adoptTrust(trust);
+    await identity.update({ manager: newKeys(identity.current), managers: others });
+    await deleteLogs(context.dataDirectory);
+    this.#setOutage(undefined);
+    context.logger.warn({}, "this manager rejoins the Raft group with a new id and an empty log");
   }
 
   /** Whether this node has a manager's certificate, but the state does not list it in the Raft group yet. */
@@ -142,12 +216,17 @@ export class ManagerRole {
     this.#options.onDashboardChanged();
   }
 
-  async #demote(): Promise<void> {
-    const { context, identity } = this.#options;
+  async #stopManager(): Promise<void> {
     const ending = this.manager;
     this.manager = undefined;
     await this.#closeDashboard();
     await ending?.stop();
+  }
+
+  async #demote(): Promise<void> {
+    const { context, identity } = this.#options;
+    await this.#stopManager();
+    this.#setOutage(undefined);
     this.#isRemoved = false;
     void identity.update({ manager: undefined });
     context.logger.info({}, "this node is no longer a manager");
@@ -156,8 +235,7 @@ export class ManagerRole {
   /** Deletes the logs of a former manager, also after a demotion that a crash interrupted. */
   async #deleteState(): Promise<void> {
     const { context, identity } = this.#options;
-    if ((await logFolders(context.dataDirectory)).length === 0) return;
-    await identity.update({});
+    if (identity.stored.manager !== undefined) await identity.update({});
     await deleteLogs(context.dataDirectory);
   }
 
@@ -169,17 +247,14 @@ export class ManagerRole {
       const { trust, managers } = await askAny(otherManagers(), { type: "refresh" });
       identity.adoptTrust(trust);
       if (!this.#isPromoted()) return;
-      keys = {
-        raftId: createRaftId(),
-        logKey: createLogKey(),
-        unlockKey: identity.current.trust?.unlockKey,
-      };
+      keys = newKeys(identity.current);
       void identity.update({ manager: keys, managers });
     }
     if (this.manager === undefined) {
       // The log must not be written before its key is.
       await identity.update({});
-      await this.start({ isFirst: false, availability: "active" });
+      await this.start(AS_MEMBER);
+      if (this.#outage !== undefined) return;
     }
     const promotion = {
       raftId: keys.raftId,
@@ -207,4 +282,8 @@ export class ManagerRole {
     });
     read();
   }
+}
+
+function newKeys({ trust }: Identity): ManagerKeys {
+  return { raftId: createRaftId(), logKey: createLogKey(), unlockKey: trust?.unlockKey };
 }

@@ -28,6 +28,12 @@ export function requireSurvivor(member: Member | undefined): Survivor {
     );
   }
   const { manager } = member;
+  if (manager === undefined && member.identity.manager !== undefined) {
+    throw new NodeError(
+      "not-manager",
+      "The manager on this node cannot use its log, so the swarm cannot be recovered here. Nothing changed. `docker info` says what to do.",
+    );
+  }
   if (manager === undefined) {
     throw new NodeError(
       "not-manager",

@@ -1,6 +1,6 @@
 import { formatAddress, parseAddress } from "@waggle/transport";
 import { NodeError } from "../errors.ts";
-import { writeIdentity } from "../identity/identity-file.ts";
+import { addChecksum, writeIdentity } from "../identity/identity-file.ts";
 import type { Identity } from "../identity/identity.ts";
 import { type Host, thisHost } from "../network/host.ts";
 import { openNodeNetwork } from "../network/node-network.ts";
@@ -17,6 +17,7 @@ export async function resumeSwarm(context: NodeContext, stored: Identity): Promi
   const identity = await addressesAtStart(context, stored, thisHost);
   const network = await openNodeNetwork(parseAddress(identity.listenAddress), context.logger);
   if (identity !== stored) await writeIdentity(context.dataDirectory, identity);
+  else await addChecksum(context.dataDirectory, identity);
   return startMember(context, { network, identity, isFirst: false, availability: "active" });
 }
 

@@ -1,4 +1,5 @@
-import { mkdtemp, readdir, rm, stat, writeFile } from "node:fs/promises";
+import fs, { mkdtemp, readdir, rm, stat, writeFile } from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
@@ -38,6 +39,21 @@ describe("a data directory", () => {
     await expect(openDataDirectory(parent, join(file, "docker.sock"))).rejects.toThrow(
       /the socket .* cannot be used: it exists, but is not a directory\. Choose another --socket/,
     );
+  });
+
+  it.each([
+    ["EROFS", /its file system is read-only\. Nothing was changed\. Repair/],
+    ["EACCES", /has no permission to write there\. Nothing was changed\. Repair/],
+  ])("of a member is refused with the cause of %s", async (code, message) => {
+    await writeFile(join(parent, "identity.json"), "");
+    const { access } = fs;
+    onTestFinished(() => {
+      fs.access = access;
+      syncBuiltinESMExports();
+    });
+    fs.access = () => Promise.reject(Object.assign(new Error(code), { code }));
+    syncBuiltinESMExports();
+    await expect(open(parent)).rejects.toThrow(message);
   });
 
   it.runIf(process.platform === "linux")("is refused below /proc", async () => {

@@ -18,7 +18,6 @@ const context: NodeContext = {
   logger: createSilentLogger(),
   conditions: createConditions(createSilentLogger()),
   inTurn: (change) => change(),
-  onManagerFailed: () => undefined,
 };
 const joinRequest = {
   listenAddress: "",

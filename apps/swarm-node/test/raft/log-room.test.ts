@@ -6,7 +6,7 @@ test("changes are refused while the disk has no room for the log, with the missi
   const room = createLogRoom("/data/raft", () => Promise.resolve(free));
   await room.check();
   room.reportFull();
-  const refusal = /\/data\/raft needs 16 MB and has 3 MB\. Nothing was changed\./;
+  const refusal = /\/data\/raft needs 4 MB and has 3 MB\. Nothing was changed\./;
   await expect(room.check()).rejects.toThrow(refusal);
   free = 20e6;
   await room.check();

@@ -12,7 +12,8 @@ export function requireControl(ports: EnginePorts, status = 503): ControlApi {
   if (control !== undefined) return control;
   const { state, error } = ports.swarm.status();
   if (state === "locked") throw new EngineApiError(503, error);
-  throw new EngineApiError(status, `This node is not a swarm manager. ${reason(state)}`);
+  const why = state === "error" ? error : reason(state);
+  throw new EngineApiError(status, `This node is not a swarm manager. ${why}`);
 }
 
 function reason(state: string): string {

@@ -56,6 +56,11 @@ export interface CertificateService {
   refresh(key: ProvenKey, request: string | undefined): Promise<Grant>;
   /** Adds a promoted node to the Raft group. Does nothing if it is a member. */
   completePromotion(key: ProvenKey, promotion: Promotion): Promise<void>;
+  /**
+   * Removes a manager that has lost its log from the Raft group. It keeps its role, and can then complete a promotion with
+   * a new Raft id. Refused while its member still answers. Does nothing if it is no member.
+   */
+  retireMember?(key: ProvenKey): Promise<Grant>;
 }
 
 /** Options of {@link Certificates}. */
@@ -64,6 +69,7 @@ export interface CertificatesOptions {
   readonly crypto: CryptoPort | undefined;
   readonly joins: Pick<JoinService, "activate">;
   readonly isRaftMember: (raftId: number) => boolean;
+  readonly retireMember: (nodeId: string) => Promise<void>;
   readonly barrier: () => Promise<void>;
   readonly callLeader: (method: string, params: unknown) => Promise<unknown>;
   readonly logger: Logger;
@@ -71,6 +77,7 @@ export interface CertificatesOptions {
 
 const ISSUE_CALL = "issueCertificate";
 const PROMOTION_CALL = "completePromotion";
+const RETIRE_CALL = "retireMember";
 
 const issueSchema = record<{ readonly applicant: Applicant; readonly request: string }>({
   applicant: variants<Applicant, "type">("type", {
@@ -94,6 +101,8 @@ const promotionSchema = record<Promotion & { readonly nodeId: string }>({
   address: text(300),
   stateVersion: integer(1),
 });
+
+const retireSchema = record<{ readonly nodeId: string }>({ nodeId: requestId });
 
 /** Implements {@link CertificateService}, and the calls to the leader that it makes. */
 export class Certificates implements CertificateService {
@@ -124,9 +133,15 @@ export class Certificates implements CertificateService {
     await this.#options.callLeader(PROMOTION_CALL, { ...promotion, nodeId: key.nodeId });
   }
 
+  async retireMember(key: ProvenKey): Promise<Grant> {
+    await this.#assertKey(key);
+    return (await this.#options.callLeader(RETIRE_CALL, { nodeId: key.nodeId })) as Grant;
+  }
+
   /** Handles a call on the leader. `undefined` if the method belongs to another service. */
   answer(method: string, params: unknown): Promise<unknown> | undefined {
     if (method === ISSUE_CALL) return this.#issueHere(params);
+    if (method === RETIRE_CALL) return this.#retireHere(params);
     return method === PROMOTION_CALL ? this.#promoteHere(params) : undefined;
   }
 
@@ -163,6 +178,15 @@ export class Certificates implements CertificateService {
       ? setManagerMembership(store, nodeId, membership)
       : joins.activate(joiner);
     await added.finally(() => this.#promoting.delete(nodeId));
+  }
+
+  async #retireHere(params: unknown): Promise<Grant> {
+    const { nodeId } = readParameters(retireSchema, RETIRE_CALL, params);
+    await this.#options.retireMember(nodeId).catch((error: unknown) => {
+      throw controlErrorOf(error);
+    });
+    this.#options.logger.warn({ nodeId }, "a manager has lost its log; it rejoins as a new member");
+    return this.#grant(nodeId, undefined);
   }
 
   /** Refuses a key only after a read barrier, because this manager may be behind. */

@@ -22,6 +22,7 @@ import type { ManagerOptions } from "./options.ts";
 import type { PeerDirectory } from "./peer-directory.ts";
 import { createRaftMembership, isRaftMember } from "./raft-membership.ts";
 import type { RaftPort } from "./raft-port.ts";
+import { retireMember } from "./retire-member.ts";
 import { createStateVersionReconciler } from "./state-version-reconciler.ts";
 
 /** The parts of a manager. */
@@ -73,6 +74,7 @@ export function createServices(
     crypto,
     joins,
     isRaftMember: (raftId) => isRaftMember(raft, raftId),
+    retireMember: (nodeId) => retireMember({ store, raft, peers }, nodeId),
     callLeader: (method, params) => leader.call(method, params),
   });
   const dispatcher = createDispatcher({
