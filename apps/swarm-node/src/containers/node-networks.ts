@@ -9,7 +9,7 @@ import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@wagg
 import type { Conditions } from "../conditions.ts";
 import type { Facts } from "../doctor/network/messages.ts";
 import { messageOf } from "../errors.ts";
-import { LOOPBACK_NETWORK_MTU, TRAFFIC_DRAIN_MS } from "../limits.ts";
+import { LOOPBACK_NETWORK_MTU, NETWORK_CHANGES_WAIT_MS, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../logger.ts";
 import { NetworkMetrics } from "../metrics/network-metrics.ts";
 import type { Family } from "../metrics/registry.ts";
@@ -19,8 +19,6 @@ import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
 import { OverlayMarker } from "./overlay-marker.ts";
 import { toTaskNetwork } from "./task-network.ts";
-
-const NETWORK_CHANGES_WAIT_MS = 20_000;
 
 export interface NodeNetworksOptions {
   readonly nodeId: string;
