@@ -34,7 +34,7 @@ beforeAll(async () => {
     stopsTasks: true,
     logger: createSilentLogger(),
   });
-  await cli("init");
+  await cli("init --restart-wait=2m");
   await cli("service create -d --name=web --replicas=0 --restart-delay=1m30s process sleep 600");
   return async () => {
     await node.runUntil(AbortSignal.abort(), { stopTasks: true });
@@ -45,6 +45,15 @@ beforeAll(async () => {
 it("`self` is this node in every command", async () => {
   expect(await cli("explain node self")).toMatch(/^node one: /);
   expect(await cli("plan drain self")).toContain("Nothing was changed.");
+});
+
+it("`update` refuses wrong times, and keeps the time that it is not given", async () => {
+  await expect(cli("update")).rejects.toThrow("use --down-after or --restart-wait");
+  await expect(cli("update --down-after=0s")).rejects.toThrow("Expected a duration");
+  await expect(cli("update --down-after=2h")).rejects.toThrow("must be 1 s to 1 h");
+  await cli("update --down-after=10s");
+  await cli("node update --label-add waggle.expect-restart=true self");
+  expect(await cli("explain node self")).toContain("keeps its tasks for 2 min");
 });
 
 it("a wrong name in `scale` changes no service", async () => {

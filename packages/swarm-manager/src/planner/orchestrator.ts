@@ -221,7 +221,7 @@ function applyDecision(
   const { out } = context;
   if (decision !== "remove" && settleReturned(context, replica, decision !== "stop")) {
     // The rest depends on the result.
-    for (const task of replica.tasks.slice(-1)) out.wakeAt(out.nowMs, task);
+    for (const task of replica.tasks) out.wakeAt(out.nowMs, task);
     return;
   }
   if (decision !== "remove")

@@ -1,11 +1,12 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { DOWN_MESSAGES } from "./causes.ts";
+import { RETURNED_REPORT_WAIT_MS } from "./limits.ts";
 import { isInCurrentRun, replicaGroup } from "./replicas.ts";
 import type { Replica } from "./replicas.ts";
 import type { ServiceContext } from "./service-context.ts";
 import { isTaskDirty } from "./task-dirt.ts";
-import { hasEnded, isLive, mustLeaveNode } from "./task-facts.ts";
+import { hasEnded, isLive, mustLeaveNode, wasAssigned } from "./task-facts.ts";
 
 /** With the value `false`, a task of this service that was stopped because its node was down always ends. */
 const KEEP_RETURNED_LABEL = "waggle.keep-returned-tasks";
@@ -31,7 +32,7 @@ export function hasReturned(view: View, task: Task): boolean {
 
 /**
  * Decides on the tasks whose node has returned. If the replica `isWanted` and no replacement runs, one of them stays, and
- * the replacements are removed in the same transaction. The others are stopped. Returns whether there were any.
+ * the replacements are removed in the same transaction. The others are stopped. Returns whether it has decided.
  */
 export function settleReturned(
   { view, service, out }: ServiceContext,
@@ -45,6 +46,10 @@ export function settleReturned(
     isWanted && needsTask(service, replica)
       ? returned.findLast((task) => fits({ view, service }, replica, task))
       : undefined;
+  if (kept !== undefined && keptAtMs(view, replica, kept) > out.nowMs) {
+    out.wakeAt(keptAtMs(view, replica, kept), kept);
+    return false;
+  }
   // Without its successors, the task is the newest of its replica again.
   const successors = kept === undefined ? [] : replica.tasks.slice(replica.tasks.indexOf(kept) + 1);
   for (const task of replica.tasks) {
@@ -57,6 +62,12 @@ export function settleReturned(
     } else if (returned.includes(task)) out.update(group, settled);
   }
   return true;
+}
+
+/** The task may have ended with a reboot. A replacement that is under way is then worth keeping. */
+function keptAtMs(view: View, { live }: Replica, { nodeId }: Task): number {
+  if (!live.some((other) => wasAssigned(other) && other.nodeId !== nodeId)) return 0;
+  return (view.get("node", nodeId)?.updatedAtMs ?? 0) + RETURNED_REPORT_WAIT_MS;
 }
 
 function needsTask({ spec }: Service, { live }: Replica): boolean {
