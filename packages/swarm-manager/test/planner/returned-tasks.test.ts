@@ -71,8 +71,14 @@ test("a task that may run only once stays", () => {
   expect(setup({ spec: { task } }).comeBack()).toEqual(["a 1 running running n1"]);
 });
 
-test.each<[string, (run: ReturnType<typeof setup>) => Partial<Node> | void]>([
-  ["its replacement runs", (run) => run.placeReplacement("running")],
+test.each<[string, (run: ReturnType<typeof setup>) => Partial<Node>]>([
+  [
+    "its replacement runs",
+    (run) => {
+      run.placeReplacement("running");
+      return {};
+    },
+  ],
   ["its node was drained", () => ({ spec: { ...makeNode("n1").spec, availability: "drain" } })],
   [
     "an update has replaced its replacement",
@@ -81,12 +87,13 @@ test.each<[string, (run: ReturnType<typeof setup>) => Partial<Node> | void]>([
       const updated: Service = { ...service, specVersion: 2, spec: { ...service.spec, task } };
       state.put(updated);
       state.put({ ...state.task("t000001"), spec: task, specVersion: 2 });
+      return {};
     },
   ],
 ])("a task is stopped if %s", (_, change) => {
   const run = setup();
   expect(run.state.task("a").mayStay).toBe(true);
-  run.comeBack(change(run) ?? {});
+  run.comeBack(change(run));
   expect(run.state.task("a")).toMatchObject({ desiredState: "shutdown", mayStay: undefined });
   expect(run.state.task("t000001").desiredState).toBe("running");
 });
