@@ -148,14 +148,15 @@ function localOptions(
   } = context;
   const logger = agentLogger(context.logger);
   const common = { nodeHostname: hostname, networks, relay: relay?.routing };
+  const directory = join(dataDirectory, "agent");
   const docker =
     socketPath === undefined
       ? undefined
-      : createDockerExecutor({ ...common, nodeId, socketPath, logger });
+      : createDockerExecutor({ ...common, nodeId, socketPath, directory, logger });
   if (docker !== undefined) attachments?.useExecutor(docker);
   return {
     nodeId,
-    directory: join(dataDirectory, "agent"),
+    directory,
     executors: [
       createProcessExecutor({ ...common, directory: join(dataDirectory, "processes") }),
       ...(docker === undefined ? [] : [docker]),

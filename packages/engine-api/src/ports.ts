@@ -244,6 +244,8 @@ export interface AttachmentsPort {
   prepare(wanted: WantedEndpoint): Promise<PreparedEndpoint | undefined>;
   /** Reports the present containers to the managers. Must not reject. */
   synchronise(): Promise<void>;
+  /** Called before a container is started: restores networks that were removed from the Engine. Must not reject. */
+  repair?(): Promise<void>;
   /** The networks of the swarm that this node is connected to now. */
   networks(): readonly Network[];
 }

@@ -1,5 +1,12 @@
 import { RESTART_RECORDED, taskStateRank } from "@waggle/swarm-state";
-import type { ManagerPeer, TaskAccess, TaskStatus } from "@waggle/swarm-state";
+import type {
+  Labels,
+  ManagerPeer,
+  NodeCondition,
+  NodeDescription,
+  TaskAccess,
+  TaskStatus,
+} from "@waggle/swarm-state";
 import { createSystemClock } from "./clock.ts";
 import { createDependencies } from "./dependencies/dependencies.ts";
 import type { Dependencies } from "./dependencies/dependencies.ts";
@@ -9,8 +16,9 @@ import { AgentError } from "./errors.ts";
 import type { AgentEvent, AgentListener, AgentLogger } from "./events.ts";
 import type { Executor, LogLine, LogOptions, StepOptions } from "./executor.ts";
 import { delay } from "./internal/delay.ts";
+import { repeat } from "./internal/repeat.ts";
 import { textOf } from "./internal/text.ts";
-import { TASKS_MAX } from "./limits.ts";
+import { LEFTOVERS_INTERVAL_MS, TASKS_MAX } from "./limits.ts";
 import { validateAgentOptions } from "./options.ts";
 import type { AgentOptions } from "./options.ts";
 import { createManagerList } from "./session/manager-list.ts";
@@ -19,6 +27,9 @@ import { createSessionLoop } from "./session/session-loop.ts";
 import type { SessionLoop } from "./session/session-loop.ts";
 import { createStatusReporter } from "./session/status-reporter.ts";
 import type { StatusReporter } from "./session/status-reporter.ts";
+import { DiskWatch } from "./worker/disk-watch.ts";
+import { nodeRecordFiles } from "./worker/record-files.ts";
+import { RecordWriter } from "./worker/record-writer.ts";
 import { openTaskStore } from "./worker/task-store.ts";
 import { createWorker } from "./worker/worker.ts";
 import type { Worker } from "./worker/worker.ts";
@@ -96,7 +107,12 @@ class NodeAgent implements Agent {
   readonly #reporter: StatusReporter;
   readonly #session: SessionLoop;
   readonly #dependencies: Dependencies;
+  readonly #stopped = new AbortController();
+  readonly #executorLabels = new Map<string, Labels | undefined>();
   #worker: Worker | undefined;
+  #disk: DiskWatch | undefined;
+  /** Those of the last description. */
+  #conditions: readonly NodeCondition[] = [];
   /** Whether the managers no longer know this node. */
   #isRemoved = false;
   #isRestarting = false;
@@ -120,7 +136,7 @@ class NodeAgent implements Agent {
       managers: this.#managers,
       reporter: this.#reporter,
       describe: () => ({
-        ...describeNode(options.describe(), options.executors),
+        ...this.#describe(),
         ...(this.#isRestarting && { isRestarting: true }),
       }),
       clock,
@@ -140,15 +156,35 @@ class NodeAgent implements Agent {
     if (this.#state !== "new")
       throw new AgentError("not-running", "the agent cannot be started again: create a new one");
     this.#state = "started";
-    const { directory, recordFiles, executors, clock = createSystemClock() } = this.#options;
+    const {
+      directory,
+      recordFiles = nodeRecordFiles,
+      executors,
+      clock = createSystemClock(),
+    } = this.#options;
     const store = await openTaskStore(directory, recordFiles);
     const { tasks, damaged } = await store.load();
     if (this.#isStopping()) return;
     for (const record of damaged) this.#logger.warn("ignored a damaged task record", record);
+    const { signal } = this.#stopped;
+    const records = new RecordWriter({ store, clock, logger: this.#logger });
+    this.#disk = new DiskWatch({
+      directory,
+      files: recordFiles,
+      clock,
+      logger: this.#logger,
+      onChange: () => this.refreshDescription(),
+      onWritable: () => records.retry(),
+    });
+    void this.#disk.watch(signal);
+    void repeat({ clock, intervalMs: LEFTOVERS_INTERVAL_MS, signal }, () =>
+      this.#worker?.clearLeftovers(),
+    );
     this.#worker = createWorker({
       executors,
       files: this.#dependencies.files,
-      store,
+      records,
+      conditions: () => this.#conditions,
       clock,
       logger: this.#logger,
       emit: (event) => this.#emit(event),
@@ -170,7 +206,17 @@ class NodeAgent implements Agent {
       this.refreshDescription();
       this.#worker?.clearLeftovers();
     };
-    await this.#forExecutors((executor) => executor.open?.({ onChange }));
+    const hasEnded = (taskId: string): boolean => this.#worker?.hasEnded(taskId) === true;
+    await this.#forExecutors((executor) => executor.open?.({ onChange, hasEnded }));
+  }
+
+  #describe(): NodeDescription {
+    const own = this.#options.describe();
+    const conditions = [...(own.conditions ?? []), ...(this.#disk?.conditions() ?? [])];
+    const node = conditions.length === 0 ? own : { ...own, conditions };
+    const description = describeNode(node, this.#options.executors, this.#executorLabels);
+    this.#conditions = description.conditions ?? [];
+    return description;
   }
 
   async #forExecutors(act: (executor: Executor) => Promise<void> | undefined): Promise<void> {
@@ -196,6 +242,7 @@ class NodeAgent implements Agent {
   async #stop({ tasks, announcesRestart = false }: AgentStopOptions): Promise<void> {
     const isKnown = this.#worker !== undefined && !this.#isRemoved;
     this.#state = "stopped";
+    this.#stopped.abort();
     if (tasks === "leave-running" && announcesRestart && isKnown) await this.#announceRestart();
     // Send `bye` first, so that the managers replace the tasks while they are still stopping.
     await this.#session.stop({ bye: tasks === "stop" });

@@ -1,17 +1,23 @@
 import { limitConditions } from "@waggle/swarm-state";
-import type { GenericResource, NodeDescription } from "@waggle/swarm-state";
+import type { GenericResource, Labels, NodeDescription } from "@waggle/swarm-state";
 import type { Executor, ExecutorDescription } from "./executor.ts";
 
-/** Adds to a node's description what its executors report. Executors that cannot run tasks now are left out. */
+/**
+ * Adds to a node's description what its executors report. Executors that cannot run tasks now are left out, except for
+ * their last labels: without these, the managers would stop running tasks whose constraints need them.
+ * @param labels By the name of the executor. It is updated.
+ */
 export function describeNode(
   node: NodeDescription,
   executors: readonly Executor[],
+  labels = new Map<string, Labels | undefined>(),
 ): NodeDescription {
   const able = executors.flatMap((executor) => {
     const description: ExecutorDescription | undefined =
       executor.describe === undefined ? {} : executor.describe();
     return description === undefined ? [] : [{ name: executor.name, ...description }];
   });
+  for (const each of able) labels.set(each.name, each.labels);
   const plugins = [...(node.engine.plugins ?? []), ...able.flatMap((each) => each.plugins ?? [])];
   const processLimits = able.flatMap((each) => each.processLimits ?? []);
   const features = [node.engine, ...able].flatMap((each) => each.features ?? []);
@@ -27,7 +33,10 @@ export function describeNode(
     engine: {
       ...node.engine,
       version: able.find(({ version }) => version !== undefined)?.version ?? node.engine.version,
-      labels: able.reduce((all, { labels }) => ({ ...all, ...labels }), node.engine.labels),
+      labels: [...labels.values()].reduce<Labels>(
+        (all, own) => ({ ...all, ...own }),
+        node.engine.labels,
+      ),
       executors: able.map(({ name }) => name),
       ...(plugins.length === 0 ? {} : { plugins }),
       ...(processLimits.length === 0 ? {} : { processLimits }),

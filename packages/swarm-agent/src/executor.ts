@@ -44,7 +44,8 @@ export interface StepOptions {
   readonly signal: AbortSignal;
   /**
    * Shows the progress of the step in the task's status, e.g. `pulling nginx:1.27: 12 of 57 MB`. Each call is
-   * replicated to all managers, so leave a few seconds between two calls.
+   * replicated to all managers, so leave a few seconds between two calls. A step that makes no call for 6 minutes, besides
+   * the waits of its spec, is given up. To prevent that, repeat the last message, which is not replicated again.
    */
   readonly onProgress?: ((message: string) => void) | undefined;
 }
@@ -123,7 +124,7 @@ export interface Executor {
   readonly name: string;
   /** Whether this executor can run the task. The first one that can is used. */
   supports(task: Task): boolean;
-  /** Creates a controller for a new task, or for one that an earlier agent started. */
+  /** Creates a controller for a new task, or for one that an earlier agent started. Its status is the last one observed. */
   controller(task: Task, context?: TaskContext): Promise<Controller>;
   /**
    * Ids of tasks that have processes, containers or files on this node. Optional. With it, the agent removes tasks that
@@ -141,7 +142,11 @@ export interface Executor {
    * Called when the agent starts. Must resolve when `describe` is up to date, or after a few seconds. Call `onChange`
    * whenever `describe` or `conditions` changes, until `close`. Optional.
    */
-  open?(options: { readonly onChange: () => void }): Promise<void>;
+  open?(options: {
+    readonly onChange: () => void;
+    /** Whether the task has reached a final state, so that nothing of it may run. */
+    readonly hasEnded?: ((taskId: string) => boolean) | undefined;
+  }): Promise<void>;
   /**
    * `undefined` while the executor cannot run tasks, e.g. because the Docker Engine is down. Without this method it
    * always can.

@@ -38,3 +38,10 @@ test("a description is valid with any conditions, and keeps those of the whole n
   expect(described.conditions).toHaveLength(NODE_CONDITIONS_MAX);
   expect(described.conditions?.[0]).toEqual(down);
 });
+
+test("the labels of an Engine stay while it is away, so that constraints do not stop its tasks", () => {
+  const labels = new Map<string, Record<string, string>>();
+  describeNode(description, [{ ...engine, describe: () => ({ labels: { disk: "ssd" } }) }], labels);
+  const described = describeNode(description, [{ ...engine, describe: () => undefined }], labels);
+  expect(described.engine).toMatchObject({ labels: { disk: "ssd" }, executors: [] });
+});

@@ -64,6 +64,10 @@ export class NodeAttachments implements AttachmentsPort {
     await (await this.#opened)?.synchronise();
   }
 
+  async repair(): Promise<void> {
+    if (this.#own.size > 0) await (await this.#opened)?.repair?.();
+  }
+
   /** Disconnects the containers, because this node is no longer a member. Never rejects. */
   async disconnectAll(): Promise<void> {
     // Another node on this machine may have the networks.
@@ -108,6 +112,11 @@ export class NodeAttachments implements AttachmentsPort {
     return executor.openAttachments({
       store: createManagerStore(this.#options),
       join: (attachment) => this.#join(attachment),
+      networkAt: (address) =>
+        this.#options.networks.networksAt([address]).then(
+          ([network]) => network,
+          () => undefined,
+        ),
       gatewayOf: (networkId) => this.#options.networks.gatewayOf(networkId),
       started: (networkId) => this.#options.networks.containerStarted(networkId),
       newId: createObjectId,

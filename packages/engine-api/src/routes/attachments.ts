@@ -1,3 +1,4 @@
+import { askEngine } from "../engine/ask-engine.ts";
 import { passBack } from "../engine/pass-on.ts";
 import { passOnChanged } from "../engine/pass-on-changed.ts";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
@@ -46,11 +47,43 @@ export async function connectContainer(exchange: Exchange): Promise<Reply> {
   const settings = fieldsOf(body["EndpointConfig"]);
   const endpoint = await prepare(exchange.ports, exchange.params["id"] ?? "", settings);
   if (endpoint === undefined) return passOnRoute(exchange, bytes);
-  const answer = await passOnChanged(engine, exchange, {
-    path: pathFor(exchange, endpoint.engineNetwork),
-    body: { ...body, EndpointConfig: settingsFor(settings, endpoint) },
-  }).finally(() => endpoint.finish());
-  return passBack(answer, exchange.response);
+  const send = async () => {
+    const answer = await passOnChanged(engine, exchange, {
+      path: pathFor(exchange, endpoint.engineNetwork),
+      body: { ...body, EndpointConfig: settingsFor(settings, endpoint) },
+    });
+    if ((answer.statusCode ?? 0) >= 500) await undoConnect(exchange, body["Container"], endpoint);
+    return answer;
+  };
+  return passBack(await send().finally(() => endpoint.finish()), exchange.response);
+}
+
+/** If the Engine fails in the middle, the container keeps the network and its address in its settings. */
+async function undoConnect(
+  exchange: Exchange,
+  container: unknown,
+  { engineNetwork, settings }: PreparedEndpoint,
+): Promise<void> {
+  const path = `/containers/${encodeURIComponent(String(container))}/json`;
+  const found = await askEngine(exchange.ports, { path });
+  const networks = fieldsOf(fieldsOf(JSON.parse(found?.text ?? "{}"))["NetworkSettings"])[
+    "Networks"
+  ];
+  const addressIn = (fields: unknown): unknown =>
+    fieldsOf(fieldsOf(fields)["IPAMConfig"])["IPv4Address"];
+  // With another address, it was connected before.
+  if (addressIn(fieldsOf(networks)[engineNetwork]) !== addressIn(settings)) return;
+  const answer = await passOnChanged(requireEngine(exchange.ports), exchange, {
+    path: `/networks/${engineNetwork}/disconnect`,
+    body: { Container: container, Force: true },
+  });
+  answer.resume();
+}
+
+/** `docker start` and `docker restart`. The container's networks may have been pruned a moment ago. */
+export async function startContainer(exchange: Exchange): Promise<Reply> {
+  await exchange.ports.attachments?.()?.repair?.();
+  return passOnRoute(exchange);
 }
 
 /** `docker network disconnect`. It needs no manager: the address is freed as soon as one answers. */

@@ -1,6 +1,8 @@
+import type { Route } from "../http/exchange.ts";
 import type { EnginePorts } from "../ports.ts";
 import { addArchiveRoutes } from "./archive.ts";
 import { addBackupRoutes } from "./backup.ts";
+import { startContainer } from "./attachments.ts";
 import { passOnWithNetworkNames } from "./container-networks.ts";
 import { addCheckPathRoute } from "./check-path.ts";
 import { addContainerRoutes } from "./containers.ts";
@@ -58,10 +60,16 @@ export function createRoutes(): Routes {
     find: (method, path, ports) => {
       const found = router.find(method, path);
       if (found !== undefined || isSwarmPath(path)) return found;
-      const isList = method === "GET" && path === "/containers/json";
       return ports.engine?.() === undefined
         ? withoutEngine.find(method, path)
-        : { route: isList ? passOnWithNetworkNames : passOnRoute, params: {} };
+        : { route: engineRoute(method, path), params: {} };
     },
   };
+}
+
+/** The route of a request that the node's Docker Engine answers. */
+function engineRoute(method: string, path: string): Route {
+  if (method === "GET" && path === "/containers/json") return passOnWithNetworkNames;
+  const isStart = method === "POST" && /^\/containers\/[^/]+\/(?:re)?start$/.test(path);
+  return isStart ? startContainer : passOnRoute;
 }

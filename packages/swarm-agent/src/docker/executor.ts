@@ -5,7 +5,10 @@ import type { Executor } from "../executor.ts";
 import type { AgentLogger } from "../events.ts";
 import type { AttachmentOptions, ContainerAttachments } from "./attachments/types.ts";
 import { createContainerController } from "./container/controller.ts";
+import { createEndedStopper } from "./container/ended-containers.ts";
+import { createLocalProcesses } from "./container/local-processes.ts";
 import { createEngineClient } from "./engine/client.ts";
+import { EngineConditions } from "./engine/conditions.ts";
 import { listContainers, removeContainer } from "./engine/containers.ts";
 import { toStepError } from "./engine/errors.ts";
 import { createEngineWatch } from "./engine/watch.ts";
@@ -35,6 +38,9 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
   const parts = createParts(options);
   const { engine, files, images, watch } = parts;
   const ownLabel = `${NODE_LABEL}=${options.nodeId}`;
+  const conditions = new EngineConditions(parts);
+  const stopEnded = createEndedStopper(parts, options.nodeId);
+  let opened: AbortController | undefined;
   return {
     name: "docker",
     supports: (task) => executorFor(task.spec.container.image) === "docker",
@@ -62,9 +68,19 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       const { Attachments } = await import("./attachments/attachments.ts");
       return new Attachments(parts, attachmentOptions);
     },
-    open: ({ onChange }) => watch.open(onChange),
+    open: ({ onChange, hasEnded }) => {
+      opened?.abort();
+      opened = new AbortController();
+      void conditions.watchDisk(onChange, opened.signal);
+      const onRunning = (taskId: string): void => {
+        if (hasEnded?.(taskId) === true) void stopEnded(taskId);
+      };
+      return watch.open({ onChange, onRunning });
+    },
+    conditions: () => conditions.current(),
     describe: () => watch.info()?.description,
     close: () => {
+      opened?.abort();
       images.close();
       watch.close();
       return Promise.resolve();
@@ -74,7 +90,8 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
 
 function createParts(options: DockerExecutorOptions): ExecutorParts {
   const { nodeId, clock = createSystemClock(), logger = silent } = options;
-  const engine = createEngineClient(options.socketPath ?? SOCKET_PATH_DEFAULT, clock);
+  const socketPath = options.socketPath ?? SOCKET_PATH_DEFAULT;
+  const engine = createEngineClient(socketPath, clock);
   const node = {
     hostname: options.nodeHostname ?? hostname(),
     os: process.platform,
@@ -83,6 +100,7 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
   return {
     engine,
     watch: createEngineWatch({ engine, nodeId, clock, logger }),
+    processes: createLocalProcesses(socketPath, options.directory),
     images: createImageStore({ engine, clock, logger }),
     files: createTaskFiles({ folder: options.memoryFolder, nodeId, node }),
     engineNetworks: createEngineNetworks(engine, nodeId),

@@ -26,17 +26,35 @@ export const RECONNECT_MS_MAX = 5_000;
 /** How long the start of an agent waits for the Engine. If the Engine answers later, the agent reports that then. */
 export const FIRST_CONTACT_MS = 3_000;
 
-/** Interval at which all containers are listed, in case an event was lost. */
-export const LIST_INTERVAL_MS = 60_000;
+/** Interval at which the Engine gets a ping. */
+export const PING_INTERVAL_MS = 2_000;
 
-/** Delay after a failed inspection of a container. */
-export const LOOK_AGAIN_MS = 5_000;
+/** An Engine that answers no call for this long is frozen. Its calls fail until it answers a ping. */
+export const ENGINE_SILENCE_MS = 10_000;
+
+/** Interval at which all containers are listed and compared with their tasks, in case an event was lost. */
+export const LIST_INTERVAL_MS = 30_000;
+
+/** Delay after a failed inspection of a container. While the Engine is away, its process is checked at this interval. */
+export const LOOK_AGAIN_MS = 1_000;
 
 /**
- * How long preparing a task is retried while the disk is full, or the registry or the Engine does not answer. After it
- * the task is rejected, so that it can run on another node.
+ * How long a task of a job, whose container has ended while the Engine is away, waits to learn its exit code. Other tasks
+ * fail at the next check, so that they get no more traffic.
  */
-export const PREPARE_RETRY_MS_MAX = 180_000;
+export const JOB_EXIT_WAIT_MS = 60_000;
+
+/** Interval at which a container's process is checked after the agent itself has sent it a signal. */
+export const STOPPED_POLL_MS = 100;
+
+/** Interval at which a task reports that it still waits for its health check. */
+export const HEALTH_PROGRESS_INTERVAL_MS = 8_000;
+
+/** Time after the start of a container at which its task must not have ended. The end of `docker restart` is known by then. */
+export const STARTED_CHECK_MS = 1_000;
+
+/** Grace period of a container that runs although its task has ended. */
+export const STRAY_GRACE_SECONDS = 2;
 
 /** Minimum time between two progress reports of a pull. Each report is replicated to all managers. */
 export const PULL_PROGRESS_INTERVAL_MS = 5_000;

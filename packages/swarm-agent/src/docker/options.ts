@@ -22,6 +22,11 @@ export interface DockerExecutorOptions {
    * Default: a folder below `/run` or `/dev/shm`.
    */
   readonly memoryFolder?: string;
+  /**
+   * An existing folder for one small file. With it, a restarted agent notices containers that have ended, although the
+   * Engine is still down. Default: none.
+   */
+  readonly directory?: string;
   /** Whether to remove unused images that are older than a day when the disk is full. Default: false. */
   readonly pruneImages?: boolean;
   /** Default: the system clock. */

@@ -1,6 +1,7 @@
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import type { TemplateNode } from "../internal/templates.ts";
+import type { LocalProcesses } from "./container/local-processes.ts";
 import type { EngineClient } from "./engine/client.ts";
 import type { EngineWatch } from "./engine/watch.ts";
 import type { TaskFiles } from "./files/task-files.ts";
@@ -13,6 +14,7 @@ import type { TaskNetworks } from "./networks/task-networks.ts";
 export interface ExecutorParts {
   readonly engine: EngineClient;
   readonly watch: EngineWatch;
+  readonly processes: LocalProcesses;
   readonly images: ImageStore;
   readonly files: TaskFiles;
   readonly engineNetworks: EngineNetworks;

@@ -144,7 +144,7 @@ class ProcessController implements Controller {
     throw new ExecutorError(
       "exit-unknown",
       state.kind === "lost"
-        ? "the process ended with an unknown exit code: it was killed from outside the swarm, or the machine stopped"
+        ? "the process ended with an unknown exit code: it was killed from outside the swarm, the machine stopped, or the disk could not be written"
         : "there is no process: its record on this node was lost",
     );
   }

@@ -44,6 +44,7 @@ export interface TaskFiles {
   shim(): Promise<ProcessIdentity | undefined>;
   main(): Promise<ProcessIdentity | undefined>;
   exitCode(): Promise<number | undefined>;
+  /** Never rejects, like `putExitReason`: a task must end on a full disk too. Only this agent knows the value then. */
   putKilled(): Promise<void>;
   wasKilled(): Promise<boolean>;
   /** Empty if the task has no resource limits. */
@@ -67,6 +68,13 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
     if (read !== undefined) identities.set(name, read);
     return read;
   };
+  const notes = new Map<string, string>();
+  const note = async (name: string, text: string): Promise<void> => {
+    notes.set(name, text);
+    await writeFile(at(name), `${text}\n`, { mode: 0o600 }).catch(() => undefined);
+  };
+  const noted = async (name: string): Promise<string | undefined> =>
+    notes.get(name) ?? (await readLines(at(name)));
   return {
     directory,
     output: at("output"),
@@ -105,13 +113,13 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
       const line = await readLines(at("exit"));
       return line !== undefined && /^\d{1,3}$/.test(line) ? Number(line) : undefined;
     },
-    putKilled: () => writeFile(at("killed"), "\n", { mode: 0o600 }),
-    wasKilled: async () => (await readLines(at("killed"))) !== undefined,
+    putKilled: () => note("killed", ""),
+    wasKilled: async () => (await noted("killed")) !== undefined,
     groups: async () => (await readLines(at("groups")))?.split("\n") ?? [],
     putGroups: (groups) =>
       writeFile(at("groups"), groups.map((group) => `${group}\n`).join(""), { mode: 0o600 }),
-    exitReason: () => readLines(at("reason")),
-    putExitReason: (reason) => writeFile(at("reason"), `${reason}\n`, { mode: 0o600 }),
+    exitReason: () => noted("reason"),
+    putExitReason: (reason) => note("reason", reason),
     remove: () => rm(directory, { recursive: true, force: true, maxRetries: 5 }),
   };
 }

@@ -1,6 +1,8 @@
-import { mkdir, open, readdir, rm } from "node:fs/promises";
+import { mkdir, open, readdir, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { AgentError } from "../errors.ts";
 import { writeFileAtomically } from "../internal/atomic-file.ts";
+import { diskProblemOf } from "../internal/disk-problem.ts";
 import { TASK_RECORD_BYTES_MAX } from "../limits.ts";
 
 /** The file system for the agent's records of tasks. Paths are absolute. Errors have the `code` of the system. */
@@ -14,6 +16,11 @@ export interface RecordFiles {
   replace(path: string, content: string): Promise<void>;
   /** Removes a folder with its content, if it exists. */
   removeFolder(path: string): Promise<void>;
+  /**
+   * Says why the disk of a folder cannot be written and what to do, e.g. `is full: free some space`. Called every few
+   * seconds; must not reject. Without it, the agent reports no condition `disk`.
+   */
+  problemOf?(folder: string, hadProblem: boolean): Promise<string | undefined>;
 }
 
 /** The file system of this machine. */
@@ -25,7 +32,14 @@ export const nodeRecordFiles: RecordFiles = {
   read: readBounded,
   replace: writeFileAtomically,
   removeFolder: (path) => rm(path, { recursive: true, force: true }),
+  problemOf: (folder, hadProblem) => diskProblemOf(folder, () => tryWrite(folder), hadProblem),
 };
+
+async function tryWrite(folder: string): Promise<void> {
+  const path = join(folder, "disk-check");
+  await writeFile(path, "\n", { mode: 0o600 });
+  await rm(path);
+}
 
 async function readBounded(path: string): Promise<string> {
   const file = await open(path, "r");

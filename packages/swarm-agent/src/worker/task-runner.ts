@@ -1,13 +1,21 @@
 import { taskStateRank } from "@waggle/swarm-state";
-import type { DesiredState, Task, TaskState, TaskStatus } from "@waggle/swarm-state";
+import type { DesiredState, NodeCondition, Task, TaskState, TaskStatus } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import { isExecutorError } from "../errors.ts";
-import type { Controller } from "../executor.ts";
+import type { Controller, StepOptions } from "../executor.ts";
 import { assert } from "../internal/assert.ts";
 import { delay } from "../internal/delay.ts";
 import { textOfExit } from "../internal/exit-text.ts";
+import { orAborted } from "../internal/or-aborted.ts";
+import { orTimeout } from "../internal/or-timeout.ts";
 import { textOf } from "../internal/text.ts";
-import { ERROR_TEXT_CHARS_MAX, STEP_RETRY_MS_MAX, STEP_RETRY_MS_MIN } from "../limits.ts";
+import {
+  ERROR_TEXT_CHARS_MAX,
+  STEP_RETRY_MS_MAX,
+  STEP_RETRY_MS_MIN,
+  TERMINATE_TIMEOUT_MS,
+} from "../limits.ts";
+import { StepDeadline } from "./step-deadline.ts";
 import { laterDesired, nextStep } from "./step.ts";
 import type { Step } from "./step.ts";
 
@@ -21,6 +29,8 @@ export interface TaskRunnerOptions {
   /** Called before `onStatus`. Must not reject. */
   readonly persist: (status: TaskStatus) => Promise<void>;
   readonly onStatus: (status: TaskStatus) => void;
+  /** The present conditions of the node. They shorten the deadlines of steps. */
+  readonly conditions: () => readonly NodeCondition[];
 }
 
 /** Brings one task to its desired state, step by step. */
@@ -64,6 +74,7 @@ class Runner implements TaskRunner {
   #released = false;
   #silent = false;
   #retryMs = STEP_RETRY_MS_MIN;
+  #deadline: StepDeadline | undefined;
   #wake: () => void = () => undefined;
   #ended: (() => void)[] = [];
   readonly #loop: Promise<void>;
@@ -81,7 +92,7 @@ class Runner implements TaskRunner {
 
   controller = (): Promise<Controller> => {
     if (this.#controller !== undefined) return this.#controller;
-    const made = this.#options.resolve(this.#task);
+    const made = this.#options.resolve({ ...this.#task, status: this.#status });
     this.#controller = made;
     made.catch(() => {
       if (this.#controller === made) this.#controller = undefined;
@@ -112,8 +123,7 @@ class Runner implements TaskRunner {
 
   async release(): Promise<void> {
     await this.#end();
-    const controller = await this.#controller?.catch(() => undefined);
-    await controller?.release();
+    await (await this.#created())?.release();
   }
 
   async #end(): Promise<void> {
@@ -169,18 +179,42 @@ class Runner implements TaskRunner {
   async #perform(step: Step): Promise<void> {
     this.#abort = new AbortController();
     const { signal } = this.#abort;
-    try {
-      const next = await this.#execute(step, signal);
+    const { clock, conditions } = this.#options;
+    if (this.#deadline?.step !== step) {
+      this.#deadline = new StepDeadline({ step, task: this.#task, clock, conditions });
       this.#retryMs = STEP_RETRY_MS_MIN;
-      await this.#move(next);
+    }
+    const deadline = this.#deadline;
+    try {
+      await this.#move(await this.#attempt(deadline, signal));
     } catch (error) {
       if (signal.aborted) return;
-      if (isExecutorError(error) && error.code === "temporary") await this.#pause(error, signal);
-      else await this.#fail(step, error);
+      if (!isExecutorError(error) || error.code !== "temporary") return this.#fail(step, error);
+      // A task that runs is not ended because it cannot be observed.
+      const mayRun = step === "wait" && (await this.#created())?.status()?.exitCode === undefined;
+      const lastError = mayRun ? undefined : deadline.failed(error);
+      await (lastError === undefined ? this.#pause(error, signal) : this.#fail(step, lastError));
     }
   }
 
-  async #execute(step: Step, signal: AbortSignal): Promise<TaskStatus> {
+  /** Does not wait for a step that hangs, because it may ignore its signal too. */
+  async #attempt(deadline: StepDeadline, signal: AbortSignal): Promise<TaskStatus> {
+    const expired = new AbortController();
+    deadline.begin((error) => expired.abort(error));
+    try {
+      const options = { signal, onProgress: this.#showProgress(signal, deadline) };
+      return await orAborted(this.#execute(deadline.step, options), expired.signal);
+    } finally {
+      deadline.end();
+    }
+  }
+
+  async #created(): Promise<Controller | undefined> {
+    return this.#controller?.catch(() => undefined);
+  }
+
+  async #execute(step: Step, options: StepOptions): Promise<TaskStatus> {
+    const { signal } = options;
     switch (step) {
       case "accept":
         await this.controller();
@@ -188,12 +222,12 @@ class Runner implements TaskRunner {
       case "begin-prepare":
         return this.#reached("preparing", "");
       case "prepare":
-        await (await this.controller()).prepare({ signal, onProgress: this.#showProgress(signal) });
+        await (await this.controller()).prepare(options);
         return this.#reached("ready", "");
       case "begin-start":
         return this.#reached("starting", "");
       case "start":
-        await (await this.controller()).start({ signal, onProgress: this.#showProgress(signal) });
+        await (await this.controller()).start(options);
         return this.#reached("running", "");
       case "wait": {
         const exit = await (await this.controller()).wait({ signal });
@@ -227,9 +261,10 @@ class Runner implements TaskRunner {
   }
 
   /** Progress changes only the message, and is not saved: after a restart the step starts again. */
-  #showProgress(signal: AbortSignal): (message: string) => void {
+  #showProgress(signal: AbortSignal, deadline: StepDeadline): (message: string) => void {
     const { state } = this.#status;
     return (message) => {
+      deadline.progress();
       const isOver = signal.aborted || this.#status.state !== state;
       if (isOver || message === this.#status.message) return;
       this.#status = {
@@ -261,11 +296,15 @@ class Runner implements TaskRunner {
   }
 
   async #fail(step: Step, error: unknown): Promise<void> {
-    const controller = await this.#controller?.catch(() => undefined);
-    // A failed step may have left running processes.
-    if (step === "start" || step === "wait" || step === "shutdown") {
-      await controller?.terminate().catch(() => undefined);
-    }
+    // Ends a step that was given up.
+    this.#abort.abort();
+    let controller: Controller | undefined;
+    const terminate = async (): Promise<void> => {
+      controller = await this.#created();
+      // A failed step may have left running processes.
+      if (step === "start" || step === "wait" || step === "shutdown") await controller?.terminate();
+    };
+    await orTimeout(this.#options.clock, TERMINATE_TIMEOUT_MS, terminate()).catch(() => undefined);
     const started = taskStateRank(this.#status.state) >= taskStateRank("starting");
     await this.#move(this.#statusOf(started ? "failed" : "rejected", textOf(error), controller));
   }
@@ -275,6 +314,6 @@ function isStopDesired(desired: DesiredState): boolean {
   return desired === "shutdown" || desired === "remove";
 }
 
-function isFinal(status: TaskStatus): boolean {
+export function isFinal(status: TaskStatus): boolean {
   return taskStateRank(status.state) >= taskStateRank("complete");
 }

@@ -1,5 +1,5 @@
 import { TaskAccessError, taskStateRank } from "@waggle/swarm-state";
-import type { Assignments, Task, TaskAccess, TaskStatus } from "@waggle/swarm-state";
+import type { Assignments, NodeCondition, Task, TaskAccess, TaskStatus } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import { AgentError, isExecutorError } from "../errors.ts";
@@ -7,16 +7,19 @@ import type { Executor, FileContents, LogLine, LogOptions, StepOptions } from ".
 import { textOf } from "../internal/text.ts";
 import { TASKS_MAX } from "../limits.ts";
 import { controllerFor } from "./choose-executor.ts";
+import type { RecordWriter } from "./record-writer.ts";
 import { isTaskId } from "./task-id.ts";
-import { createTaskRunner } from "./task-runner.ts";
+import { createTaskRunner, isFinal } from "./task-runner.ts";
 import type { TaskRunner } from "./task-runner.ts";
-import type { StoredTask, TaskStore } from "./task-store.ts";
+import type { StoredTask } from "./task-store.ts";
 
 export interface WorkerOptions {
   readonly executors: readonly Executor[];
   /** The contents of secrets and configs. */
   readonly files: FileContents;
-  readonly store: TaskStore;
+  readonly records: RecordWriter;
+  /** The present conditions of the node. */
+  readonly conditions: () => readonly NodeCondition[];
   readonly clock: AgentClock;
   readonly logger: AgentLogger;
   readonly emit: (event: AgentEvent) => void;
@@ -35,11 +38,13 @@ export interface Worker {
   apply(assignments: Assignments): void;
   /**
    * Removes what executors still have of unassigned tasks, and their unused networks. Does nothing before the first
-   * complete set. Call it again when a Docker Engine is back.
+   * complete set. Call it again and again, and when a Docker Engine is back.
    */
   clearLeftovers(): void;
   /** Whether a task of the node, including one that is being removed, uses the network. */
   usesNetwork(networkId: string): boolean;
+  /** Whether the node has the task, in a final state. */
+  hasEnded(taskId: string): boolean;
   /** All tasks with their statuses, except those that are being removed. */
   statuses(): readonly { readonly taskId: string; readonly status: TaskStatus }[];
   /** @throws AgentError `task-unknown`. */
@@ -98,6 +103,11 @@ class TaskWorker implements Worker {
     });
   }
 
+  hasEnded(taskId: string): boolean {
+    const runner = this.#runners.get(taskId);
+    return runner !== undefined && isFinal(runner.status());
+  }
+
   statuses(): readonly { readonly taskId: string; readonly status: TaskStatus }[] {
     return [...this.#runners].map(([taskId, runner]) => ({ taskId, status: runner.status() }));
   }
@@ -152,7 +162,7 @@ class TaskWorker implements Worker {
     if (runner !== undefined) {
       const changed = runner.task().version !== task.version;
       runner.assign(task);
-      if (changed) void this.#persistTask(task);
+      if (changed) void this.#options.records.putTask(task);
       this.#repeatIfBehind(task, runner.status());
       return;
     }
@@ -164,7 +174,8 @@ class TaskWorker implements Worker {
       this.#reject(task, `this node has reached its limit of ${this.#runners.size} tasks`);
       return;
     }
-    this.#run(task, task.status, this.#persistTask(task));
+    void this.#options.records.putTask(task);
+    this.#run(task, task.status);
   }
 
   // If the managers have an earlier state than this node, an acknowledged report was lost: send the status again.
@@ -180,37 +191,21 @@ class TaskWorker implements Worker {
     this.#options.report(task.id, { ...task.status, state: "rejected", timestampMs, error });
   }
 
-  #run(task: Task, status: TaskStatus, stored: Promise<void> = Promise.resolve()): void {
-    const { clock, executors, files, store, logger, emit, report } = this.#options;
+  #run(task: Task, status: TaskStatus): void {
+    const { clock, conditions, executors, files, records, emit, report } = this.#options;
     const runner = createTaskRunner({
       task,
       status,
       clock,
       resolve: (current) => controllerFor(executors, current, { files }),
-      persist: async (next) => {
-        await stored;
-        await store.putStatus(task.id, next).catch((error: unknown) =>
-          logger.warn("could not save the status of a task", {
-            taskId: task.id,
-            error: textOf(error),
-          }),
-        );
-      },
+      conditions,
+      persist: (next) => records.putStatus(task.id, next),
       onStatus: (next) => {
         emit({ type: "task:status", taskId: task.id, status: next });
         report(task.id, next);
       },
     });
     this.#runners.set(task.id, runner);
-  }
-
-  #persistTask(task: Task): Promise<void> {
-    return this.#options.store.putTask(task).catch((error: unknown) =>
-      this.#options.logger.warn("could not save a task", {
-        taskId: task.id,
-        error: textOf(error),
-      }),
-    );
   }
 
   #remove(taskId: string): void {
@@ -225,10 +220,10 @@ class TaskWorker implements Worker {
   }
 
   async #finishRemoval(taskId: string, runner: TaskRunner): Promise<void> {
-    const { store, logger, emit } = this.#options;
+    const { records, logger, emit } = this.#options;
     try {
       await runner.remove();
-      if (!this.#closed) await store.remove(taskId);
+      if (!this.#closed) await records.remove(taskId);
     } catch (error) {
       logger.warn("could not remove a task completely", { taskId, error: textOf(error) });
     }
@@ -241,6 +236,7 @@ class TaskWorker implements Worker {
 
   // An executor has unknown tasks if the agent's record of them was damaged.
   async #clearLeftoversOf(executor: Executor): Promise<void> {
+    if (executor.describe !== undefined && executor.describe() === undefined) return;
     try {
       for (const taskId of (await executor.heldTaskIds?.()) ?? []) {
         const known = this.#runners.has(taskId) || this.#removing.has(taskId);
@@ -255,12 +251,12 @@ class TaskWorker implements Worker {
     }
   }
 
-  // Errors do not affect other tasks. The next complete set tries again.
+  // Errors do not affect other tasks. The next call tries again.
   async #discard(executor: Executor, taskId: string): Promise<void> {
     this.#discarding.add(taskId);
     try {
       await executor.discard?.(taskId);
-      await this.#options.store.remove(taskId);
+      await this.#options.records.remove(taskId);
     } catch (error) {
       this.#options.logger.warn("could not remove the data of an unassigned task", {
         taskId,

@@ -1,10 +1,6 @@
 import type { ServerResponse } from "node:http";
 import { expect, onTestFinished, test } from "vitest";
-import {
-  PREPARE_RETRY_MS_MAX,
-  PULL_PROGRESS_INTERVAL_MS,
-  PULL_SILENCE_MS,
-} from "../../src/docker/limits.ts";
+import { PULL_PROGRESS_INTERVAL_MS, PULL_SILENCE_MS } from "../../src/docker/limits.ts";
 import { settle } from "../support/clock.ts";
 import { setupDocker } from "../support/docker.ts";
 import type { DockerSetup } from "../support/docker.ts";
@@ -140,19 +136,18 @@ test("a digest is pulled only when it is not here", async () => {
   expect(pulls).toHaveLength(1);
 });
 
-test("a registry that falls silent is given up, and in the end the task is rejected", async () => {
+test("a registry that falls silent is given up, and the next attempt pulls again", async () => {
   const { clock, controller, pulls } = await setup();
   const task = await controller({ image });
-  for (const [index, code] of ["temporary", "start-failed"].entries()) {
+  for (const attempt of [1, 2]) {
     const prepared = expect(task.prepare(step)).rejects.toMatchObject({
-      code,
+      code: "temporary",
       message: "the registry sent nothing for 5 minutes",
     });
-    (await untilPull(pulls, index + 1)).say({ status: "Pulling" });
+    (await untilPull(pulls, attempt)).say({ status: "Pulling" });
     await settle();
     await clock.advance(PULL_SILENCE_MS);
     await prepared;
-    await clock.advance(PREPARE_RETRY_MS_MAX);
   }
 });
 

@@ -2,12 +2,15 @@ import { expect, test } from "vitest";
 import {
   LIST_INTERVAL_MS,
   LOOK_AGAIN_MS,
-  PREPARE_RETRY_MS_MAX,
+  ENGINE_SILENCE_MS,
+  HEALTH_PROGRESS_INTERVAL_MS,
+  PING_INTERVAL_MS,
   RECONNECT_MS_MAX,
 } from "../../src/docker/limits.ts";
 import { never } from "../support/processes.ts";
 import { setupDocker } from "../support/docker.ts";
 import type { DockerSetup } from "../support/docker.ts";
+import { id } from "../support/tasks.ts";
 
 const step = { signal: never };
 
@@ -127,8 +130,8 @@ test("managers learn that an Engine is gone, and what the next one is", async ()
   ]);
 });
 
-test("without an Engine, tasks wait for it, but not for ever", async () => {
-  const { clock, controller, engine, executor } = await setupDocker();
+test("without an Engine, the node has a condition, and steps fail with temporary errors", async () => {
+  const { controller, engine, executor } = await setupDocker();
   await engine.stop();
   await executor.open!({ onChange: () => undefined });
   expect(executor.describe!()).toBeUndefined();
@@ -136,21 +139,70 @@ test("without an Engine, tasks wait for it, but not for ever", async () => {
   const message = expect.stringContaining("the Docker Engine does not answer") as string;
   await expect(task.prepare(step)).rejects.toMatchObject({ code: "temporary", message });
   await expect(task.shutdown(step)).rejects.toMatchObject({ code: "temporary", message });
-  await clock.advance(PREPARE_RETRY_MS_MAX);
-  await expect(task.prepare(step)).rejects.toMatchObject({ code: "start-failed", message });
+  expect(executor.conditions!()).toEqual([{ kind: "engine", message }]);
+});
+
+test("a frozen Engine is a condition until it answers, and no call waits for it", async () => {
+  const setup = await running(false);
+  const { clock, container, controller, engine, executor, waiting } = setup;
+  const thaw = engine.freeze();
+  const task = await controller({}, { id: id("b") });
+  const preparing = task.prepare(step).catch((error: unknown) => error);
+  await clock.advance(ENGINE_SILENCE_MS - PING_INTERVAL_MS);
+  expect(executor.conditions!()).toEqual([]);
+  await clock.advance(2 * PING_INTERVAL_MS);
+  const message = "the Docker Engine has not answered for 10 s: restart it";
+  expect(executor.conditions!()).toEqual([{ kind: "engine", message }]);
+  expect(executor.describe!()).toBeUndefined();
+  expect(await preparing).toMatchObject({ code: "temporary", message });
+  await expect(task.shutdown(step)).rejects.toMatchObject({ code: "temporary", message });
+
+  thaw();
+  await expect.poll(() => executor.conditions!()).toEqual([]);
+  await task.prepare(step);
+  engine.containers.exit(container(), 0);
+  expect(await waiting).toEqual({ exitCode: 0 });
+});
+
+test("a busy Engine, which answers other calls but no ping, is no condition", async () => {
+  const { clock, engine, executor } = await running(true);
+  engine.routes.set("GET /_ping", () => undefined);
+  for (let turn = 0; turn < 10; turn += 1) {
+    await clock.advance(ENGINE_SILENCE_MS - 2 * PING_INTERVAL_MS);
+    expect(executor.conditions!()).toEqual([]);
+    await executor.heldTaskIds!();
+  }
+});
+
+test("the wait for a health check shows progress, and fails when the Engine is away", async () => {
+  const setup = await setupDocker();
+  await setup.executor.open!({ onChange: () => undefined });
+  const times = { intervalMs: 1, timeoutMs: 1, startIntervalMs: 0, startPeriodMs: 0 };
+  const task = await setup.controller({
+    healthCheck: { ...times, test: ["CMD", "true"], retries: 1 },
+  });
+  await task.prepare(step);
+  const shown: string[] = [];
+  const options = { ...step, onProgress: (message: string) => shown.push(message) };
+  const starting = task.start(options).catch((error: unknown) => error);
+  await expect
+    .poll(async () => (await setup.clock.advance(HEALTH_PROGRESS_INTERVAL_MS), shown), {
+      interval: 1,
+    })
+    .toContain("waiting for the health check");
+  await setup.engine.stop();
+  await untilKnown(setup, false);
+  expect(await starting).toMatchObject({ code: "temporary" });
 });
 
 test("a full disk is waited for, and cleared only if that is wanted", async () => {
   const message = "write /var/lib/docker/tmp: no space left on device";
   for (const pruneImages of [false, true]) {
-    const { changes, clock, controller, engine } = await setupDocker({ pruneImages });
+    const { changes, controller, engine } = await setupDocker({ pruneImages });
     engine.routes.set("POST /images/prune", (_, response) => response.end("{}"));
     const task = await controller();
-    for (const code of ["temporary", "start-failed"]) {
-      engine.fail("POST /containers/create", { status: 500, message });
-      await expect(task.prepare(step)).rejects.toMatchObject({ code, message });
-      await clock.advance(PREPARE_RETRY_MS_MAX);
-    }
+    engine.fail("POST /containers/create", { status: 500, message });
+    await expect(task.prepare(step)).rejects.toMatchObject({ code: "temporary", message });
     expect(changes().includes("POST /images/prune")).toBe(pruneImages);
     await task.prepare(step);
   }

@@ -10,9 +10,10 @@ import type { Controller } from "../../src/index.ts";
 import { AS_DOCKER_CP, archiveOf, contentsOfArchive, run } from "../support/access.ts";
 import { setup, untilState } from "../support/agent.ts";
 import { contentsOf, networksOf } from "../support/docker.ts";
-import { logTexts, never, untilLine } from "../support/processes.ts";
+import { testFolder } from "../support/folder.ts";
+import { isAlive, logTexts, never, untilLine } from "../support/processes.ts";
 import { openExecutor, openTask, startTask } from "../support/real-engine.ts";
-import { id, testTask } from "../support/tasks.ts";
+import { assignedStatus, id, testTask } from "../support/tasks.ts";
 
 const step = { signal: never };
 
@@ -206,6 +207,38 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     expect(await waiting).toEqual({ exitCode: 5 });
     await followed;
     expect(texts).toEqual(["1", "2", "3", "4", "bye"]);
+  });
+
+  test("without the Engine, the end of a container is noticed, and another one is stopped", async () => {
+    const directory = await testFolder();
+    const executor = await openExecutor(host, { directory });
+    const container = shell("trap 'exit 5' USR2; sleep 100 & wait");
+    const [dying, stopped] = await Promise.all([
+      startTask(executor, { container }),
+      startTask(executor, {
+        container: { ...container, stopSignal: "USR2", stopGracePeriodMs: 100_000 },
+      }),
+    ]);
+    const status = { ...assignedStatus, state: "running" as const, container: dying.status() };
+    await host.killEngine();
+    try {
+      // The next agent has never seen the Engine.
+      const next = await openTask(await openExecutor(host, { directory }), {
+        container,
+        task: { status },
+      });
+      const ends = [dying, next].map((task) => task.wait(step).catch((error: unknown) => error));
+      process.kill(dying.status()!.pid, "SIGKILL");
+      expect(await Promise.all(ends)).toMatchObject([
+        { code: "exit-unknown" },
+        { code: "exit-unknown" },
+      ]);
+      expect(isAlive(stopped.status()!.pid)).toBe(true);
+      await stopped.shutdown(step);
+      expect(isAlive(stopped.status()!.pid)).toBe(false);
+    } finally {
+      await host.startEngine();
+    }
   });
 
   test("a volume is made as the spec says, and outlives its task", async () => {

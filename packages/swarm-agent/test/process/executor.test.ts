@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { constants } from "node:os";
-import { readFile, readdir, realpath, rm, writeFile } from "node:fs/promises";
+import { readFile, readdir, realpath, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { Task } from "@waggle/swarm-state";
@@ -249,6 +249,15 @@ test("a process that ignores its stop signal is killed after the grace period, w
   expect(isAlive(pid)).toBe(false);
   await expect.poll(() => isAlive(child)).toBe(false);
   expect(await controller.wait({ signal: never })).toEqual({ exitCode: 137 });
+});
+
+test("a process is killed also if its folder cannot be written", async () => {
+  const executor = await testExecutor();
+  const controller = await startTask(executor, { command: ["sleep", "1000"], stopSignal: "KILL" });
+  await symlink("missing/killed", join(executor.directory, id("task1"), "killed"));
+  await controller.shutdown({ signal: never });
+  expect(isAlive(controller.status()!.pid)).toBe(false);
+  expect(controller.status()!.exitCode).toBe(137);
 });
 
 test("when the command ends, what it left in its group is killed", async () => {

@@ -22,6 +22,7 @@ export interface FakeContainer {
   readonly body: CreateBody;
   networks: string[];
   status: "created" | "running" | "exited";
+  pid: number;
   exitCode: number;
   error: string;
   oomKilled: boolean;
@@ -123,7 +124,7 @@ class Containers implements FakeContainers {
     const created = body as CreateBody;
     const id = `${this.all.length + 1}`.padStart(64, "c");
     const networks = [created.HostConfig.NetworkMode];
-    const rest = { exitCode: 0, error: "", oomKilled: false, health: undefined };
+    const rest = { pid: 4242, exitCode: 0, error: "", oomKilled: false, health: undefined };
     const finishedAt = "0001-01-01T00:00:00Z";
     this.all.push({ id, name, body: created, networks, status: "created", finishedAt, ...rest });
     reply(response, 201, { Id: id, Warnings: [] });
@@ -131,6 +132,13 @@ class Containers implements FakeContainers {
 
   #change(container: FakeContainer, action: string, response: ServerResponse): void {
     if (action === "start") {
+      const lost = container.networks.find(
+        (each) => each.startsWith("waggle-") && !this.networks.has(each),
+      );
+      if (lost !== undefined) {
+        refuse(response, 404, `network ${lost} not found`);
+        return;
+      }
       if (container.body.Healthcheck !== undefined)
         container.health = { Status: "starting", Log: [] };
       container.status = "running";
@@ -192,7 +200,7 @@ function describe(container: FakeContainer): object {
     State: {
       Status: status,
       Running: isRunning,
-      Pid: isRunning ? 4242 : 0,
+      Pid: isRunning ? container.pid : 0,
       ExitCode: container.exitCode,
       Error: container.error,
       OOMKilled: container.oomKilled,

@@ -2,6 +2,7 @@ import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
+import { withResolvers } from "../../src/internal/with-resolvers.ts";
 import { createFakeContainers } from "./fake-containers.ts";
 import type { FakeContainers } from "./fake-containers.ts";
 import { testFolder } from "./folder.ts";
@@ -34,6 +35,8 @@ export interface FakeEngine {
   readonly routes: Map<string, (call: ReceivedCall, response: ServerResponse) => void>;
   /** The next call of that name meets the fault. */
   fail(name: string, fault: Fault): void;
+  /** Takes calls, but answers none until the returned function is called. */
+  freeze(): () => void;
   /** Cuts all connections and takes no more; what `containers` holds stays. */
   stop(): Promise<void>;
   start(): Promise<void>;
@@ -44,10 +47,12 @@ export async function createFakeEngine(): Promise<FakeEngine> {
   const containers = createFakeContainers();
   const faults: { name: string; fault: Fault }[] = [];
   let server: Server | undefined;
+  let frozen: Promise<void> | undefined;
 
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const call = await readCall(request);
     engine.calls.push(call);
+    if (frozen !== undefined) await frozen;
     const index = faults.findIndex(({ name }) => call.name === name);
     const fault = index < 0 ? undefined : faults.splice(index, 1)[0]!.fault;
     if (fault === "cut-before") {
@@ -77,6 +82,11 @@ export async function createFakeEngine(): Promise<FakeEngine> {
     routes: new Map(),
     fail: (name, fault) => {
       faults.push({ name, fault });
+    },
+    freeze: () => {
+      const { promise, resolve } = withResolvers<undefined>();
+      frozen = promise;
+      return () => resolve(undefined);
     },
     start: async () => {
       server = createServer((request, response) => void answer(request, response));

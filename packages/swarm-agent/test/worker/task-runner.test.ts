@@ -39,6 +39,7 @@ function setup(
       persisted.push(next.state);
       return Promise.resolve();
     },
+    conditions: () => [],
     onStatus: (next) => seen.push(text(next)),
   });
   onTestFinished(() => runner.release());

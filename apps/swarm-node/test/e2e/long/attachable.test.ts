@@ -107,6 +107,39 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
     expect(await attached("back")).toEqual(["late"]);
   });
 
+  test("a refused connect leaves nothing, and a stopped container survives a prune", async () => {
+    await docker(
+      manager,
+      "network",
+      "create",
+      "-d",
+      "overlay",
+      "--attachable",
+      "--subnet",
+      "10.30.0.0/24",
+      "side",
+    );
+    await docker(worker, "run", "-d", "--name", "box", "--cap-add", "NET_ADMIN", ...server("box"));
+    const connect = (...args: string[]) =>
+      docker(worker, "network", "connect", ...args, "side", "box");
+    await expect(connect("--ip6", "2001:db8::7")).rejects.toThrow(/only the IPv4 address/);
+    await docker(worker, "exec", "box", "ip", "route", "add", "10.30.0.0/24", "dev", "eth0");
+    await expect(connect()).rejects.toThrow(/conflicts with existing route/);
+    expect(await attached("side")).toEqual([]);
+    await docker(manager, "network", "rm", "side");
+    await docker(worker, "restart", "box");
+
+    await docker(manager, "network", "create", "-d", "overlay", "--attachable", "side");
+    await connect();
+    await docker(worker, "stop", "box");
+    expect(await worker.host.docker(["network", "prune", "-f"])).toContain("waggle-");
+    await docker(worker, "start", "box");
+    await untilAnswer([worker, "box"], "box", "box");
+    await docker(worker, "rm", "-f", "box");
+    await untilAttached("side", []);
+    await docker(manager, "network", "rm", "side");
+  });
+
   test("a connected container keeps the names of a network of its Engine", async () => {
     await docker(worker, "network", "create", "local");
     // Nothing answers at this DNS server.

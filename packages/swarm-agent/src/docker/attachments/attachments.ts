@@ -6,11 +6,17 @@ import { endpointsOf } from "../container/endpoints.ts";
 import { pathOf } from "../engine/containers.ts";
 import { at, textAt } from "../engine/json.ts";
 import { jsonLines } from "../engine/json-lines.ts";
-import { ATTACHMENTS_RETRY_MS_MAX, ATTACHMENTS_RETRY_MS_MIN, RECONNECT_MS_MAX } from "../limits.ts";
+import {
+  ATTACHMENTS_RETRY_MS_MAX,
+  ATTACHMENTS_RETRY_MS_MIN,
+  LIST_INTERVAL_MS,
+  RECONNECT_MS_MAX,
+} from "../limits.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { ContainerSetup } from "./container-setup.ts";
 import { listPlainContainers, type PlainContainer } from "./list-attached.ts";
+import { restoreNetworks } from "./restore-networks.ts";
 import type {
   AttachmentOptions,
   ContainerAttachments,
@@ -90,17 +96,30 @@ export class Attachments implements ContainerAttachments {
     return this.#last;
   }
 
+  async repair(): Promise<void> {
+    try {
+      const containers = await listPlainContainers(this.#parts.engine, this.#closed.signal);
+      await restoreNetworks(this.#parts, this.#options, containers);
+    } catch {
+      // The next comparison tries again, and logs the reason.
+    }
+  }
+
   async disconnectAll(): Promise<void> {
     const { engine, engineNetworks } = this.#parts;
     const names = new Set<string>();
+    const failures: string[] = [];
     for (const { id, endpoints } of await listPlainContainers(engine))
       for (const { networkId } of endpoints) {
         const name = engineNetworkName(networkId);
         const body = { Container: id, Force: true };
-        await engine.call("POST", `/networks/${name}/disconnect`, { body });
+        await engine
+          .call("POST", `/networks/${name}/disconnect`, { body })
+          .catch((error: unknown) => failures.push(textOf(error)));
         names.add(name);
       }
     await engineNetworks.release("", [...names]);
+    throwIfAny(failures);
   }
 
   async close(): Promise<void> {
@@ -114,30 +133,48 @@ export class Attachments implements ContainerAttachments {
     this.#retry?.cancel();
     try {
       signal.throwIfAborted();
-      await this.#compare();
+      const hasAttachments = await this.#compare();
+      if (hasAttachments) this.#compareAfter(LIST_INTERVAL_MS);
       this.#retryMs = ATTACHMENTS_RETRY_MS_MIN;
     } catch (error) {
       if (signal.aborted) return;
       if (this.#retryMs === ATTACHMENTS_RETRY_MS_MIN) {
         const fields = { error: textOf(error) };
-        this.#parts.logger.warn("attached containers are not reported yet; it is retried", fields);
+        this.#parts.logger.warn(
+          "attached containers are not set up or reported yet; it is retried",
+          fields,
+        );
       }
-      this.#retry = this.#parts.clock.setTimer(this.#retryMs, () => void this.synchronise());
+      this.#compareAfter(this.#retryMs);
       this.#retryMs = Math.min(this.#retryMs * 2, ATTACHMENTS_RETRY_MS_MAX);
     }
   }
 
-  async #compare(): Promise<void> {
+  #compareAfter(delayMs: number): void {
+    if (this.#closed.signal.aborted) return;
+    this.#retry = this.#parts.clock.setTimer(delayMs, () => void this.synchronise());
+  }
+
+  /** Resolves with whether there are attachments. A failure of one item is thrown when all others are done. */
+  async #compare(): Promise<boolean> {
     // Only here: a list that was begun earlier may not have the container.
     for (const [id, isAnswered] of this.#preparing) if (isAnswered) this.#preparing.delete(id);
     this.#attached = undefined;
     const all = await listPlainContainers(this.#parts.engine, this.#closed.signal);
     const attached = all.filter(({ endpoints }) => endpoints.length > 0);
     this.#attached = new Set(attached.map(({ id }) => id));
-    await this.#setup.update(all);
+    const failures = [
+      ...(await this.#setup.update(all)),
+      ...(await restoreNetworks(this.#parts, this.#options, attached)),
+    ];
     const users = usersByAddress(attached);
-    for (const attachment of await this.#options.store.list())
-      if (!this.#preparing.has(attachment.id)) await this.#report(attachment, users);
+    const stored = await this.#options.store.list();
+    for (const attachment of stored) {
+      if (this.#preparing.has(attachment.id)) continue;
+      await this.#report(attachment, users).catch((error: unknown) => failures.push(textOf(error)));
+    }
+    throwIfAny(failures);
+    return attached.length + stored.length > 0;
   }
 
   async #report(
@@ -182,6 +219,11 @@ export class Attachments implements ContainerAttachments {
   async #follow(event: unknown): Promise<void> {
     const actor = at(event, "Actor");
     const isOfNetwork = textAt(event, "Type") === "network";
+    if (isOfNetwork && textAt(event, "Action") === "destroy") {
+      const isOwn = textAt(actor, "Attributes", "name").startsWith(engineNetworkName(""));
+      if (isOwn && this.#attached?.size !== 0) await this.synchronise();
+      return;
+    }
     const id = isOfNetwork ? textAt(actor, "Attributes", "container") : textAt(actor, "ID");
     if (this.#attached?.has(id) === false) return;
     // The Engine sends these events before its list has the change. Inspecting the container waits for that.
@@ -191,6 +233,10 @@ export class Attachments implements ContainerAttachments {
     }
     await this.synchronise();
   }
+}
+
+function throwIfAny(failures: readonly string[]): void {
+  if (failures.length > 0) throw new Error([...new Set(failures)].join("; "));
 }
 
 /** If several containers were given the same address, a running one counts. */

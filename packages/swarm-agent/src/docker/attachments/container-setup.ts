@@ -28,18 +28,19 @@ interface Connections {
  * MAC address. Each start of a container needs it again.
  */
 export class ContainerSetup {
-  readonly #parts: Pick<ExecutorParts, "engine" | "logger">;
+  readonly #parts: Pick<ExecutorParts, "engine">;
   readonly #host: Host;
   /** What each container was last set up for, by container id. */
   #done = new Map<string, string>();
 
-  constructor(parts: Pick<ExecutorParts, "engine" | "logger">, host: Host) {
+  constructor(parts: Pick<ExecutorParts, "engine">, host: Host) {
     this.#parts = parts;
     this.#host = host;
   }
 
-  /** Sets up the containers whose endpoints have changed. Logs failures. */
-  async update(containers: readonly PlainContainer[]): Promise<void> {
+  /** Sets up the containers whose endpoints have changed. Returns what failed; the next call tries that again. */
+  async update(containers: readonly PlainContainer[]): Promise<readonly string[]> {
+    const failures: string[] = [];
     const before = this.#done;
     this.#done = new Map();
     for (const container of containers) {
@@ -55,12 +56,11 @@ export class ContainerSetup {
       const isFirst = !before.has(container.id);
       const connections = { endpoints, gateways, isFirst, hasLocalNames };
       await this.#setUp(container.id, connections).catch((error: unknown) => {
-        this.#parts.logger.warn("an attached container may not reach the swarm's services", {
-          container: container.name,
-          error: textOf(error),
-        });
+        this.#done.set(container.id, "failed");
+        failures.push(`${container.name} may not reach the swarm's services: ${textOf(error)}`);
       });
     }
+    return failures;
   }
 
   async #setUp(id: string, connections: Connections): Promise<void> {

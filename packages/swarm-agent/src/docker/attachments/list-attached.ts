@@ -13,6 +13,10 @@ export interface ContainerEndpoint {
   /** Empty while the container does not run. Each start gives a new id. */
   readonly id: string;
   readonly mac: string;
+  /** The Engine's id of the network when the container last ran or was connected. May be empty. */
+  readonly engineNetworkId: string;
+  /** What the user has set besides the address, as fields of `EndpointSettings`. */
+  readonly settings: object;
 }
 
 /** A container that is not a task. */
@@ -58,6 +62,10 @@ function readEndpoint([name, settings]: readonly [string, unknown]): ContainerEn
       address: textAt(settings, "IPAMConfig", "IPv4Address"),
       id: textAt(settings, "EndpointID"),
       mac: textAt(settings, "MacAddress"),
+      engineNetworkId: textAt(settings, "NetworkID"),
+      settings: Object.fromEntries(
+        ["Links", "DriverOpts", "GwPriority"].map((field) => [field, at(settings, field)]),
+      ),
     },
   ];
 }

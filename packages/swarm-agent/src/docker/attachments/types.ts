@@ -1,4 +1,4 @@
-import type { AttachedContainer, Attachment } from "@waggle/swarm-state";
+import type { AttachedContainer, Attachment, NetworkAddress } from "@waggle/swarm-state";
 import type { TaskNetwork } from "../networks/task-networks.ts";
 
 /** What a user wants for a container in one network. */
@@ -24,6 +24,11 @@ export interface AttachmentOptions {
   readonly store: AttachmentStore;
   /** Resolves when the network of a new attachment exists on this host. */
   readonly join: (attachment: Attachment) => Promise<TaskNetwork>;
+  /**
+   * The network of a container's address, or `undefined` if this host does not have it now. Without it, networks that a
+   * user removes from the Engine are not restored.
+   */
+  readonly networkAt?: ((address: NetworkAddress) => Promise<TaskNetwork | undefined>) | undefined;
   /** This node's address in a network, if it has one. */
   readonly gatewayOf: (networkId: string) => string | undefined;
   /** Called when a running container was connected to the bridge of a network. */
@@ -48,10 +53,12 @@ export interface ContainerAttachments {
   /** Returns `undefined` if the swarm has no such network. @throws the errors of the store and of the Engine. */
   prepare(wanted: WantedEndpoint): Promise<PreparedEndpoint | undefined>;
   /**
-   * Brings the store up to date with the Engine's containers, now and after each later change. Never rejects: a failure is
+   * Brings the store up to date with the Engine's containers: now, after each later change, and every 30 s. Never rejects: a failure is
    * retried in the background.
    */
   synchronise(): Promise<void>;
+  /** Restores the networks of stopped containers after `docker network prune`. It needs no manager. Never rejects. */
+  repair?(): Promise<void>;
   /** Disconnects all containers that are not tasks from the swarm's networks. For a node that is no longer a member. */
   disconnectAll(): Promise<void>;
   close(): Promise<void>;

@@ -22,11 +22,13 @@ export interface ContainerWatchOptions {
 export interface ContainerWatch {
   /**
    * Resolves with the container when `isWanted` returns true for it; `undefined` means that it does not exist or the
-   * watch was closed. While the Engine does not answer, keeps waiting: the container may still run.
+   * watch was closed. While the Engine does not answer, keeps waiting: the container may still run. It then calls
+   * `whileAway` again and again, which may end the wait with an error.
    */
   until(
     isWanted: (container: Container | undefined) => boolean,
     signal: AbortSignal,
+    whileAway?: () => Promise<void>,
   ): Promise<Container | undefined>;
   /** What stopped the container from outside, if anything. The task then did not complete, even with exit code 0. */
   interruptionOf(container: Container): "the Docker Engine" | "this machine" | undefined;
@@ -58,6 +60,7 @@ class Watch implements ContainerWatch {
   async until(
     isWanted: (container: Container | undefined) => boolean,
     signal: AbortSignal,
+    whileAway?: () => Promise<void>,
   ): Promise<Container | undefined> {
     for (;;) {
       signal.throwIfAborted();
@@ -67,8 +70,9 @@ class Watch implements ContainerWatch {
       const release = forwardAbort(signal, changed);
       try {
         const container = await this.#look(signal);
-        if (container !== "unknown" && isWanted(container)) return container;
-        if (container === "unknown") {
+        if (typeof container !== "string" && isWanted(container)) return container;
+        if (container === "away") await whileAway?.();
+        if (typeof container === "string") {
           await delay(this.#options.clock, LOOK_AGAIN_MS, changed.signal);
         } else await untilAborted(changed.signal);
       } finally {
@@ -107,12 +111,15 @@ class Watch implements ContainerWatch {
     for (const waiting of this.#waiting) waiting.abort();
   }
 
-  async #look(signal: AbortSignal): Promise<Container | "unknown" | undefined> {
+  async #look(signal: AbortSignal): Promise<Container | "away" | "unknown" | undefined> {
     const { engine, name, watch } = this.#options;
+    if (watch.problem() !== undefined) return this.#stateFromEvents();
     try {
       const container = await inspectContainer(engine, name, { signal });
       if (container?.isRunning === true) {
         if (this.#lastRunning === undefined) this.#interruptions = watch.interruptions();
+        // It was restarted, so the events are those of an earlier run.
+        if (container.pid !== (this.#lastRunning ?? container).pid) this.#exitCode = undefined;
         this.#lastRunning = container;
         return container;
       }
@@ -126,8 +133,8 @@ class Watch implements ContainerWatch {
   }
 
   /** While an Engine shuts down, it refuses requests but still sends events. These show how the container ended. */
-  #stateFromEvents(): Container | "unknown" {
-    if (this.#lastRunning === undefined || this.#exitCode === undefined) return "unknown";
+  #stateFromEvents(): Container | "away" {
+    if (this.#lastRunning === undefined || this.#exitCode === undefined) return "away";
     this.#endedWithEngine = this.#wasSignalled;
     return { ...this.#lastRunning, status: "exited", isRunning: false, exitCode: this.#exitCode };
   }

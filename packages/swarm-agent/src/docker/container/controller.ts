@@ -3,8 +3,10 @@ import { ExecutorError } from "../../errors.ts";
 import type { Controller, LogLine, LogOptions, StepOptions, TaskExit } from "../../executor.ts";
 import { textOfExit } from "../../internal/exit-text.ts";
 import { orAborted } from "../../internal/or-aborted.ts";
+import { repeat } from "../../internal/repeat.ts";
 import { taskNameOf } from "../../internal/templates.ts";
 import { textOf } from "../../internal/text.ts";
+import { pruneIfWanted } from "../engine/conditions.ts";
 import type { Container } from "../engine/container.ts";
 import {
   inspectContainer,
@@ -13,21 +15,24 @@ import {
   startContainer,
   stopContainer,
 } from "../engine/containers.ts";
-import { isDiskFull, toStepError } from "../engine/errors.ts";
+import { EngineError, isDiskFull, isEngineAway, isPruned, toStepError } from "../engine/errors.ts";
 import { TASK_LABEL } from "../labels.ts";
-import { PREPARE_RETRY_MS_MAX } from "../limits.ts";
+import { HEALTH_PROGRESS_INTERVAL_MS } from "../limits.ts";
 import { readContainerLog } from "../logs/read-log.ts";
-import { engineNetworkName } from "../networks/engine-networks.ts";
-import type { TaskNetworks } from "../networks/task-networks.ts";
+import {
+  announceStart,
+  configureNetworks,
+  leaveBalancing,
+  networkNamesOf,
+} from "./container-networks.ts";
+import { ContainerProcess } from "./container-process.ts";
 import { createContainerWatch } from "./container-watch.ts";
 import type { ContainerWatch } from "./container-watch.ts";
 import { assertOwn, provideContainer } from "./create-container.ts";
-import { exitOf, interrupted, unhealthy } from "./exit.ts";
+import { disconnected, exitOf, gone, interrupted, unhealthy } from "./exit.ts";
 import { graceSecondsOf } from "./grace-period.ts";
-import { createRetryLimit } from "./retry-limit.ts";
-import type { RetryLimit } from "./retry-limit.ts";
 import { publishedPorts } from "./ports.ts";
-import { hasNetworks, planContainer, writeFiles } from "./prepare.ts";
+import { planContainer, writeFiles } from "./prepare.ts";
 import type { Preparation } from "./prepare.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */
@@ -38,12 +43,12 @@ export function createContainerController(preparation: Preparation): Controller 
 class ContainerController implements Controller {
   readonly #preparation: Preparation;
   readonly #name: string;
-  readonly #retryLimit: RetryLimit;
+  readonly #process: ContainerProcess;
   #watch: ContainerWatch | undefined;
   /** The last known state. */
   #container: Container | undefined;
-  /** Remembered here, because the Engine drops it when the container ends. */
-  #pid = 0;
+  /** The process for which the networks were set up. `docker restart` gives the container another one. */
+  #connectedPid: number;
   /** The last creation or start; never rejects. The next step waits for it. */
   #change: Promise<void> = Promise.resolve();
   #removed = false;
@@ -51,55 +56,43 @@ class ContainerController implements Controller {
   constructor(preparation: Preparation) {
     this.#preparation = preparation;
     this.#name = taskNameOf(preparation.task);
-    this.#retryLimit = createRetryLimit(preparation.parts.clock, PREPARE_RETRY_MS_MAX);
+    this.#process = new ContainerProcess(preparation.parts, preparation.task.status.container);
+    this.#connectedPid = this.#process.pid;
   }
 
   async prepare(options: StepOptions): Promise<void> {
     this.#assertUsable();
-    const { parts } = this.#preparation;
     try {
       await orAborted(this.#change, options.signal);
-      const container = await this.#look(options.signal);
-      const hasImage = container !== undefined;
-      const plan = await planContainer(this.#preparation, { ...options, hasImage });
-      await this.#alter(options.signal, async () => {
-        await parts.engineNetworks.hold(plan.task.id, plan.networks);
-        await provideContainer(parts.engine, plan);
-      });
-      this.#retryLimit.reset();
+      const hasImage = (await this.#look(options.signal)) !== undefined;
+      await this.#create({ ...options, hasImage });
     } catch (error) {
       options.signal.throwIfAborted();
-      if (isDiskFull(error) && parts.pruneImages) await this.#pruneImages();
-      throw this.#retryLimit.check(toStepError(error, "start-failed", ""));
+      if (isDiskFull(error)) await pruneIfWanted(this.#preparation.parts);
+      throw toStepError(error, "start-failed", "");
     }
   }
 
   async start(options: StepOptions): Promise<void> {
     this.#assertUsable();
-    const { task } = this.#preparation;
     try {
       await orAborted(this.#change, options.signal);
-      const container = await this.#look(options.signal);
-      if (container === undefined) throw gone();
-      if (container.status === "created") await this.#start(container, options);
+      await this.#start(options).catch(async (error: unknown) => {
+        if (!isPruned(error)) throw error;
+        // The container may have the id of a network that is gone.
+        await removeContainer(this.#preparation.parts.engine, this.#name);
+        await this.#start(options);
+      });
     } catch (error) {
       options.signal.throwIfAborted();
       throw toStepError(error, "start-failed", "starting container failed: ");
     }
-    if (hasNetworks(task)) {
-      await this.#notifyNetworks(
-        "could not announce a started task; it may not reach its own service",
-        options.signal,
-        (networks) => networks.started(task),
-      );
-    }
-    const hasResult = ({ isRunning, health }: Container): boolean =>
-      !isRunning || health !== "starting";
-    const container = await this.#until(hasResult, options.signal);
+    await announceStart(this.#preparation, options.signal);
+    const container = await this.#untilChecked(options);
     if (container.isRunning && container.health === "unhealthy") {
       throw await this.#stopUnhealthy(container, options);
     }
-    if (container.isRunning && hasNetworks(task)) await this.#configureNetworks(container, options);
+    if (container.isRunning) await this.#configureNetworks(container, options);
     // Without a health check, or with exit code 0, the task did start. `wait` reports its end.
     if (container.isRunning || container.health === "none" || container.exitCode === 0) return;
     throw new ExecutorError("start-failed", textOfExit(exitOf(container)));
@@ -107,35 +100,51 @@ class ContainerController implements Controller {
 
   async wait(options: StepOptions): Promise<TaskExit> {
     this.#assertUsable();
-    const isOver = ({ isRunning, health }: Container): boolean =>
-      !isRunning || health === "unhealthy";
-    const container = await this.#until(isOver, options.signal);
-    if (container.isRunning) throw await this.#stopUnhealthy(container, options);
-    await this.#removeFiles();
-    return exitOf(container);
+    const { task } = this.#preparation;
+    const names = networkNamesOf(task);
+    const lostBy = ({ networks }: Container): string | undefined =>
+      names.find((name) => !networks.includes(name));
+    const needsAction = (container: Container): boolean =>
+      !container.isRunning ||
+      container.health === "unhealthy" ||
+      (container.pid > 0 &&
+        (container.pid !== this.#connectedPid || lostBy(container) !== undefined));
+    for (;;) {
+      const container = await this.#until(
+        needsAction,
+        options.signal,
+        this.#process.failIfEnded(task),
+      );
+      if (!container.isRunning) {
+        await this.#removeFiles();
+        return exitOf(container);
+      }
+      if (container.health === "unhealthy") throw await this.#stopUnhealthy(container, options);
+      const lost = lostBy(container);
+      if (lost !== undefined) {
+        await this.shutdown(options);
+        throw disconnected(lost);
+      }
+      await this.#reconnect(container, options.signal);
+    }
   }
 
   async shutdown({ signal }: StepOptions): Promise<void> {
     const { task, parts } = this.#preparation;
+    const graceSeconds = graceSecondsOf(task.spec.container);
     await orAborted(this.#change, signal);
     try {
-      if ((await this.#look(signal))?.isRunning !== true) {
-        await this.#removeFiles();
-        return;
+      if ((await this.#look(signal))?.isRunning === true) {
+        await leaveBalancing(this.#preparation, signal);
+        await stopContainer(parts.engine, this.#name, { signal, graceSeconds });
+        await this.#look(signal);
       }
-      if (hasNetworks(task)) {
-        const problem = "could not remove a task from load balancing; stopping it anyway";
-        await this.#notifyNetworks(problem, signal, (networks) => networks.leave(task, { signal }));
-      }
-      if (task.relayNetworkIds !== undefined) await parts.relay?.leave(task, { signal });
-      const graceSeconds = graceSecondsOf(task.spec.container);
-      await stopContainer(parts.engine, this.#name, { signal, graceSeconds });
-      await this.#removeFiles();
-      await this.#look(signal);
     } catch (error) {
       signal.throwIfAborted();
-      throw toStepError(error, "stop-failed", "stopping container failed: ");
+      const isStopped = isEngineAway(error) && (await this.#stopProcess(graceSeconds, signal));
+      if (!isStopped) throw toStepError(error, "stop-failed", "stopping container failed: ");
     }
+    await this.#removeFiles();
   }
 
   async terminate(): Promise<void> {
@@ -143,7 +152,9 @@ class ContainerController implements Controller {
     try {
       await killContainer(this.#preparation.parts.engine, this.#name);
     } catch (error) {
-      throw toStepError(error, "stop-failed", "killing container failed: ");
+      const { signal } = new AbortController();
+      const isKilled = isEngineAway(error) && (await this.#process.kill(signal));
+      if (!isKilled) throw toStepError(error, "stop-failed", "killing container failed: ");
     }
     await this.#removeFiles();
   }
@@ -158,8 +169,7 @@ class ContainerController implements Controller {
         await removeContainer(parts.engine, this.#name);
       }
       // A user or an earlier agent may have removed the container.
-      const names = (task.addresses ?? []).map(({ networkId }) => engineNetworkName(networkId));
-      await parts.engineNetworks.release(task.id, container?.networks ?? names);
+      await parts.engineNetworks.release(task.id, container?.networks ?? networkNamesOf(task));
     } catch (error) {
       throw toStepError(error, "stop-failed", "removing container failed: ");
     }
@@ -177,7 +187,7 @@ class ContainerController implements Controller {
   status(): ContainerStatus | undefined {
     if (this.#container === undefined || this.#container.status === "created") return undefined;
     const { id, isRunning, exitCode } = this.#container;
-    return { containerId: id, pid: this.#pid, exitCode: isRunning ? undefined : exitCode };
+    return { containerId: id, pid: this.#process.pid, exitCode: isRunning ? undefined : exitCode };
   }
 
   ports(): readonly PortConfig[] | undefined {
@@ -198,15 +208,64 @@ class ContainerController implements Controller {
     return createContainerAccess({ engine, clock, name: this.#name, signal });
   }
 
-  /** @throws EngineError, ExecutorError `start-failed`. */
-  async #start(container: Container, options: StepOptions): Promise<void> {
+  /** @throws EngineError, ExecutorError. */
+  async #create(options: StepOptions & { readonly hasImage: boolean }): Promise<void> {
+    const { parts } = this.#preparation;
+    const plan = await planContainer(this.#preparation, options);
+    await this.#alter(options.signal, async () => {
+      await parts.engineNetworks.hold(plan.task.id, plan.networks);
+      await provideContainer(parts.engine, plan);
+    });
+  }
+
+  /** A task may have waited for long, in which `docker system prune` removes its container. @throws EngineError, ExecutorError. */
+  async #start(options: StepOptions): Promise<void> {
+    const container = await this.#look(options.signal);
+    if (container === undefined) {
+      if (this.#process.pid > 0) throw gone();
+      await this.#create({ ...options, hasImage: false });
+    } else if (container.status !== "created") return;
     // An earlier attempt to start the container failed.
-    if (container.exitCode !== 0) {
-      throw new ExecutorError("start-failed", `starting container failed: ${container.error}`);
-    }
+    else if (container.exitCode !== 0) throw new EngineError(400, container.error);
     const { engine } = this.#preparation.parts;
     await writeFiles(this.#preparation, options);
     await this.#alter(options.signal, () => startContainer(engine, this.#name));
+  }
+
+  /** Waits for the result of the health check. The image may define it, so only the Engine knows how long that may take. */
+  async #untilChecked({ signal, onProgress }: StepOptions): Promise<Container> {
+    const { clock, watch } = this.#preparation.parts;
+    const checked = new AbortController();
+    void repeat({ clock, intervalMs: HEALTH_PROGRESS_INTERVAL_MS, signal: checked.signal }, () =>
+      onProgress?.("waiting for the health check"),
+    );
+    const hasResult = ({ isRunning, health }: Container): boolean =>
+      !isRunning || health !== "starting";
+    const whileAway = (): Promise<void> =>
+      Promise.reject(
+        new ExecutorError("temporary", watch.problem() ?? "the Docker Engine does not answer"),
+      );
+    return this.#until(hasResult, signal, whileAway).finally(() => checked.abort());
+  }
+
+  /** Stops the container without the Engine. Resolves with whether that has worked. */
+  async #stopProcess(graceSeconds: number, signal: AbortSignal): Promise<boolean> {
+    const { stopSignal } = this.#container ?? this.#preparation.task.spec.container;
+    if ((await this.#process.state()) === "running")
+      await leaveBalancing(this.#preparation, signal);
+    return this.#process.stop(stopSignal, graceSeconds * 1000, signal);
+  }
+
+  /** A restarted container has new network devices and a new network namespace. */
+  async #reconnect(container: Container, signal: AbortSignal): Promise<void> {
+    await announceStart(this.#preparation, signal);
+    try {
+      await orAborted(configureNetworks(this.#preparation, container), signal);
+    } catch (cause) {
+      const message = `could not set up the network of the restarted container: ${textOf(cause)}`;
+      throw new ExecutorError("temporary", message, { cause });
+    }
+    this.#connectedPid = container.pid;
   }
 
   /** If the step is cancelled, the request continues, because the Engine would complete it anyway. */
@@ -220,17 +279,23 @@ class ContainerController implements Controller {
     const { task, parts } = this.#preparation;
     const container = await inspectContainer(parts.engine, this.#name, { signal });
     if (container !== undefined) assertOwn(container, task.id);
-    this.#remember(container);
+    await this.#remember(container);
     return container;
   }
 
   async #until(
     isWanted: (container: Container) => boolean,
     signal: AbortSignal,
+    whileAway: () => Promise<void>,
   ): Promise<Container> {
     const watch = this.#openWatch();
-    const container = await watch.until((found) => found === undefined || isWanted(found), signal);
-    this.#remember(container);
+    const isAnswer = (found: Container | undefined): boolean => {
+      if (found === undefined || isWanted(found)) return true;
+      void this.#remember(found);
+      return false;
+    };
+    const container = await watch.until(isAnswer, signal, whileAway);
+    await this.#remember(container);
     if (container === undefined) throw gone();
     const cause = watch.interruptionOf(container);
     if (cause !== undefined) throw interrupted(cause);
@@ -243,9 +308,10 @@ class ContainerController implements Controller {
     return this.#watch;
   }
 
-  #remember(container: Container | undefined): void {
-    this.#container = container ?? this.#container;
-    if (container !== undefined && container.pid > 0) this.#pid = container.pid;
+  async #remember(container: Container | undefined): Promise<void> {
+    if (container === undefined) return;
+    this.#container = container;
+    await this.#process.note(container);
   }
 
   async #stopUnhealthy(container: Container, options: StepOptions): Promise<ExecutorError> {
@@ -253,40 +319,16 @@ class ContainerController implements Controller {
     return unhealthy(container);
   }
 
-  async #configureNetworks({ pid }: Container, options: StepOptions): Promise<void> {
-    const { task, parts } = this.#preparation;
+  async #configureNetworks(container: Container, options: StepOptions): Promise<void> {
     try {
-      await parts.taskNetworks?.configure?.(task, `/proc/${pid}/ns/net`);
+      await configureNetworks(this.#preparation, container);
+      this.#connectedPid = container.pid;
     } catch (error) {
       // If the container has ended meanwhile, `wait` reports that.
       if ((await this.#look(options.signal))?.isRunning !== true) return;
       await this.shutdown(options);
       throw new ExecutorError("start-failed", textOf(error), { cause: error });
     }
-  }
-
-  /** Failures are only logged: the task can start and stop anyway. */
-  async #notifyNetworks(
-    problem: string,
-    signal: AbortSignal,
-    notify: (networks: TaskNetworks) => Promise<void>,
-  ): Promise<void> {
-    const { task, parts } = this.#preparation;
-    if (parts.taskNetworks === undefined) return;
-    try {
-      await notify(parts.taskNetworks);
-    } catch (error) {
-      signal.throwIfAborted();
-      parts.logger.warn(problem, { taskId: task.id, error: textOf(error) });
-    }
-  }
-
-  async #pruneImages(): Promise<void> {
-    const { images, logger } = this.#preparation.parts;
-    logger.warn("the disk is full: removing unused images");
-    await images.prune().catch((error: unknown) => {
-      logger.warn("could not remove unused images", { error: textOf(error) });
-    });
   }
 
   /** Secrets are deleted when the task ends, since its removal may be days later. */
@@ -303,8 +345,4 @@ class ContainerController implements Controller {
   #assertUsable(): void {
     if (this.#removed) throw new ExecutorError("removed", "the task was removed");
   }
-}
-
-function gone(): ExecutorError {
-  return new ExecutorError("exit-unknown", "the container was removed from outside the swarm");
 }

@@ -25,3 +25,19 @@ export function unhealthy({ healthOutput }: Pick<Container, "healthOutput">): Ex
   const output = healthOutput.slice(0, HEALTH_OUTPUT_CHARS_MAX);
   return new ExecutorError("unhealthy", `unhealthy container${output === "" ? "" : `: ${output}`}`);
 }
+
+export function gone(): ExecutorError {
+  return new ExecutorError("exit-unknown", "the container was removed from outside the swarm");
+}
+
+export function endedUnseen(): ExecutorError {
+  return new ExecutorError(
+    "exit-unknown",
+    "the container ended while the Docker Engine did not answer, so its exit code is unknown",
+  );
+}
+
+export function disconnected(network: string): ExecutorError {
+  const message = `the container was disconnected from network ${network} from outside the swarm`;
+  return new ExecutorError("interrupted", message);
+}

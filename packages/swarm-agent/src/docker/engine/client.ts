@@ -29,6 +29,12 @@ export interface EngineClient {
   stream(method: Method, path: string, options?: CallOptions): Promise<IncomingMessage>;
   /** Negotiates the API version again at the next call. Call it after a restart of the Engine. */
   reset(): void;
+  /** Resolves when a ping was answered or has failed. It does not wait for other calls. */
+  ping(signal: AbortSignal): Promise<void>;
+  /** The number of responses so far. */
+  answers(): number;
+  /** Makes running and later calls fail with `error`, until it is called with `undefined`. Open streams and pings continue. */
+  failCalls(error: EngineError | undefined): void;
 }
 
 export function createEngineClient(socketPath: string, clock: AgentClock): EngineClient {
@@ -38,7 +44,11 @@ export function createEngineClient(socketPath: string, clock: AgentClock): Engin
 class HttpClient implements EngineClient {
   readonly #connection: Connection;
   readonly #clock: AgentClock;
+  /** Ends each running call. */
+  readonly #calls = new Set<AbortController>();
   #apiMinor: Promise<number> | undefined;
+  #answers = 0;
+  #failure: EngineError | undefined;
 
   constructor(connection: Connection, clock: AgentClock) {
     this.#connection = connection;
@@ -59,6 +69,19 @@ class HttpClient implements EngineClient {
     this.#apiMinor = undefined;
   }
 
+  async ping(signal: AbortSignal): Promise<void> {
+    await this.#askPing({ signal, inTurn: false }).catch(() => undefined);
+  }
+
+  answers(): number {
+    return this.#answers;
+  }
+
+  failCalls(error: EngineError | undefined): void {
+    this.#failure = error;
+    if (error !== undefined) for (const call of this.#calls) call.abort(error);
+  }
+
   async call(method: Method, path: string, options: CallOptions = {}): Promise<unknown> {
     const { timeoutMs = CALL_TIMEOUT_MS, signal } = options;
     return this.#withTimeout(timeoutMs, signal, async (both) => {
@@ -70,6 +93,7 @@ class HttpClient implements EngineClient {
   }
 
   stream(method: Method, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const { signal = new AbortController().signal } = options;
     return this.#send(method, path, { ...options, signal, inTurn: false });
   }
@@ -81,18 +105,24 @@ class HttpClient implements EngineClient {
   ): Promise<IncomingMessage> {
     const versioned = `/v1.${await this.apiMinor()}${path}${queryOf(options.query)}`;
     const response = await this.#connection.send(method, versioned, options);
+    this.#answers += 1;
     const status = response.statusCode ?? 500;
     if (status < 400) return response;
     throw new EngineError(status, messageOf(await readBody(response)) || `status ${status}`);
   }
 
+  async #askPing(options: SendOptions): Promise<IncomingMessage> {
+    const response = await this.#connection.send("GET", "/_ping", options);
+    this.#answers += 1;
+    await readBody(response);
+    return response;
+  }
+
   /** Needed because no single version works with all Engines. */
   async #negotiate(): Promise<number> {
-    const response = await this.#withTimeout(CALL_TIMEOUT_MS, undefined, async (signal) => {
-      const answer = await this.#connection.send("GET", "/_ping", { signal, inTurn: true });
-      await readBody(answer);
-      return answer;
-    });
+    const response = await this.#withTimeout(CALL_TIMEOUT_MS, undefined, (signal) =>
+      this.#askPing({ signal, inTurn: true }),
+    );
     const version = String(response.headers["api-version"]);
     const minor = Number(/^1\.(\d{1,4})$/.exec(version)?.[1]);
     if (response.statusCode !== 200) {
@@ -110,16 +140,22 @@ class HttpClient implements EngineClient {
     signal: AbortSignal | undefined,
     work: (signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
+    if (this.#failure !== undefined) throw this.#failure;
     const expired = new AbortController();
-    const timer = this.#clock.setTimer(timeoutMs, () => expired.abort());
+    const timer = this.#clock.setTimer(timeoutMs, () => {
+      const message = `the Docker Engine did not answer within ${timeoutMs / 1000} s`;
+      expired.abort(new EngineError(0, message));
+    });
+    this.#calls.add(expired);
     const release = forwardAbort(signal, expired);
     try {
       return await work(expired.signal);
     } catch (error) {
       signal?.throwIfAborted();
-      if (!expired.signal.aborted) throw error;
-      throw new EngineError(0, `the Docker Engine did not answer within ${timeoutMs / 1000} s`);
+      expired.signal.throwIfAborted();
+      throw error;
     } finally {
+      this.#calls.delete(expired);
       release();
       timer.cancel();
     }

@@ -17,6 +17,8 @@ export interface Container {
   /** Output of the last health check. */
   readonly healthOutput: string;
   readonly finishedAtMs: number;
+  /** From the spec or the image. Empty: SIGTERM. */
+  readonly stopSignal: string;
   readonly hasTerminal: boolean;
   readonly memoryLimitBytes: number;
   readonly labels: ReadonlyMap<string, string>;
@@ -44,6 +46,7 @@ export function readContainer(answer: unknown): Container {
     health: healthOf(textAt(state, "Health", "Status")),
     healthOutput: textAt(checks.at(-1), "Output").trim(),
     finishedAtMs: Date.parse(textAt(state, "FinishedAt")),
+    stopSignal: textAt(answer, "Config", "StopSignal"),
     hasTerminal: at(answer, "Config", "Tty") === true,
     memoryLimitBytes: numberAt(answer, "HostConfig", "Memory"),
     labels: labelsOf(answer, "Config", "Labels"),

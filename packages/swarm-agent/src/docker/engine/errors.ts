@@ -31,6 +31,12 @@ export function isDiskFull(error: unknown): boolean {
   return error instanceof Error && error.message.includes("no space left on device");
 }
 
+/** Whether a user has removed a container, or one of its networks of the swarm, as `docker system prune` does. */
+export function isPruned(error: unknown): boolean {
+  if (!(error instanceof EngineError)) return false;
+  return /no such container|network (?:waggle-\w+|[0-9a-f]{64}) not found/i.test(error.message);
+}
+
 /** Errors that do not depend on the task. A retry may succeed. */
 const PASSING =
   /no space left on device|timed? ?out|deadline exceeded|connection (?:refused|reset)|\bEOF\b|unavailable|no such host|temporary failure|too many ?requests/i;
@@ -41,7 +47,8 @@ const PASSING =
  */
 export function toStepError(error: unknown, code: ExecutorErrorCode, what: string): unknown {
   if (!(error instanceof EngineError)) return error;
-  const isPassing = error.status === 0 || (error.status >= 500 && PASSING.test(error.message));
+  const isPassing =
+    error.status === 0 || isPruned(error) || (error.status >= 500 && PASSING.test(error.message));
   const text = error.status === 0 ? error.message : `${what}${error.message}`;
   return new ExecutorError(isPassing ? "temporary" : code, text, { cause: error });
 }

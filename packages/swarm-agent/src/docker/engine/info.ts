@@ -12,6 +12,8 @@ export interface EngineInfo {
   /** The host's user id of root in containers. 0, unless user namespaces are enabled. */
   readonly rootUid: number;
   readonly rootGid: number;
+  /** Where it keeps images and containers, on its own machine. */
+  readonly rootFolder: string;
 }
 
 export async function readEngineInfo(
@@ -43,6 +45,7 @@ export async function readEngineInfo(
       at(answer, "LiveRestoreEnabled") === true || at(answer, "BuildahVersion") !== undefined,
     rootUid: Number(uid),
     rootGid: Number(gid),
+    rootFolder: textAt(answer, "DockerRootDir"),
   };
 }
 

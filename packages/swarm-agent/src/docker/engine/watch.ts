@@ -2,6 +2,7 @@ import type { AgentClock } from "../../clock.ts";
 import type { AgentLogger } from "../../events.ts";
 import { delay } from "../../internal/delay.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
+import { repeat } from "../../internal/repeat.ts";
 import { textOf } from "../../internal/text.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import {
@@ -9,6 +10,7 @@ import {
   LIST_INTERVAL_MS,
   RECONNECT_MS_MAX,
   RECONNECT_MS_MIN,
+  STARTED_CHECK_MS,
 } from "../limits.ts";
 import type { EngineClient } from "./client.ts";
 import { listContainers } from "./containers.ts";
@@ -16,6 +18,7 @@ import { readEngineInfo } from "./info.ts";
 import type { EngineInfo } from "./info.ts";
 import { at, textAt } from "./json.ts";
 import { jsonLines } from "./json-lines.ts";
+import { SILENT, watchPulse } from "./pulse.ts";
 
 /** A possible change of a container. Inspect the container to learn its state. */
 export type ContainerChange =
@@ -35,13 +38,22 @@ export interface EngineWatchOptions {
 export interface EngineWatch {
   /** `undefined` while the Engine does not answer. */
   info(): EngineInfo | undefined;
+  /** Why the Engine does not answer, and what to do. `undefined` while it does, or was not asked yet. */
+  problem(): string | undefined;
   /** How often the Engine has stopped together with its containers, which happens without live-restore. */
   interruptions(): number;
   /** Calls `listener` when a task's container may have changed. Returns an unsubscribe function. */
   follow(taskId: string, listener: (change: ContainerChange) => void): () => void;
-  /** Resolves when `info` is available or the Engine is known to be down. `onChange` is called when `info` changes. */
-  open(onChange: () => void): Promise<void>;
+  /** Resolves when `info` is available or the Engine is known to be down. */
+  open(listeners: EngineListeners): Promise<void>;
   close(): void;
+}
+
+interface EngineListeners {
+  /** Called when `info` or `problem` changes. */
+  readonly onChange: () => void;
+  /** Called soon after a task's container was started, and again and again while it runs. */
+  readonly onRunning: (taskId: string) => void;
 }
 
 export function createEngineWatch(options: EngineWatchOptions): EngineWatch {
@@ -53,18 +65,27 @@ const EVENTS = ["start", "kill", "die", "oom", "health_status", "destroy", "remo
 class Watch implements EngineWatch {
   readonly #options: EngineWatchOptions;
   readonly #followers = new Map<string, Set<(change: ContainerChange) => void>>();
-  #onChange: (() => void) | undefined;
+  #listeners: EngineListeners | undefined;
   #running: AbortController | undefined;
   #contacted = new AbortController();
   #info: EngineInfo | undefined;
+  /** The first error since the Engine last sent its properties. */
+  #failure: string | undefined;
+  #isSilent = false;
   #interruptions = 0;
+  /** The number of networks of each task's container in the last list. */
+  #networkCounts = new Map<string | undefined, number>();
 
   constructor(options: EngineWatchOptions) {
     this.#options = options;
   }
 
   info(): EngineInfo | undefined {
-    return this.#info;
+    return this.#isSilent ? undefined : this.#info;
+  }
+
+  problem(): string | undefined {
+    return this.#failure ?? (this.#isSilent ? SILENT : undefined);
   }
 
   interruptions(): number {
@@ -84,63 +105,71 @@ class Watch implements EngineWatch {
     };
   }
 
-  async open(onChange: () => void): Promise<void> {
-    this.#onChange = onChange;
+  async open(listeners: EngineListeners): Promise<void> {
+    this.#listeners = listeners;
     this.#runOrStop();
     await delay(this.#options.clock, FIRST_CONTACT_MS, this.#contacted.signal);
   }
 
   close(): void {
-    this.#onChange = undefined;
+    this.#listeners = undefined;
     this.#runOrStop();
   }
 
   #runOrStop(): void {
-    const isWanted = this.#onChange !== undefined || this.#followers.size > 0;
+    const isWanted = this.#listeners !== undefined || this.#followers.size > 0;
     if (isWanted && this.#running === undefined) {
       this.#running = new AbortController();
-      void this.#run(this.#running.signal);
+      const { signal } = this.#running;
+      void this.#run(signal);
+      void watchPulse({
+        ...this.#options,
+        signal,
+        onChange: (isSilent) => this.#learn(() => (this.#isSilent = isSilent)),
+      });
     } else if (!isWanted) {
       this.#running?.abort();
       this.#running = undefined;
       this.#contacted = new AbortController();
       this.#info = undefined;
+      this.#failure = undefined;
+      this.#isSilent = false;
     }
   }
 
   async #run(signal: AbortSignal): Promise<void> {
+    const { engine } = this.#options;
     let pauseMs = RECONNECT_MS_MIN;
     while (!signal.aborted) {
-      const info = await this.#askInfo(signal);
+      engine.reset();
+      const answer = await readEngineInfo(engine, signal).catch(textOf);
       if (this.#running?.signal !== signal) return;
-      this.#learn(info);
+      const info = typeof answer === "string" ? undefined : answer;
+      this.#learn(() => {
+        this.#info = info;
+        this.#failure = typeof answer === "string" ? (this.#failure ?? answer) : undefined;
+        if (info !== undefined) this.#isSilent = false;
+      });
+      this.#contacted.abort();
       if (info !== undefined && (await this.#readEvents(signal))) pauseMs = RECONNECT_MS_MIN;
       await delay(this.#options.clock, pauseMs, signal);
       pauseMs = Math.min(pauseMs * 2, RECONNECT_MS_MAX);
     }
   }
 
-  async #askInfo(signal: AbortSignal): Promise<EngineInfo | undefined> {
-    this.#options.engine.reset();
-    try {
-      return await readEngineInfo(this.#options.engine, signal);
-    } catch (error) {
-      // Log only the first failure of an outage.
-      const isNews = this.#info !== undefined || !this.#contacted.signal.aborted;
-      if (isNews && !signal.aborted) {
-        this.#options.logger.warn("the Docker Engine is not available", { error: textOf(error) });
-      }
-      return undefined;
-    }
-  }
-
-  #learn(info: EngineInfo | undefined): void {
-    const before = this.#info;
-    this.#info = info;
-    this.#contacted.abort();
-    if (JSON.stringify(info) === JSON.stringify(before)) return;
+  /** Tells all listeners what `change` has changed. */
+  #learn(change: () => unknown): void {
+    const known = (): string => JSON.stringify([this.info(), this.problem()]);
+    const before = known();
+    change();
+    if (known() === before) return;
+    const [info, error] = [this.info(), this.problem()];
     if (info !== undefined) this.#logEngine(info);
-    this.#onChange?.();
+    else {
+      this.#options.logger.warn("the Docker Engine is not available", { error });
+      this.#notifyAll();
+    }
+    this.#listeners?.onChange();
   }
 
   #logEngine({ description, hasLiveRestore }: EngineInfo): void {
@@ -156,7 +185,7 @@ class Watch implements EngineWatch {
    * Reads events until the stream ends; the containers may still run then. Resolves with whether the stream was opened.
    */
   async #readEvents(signal: AbortSignal): Promise<boolean> {
-    const { engine, nodeId, logger } = this.#options;
+    const { engine, nodeId, clock, logger } = this.#options;
     const ended = new AbortController();
     const release = forwardAbort(signal, ended);
     let isOpen = false;
@@ -168,8 +197,10 @@ class Watch implements EngineWatch {
       });
       isOpen = true;
       // The stream contains only new events. Inspect the containers for earlier changes.
-      for (const taskId of this.#followers.keys()) this.#notify(taskId, { type: "changed" });
-      void this.#listRepeatedly(ended.signal);
+      this.#notifyAll();
+      const list = (): Promise<void> => this.#list(ended.signal).catch(() => undefined);
+      if (this.#listeners !== undefined) void list();
+      void repeat({ clock, intervalMs: LIST_INTERVAL_MS, signal: ended.signal }, list);
       for await (const event of jsonLines(events)) this.#take(event);
     } catch (error) {
       if (!signal.aborted) {
@@ -185,14 +216,6 @@ class Watch implements EngineWatch {
     return isOpen;
   }
 
-  async #listRepeatedly(signal: AbortSignal): Promise<void> {
-    for (;;) {
-      await delay(this.#options.clock, LIST_INTERVAL_MS, signal);
-      if (signal.aborted) return;
-      await this.#list(signal).catch(() => undefined);
-    }
-  }
-
   /** Reports all containers that are not simply running, in case an event was lost. */
   async #list(signal: AbortSignal): Promise<void> {
     const { engine, nodeId } = this.#options;
@@ -204,9 +227,16 @@ class Watch implements EngineWatch {
     const byTask = new Map(containers.map((each) => [each.labels.get(TASK_LABEL), each]));
     for (const taskId of this.#followers.keys()) {
       const container = byTask.get(taskId);
-      const isQuiet = container?.status === "running" && !container.isChecked;
+      // The events of networks do not say whose container was disconnected.
+      const isQuiet =
+        container?.status === "running" &&
+        !container.isChecked &&
+        container.networks.length === this.#networkCounts.get(taskId);
       if (!isQuiet) this.#notify(taskId, { type: "changed" });
     }
+    this.#networkCounts = new Map([...byTask].map(([id, { networks }]) => [id, networks.length]));
+    for (const [taskId = "", { status }] of byTask)
+      if (status === "running" || status === "paused") this.#listeners?.onRunning(taskId);
   }
 
   #take(event: unknown): void {
@@ -214,9 +244,15 @@ class Watch implements EngineWatch {
     const taskId = textAt(attributes, TASK_LABEL);
     const action = textAt(event, "Action");
     const exitCode = textAt(attributes, "exitCode");
+    if (action === "start")
+      this.#options.clock.setTimer(STARTED_CHECK_MS, () => this.#listeners?.onRunning(taskId));
     if (action === "die" && exitCode !== "") {
       this.#notify(taskId, { type: "died", exitCode: Number(exitCode) });
     } else this.#notify(taskId, { type: action === "kill" ? "signalled" : "changed" });
+  }
+
+  #notifyAll(): void {
+    for (const taskId of this.#followers.keys()) this.#notify(taskId, { type: "changed" });
   }
 
   #notify(taskId: string, change: ContainerChange): void {

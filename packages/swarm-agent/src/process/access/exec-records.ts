@@ -40,7 +40,8 @@ export async function killExecs(files: TaskFiles, table: ProcessTable): Promise<
   for (let sweep = 0; sweep < EXEC_SWEEPS_MAX; sweep++) {
     if (!(await killMarked(`${EXEC_VARIABLE}=${files.directory}`))) break;
   }
-  await rm(files.execs, { recursive: true, force: true, maxRetries: 5 });
+  // On a read-only disk, the records go with the task's folder later.
+  await rm(files.execs, { recursive: true, force: true, maxRetries: 5 }).catch(() => undefined);
 }
 
 /** Finds processes that left their group or outlived its leader, on Linux. Returns whether there were any. */

@@ -1,0 +1,63 @@
+import { randomUUID } from "node:crypto";
+import { textOf } from "../../internal/text.ts";
+import { endpointsOf } from "../container/endpoints.ts";
+import { listAt, textAt } from "../engine/json.ts";
+import { engineNetworkName } from "../networks/engine-networks.ts";
+import type { ExecutorParts } from "../parts.ts";
+import type { ContainerEndpoint, PlainContainer } from "./list-attached.ts";
+import type { AttachmentOptions } from "./types.ts";
+
+type Parts = Pick<ExecutorParts, "engine" | "engineNetworks">;
+type Host = Pick<AttachmentOptions, "networkAt">;
+
+/**
+ * `docker network prune` removes networks that only stopped containers use, and these cannot start any more. Creates such
+ * networks again, and connects the containers to them, which replaces the old network's id in their settings.
+ * @returns What failed, for each container. @throws EngineError.
+ */
+export async function restoreNetworks(
+  parts: Parts,
+  host: Host,
+  containers: readonly PlainContainer[],
+): Promise<readonly string[]> {
+  const idle = containers.flatMap((container) =>
+    container.endpoints
+      .filter(({ id, address }) => id === "" && address !== "")
+      .map((endpoint) => ({ container, endpoint })),
+  );
+  if (idle.length === 0) return [];
+  const answer = await parts.engine.call("GET", "/networks");
+  const ids = new Map(
+    listAt({ answer }, "answer").map((each) => [textAt(each, "Name"), textAt(each, "Id")]),
+  );
+  const failures: string[] = [];
+  for (const { container, endpoint } of idle) {
+    const id = ids.get(engineNetworkName(endpoint.networkId));
+    // A container that has never run knows its network by name.
+    if (id !== undefined && [id, ""].includes(endpoint.engineNetworkId)) continue;
+    await connect(parts, host, container.id, endpoint).catch((error: unknown) => {
+      failures.push(`${container.name}: ${textOf(error)}`);
+    });
+  }
+  return failures;
+}
+
+async function connect(
+  { engine, engineNetworks }: Parts,
+  host: Host,
+  containerId: string,
+  endpoint: ContainerEndpoint,
+): Promise<void> {
+  const network = await host.networkAt?.(endpoint);
+  if (network === undefined) return;
+  const holder = randomUUID();
+  try {
+    await engineNetworks.hold(holder, [network]);
+    for (const { network: name, config } of endpointsOf([network], await engine.apiMinor())) {
+      const body = { Container: containerId, EndpointConfig: { ...config, ...endpoint.settings } };
+      await engine.call("POST", `/networks/${name}/connect`, { body });
+    }
+  } finally {
+    await engineNetworks.release(holder, []);
+  }
+}

@@ -1,0 +1,50 @@
+import type { Task } from "@waggle/swarm-state";
+import { textOf } from "../../internal/text.ts";
+import type { Container } from "../engine/container.ts";
+import { engineNetworkName } from "../networks/engine-networks.ts";
+import type { TaskNetworks } from "../networks/task-networks.ts";
+import { hasNetworks } from "./prepare.ts";
+import type { Preparation } from "./prepare.ts";
+
+/** Tells the host that the container has new ports in its bridges. A failure is only logged. */
+export function announceStart(preparation: Preparation, signal: AbortSignal): Promise<void> {
+  const problem = "could not announce a started task; it may not reach its own service";
+  return notify(preparation, problem, signal, (networks) => networks.started(preparation.task));
+}
+
+/** Sets up the network namespace of a running container. */
+export async function configureNetworks(
+  { task, parts }: Preparation,
+  { pid }: Container,
+): Promise<void> {
+  if (hasNetworks(task)) await parts.taskNetworks?.configure?.(task, `/proc/${pid}/ns/net`);
+}
+
+/** Resolves when the task gets no more new connections. */
+export async function leaveBalancing(preparation: Preparation, signal: AbortSignal): Promise<void> {
+  const { task, parts } = preparation;
+  const problem = "could not remove a task from load balancing; stopping it anyway";
+  await notify(preparation, problem, signal, (networks) => networks.leave(task, { signal }));
+  if (task.relayNetworkIds !== undefined) await parts.relay?.leave(task, { signal });
+}
+
+/** The Engine's names of the task's networks. */
+export function networkNamesOf({ addresses = [] }: Task): readonly string[] {
+  return addresses.map(({ networkId }) => engineNetworkName(networkId));
+}
+
+/** Failures are only logged: the task can start and stop anyway. */
+async function notify(
+  { task, parts }: Preparation,
+  problem: string,
+  signal: AbortSignal,
+  tell: (networks: TaskNetworks) => Promise<void>,
+): Promise<void> {
+  if (parts.taskNetworks === undefined || !hasNetworks(task)) return;
+  try {
+    await tell(parts.taskNetworks);
+  } catch (error) {
+    signal.throwIfAborted();
+    parts.logger.warn(problem, { taskId: task.id, error: textOf(error) });
+  }
+}

@@ -1,0 +1,88 @@
+import { constants } from "node:os";
+import type { ContainerStatus, Task } from "@waggle/swarm-state";
+import { monotonicMs } from "../../clock.ts";
+import { delay } from "../../internal/delay.ts";
+import { KILL_TIMEOUT_MS } from "../../process/limits.ts";
+import { kill } from "../../process/process-state.ts";
+import { signalNumber } from "../../process/signals.ts";
+import type { Container } from "../engine/container.ts";
+import { JOB_EXIT_WAIT_MS, LOOK_AGAIN_MS, STOPPED_POLL_MS } from "../limits.ts";
+import type { ExecutorParts } from "../parts.ts";
+import { endedUnseen } from "./exit.ts";
+import type { ContainerPid } from "./local-processes.ts";
+
+type Parts = Pick<ExecutorParts, "processes" | "clock">;
+
+/** The first process of one container. While the Engine does not answer, it is observed and stopped directly. */
+export class ContainerProcess {
+  readonly #parts: Parts;
+  #known: ContainerPid | undefined;
+  /** Whether it was found while the Engine said that it runs. `undefined`: only an earlier agent has seen it. */
+  #wasFound: boolean | undefined;
+
+  /** @param recorded What an earlier agent has seen. */
+  constructor(parts: Parts, recorded: ContainerStatus | undefined) {
+    this.#parts = parts;
+    if (recorded !== undefined && recorded.pid > 0) this.#known = recorded;
+  }
+
+  /** The last known pid, which the Engine forgets when the container ends. 0 if it has never run. */
+  get pid(): number {
+    return this.#known?.pid ?? 0;
+  }
+
+  /** Call it with each answer of the Engine. */
+  async note({ id: containerId, pid }: Container): Promise<void> {
+    if (pid <= 0 || (pid === this.pid && this.#wasFound !== undefined)) return;
+    this.#known = { containerId, pid };
+    this.#wasFound = await this.#parts.processes.isAlive(this.#known).catch(() => false);
+  }
+
+  async state(): Promise<"running" | "ended" | "unknown"> {
+    const { processes } = this.#parts;
+    if (this.#known === undefined) return "unknown";
+    const isAlive = await processes.isAlive(this.#known).catch(() => undefined);
+    if (isAlive !== false) return isAlive === true ? "running" : "unknown";
+    return (this.#wasFound ?? (await processes.isEngineLocal())) ? "ended" : "unknown";
+  }
+
+  /** Returns a check that throws if the process has ended, and the Engine had its time to report the exit code. */
+  failIfEnded({ jobIteration }: Task): () => Promise<void> {
+    const waitMs = jobIteration === undefined ? LOOK_AGAIN_MS : JOB_EXIT_WAIT_MS;
+    let endedAtMs: number | undefined;
+    return async () => {
+      const hasEnded = (await this.state()) === "ended";
+      const nowMs = monotonicMs(this.#parts.clock);
+      endedAtMs = hasEnded ? (endedAtMs ?? nowMs) : undefined;
+      if (endedAtMs !== undefined && nowMs - endedAtMs >= waitMs) throw endedUnseen();
+    };
+  }
+
+  /** Sends the stop signal, and SIGKILL after the grace period. Resolves with whether the process is known to have ended. */
+  async stop(stopSignal: string, graceMs: number, signal: AbortSignal): Promise<boolean> {
+    return (await this.#end(signalNumber(stopSignal), graceMs, signal)) || this.kill(signal);
+  }
+
+  /** The kernel then kills the container's other processes. */
+  kill(signal: AbortSignal): Promise<boolean> {
+    return this.#end(constants.signals.SIGKILL, KILL_TIMEOUT_MS, signal);
+  }
+
+  async #end(number: number, waitMs: number, signal: AbortSignal): Promise<boolean> {
+    const { clock } = this.#parts;
+    let state = await this.state();
+    try {
+      if (state === "running") kill(this.pid, number);
+    } catch {
+      // Only root may signal the processes of other users.
+      return false;
+    }
+    const untilMs = monotonicMs(clock) + waitMs;
+    while (state === "running" && monotonicMs(clock) < untilMs) {
+      await delay(clock, STOPPED_POLL_MS, signal);
+      signal.throwIfAborted();
+      state = await this.state();
+    }
+    return state === "ended";
+  }
+}

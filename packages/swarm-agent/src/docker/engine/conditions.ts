@@ -1,0 +1,53 @@
+import type { NodeCondition } from "@waggle/swarm-state";
+import { repeat } from "../../internal/repeat.ts";
+import { textOf } from "../../internal/text.ts";
+import { DISK_CHECK_INTERVAL_MS } from "../../limits.ts";
+import type { ExecutorParts } from "../parts.ts";
+import { rootProblemOf } from "./root-disk.ts";
+
+type Parts = Pick<ExecutorParts, "watch" | "images" | "pruneImages" | "clock" | "logger">;
+
+/** The problems of the Engine: it does not answer, or its disk is full or read-only. */
+export class EngineConditions {
+  readonly #parts: Parts;
+  #diskProblem: string | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  current(): readonly NodeCondition[] {
+    const away = this.#parts.watch.problem();
+    const disk = this.#diskProblem;
+    return [
+      ...(away === undefined ? [] : [{ kind: "engine", message: away } as const]),
+      ...(disk === undefined ? [] : [{ kind: "disk", subject: "engine", message: disk } as const]),
+    ];
+  }
+
+  /** Checks the disk until `signal` is aborted. */
+  async watchDisk(onChange: () => void, signal: AbortSignal): Promise<void> {
+    const { watch, clock, logger } = this.#parts;
+    let root = "";
+    await repeat({ clock, intervalMs: DISK_CHECK_INTERVAL_MS, signal }, async () => {
+      root = watch.info()?.rootFolder ?? root;
+      const problem = await rootProblemOf(root, this.#diskProblem !== undefined);
+      if (problem === this.#diskProblem || signal.aborted) return;
+      this.#diskProblem = problem;
+      if (problem === undefined) logger.info("the disk of the Docker Engine can be written again");
+      else logger.warn(problem);
+      onChange();
+      // The node gets no more containers, whose creation would fail and remove the images.
+      if (problem !== undefined) await pruneIfWanted(this.#parts);
+    });
+  }
+}
+
+/** Removes unused images from a full disk, if the options ask for it. Never rejects. */
+export async function pruneIfWanted({ pruneImages, images, logger }: Parts): Promise<void> {
+  if (!pruneImages) return;
+  logger.warn("the disk is full: removing unused images");
+  await images.prune().catch((error: unknown) => {
+    logger.warn("could not remove unused images", { error: textOf(error) });
+  });
+}

@@ -1,0 +1,32 @@
+import { statfs } from "node:fs/promises";
+import { DISK_FREE_BYTES_MIN } from "../limits.ts";
+import { systemCodeOf, textOf } from "./text.ts";
+
+const FULL = "is full: free some space";
+
+/**
+ * Says what is wrong with the disk of a folder, and what to do. `undefined` if nothing is, or if the folder does not exist.
+ * @param tryWrite Rejects with the system's error if the folder cannot be written.
+ * @param hadProblem The last result. More space is needed to end a problem, so that it does not come and go.
+ */
+export async function diskProblemOf(
+  folder: string,
+  tryWrite: () => Promise<void>,
+  hadProblem: boolean,
+): Promise<string | undefined> {
+  try {
+    await tryWrite();
+    const { bsize, blocks, bfree, bavail, files, ffree } = await statfs(folder);
+    const freeBytes = bsize * (process.getuid?.() === 0 ? bfree : bavail);
+    // A total of 0 means that the file system has no such limit.
+    const hasNoSpace = blocks > 0 && freeBytes < DISK_FREE_BYTES_MIN * (hadProblem ? 2 : 1);
+    return hasNoSpace || (files > 0 && ffree === 0) ? FULL : undefined;
+  } catch (error) {
+    const code = systemCodeOf(error);
+    // Too many open files say nothing about the disk.
+    if (code === "ENOENT" || code === "EMFILE" || code === "ENFILE") return undefined;
+    if (code === "ENOSPC" || code === "EDQUOT") return FULL;
+    if (code === "EROFS") return "is read-only: repair it, and mount it for writing";
+    return `cannot be written (${code ?? textOf(error)}): check the disk and the folder's permissions`;
+  }
+}

@@ -1,0 +1,61 @@
+import type { NodeCondition } from "@waggle/swarm-state";
+import type { AgentClock } from "../clock.ts";
+import type { AgentLogger } from "../events.ts";
+import { orTimeout } from "../internal/or-timeout.ts";
+import { repeat } from "../internal/repeat.ts";
+import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS } from "../limits.ts";
+import type { RecordFiles } from "./record-files.ts";
+
+export interface DiskWatchOptions {
+  readonly directory: string;
+  readonly files: RecordFiles;
+  readonly clock: AgentClock;
+  readonly logger: AgentLogger;
+  readonly onChange: () => void;
+  /** Called after each check that found no problem. */
+  readonly onWritable: () => void;
+}
+
+/** Checks again and again that the agent's directory can be written. */
+export class DiskWatch {
+  readonly #options: DiskWatchOptions;
+  #problem: string | undefined;
+
+  constructor(options: DiskWatchOptions) {
+    this.#options = options;
+  }
+
+  /** Checks until `signal` is aborted. */
+  async watch(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    await this.#check(signal);
+    await repeat({ clock, intervalMs: DISK_CHECK_INTERVAL_MS, signal }, () => this.#check(signal));
+  }
+
+  conditions(): readonly NodeCondition[] {
+    if (this.#problem === undefined) return [];
+    return [{ kind: "disk", message: `the disk of ${this.#options.directory} ${this.#problem}` }];
+  }
+
+  /** Waits for a disk that hangs, because each further check would block another thread. */
+  async #check(signal: AbortSignal): Promise<void> {
+    const { directory, files, clock, onWritable } = this.#options;
+    const found = files.problemOf?.(directory, this.#problem !== undefined);
+    if (found !== undefined && (await orTimeout(clock, DISK_TIMEOUT_MS, found)) === "timeout") {
+      this.#learn(`did not answer within ${DISK_TIMEOUT_MS / 1000} s: check the disk`);
+    }
+    const problem = await found;
+    if (signal.aborted) return;
+    this.#learn(problem);
+    if (problem === undefined) onWritable();
+  }
+
+  #learn(problem: string | undefined): void {
+    if (problem === this.#problem) return;
+    const { directory, logger, onChange } = this.#options;
+    this.#problem = problem;
+    if (problem === undefined) logger.info("the disk can be written again", { directory });
+    else logger.warn(`the disk ${problem}`, { directory });
+    onChange();
+  }
+}

@@ -1,0 +1,81 @@
+import type { Task, TaskStatus } from "@waggle/swarm-state";
+import type { AgentClock } from "../clock.ts";
+import type { AgentLogger } from "../events.ts";
+import { orTimeout } from "../internal/or-timeout.ts";
+import { textOf } from "../internal/text.ts";
+import { DISK_TIMEOUT_MS } from "../limits.ts";
+import type { TaskStore } from "./task-store.ts";
+
+interface Change {
+  readonly write: () => Promise<void>;
+  hasFailed: boolean;
+}
+
+/**
+ * Writes to a store so that tasks go on when the disk fails. No method rejects, or waits longer than
+ * {@link DISK_TIMEOUT_MS}. What was not written is kept for {@link retry}.
+ */
+export class RecordWriter {
+  readonly #store: TaskStore;
+  readonly #clock: AgentClock;
+  readonly #logger: AgentLogger;
+  /** The latest change of each file that is not on the disk yet. */
+  readonly #unwritten = new Map<string, Change>();
+
+  constructor({
+    store,
+    clock,
+    logger,
+  }: {
+    store: TaskStore;
+    clock: AgentClock;
+    logger: AgentLogger;
+  }) {
+    this.#store = store;
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  putTask(task: Task): Promise<void> {
+    return this.#change(task.id, "task", () => this.#store.putTask(task));
+  }
+
+  putStatus(taskId: string, status: TaskStatus): Promise<void> {
+    return this.#change(taskId, "status", () => this.#store.putStatus(taskId, status));
+  }
+
+  remove(taskId: string): Promise<void> {
+    this.#unwritten.delete(`${taskId}/status`);
+    return this.#change(taskId, "task", () => this.#store.remove(taskId));
+  }
+
+  /** Repeats the changes that failed. */
+  retry(): void {
+    for (const [key, change] of this.#unwritten) {
+      if (!change.hasFailed) continue;
+      change.hasFailed = false;
+      this.#write(key, change).catch(() => undefined);
+    }
+  }
+
+  async #change(taskId: string, file: "task" | "status", write: Change["write"]): Promise<void> {
+    const key = `${taskId}/${file}`;
+    const change = { write, hasFailed: false };
+    this.#unwritten.set(key, change);
+    const written = this.#write(key, change).catch((error: unknown) => {
+      const fields = { taskId, error: textOf(error) };
+      this.#logger.warn("could not change the record of a task; it is retried", fields);
+    });
+    await orTimeout(this.#clock, DISK_TIMEOUT_MS, written);
+  }
+
+  async #write(key: string, change: Change): Promise<void> {
+    try {
+      await change.write();
+    } catch (error) {
+      change.hasFailed = true;
+      throw error;
+    }
+    if (this.#unwritten.get(key) === change) this.#unwritten.delete(key);
+  }
+}

@@ -1,0 +1,99 @@
+import { mkdir, readFile, readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { AgentMessage, NodeCondition } from "@waggle/swarm-state";
+import type { Executor, RecordFiles } from "../src/index.ts";
+import { diskProblemOf } from "../src/internal/disk-problem.ts";
+import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS, LEFTOVERS_INTERVAL_MS } from "../src/limits.ts";
+import { nodeRecordFiles } from "../src/worker/record-files.ts";
+import { setup, untilState } from "./support/agent.ts";
+import { createScriptedController } from "./support/controllers.ts";
+import { testFolder } from "./support/folder.ts";
+import { id, testTask } from "./support/tasks.ts";
+
+function lastConditions(messages: readonly AgentMessage[]): readonly NodeCondition[] {
+  const described = messages.flatMap((message) => ("description" in message ? [message] : []));
+  return described.at(-1)!.description.conditions ?? [];
+}
+
+test("on a full disk, the agent says so, reports and stops tasks, and writes their records later", async () => {
+  let isFull = false;
+  const recordFiles: RecordFiles = {
+    ...nodeRecordFiles,
+    replace: (path, text) =>
+      isFull ? Promise.reject(new Error("ENOSPC")) : nodeRecordFiles.replace(path, text),
+    problemOf: () => Promise.resolve(isFull ? "is full" : undefined),
+  };
+  const { agent, clock, directory, session } = await setup({ recordFiles });
+  const manager = await session(0);
+  const task = testTask();
+  isFull = true;
+  manager.accept([task]);
+  await untilState(agent, task.id, "running");
+  await clock.advance(DISK_CHECK_INTERVAL_MS);
+  expect(lastConditions(manager.received)).toEqual([
+    { kind: "disk", message: `the disk of ${directory} is full` },
+  ]);
+  const tasks = [{ ...task, version: 2, desiredState: "shutdown" as const }];
+  manager.send({ type: "assignments", mode: "incremental", tasks, removedTaskIds: [] });
+  await untilState(agent, task.id, "shutdown");
+
+  isFull = false;
+  await clock.advance(DISK_CHECK_INTERVAL_MS);
+  expect(lastConditions(manager.received)).toEqual([]);
+  const read = (name: string) => () => readFile(join(directory, "tasks", task.id, name), "utf8");
+  await expect.poll(read("status.json")).toContain('"state":"shutdown"');
+  await expect.poll(read("task.json")).toContain('"desiredState":"shutdown"');
+});
+
+test("a disk that hangs is a condition, and holds no status back for ever", async () => {
+  const hang = (): Promise<never> => new Promise(() => undefined);
+  const recordFiles = { ...nodeRecordFiles, replace: hang, problemOf: hang };
+  const { agent, clock, session } = await setup({ recordFiles });
+  const manager = await session(0);
+  manager.accept([testTask()]);
+  await untilState(agent, id("task1"), "ready");
+  await clock.advance(2 * DISK_TIMEOUT_MS);
+  expect(agent.taskStatuses()[0]?.status.state).toBe("running");
+  expect(lastConditions(manager.received)[0]?.message).toContain("did not answer within 15 s");
+});
+
+test("the check of a real folder writes to it, and leaves nothing", async () => {
+  const folder = await testFolder();
+  const check = (): Promise<string | undefined> => nodeRecordFiles.problemOf!(folder, false);
+  await mkdir(join(folder, "disk-check"));
+  expect(await check()).toContain("cannot be written (EISDIR)");
+  await rm(join(folder, "disk-check"), { recursive: true });
+  expect(await check()).toBeUndefined();
+  expect(await readdir(folder)).toEqual([]);
+});
+
+test.each([
+  ["ENOSPC", "is full: free some space"],
+  ["EROFS", "is read-only: repair it, and mount it for writing"],
+  ["EMFILE", undefined],
+])("%s: the disk %s", async (code, problem) => {
+  const fail = (): Promise<void> => Promise.reject(Object.assign(new Error(code), { code }));
+  expect(await diskProblemOf(await testFolder(), fail, false)).toBe(problem);
+});
+
+test("leftovers are looked for again and again, and one that stays does not keep the others", async () => {
+  const held = new Set<string>();
+  const executor: Executor = {
+    name: "process",
+    supports: () => true,
+    controller: () => Promise.resolve(createScriptedController()),
+    heldTaskIds: () => Promise.resolve([...held]),
+    discard: (taskId) => {
+      if (taskId === id("stuck")) return Promise.reject(new Error("EROFS"));
+      held.delete(taskId);
+      return Promise.resolve();
+    },
+  };
+  const { agent, clock, session } = await setup({ executors: [executor] });
+  (await session(0)).accept([testTask()]);
+  await untilState(agent, id("task1"), "running");
+  held.add(id("stuck")).add(id("late")).add(id("task1"));
+  await clock.advance(LEFTOVERS_INTERVAL_MS);
+  await expect.poll(() => [...held]).toEqual([id("stuck"), id("task1")]);
+});
