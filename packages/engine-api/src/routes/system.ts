@@ -88,7 +88,7 @@ async function info({ ports }: Exchange): Promise<Reply> {
       LocalNodeState: swarm.state,
       // As in Docker, also true for a manager without a leader. `Error` then says so.
       ControlAvailable: ports.control() !== undefined,
-      Error: facts.error ?? swarm.error,
+      Error: swarm.state === "error" ? swarm.error : (facts.error ?? swarm.error),
       RemoteManagers:
         swarm.managers.length === 0
           ? null

@@ -3,7 +3,7 @@ import type { ManagerView } from "../control/control-api.ts";
 import type { GossipPort } from "../liveness/gossip-port.ts";
 import type { RaftPort } from "./raft-port.ts";
 
-/** The current view of each manager, by node id: role from Raft, reachability from gossip. */
+/** The current view of each manager, by node id: role from Raft, reachability from gossip and conditions. */
 export function viewManagers(
   store: Pick<SwarmStore, "view">,
   raft: Pick<RaftPort, "status">,
@@ -15,7 +15,9 @@ export function viewManagers(
   for (const node of store.view().listBy("node", "role", "member")) {
     if (node.manager === undefined) continue;
     const { raftId, address } = node.manager;
-    const reachable = raftId === id || gossip.stateOf(node.id) === "alive";
+    // A node can be alive without its manager.
+    const isOut = node.description?.conditions?.some(({ kind }) => kind === "manager") === true;
+    const reachable = raftId === id || (!isOut && gossip.stateOf(node.id) === "alive");
     views.set(node.id, {
       leader: raftId === leader,
       learner: learners.has(raftId),

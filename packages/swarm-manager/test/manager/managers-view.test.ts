@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { managerPeers, viewManagers } from "../../src/manager/managers-view.ts";
 import { createFakeGossip } from "../support/fake-gossip.ts";
 import { createFakeRaft } from "../support/fake-raft.ts";
-import { create, openStore } from "../support/open-store.ts";
-import { idOf, managerNode, node } from "../support/samples.ts";
+import { change, create, openStore } from "../support/open-store.ts";
+import { description, idOf, managerNode, node } from "../support/samples.ts";
 
 async function storeOfThree() {
   const store = openStore();
@@ -26,6 +26,21 @@ describe("the managers with their condition", () => {
       [idOf("m1"), { leader: false, learner: false, reachability: "reachable", address }],
       [idOf("m2"), { leader: true, learner: false, reachability: "reachable", address }],
       [idOf("m3"), { leader: false, learner: true, reachability: "unreachable", address }],
+    ]);
+  });
+
+  it("are unreachable while their node runs without its manager", async () => {
+    const store = await storeOfThree();
+    const conditions = [{ kind: "manager", message: "lost its log" }] as const;
+    await change(store, ["node", idOf("m2")], (before) => ({
+      ...before,
+      description: { ...description(), conditions },
+    }));
+    const views = viewManagers(store, createFakeRaft(), createFakeGossip("alive"));
+    expect([...views.values()].map(({ reachability }) => reachability)).toEqual([
+      "reachable",
+      "unreachable",
+      "reachable",
     ]);
   });
 

@@ -31,6 +31,14 @@ function createSecret(node: LocalNode, name: string): Promise<true> {
   });
 }
 
+/** Returns their names. Each has 500 kB. */
+async function createConfigs(node: LocalNode, prefix: string, count: number): Promise<string[]> {
+  const names = Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
+  const Data = Buffer.alloc(500_000).toString("base64");
+  for (const Name of names) await node.client.post("/configs/create", { Name, Data }, nothing);
+  return names;
+}
+
 function untilWorking(node: LocalNode): Promise<true> {
   return waitUntil(
     `${node.name} to work as a manager`,
@@ -138,10 +146,22 @@ describe("the only manager", () => {
     await node.client.get("/secrets/kept", nothing);
   });
 
+  test("starts its manager again after a write of the log has failed", async () => {
+    const segment = (await readdir(logOf(node))).findLast((name) => name.endsWith(".wal"))!;
+    const next = (Number.parseInt(segment.slice(4), 16) + 1).toString(16).padStart(16, "0");
+    const obstacle = join(logOf(node), `log-${next}.wal`);
+    await mkdir(obstacle);
+    await expect(createConfigs(node, "failing", 10)).rejects.toThrow();
+    expect(await errorOf(node)).toMatch(/cannot use its Raft log.*EISDIR/);
+    await rm(obstacle, { recursive: true });
+    await untilWorking(node);
+    const configs = await node.client.get("/configs", z.array(z.object({ ID: z.string() })));
+    expect(configs).not.toEqual([]);
+    for (const { ID } of configs) await node.client.delete(`/configs/${ID}`);
+  });
+
   test("frees the disk after large configs were deleted", async () => {
-    const names = Array.from({ length: 60 }, (_, index) => `large-${index}`);
-    const Data = Buffer.alloc(500_000).toString("base64");
-    for (const Name of names) await node.client.post("/configs/create", { Name, Data }, nothing);
+    const names = await createConfigs(node, "large", 60);
     for (const name of names) await node.client.delete(`/configs/${name}`);
     await waitUntil("a log below 20 MB", async () => {
       const files = (await readdir(logOf(node))).map((name) => stat(join(logOf(node), name)));

@@ -7,6 +7,7 @@ import type { SegmentSupply } from "./supply.ts";
 import type { Vfs } from "../vfs/vfs.ts";
 import { join } from "node:path";
 import { RaftStoreError } from "../../errors.ts";
+import { reasonOf } from "../vfs/vfs.ts";
 import { makeSegment, publishSegment } from "./roll.ts";
 import type { SegmentWriter } from "./writer.ts";
 
@@ -127,7 +128,11 @@ export class SegmentLog {
       this.#writer = writer;
     } catch (cause) {
       await made.file.close().catch(() => undefined);
-      throw new RaftStoreError("failed", "could not make the next segment durable", { cause });
+      throw new RaftStoreError(
+        "failed",
+        `could not make the next segment durable: ${reasonOf(cause)}`,
+        { cause },
+      );
     }
   }
 
