@@ -65,9 +65,12 @@ export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions)
     await writeIdentity(dataDirectory, identity);
     const member = await startMember(context, { network, identity, isFirst: false, availability });
     try {
-      const problem = managerProblem(context.conditions);
-      if (problem !== "")
-        throw new NodeError("unavailable", `This node has not joined. ${problem}`);
+      if (managerProblem(context.conditions) !== "") {
+        throw new NodeError(
+          "unavailable",
+          `This node has not joined, because it cannot write a Raft log in ${dataDirectory}. Free some space, or repair the disk.`,
+        );
+      }
       await completeJoin(context, identity, join);
     } catch (error) {
       // Its agent has a session already, and may have tasks.
