@@ -61,6 +61,26 @@ describe("a host whose networks another process takes over", { tags: ["hosts"] }
     expect(await client.call("finish", download)).toBe("the end");
   });
 
+  test("the table of an earlier release gets the new rules in place", async () => {
+    const host = lab.hosts[0]!;
+    const table = async (): Promise<string> =>
+      (await host.run("nft -a -t list table ip waggle".split(" "))).replaceAll(/(?<!waggle \{) # handle.*/g, "");
+    const lines = async (): Promise<string[]> => (await table()).split("\n").sort();
+    const present = await lines();
+    await lab.agents[1]!.kill();
+    await host.run(["nft", "-f", new URL("../fixtures/table-63c8fc0.nft", import.meta.url).pathname]);
+    const added = ["chain strays", "set gateway_addresses", "set gateway_bridges", "set taken"];
+    await host.run(["nft", added.map((each) => `delete ${each.replace(" ", " ip waggle ")}`).join(";")]);
+    const download = await client.call("open", "tcp", ...port());
+    await client.call("download", download);
+    await lab.startAgent(1);
+    await lab.agents[1]!.call("replaceAll", webState(lab, 1));
+    // With the same handle: a new table would have had no ports for a moment.
+    expect(await lines()).toEqual(present);
+    await client.call("receiveMore", download);
+    expect(await client.call("finish", download)).toBe("the end");
+  });
+
   test("two processes cannot manage the same host", async () => {
     const agent = lab.agents[1]!;
     await expect(lab.startAgent(1)).rejects.toThrow("in-use: another process manages");
