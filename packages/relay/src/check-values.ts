@@ -10,7 +10,7 @@ export function checkChange({ listeners, targets, peers }: RelayChange): void {
   for (const peer of peers?.put ?? []) checkPeer(peer);
 }
 
-function checkListener({ id, protocol, host, port, pool, proxyProtocol }: Listener): void {
+export function checkListener({ id, protocol, host, port, pool, proxyProtocol }: Listener): void {
   checkId("the id of a listener", id);
   checkOneOf(`listener ${id}: protocol`, protocol, ["tcp", "udp"]);
   checkHost(`listener ${id}: host`, host);
@@ -21,7 +21,7 @@ function checkListener({ id, protocol, host, port, pool, proxyProtocol }: Listen
   if (protocol === "udp") throw invalid(`listener ${id}: the PROXY protocol needs TCP`);
 }
 
-function checkTarget({ id, protocol, pool, address, peer, pid }: Target): void {
+export function checkTarget({ id, protocol, pool, address, peer, pid }: Target): void {
   checkId("the id of a target", id);
   checkOneOf(`target ${id}: protocol`, protocol, ["tcp", "udp"]);
   checkId(`target ${id}: pool`, pool);
@@ -31,7 +31,7 @@ function checkTarget({ id, protocol, pool, address, peer, pid }: Target): void {
   if (pid !== undefined) checkInteger(`target ${id}: pid`, pid, [1, 2 ** 31 - 1]);
 }
 
-function checkPeer({ id, address }: Peer): void {
+export function checkPeer({ id, address }: Peer): void {
   checkId("the id of a peer", id);
   if (address !== undefined) checkAddress(`peer ${id}`, address);
 }

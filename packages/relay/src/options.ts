@@ -30,6 +30,11 @@ export interface RelayOptions {
   readonly version?: string | undefined;
   /** For bundled programs: a command that calls `runRelay` of `@waggle/relay/server`. Default: this package's own. */
   readonly command?: readonly [string, ...string[]] | undefined;
+  /**
+   * Whether the rest of a change is applied if items are invalid or exceed a limit. The call still rejects. Default: no,
+   * nothing is applied.
+   */
+  readonly partial?: boolean | undefined;
   /** Default: no logging. */
   readonly logger?: RelayLogger | undefined;
 }

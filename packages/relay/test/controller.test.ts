@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { RelayChange, RelayOptions } from "../src/index.ts";
-import { LISTENERS_MAX } from "../src/limits.ts";
+import { LISTENERS_MAX, PEERS_MAX } from "../src/limits.ts";
 import {
   answers,
   credentialsOf,
@@ -180,6 +180,17 @@ test("invalid changes are refused as a whole", async () => {
   await expect(relay.setCredentials(mismatched)).rejects.toThrow("they do not match");
   await relay.apply({});
   expect(await relay.stats()).toMatchObject({ processes: 0 });
+});
+
+test("with `partial`, invalid items and those beyond a limit do not block the others", async () => {
+  const relay = await openRelay({ partial: true });
+  const listeners = { put: [{ ...UDP, port: 70_000 }, WEB] };
+  await expect(relay.apply({ listeners })).rejects.toThrow("listener udp: port must be");
+  const put = Array.from({ length: PEERS_MAX + 1 }, (_, at) => ({ id: `p${at}` }));
+  const change = { peers: { put }, targets: { put: [await named("a")] } };
+  await expect(relay.apply(change)).rejects.toThrow("at most 20000 peers");
+  expect(await answers(relay.portOf("web")!, 1)).toEqual(["a"]);
+  await relay.apply({ peers: { remove: ["p0"], put: [{ id: "p1" }, { id: "new" }] } });
 });
 
 test("ids can have any characters", async () => {

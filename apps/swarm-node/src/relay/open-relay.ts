@@ -25,6 +25,7 @@ export async function openRelay(options: OpenRelayOptions): Promise<Relay> {
     peerAddress: { host: parseAddress(identity.current.listenAddress).host, port: RELAY_PORT },
     endsWithController: options.endsWithNode,
     version: VERSION,
+    partial: true,
     command: relayProgram(),
     logger: {
       info: (message, fields = {}) => logger.info(fields, message),

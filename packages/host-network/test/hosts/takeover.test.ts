@@ -64,13 +64,23 @@ describe("a host whose networks another process takes over", { tags: ["hosts"] }
   test("the table of an earlier release gets the new rules in place", async () => {
     const host = lab.hosts[0]!;
     const table = async (): Promise<string> =>
-      (await host.run("nft -a -t list table ip waggle".split(" "))).replaceAll(/(?<!waggle \{) # handle.*/g, "");
+      (await host.run("nft -a -t list table ip waggle".split(" "))).replaceAll(
+        /(?<!waggle \{) # handle.*/g,
+        "",
+      );
     const lines = async (): Promise<string[]> => (await table()).split("\n").sort();
     const present = await lines();
     await lab.agents[1]!.kill();
-    await host.run(["nft", "-f", new URL("../fixtures/table-63c8fc0.nft", import.meta.url).pathname]);
+    await host.run([
+      "nft",
+      "-f",
+      new URL("../fixtures/table-63c8fc0.nft", import.meta.url).pathname,
+    ]);
     const added = ["chain strays", "set gateway_addresses", "set gateway_bridges", "set taken"];
-    await host.run(["nft", added.map((each) => `delete ${each.replace(" ", " ip waggle ")}`).join(";")]);
+    await host.run([
+      "nft",
+      added.map((each) => `delete ${each.replace(" ", " ip waggle ")}`).join(";"),
+    ]);
     const download = await client.call("open", "tcp", ...port());
     await client.call("download", download);
     await lab.startAgent(1);

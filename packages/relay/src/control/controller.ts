@@ -18,6 +18,7 @@ import type {
   RelayState,
   RelayStats,
 } from "../types.ts";
+import { acceptedPart } from "./accepted-part.ts";
 import { KnownPorts } from "./known-ports.ts";
 import { type Link, openLink } from "./link.ts";
 import { fingerprintOf, type PortsReport, type Request } from "./messages.ts";
@@ -39,7 +40,7 @@ const NO_STATS: RelayStats = {
  * @throws RelayError `invalid-argument`.
  */
 export async function createRelay(options: RelayOptions): Promise<Relay> {
-  const controller = new Controller(resolveOptions(options), options.logger);
+  const controller = new Controller(resolveOptions(options), options);
   await controller.findRunning();
   return controller;
 }
@@ -47,6 +48,7 @@ export async function createRelay(options: RelayOptions): Promise<Relay> {
 class Controller implements Relay {
   readonly #settings: RelaySettings;
   readonly #logger: RelayLogger | undefined;
+  readonly #isPartial: boolean;
   readonly #model = new Model();
   readonly #ports: KnownPorts;
   #credentials: RelayCredentials | undefined;
@@ -65,8 +67,9 @@ class Controller implements Relay {
   #retry: NodeJS.Timeout | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(settings: RelaySettings, logger: RelayLogger | undefined) {
+  constructor(settings: RelaySettings, { logger, partial = false }: RelayOptions) {
     this.#settings = settings;
+    this.#isPartial = partial;
     this.#logger = logger;
     this.#ports = new KnownPorts(logger);
   }
@@ -135,15 +138,21 @@ class Controller implements Relay {
     return done;
   }
 
-  async #change(change: RelayChange): Promise<void> {
-    checkChange(change);
-    this.#model.checkSizes(change);
+  async #change(wanted: RelayChange): Promise<void> {
+    if (!this.#isPartial) {
+      checkChange(wanted);
+      this.#model.checkSizes(wanted);
+    }
+    const { change, refusal } = this.#isPartial
+      ? acceptedPart(wanted, this.#model)
+      : { change: wanted, refusal: undefined };
     this.#model.apply(change);
     this.#isDeclared = true;
     this.#isNeeded ||=
       this.#model.listeners.size > 0 ||
       (change.targets?.put ?? []).some(({ address }) => address !== undefined);
     await this.#send({ type: "apply", change });
+    if (refusal !== undefined) throw invalid(refusal);
   }
 
   /** Sends the request, or the whole state to a relay that does not have it. The model already has the change. */

@@ -1,0 +1,40 @@
+import { checkListener, checkPeer, checkTarget } from "../check-values.ts";
+import { messageOf } from "../errors.ts";
+import { LISTENERS_MAX, PEERS_MAX, TARGETS_MAX } from "../limits.ts";
+import type { Model } from "../model.ts";
+import type { Changes, RelayChange } from "../types.ts";
+
+/** A change without its invalid items, and without new ones beyond a limit. `refusal` is the reason for the first. */
+export function acceptedPart(
+  { listeners, targets, peers }: RelayChange,
+  model: Model,
+): { readonly change: RelayChange; readonly refusal: string | undefined } {
+  let refusal: string | undefined;
+  const accept = <T extends { readonly id: string }>(
+    name: keyof RelayChange,
+    { put = [], remove = [] }: Changes<T> = {},
+    check: (item: T) => void,
+    max: number,
+  ): Changes<T> => {
+    const removed = new Set(remove.filter((id) => model[name].has(id)));
+    let room = max - model[name].size + removed.size;
+    const accepted = put.filter((item) => {
+      try {
+        check(item);
+      } catch (error) {
+        refusal ??= messageOf(error);
+        return false;
+      }
+      if ((model[name].has(item.id) && !removed.has(item.id)) || room-- > 0) return true;
+      refusal ??= `a relay can have at most ${max} ${name}`;
+      return false;
+    });
+    return { put: accepted, remove };
+  };
+  const change = {
+    listeners: accept("listeners", listeners, checkListener, LISTENERS_MAX),
+    targets: accept("targets", targets, checkTarget, TARGETS_MAX),
+    peers: accept("peers", peers, checkPeer, PEERS_MAX),
+  };
+  return { change, refusal };
+}
