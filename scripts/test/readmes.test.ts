@@ -12,7 +12,6 @@ const pages = findFiles(root, /^packages\/[^/]+\/(README|docs\/[^/]+)\.md$/).fil
   (page) => !page.startsWith("packages/test-hosts/"),
 );
 const NAMESPACE = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
-const canUseNamespaces = process.platform === "linux" && process.getuid?.() === 0;
 const programs = pages.flatMap((page) => extractPrograms(join(root, page)));
 
 // All programs run in one folder, as they do when a reader tries several of them.
@@ -25,13 +24,19 @@ describe("the programs in READMEs and docs", () => {
     typeErrors = checkTypes(programs.map(({ file }) => file));
   }, 60_000);
 
-  test.each(programs)("$place compiles, runs and prints the expected output", async (program) => {
-    expect(typeErrors.get(program.file)).toBe("");
-    if (program.needsNamespace && !canUseNamespaces) return;
-    const { code, stdout, stderr } = await run(program);
-    expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-    if (program.prints.length > 0) expect(stdout.trim().split("\n")).toEqual(program.prints);
+  test("compile", () => {
+    const errors = programs.map(({ place, file }) => [place, typeErrors.get(file)]);
+    expect(errors.filter(([, text]) => text !== "")).toEqual([]);
   });
+
+  for (const program of programs) {
+    const tags = program.needsNamespace ? ["hosts"] : [];
+    test(`${program.place} runs and prints the expected output`, { tags }, async () => {
+      const { code, stdout, stderr } = await run(program);
+      expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+      if (program.prints.length > 0) expect(stdout.trim().split("\n")).toEqual(program.prints);
+    });
+  }
 });
 
 interface Result {

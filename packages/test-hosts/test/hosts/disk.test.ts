@@ -1,7 +1,7 @@
 import { open, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createHosts, type Disk, type Hosts, mountDisk } from "../src/index.ts";
+import { createHosts, type Disk, type Hosts, mountDisk } from "../../src/index.ts";
 
 describe("a disk of a host", { tags: ["hosts", "mount", "mkfs.ext4"] }, () => {
   let hosts: Hosts;
