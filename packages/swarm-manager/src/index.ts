@@ -118,8 +118,6 @@ export {
 } from "./liveness/decide.ts";
 export type { NodeFacts, Verdict } from "./liveness/decide.ts";
 export type { GossipPort, GossipState, Silence, Suspicion } from "./liveness/gossip-port.ts";
-export { createSilenceMeter } from "./liveness/silence-meter.ts";
-export type { SilenceMeter } from "./liveness/silence-meter.ts";
 export { createNodeMonitor } from "./liveness/node-monitor.ts";
 export type { NodeMonitor, NodeMonitorOptions } from "./liveness/node-monitor.ts";
 export { LIVENESS_DEFAULTS } from "./liveness/options.ts";

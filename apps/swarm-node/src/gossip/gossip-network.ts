@@ -1,7 +1,7 @@
 import type { LoadJson } from "@waggle/engine-api";
 import type { MemberState } from "@waggle/gossip-swim";
 import { createSwimDriver } from "@waggle/gossip-swim/driver";
-import { createSilenceMeter, type GossipPort, type Suspicion } from "@waggle/swarm-manager";
+import type { GossipPort, Suspicion } from "@waggle/swarm-manager";
 import type { Address } from "@waggle/transport";
 import { wallClock } from "../clock.ts";
 import { messageOf } from "../errors.ts";
@@ -14,6 +14,7 @@ import { firstAddress, followName } from "./advertised-address.ts";
 import { createGossipPort, SWARM_GOSSIP } from "./gossip-port.ts";
 import { keepJoined } from "./keep-joined.ts";
 import { LoadExchange } from "./load-exchange.ts";
+import { createSilenceMeter } from "./silence-meter.ts";
 import { recordSuspicions } from "./suspicion-log.ts";
 
 /** How often the advertised host name is resolved. */

@@ -205,6 +205,16 @@ describe("an orderly stop", () => {
     expect(await run.timeUntil(isDown(run, 2))).toBeLessThan(3_500);
   });
 
+  test.each(["drain", "remove"])("does not delay the user's command: %s", async (command) => {
+    const run = await startScenario(1, 1);
+    await run.serve(replicas(2));
+    await run.settle(run.host(2).stop());
+    if (command === "drain") await run.changeNode(2, { availability: "drain" });
+    else await run.settle(run.control.removeNode({ id: run.node(2).id, force: false }));
+    await run.advance(2_000);
+    expect(run.host(1).machine.running()).toHaveLength(2);
+  });
+
   test("is assumed for a node with the label, which announces nothing", async () => {
     const run = await startScenario(1, 2);
     const before = await run.serve(replicas(3));

@@ -7,7 +7,6 @@ import {
   type Clock,
   createManager,
   createPeerDirectory,
-  createSilenceMeter,
   type GossipPort,
   type KnownManager,
   type Manager,
@@ -16,6 +15,7 @@ import type { ManagerPeer, NodeDescription, SwarmStore } from "@waggle/swarm-sta
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { createGossipPort, SWARM_GOSSIP } from "../../src/gossip/gossip-port.ts";
 import { keepJoined } from "../../src/gossip/keep-joined.ts";
+import { createSilenceMeter } from "../../src/gossip/silence-meter.ts";
 import { PROTOCOLS } from "../../src/network/protocols.ts";
 import { createManagerChannels } from "../../src/rpc/manager-channels.ts";
 import { serveRpc } from "../../src/rpc/server.ts";

@@ -72,7 +72,8 @@ export function validateNodeRemoval(
         "It must be demoted to worker before removal",
     );
   }
-  if (!force && node.status.state !== "down") {
+  // A node that restarts was stopped, too.
+  if (!force && node.status.state !== "down" && node.status.state !== "disconnected") {
     throw precondition(`node ${node.id} is not down and can't be removed`);
   }
 }

@@ -25,7 +25,7 @@ export interface Suspicion {
 export interface Silence {
   /** Time since the last packet. */
   readonly currentMs: number;
-  /** Time since a packet last ended a silence of `SILENCE_MS` or more. `Infinity` if there was none. */
+  /** Time since a packet last ended a silence of 2 s or more. `Infinity` if there was none. */
   readonly endedAgoMs: number;
 }
 

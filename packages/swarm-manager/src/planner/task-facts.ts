@@ -29,6 +29,8 @@ export function isLive(task: Task): boolean {
 function isNodeLost(view: View, task: Task): boolean {
   if (task.nodeId === "") return false;
   const node = view.get("node", task.nodeId);
+  // A user who drains a node that restarts does not want to wait for it.
+  if (node?.status.state === "disconnected") return node.spec.availability === "drain";
   return node === undefined || node.status.state === "down";
 }
 

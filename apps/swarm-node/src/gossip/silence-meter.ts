@@ -1,5 +1,7 @@
-import type { Silence } from "./gossip-port.ts";
-import { SILENCE_MS } from "./limits.ts";
+import type { Silence } from "@waggle/swarm-manager";
+
+/** As `Silence.endedAgoMs` defines it. */
+const SILENCE_MS = 2_000;
 
 /** Implements `GossipPort.silence`. */
 export interface SilenceMeter {
