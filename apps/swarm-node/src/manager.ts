@@ -29,6 +29,7 @@ import { answerAuthorityCall, type Caller } from "./certificates/server.ts";
 import { wallClock } from "./clock.ts";
 import { codeOf, messageOf, NodeError } from "./errors.ts";
 import type { GossipNetwork } from "./gossip/gossip-network.ts";
+import { hasOtherHolder } from "./holder/calls.ts";
 import { type Identity, type ManagerKeys, toBase64 } from "./identity/identity.ts";
 import {
   APPLY_TURN_MS,
@@ -196,6 +197,7 @@ function settingsOf(
     clock: wallClock,
     crypto: authorityCrypto,
     sharedSecret: swarmSecret && toBase64(swarmSecret),
+    hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
     holdStateVersion: options.holdsUpgrade,
     onEnded: options.onEnded,
   };

@@ -1,4 +1,5 @@
 import { NodeError } from "./errors.ts";
+import type { RefusedCopy } from "./holder/refused-copy.ts";
 import type { LockedIdentity } from "./identity/identity-file.ts";
 import type { Member } from "./swarm/member.ts";
 
@@ -7,6 +8,8 @@ export interface NodeState {
   member: Member | undefined;
   /** Present instead of `member` while a manager waits for the unlock key. */
   locked: LockedIdentity | undefined;
+  /** Present instead of `member` if another process runs with the identity in the data directory. */
+  copy?: RefusedCopy | undefined;
   /** A problem, described for users. Empty if there is none. */
   error: string;
   /** Runs a change of membership that a user requested. @throws NodeError `unavailable` during another such change. */

@@ -2,6 +2,7 @@ import { createEngineApi } from "@waggle/engine-api";
 import { formatAddress } from "@waggle/transport";
 import { createConditions } from "./conditions.ts";
 import { createEnginePorts } from "./engine/engine-ports.ts";
+import { endAsCopy, resumeUnlessCopy } from "./holder/refused-copy.ts";
 import { readIdentity } from "./identity/identity-file.ts";
 import { LOCKED } from "./identity/lock.ts";
 import type { MetricsServer } from "./metrics/server.ts";
@@ -9,8 +10,8 @@ import { thisHost } from "./network/host.ts";
 import { assertCanListen } from "./network/cannot-listen.ts";
 import { DEFAULT_PORT, readTypedAddress, resolveListenAddress } from "./network/typed-address.ts";
 import { createNodeState, type NodeState } from "./node-state.ts";
+import { Tenancy } from "./predecessor/tenancy.ts";
 import type { NodeContext } from "./swarm/context.ts";
-import { resumeSwarm } from "./swarm/resume-swarm.ts";
 import { isMachineStopping } from "./systemd/machine-state.ts";
 import { stopLockedTasks } from "./worker.ts";
 
@@ -47,14 +48,18 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     listenAddress: listen && formatAddress(listen),
     peerAddresses: options.peerAddresses?.map(readPeerAddress),
     conditions: createConditions(logger),
+    tenancy: await Tenancy.open(options),
     inTurn: (change) => state.inTurn(change),
+    onCopyRefused: (address) => void endAsCopy(context, state, address),
   };
   const metrics = await startMetrics(options, state);
   const stop = async (tasks: "stop" | "leave-running", announcesRestart = false): Promise<void> => {
     metrics?.close();
+    state.copy?.stop();
     await state.member?.stop({ tasks, announcesRestart });
     if (state.locked !== undefined && tasks === "stop")
       await stopLockedTasks(context, state.locked);
+    await context.tenancy?.close();
   };
   try {
     const identity = await readIdentity(dataDirectory);
@@ -64,10 +69,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       state.locked = identity;
       logger.warn({}, LOCKED);
     } else {
-      await state.inTurn(async () => {
-        state.member = await resumeSwarm(context, identity);
-      });
+      await state.inTurn(() => resumeUnlessCopy(context, state, identity));
     }
+    // A join waits for it, the API does not.
+    if (state.member === undefined && state.locked === undefined)
+      void state.inTurn(async () => context.tenancy?.endPredecessors());
     const api = createEngineApi(createEnginePorts(context, state));
     await api.listen(socketPath);
     logger.info({ socketPath, nodeId: identity?.nodeId }, "node started");

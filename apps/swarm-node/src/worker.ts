@@ -26,6 +26,7 @@ type NodeName = Pick<Identity, "nodeId" | "advertiseAddress">;
 
 export interface StartAgentOptions extends NodeContext {
   readonly identity: IdentityStore;
+  readonly runId: string;
   /** Whether the node has or wants a certificate. */
   readonly usesCertificates: boolean;
   readonly network: NodeNetwork;
@@ -55,6 +56,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
     initialManagers: options.initialManagers,
     describe: () => ({
       ...local.describe(),
+      runId: options.runId,
       dashboardPort: options.dashboardPort(),
       ...containerNetworks.describeHost(),
       // The swarm relies on it, so it must survive a crash.
@@ -94,6 +96,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       .catch(() => connection.destroy());
   });
   await agent.start();
+  options.relay.routing.follow(agent);
   return agent;
 }
 

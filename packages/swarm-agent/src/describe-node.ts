@@ -2,6 +2,8 @@ import { limitConditions } from "@waggle/swarm-state";
 import type { GenericResource, Labels, NodeDescription } from "@waggle/swarm-state";
 import type { Executor, ExecutorDescription } from "./executor.ts";
 
+type LabelsByExecutor = Map<string, Labels | undefined>;
+
 /**
  * Adds to a node's description what its executors report. Executors that cannot run tasks now are left out, except for
  * their last labels: without these, the managers would stop running tasks whose constraints need them.
@@ -10,7 +12,7 @@ import type { Executor, ExecutorDescription } from "./executor.ts";
 export function describeNode(
   node: NodeDescription,
   executors: readonly Executor[],
-  labels = new Map<string, Labels | undefined>(),
+  labels: LabelsByExecutor = new Map(),
 ): NodeDescription {
   const able = executors.flatMap((executor) => {
     const description: ExecutorDescription | undefined =

@@ -10,6 +10,7 @@ import type {
 } from "@waggle/engine-api";
 import { authorityFingerprint, formatJoinToken, swarmFingerprint } from "@waggle/swarm-identity";
 import { NodeError } from "../errors.ts";
+import { resumeUnlessCopy } from "../holder/refused-copy.ts";
 import { unlockIdentity } from "../identity/identity-file.ts";
 import { formatUnlockKey, LOCKED, parseUnlockKey } from "../identity/lock.ts";
 import type { RunningManager } from "../manager.ts";
@@ -22,7 +23,6 @@ import { initSwarm } from "../swarm/init-swarm.ts";
 import { joinSwarm } from "../swarm/join-swarm.ts";
 import { leaveSwarm, stepDown } from "../swarm/leave-swarm.ts";
 import { managerProblem } from "../swarm/manager-outage.ts";
-import { resumeSwarm } from "../swarm/resume-swarm.ts";
 import { stopLockedTasks } from "../worker.ts";
 
 const ALREADY_MEMBER =
@@ -37,6 +37,7 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
   const whenUnlocked = <T>(change: () => Promise<T>): Promise<T> =>
     state.exclusively(() => {
       if (state.locked !== undefined) throw new NodeError("locked", LOCKED);
+      if (state.copy !== undefined) throw new NodeError("already-member", state.copy.problem);
       return change();
     });
   return {
@@ -44,7 +45,11 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
     init: (request) => whenUnlocked(() => init(context, state, request)),
     recover: (request) => whenUnlocked(() => recover(context, state, request)),
     join: (request) => whenUnlocked(() => join(context, state, request)),
-    leave: ({ force }) => state.exclusively(() => leave(context, state, force)),
+    leave: ({ force }) =>
+      state.exclusively(async () => {
+        await leave(context, state, force);
+        await context.tenancy?.left();
+      }),
     joinTokens: () => joinTokens(state),
     dashboardLink: () => dashboardLink(state),
     unlockKey: () => unlockKey(state),
@@ -101,20 +106,21 @@ async function unlockKey(state: NodeState): Promise<string> {
 
 async function unlock(context: NodeContext, state: NodeState, key: string): Promise<void> {
   if (state.locked === undefined) return;
-  state.member = await resumeSwarm(context, unlockIdentity(state.locked, parseUnlockKey(key)));
+  await resumeUnlessCopy(context, state, unlockIdentity(state.locked, parseUnlockKey(key)));
   state.locked = undefined;
 }
 
 function statusOf({ conditions }: NodeContext, state: NodeState): LocalSwarmStatus {
   const { member, locked } = state;
   if (member === undefined) {
-    const unlocked = state.error === "" ? "inactive" : "error";
+    const problem = state.copy?.problem ?? state.error;
+    const unlocked = problem === "" ? "inactive" : "error";
     return {
       state: locked === undefined ? unlocked : "locked",
       nodeId: "",
       nodeAddress: "",
       controlAvailable: false,
-      error: locked === undefined ? state.error : LOCKED,
+      error: locked === undefined ? problem : LOCKED,
       managers: [],
     };
   }
@@ -213,7 +219,14 @@ async function join(
 }
 
 async function leave(context: NodeContext, state: NodeState, force: boolean): Promise<void> {
-  const { member, locked } = state;
+  const { member, locked, copy } = state;
+  if (copy !== undefined) {
+    // Only files: the swarm and containers with the node's id may belong to the original.
+    await deleteMemberData(context.dataDirectory);
+    copy.stop();
+    state.copy = undefined;
+    return;
+  }
   if (locked !== undefined) {
     if (!force) {
       throw new NodeError(

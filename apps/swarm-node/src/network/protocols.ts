@@ -46,6 +46,8 @@ export const PROTOCOLS = {
   attach: { name: "attach/1", dialers: MEMBERS, listeners: MANAGERS, sharedKeys: MEMBER_KEYS },
   /** Both sides must prove a gossip key too, because workers cannot look up removed nodes. */
   gossip: { name: "gossip/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
+  /** Which process holds the identity of a node. A worker can ask a manager only about itself. */
+  holder: { name: "holder/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   logs: { name: "logs/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** Every node has the other shared key. So until a swarm has certificates, only tasks on managers can be reached. */
   taskAccess: {

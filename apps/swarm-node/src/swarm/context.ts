@@ -2,6 +2,7 @@ import type { Availability, GenericResource, Labels } from "@waggle/swarm-state"
 import type { Conditions } from "../conditions.ts";
 import type { DashboardSettings } from "../dashboard/dashboard.ts";
 import type { Logger } from "../logger.ts";
+import type { Tenancy } from "../predecessor/tenancy.ts";
 
 /** The parts of a node that do not depend on its swarm. */
 export interface NodeContext {
@@ -32,6 +33,10 @@ export interface NodeContext {
   readonly stopsTasks?: boolean | undefined;
   readonly logger: Logger;
   readonly conditions: Conditions;
+  /** Default: nothing of earlier nodes is removed. */
+  readonly tenancy?: Tenancy | undefined;
+  /** Called when the managers refuse this node because another process runs as it, at this address. */
+  readonly onCopyRefused?: (address: string) => void;
   /** Runs `change` when no join, leave or other change of the membership is in progress. */
   readonly inTurn: (change: () => Promise<void>) => Promise<void>;
 }

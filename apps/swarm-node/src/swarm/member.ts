@@ -1,7 +1,12 @@
 import { isIP } from "node:net";
 import type { Agent, AgentStopOptions } from "@waggle/swarm-agent";
 import type { NewClusterSettings } from "@waggle/swarm-manager";
-import { type Availability, CERTIFICATE_NOT_ACCEPTED, type ManagerPeer } from "@waggle/swarm-state";
+import {
+  type Availability,
+  CERTIFICATE_NOT_ACCEPTED,
+  IDENTITY_IN_USE,
+  type ManagerPeer,
+} from "@waggle/swarm-state";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { NodeAttachments } from "../attachments/node-attachments.ts";
 import type { AskManager } from "../certificates/calls.ts";
@@ -14,6 +19,7 @@ import type { Dashboard } from "../dashboard/dashboard.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { type GossipNetwork, startGossip } from "../gossip/gossip-network.ts";
 import { Reachability } from "../gossip/reachability.ts";
+import { serveHolder } from "../holder/server.ts";
 import { writeIdentity } from "../identity/identity-file.ts";
 import { IdentityStore } from "../identity/identity-store.ts";
 import { dialsWithSharedKeys, type Identity } from "../identity/identity.ts";
@@ -161,11 +167,13 @@ class RunningMember implements Member {
       logger,
     });
     this.#gossip = gossip;
+    const runId = this.#serveHolder(gossip);
     await this.#startRole(gossip);
     const isHeld =
       context.holdsUpgrade === true && nodeKey !== undefined && credentials === undefined;
     if (!isHeld) this.#keeping = this.#keeper.run();
     if (this.#options.isFirst) await this.#untilCertified();
+    await context.tenancy?.begin(nodeId, this.#stopped.signal);
     this.#containerNetworks = await openNodeNetworks({
       nodeId,
       dataDirectory: context.dataDirectory,
@@ -189,6 +197,7 @@ class RunningMember implements Member {
       ...context,
       attachments: this.attachments,
       identity: this.#identity,
+      runId,
       usesCertificates: !isHeld,
       network,
       initialManagers: () => this.knownManagers(),
@@ -201,6 +210,13 @@ class RunningMember implements Member {
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);
     this.#followAgent(this.#agent);
+    const hasOverlay = this.#containerNetworks.drivers.length > 0;
+    context.tenancy?.follow({
+      nodeId,
+      agent: this.#agent,
+      hasOverlay,
+      signal: this.#stopped.signal,
+    });
   }
 
   knownManagers(): readonly ManagerPeer[] {
@@ -239,6 +255,17 @@ class RunningMember implements Member {
     await this.#keeping;
     await this.#identity.flush();
     await this.network.close();
+  }
+
+  #serveHolder(gossip: GossipNetwork): string {
+    return serveHolder({
+      nodeId: this.identity.nodeId,
+      network: this.network,
+      gossip,
+      conditions: this.#context.conditions,
+      nodeOf: (nodeId) => this.manager?.store.view().get("node", nodeId),
+      signal: this.#stopped.signal,
+    });
   }
 
   async #startRole(gossip: GossipNetwork): Promise<void> {
@@ -297,6 +324,10 @@ class RunningMember implements Member {
         this.#keeper.problem = "";
         // The certificate may have changed while the session was opened.
         agent.refreshDescription();
+      } else if (event.type === "session:refused" && event.reason.startsWith(IDENTITY_IN_USE)) {
+        // Without a last message: the others would think that the original has left.
+        this.#gossip?.stop();
+        this.#context.onCopyRefused?.(event.reason.slice(IDENTITY_IN_USE.length));
       } else if (event.type === "session:refused") {
         if (event.reason === CERTIFICATE_NOT_ACCEPTED) this.#keeper.refreshTrust();
         if (!event.fatal) return;

@@ -1,3 +1,4 @@
+export { endAbandonedContainers } from "./abandoned.ts";
 export { createDockerExecutor } from "./executor.ts";
 
 export type { TaskNetwork, TaskNetworks } from "./networks/task-networks.ts";

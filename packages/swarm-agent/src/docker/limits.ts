@@ -95,3 +95,6 @@ export const EXEC_POLL_MS_MAX = 5_000;
 
 /** Bytes of a frame in the Engine's logs. Its size depends on the log driver. A larger one ends the log with an error. */
 export const LOG_FRAME_BYTES_MAX: number = 4 * 1024 * 1024;
+
+/** Time between the stop signal and SIGKILL for the containers of a node whose records are gone. */
+export const ABANDONED_GRACE_SECONDS = 5;

@@ -83,3 +83,12 @@ export const ARCHIVE_PATH_CHARS_MAX = 4_096;
 
 /** Characters of the names of all folders and links in such an archive, which are kept in memory. */
 export const ARCHIVE_PATHS_CHARS_MAX: number = 8 * 1024 * 1024;
+
+/** Time between SIGTERM and SIGKILL for the processes of a node whose records are gone, with their grace periods. */
+export const ABANDONED_GRACE_MS = 5_000;
+
+/** How often all processes of the machine are read, while those of such a node end. */
+export const ABANDONED_POLL_MS = 200;
+
+/** Processes whose environments are read at the same time, to find those of such a node. */
+export const ENVIRONMENTS_AT_ONCE_MAX = 64;

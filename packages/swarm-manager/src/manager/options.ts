@@ -2,6 +2,7 @@ import type { Availability, SwarmStore } from "@waggle/swarm-state";
 import type { CryptoPort } from "../authority/crypto-port.ts";
 import type { Clock } from "../clock.ts";
 import type { NewClusterSettings } from "../control/validate-cluster.ts";
+import type { DispatcherOptions } from "../dispatcher/dispatcher.ts";
 import type { GossipPort } from "../liveness/gossip-port.ts";
 import type { Logger } from "../logger.ts";
 import type { PlannerRun } from "../loop/planner-loop.ts";
@@ -46,6 +47,8 @@ export interface ManagerOptions {
    * disk is full. Default: all writes are accepted.
    */
   readonly admitWrite?: () => Promise<void>;
+  /** See {@link DispatcherOptions.hasOtherHolder}. */
+  readonly hasOtherHolder?: DispatcherOptions["hasOtherHolder"];
   /** Called on the leader after each run of a planner, for metrics. Must not throw. Default: nothing. */
   readonly onPlannerRun?: ((run: PlannerRun) => void) | undefined;
   /** Called when this node stops being a manager. Default: nothing. */

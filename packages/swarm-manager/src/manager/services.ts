@@ -82,6 +82,7 @@ export function createServices(
     managerId: self.nodeId,
     leader: leader.port,
     managers: () => managerPeers(store),
+    hasOtherHolder: options.hasOtherHolder,
     stateVersion,
   });
   const authority = crypto ? [new AuthorityReconciler({ ...shared, crypto, sharedSecret })] : [];

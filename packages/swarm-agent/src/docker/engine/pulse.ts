@@ -4,7 +4,8 @@ import { ENGINE_SILENCE_MS, PING_INTERVAL_MS } from "../limits.ts";
 import type { EngineClient } from "./client.ts";
 import { EngineError } from "./errors.ts";
 
-export const SILENT = `the Docker Engine has not answered for ${ENGINE_SILENCE_MS / 1000} s: restart it`;
+export const SILENT: string =
+  "the Docker Engine has not answered" + ` for ${ENGINE_SILENCE_MS / 1000} s: restart it`;
 
 export interface PulseOptions {
   readonly engine: EngineClient;
