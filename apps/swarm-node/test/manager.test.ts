@@ -52,7 +52,7 @@ async function startFirst(
         manager: { raftId: self.raftId, swarmSecret, logKey },
         listenAddress: self.address,
         advertiseAddress: self.address,
-        managers: [self],
+        managers: [],
       },
       logKeys: () => ({ logKey }),
       availability: "active",
