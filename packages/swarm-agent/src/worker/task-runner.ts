@@ -118,7 +118,13 @@ class Runner implements TaskRunner {
     if (this.#released) return;
     await this.#end();
     const controller = await this.controller().catch(() => undefined);
-    await controller?.remove();
+    try {
+      await controller?.remove();
+    } catch (error) {
+      // The worker forgets this runner, and removes what is left without a controller.
+      await controller?.release();
+      throw error;
+    }
   }
 
   async release(): Promise<void> {

@@ -206,6 +206,15 @@ test("remove stops, removes, and tells nobody", async () => {
   expect(seen.at(-1)).toBe("running | started | 42");
 });
 
+test("a controller is released if its removal fails, so that it keeps no stream open", async () => {
+  const failure = new ExecutorError("temporary", "the Docker Engine does not answer");
+  const controller = createScriptedController();
+  const { runner } = setup({ ...controller, remove: () => Promise.reject(failure) });
+  await settle();
+  await expect(runner.remove()).rejects.toBe(failure);
+  expect(controller.calls.slice(-2)).toEqual(["shutdown", "release"]);
+});
+
 test("release leaves what runs alone", async () => {
   const controller = createScriptedController();
   const { runner, seen } = setup(controller);
