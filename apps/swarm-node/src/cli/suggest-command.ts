@@ -5,7 +5,7 @@ const DOCKER_ONLY = ["config", "cp", "network", "secret", "stack", "volume"];
 
 /** Commands of docker that `swarm-node` has in another form. */
 const OTHER_FORMS: ReadonlyMap<string, string> = new Map([
-  ["swarm", "init, join, join-token or leave, without `swarm`"],
+  ["swarm", "init, join, join-token, update or leave, without `swarm`"],
   ["promote", "node update --role manager"],
   ["demote", "node update --role worker"],
   ["drain", "node update --availability drain"],
