@@ -167,7 +167,12 @@ class NodeAgent implements Agent {
     if (this.#isStopping()) return;
     for (const record of damaged) this.#logger.warn("ignored a damaged task record", record);
     const { signal } = this.#stopped;
-    const records = new RecordWriter({ store, clock, logger: this.#logger });
+    const records = new RecordWriter({
+      store,
+      clock,
+      logger: this.#logger,
+      onFailure: () => this.#disk?.checkNow(),
+    });
     this.#disk = new DiskWatch({
       directory,
       files: recordFiles,

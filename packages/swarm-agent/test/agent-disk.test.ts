@@ -30,7 +30,6 @@ test("on a full disk, the agent says so, reports and stops tasks, and writes the
   isFull = true;
   manager.accept([task]);
   await untilState(agent, task.id, "running");
-  await clock.advance(DISK_CHECK_INTERVAL_MS);
   expect(lastConditions(manager.received)).toEqual([
     { kind: "disk", message: `the disk of ${directory} is full` },
   ]);

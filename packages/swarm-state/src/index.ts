@@ -107,7 +107,7 @@ export { textKeys } from "./tables/text-index.ts";
 export type { HostRouteSearch } from "./tables/subnet-index.ts";
 export type { HostRoute } from "./objects/node.ts";
 export { conditionsOf } from "./objects/node.ts";
-export { limitConditions } from "./objects/node-condition.ts";
+export { conditionConcerns, limitConditions } from "./objects/node-condition.ts";
 export type { NodeCondition, NodeConditionKind } from "./objects/node-condition.ts";
 export { HOST_ROUTES_MAX, NODE_CONDITIONS_MAX } from "./limits.ts";
 export type { IndexName } from "./tables/index-keys.ts";

@@ -47,18 +47,20 @@ export async function connectContainer(exchange: Exchange): Promise<Reply> {
   const settings = fieldsOf(body["EndpointConfig"]);
   const endpoint = await prepare(exchange.ports, exchange.params["id"] ?? "", settings);
   if (endpoint === undefined) return passOnRoute(exchange, bytes);
-  const send = async () => {
-    const answer = await passOnChanged(engine, exchange, {
+  const send = async () =>
+    passOnChanged(engine, exchange, {
       path: pathFor(exchange, endpoint.engineNetwork),
       body: { ...body, EndpointConfig: settingsFor(settings, endpoint) },
     });
-    if ((answer.statusCode ?? 0) >= 500) await undoConnect(exchange, body["Container"], endpoint);
-    return answer;
-  };
-  return passBack(await send().finally(() => endpoint.finish()), exchange.response);
+  const answer = await send().finally(() => endpoint.finish());
+  if ((answer.statusCode ?? 0) >= 500) await undoConnect(exchange, body["Container"], endpoint);
+  return passBack(answer, exchange.response);
 }
 
-/** If the Engine fails in the middle, the container keeps the network and its address in its settings. */
+/**
+ * If Engine 20.10 fails in the middle, the container keeps the network in its settings, and cannot restart when that is
+ * gone. The Engine deletes such an entry of a running container only if the network is gone, so call it after `finish`.
+ */
 async function undoConnect(
   exchange: Exchange,
   container: unknown,

@@ -1,8 +1,9 @@
 import type { NodeCondition } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
+import { delay } from "../internal/delay.ts";
+import { forwardAbort } from "../internal/forward-abort.ts";
 import { orTimeout } from "../internal/or-timeout.ts";
-import { repeat } from "../internal/repeat.ts";
 import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS } from "../limits.ts";
 import type { RecordFiles } from "./record-files.ts";
 
@@ -19,6 +20,7 @@ export interface DiskWatchOptions {
 /** Checks again and again that the agent's directory can be written. */
 export class DiskWatch {
   readonly #options: DiskWatchOptions;
+  #pause: AbortController | undefined;
   #problem: string | undefined;
 
   constructor(options: DiskWatchOptions) {
@@ -28,8 +30,18 @@ export class DiskWatch {
   /** Checks until `signal` is aborted. */
   async watch(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
-    await this.#check(signal);
-    await repeat({ clock, intervalMs: DISK_CHECK_INTERVAL_MS, signal }, () => this.#check(signal));
+    while (!signal.aborted) {
+      this.#pause = new AbortController();
+      const release = forwardAbort(signal, this.#pause);
+      await this.#check(signal);
+      await delay(clock, DISK_CHECK_INTERVAL_MS, this.#pause.signal);
+      release();
+    }
+  }
+
+  /** Call it when a write has failed, so that the managers send no more tasks. */
+  checkNow(): void {
+    if (this.#problem === undefined) this.#pause?.abort();
   }
 
   conditions(): readonly NodeCondition[] {

@@ -6,6 +6,14 @@ import { textOf } from "../internal/text.ts";
 import { DISK_TIMEOUT_MS } from "../limits.ts";
 import type { TaskStore } from "./task-store.ts";
 
+export interface RecordWriterOptions {
+  readonly store: TaskStore;
+  readonly clock: AgentClock;
+  readonly logger: AgentLogger;
+  /** Called when the first attempt of a change fails. */
+  readonly onFailure: () => void;
+}
+
 interface Change {
   readonly write: () => Promise<void>;
   hasFailed: boolean;
@@ -16,37 +24,25 @@ interface Change {
  * {@link DISK_TIMEOUT_MS}. What was not written is kept for {@link retry}.
  */
 export class RecordWriter {
-  readonly #store: TaskStore;
-  readonly #clock: AgentClock;
-  readonly #logger: AgentLogger;
+  readonly #options: RecordWriterOptions;
   /** The latest change of each file that is not on the disk yet. */
   readonly #unwritten = new Map<string, Change>();
 
-  constructor({
-    store,
-    clock,
-    logger,
-  }: {
-    store: TaskStore;
-    clock: AgentClock;
-    logger: AgentLogger;
-  }) {
-    this.#store = store;
-    this.#clock = clock;
-    this.#logger = logger;
+  constructor(options: RecordWriterOptions) {
+    this.#options = options;
   }
 
   putTask(task: Task): Promise<void> {
-    return this.#change(task.id, "task", () => this.#store.putTask(task));
+    return this.#change(task.id, "task", () => this.#options.store.putTask(task));
   }
 
   putStatus(taskId: string, status: TaskStatus): Promise<void> {
-    return this.#change(taskId, "status", () => this.#store.putStatus(taskId, status));
+    return this.#change(taskId, "status", () => this.#options.store.putStatus(taskId, status));
   }
 
   remove(taskId: string): Promise<void> {
     this.#unwritten.delete(`${taskId}/status`);
-    return this.#change(taskId, "task", () => this.#store.remove(taskId));
+    return this.#change(taskId, "task", () => this.#options.store.remove(taskId));
   }
 
   /** Repeats the changes that failed. */
@@ -64,9 +60,10 @@ export class RecordWriter {
     this.#unwritten.set(key, change);
     const written = this.#write(key, change).catch((error: unknown) => {
       const fields = { taskId, error: textOf(error) };
-      this.#logger.warn("could not change the record of a task; it is retried", fields);
+      this.#options.logger.warn("could not change the record of a task; it is retried", fields);
+      this.#options.onFailure();
     });
-    await orTimeout(this.#clock, DISK_TIMEOUT_MS, written);
+    await orTimeout(this.#options.clock, DISK_TIMEOUT_MS, written);
   }
 
   async #write(key: string, change: Change): Promise<void> {

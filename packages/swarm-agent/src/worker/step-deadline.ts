@@ -1,4 +1,4 @@
-import { executorFor } from "@waggle/swarm-state";
+import { conditionConcerns } from "@waggle/swarm-state";
 import type { NodeCondition, Task } from "@waggle/swarm-state";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
@@ -80,7 +80,10 @@ export class StepDeadline {
 
   #condition(): NodeCondition | undefined {
     const { task, conditions } = this.#options;
-    return conditions().find((condition) => concerns(condition, task));
+    const networkIds = task.addresses?.map(({ networkId }) => networkId) ?? [];
+    return conditions().find((each) =>
+      conditionConcerns(each, task.spec.container.image, networkIds),
+    );
   }
 
   #giveUp(afterMs: number, cause: string): ExecutorError {
@@ -91,13 +94,6 @@ export class StepDeadline {
       this.step === "start" ? "started" : this.step === "wait" ? "cleaned up" : "prepared";
     return new ExecutorError("start-failed", `not ${what} ${time}: ${cause}`);
   }
-}
-
-function concerns({ kind, subject }: NodeCondition, { spec, addresses = [] }: Task): boolean {
-  if (kind === "network")
-    return addresses.some(({ networkId }) => (subject ?? networkId) === networkId);
-  const isOfEngine = kind === "engine" || (kind === "disk" && subject === "engine");
-  return isOfEngine ? executorFor(spec.container.image) === "docker" : kind === "disk";
 }
 
 /** The time for which the spec lets a step wait: for the task to become healthy, and to end. */

@@ -164,6 +164,14 @@ test("a frozen Engine is a condition until it answers, and no call waits for it"
   expect(await waiting).toEqual({ exitCode: 0 });
 });
 
+test("an executor that is not open does not wait long for a frozen Engine either", async () => {
+  const { clock, engine, executor } = await setupDocker();
+  engine.freeze();
+  const listing = executor.heldTaskIds!().catch((error: unknown) => error);
+  await clock.advance(ENGINE_SILENCE_MS);
+  expect(await listing).toMatchObject({ message: "the Docker Engine did not answer within 10 s" });
+});
+
 test("a busy Engine, which answers other calls but no ping, is no condition", async () => {
   const { clock, engine, executor } = await running(true);
   engine.routes.set("GET /_ping", () => undefined);

@@ -1,4 +1,4 @@
-import { conditionsOf, executorFor } from "@waggle/swarm-state";
+import { conditionConcerns, conditionsOf } from "@waggle/swarm-state";
 import type { Node, NodeCondition, Task, TaskSpec, View } from "@waggle/swarm-state";
 
 /** The condition of the node that keeps a new task with this spec and these networks from starting there. */
@@ -7,7 +7,9 @@ export function hindranceOn(
   spec: TaskSpec,
   networkIds: readonly string[],
 ): NodeCondition | undefined {
-  return conditionsOf(node).find((condition) => concerns(condition, spec, networkIds));
+  return conditionsOf(node).find((condition) =>
+    conditionConcerns(condition, spec.container.image, networkIds),
+  );
 }
 
 /**
@@ -19,17 +21,9 @@ export function impairmentOf(view: View, task: Task): NodeCondition | undefined 
   if (node === undefined) return undefined;
   return conditionsOf(node).find((condition) => {
     const networkIds = task.addresses?.map(({ networkId }) => networkId) ?? [];
-    return condition.kind !== "disk" && concerns(condition, task.spec, networkIds);
+    return (
+      condition.kind !== "disk" &&
+      conditionConcerns(condition, task.spec.container.image, networkIds)
+    );
   });
-}
-
-function concerns(
-  { kind, subject }: NodeCondition,
-  { container }: TaskSpec,
-  networkIds: readonly string[],
-): boolean {
-  if (kind === "network")
-    return subject === undefined ? networkIds.length > 0 : networkIds.includes(subject);
-  const isOfEngine = kind === "engine" || (kind === "disk" && subject === "engine");
-  return isOfEngine ? executorFor(container.image) !== "process" : kind === "disk";
 }

@@ -1,6 +1,7 @@
 import { list, optional, record } from "../schema/composites.ts";
 import type { Schema } from "../schema/schema.ts";
 import { NODE_CONDITIONS_MAX, SHORT_TEXT_MAX } from "../limits.ts";
+import { executorFor } from "./executors.ts";
 import { shortText } from "./fields.ts";
 
 /**
@@ -42,4 +43,16 @@ export function limitConditions(conditions: readonly NodeCondition[]): readonly 
   ]
     .slice(0, NODE_CONDITIONS_MAX)
     .map((condition) => ({ ...condition, message: condition.message.slice(0, SHORT_TEXT_MAX) }));
+}
+
+/** Whether the condition keeps a task with this image and these networks from starting. */
+export function conditionConcerns(
+  { kind, subject }: NodeCondition,
+  image: string,
+  networkIds: readonly string[],
+): boolean {
+  if (kind === "network")
+    return subject === undefined ? networkIds.length > 0 : networkIds.includes(subject);
+  const isOfEngine = kind === "engine" || (kind === "disk" && subject === "engine");
+  return isOfEngine ? executorFor(image) !== "process" : kind === "disk";
 }

@@ -136,8 +136,10 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
     await docker(worker, "start", "box");
     await untilAnswer([worker, "box"], "box", "box");
     await docker(worker, "rm", "-f", "box");
-    await untilAttached("side", []);
-    await docker(manager, "network", "rm", "side");
+    await until(
+      "the removal",
+      async () => (await docker(manager, "network", "rm", "side")) === "side",
+    );
   });
 
   test("a connected container keeps the names of a network of its Engine", async () => {

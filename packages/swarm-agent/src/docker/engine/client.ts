@@ -3,7 +3,7 @@ import type { AgentClock } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
 import { textOf } from "../../internal/text.ts";
-import { API_MINOR_MAX, API_MINOR_MIN, CALL_TIMEOUT_MS } from "../limits.ts";
+import { API_MINOR_MAX, API_MINOR_MIN, CALL_TIMEOUT_MS, ENGINE_SILENCE_MS } from "../limits.ts";
 import { createConnection, readBody } from "./connection.ts";
 import type { Connection, Method, SendOptions } from "./connection.ts";
 import { EngineError } from "./errors.ts";
@@ -70,7 +70,7 @@ class HttpClient implements EngineClient {
   }
 
   async ping(signal: AbortSignal): Promise<void> {
-    await this.#askPing({ signal, inTurn: false }).catch(() => undefined);
+    await this.#askPing(signal).catch(() => undefined);
   }
 
   answers(): number {
@@ -111,8 +111,8 @@ class HttpClient implements EngineClient {
     throw new EngineError(status, messageOf(await readBody(response)) || `status ${status}`);
   }
 
-  async #askPing(options: SendOptions): Promise<IncomingMessage> {
-    const response = await this.#connection.send("GET", "/_ping", options);
+  async #askPing(signal: AbortSignal): Promise<IncomingMessage> {
+    const response = await this.#connection.send("GET", "/_ping", { signal, inTurn: false });
     this.#answers += 1;
     await readBody(response);
     return response;
@@ -120,8 +120,8 @@ class HttpClient implements EngineClient {
 
   /** Needed because no single version works with all Engines. */
   async #negotiate(): Promise<number> {
-    const response = await this.#withTimeout(CALL_TIMEOUT_MS, undefined, (signal) =>
-      this.#askPing({ signal, inTurn: true }),
+    const response = await this.#withTimeout(ENGINE_SILENCE_MS, undefined, (signal) =>
+      this.#askPing(signal),
     );
     const version = String(response.headers["api-version"]);
     const minor = Number(/^1\.(\d{1,4})$/.exec(version)?.[1]);
