@@ -32,6 +32,8 @@ const MANY_PROCESSES = { maxWorkers: 2, sequence: { groupOrder: 1 } };
 /** Long enough for real nodes and Docker Engines on a busy machine. A wait ends before its test, and says what it saw. */
 const END_TO_END = {
   ...MANY_PROCESSES,
+  // With the default, a short stall of the machine causes an election.
+  env: { WAGGLE_ELECTION_TIMEOUT: "1.5s" },
   testTimeout: 240_000,
   hookTimeout: 240_000,
   expect: { poll: { timeout: 60_000 } },

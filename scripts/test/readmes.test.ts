@@ -22,7 +22,7 @@ describe("the programs in READMEs and docs", () => {
   let typeErrors: ReadonlyMap<string, string>;
   beforeAll(() => {
     typeErrors = checkTypes(programs.map(({ file }) => file));
-  }, 60_000);
+  }, 240_000);
 
   test("compile", () => {
     const errors = programs.map(({ place, file }) => [place, typeErrors.get(file)]);

@@ -65,6 +65,7 @@ export interface StartManagerOptions {
   readonly logKeys: () => LogKeys;
   /** Whether to keep the swarm's state readable for the earlier release. */
   readonly holdsUpgrade?: boolean | undefined;
+  readonly electionTimeoutMs?: number | undefined;
   /** Used only for the first node of a new swarm. */
   readonly availability: Availability;
   /** Used only for a new swarm. */
@@ -84,6 +85,9 @@ export interface StartManagerOptions {
   /** Called when writes of the log have waited for seconds, and when they complete. */
   readonly onDiskStalled: (isStalled: boolean) => void;
 }
+
+/** Also the interval of heartbeats. */
+const RAFT_TICK_MS = 50;
 
 /** What a manager runs in addition to the agent. */
 export interface RunningManager extends Omit<Manager, "acceptSession" | "answer" | "joins"> {
@@ -232,7 +236,7 @@ interface RaftParts {
 }
 
 async function startRaft(
-  { identity, isFirst, logger, onDiskStalled }: StartManagerOptions,
+  { electionTimeoutMs, identity, isFirst, logger, onDiskStalled }: StartManagerOptions,
   { store, storage, dial, metrics }: RaftParts,
 ): Promise<RaftNode> {
   const { raftId, formerRaftIds = [] } = identity.manager;
@@ -242,7 +246,11 @@ async function startRaft(
   const raft = await createRaftNode({
     id,
     formerIds: formerRaftIds.map(toRaftNodeId),
-    core: { bootstrap: isFirst ? { voters: [id] } : undefined },
+    core: {
+      bootstrap: isFirst ? { voters: [id] } : undefined,
+      tickMs: RAFT_TICK_MS,
+      electionTicks: electionTimeoutMs && Math.round(electionTimeoutMs / RAFT_TICK_MS),
+    },
     storage,
     transport: { dial: (peer, protocol) => dial(peer, protocol as ProtocolName) },
     stateMachine: createStoreStateMachine(store, () => applyTurnMs),

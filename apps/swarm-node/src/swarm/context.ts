@@ -27,6 +27,8 @@ export interface NodeContext {
   readonly tasksWhenRemoved?: "stop" | "keep" | undefined;
   /** Whether to postpone all steps after which the earlier release could not run this node again. Default: no. */
   readonly holdsUpgrade?: boolean | undefined;
+  /** Time without the leader after which a manager may start an election. Default: 500. */
+  readonly electionTimeoutMs?: number | undefined;
   /** Whether the node may use overlay networks. Otherwise it works as it does without root. Default: yes. */
   readonly usesOverlay?: boolean | undefined;
   /** Whether the tasks are to stop with the node. Its relay then ends with its process. Default: no. */

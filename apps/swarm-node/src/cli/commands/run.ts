@@ -7,6 +7,7 @@ import { forwardAbort } from "../../forward-abort.ts";
 import { START_ABORT_TIMEOUT_MS } from "../../limits.ts";
 import type { LogLevel } from "../../logger.ts";
 import { notifyReady } from "../../systemd/notify.ts";
+import { readDurationMs } from "../arguments.ts";
 import { readGenericResources } from "../generic-resources.ts";
 import { collect } from "../output.ts";
 import { dashboardOption, dashboardSettings } from "./dashboard.ts";
@@ -28,6 +29,7 @@ interface RunOptions extends GlobalOptions {
   readonly stopTasks: boolean;
   readonly keepTasksWhenRemoved: boolean;
   readonly holdUpgrade: boolean;
+  readonly electionTimeout?: string;
   readonly exitWithStdin: boolean;
 }
 
@@ -73,6 +75,7 @@ export function addRunCommand(program: Command, io: CliIo): void {
       false,
     )
     .option("--hold-upgrade", "after an update, postpone the steps that prevent going back", false)
+    .addOption(electionTimeoutOption())
     .addOption(
       new Option(
         "--exit-with-stdin",
@@ -97,6 +100,21 @@ export function addRunCommand(program: Command, io: CliIo): void {
         process.stdin.destroy();
       }
     });
+}
+
+function electionTimeoutOption(): Option {
+  const check = (text: string): string => {
+    const ms = readDurationMs(text) ?? 0;
+    // With more, an election outlasts the time for which requests wait for a leader.
+    if (ms < 500 || ms > 2_000) throw new InvalidArgumentError("It must be from 500ms to 2s.");
+    return text;
+  };
+  return new Option(
+    "--election-timeout <duration>",
+    "time without the leader after which a manager may start an election; use the same on all managers (default: 500ms)",
+  )
+    .env("WAGGLE_ELECTION_TIMEOUT")
+    .argParser(check);
 }
 
 function withAddressOptions(command: Command): Command {
@@ -152,6 +170,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       usesOverlay: options.overlay,
       stopsTasks: options.stopTasks,
       holdsUpgrade: options.holdUpgrade,
+      electionTimeoutMs: readDurationMs(options.electionTimeout ?? ""),
       logger: createLogger(options.logLevel),
     });
     started();

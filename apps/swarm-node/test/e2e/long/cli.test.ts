@@ -349,6 +349,11 @@ describe("run", () => {
     }
   });
 
+  test("an election timeout outside its range is refused", async () => {
+    const run = await cli("run", "--data-dir", swarm.directory, "--election-timeout=3s");
+    expect(run.stderr).toContain("It must be from 500ms to 2s.");
+  });
+
   test("if the port is in use, the error says what to do", async () => {
     const { RemoteManagers: peers } = (await manager.client.get("/info", infoSchema)).Swarm;
     const directory = join(swarm.directory, "third");

@@ -44,6 +44,8 @@ test("a disconnected manager sends pre-votes, and follows again when it reconnec
   const leader = await swarm.leader();
   const other = swarm.managers.find((manager) => manager !== leader)!;
   expect(await raftOf(other)).toMatchObject({ Voters: 3, PreVote: true, CheckQuorum: true });
+  // From WAGGLE_ELECTION_TIMEOUT.
+  expect(await raftOf(other)).toMatchObject({ ElectionTimeoutMs: 1_500 });
   swarm.cut(other);
   await waitUntil(
     "the manager that is cut off to look for a leader",
