@@ -5,11 +5,11 @@ import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { ContainerSpec } from "@waggle/swarm-state";
 import { createHosts, loadTestImage, startRegistry } from "@waggle/test-hosts";
 import type { Host, Hosts } from "@waggle/test-hosts";
-import type { TaskNetwork } from "../../src/docker/index.ts";
+import { endAbandonedContainers, type TaskNetwork } from "../../src/docker/index.ts";
 import type { Controller } from "../../src/index.ts";
 import { AS_DOCKER_CP, archiveOf, contentsOfArchive, run } from "../support/access.ts";
 import { setup, untilState } from "../support/agent.ts";
-import { contentsOf, networksOf } from "../support/docker.ts";
+import { contentsOf, front, networksOf } from "../support/docker.ts";
 import { testFolder } from "../support/folder.ts";
 import { isAlive, logTexts, never, untilLine } from "../support/processes.ts";
 import { openExecutor, openTask, startTask } from "../support/real-engine.ts";
@@ -314,6 +314,26 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     await task.remove();
     expect(await names()).not.toContain("waggle");
     await host.run(["ip", "link", "show", "wgl-1"]);
+  });
+
+  test("removes the containers and networks of a node whose records are gone, and no others", async () => {
+    const nodeId = id("gone");
+    await host.run(["ip", "link", "add", front.bridge, "up", "type", "bridge"]);
+    const container = shell("trap exit TERM; sleep 1000 & wait");
+    const addresses = [{ networkId: front.networkId, address: front.address }];
+    const executor = await openExecutor(host, { nodeId, networks: networksOf(front) });
+    await startTask(executor, { container, task: { nodeId, addresses } });
+    await startTask(await openExecutor(host), { container });
+    const network = `--network=waggle-${front.networkId}`;
+    await host.docker(["run", "--detach", "--name=plain", network, image, "sleep", "1000"]);
+    await endAbandonedContainers({ nodeId, socketPath: host.engineSocket });
+    const format = '--format={{.Label "com.docker.swarm.node.id"}} {{.State}}';
+    const left = await host.docker(["ps", "--all", format]);
+    await host.docker(["rm", "--force", "plain"]);
+    expect(left).not.toContain(nodeId);
+    expect(left).toContain(`${id("node1")} running`);
+    expect(left).toMatch(/^ ?running$/m);
+    expect(await host.docker(["network", "ls"])).not.toContain("waggle");
   });
 
   test("an image comes from a private registry with the credentials of its service", async () => {
