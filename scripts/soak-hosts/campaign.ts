@@ -8,7 +8,7 @@ import { createHosts, type Hosts } from "../../packages/test-hosts/src/index.ts"
 import { checkSwarm, checkWrites } from "./checks.ts";
 import { saveEvidence } from "./evidence.ts";
 import { type Fault, FAULTS } from "./faults.ts";
-import { recordHost } from "./leftovers.ts";
+import { findNamespaces, recordHost } from "./leftovers.ts";
 import { leave } from "./operator.ts";
 import { playFaults } from "./round.ts";
 import { refuse, Run } from "./run.ts";
@@ -79,7 +79,8 @@ async function playRounds(swarm: Swarm, { seed, minutes, faults }: CampaignOptio
   await checkSwarm(swarm, users);
   for (const machine of swarm.machines.toReversed()) await leave(swarm, machine, true);
   await run.until("nothing to be left on the hosts", async () => {
-    refuse((await Promise.all(records.map((findAdded) => findAdded()))).flat());
+    const added = await Promise.all(records.map((findAdded) => findAdded()));
+    refuse([...added.flat(), ...(await findNamespaces(swarm.taskIds))]);
   });
   for (const machine of swarm.machines) await machine.end("SIGTERM");
   run.signal.throwIfAborted();

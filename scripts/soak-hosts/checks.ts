@@ -85,6 +85,7 @@ async function listRevisions({ node }: Machine, kind: Kind): Promise<Map<string,
 async function checkReplicas(swarm: Swarm, users: Users): Promise<void> {
   const services = await swarm.ask((client) => client.get("/services", serviceSchema.array()));
   const allTasks = await swarm.ask((client) => client.get("/tasks", taskSchema.array()));
+  for (const { ID: id } of allTasks) swarm.taskIds.add(id);
   const tasks = allTasks.filter((task) => task.DesiredState === "running");
   const hostOf = ({ NodeID: id }: ApiTask): string =>
     swarm.machines.find(({ nodeIds }) => nodeIds.has(id))?.name ?? "no node";

@@ -28,6 +28,13 @@ export async function recordHost(machine: Machine): Promise<() => Promise<string
   };
 }
 
+/** All hosts share the folder of named network namespaces. */
+export async function findNamespaces(taskIds: ReadonlySet<string>): Promise<string[]> {
+  return (await listFolder("/var/run/netns")).filter((line) =>
+    taskIds.has(line.split("-").at(-1)!),
+  );
+}
+
 async function listFolder(path: string): Promise<string[]> {
   return (await readdir(path).catch(() => [])).map((name) => `file ${join(path, name)}`);
 }

@@ -17,6 +17,8 @@ export class Swarm {
   readonly run: Run;
   readonly machines: Machine[] = [];
   readonly unlockKeys = new Set<string>();
+  /** All tasks that a check has seen. */
+  readonly taskIds = new Set<string>();
   #requests = 0;
 
   constructor(run: Run) {
