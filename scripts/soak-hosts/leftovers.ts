@@ -14,15 +14,14 @@ const ENGINE_PROGRAMS = ["dockerd\n", "containerd\n"];
 export async function recordHost(machine: Machine): Promise<() => Promise<string[]>> {
   const before = await readTraces(machine);
   return async () => {
-    const { host, node, memoryFolders } = machine;
+    const { host, node } = machine;
     const traces = await findLeftovers(machine, before);
     const processes = (await host.processes())
       .filter((pid) => pid !== node.pid && !ENGINE_PROGRAMS.includes(read(pid, "comm")))
       .map((pid) => `process ${read(pid, "cmdline").replaceAll("\0", " ")}`);
-    const files = await Promise.all(
-      [join(node.dataDirectory, "processes"), ...memoryFolders].map(listFolder),
-    );
-    return [...traces, ...processes, ...files.flat()].map(
+    const folders = await listFolder(join(node.dataDirectory, "processes"));
+    const files = (await machine.filesInMemory()).map((path) => `file ${path}`);
+    return [...traces, ...processes, ...folders, ...files].map(
       (line) => `${machine.name}: ${line.trim()}`,
     );
   };

@@ -1,4 +1,5 @@
-import { readdir, rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { infoSchema, nothing } from "../../apps/swarm-node/src/cli/api-types.ts";
 import { createLocalNode, type LocalNode } from "../../apps/swarm-node/src/demo/local-swarm.ts";
@@ -50,9 +51,19 @@ export class Machine {
     });
   }
 
-  /** Where its nodes keep the secrets of containers. All hosts share the memory of this machine. */
-  get memoryFolders(): string[] {
-    return [...this.nodeIds].flatMap((id) => [`/run/waggle-${id}`, `/dev/shm/waggle-${id}`]);
+  /**
+   * What its nodes have in memory, which all hosts share: the secrets of containers, and the file that names the owner
+   * of the overlay networks.
+   */
+  async filesInMemory(): Promise<string[]> {
+    const found = [...this.nodeIds].flatMap((id) => [`/run/waggle-${id}`, `/dev/shm/waggle-${id}`]);
+    for (const name of (await readdir("/run")).filter((each) =>
+      each.startsWith("waggle-overlay-"),
+    )) {
+      const owner = await readFile(join("/run", name), "utf8").catch(() => "");
+      if (this.nodeIds.has(owner)) found.push(join("/run", name));
+    }
+    return found.filter((path) => existsSync(path));
   }
 
   async info() {
@@ -120,6 +131,6 @@ export class Machine {
   }
 
   async clearMemory(): Promise<void> {
-    for (const path of this.memoryFolders) await rm(path, { recursive: true, force: true });
+    for (const path of await this.filesInMemory()) await rm(path, { recursive: true, force: true });
   }
 }
