@@ -13,8 +13,8 @@ const LOG_FOLDER = /^raft(?:-[0-9]{1,16})?$/;
 /** The file that records how far a log goes. Its name has the folder of the log, and the Raft id. */
 const WITNESS = /^witness-(raft(?:-[0-9]+)?)\.[0-9]+$/;
 
-/** Folders in the data directory that belong to a membership, in addition to those of Raft logs. */
-const MEMBER_FOLDERS = ["agent", "processes"] as const;
+/** What belongs to a membership in the data directory, in addition to its identity and Raft logs. */
+const MEMBER_FILES = ["agent", "processes", "last-path"] as const;
 
 /** The folder of a manager's Raft log and snapshots, in the data directory. */
 export function logFolderOf({ logFolder }: ManagerKeys): string {
@@ -69,8 +69,8 @@ export async function deleteMemberData(dataDirectory: string): Promise<void> {
   await removeIdentity(dataDirectory);
   await deleteLogs(dataDirectory);
   await endRelay(dataDirectory);
-  for (const folder of MEMBER_FOLDERS) {
-    await rm(join(dataDirectory, folder), { recursive: true, force: true });
+  for (const name of MEMBER_FILES) {
+    await rm(join(dataDirectory, name), { recursive: true, force: true });
   }
 }
 

@@ -37,7 +37,7 @@ async function usable(
 }
 
 const ALL_BUT_JOIN =
-  "raft raft-snapshot manager session renew attach gossip logs task-access doctor";
+  "raft raft-snapshot manager session renew attach gossip holder logs task-access doctor";
 const expired = { nowMs: Date.now() - 365 * DAY_MS };
 const demoted = credentialsOf("manager");
 const trust = { ...TRUST, revoked: [{ ...readCertificate(demoted.chain), untilMs: 0 }] };
@@ -53,10 +53,15 @@ describe.each([
   [
     "a worker",
     credentialsOf("worker"),
-    "session renew attach gossip",
-    "gossip logs task-access doctor",
+    "session renew attach gossip holder",
+    "gossip holder logs task-access doctor",
   ],
-  ["a demoted manager", demoted, "session renew attach gossip", "gossip logs task-access doctor"],
+  [
+    "a demoted manager",
+    demoted,
+    "session renew attach gossip holder",
+    "gossip holder logs task-access doctor",
+  ],
   ["an expired manager", credentialsOf("manager", expired), "session renew", ""],
   ["a manager of a retired root", credentialsOf("manager", {}, RETIRED_ROOT), "session renew", ""],
   [
@@ -92,7 +97,7 @@ describe("shared keys of earlier releases", () => {
 
   it.each<[UpgradeStage | undefined, keyof typeof secrets, string]>([
     ["issuing", "manager", ALL_BUT_JOIN],
-    ["issuing", "node", "session renew attach gossip logs"],
+    ["issuing", "node", "session renew attach gossip holder logs"],
     ["issuing", "join-worker", "join"],
     ["switching", "manager", ALL_BUT_JOIN],
     ["late-nodes", "manager", "renew"],
