@@ -2,6 +2,7 @@ import { expect, onTestFinished } from "vitest";
 import type { AgentMessage, StatusReport } from "@waggle/swarm-state";
 import { createAgent } from "../../src/index.ts";
 import type { Agent, AgentEvent, AgentOptions, Executor } from "../../src/index.ts";
+import { nodeRecordFiles } from "../../src/worker/record-files.ts";
 import { createManualClock, settle } from "./clock.ts";
 import type { ManualClock } from "./clock.ts";
 import { createScriptedController } from "./controllers.ts";
@@ -46,6 +47,8 @@ export async function setup(options: Partial<AgentOptions> = {}): Promise<Setup>
     initialManagers: () => [peer("m0"), peer("m1")],
     describe: () => description,
     clock,
+    // By a manual clock, a check of the real disk can take any time.
+    recordFiles: { ...nodeRecordFiles, problemOf: () => Promise.resolve(undefined) },
     random: () => 0,
     ...options,
   });
