@@ -81,7 +81,7 @@ function installLibraries() {
   const args = ["ci", "--global=false", "--ignore-scripts", "--no-audit", "--no-fund"];
   const { status, error } = spawnSync(
     "npm",
-    [...args, "--loglevel=error", "--no-update-notifier"],
+    [...args, "--prefer-offline", "--loglevel=error", "--no-update-notifier"],
     {
       cwd: bundler,
       // Standard output belongs to the program that runs this script.
