@@ -55,8 +55,9 @@ function taskLogs(
 ): AsyncIterable<readonly LogLine[]> {
   if (!options.follow) return openTaskLogs(state, task, options);
   let isResumed = false;
+  const view = () => state.member?.manager?.store.view();
   const rank = (): number => {
-    const current = state.member?.manager?.store.view().get("task", task.id);
+    const current = view()?.get("task", task.id);
     return current === undefined ? ENDED : taskStateRank(current.status.state);
   };
   return followResumed({
@@ -68,6 +69,11 @@ function taskLogs(
     },
     isNew: () => rank() <= taskStateRank("assigned"),
     hasEnded: () => rank() >= ENDED,
+    isAway: () => {
+      const { desiredState, mayStay = false } = view()?.get("task", task.id) ?? {};
+      const isDown = view()?.get("node", task.nodeId)?.status.state === "down";
+      return isDown && (mayStay || desiredState === "running");
+    },
     signal: options.signal,
   });
 }

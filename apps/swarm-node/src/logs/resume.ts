@@ -20,6 +20,8 @@ export interface ResumedLogOptions {
   readonly isNew: () => boolean;
   /** Whether the task has ended or was removed. */
   readonly hasEnded: () => boolean;
+  /** Whether its node is down, but the task may continue when the node returns. The log then waits for it. */
+  readonly isAway?: () => boolean;
   readonly signal: AbortSignal;
   /** Delay before the log is opened again. Default: `LOG_RESUME_DELAY_MS`. */
   readonly delayMs?: number;
@@ -30,7 +32,7 @@ export interface ResumedLogOptions {
  * read at all, throws that error.
  */
 export async function* followResumed(options: ResumedLogOptions): AsyncGenerator<Lines> {
-  const { open, isNew, hasEnded, signal, delayMs = LOG_RESUME_DELAY_MS } = options;
+  const { open, isNew, hasEnded, isAway, signal, delayMs = LOG_RESUME_DELAY_MS } = options;
   let position: Position | undefined;
   let isFirst = true;
   while (!signal.aborted) {
@@ -52,7 +54,10 @@ export async function* followResumed(options: ResumedLogOptions): AsyncGenerator
     }
     isFirst &&= wasNew && position === undefined;
     if (!isFirst && hasEnded()) return;
-    await pause(delayMs, undefined, { signal }).catch(() => undefined);
+    do {
+      const isAborted = await pause(delayMs, false, { signal }).catch(() => true);
+      if (isAborted) return;
+    } while (isAway?.() === true);
   }
 }
 

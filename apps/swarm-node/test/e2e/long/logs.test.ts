@@ -64,11 +64,14 @@ test("a log that is followed continues after a restart of the task's node", asyn
   await untilLine(10);
   await swarm.kill(worker);
   const before = seen.length;
+  await waitUntil("the node to be down", async () =>
+    (await docker.run("node", "ls")).includes("Down") ? true : undefined,
+  );
   await worker.start();
   await untilLine(before + 20);
   abort.abort();
   await following.catch(() => undefined);
-  // On a slow machine, the node counts as down for a moment, and its task is replaced.
+  // The task stays, unless its replacement is faster.
   for (const task of new Set(seen.map((line) => line.split(" ")[0]!))) {
     const numbers = seen
       .filter((line) => line.startsWith(task))
