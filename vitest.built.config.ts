@@ -1,6 +1,7 @@
 // Runs the tests of the packages with their built files, on each supported release of Node. Tests import files of
 // `src`, because they also test internals. Here each such import is replaced by the built file in `dist`. Node loads
 // these files directly, without a compiler.
+import { availableParallelism } from "node:os";
 import { dirname, resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { common, packages } from "./vitest.config.ts";
@@ -29,12 +30,17 @@ const STARTING_TYPESCRIPT = [
   "test/bench.test.ts",
 ];
 
+/** These take minutes, and repeat with other seeds or abort points what the other tests run once. */
+const SEARCHING = ["test/simulation/**", "test/aborted-steps.test.ts"];
+
 export default defineConfig({
   plugins: [fromDist],
   // Compiles `using` in tests for Node 20.
   esbuild: { target: "node20" },
   test: {
     ...common,
+    // The default leaves one core free.
+    maxWorkers: availableParallelism(),
     server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
     projects: packages.map((name) => ({
       extends: true as const,
@@ -42,7 +48,7 @@ export default defineConfig({
       test: {
         name,
         include: ["test/**/*.test.ts"],
-        exclude: ["test/hosts/**", ...STARTING_TYPESCRIPT],
+        exclude: ["test/hosts/**", ...STARTING_TYPESCRIPT, ...SEARCHING],
       },
     })),
   },
