@@ -1,8 +1,10 @@
+import { IPV6_MTU_MIN } from "../limits.ts";
 import type { NetworkService, OverlayNetwork } from "../types.ts";
 import type { HostConfig } from "./config.ts";
 import { bridgeName } from "./config.ts";
 import type { ServiceContext } from "./derive.ts";
 import { isIpv6, mappingOf } from "./ipv6.ts";
+import { mtuOf } from "./mtu.ts";
 import type { Resource } from "./resource.ts";
 import { balancerResources, element } from "./resource.ts";
 
@@ -18,8 +20,9 @@ export function ipv6NetworkResources(network: OverlayNetwork, config: HostConfig
   const bridge = bridgeName(config, network.vxlanId);
   const setting = (path: string, value: string): Resource => ({ kind: "setting", path, value });
   if (mapping === undefined) {
-    // Otherwise members reach programs of this host at the bridge's link-local address.
-    const isClosed = network.internal && config.hasIpv6 === true;
+    // Otherwise members reach programs of this host at the bridge's link-local address. With a small MTU, it has no IPv6.
+    const isClosed =
+      network.internal && config.hasIpv6 === true && mtuOf(network, config) >= IPV6_MTU_MIN;
     return isClosed ? [setting(`net/ipv6/conf/${bridge}/disable_ipv6`, "1")] : [];
   }
   const gateway = mapping.toIpv6(network.address);
