@@ -30,9 +30,6 @@ const STARTING_TYPESCRIPT = [
   "test/bench.test.ts",
 ];
 
-/** These take minutes, and repeat with other seeds or abort points what the other tests run once. */
-const SEARCHING = ["test/simulation/**", "test/aborted-steps.test.ts"];
-
 export default defineConfig({
   plugins: [fromDist],
   // Compiles `using` in tests for Node 20.
@@ -48,7 +45,8 @@ export default defineConfig({
       test: {
         name,
         include: ["test/**/*.test.ts"],
-        exclude: ["test/hosts/**", ...STARTING_TYPESCRIPT, ...SEARCHING],
+        // The simulations take minutes, and use no platform.
+        exclude: ["test/hosts/**", ...STARTING_TYPESCRIPT, "test/simulation/**"],
       },
     })),
   },

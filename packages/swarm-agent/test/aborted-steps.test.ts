@@ -27,7 +27,10 @@ async function expectRemoved(controller: Controller, executor: Executor): Promis
   expect(await executor.heldTaskIds!()).toEqual([]);
 }
 
-describe("aborted at any await, nothing escapes and the task can be removed", () => {
+// Each test starts a process or container for each of its awaits.
+const timeout = 300_000;
+
+describe("aborted at any await, nothing escapes and the task can be removed", { timeout }, () => {
   // Only Linux has a folder in memory for each user.
   const secrets = process.platform === "linux" ? [fileReference("key")] : [];
 

@@ -50,6 +50,8 @@ export function createConnection(socketPath: string): Connection {
             ...headers,
           },
         });
+        // In Node 20, an abort at the end of the response fails the socket when the request no longer listens to it.
+        outgoing.once("socket", (socket) => socket.off("error", ignore).on("error", ignore));
         outgoing.once("response", resolve);
         outgoing.once("upgrade", (response, socket, head) => {
           socket.unshift(head);
@@ -64,6 +66,8 @@ export function createConnection(socketPath: string): Connection {
       }),
   };
 }
+
+const ignore = (): void => undefined;
 
 function contentHeaders(json: string | undefined): Record<string, string | number> {
   if (json === undefined) return { "content-length": 0 };
