@@ -93,7 +93,14 @@ export function withFileObject(kind: "secret" | "config", trial: (name: string) 
 
 const health = (option: string, value: string, expected: unknown): Trial =>
   inContainer(
-    ["--health-cmd", "true", ...(option === "--health-cmd" ? [] : [option, value])],
+    // The task has its container after the first check, which is after 30 s by default. A later option replaces this one.
+    [
+      "--health-cmd",
+      "true",
+      "--health-interval",
+      "1s",
+      ...(option === "--health-cmd" ? [] : [option, value]),
+    ],
     "Config.Healthcheck",
     expected,
   );
