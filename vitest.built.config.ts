@@ -38,6 +38,8 @@ export default defineConfig({
     ...common,
     // The default leaves one core free.
     maxWorkers: availableParallelism(),
+    // It starts a process for each of its awaits, which takes minutes on earlier releases.
+    testNamePattern: /^(?!aborted at any await.* start of a process$)/,
     server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
     projects: packages.map((name) => ({
       extends: true as const,
