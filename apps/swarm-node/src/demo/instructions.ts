@@ -47,7 +47,7 @@ export function instructions(
   ].join("\n");
 }
 
-function isOnPath(program: string): boolean {
+export function isOnPath(program: string): boolean {
   const folders = (process.env["PATH"] ?? "").split(delimiter);
   return folders.some((folder) => existsSync(join(folder, program)));
 }

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { z } from "zod";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { isOnPath } from "../../src/demo/instructions.ts";
 import { serviceSchema } from "../../src/cli/api-types.ts";
 import { createEngineClient } from "../../src/cli/engine-client.ts";
 import { untilAnswers } from "./rootless.ts";
@@ -131,7 +132,8 @@ test("the demo survives the loss of its leader and a worker, and leaves no proce
   expect(processesLeft().length).toBeGreaterThanOrEqual(9);
 
   const socket = join(temporary, "docker.sock");
-  expect(demo.output()).toContain(`export DOCKER_HOST=unix://${socket}\n`);
+  const variable = isOnPath("docker") ? "DOCKER_HOST=unix://" : "WAGGLE_SOCKET=";
+  expect(demo.output()).toContain(`export ${variable}${socket}\n`);
   const [, leader] = /^node (\S+) .*manager leader/m.exec(demo.output())!;
   const [, worker] = /^node (\S+) .* worker/m.exec(demo.output())!;
   expect(demo.output()).toMatch(/^ {4}kill -9 \d+$/m);
