@@ -3,10 +3,10 @@
 //   npm run docker-cli -- --docker PATH --docker PATH   with several versions of the command line
 //   npm run docker-cli -- --only "service create"       prints the results of some commands, and writes nothing
 //   npm run docker-cli -- --check                       writes nothing, and fails if the page is out of date
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { format, resolveConfig } from "prettier";
 import { missingForHosts } from "../packages/test-hosts/src/index.ts";
 import { type Outcome, parsePage, renderPage } from "./docker-cli/page.ts";
 import { readVersion } from "./docker-cli/read-help.ts";
@@ -59,6 +59,6 @@ else if (values.check) {
     process.exitCode = 1;
   }
 } else if (values.only === "") {
-  const options = { ...(await resolveConfig(page)), filepath: page };
-  writeFileSync(page, await format(renderPage(results), options));
+  writeFileSync(page, renderPage(results));
+  execFileSync("oxfmt", [page]);
 }

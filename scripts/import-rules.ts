@@ -47,7 +47,7 @@ export const coreFolders: readonly string[] = [
 ];
 
 interface Pattern {
-  readonly group: readonly string[];
+  readonly group: string[];
   readonly allowTypeImports?: boolean;
   readonly message: string;
 }

@@ -39,7 +39,7 @@ export function renderPage(results: ReadonlyMap<string, readonly Outcome[]>): st
     INTRODUCTION,
     `Tried with Docker ${versions.join(" and ")}.`,
     "## Works",
-    // Prettier would fill every row up to the longest one.
+    // The formatter would fill every row up to the longest one.
     `<!-- prettier-ignore -->\n${table(["command", "works", "options that work"], working)}`,
     "## Refused",
     "Nothing changes, and the command prints this reason:",

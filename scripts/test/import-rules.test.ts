@@ -1,67 +1,62 @@
-import { ESLint } from "eslint";
-import { resolve } from "node:path";
-import tseslint from "typescript-eslint";
-import { expect, test } from "vitest";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { beforeAll, expect, test } from "vitest";
+import config from "../../oxlint.config.ts";
 import { allowedImports } from "../import-rules.ts";
 
 const root = resolve(import.meta.dirname, "..", "..");
-// These rules need no types. Loading the types of every package would take most of the time.
-const eslint = new ESLint({ cwd: root, overrideConfig: tseslint.configs.disableTypeChecked });
 
-/** Returns the rules that `source` violates in that file. */
-async function brokenRules(file: string, source: string): Promise<string[]> {
-  const [result] = await eslint.lintText(source, { filePath: resolve(root, file) });
-  return (result?.messages ?? []).map((message) => message.ruleId ?? message.message);
-}
+const IMPORTS = "eslint(no-restricted-imports)";
+const GLOBALS = "eslint(no-restricted-globals)";
 
-const IMPORTS = "@typescript-eslint/no-restricted-imports";
-const core = "packages/raft-core/src/ids.ts";
+const value = (from: string, name = "x"): string => `export { ${name} } from "${from}";`;
+const type = (from: string): string => `import type { X } from "${from}"; export type Y = X;`;
+const using = (expression: string): string => `export const x = ${expression};`;
 
-test.each([
-  [
-    core,
-    'import { createRandom } from "@waggle/simkit";\nexport const x: unknown = createRandom;\n',
-  ],
-  [core, 'import { openSync } from "node:fs";\nexport const x: unknown = openSync;\n'],
-  [
-    "packages/gossip-swim/src/core/swim.ts",
-    'import type { Connection } from "@waggle/transport";\nexport type X = Connection;\n',
-  ],
-  [
-    "packages/raft/src/node.ts",
-    'import { formatAddress } from "@waggle/transport";\nexport const x: unknown = formatAddress;\n',
-  ],
-  [
-    "packages/engine-api/src/ports.ts",
-    'import { ControlError } from "@waggle/swarm-manager";\nexport const x: unknown = ControlError;\n',
-  ],
-  [
-    "packages/transport/src/address.ts",
-    'import { VERSION } from "@waggle/swarm-node";\nexport const x: unknown = VERSION;\n',
-  ],
-])("a forbidden import in %s fails", async (file, source) => {
-  expect(await brokenRules(file, source)).toContain(IMPORTS);
+const CASES = [
+  ["raft-core/src", value("@waggle/simkit"), IMPORTS],
+  ["raft-core/src", value("node:fs", "openSync"), IMPORTS],
+  ["gossip-swim/src/core", type("@waggle/transport"), IMPORTS],
+  ["engine-api/src", value("@waggle/swarm-manager"), IMPORTS],
+  ["transport/src", value("@waggle/swarm-node"), IMPORTS],
+  ["raft/src", value("@waggle/transport"), IMPORTS],
+  ["raft/src", type("@waggle/transport"), "no rule"],
+  ["raft/src", value("#simkit"), IMPORTS],
+  ["raft/src/testing", value("#simkit"), "no rule"],
+  ["raft-core/src", using("Date.now()"), GLOBALS],
+  ["raft-core/src", using("setTimeout(() => undefined, 1)"), GLOBALS],
+  ["raft-core/src", using("process.pid"), GLOBALS],
+  ["raft-core/src", using("Math.random()"), "eslint(no-restricted-properties)"],
+  ["raft/src", value("node:zlib", "crc32"), "n(no-unsupported-features/node-builtins)"],
+].map(([folder, source, rule], at) => ({
+  file: `packages/${folder}/${at}.ts`,
+  source: source!,
+  rule,
+}));
+
+let broken: { filename: string; code: string }[];
+
+// Lints the cases in a folder of their own, without the rules that need types.
+beforeAll(() => {
+  const cwd = mkdtempSync(join(tmpdir(), "waggle-lint-"));
+  for (const name of ["node_modules", "package.json"])
+    symlinkSync(join(root, name), join(cwd, name));
+  writeFileSync(join(cwd, ".oxlintrc.json"), JSON.stringify({ ...config, options: {} }));
+  for (const { file, source } of CASES) {
+    mkdirSync(dirname(join(cwd, file)), { recursive: true });
+    writeFileSync(join(cwd, file), source);
+  }
+  const { stdout } = spawnSync("oxlint", ["--format=json", "packages"], { cwd, encoding: "utf8" });
+  rmSync(cwd, { recursive: true });
+  broken = (JSON.parse(stdout) as { diagnostics: typeof broken }).diagnostics;
 });
 
-test("only the entry point /testing may import the simulation", async () => {
-  const source = 'import { createRandom } from "#simkit";\nexport const x = createRandom;\n';
-  const file = "packages/raft/src/testing/cluster.ts";
-  expect(await brokenRules(file, source)).not.toContain(IMPORTS);
-  expect(await brokenRules("packages/raft/src/node.ts", source)).toContain(IMPORTS);
+test.each(CASES)("$source in $file breaks $rule", ({ file, rule }) => {
+  const rules = broken.filter(({ filename }) => filename === file).map(({ code }) => code);
+  expect(rules).toEqual(rule === "no rule" ? [] : [rule]);
 });
-
-test("types may be imported from more packages than values", async () => {
-  const source = 'import type { Address } from "@waggle/transport";\nexport type X = Address;\n';
-  expect(await brokenRules("packages/raft/src/node.ts", source)).not.toContain(IMPORTS);
-});
-
-test.each(["Date.now()", "Math.random()", "setTimeout(() => undefined, 1)", "process.pid"])(
-  "a core may not use %s",
-  async (expression) => {
-    const broken = await brokenRules(core, `export const x: unknown = ${expression};\n`);
-    expect(broken.some((rule) => /^no-restricted-(globals|properties)$/.test(rule))).toBe(true);
-  },
-);
 
 test("the table contains all packages that it refers to", () => {
   for (const { values, types } of Object.values(allowedImports)) {

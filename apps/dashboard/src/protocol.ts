@@ -35,7 +35,8 @@ export interface ServiceRow {
   readonly specVersion: number;
   readonly canRollBack: boolean;
   readonly update?:
-    { readonly state: string; readonly message: string; readonly startedAtMs: number } | undefined;
+    | { readonly state: string; readonly message: string; readonly startedAtMs: number }
+    | undefined;
 }
 
 export interface TaskRow {

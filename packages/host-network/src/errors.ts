@@ -10,7 +10,11 @@
  * - `closed`: `close` was called. Nothing changed.
  */
 export type HostNetworkErrorCode =
-  "invalid-argument" | "unsupported" | "in-use" | "incomplete" | "closed";
+  | "invalid-argument"
+  | "unsupported"
+  | "in-use"
+  | "incomplete"
+  | "closed";
 
 const brand = Symbol.for("@waggle/host-network/HostNetworkError");
 

@@ -57,4 +57,7 @@ export type StorageRequest = StorageAppend | StorageApply;
 
 /** Messages to this node from itself and its storage threads; never sent over the network. */
 export type LocalMessage =
-  StorageAppendResponse | StorageApplyResponse | AppendResponse | VoteResponse;
+  | StorageAppendResponse
+  | StorageApplyResponse
+  | AppendResponse
+  | VoteResponse;

@@ -52,7 +52,11 @@ export interface StartedTrace extends LogEnd {
  * - `earlier-term`: the request is for an earlier term.
  */
 export type VoteRefusal =
-  "already-voted" | "leader-known" | "log-behind" | "priority" | "earlier-term";
+  | "already-voted"
+  | "leader-known"
+  | "log-behind"
+  | "priority"
+  | "earlier-term";
 
 /** Events of roles, elections and terms. */
 export type ElectionTrace =

@@ -9,7 +9,11 @@
  *   agent connects to another manager by itself.
  */
 export type AgentErrorCode =
-  "options-invalid" | "task-unknown" | "not-running" | "directory-unusable" | "session-protocol";
+  | "options-invalid"
+  | "task-unknown"
+  | "not-running"
+  | "directory-unusable"
+  | "session-protocol";
 
 const agentBrand = Symbol.for("@waggle/swarm-agent/AgentError");
 const executorBrand = Symbol.for("@waggle/swarm-agent/ExecutorError");

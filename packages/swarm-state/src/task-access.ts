@@ -88,7 +88,12 @@ export interface TaskAccess {
  * - `failed`: see the message.
  */
 export type TaskAccessErrorCode =
-  "not-running" | "not-found" | "invalid-argument" | "unimplemented" | "unavailable" | "failed";
+  | "not-running"
+  | "not-found"
+  | "invalid-argument"
+  | "unimplemented"
+  | "unavailable"
+  | "failed";
 
 /** An error of {@link TaskAccess}, with a message for users. */
 export class TaskAccessError extends Error {

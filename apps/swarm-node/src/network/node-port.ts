@@ -33,7 +33,7 @@ export class NodePort {
   readonly sealed: SealedTransport;
   readonly #receivers: PortReceivers;
   #socket: DatagramSocket | undefined;
-  #tlsListener: Listener | undefined;
+  #acceptsTls = false;
   #sealedListener: Listener | undefined;
   #changing: Promise<unknown> = Promise.resolve();
 
@@ -75,12 +75,9 @@ export class NodePort {
     const { authorize, onTls, onSealed } = this.#receivers;
     const changed = this.#changing.then(async () => {
       const frameBytesMax = STRANGER_FRAME_BYTES_MAX;
-      this.#tlsListener ??= await this.tls.listen({
-        address,
-        authorize,
-        frameBytesMax,
-        onConnection: onTls,
-      });
+      if (!this.#acceptsTls)
+        await this.tls.listen({ address, authorize, frameBytesMax, onConnection: onTls });
+      this.#acceptsTls = true;
       if (alsoSealed) {
         this.#sealedListener ??= await this.sealed.listen({ address, onConnection: onSealed });
         return;

@@ -18,7 +18,13 @@ export const CERTIFICATE_ROLES: Readonly<Record<NodeRole, string>> = {
 
 /** Why a peer is refused. The dialer receives it as the `reason` of its error. */
 export type Refusal =
-  "untrusted" | "expired" | "old-root" | "revoked" | "wrong-role" | "wrong-node" | "not-served";
+  | "untrusted"
+  | "expired"
+  | "old-root"
+  | "revoked"
+  | "wrong-role"
+  | "wrong-node"
+  | "not-served";
 
 /** The holder of a certificate that this swarm issued. */
 export interface Peer extends SessionPeer {

@@ -204,7 +204,7 @@ test("the page lists what becomes of each field and parameter", async () => {
   await expect(page.trimEnd() + "\n").toMatchFileSnapshot("../../docs/requests.md");
 });
 
-/** A Markdown table as Prettier formats it. */
+/** A Markdown table as the formatter writes it. */
 function renderTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = head.map((title, column) =>
     Math.max(...[title, ...rows.map((row) => row[column]!)].map((cell) => cell.length)),

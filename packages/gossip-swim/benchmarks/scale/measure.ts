@@ -110,7 +110,7 @@ class Measurement {
     cluster.runUntil(WARM_UP_MS);
     const before = cluster.traffic;
     const endMs = WARM_UP_MS + minutes * 60_000;
-    for (let turn = 1; cluster.nowMs < endMs; turn += 1) {
+    while (cluster.nowMs < endMs) {
       this.#beginTurn();
       cluster.runUntil(Math.min(endMs, cluster.nowMs + TURN_MS));
       this.#endTurn();

@@ -97,7 +97,12 @@ export type RumourMessage = AliveMessage | SuspectMessage | DeadMessage;
 
 /** Messages in packets. */
 export type PacketMessage =
-  PingMessage | IndirectPingMessage | AckMessage | NackMessage | RumourMessage | UserMessage;
+  | PingMessage
+  | IndirectPingMessage
+  | AckMessage
+  | NackMessage
+  | RumourMessage
+  | UserMessage;
 
 /** A member in a state exchange. */
 export interface StateEntry {
@@ -131,4 +136,9 @@ export interface ExtensionMessage {
 
 /** Messages on streams: one request and at most one answer per stream. */
 export type StreamMessage =
-  PushPullMessage | PingMessage | AckMessage | UserMessage | ErrorMessage | ExtensionMessage;
+  | PushPullMessage
+  | PingMessage
+  | AckMessage
+  | UserMessage
+  | ErrorMessage
+  | ExtensionMessage;

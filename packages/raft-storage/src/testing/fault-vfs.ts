@@ -6,7 +6,13 @@ import { Disk, type DiskFile, type Losses } from "./fault-disk.ts";
 
 /** Operations that can fail. */
 export type VfsOperation =
-  "write" | "sync" | "rename" | "remove" | "create" | "sync-directory" | "read";
+  | "write"
+  | "sync"
+  | "rename"
+  | "remove"
+  | "create"
+  | "sync-directory"
+  | "read";
 
 /** A system error, a write that is only partly done, or a power loss during the operation. */
 export type VfsFault = "EIO" | "ENOSPC" | "short-write" | "crash";

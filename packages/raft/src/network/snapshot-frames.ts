@@ -25,7 +25,12 @@ export interface SnapshotOffer {
  * disk is full, the checksum does not match, or the store failed.
  */
 export type SnapshotRefusal =
-  "busy" | "stale" | "too-large" | "disk-full" | "checksum" | "not-stored";
+  | "busy"
+  | "stale"
+  | "too-large"
+  | "disk-full"
+  | "checksum"
+  | "not-stored";
 
 /** The receiver's answer. */
 export type SnapshotAnswer =

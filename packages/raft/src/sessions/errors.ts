@@ -9,7 +9,10 @@
  * | `malformed` | the bytes are not a command of this version | no |
  */
 export type RaftSessionErrorCode =
-  "session-expired" | "result-discarded" | "session-full" | "malformed";
+  | "session-expired"
+  | "result-discarded"
+  | "session-full"
+  | "malformed";
 
 const brand = Symbol.for("@waggle/raft.RaftSessionError");
 

@@ -4,7 +4,11 @@
  * checker found violations; the message lists them.
  */
 export type TestClusterErrorCode =
-  "unreachable" | "closed" | "timeout" | "not-running" | "violation";
+  | "unreachable"
+  | "closed"
+  | "timeout"
+  | "not-running"
+  | "violation";
 
 /** The error class of simulated clusters. */
 export class TestClusterError extends Error {

@@ -28,7 +28,8 @@ export interface DiskTrouble {
   readonly latencyMs?: readonly [number, number] | undefined;
   /** Called before each file operation. A returned error is reported to the store. Default: no errors. */
   readonly fault?:
-    ((operation: VfsOperation, path: string) => "EIO" | "ENOSPC" | undefined) | undefined;
+    | ((operation: VfsOperation, path: string) => "EIO" | "ENOSPC" | undefined)
+    | undefined;
 }
 
 /** What all members of a cluster share. */

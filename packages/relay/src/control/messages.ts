@@ -69,4 +69,6 @@ export interface Reply {
 
 /** From the relay to the controller. Changes of ports come before the reply to the request that caused them. */
 export type Notice =
-  Reply | { readonly type: "pong" } | { readonly type: "ports"; readonly ports: PortsReport };
+  | Reply
+  | { readonly type: "pong" }
+  | { readonly type: "ports"; readonly ports: PortsReport };

@@ -4,7 +4,8 @@ import { runWorker } from "./worker.ts";
 
 /** The first message to a new process. */
 type Start =
-  { readonly role: "primary"; readonly settings: RelaySettings } | { readonly role: "worker" };
+  | { readonly role: "primary"; readonly settings: RelaySettings }
+  | { readonly role: "worker" };
 
 /** Makes this process a part of a relay. Call it only in the program of the option `command`. */
 export function runRelay(): void {

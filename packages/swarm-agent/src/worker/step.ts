@@ -3,7 +3,14 @@ import type { DesiredState, TaskState } from "@waggle/swarm-state";
 
 /** The next action for a task. */
 export type Step =
-  "none" | "accept" | "begin-prepare" | "prepare" | "begin-start" | "start" | "wait" | "shutdown";
+  | "none"
+  | "accept"
+  | "begin-prepare"
+  | "prepare"
+  | "begin-start"
+  | "start"
+  | "wait"
+  | "shutdown";
 
 /** The next step from the observed state to the desired one; `none` if there is none. A pure function. */
 export function nextStep(state: TaskState, desired: DesiredState): Step {

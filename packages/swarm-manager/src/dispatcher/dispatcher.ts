@@ -52,7 +52,8 @@ export interface DispatcherOptions {
    * description in the new session, and `host` its source. Must not reject. Default: no, the newer session wins.
    */
   readonly hasOtherHolder?:
-    ((node: Node, claimed: NodeDescription, host: string) => Promise<boolean>) | undefined;
+    | ((node: Node, claimed: NodeDescription, host: string) => Promise<boolean>)
+    | undefined;
 }
 
 /** Serves the agents that are connected to this manager, on the leader and on followers. */

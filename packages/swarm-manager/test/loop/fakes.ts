@@ -137,7 +137,7 @@ export class FakeStore implements PlannerStore {
       countBy: (kind, index, key) => state.countBy(kind, index, key),
       create: <T extends SwarmObject>(draft: ObjectDraft<T>) => {
         const object = { ...draft, version: 0, createdAtMs: nowMs, updatedAtMs: nowMs };
-        changes.push({ type: "create", object: object as SwarmObject });
+        changes.push({ type: "create", object });
       },
       update: (object) => {
         changes.push({ type: "update", object });

@@ -51,7 +51,8 @@ export interface ResourceLimit {
 export interface Privileges {
   readonly noNewPrivileges?: boolean | undefined;
   readonly seccomp?:
-    { readonly mode: "default" | "unconfined" | "custom"; readonly profile: string } | undefined;
+    | { readonly mode: "default" | "unconfined" | "custom"; readonly profile: string }
+    | undefined;
   readonly appArmor?: "default" | "disabled" | undefined;
   readonly seLinux?:
     | {

@@ -5,7 +5,12 @@ import { ValueScanner } from "./value-scanner.ts";
 
 /** A msgpack value. Text is bytes too, because Go writes both alike. Nil and unsupported types are undefined. */
 export type Value =
-  undefined | boolean | number | Uint8Array | readonly Value[] | ReadonlyMap<string, Value>;
+  | undefined
+  | boolean
+  | number
+  | Uint8Array
+  | readonly Value[]
+  | ReadonlyMap<string, Value>;
 
 /** Maximum nesting depth. Serf's messages have at most five levels. */
 const DEPTH_MAX = 8;

@@ -2,7 +2,12 @@ import type { Packer } from "./packer.ts";
 
 /** Values that Go encodes from structs, maps, slices, text and numbers. */
 export type Writable =
-  number | boolean | string | Uint8Array | readonly Writable[] | WritableFields;
+  | number
+  | boolean
+  | string
+  | Uint8Array
+  | readonly Writable[]
+  | WritableFields;
 
 /** A struct or map. Written with sorted keys, as Go does. */
 export interface WritableFields {

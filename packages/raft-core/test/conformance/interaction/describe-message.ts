@@ -39,7 +39,8 @@ export function messageName(type: Parcel["type"]): string {
 /** The reference's message type of a name; undefined when there is none. */
 export function messageTypeOf(name: string): Parcel["type"] | undefined {
   return Object.entries(NAMES).find(([, value]) => value === name)?.[0] as
-    Parcel["type"] | undefined;
+    | Parcel["type"]
+    | undefined;
 }
 
 /** What a parcel says in the reference's fields; what is absent is 0 or empty. */

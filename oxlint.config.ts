@@ -1,0 +1,100 @@
+import { defineConfig, type OxlintOverride } from "oxlint";
+import {
+  allowedImports,
+  coreFolders,
+  restrictedImports,
+  testingImports,
+} from "./scripts/import-rules.ts";
+import { rules } from "./scripts/lint-rules.ts";
+
+const coreGlobals = [
+  "Date",
+  "process",
+  "Buffer",
+  "setTimeout",
+  "setInterval",
+  "setImmediate",
+  "clearTimeout",
+  "clearInterval",
+  "queueMicrotask",
+  "performance",
+  "crypto",
+  "console",
+  "fetch",
+  "globalThis",
+].map((name) => ({ name, message: "A core has no platform: take a port or an argument instead." }));
+
+/** What the sources of a package may import, and what its cores may use. */
+function limitsOf(name: string): OxlintOverride[] {
+  const more = testingImports[name] ?? [];
+  return [
+    {
+      files: [`packages/${name}/src/**/*.ts`],
+      rules: { "no-restricted-imports": restrictedImports(name, { core: false }) },
+    },
+    {
+      files: [`packages/${name}/src/testing/**/*.ts`],
+      rules: { "no-restricted-imports": restrictedImports(name, { core: false, more }) },
+    },
+    {
+      files: coreFolders.filter((folder) => folder.startsWith(`packages/${name}/`)),
+      rules: {
+        "no-restricted-imports": restrictedImports(name, { core: true }),
+        "no-restricted-globals": ["error", ...coreGlobals],
+        "no-restricted-properties": [
+          "error",
+          { object: "Math", property: "random", message: "Take a seeded generator instead." },
+        ],
+      },
+    },
+  ];
+}
+
+export default defineConfig({
+  options: { typeAware: true, reportUnusedDisableDirectives: "error" },
+  plugins: ["typescript", "import", "oxc"],
+  env: { node: true },
+  categories: { correctness: "error" },
+  rules,
+  overrides: [
+    { files: ["packages/*/src/**/*.ts"], rules: { "no-console": "error" } },
+    {
+      // The types are those of the newest Node 20. This rule reports functions that are missing in the oldest supported
+      // release.
+      files: ["packages/*/src/**/*.ts", "apps/swarm-node/src/**/*.ts"],
+      jsPlugins: [{ name: "n", specifier: "eslint-plugin-n" }],
+      rules: {
+        // Node 20 has these, but calls them experimental.
+        "n/no-unsupported-features/node-builtins": [
+          "error",
+          { ignores: ["fetch", "ReadableStream", "ReadableStreamDefaultController"] },
+        ],
+      },
+    },
+    ...Object.keys(allowedImports).flatMap(limitsOf),
+    {
+      files: ["**/{test,benchmarks,examples}/**/*.ts", "scripts/**/*.ts"],
+      rules: { "max-lines-per-function": "off", "typescript/no-non-null-assertion": "off" },
+    },
+    // Tests sort to compare without regard to order.
+    { files: ["**/test/**/*.ts"], rules: { "typescript/require-array-sort-compare": "off" } },
+    {
+      // These files have no types.
+      files: ["**/*.{mjs,cjs}"],
+      rules: {
+        "typescript/no-floating-promises": "off",
+        "typescript/no-misused-promises": "off",
+        "typescript/no-unnecessary-condition": "off",
+        "typescript/no-unsafe-argument": "off",
+        "typescript/no-unsafe-assignment": "off",
+        "typescript/no-unsafe-call": "off",
+        "typescript/no-unsafe-member-access": "off",
+        "typescript/no-unsafe-return": "off",
+        "typescript/restrict-plus-operands": "off",
+      },
+    },
+    { files: ["*.config.ts"], rules: { "import/no-default-export": "off" } },
+    // Node releases that are too old for the rest must be able to read these files.
+    { files: ["**/*.cjs"], rules: { "no-var": "off", "typescript/no-require-imports": "off" } },
+  ],
+});
