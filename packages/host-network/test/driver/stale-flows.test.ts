@@ -57,20 +57,22 @@ async function clean(kernel: Kernel, removed: readonly string[] = []): Promise<s
     isReady: ({ ready }) => ready,
   });
   await cleaner.clean(new Set(removed));
-  return changes;
+  // Calls of conntrack run at the same time, in any order.
+  const isCall = (change: string): boolean => change.startsWith("-");
+  return [...changes.filter(isCall).sort(), ...changes.filter((change) => !isCall(change))];
 }
 
 test("unanswered and reset connections to a member that is gone are deleted, those to others stay", async () => {
   const flows = tcp("10.20.0.11", 1) + tcp("10.20.0.13", 2);
   expect(await clean({ tcp: flows }, ["10.20.0.13", "10.20.0.14"])).toEqual([
-    "-D -p tcp --state SYN_SENT -f ipv4 --reply-src 10.20.0.13",
     "-D -p tcp --state CLOSE -f ipv4 --reply-src 10.20.0.13",
+    "-D -p tcp --state SYN_SENT -f ipv4 --reply-src 10.20.0.13",
   ]);
 });
 
 test("a UDP flow stays with a ready member, moves from a leaving one, and is deleted otherwise", async () => {
   const targets = ["10.20.0.11", "10.20.0.12", "10.20.0.13", "10.20.0.5"];
-  expect((await clean({ udp: targets.map((to, at) => udp(to, at)).join("") })).sort()).toEqual([
+  expect(await clean({ udp: targets.map((to, at) => udp(to, at)).join("") })).toEqual([
     "-D -p udp -f ipv4 --orig-dst 10.20.0.5 --orig-port-dst 53 --reply-src 10.20.0.5",
     "-D -p udp -f ipv4 --reply-src 10.20.0.13",
     "add element ip t_flows zones { 10.20.0.99 . 1 . 10.20.0.5 . 53 : 61697 }",
