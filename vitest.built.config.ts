@@ -38,7 +38,7 @@ export default defineConfig({
     ...common,
     // The default leaves one core free.
     maxWorkers: availableParallelism(),
-    // It starts a process for each of its awaits, which takes minutes on earlier releases.
+    // It starts a process for each of its awaits, which takes over a minute on Node 20.
     testNamePattern: /^(?!aborted at any await.* start of a process$)/,
     server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
     projects: packages.map((name) => ({

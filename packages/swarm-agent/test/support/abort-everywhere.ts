@@ -11,7 +11,7 @@ export interface Trial {
 }
 
 /**
- * Runs a step again and again, and aborts it one `await` later each time, until it ends before the abort.
+ * Runs a step again and again, and aborts it at another `await` each time, until it meets no new one.
  * Fails if an error reaches the process. Resolves with the number of runs that were aborted.
  */
 export async function abortEverywhere(begin: () => Promise<Trial>): Promise<number> {
@@ -19,13 +19,14 @@ export async function abortEverywhere(begin: () => Promise<Trial>): Promise<numb
   const note = (error: unknown): void => void escaped.push(error);
   process.on("uncaughtException", note).on("unhandledRejection", note);
   try {
-    for (let moment = 0; ; moment += 1) {
+    for (const tried = new Set<string>(); ;) {
       const trial = await begin();
-      const wasAborted = await abortAt(moment, trial);
+      const place = await abortOnce(trial, tried);
       await trial.after();
       await settle();
-      expect(escaped, `aborted at moment ${moment}`).toEqual([]);
-      if (!wasAborted) return moment;
+      expect(escaped, `aborted at ${place}`).toEqual([]);
+      if (place === undefined) return tried.size;
+      tried.add(place);
     }
   } finally {
     process.off("uncaughtException", note).off("unhandledRejection", note);
@@ -33,10 +34,11 @@ export async function abortEverywhere(begin: () => Promise<Trial>): Promise<numb
 }
 
 /**
- * A moment is each continuation of the step. One is skipped if the step could not tell it from the one before: nothing
- * listens to the signal, and nothing has read it in between.
+ * Aborts the step after its first continuation from a place that was not tried, and returns that place. A place is a call
+ * stack, so a loop that polls adds no runs on a slow machine. A continuation is skipped if the step could not tell it from
+ * the one before: nothing listens to the signal, and nothing has read it in between.
  */
-async function abortAt(moment: number, { step }: Trial): Promise<boolean> {
+async function abortOnce({ step }: Trial, tried: ReadonlySet<string>): Promise<string | undefined> {
   const controller = new AbortController();
   const { signal } = controller;
   let wasRead = false;
@@ -56,24 +58,40 @@ async function abortAt(moment: number, { step }: Trial): Promise<boolean> {
     },
   });
   const inStep = new AsyncLocalStorage<true>();
-  let left = moment;
+  const origins = new Map<number, Error>();
+  let place = tried.size === 0 ? "the start" : undefined;
   const hook = createHook({
-    after: () => {
-      if (inStep.getStore() !== true || left <= 0) return;
+    init: (id) => {
+      if (inStep.getStore() === true && place === undefined) origins.set(id, origin());
+    },
+    after: (id) => {
+      if (!origins.has(id) || place !== undefined) return;
       if (!wasRead && getEventListeners(signal, "abort").length === 0) return;
       wasRead = false;
-      left -= 1;
-      if (left === 0) queueMicrotask(abort);
+      // Writing the stack as text takes most of the time.
+      const here = origins.get(id)!.stack!;
+      if (tried.has(here)) return;
+      place = here;
+      queueMicrotask(abort);
     },
   }).enable();
-  if (moment === 0) abort();
+  if (place !== undefined) abort();
   try {
     await inStep.run(true, () => step(signal));
   } catch (error) {
-    if (left > 0) throw error;
+    if (place === undefined) throw error;
   } finally {
     hook.disable();
     inStep.disable();
   }
-  return left === 0;
+  return place;
+}
+
+/** The first three frames are this file's and Node's. Longer stacks take longer to read, and add runs for the same `await`. */
+function origin(): Error {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 8;
+  const error = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
 }
