@@ -48,9 +48,10 @@ function project(name: string, base: string, folder: string, more: TestUserConfi
 }
 
 export default defineConfig({
-  ssr: { resolve: { conditions: ["@waggle/source", "node", "import", "module", "default"] } },
   test: {
     ...common,
+    // Node loads the files itself. Through Vite, each use of an import is a call, which slows the simulations down.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     execArgv: ["--conditions=@waggle/source"],
     // The default leaves one core free.
     maxWorkers: availableParallelism(),

@@ -292,10 +292,10 @@ describe.each(kinds)("raftpb %s", (_kind, { decode, encode }, vectors) => {
     for (const bytes of [gogo, standard]) {
       const decoded = decode(fromHex(bytes), format);
       expect(decoded).toEqual(value);
-      for (const of of [value, decoded] as never[]) {
-        expect(toHex(encode(of, { ...format, profile: "gogo" }))).toBe(gogo);
-        expect(toHex(encode(of, { ...format, profile: "standard" }))).toBe(standard);
-        expect(toHex(encode(of, format))).toBe(standard);
+      for (const each of [value, decoded] as never[]) {
+        expect(toHex(encode(each, { ...format, profile: "gogo" }))).toBe(gogo);
+        expect(toHex(encode(each, { ...format, profile: "standard" }))).toBe(standard);
+        expect(toHex(encode(each, format))).toBe(standard);
       }
     }
   });
