@@ -45,16 +45,35 @@ export async function connectContainer(exchange: Exchange): Promise<Reply> {
   const bytes = await readBytes(exchange.request);
   const body = fieldsOf(parseJson(exchange.request, bytes));
   const settings = fieldsOf(body["EndpointConfig"]);
-  const endpoint = await prepare(exchange.ports, exchange.params["id"] ?? "", settings);
+  const name = exchange.params["id"] ?? "";
+  const endpoint = await prepare(exchange.ports, name, settings);
   if (endpoint === undefined) return passOnRoute(exchange, bytes);
-  const send = async () =>
-    passOnChanged(engine, exchange, {
+  const send = async () => {
+    refuseTask(await inspect(exchange, body["Container"]), name);
+    return passOnChanged(engine, exchange, {
       path: pathFor(exchange, endpoint.engineNetwork),
       body: { ...body, EndpointConfig: settingsFor(settings, endpoint) },
     });
+  };
   const answer = await send().finally(() => endpoint.finish());
   if ((answer.statusCode ?? 0) >= 500) await undoConnect(exchange, body["Container"], endpoint);
   return passBack(answer, exchange.response);
+}
+
+/** Has no fields if the Engine does not have the container. */
+async function inspect({ ports }: Exchange, container: unknown): Promise<Fields> {
+  const path = `/containers/${encodeURIComponent(String(container))}/json`;
+  return fieldsOf(JSON.parse((await askEngine(ports, { path }))?.text ?? "{}"));
+}
+
+/** A task has only the addresses of its service's networks. Any other would count as free, and be given out twice. */
+function refuseTask(container: Fields, network: string): void {
+  const labels = fieldsOf(fieldsOf(container["Config"])["Labels"]);
+  if (labels["com.docker.swarm.task.id"] === undefined) return;
+  const service = String(labels["com.docker.swarm.service.name"]);
+  throw unimplemented(
+    `the container belongs to a service. Nothing changed. Use docker service update --network-add ${network} ${service}`,
+  );
 }
 
 /**
@@ -66,11 +85,7 @@ async function undoConnect(
   container: unknown,
   { engineNetwork, settings }: PreparedEndpoint,
 ): Promise<void> {
-  const path = `/containers/${encodeURIComponent(String(container))}/json`;
-  const found = await askEngine(exchange.ports, { path });
-  const networks = fieldsOf(fieldsOf(JSON.parse(found?.text ?? "{}"))["NetworkSettings"])[
-    "Networks"
-  ];
+  const networks = fieldsOf((await inspect(exchange, container))["NetworkSettings"])["Networks"];
   const addressIn = (fields: unknown): unknown =>
     fieldsOf(fieldsOf(fields)["IPAMConfig"])["IPv4Address"];
   // With another address, it was connected before.

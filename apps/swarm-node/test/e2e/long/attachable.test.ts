@@ -107,6 +107,14 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
     expect(await attached("back")).toEqual(["late"]);
   });
 
+  test("refuses to connect the container of a task", async () => {
+    await docker(manager, "network", "create", "-d", "overlay", "--attachable", "more");
+    await expect(docker(manager, "network", "connect", "more", task)).rejects.toThrow(
+      "docker service update --network-add more web",
+    );
+    await docker(manager, "network", "rm", "more");
+  });
+
   test("a refused connect leaves nothing, and a stopped container survives a prune", async () => {
     await docker(
       manager,
