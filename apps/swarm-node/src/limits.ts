@@ -52,7 +52,7 @@ export const LOOPBACK_NETWORK_MTU = 1_450;
  */
 export const TRAFFIC_DRAIN_MS = 2_000;
 
-/** Time for which a task waits for the changes of this node's networks. Then its status says so, and it tries again. */
+/** Time for which a task waits for the changes of this node's networks. Then its status has the reason, and it tries again. */
 export const NETWORK_CHANGES_WAIT_MS = 20_000;
 /** Ports of other services for which a process gets variables without naming them in its spec. */
 export const SERVICE_ADDRESSES_MAX = 100;

@@ -16,7 +16,7 @@ function lastConditions(messages: readonly AgentMessage[]): readonly NodeConditi
   return described.at(-1)!.description.conditions ?? [];
 }
 
-test("on a full disk, the agent says so, reports and stops tasks, and writes their records later", async () => {
+test("on a full disk, the agent has a condition, reports and stops tasks, and writes their records later", async () => {
   let isFull = false;
   const recordFiles: RecordFiles = {
     ...nodeRecordFiles,

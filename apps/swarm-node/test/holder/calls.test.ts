@@ -61,7 +61,7 @@ test("a node of an earlier release keeps its identity, and can reconnect", async
   expect(await isTaken(undefined)).toBe(false);
 });
 
-test("the identity is free if another node or nobody is at its address", async () => {
+test("the identity is free if its address has another node or none", async () => {
   const { network, serve, isTaken } = await setup(nodeId(2));
   serve();
   expect(await isTaken("moved")).toBe(false);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { isMachineStopping } from "../../src/systemd/machine-state.ts";
 
-test("the machine stops only if the node is a unit of systemd, and systemd says so", async () => {
+test("the machine stops only if the node is a unit of systemd, and systemd is stopping", async () => {
   const PATH = await mkdtemp(join(tmpdir(), "waggle-systemctl-"));
   onTestFinished(() => rm(PATH, { recursive: true }));
   const unit = { PATH, INVOCATION_ID: "1" };

@@ -2,7 +2,7 @@ import { withResolvers } from "./with-resolvers.ts";
 
 /** Resolves like `work`, but rejects as soon as `signal` is aborted. */
 export async function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  // Nobody may wait for `work` any more when it fails.
+  // `work` may fail after the caller has stopped waiting.
   work.catch(() => undefined);
   signal.throwIfAborted();
   const aborted = withResolvers<never>();

@@ -5,7 +5,7 @@ import { once } from "node:events";
 /**
  * Starts a helper program in `/`, and kills it when `signal` is aborted. Resolves before any later event of the child.
  *
- * The option `signal` of `spawn` is not used: it emits an error at any time, which ends the node if nobody listens yet.
+ * The option `signal` of `spawn` is not used: it emits an error at any time, which ends the node if there is no listener yet.
  * @throws the system's error, or the reason of `signal`.
  */
 export async function startHelper(
