@@ -21,8 +21,8 @@ export function copyRepository(folder: string): void {
   const git = (...args: string[]): Buffer => execFileSync("git", args, { cwd: folder });
   cpSync(root, folder, {
     recursive: true,
-    // `.gitignore` excludes the rest.
-    filter: (path) => !["node_modules", ".git"].includes(basename(path)),
+    // Other tests write to `dist` and `.cache` meanwhile. `.gitignore` excludes the rest.
+    filter: (path) => !["node_modules", ".git", "dist", ".cache"].includes(basename(path)),
   });
   git("init", "--quiet", "--initial-branch=main");
   for (const [name, value] of Object.entries(SETTINGS)) git("config", name, value);

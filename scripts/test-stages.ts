@@ -44,10 +44,6 @@ function built(version: string, projects: readonly string[]): Stage {
   return { ...stage, command: `${turbo("build")} && ${npx} -c '${test}'` };
 }
 
-function long(stage: Stage): Stage {
-  return { ...stage, isLong: true };
-}
-
 /** The packages with most of the code that depends on the platform. */
 const PLATFORM = [
   "transport",
@@ -74,35 +70,43 @@ const CACHED: readonly Stage[] = [
   { name: "packages", command: turbo("check:pkg") },
 ];
 
-/** Real nodes and hosts, which mostly wait. */
-const WAITING: readonly Stage[] = [
+/** These use the sources, and leave much of a core free. */
+const UNCACHED: readonly Stage[] = [
   vitest("hosts"),
   vitest("e2e"),
-  long(vitest("e2e-long")),
-  long(vitest("security", "--project=e2e-security")),
-  long(vitest("browser", "--project=e2e-browser")),
-];
-
-/** These use one core each. Some of them write or copy the built files, so they run one after the other. */
-const COMPUTING: readonly Stage[] = [
   script("soak", "soak.ts --seeds=20 --swarm-seeds=50 --first=9000 --seconds=2 --jobs=1"),
   script("sim:gossip", "sim-gossip.ts --members=10 --minutes=0.5 --profile=lan,memberlist"),
-  // The oldest supported release (`engines`), and the later lines. The stage `unit` runs on the newest.
-  long(built("20.8.0", [])),
-  long(built("22.24.0", PLATFORM)),
-  long(built("24.24.0", PLATFORM)),
-  long(script("release", "release-rehearse.ts")),
-  long(vitest("install", "--project=e2e-install")),
-  long(script("docker-cli", "docker-cli.ts --check", ["engines"])),
-  long(script("bench", "bench.ts --only=start,dials --quick --rounds=1", ["ps"])),
-  long(
-    script(
-      "bench:raft",
-      "bench-raft.ts --quick --only=writes,catch-up --seconds=0.3 --clients=8 --mib=4",
-      ["etcd", "etcdctl"],
-    ),
+];
+
+/** Real nodes and hosts, which mostly wait. */
+const WAITING: readonly Stage[] = [
+  vitest("e2e-long"),
+  vitest("security", "--project=e2e-security"),
+];
+
+/** The oldest supported release (`engines`), and the later lines. The stage `unit` runs on the newest. */
+const BUILT: readonly Stage[] = [
+  built("20.8.0", []),
+  built("22.24.0", PLATFORM),
+  built("24.24.0", PLATFORM),
+];
+
+/** Some of these write or copy the app's built files, so they run one after the other. */
+const INSTALLED: readonly Stage[] = [
+  script("release", "release-rehearse.ts"),
+  vitest("install", "--project=e2e-install"),
+  vitest("browser", "--project=e2e-browser"),
+  script("docker-cli", "docker-cli.ts --check", ["engines"]),
+  script("bench", "bench.ts --only=start,dials --quick --rounds=1", ["ps"]),
+  script(
+    "bench:raft",
+    "bench-raft.ts --quick --only=writes,catch-up --seconds=0.3 --clients=8 --mib=4",
+    ["etcd", "etcdctl"],
   ),
 ];
 
 /** The steps run one after the other. The lists of one step run at the same time. */
-export const steps: readonly (readonly (readonly Stage[])[])[] = [[CACHED], [WAITING, COMPUTING]];
+export const steps: readonly (readonly (readonly Stage[])[])[] = [
+  [CACHED, UNCACHED],
+  [WAITING, BUILT, INSTALLED].map((stages) => stages.map((stage) => ({ ...stage, isLong: true }))),
+];
