@@ -161,7 +161,11 @@ function localOptions(
     nodeId,
     directory,
     executors: [
-      createProcessExecutor({ ...common, directory: join(dataDirectory, "processes") }),
+      createProcessExecutor({
+        ...common,
+        directory: join(dataDirectory, "processes"),
+        onHeld: async () => context.tenancy?.recordTasks(nodeId),
+      }),
       ...(docker === undefined ? [] : [docker]),
     ],
     describe: () =>

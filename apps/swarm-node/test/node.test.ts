@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join as path } from "node:path";
 import { describe, expect, it, vi } from "vitest";
@@ -86,10 +86,10 @@ describe.concurrent("a node in this process", () => {
       { timeout: 30_000, interval: 20 },
     );
 
-  const createSleeper = ({ client }: TestNode) =>
+  const createSleeper = ({ client }: TestNode, first = "") =>
     client.post(
       "/services/create",
-      newSpec("process", [process.execPath, "-e", "setInterval(() => undefined, 1000)"], {
+      newSpec("process", [process.execPath, "-e", `${first};setInterval(() => undefined, 1000)`], {
         name: "sleeper",
         env: [],
         label: [],
@@ -116,6 +116,19 @@ describe.concurrent("a node in this process", () => {
     expect(await runningTask(second)).toEqual(before);
     await second.stop({ stopTasks: true });
     expect(() => process.kill(before.pid, 0)).toThrow();
+  });
+
+  it("records a task beside the data directory before it starts", async ({
+    expect,
+    onTestFinished,
+  }) => {
+    const { directory, start } = await setup(onTestFinished);
+    const node = await start("one");
+    await node.client.post("/swarm/init", INIT, z.string());
+    const [record, copy] = [path(directory, ".one.nodes"), path(directory, "copy")];
+    await createSleeper(node, `fs.copyFileSync(...${JSON.stringify([record, copy])})`);
+    const { id } = await runningTask(node);
+    await expect.poll(() => readFile(copy, "utf8")).toContain(id);
   });
 
   it("a manager keeps its address after a restart, and refuses another one", async ({

@@ -6,6 +6,3 @@ export const PREDECESSOR_RETRY_MS = 10_000;
 
 /** Earlier nodes of a data directory whose remains are still to be removed. Older ones are forgotten. */
 export const PREDECESSORS_MAX = 16;
-
-/** Time for which new tasks are collected before the record beside the data directory is written. */
-export const TENANT_RECORD_DELAY_MS = 500;

@@ -1,32 +1,21 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Agent } from "@waggle/swarm-agent";
 import { endAbandonedContainers } from "@waggle/swarm-agent/docker";
-import { endAbandonedProcesses, findAbandonedNodes } from "@waggle/swarm-agent/process";
+import {
+  createProcessExecutor,
+  endAbandonedProcesses,
+  findAbandonedNodes,
+} from "@waggle/swarm-agent/process";
 import { removeOverlayNetworks } from "../containers/node-networks.ts";
 import { messageOf } from "../errors.ts";
-import {
-  PREDECESSOR_RETRY_MS,
-  PREDECESSOR_WAIT_MS,
-  PREDECESSORS_MAX,
-  TENANT_RECORD_DELAY_MS,
-} from "./limits.ts";
+import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
 import { endRelay } from "../relay/start-node-relay.ts";
 import type { NodeContext } from "../swarm/context.ts";
 import { isRunning, releaseOverlay, showRunning, takeOverlay } from "./presence.ts";
 import { forgetAtEarlierPath, readTenants, type Tenant, writeTenants } from "./record.ts";
 
 type TenancyOptions = Pick<NodeContext, "dataDirectory" | "engineSocket" | "logger">;
-
-/** The node that uses the data directory now. */
-export interface PresentTenant {
-  readonly nodeId: string;
-  readonly agent: Pick<Agent, "subscribe" | "taskStatuses">;
-  readonly hasOverlay: boolean;
-  /** Aborted when it stops. */
-  readonly signal: AbortSignal;
-}
 
 /**
  * Records which nodes have used the data directory, and ends what earlier ones left on this machine. A predecessor is a
@@ -40,6 +29,9 @@ export class Tenancy {
   readonly #retries = new Map<string, NodeJS.Timeout>();
   #device: number | undefined;
   #saved: Promise<void> = Promise.resolve();
+  #lastRecord: Promise<void> = Promise.resolve();
+  /** The call of `recordTasks` that has not listed the tasks yet. */
+  #nextRecord: Promise<void> | undefined;
   #hasWarned = false;
   #isClosed = false;
 
@@ -79,29 +71,30 @@ export class Tenancy {
     await forgetAtEarlierPath(this.#options.dataDirectory, nodeId).catch((error: unknown) =>
       this.#warn(error),
     );
-    const taskIds = this.#tenants.get(nodeId)?.taskIds ?? [];
     const others = [...this.#tenants.values()].filter((tenant) => tenant.nodeId !== nodeId);
     const ended = this.#endAll(others);
     // A restart must not wait: the swarm would replace its tasks.
     if (!this.#tenants.has(nodeId)) await ended;
+    const taskIds = await this.#heldTaskIds();
     this.#put({ nodeId, device: this.#device, taskIds });
   }
 
-  /** Keeps the record up to date with the member's tasks. */
-  follow({ nodeId, agent, hasOverlay, signal }: PresentTenant): void {
-    if (hasOverlay) takeOverlay(nodeId).catch((error: unknown) => this.#warn(error));
-    let known = new Set<string>();
-    let timer: NodeJS.Timeout | undefined;
-    const record = (): void => {
-      timer = undefined;
-      known = new Set(agent.taskStatuses().map(({ taskId }) => taskId));
-      if (!signal.aborted) this.#put({ nodeId, device: this.#device, taskIds: [...known] });
-    };
-    record();
-    agent.subscribe((event) => {
-      if (event.type === "task:status" && !known.has(event.taskId))
-        timer ??= setTimeout(record, TENANT_RECORD_DELAY_MS).unref();
+  /** Resolves when the record has the member's process tasks. Calls during one write share the next one. */
+  recordTasks(nodeId: string): Promise<void> {
+    this.#nextRecord ??= this.#lastRecord.then(async () => {
+      this.#nextRecord = undefined;
+      const taskIds = await this.#heldTaskIds();
+      // Otherwise it has left its swarm meanwhile.
+      if (this.#tenants.has(nodeId)) this.#put({ nodeId, device: this.#device, taskIds });
+      await this.#saved;
     });
+    this.#lastRecord = this.#nextRecord;
+    return this.#lastRecord;
+  }
+
+  /** Call it when the member has set up overlay networks. */
+  ownOverlay(nodeId: string): void {
+    takeOverlay(nodeId).catch((error: unknown) => this.#warn(error));
   }
 
   /** Call it when the node has left its swarm. What it could not remove itself is removed later. */
@@ -150,6 +143,12 @@ export class Tenancy {
     }
     this.#save();
     await this.#saved;
+  }
+
+  async #heldTaskIds(): Promise<string[]> {
+    const directory = join(this.#options.dataDirectory, "processes");
+    const held = createProcessExecutor({ directory }).heldTaskIds?.();
+    return [...((await held?.catch((error: unknown) => this.#warn(error))) ?? [])];
   }
 
   #put(tenant: Tenant): void {

@@ -210,13 +210,7 @@ class RunningMember implements Member {
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);
     this.#followAgent(this.#agent);
-    const hasOverlay = this.#containerNetworks.drivers.length > 0;
-    context.tenancy?.follow({
-      nodeId,
-      agent: this.#agent,
-      hasOverlay,
-      signal: this.#stopped.signal,
-    });
+    if (this.#containerNetworks.drivers.length > 0) context.tenancy?.ownOverlay(nodeId);
   }
 
   knownManagers(): readonly ManagerPeer[] {

@@ -40,6 +40,7 @@ export interface ProcessControllerOptions {
   readonly mounts: ProcessMounts;
   /** Resolves the command, its environment and its working directory. Rejects if that is not possible. */
   readonly plan: (task: Task) => Promise<Launch>;
+  readonly onHeld?: (() => Promise<void>) | undefined;
   /** Checks the task before anything is created. @throws ExecutorError `spec-unsupported`. */
   readonly check: (task: Task) => Promise<void>;
   readonly stopSignal: number;
@@ -102,6 +103,7 @@ class ProcessController implements Controller {
       const message = `could not create the task's folder: ${textOf(cause)}`;
       throw new ExecutorError("temporary", message, { cause });
     }
+    await this.#options.onHeld?.();
     await this.#options.network.join(options);
   }
 

@@ -84,6 +84,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
         limits: createProcessLimits({ task, files: taskFiles, groups, clock }),
         table,
         clock,
+        onHeld: options.onHeld,
         plan: async (planned) =>
           planLaunch(await withStoredVariables(taskFiles.variables, planned), mounts, options),
         check: async (checked) => {

@@ -23,6 +23,11 @@ export interface ProcessExecutorOptions {
   readonly networks?: TaskNetworks;
   /** Ports and addresses of processes with networks. Default: none; tasks with `relayNetworkIds` are refused. */
   readonly relay?: TaskRelay | undefined;
+  /**
+   * Awaited when a new task is in `heldTaskIds`, before anything of it exists outside of `directory`. Store these ids
+   * elsewhere, for `endAbandonedProcesses`.
+   */
+  readonly onHeld?: (() => Promise<void>) | undefined;
   /** Default: the system clock. */
   readonly clock?: AgentClock;
 }

@@ -4,6 +4,7 @@ import { readFile, readdir, realpath, rm, symlink, writeFile } from "node:fs/pro
 import { join } from "node:path";
 import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { Task } from "@waggle/swarm-state";
+import type { Executor } from "../../src/executor.ts";
 import { testFolder } from "../support/folder.ts";
 import {
   isAlive,
@@ -421,4 +422,15 @@ test("an id that cannot name a folder is refused", async () => {
     });
     await expect(executor.discard!(taskId)).rejects.toMatchObject({ code: "spec-unsupported" });
   }
+});
+
+test("a task is prepared only after `onHeld` has seen it", async () => {
+  let held: readonly string[] = [];
+  const executor: Executor = await testExecutor({
+    onHeld: async () => void (held = await executor.heldTaskIds!()),
+  });
+  const controller = await executor.controller(testTask({}, { command: ["true"] }));
+  onTestFinished(() => controller.release());
+  await controller.prepare({ signal: never });
+  expect(held).toEqual([id("task1")]);
 });
