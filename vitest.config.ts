@@ -36,7 +36,7 @@ const END_TO_END = {
   env: { WAGGLE_ELECTION_TIMEOUT: "1.5s" },
   testTimeout: 240_000,
   hookTimeout: 240_000,
-  expect: { poll: { timeout: 60_000 } },
+  expect: { poll: { timeout: 60_000, interval: 200 } },
 };
 
 const APP = "apps/swarm-node";

@@ -1,13 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-const POLL_MS = 50;
+/** Most checks start a program, so those of a long wait become rarer. */
+const POLL_MS_MIN = 50;
+const POLL_MS_MAX = 400;
 /** Enough for a busy machine. Only a test that fails waits this long. */
 const TIMEOUT_MS = 60_000;
 
 export interface WaitOptions {
   /** Default 60 000. */
   readonly timeoutMs?: number;
-  /** Delay between two checks. Default 50. */
+  /** Delay between two checks. Default: from 50 to 400. */
   readonly pollMs?: number;
   /** Describes the current state for the error message. */
   readonly describe?: () => Promise<string>;
@@ -27,7 +29,7 @@ export async function waitUntil<T>(
   const { timeoutMs = TIMEOUT_MS } = options;
   const deadline = performance.now() + timeoutMs;
   let lastError: unknown;
-  for (;;) {
+  for (let delayMs = POLL_MS_MIN; ; delayMs = Math.min(delayMs * 1.5, POLL_MS_MAX)) {
     options.signal?.throwIfAborted();
     try {
       const value = await probe();
@@ -37,7 +39,7 @@ export async function waitUntil<T>(
       lastError = error;
     }
     if (performance.now() > deadline) break;
-    await sleep(options.pollMs ?? POLL_MS);
+    await sleep(options.pollMs ?? delayMs);
   }
   const seen =
     lastError === undefined
