@@ -12,6 +12,8 @@ export interface Stage {
   readonly reports?: readonly string[];
   /** Without these the stage is skipped. Tests name their own needs. */
   readonly needs?: readonly string[];
+  /** Starts real nodes, which then run the built program. */
+  readonly startsNodes?: boolean;
   /** Runs only if CI is set, or if the stage is named. */
   readonly isLong?: boolean;
 }
@@ -44,6 +46,10 @@ function built(version: string, projects: readonly string[]): Stage {
   return { ...stage, command: `${turbo("build")} && ${npx} -c '${test}'` };
 }
 
+function withNodes(stage: Stage): Stage {
+  return { ...stage, startsNodes: true };
+}
+
 /** The packages with most of the code that depends on the platform. */
 const PLATFORM = [
   "transport",
@@ -70,18 +76,18 @@ const CACHED: readonly Stage[] = [
   { name: "packages", command: turbo("check:pkg") },
 ];
 
-/** These use the sources, and leave much of a core free. */
+/** These need none of the files that turbo builds. */
 const UNCACHED: readonly Stage[] = [
   vitest("hosts"),
-  vitest("e2e"),
+  withNodes(vitest("e2e")),
   script("soak", "soak.ts --seeds=20 --swarm-seeds=50 --first=9000 --seconds=2 --jobs=1"),
   script("sim:gossip", "sim-gossip.ts --members=10 --minutes=0.5 --profile=lan,memberlist"),
 ];
 
 /** Real nodes and hosts, which mostly wait. */
 const WAITING: readonly Stage[] = [
-  vitest("e2e-long"),
-  vitest("security", "--project=e2e-security"),
+  withNodes(vitest("e2e-long")),
+  withNodes(vitest("security", "--project=e2e-security")),
 ];
 
 /** The oldest supported release (`engines`), and the later lines. The stage `unit` runs on the newest. */
@@ -95,8 +101,8 @@ const BUILT: readonly Stage[] = [
 const INSTALLED: readonly Stage[] = [
   script("release", "release-rehearse.ts"),
   vitest("install", "--project=e2e-install"),
-  vitest("browser", "--project=e2e-browser"),
-  script("docker-cli", "docker-cli.ts --check", ["engines"]),
+  withNodes(vitest("browser", "--project=e2e-browser")),
+  withNodes(script("docker-cli", "docker-cli.ts --check", ["engines"])),
   script("bench", "bench.ts --only=start,dials --quick --rounds=1", ["ps"]),
   script(
     "bench:raft",

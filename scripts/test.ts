@@ -1,6 +1,6 @@
 // `npm test`: runs the checks of the repository, and prints the totals. `npm test -- NAME…` runs only these stages.
-import { spawn } from "node:child_process";
-import { rmSync } from "node:fs";
+import { execFileSync, spawn } from "node:child_process";
+import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { findMissing, isCi, NEEDS } from "./needs.ts";
 import { readTestReport } from "./test-report.ts";
@@ -11,6 +11,8 @@ import { type Outcome, summarize } from "./test-summary.ts";
 const LAST_LINES = 40;
 const OUTPUT_AFTER_EXIT_MS = 5_000;
 
+const PROGRAM = join(root, ".cache/program");
+
 const env = {
   ...process.env,
   DO_NOT_TRACK: "1",
@@ -19,14 +21,23 @@ const env = {
     .join(),
 };
 
+/** It starts faster than the sources. Nodes run a copy, because other stages delete and build the original. */
+function buildProgram(): void {
+  const app = join(root, "apps/swarm-node");
+  execFileSync(process.execPath, [join(app, "bundler/bundle.mjs")], { stdio: "inherit" });
+  rmSync(PROGRAM, { recursive: true, force: true });
+  for (const name of ["bin", "bundle", "package.json"])
+    cpSync(join(app, name), join(PROGRAM, name), { recursive: true });
+}
+
 /** Prints the output at once, or at the end if another stage runs at the same time. */
-async function run({ name, command }: Stage, isAlone: boolean) {
+async function run({ name, command, startsNodes = false }: Stage, isAlone: boolean) {
   console.log(`\n── ${name}: ${command}`);
   const chunks: Buffer[] = [];
   const code = await new Promise<number>((done) => {
     const child = spawn(command, {
       cwd: root,
-      env,
+      env: startsNodes ? { ...env, WAGGLE_BUILT_PROGRAM: join(PROGRAM, "bundle/main.js") } : env,
       shell: true,
       stdio: ["ignore", "pipe", "pipe"],
     });
@@ -86,6 +97,7 @@ if (unknown.length > 0) {
 const isAsked = ({ name, isLong = false }: Stage): boolean =>
   wanted.length > 0 ? wanted.includes(name) : !isLong || isCi;
 
+if (steps.flat(2).some((stage) => stage.startsNodes === true && isAsked(stage))) buildProgram();
 const outcomes: Outcome[] = [];
 for (const step of steps) {
   const lists = step.map((stages) => stages.filter(isAsked)).filter(({ length }) => length > 0);

@@ -2,11 +2,12 @@ import { fileURLToPath } from "node:url";
 
 const isSource = import.meta.url.endsWith(".ts");
 
-/** The command that starts this program, from the build or from the sources. */
+/** The command that starts this program, from the build or from the sources. The sources can be told to use a build. */
 export function swarmNodeProgram(): readonly [string, ...string[]] {
-  return isSource
+  const built = isSource ? process.env["WAGGLE_BUILT_PROGRAM"] : fileOf("./main.js");
+  return built === undefined
     ? [process.execPath, "--conditions=@waggle/source", fileOf("./main.ts")]
-    : [process.execPath, fileOf("./main.js")];
+    : [process.execPath, built];
 }
 
 /** The command that starts a process of the relay. */

@@ -5,11 +5,12 @@ import { z } from "zod";
 import { infoSchema, nodeSchema, serviceSchema, taskSchema } from "../../../src/cli/api-types.ts";
 import { isDataDirectoryLocked } from "../../../src/data-directory/lock.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
+import { swarmNodeProgram } from "../../../src/own-files.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { type CommandResult, type RunningCommand, startCommand } from "../run-command.ts";
 import { waitUntil } from "../wait-until.ts";
 
-const MAIN = join(import.meta.dirname, "../../../src/main.ts");
+const [NODE, ...PROGRAM] = swarmNodeProgram();
 
 const REFUSED = 1;
 const WRONG_USAGE = 2;
@@ -32,7 +33,7 @@ afterAll(() => swarm.stop());
 
 function startCli(args: readonly string[], env: Record<string, string> = {}): RunningCommand {
   const clean = { WAGGLE_SOCKET: undefined, WAGGLE_DATA_DIR: undefined, ...env };
-  return startCommand(process.execPath, ["--conditions=@waggle/source", MAIN, ...args], {
+  return startCommand(NODE, [...PROGRAM, ...args], {
     env: clean,
   });
 }

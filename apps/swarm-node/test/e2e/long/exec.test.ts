@@ -3,11 +3,12 @@ import { randomBytes } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { swarmNodeProgram } from "../../../src/own-files.ts";
 import { createDocker, type Docker } from "../docker-cli.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { type CommandResult, startCommand } from "../run-command.ts";
 
-const MAIN = join(import.meta.dirname, "../../../src/main.ts");
+const [, ...PROGRAM] = swarmNodeProgram();
 
 let swarm: TestSwarm;
 let docker: Docker;
@@ -109,7 +110,7 @@ function inTerminal(command: string): Promise<CommandResult> {
 
 test.each([
   ["docker", "docker exec"],
-  ["swarm-node", `${process.execPath} --conditions=@waggle/source ${MAIN} exec`],
+  ["swarm-node", `${swarmNodeProgram().join(" ")} exec`],
 ])(
   "%s gives a command a terminal that follows its own size",
   { tags: ["script"] },
@@ -146,11 +147,7 @@ test("swarm-node exec passes streams, options and the exit code on", async () =>
     "-c",
     'echo "$A"; cat >&2; exit 7',
   ];
-  const { result } = startCommand(
-    process.execPath,
-    ["--conditions=@waggle/source", MAIN, ...args],
-    { input: "input" },
-  );
+  const { result } = startCommand(process.execPath, [...PROGRAM, ...args], { input: "input" });
   expect(await result).toEqual({ code: 7, stdout: "b\n", stderr: "input" });
 });
 
