@@ -64,7 +64,7 @@ const PLATFORM = [
 const packages = ["packages", "apps"].flatMap((folder) =>
   readdirSync(join(root, folder)).map((name) => join(folder, name)),
 );
-const unitReports = [".", ...packages].map((folder) => join(folder, ".cache/tests.json"));
+const unitReports = packages.map((folder) => join(folder, ".cache/tests.json"));
 
 /** These use all cores, and turbo caches their results. */
 const CACHED: readonly Stage[] = [
@@ -72,7 +72,8 @@ const CACHED: readonly Stage[] = [
     name: "static",
     command: turbo("format limits knip api:check types types:root lint lint:root"),
   },
-  { name: "unit", command: turbo("test test:root"), reports: unitReports },
+  { name: "unit", command: turbo("test"), reports: unitReports },
+  { name: "repository", command: turbo("test:root"), reports: [".cache/tests.json"] },
   { name: "packages", command: turbo("check:pkg") },
 ];
 
