@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 
 const isSource = import.meta.url.endsWith(".ts");
 
-/** The command that starts this program, from the build or from the sources. The sources can be told to use a build. */
+/** The command that starts this program. Tests run the sources, and set `WAGGLE_BUILT_PROGRAM` to start the built file. */
 export function swarmNodeProgram(): readonly [string, ...string[]] {
   const built = isSource ? process.env["WAGGLE_BUILT_PROGRAM"] : fileOf("./main.js");
   return built === undefined
