@@ -26,15 +26,16 @@ function parseObject(text: string): object {
   } catch (cause) {
     throw new EngineApiError(400, "invalid filter", { cause });
   }
-  if (typeof parsed !== "object" || parsed === null || Array.isArray(parsed)) {
+  if (typeof parsed !== "object" || Array.isArray(parsed)) {
     throw new EngineApiError(400, "invalid filter");
   }
-  return parsed;
+  return parsed ?? {};
 }
 
 function valuesOf(key: string, values: unknown): readonly string[] {
+  if (values === null) return [];
   if (Array.isArray(values) && values.every((value) => typeof value === "string")) return values;
-  if (typeof values === "object" && values !== null && !Array.isArray(values)) {
+  if (typeof values === "object" && !Array.isArray(values)) {
     if (Object.values(values).every((wanted) => wanted === true)) return Object.keys(values);
   }
   throw new EngineApiError(400, `invalid filter '${key}': expected {"VALUE":true} or ["VALUE"]`);

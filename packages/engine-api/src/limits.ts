@@ -2,8 +2,12 @@
 export const REQUEST_BODY_BYTES_MAX: number = 2 * 1024 * 1024;
 /** Characters of an id or name in a path. Longer ones get status 404. */
 export const PATH_PARAMETER_LENGTH_MAX = 1_024;
-/** Characters of a URL, including filters. Longer ones get status 414. */
-export const URL_LENGTH_MAX: number = 64 * 1024;
+/** Characters of a URL, as in Docker. Longer ones get status 414. Some clients repeat the body in the query. */
+export const URL_LENGTH_MAX: number = 1024 * 1024;
+/** Unknown fields that the warnings of one answer name. Others are counted. */
+export const IGNORED_FIELDS_MAX = 32;
+/** Characters of such a field's path. Longer ones are cut. */
+export const IGNORED_FIELD_CHARS_MAX = 256;
 /**
  * Simultaneous connections. Another one replaces the connection that has been without a request for the longest time. If
  * all have requests, it gets status 503.

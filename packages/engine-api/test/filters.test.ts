@@ -10,7 +10,12 @@ test("both forms, and none", () => {
   expect([...parseFilters(new URLSearchParams(), [])]).toEqual([]);
 });
 
-test.each(["nope", "[]", "null", "7"])("%s is no filter", (text) => {
+test("null means none, as in Go", () => {
+  expect([...parse("null")]).toEqual([]);
+  expect([...parse('{"name":null}')]).toEqual([["name", []]]);
+});
+
+test.each(["nope", "[]", "7"])("%s is no filter", (text) => {
   expect(() => parse(text)).toThrow(
     expect.objectContaining({ status: 400, message: "invalid filter" }),
   );
@@ -19,7 +24,6 @@ test.each(["nope", "[]", "null", "7"])("%s is no filter", (text) => {
 test.each([
   '{"name":7}',
   '{"name":[7]}',
-  '{"name":null}',
   '{"name":{"web":1}}',
   '{"name":{"web":false}}',
   '{"name":{"a":true,"web":"true"}}',

@@ -11,9 +11,10 @@ export interface WriteStyle {
 export interface Codec<T> {
   /**
    * As in Go, an absent value or `null` means the zero value of the type.
+   * @param ignored - Receives the paths of fields that Docker's API does not define.
    * @throws EngineApiError 400 if the value is invalid, 501 if it is not supported. The message names `path` or the field.
    */
-  readonly read: (json: unknown, path: string) => T;
+  readonly read: (json: unknown, path: string, ignored?: string[]) => T;
   /** Returns `undefined` to omit the value. */
   readonly write: (value: T, style: WriteStyle) => unknown;
 }
@@ -24,7 +25,7 @@ export function convert<A, B>(
   by: { readonly read: (value: A) => B; readonly write: (value: B) => A },
 ): Codec<B> {
   return {
-    read: (json, path) => by.read(codec.read(json, path)),
+    read: (json, path, ignored) => by.read(codec.read(json, path, ignored)),
     write: (value, style) => codec.write(by.write(value), style),
   };
 }
@@ -47,4 +48,15 @@ export function isZero(json: unknown, depth = 0): boolean {
   if (Array.isArray(json)) return json.length === 0;
   if (typeof json !== "object") return json === "" || json === 0 || json === false;
   return depth < JSON_DEPTH_MAX && Object.values(json).every((value) => isZero(value, depth + 1));
+}
+
+/** The fields of an object, with `names` spelled as given: Go ignores their case. Other values have no fields. */
+export function spelledAs(
+  json: unknown,
+  names: readonly string[],
+): Readonly<Record<string, unknown>> {
+  if (typeof json !== "object" || json === null) return {};
+  const spell = (key: string): string =>
+    names.find((name) => name.toLowerCase() === key.toLowerCase()) ?? key;
+  return Object.fromEntries(Object.entries(json).map(([key, value]) => [spell(key), value]));
 }

@@ -34,6 +34,8 @@ export interface Table<T> {
   /** Fields that are refused unless they are zero, with the reason: the end of a sentence. */
   readonly refused?: Readonly<Record<string, string>>;
   readonly settled?: Readonly<Record<string, Settled>>;
+  /** Whether unknown fields are refused. For requests with `DryRun`, which a typing error must not carry out. */
+  readonly isStrict?: boolean;
 }
 
 /** The codec of one of Docker's objects. */
@@ -46,11 +48,11 @@ export interface RecordCodec<T> extends Codec<T> {
 }
 
 /**
- * Creates the codec of an object. Unknown fields are refused, like unsupported ones: ignoring them could run something
- * other than what the user asked for. Field names ignore case, as in Go.
+ * Creates the codec of an object. Each field that Docker defines is carried out or refused. As in Go, other fields are
+ * ignored, and so is the case of names.
  */
 export function record<T extends object>(name: string, table: Table<T>): RecordCodec<T> {
-  const { refused = {}, settled = {} } = table;
+  const { refused = {}, settled = {}, isStrict = false } = table;
   const fields = Object.entries(table.fields) as [string, Field<unknown>][];
   const outcomes = new Map([
     ...fields.map(([, { name: docker }]) => [docker, "done"] as const),
@@ -69,19 +71,21 @@ export function record<T extends object>(name: string, table: Table<T>): RecordC
     name,
     outcomes,
     refused,
-    read: (json, path) => {
+    read: (json, path, ignored) => {
       const given = new Map<string, unknown>();
       for (const [key, value] of entriesOf(json, path)) {
         const known = outcomes.has(key) ? key : spelling.get(key.toLowerCase());
         if (known !== undefined) given.set(known, value);
-        else if (!isZero(value)) throw new EngineApiError(400, `${name} has no field ${key}`);
+        else if (isStrict)
+          throw new EngineApiError(400, `${name} has no field ${key}. Nothing changed`);
+        else if (value !== null) ignored?.push(pathOf(path, key));
       }
       for (const key of refusedKeys) {
         const refusedField = isZero(given.get(key)) ? undefined : refusal({ name, refused }, key);
         if (refusedField !== undefined) throw refusedField;
       }
       for (const [key, rule] of rules) requireSettled(`${name}.${key}`, rule, given.get(key));
-      return readFields(fields, given, path) as T;
+      return readFields(fields, given, path, ignored) as T;
     },
     write: (value, style) => {
       const written = writeFields(fields, value as Readonly<Record<string, unknown>>, style);
@@ -99,6 +103,10 @@ export function refusal(
   return reason === undefined
     ? undefined
     : unimplemented(`${name}.${key} is not supported: ${reason}`);
+}
+
+function pathOf(parent: string, name: string): string {
+  return parent === "" ? name : `${parent}.${name}`;
 }
 
 function entriesOf(json: unknown, path: string): [string, unknown][] {
@@ -125,10 +133,11 @@ function readFields(
   fields: readonly (readonly [string, Field<unknown>])[],
   given: ReadonlyMap<string, unknown>,
   path: string,
+  ignored: string[] | undefined,
 ): object {
   const read: Record<string, unknown> = {};
   for (const [key, { name, codec }] of fields) {
-    const value = codec.read(given.get(name), path === "" ? name : `${path}.${name}`);
+    const value = codec.read(given.get(name), pathOf(path, name), ignored);
     if (value !== undefined) read[key] = value;
   }
   return read;

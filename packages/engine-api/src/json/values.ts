@@ -43,10 +43,10 @@ export const duration: Codec<number> = {
 
 export function list<T>(item: Codec<T>): Codec<readonly T[]> {
   return {
-    read: (json, path) => {
+    read: (json, path, ignored) => {
       if (isAbsent(json)) return [];
       if (!Array.isArray(json)) throw invalidJson(path, "a list");
-      return json.map((each: unknown, at) => item.read(each, `${path}[${at}]`));
+      return json.map((each: unknown, at) => item.read(each, `${path}[${at}]`, ignored));
     },
     write: (values, style) => values.map((value) => item.write(value, style)),
   };
@@ -97,7 +97,7 @@ export function word<const T extends string>(
 /** A value that may be absent. A zero value counts as absent. */
 export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
   return {
-    read: (json, path) => (isZero(json) ? undefined : codec.read(json, path)),
+    read: (json, path, ignored) => (isZero(json) ? undefined : codec.read(json, path, ignored)),
     write: (value, style) => (value === undefined ? undefined : codec.write(value, style)),
   };
 }
@@ -105,7 +105,7 @@ export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
 /** A value that may be absent. A zero value does not count as absent. */
 export function nullable<T>(codec: Codec<T>): Codec<T | undefined> {
   return {
-    read: (json, path) => (isAbsent(json) ? undefined : codec.read(json, path)),
+    read: (json, path, ignored) => (isAbsent(json) ? undefined : codec.read(json, path, ignored)),
     write: (value, style) => (value === undefined ? undefined : codec.write(value, style)),
   };
 }
@@ -113,7 +113,7 @@ export function nullable<T>(codec: Codec<T>): Codec<T | undefined> {
 /** A value that defaults to `fallback`. */
 export function orElse<T>(codec: Codec<T>, fallback: T): Codec<T> {
   return {
-    read: (json, path) => (isAbsent(json) ? fallback : codec.read(json, path)),
+    read: (json, path, ignored) => (isAbsent(json) ? fallback : codec.read(json, path, ignored)),
     write: codec.write,
   };
 }

@@ -43,7 +43,7 @@ export const dnsConfig: RecordCodec<DnsConfig> = record<DnsConfig>("DNSConfig", 
 
 /** Written even if it is empty, as the docker command sends it. */
 const dns: Codec<DnsConfig | undefined> = {
-  read: (json, path) => optional(dnsConfig).read(json, path),
+  read: optional(dnsConfig).read,
   write: (value, style) => dnsConfig.write(value ?? {}, style),
 };
 

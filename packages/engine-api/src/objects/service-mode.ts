@@ -1,6 +1,6 @@
 import type { ServiceMode } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
-import { type Codec, convert, isAbsent } from "../json/codec.ts";
+import { type Codec, convert } from "../json/codec.ts";
 import { record, type RecordCodec, shown } from "../json/record.ts";
 import { count, nullable, orElse } from "../json/values.ts";
 
@@ -53,8 +53,10 @@ const NONE: ModeFields = {
   globalJob: undefined,
 };
 
-const modeOfFields = convert<ModeFields, ServiceMode>(modeFields, {
+export const serviceMode: Codec<ServiceMode> = convert<ModeFields, ServiceMode>(modeFields, {
   read: ({ replicated, global, replicatedJob: job, globalJob: everywhere }) => {
+    const given = [replicated, global, job, everywhere].filter((mode) => mode !== undefined);
+    if (given.length > 1) throw new EngineApiError(400, "must specify only one service mode");
     if (global !== undefined) return { type: "global" };
     if (everywhere !== undefined) return { type: "global-job" };
     if (job === undefined) return { type: "replicated", replicas: replicated?.replicas ?? 1 };
@@ -74,15 +76,6 @@ const modeOfFields = convert<ModeFields, ServiceMode>(modeFields, {
     }
   },
 });
-
-export const serviceMode: Codec<ServiceMode> = {
-  read: (json, path) => {
-    const given = Object.values(json ?? {}).filter((mode) => !isAbsent(mode));
-    if (given.length > 1) throw new EngineApiError(400, "must specify only one service mode");
-    return modeOfFields.read(json, path);
-  },
-  write: modeOfFields.write,
-};
 
 export function isJob({ type }: ServiceMode): boolean {
   return type === "replicated-job" || type === "global-job";

@@ -99,6 +99,7 @@ export const recoveryRequest: RecordCodec<SwarmRecoveryRequest> = record<SwarmRe
       advertiseAddress: field("AdvertiseAddr", text),
       dryRun: field("DryRun", flag),
     },
+    isStrict: true,
   },
 );
 

@@ -27,9 +27,9 @@ export const logDriver: RecordCodec<LogDriver> = record<LogDriver>("Driver", {
 });
 
 const requiredContainerSpec: Codec<PlainContainerSpec> = {
-  read: (json, path) => {
+  read: (json, path, ignored) => {
     if (isAbsent(json)) throw new EngineApiError(400, "mismatched Runtime and *Spec fields");
-    return containerSpec.read(json, path);
+    return containerSpec.read(json, path, ignored);
   },
   write: containerSpec.write,
 };

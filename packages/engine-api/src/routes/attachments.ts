@@ -4,6 +4,7 @@ import { passOnChanged } from "../engine/pass-on-changed.ts";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import { parseJson, readBytes } from "../http/body.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
+import { spelledAs } from "../json/codec.ts";
 import { optional, text, texts } from "../json/values.ts";
 import { CONTAINER_NETWORKS_MAX } from "../limits.ts";
 import type { EnginePorts, PreparedEndpoint } from "../ports.ts";
@@ -11,6 +12,12 @@ import { ENGINE_NETWORK_PREFIX, findNamedNodeNetwork, swarmNetworkIdOf } from ".
 import { passOnRoute, requireEngine } from "./pass-on-route.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
+
+/** The fields of requests that are read or replaced here. */
+const FIELD_NAMES = (
+  "HostConfig NetworkMode Dns NetworkingConfig EndpointsConfig EndpointConfig Container Aliases" +
+  " GwPriority MacAddress IPAMConfig IPv4Address IPv6Address LinkLocalIPs"
+).split(" ");
 
 /** Values of `NetworkMode` that name no network of the swarm. */
 const ENGINE_MODES = /^(|default|bridge|host|none|container:.*)$/;
@@ -148,7 +155,7 @@ async function prepare(
 
 /** The settings for each network of a new container, by the name that the user gave. That of `NetworkMode` is first. */
 function endpointsOf(body: Fields): ReadonlyMap<string, Fields> {
-  const given = fieldsOf(fieldsOf(body["NetworkingConfig"])["EndpointsConfig"]);
+  const given = spelledAs(fieldsOf(body["NetworkingConfig"])["EndpointsConfig"], []);
   const mode = fieldsOf(body["HostConfig"])["NetworkMode"];
   const endpoints = new Map<string, Fields>();
   if (typeof mode === "string" && !ENGINE_MODES.test(mode)) endpoints.set(mode, {});
@@ -212,5 +219,5 @@ function pathFor({ request }: Exchange, network: string): string | undefined {
 }
 
 function fieldsOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null ? (value as Fields) : {};
+  return spelledAs(value, FIELD_NAMES);
 }

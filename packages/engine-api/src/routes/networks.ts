@@ -3,6 +3,8 @@ import { EngineApiError } from "../errors.ts";
 import { parseJson, readBytes } from "../http/body.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { booleanParameter } from "../http/query.ts";
+import { spelledAs } from "../json/codec.ts";
+import { readWithWarnings } from "../json/ignored-fields.ts";
 import { writeEngineNetwork, writeNetwork } from "../objects/network.ts";
 import { writeNetworkMembers, writeNetworkServices } from "../objects/network-members.ts";
 import { networkSpec } from "../objects/network-spec.ts";
@@ -115,7 +117,7 @@ async function create(exchange: Exchange): Promise<Reply> {
   const bytes = await readBytes(request);
   const body = parseJson(request, bytes);
   if (!isForSwarm(body)) return passOnRoute(exchange, bytes);
-  const spec = networkSpec.read(body, "");
+  const { value: spec, warnings: ignored } = readWithWarnings(networkSpec, body);
   if (asEngineNetwork(spec.name) !== undefined) {
     throw new EngineApiError(403, `${spec.name} is a pre-defined network and cannot be created`);
   }
@@ -126,17 +128,11 @@ async function create(exchange: Exchange): Promise<Reply> {
   const { id } = await control.createNetwork({ spec });
   // The network exists, so this read must not fail the request.
   const warnings = await control.getNetworkWarnings(id).catch(() => []);
-  return json({ Id: id, Warning: warnings.join(" ") }, 201);
-}
-
-interface NetworkScope {
-  readonly Driver?: unknown;
-  readonly Scope?: unknown;
-  readonly Ingress?: unknown;
+  return json({ Id: id, Warning: [...ignored, ...warnings].join(" ") }, 201);
 }
 
 /** Whether a request to create a network concerns the swarm. Other networks exist only on this node. */
 function isForSwarm(body: unknown): boolean {
-  const { Driver, Scope, Ingress }: NetworkScope = { ...(body as NetworkScope | null) };
+  const { Driver, Scope, Ingress } = spelledAs(body, ["Driver", "Scope", "Ingress"]);
   return Driver === "overlay" || Scope === "swarm" || Ingress === true;
 }

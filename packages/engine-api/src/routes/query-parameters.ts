@@ -1,37 +1,13 @@
 import { EngineApiError } from "../errors.ts";
 
-const logs = ["stdout", "stderr", "follow", "tail", "since", "timestamps", "details"] as const;
-const page = ["limit", "after"] as const;
-
 /**
- * All query parameters of the swarm's routes. Routes that are not listed have none. Parameters of requests for the Docker
- * Engine are not checked.
+ * The parameters of the routes that have a dry run. These are not part of Docker's API, and refuse other parameters: a
+ * typing error must not carry out the request. All other routes ignore unknown parameters, as Docker does.
  */
-export const queryParameters: Readonly<Record<string, readonly string[]>> = {
-  "POST /swarm/leave": ["force"],
-  "POST /swarm/update": [
-    "version",
-    "rotateWorkerToken",
-    "rotateManagerToken",
-    "rotateManagerUnlockKey",
-    "rotateCompromisedRoot",
-  ],
-  "POST /swarm/finish-upgrade": ["force"],
+const strictRoutes: Readonly<Record<string, readonly string[]>> = {
+  "POST /swarm/recover": [],
   "POST /swarm/restore": ["listenAddr", "advertiseAddr", "availability", "withoutNodes", "dryRun"],
-  "GET /nodes": ["filters", ...page],
-  "POST /nodes/:id/update": ["version"],
-  "POST /nodes/:id/check-path": ["to"],
-  "DELETE /nodes/:id": ["force"],
-  "GET /services": ["filters", "status", ...page],
-  "GET /services/:id": ["insertDefaults"],
-  "POST /services/:id/update": ["version", "registryAuthFrom", "rollback"],
-  "GET /services/:id/logs": logs,
-  "GET /tasks": ["filters", ...page],
-  "GET /tasks/:id/logs": logs,
-  "GET /secrets": ["filters"],
-  "POST /secrets/:id/update": ["version"],
-  "GET /configs": ["filters"],
-  "POST /configs/:id/update": ["version"],
+  "POST /services/rebalance": [],
 };
 
 const ofSwarm = /^\/(?:swarm|nodes|services|tasks|secrets|configs)(?:\/|$)/;
@@ -42,13 +18,13 @@ export function isSwarmPath(path: string): boolean {
 }
 
 /**
- * Refuses unknown parameters: ignoring them could do something other than what the client asked for.
- * @param route - Method and pattern, as in {@link queryParameters}.
- * @throws EngineApiError 400
+ * @param route - Method and pattern.
+ * @throws EngineApiError 400 for an unknown parameter of a route that has a dry run.
  */
 export function checkParameters(route: string, query: URLSearchParams): void {
-  const known = queryParameters[route] ?? [];
-  const unknown = [...query].find(([name, value]) => value !== "" && !known.includes(name));
+  const known = strictRoutes[route];
+  const unknown =
+    known && [...query].find(([name, value]) => value !== "" && !known.includes(name));
   if (unknown === undefined) return;
   throw new EngineApiError(400, `${route} has no parameter ${unknown[0]}. Nothing changed`);
 }

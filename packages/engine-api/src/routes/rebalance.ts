@@ -15,7 +15,7 @@ interface RebalanceRequest {
 
 export const rebalanceRequest: RecordCodec<RebalanceRequest> = record<RebalanceRequest>(
   "RebalanceRequest",
-  { fields: { services: field("Services", texts), dryRun: field("DryRun", flag) } },
+  { fields: { services: field("Services", texts), dryRun: field("DryRun", flag) }, isStrict: true },
 );
 
 /** Moves tasks so that services are spread evenly. Not part of Docker's API. */

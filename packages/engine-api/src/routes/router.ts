@@ -1,7 +1,7 @@
 import createFindMyWay, { type HTTPMethod } from "find-my-way";
 import type { Route } from "../http/exchange.ts";
 import { PATH_PARAMETER_LENGTH_MAX } from "../limits.ts";
-import { checkParameters, isSwarmPath } from "./query-parameters.ts";
+import { checkParameters } from "./query-parameters.ts";
 
 /** A route with the parameters of the requested path. */
 export interface FoundRoute {
@@ -24,7 +24,7 @@ export function createRouter(): Router {
         checkParameters(`${method} ${path}`, exchange.query);
         return route(exchange);
       };
-      table.on(method, path, unused, isSwarmPath(path) ? checked : route);
+      table.on(method, path, unused, checked);
     },
     find: (method, path) => {
       const found = table.find(method as HTTPMethod, path);

@@ -7,6 +7,7 @@ import { speaksAtLeast } from "../http/api-version.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { pageParameters, strictBooleanParameter, versionParameter } from "../http/query.ts";
+import { readWithWarnings } from "../json/ignored-fields.ts";
 import { findId, findNetworksOf } from "../lookup.ts";
 import { refuseForProcess } from "../objects/process-image.ts";
 import { writeService } from "../objects/service.ts";
@@ -72,8 +73,12 @@ function addressesOf({ service }: ServiceView): readonly NetworkAddress[] | unde
   return service.endpoint?.virtualAddresses;
 }
 
-async function readSpec({ ports, request }: Exchange): Promise<ServiceSpec> {
-  return resolveSpec(ports, serviceSpec.read(await readJson(request), ""));
+async function readSpec({
+  ports,
+  request,
+}: Exchange): Promise<{ readonly spec: ServiceSpec; readonly warnings: readonly string[] }> {
+  const { value, warnings } = readWithWarnings(serviceSpec, await readJson(request));
+  return { spec: await resolveSpec(ports, value), warnings };
 }
 
 /** Refuses what the spec's executor does not support, and replaces network names by ids. */
@@ -91,10 +96,11 @@ export async function resolveSpec(
 async function create(exchange: Exchange): Promise<Reply> {
   const control = requireControl(exchange.ports);
   const posted = await readSpec(exchange);
-  const spec = withRegistryAuth(exchange, posted);
+  const spec = withRegistryAuth(exchange, posted.spec);
   const named = spec.name === "" ? { ...spec, name: randomServiceName() } : spec;
   const service = await control.createService({ spec: named });
   const warnings = [
+    ...posted.warnings,
     ...(serviceWarnings(service.spec) ?? []),
     ...(await networkWarnings(control, service)),
   ];
@@ -115,7 +121,7 @@ async function update(exchange: Exchange): Promise<Reply> {
   const posted = await readSpec(exchange);
   const isRollback = rollbackParameter(exchange.query);
   const { service } = await findService(exchange, { seenVersion: version });
-  const spec = withRegistryAuth(exchange, posted, service);
+  const spec = withRegistryAuth(exchange, posted.spec, service);
   const updated = await control.updateService({
     id: service.id,
     version,
@@ -126,7 +132,10 @@ async function update(exchange: Exchange): Promise<Reply> {
     [updated.endpoint, updated.spec.task.placement],
     [service.endpoint, service.spec.task.placement],
   );
-  const warnings = isConcerned ? await networkWarnings(control, updated) : [];
+  const warnings = [
+    ...posted.warnings,
+    ...(isConcerned ? await networkWarnings(control, updated) : []),
+  ];
   return json({ Warnings: warnings.length > 0 ? warnings : null });
 }
 

@@ -94,17 +94,27 @@ test("a client that is too old is told so in plain text, one too new in JSON", a
   expect((await engine.call("GET", "/v1.24/services")).status).toBe(200);
 });
 
-test("unknown query parameters are refused, and empty ones ignored", async () => {
-  const answer = await engine.call("GET", "/v1.50/services?stat=true");
-  expect(answer).toMatchObject({
+test("unknown query parameters are ignored, also a large copy of the body", async () => {
+  expect((await engine.call("GET", "/v1.50/services?stat=true")).status).toBe(200);
+  const body = { Name: "large", Data: "AAAA".repeat(100_000) };
+  const path = `/secrets/create?${new URLSearchParams(body).toString()}`;
+  expect((await engine.call("POST", path, { body })).status).toBe(201);
+});
+
+test.each([
+  ["/swarm/restore?dryrun=true", {}, "POST /swarm/restore has no parameter dryrun"],
+  ["/swarm/recover?dryRun=true", {}, "POST /swarm/recover has no parameter dryRun"],
+  ["/swarm/recover", { Dry: true }, "RecoveryRequest has no field Dry"],
+  ["/services/rebalance", { Dry: true }, "RebalanceRequest has no field Dry"],
+])("a misspelled dry run is refused: %s %j", async (path, body, reason) => {
+  expect(await engine.call("POST", path, { body })).toMatchObject({
     status: 400,
-    json: { message: "GET /services has no parameter stat. Nothing changed" },
+    json: { message: `${reason}. Nothing changed` },
   });
-  expect((await engine.call("GET", "/services?status=true&other=")).status).toBe(200);
 });
 
 test("a URL of more than the limit is refused", async () => {
-  const answer = await engine.call("GET", `/services?filters=${"a".repeat(70_000)}`);
+  const answer = await engine.call("GET", `/services?filters=${"a".repeat(1024 * 1024)}`);
   expect(answer.status).toBe(414);
 });
 
@@ -152,10 +162,8 @@ test("a body that is no JSON by its type", async () => {
 
 test("a key that is a prototype's does no harm", async () => {
   const rest = JSON.stringify(serviceRequest("web", { Labels: undefined })).slice(1);
-  const polluted = `{"__proto__":{"Name":"evil"},${rest}`;
-  expect((await engine.call("POST", create, { body: polluted })).status).toBe(400);
-  const labelled = `{"Labels":{"__proto__":"x"},${rest}`;
-  expect((await engine.call("POST", create, { body: labelled })).status).toBe(201);
+  const polluted = `{"__proto__":{"Name":"evil"},"Labels":{"__proto__":"x"},${rest}`;
+  expect((await engine.call("POST", create, { body: polluted })).status).toBe(201);
   expect(Object.getOwnPropertyNames(Object.prototype)).not.toContain("Name");
   expect((await engine.call("GET", "/services/web")).status).toBe(200);
 });

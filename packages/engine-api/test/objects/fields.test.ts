@@ -51,7 +51,6 @@ import {
   swarmFields,
   taskDefaults,
 } from "../../src/objects/swarm-spec.ts";
-import { queryParameters } from "../../src/routes/query-parameters.ts";
 import { logDriver, networkAttachment, taskTemplate } from "../../src/objects/task-spec.ts";
 import { updateConfig } from "../../src/objects/update-config.ts";
 
@@ -178,25 +177,22 @@ test.each(docker.map(([codec, fields]) => [codec.name, codec, fields] as const))
   },
 );
 
-test("each query parameter has its route", () => {
-  const known = Object.entries(parameters).map(([route, names]) => [route, words(names)]);
-  expect(queryParameters).toEqual(Object.fromEntries(known));
-});
-
 test("the page lists what becomes of each field and parameter", async () => {
   const fields = docker.flatMap(([{ name, outcomes }]) =>
     [...outcomes].map(([field, outcome]) => [`\`${name}\``, `\`${field}\``, outcome]),
   );
-  const routes = Object.entries(queryParameters).map(([route, names]) => [
+  const routes = Object.entries(parameters).map(([route, names]) => [
     `\`${route}\``,
-    names.map((name) => `\`${name}\``).join(" "),
+    words(names)
+      .map((name) => `\`${name}\``)
+      .join(" "),
   ]);
   const page = [
     "# Fields of requests",
-    "What becomes of each field that Docker's clients can send for a swarm. Requests with a refused field get status 501, and nothing changes. Zero\nvalues are accepted, because clients send them. Unknown fields get status 400.",
+    "What becomes of each field that Docker's clients can send for a swarm. Requests with a refused field get status 501, and nothing changes. Zero\nvalues are accepted, because clients send them. Fields that Docker's API does not define are ignored. The answers to creating or updating a service,\nand to creating a network, name them in their warnings.",
     renderTable(["object", "field", "result"], fields),
     "## Query parameters",
-    "All of these are supported. Others get status 400.",
+    "All of these are supported. Others are ignored. Only the routes with a dry run (`/swarm/recover`, `/swarm/restore`, `/services/rebalance`) refuse\nunknown parameters and fields, with status 400.",
     renderTable(["route", "parameters"], routes),
     "",
   ].join("\n\n");

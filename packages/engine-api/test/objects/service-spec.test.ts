@@ -351,7 +351,6 @@ test.each([
   [{ Env: [1] }, 400, /ContainerSpec.Env\[0\]: expected text$/],
   [{ Labels: { a: 1 } }, 400, /ContainerSpec.Labels.a: expected text$/],
   [{ TTY: "yes" }, 400, /ContainerSpec.TTY: expected true or false$/],
-  [{ Memory: 5 }, 400, /^ContainerSpec has no field Memory$/],
 ])("a container with %j is refused", (change, status, message) => {
   expect(refusal(change)).toMatchObject({
     status,
@@ -391,5 +390,7 @@ test("zero values of what is refused are accepted: the command line sends them",
 test("a body that nests without end is refused", () => {
   let deep: unknown = 0;
   for (let level = 0; level < 100_000; level++) deep = { a: deep };
-  expect(() => serviceSpec.read({ Unknown: deep }, "")).toThrow("ServiceSpec has no field Unknown");
+  expect(() => serviceSpec.read({ TaskTemplate: { PluginSpec: deep } }, "")).toThrow(
+    "TaskSpec.PluginSpec is not supported",
+  );
 });

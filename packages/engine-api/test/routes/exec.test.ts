@@ -78,7 +78,6 @@ test.each([
 test.each([
   [{}, "No exec command specified"],
   [{ Cmd: ["true"], WorkingDir: "tmp" }, 'the working directory "tmp" must be an absolute path'],
-  [{ Cmd: ["true"], Other: 1 }, "ExecConfig has no field Other"],
 ])("%o is refused", async (body, message) => {
   expect(await create("web.1", body)).toMatchObject({ status: 400, json: { message } });
 });

@@ -120,12 +120,15 @@ describe.each(["secret", "config"])("%s", (kind) => {
       409,
       `rpc error: code = AlreadyExists desc = ${kind} db already exists`,
     ]);
-    const driver = { Name: "x", Driver: { Name: "vault" } };
-    const [status, message] = await refused("POST", `/${kind}s/create`, driver);
-    expect([status, message]).toEqual(
+    const body = { Name: "x", Data: "eA==", Driver: { Name: "vault" } };
+    // Docker defines a driver only for secrets.
+    expect(await engine.call("POST", `/${kind}s/create`, { body })).toMatchObject(
       kind === "secret"
-        ? [501, expect.stringMatching(/SecretSpec.Driver is not supported: /)]
-        : [400, "ConfigSpec has no field Driver"],
+        ? {
+            status: 501,
+            text: expect.stringMatching(/SecretSpec.Driver is not supported: /) as unknown,
+          }
+        : { status: 201 },
     );
   });
 

@@ -324,7 +324,6 @@ test("a service that is removed is gone", async () => {
 });
 
 test.each([
-  ["an unknown mode", { Mode: { Cron: { At: "8:00" } } }, 400, /^ServiceMode has no field Cron$/],
   [
     "update settings for a job",
     { Mode: { GlobalJob: {} }, UpdateConfig: { Parallelism: 1 } },
