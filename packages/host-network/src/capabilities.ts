@@ -116,5 +116,5 @@ async function missingTableFeature(
   const { exitCode, errors } = await system.run("nft", ["-c", "-f", "-"], commands);
   if (exitCode === 0) return undefined;
   const [reason = ""] = errors.split("\n");
-  return `nftables does not support a required feature (${reason}): use Linux 5.9 and nft 1.0 or later.`;
+  return `nftables does not support a required feature (${reason}): use Linux 5.9 and nft 1.0.2 or later.`;
 }

@@ -11,6 +11,7 @@ import { element } from "./resource.ts";
 export function tunnelResources(network: OverlayNetwork, config: HostConfig): Resource[] {
   const { vxlanId, encrypted = false } = network;
   const { publicKey, underlayAddress } = config;
+  const id = String(vxlanId);
   const tunnel = {
     kind: "tunnel",
     name: tunnelName(config, vxlanId),
@@ -21,14 +22,14 @@ export function tunnelResources(network: OverlayNetwork, config: HostConfig): Re
   } as const;
   if (!encrypted) {
     const ids = isIpv6(underlayAddress) ? "vxlan_ids6" : "vxlan_ids";
-    return [{ ...tunnel, local: underlayAddress }, element(ids, String(vxlanId))];
+    return [{ ...tunnel, local: underlayAddress }, element(ids, id, id)];
   }
   if (publicKey === undefined) return [];
   const device = wireGuardDevice(config, publicKey);
   return [
     device,
     { ...tunnel, local: tunnelAddress(publicKey), via: device.name },
-    element("vxlan_ids6", String(vxlanId)),
+    element("vxlan_ids6", id, id),
   ];
 }
 

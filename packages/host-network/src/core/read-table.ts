@@ -61,18 +61,28 @@ export function* readTable(listing: string, staticChains: readonly string[]): St
 
 function elementOf(set: TableSet, element: Value): Resource {
   const [key, value] = Array.isArray(element) ? (element as readonly Value[]) : [element];
+  const keyText = textOf(key ?? null);
+  // Earlier releases had a set of VXLAN ids instead of a map.
+  const noValue = set.startsWith("vxlan_ids") ? keyText : "";
   return {
     kind: "element",
     set,
-    key: textOf(key ?? null),
-    value: value === undefined ? "" : textOf(value),
+    key: keyText,
+    value: value === undefined ? noValue : textOf(value),
   };
+}
+
+/** nft prints a `classid` as `none`, or as its hexadecimal halves: `1:a`. */
+function withoutClassId(text: string): string {
+  if (text === "none") return "0";
+  const [, high, low = ""] = /^([\da-f]{1,4}):([\da-f]{1,4})$/.exec(text) ?? [];
+  return high === undefined ? text : String(Number.parseInt(high + low.padStart(4, "0"), 16));
 }
 
 /** Converts a value to the syntax of nft commands. */
 function textOf(value: Value): string {
   if (value === null) return "";
-  if (typeof value !== "object") return String(value);
+  if (typeof value !== "object") return withoutClassId(String(value));
   if (Array.isArray(value)) return (value as readonly Value[]).map(textOf).join(" . ");
   const { concat, prefix, goto, jump, elem } = value as Partial<Record<string, Value>>;
   if (concat !== undefined) return textOf(concat);

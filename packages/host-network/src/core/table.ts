@@ -7,6 +7,12 @@ export const CONNECTION_MARK = "0x10000000";
 /** Marks the UDP flows among them. The kernel can filter its connections by mark, but not by member. */
 export const UDP_FLOW_MARK = "0x20000000";
 
+/**
+ * Holds a number for the next lookup, because nft 1.0.2 refuses `numgen` and raw payloads as parts of a key. Other
+ * programs use the marks of packets and connections. The priority of a packet only chooses its queue.
+ */
+const NUMBER = "meta priority";
+
 /** Settings that the table depends on. */
 export interface TableOptions {
   readonly table: string;
@@ -21,9 +27,9 @@ const SETS: readonly string[] = [
   "map vips { type ifname . ipv4_addr : verdict; }",
   "map ports { type inet_proto . inet_service : verdict; }",
   // Address or port, and a number from 0 → member. The balancer chooses the number.
-  "map vip_targets { typeof ip daddr . numgen inc mod 2 : ip daddr; }",
-  "map tcp_targets { typeof tcp dport . numgen inc mod 2 : ip daddr . tcp dport; }",
-  "map udp_targets { typeof udp dport . numgen inc mod 2 : ip daddr . udp dport; }",
+  "map vip_targets { type ipv4_addr . classid : ipv4_addr; }",
+  "map tcp_targets { type inet_service . classid : ipv4_addr . inet_service; }",
+  "map udp_targets { type inet_service . classid : ipv4_addr . inet_service; }",
   // Bridge → this host's address in its network.
   "map gateways { type ifname : ipv4_addr; }",
   // These addresses again: alone, and with their bridge.
@@ -39,9 +45,9 @@ const SETS: readonly string[] = [
   "set internal { type ifname; }",
   // Subnets whose members can reach other networks.
   "set outbound { type ipv4_addr; flags interval; }",
-  // VXLAN ids, and the hosts that may send frames for each of them.
-  "set vxlan_ids { typeof @th,96,24; }",
-  "set peers { typeof ip saddr . @th,96,24; }",
+  // VXLAN id → the same number, and the hosts that may send frames for each number.
+  "map vxlan_ids { typeof @th,96,24 : meta priority; }",
+  "set peers { type ipv4_addr . classid; }",
   // Members that send their answers back through the host that received the connection.
   "set direct { type ipv4_addr; }",
   // Members on lost hosts.
@@ -52,6 +58,21 @@ const SETS: readonly string[] = [
 
 /** No other program listens at the destination. */
 const NOT_TAKEN = "ip daddr . meta l4proto . th dport != @taken";
+
+/** The first packet of a connection has the number of its member as its priority. */
+export function resetPriority(): string {
+  return `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ${NUMBER} set none`;
+}
+
+/** Only other hosts send frames. Those of a container would get this host's address, and could enter any of its networks. */
+export function frameRules(family: TableDefinition["family"], vxlanPort: number): string[] {
+  const six = family === "ip6" ? "6" : "";
+  const frames = `udp dport ${vxlanPort} ${NUMBER} set @th,96,24 map @vxlan_ids${six}`;
+  return [
+    `${frames} ${family} saddr . ${NUMBER} != @peers${six} drop`,
+    `${frames} iifname @overlays${six} drop`,
+  ];
+}
 
 /** The chains that decide where a connection goes. If a chain has a hook, it is the first line. */
 function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"] {
@@ -89,6 +110,7 @@ function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"]
     ],
     postrouting: [
       "type nat hook postrouting priority 90; policy accept;",
+      resetPriority(),
       `meta l4proto udp ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ct mark set ct mark | ${UDP_FLOW_MARK}`,
       // Clients on this host or in its networks need a new source address all the same.
       "ip daddr @direct ip saddr != @outbound fib saddr type != local accept",
@@ -100,16 +122,10 @@ function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"]
 
 /** The chains that check packets after their translation. */
 function filteringChains({ vxlanPort, dnsPort }: TableOptions): TableDefinition["chains"] {
-  const frames = `udp dport ${vxlanPort} @th,96,24 @vxlan_ids`;
-  // Only other hosts send frames. Those of a container would get this host's address, and could enter any of its networks.
-  const frameRules = [
-    `${frames} ip saddr . @th,96,24 != @peers drop`,
-    `${frames} iifname @overlays drop`,
-  ];
   return {
     input: [
       "type filter hook input priority -10; policy accept;",
-      ...frameRules,
+      ...frameRules("ip", vxlanPort),
       "ct state established,related accept",
       // Members of internal networks reach only the DNS server.
       `iifname @internal ct status dnat ip daddr 127.0.0.1 th dport ${dnsPort} accept`,
@@ -126,7 +142,7 @@ function filteringChains({ vxlanPort, dnsPort }: TableOptions): TableDefinition[
     forward: [
       "type filter hook forward priority -10; policy accept;",
       "iifname . oifname @bridged accept",
-      ...frameRules,
+      ...frameRules("ip", vxlanPort),
       "iifname @internal jump refuse",
       "oifname @internal jump refuse",
       "ct state established,related accept",
@@ -185,11 +201,10 @@ export function tableCommands(definition: TableDefinition): string[] {
 
 /** The rule of a load balancer: round-robin over the members of a virtual IP or port. */
 export function balancerRule(chain: string, targets: number): string {
-  const turn = `numgen inc mod ${targets}`;
-  const mark = `ct mark set ct mark | ${CONNECTION_MARK}`;
+  const choose = `ct mark set ct mark | ${CONNECTION_MARK} ${NUMBER} set numgen inc mod ${targets}`;
   const family = familyOf(chain);
   const [, kind = "", six = ""] = /^([a-z]+)(6?)-/.exec(chain) ?? [];
   return kind === "vip"
-    ? `${mark} dnat to ${family} daddr . ${turn} map @vip_targets${six}`
-    : `${mark} dnat ${family} to ${kind} dport . ${turn} map @${kind}_targets${six}`;
+    ? `${choose} dnat to ${family} daddr . ${NUMBER} map @vip_targets${six}`
+    : `${choose} dnat ${family} to ${kind} dport . ${NUMBER} map @${kind}_targets${six}`;
 }

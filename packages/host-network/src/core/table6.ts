@@ -1,14 +1,14 @@
 import { wireGuardPrefix } from "./encryption.ts";
 import type { TableDefinition, TableOptions } from "./table.ts";
-import { CONNECTION_MARK } from "./table.ts";
+import { CONNECTION_MARK, frameRules, resetPriority } from "./table.ts";
 
 /** Each has the same purpose as the set without `6` in `table.ts`. */
 const SETS: readonly string[] = [
   "map vips6 { type ifname . ipv6_addr : verdict; }",
   "map ports6 { type inet_proto . inet_service : verdict; }",
-  "map vip_targets6 { typeof ip6 daddr . numgen inc mod 2 : ip6 daddr; }",
-  "map tcp_targets6 { typeof tcp dport . numgen inc mod 2 : ip6 daddr . tcp dport; }",
-  "map udp_targets6 { typeof udp dport . numgen inc mod 2 : ip6 daddr . udp dport; }",
+  "map vip_targets6 { type ipv6_addr . classid : ipv6_addr; }",
+  "map tcp_targets6 { type inet_service . classid : ipv6_addr . inet_service; }",
+  "map udp_targets6 { type inet_service . classid : ipv6_addr . inet_service; }",
   "map gateways6 { type ifname : ipv6_addr; }",
   "set gateway_addresses6 { type ipv6_addr; }",
   "set gateway_bridges6 { type ifname . ipv6_addr; }",
@@ -19,8 +19,8 @@ const SETS: readonly string[] = [
   "set bridged6 { type ifname . ifname; }",
   "set internal6 { type ifname; }",
   "set outbound6 { type ipv6_addr; flags interval; }",
-  "set vxlan_ids6 { typeof @th,96,24; }",
-  "set peers6 { typeof ip6 saddr . @th,96,24; }",
+  "map vxlan_ids6 { typeof @th,96,24 : meta priority; }",
+  "set peers6 { type ipv6_addr . classid; }",
   "set lost6 { type ipv6_addr; }",
   "set unrouted6 { type ifname; }",
 ];
@@ -40,11 +40,6 @@ export function ipv6Table(
   const { table, vxlanPort } = options;
   const bridges = `"${options.devicePrefix}-*"`;
   const wireGuard = `"${wireGuardPrefix(options)}*"`;
-  const frames = `udp dport ${vxlanPort} @th,96,24 @vxlan_ids6`;
-  const frameRules = [
-    `${frames} ip6 saddr . @th,96,24 != @peers6 drop`,
-    `${frames} iifname @overlays6 drop`,
-  ];
   const chains = {
     refuse: ["meta l4proto tcp reject with tcp reset", "reject with icmpv6 type port-unreachable"],
     strays: [
@@ -72,12 +67,13 @@ export function ipv6Table(
     ],
     postrouting: [
       "type nat hook postrouting priority 90; policy accept;",
+      resetPriority(),
       `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} snat to oifname map @gateways6`,
       'oifname != "lo" oifname != @overlays6 ip6 saddr @outbound6 masquerade',
     ],
     input: [
       "type filter hook input priority -10; policy accept;",
-      ...frameRules,
+      ...frameRules("ip6", vxlanPort),
       "ct state established,related accept",
       "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept",
       "iifname @internal6 jump refuse",
@@ -87,7 +83,7 @@ export function ipv6Table(
       "type filter hook forward priority -10; policy accept;",
       "ip6 daddr @vip_addresses6 ct state new jump refuse",
       "iifname . oifname @bridged6 accept",
-      ...frameRules,
+      ...frameRules("ip6", vxlanPort),
       // Members of networks without IPv6 have link-local addresses, and could use this host as their router.
       `iifname ${bridges} iifname != @overlays6 oifname != ${bridges} drop`,
       "iifname @internal6 jump refuse",

@@ -2,6 +2,7 @@ import { portLines } from "../core/bridge-ports.ts";
 import type { HostConfig } from "../core/config.ts";
 import { wireGuardPrefix } from "../core/encryption.ts";
 import type { Plan } from "../core/plan.ts";
+import { planOf } from "../core/plan.ts";
 import { readLinks } from "../core/read-links.ts";
 import type { FoundTable } from "../core/read-table.ts";
 import { readTable } from "../core/read-table.ts";
@@ -160,15 +161,25 @@ export class Kernel {
     const written = this.#staticRules.get(family);
     const before = written === undefined ? undefined : await this.#listTable(definition);
     if (before !== undefined && before.staticRules === written) return before;
-    const commands = tableCommands(definition);
-    const update = await this.#load(commands);
-    // If a table of an older release has other sets, replace it. Connections continue.
-    const failure = update && (await this.#load([...removalCommands(definition), ...commands]));
+    const failure =
+      (await this.#load(tableCommands(definition))) && (await this.#replaceTable(definition));
     if (failure !== undefined) throw new Error(`nft: ${failure}`);
     const after = await this.#listTable(definition);
     if (after === undefined) throw new Error(`nft: another program removed the table ${table}`);
     this.#staticRules.set(family, after.staticRules);
     return after;
+  }
+
+  /**
+   * Replaces a table of another release, whose sets have other types. Its elements and balancers move in the same
+   * transaction, so that no connection is refused. If they do not fit, the comparison adds them a moment later.
+   */
+  async #replaceTable(definition: TableDefinition): Promise<string | undefined> {
+    const commands = [...removalCommands(definition), ...tableCommands(definition)];
+    const { resources = [] } = (await this.#listTable(definition)) ?? {};
+    const changes = resources.map((after) => ({ before: undefined, after }));
+    const content = await runInSlices(planOf(changes, definition.table));
+    return (await this.#load([...commands, ...content.table])) && this.#load(commands);
   }
 
   async #listTable({ family, table, chains }: TableDefinition): Promise<FoundTable | undefined> {

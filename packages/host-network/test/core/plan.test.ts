@@ -53,7 +53,7 @@ test("a network is a bridge with a tunnel that floods nothing", () => {
     ],
     settings: [["net/ipv4/conf/wgl-4097/route_localnet", "1"]],
     table: [
-      "add element ip waggle vxlan_ids { 4097 }",
+      "add element ip waggle vxlan_ids { 4097 : 4097 }",
       "add element ip waggle overlays { wgl-4097 }",
       "add element ip waggle bridged { wgl-4097 . wgl-4097 }",
       "add element ip waggle gateways { wgl-4097 : 10.20.0.251 }",
@@ -96,9 +96,9 @@ test("a virtual IP is guarded before the host has it, and leads to members once 
   });
   expect(apply({ members: { put: [task(1, undefined)] } }).table).toEqual([
     "add chain ip waggle vip-10.20.0.5",
-    "add rule ip waggle vip-10.20.0.5 ct mark set ct mark | 0x10000000 dnat to ip daddr . numgen inc mod 1 map @vip_targets",
+    "add rule ip waggle vip-10.20.0.5 ct mark set ct mark | 0x10000000 meta priority set numgen inc mod 1 dnat to ip daddr . meta priority map @vip_targets",
     "add chain ip waggle tcp-8080",
-    "add rule ip waggle tcp-8080 ct mark set ct mark | 0x10000000 dnat ip to tcp dport . numgen inc mod 1 map @tcp_targets",
+    "add rule ip waggle tcp-8080 ct mark set ct mark | 0x10000000 meta priority set numgen inc mod 1 dnat ip to tcp dport . meta priority map @tcp_targets",
     "add element ip waggle vips { wgl-4097 . 10.20.0.5 : goto vip-10.20.0.5, lo . 10.20.0.5 : goto vip-10.20.0.5 }",
     "add element ip waggle vip_targets { 10.20.0.5 . 0 : 10.20.0.11 }",
     "add element ip waggle ports { tcp . 8080 : goto tcp-8080 }",
@@ -118,9 +118,9 @@ test("one member less of many costs a few lines", () => {
       "delete element ip waggle vip_targets { 10.20.0.5 . 2, 10.20.0.5 . 8 }",
       "delete element ip waggle tcp_targets { 8080 . 2, 8080 . 8 }",
       "flush chain ip waggle vip-10.20.0.5",
-      `add rule ip waggle vip-10.20.0.5 ${rule} dnat to ip daddr . numgen inc mod 8 map @vip_targets`,
+      `add rule ip waggle vip-10.20.0.5 ${rule} meta priority set numgen inc mod 8 dnat to ip daddr . meta priority map @vip_targets`,
       "flush chain ip waggle tcp-8080",
-      `add rule ip waggle tcp-8080 ${rule} dnat ip to tcp dport . numgen inc mod 8 map @tcp_targets`,
+      `add rule ip waggle tcp-8080 ${rule} meta priority set numgen inc mod 8 dnat ip to tcp dport . meta priority map @tcp_targets`,
       "add element ip waggle vip_targets { 10.20.0.5 . 2 : 10.20.0.19 }",
       "add element ip waggle tcp_targets { 8080 . 2 : 10.20.0.19 . 80 }",
     ],

@@ -23,7 +23,7 @@ test.for([
   ["nft -V", "spawn nft ENOENT", "install nftables"],
   ["ip link add", "RTNETLINK answers: Operation not permitted", "requires root"],
   ["ip link add", "Error: Unknown device type.", "The kernel does not support VXLAN"],
-  ["nft -c", "Error: syntax error", "use Linux 5.9 and nft 1.0 or later"],
+  ["nft -c", "Error: syntax error", "use Linux 5.9 and nft 1.0.2 or later"],
 ])("a host where %s fails says why it cannot take part: %s", async ([command, errors, reason]) => {
   const network = await createHostNetwork({
     underlayAddress: "192.0.2.1",

@@ -1,5 +1,8 @@
 import type { Host } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { Kernel } from "../../src/driver/kernel.ts";
+import { createHostSystem, type HostSystem } from "../../src/system.ts";
+import { config } from "../support/core.ts";
 import type { Lab } from "../support/lab.ts";
 import { createLab } from "../support/lab.ts";
 import type { RemoteProcess } from "../support/remote-calls.ts";
@@ -61,32 +64,28 @@ describe("a host whose networks another process takes over", { tags: ["hosts"] }
     expect(await client.call("finish", download)).toBe("the end");
   });
 
-  test("the table of an earlier release gets the new rules in place", async () => {
+  test("the table of an earlier release gets the new rules together with its content", async () => {
     const host = lab.hosts[0]!;
-    const table = async (): Promise<string> =>
-      (await host.run("nft -a -t list table ip waggle".split(" "))).replaceAll(
-        /(?<!waggle \{) # handle.*/g,
-        "",
-      );
-    const lines = async (): Promise<string[]> => (await table()).split("\n").sort();
+    const lines = async (): Promise<string[]> =>
+      (await host.run("nft -t list table ip waggle".split(" "))).split("\n").sort();
     const present = await lines();
     await lab.agents[1]!.kill();
-    await host.run([
-      "nft",
-      "-f",
-      new URL("../fixtures/table-63c8fc0.nft", import.meta.url).pathname,
-    ]);
-    const added = ["chain strays", "set gateway_addresses", "set gateway_bridges", "set taken"];
-    await host.run([
-      "nft",
-      added.map((each) => `delete ${each.replace(" ", " ip waggle ")}`).join(";"),
-    ]);
+    const fixture = new URL("../fixtures/table-63c8fc0.nft", import.meta.url).pathname;
+    await host.run(["nft", "-f", fixture]);
     const download = await client.call("open", "tcp", ...port());
     await client.call("download", download);
+    // This replaces the table, and adds nothing after that transaction.
+    const system = createHostSystem();
+    const run: HostSystem["run"] = (program, args, input) => {
+      const [first, ...rest] = host.command([program, ...args]);
+      return system.run(first, rest, input);
+    };
+    await new Kernel({ ...system, run }, config, "").read([]);
+    expect(await lines()).toEqual(present);
+    const answers = await client.call("askAll", 2, "tcp", ...port());
+    expect(answers).toEqual(["web.1 to 10.20.1.251", "web.2 to 10.20.1.251"]);
     await lab.startAgent(1);
     await lab.agents[1]!.call("replaceAll", webState(lab, 1));
-    // With the same handle: a new table would have had no ports for a moment.
-    expect(await lines()).toEqual(present);
     await client.call("receiveMore", download);
     expect(await client.call("finish", download)).toBe("the end");
   });
