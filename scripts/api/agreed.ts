@@ -1,22 +1,36 @@
-/**
- * Intended losses compared with `api/promised`: the line that `npm run api` prints, and the reason. The command reports
- * entries that no longer apply; remove them.
- */
-export const exceptions: Readonly<Record<string, string>> = {};
+const controlMethods = (
+  "countNodes explain findIds getConfig getNetwork getNetworkWarnings getSecret getServiceWarnings listConfigs" +
+  " listNetworks listSecrets previewChange createAttachment createConfig createNetwork createSecret" +
+  " finishClusterUpgrade rebalanceService removeAttachment removeConfig removeNetwork removeSecret" +
+  " updateAttachment updateConfig updateSecret"
+).split(" ");
+
+/** 63c8fc0 added these as required members to interfaces that users implement. That broke programs for 59845c1. */
+const optionalAgain = [
+  ...controlMethods.map((name) => `@waggle/swarm-manager: ControlApi.${name}`),
+  "@waggle/swarm-manager: ServiceView.completedTasks",
+  "@waggle/swarm-state: SwarmStore.fork",
+  "@waggle/swarm-state: SwarmStore.latestMs",
+];
 
 /**
- * Types that functions accept but only the packages create. A new method in them breaks nobody. Users may implement all
- * other interfaces that functions accept, and would then lack the new method.
+ * Intended losses compared with `api/promised`: the line that `npm run api` prints, and the reason. The command also fails
+ * if an entry no longer applies. So the members above cannot become required again.
+ */
+export const exceptions: Readonly<Record<string, string>> = Object.fromEntries(
+  optionalAgain.map((member) => [
+    `${member} may now be missing`,
+    "Implementations for 59845c1 lack it. The packages return types that have it, whose names begin with Full.",
+  ]),
+);
+
+/**
+ * Types that may get required members, although they occur in arguments. All other interfaces that users pass in get only
+ * optional ones.
  */
 export const services: ReadonlySet<string> = new Set([
-  "@waggle/gossip-swim#KeyRing",
+  // Users pass in only its method `propose`.
   "@waggle/raft#RaftNode",
-  "@waggle/raft-core#WideIds",
-  "@waggle/simkit#Random",
-  "@waggle/simkit#Scheduler",
-  "@waggle/simkit#VirtualClock",
-  "@waggle/swarm-manager#ControlApi",
-  "@waggle/swarm-manager#LeaderPort",
-  "@waggle/swarm-state#SwarmStore",
+  // It reads the store's own indexes. A user's store hands on the views of `createSwarmStore`.
   "@waggle/swarm-state#View",
 ]);

@@ -1,4 +1,4 @@
-import type { ControlApi, ObjectName } from "@waggle/swarm-manager";
+import type { FullControlApi, ObjectName } from "@waggle/swarm-manager";
 import type { NetworkAddress } from "@waggle/swarm-state";
 import { EngineApiError } from "./errors.ts";
 import { type NetworksById, networksById } from "./objects/network.ts";
@@ -16,14 +16,21 @@ export function lookUp<T>(
     readonly name: (object: T) => string;
   },
 ): T {
+  return onlyOne(objectsCalled(objects, wanted, by), by.kind, wanted);
+}
+
+/** The object with this full id, else those with this name, else those whose id starts so. */
+export function objectsCalled<T>(
+  objects: readonly T[],
+  wanted: string,
+  by: { readonly id: (object: T) => string; readonly name: (object: T) => string },
+): readonly T[] {
   const exact = objects.find((object) => by.id(object) === wanted);
-  if (exact !== undefined) return exact;
+  if (exact !== undefined) return [exact];
   // An empty string matches neither objects without a name nor every id.
   const candidates = wanted === "" ? [] : objects;
   const named = candidates.filter((object) => by.name(object) === wanted);
-  const matches =
-    named.length > 0 ? named : candidates.filter((object) => by.id(object).startsWith(wanted));
-  return onlyOne(matches, by.kind, wanted);
+  return named.length > 0 ? named : candidates.filter((object) => by.id(object).startsWith(wanted));
 }
 
 /**
@@ -31,7 +38,7 @@ export function lookUp<T>(
  * @throws EngineApiError 404 if nothing matches, 400 if several objects do.
  */
 export async function findId(
-  control: Pick<ControlApi, "findIds">,
+  control: Pick<FullControlApi, "findIds">,
   kind: ObjectName["kind"],
   text: string,
 ): Promise<string> {
@@ -40,7 +47,7 @@ export async function findId(
 
 /** Reads the networks in which the objects have addresses. */
 export async function findNetworksOf<T>(
-  control: Pick<ControlApi, "listNetworks">,
+  control: Pick<FullControlApi, "listNetworks">,
   objects: readonly T[],
   addressesOf: (object: T) => readonly NetworkAddress[] | undefined,
 ): Promise<NetworksById> {

@@ -8,6 +8,8 @@ import type { ChangedIds } from "./planner/planner.ts";
 export type {
   AttachmentRequest,
   ControlApi,
+  FullControlApi,
+  FullServiceView,
   JoinRequest,
   ManagerView,
   NodeView,

@@ -9,7 +9,7 @@ import { resolveOptions } from "./options.ts";
 import type { SwarmStoreOptions } from "./options.ts";
 import { Pipeline } from "./pipeline.ts";
 import { readSnapshot, snapshotOf } from "./snapshot.ts";
-import type { ChangeEvent, StateFork, SwarmStore, Transaction, View } from "./store.ts";
+import type { ChangeEvent, FullSwarmStore, StateFork, Transaction, View } from "./store.ts";
 import type { Table } from "./tables/table.ts";
 import { createTables } from "./tables/tables.ts";
 import type { TablesOf } from "./tables/tables.ts";
@@ -34,11 +34,11 @@ import { Watchers } from "./watch.ts";
  *
  * **Objects** are deeply frozen, including those passed to `create` and `update`.
  */
-export function createSwarmStore(options: SwarmStoreOptions): SwarmStore {
+export function createSwarmStore(options: SwarmStoreOptions): FullSwarmStore {
   return new ReplicatedStore(options);
 }
 
-class ReplicatedStore implements SwarmStore {
+class ReplicatedStore implements FullSwarmStore {
   #tables: TablesOf<Table> = createTables();
   #index = 0;
   #lineage = 0;

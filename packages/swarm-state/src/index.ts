@@ -85,6 +85,7 @@ export type {
   ChangeEvent,
   Proposer,
   StateFork,
+  FullSwarmStore,
   SwarmStore,
   Transaction,
   View,

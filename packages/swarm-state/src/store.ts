@@ -126,14 +126,10 @@ export interface SwarmStore {
   watch(): AsyncIterableIterator<ChangeEvent>;
   /** Calls `listener` synchronously after each applied entry. Returns an unsubscribe function. */
   subscribe(listener: (event: ChangeEvent) => void): () => void;
-  /**
-   * Forks the committed state, also on a follower. It takes constant time. `now` returns the time of the fork's
-   * transactions.
-   * @throws StoreError `busy` if {@link FORKS_MAX} forks are open.
-   */
-  fork(options: { readonly now: () => number }): StateFork;
-  /** The latest `updatedAtMs` that was ever applied, or `-Infinity` in a new store. */
-  readonly latestMs: number;
+  /** See {@link FullSwarmStore}. Without it, there are no explanations and plans. */
+  fork?(options: { readonly now: () => number }): StateFork;
+  /** See {@link FullSwarmStore}. Without it, a new leader does not advance its clock to the time of the state. */
+  readonly latestMs?: number;
   /**
    * Accepts writes from now on. Call it when this node is the leader and has applied all entries of earlier terms.
    * `now` replaces the option of the same name.
@@ -154,4 +150,16 @@ export interface SwarmStore {
    * @throws StoreError `damaged`, `misuse`, and errors of `chunks`.
    */
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
+}
+
+/** A {@link SwarmStore} with all optional members, as `createSwarmStore` returns it. */
+export interface FullSwarmStore extends SwarmStore {
+  /**
+   * Forks the committed state, also on a follower. It takes constant time. `now` returns the time of the fork's
+   * transactions.
+   * @throws StoreError `busy` if {@link FORKS_MAX} forks are open.
+   */
+  fork(options: { readonly now: () => number }): StateFork;
+  /** The latest `updatedAtMs` that was ever applied, or `-Infinity` in a new store. */
+  readonly latestMs: number;
 }

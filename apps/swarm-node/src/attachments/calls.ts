@@ -1,11 +1,11 @@
-import { type ControlApi, ControlError } from "@waggle/swarm-manager";
+import { type FullControlApi, ControlError } from "@waggle/swarm-manager";
 
 /** The calls of `attach/1`. Their parameters are those of the control API, without `nodeId`. */
 export type AttachmentCall = "list" | "create" | "update" | "remove";
 
 /** Runs a call of a node. It concerns only this node's attachments. The control API checks the parameters. */
 export async function answerAttachmentCall(
-  control: ControlApi,
+  control: FullControlApi,
   nodeId: string,
   { method, params }: { readonly method: string; readonly params: unknown },
 ): Promise<unknown> {

@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import type { AttachmentStore } from "@waggle/swarm-agent/docker";
-import { type ControlApi, ControlError } from "@waggle/swarm-manager";
+import { type FullControlApi, ControlError } from "@waggle/swarm-manager";
 import { attachmentSchema, list } from "@waggle/swarm-state/schema";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
 import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
@@ -14,7 +14,7 @@ export interface ManagerStoreOptions {
   readonly nodeId: string;
   readonly network: Pick<NodeNetwork, "dial">;
   /** The control API, while this node is a manager. */
-  readonly control: () => ControlApi | undefined;
+  readonly control: () => FullControlApi | undefined;
   readonly managers: () => readonly NodeAddresses[];
   /** Ends all calls. */
   readonly signal: AbortSignal;

@@ -1,4 +1,4 @@
-import { type ControlApi, ControlError, isKeyOfNode } from "@waggle/swarm-manager";
+import { type FullControlApi, ControlError, isKeyOfNode } from "@waggle/swarm-manager";
 import type { SwarmStore } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
@@ -10,7 +10,10 @@ import { answerAttachmentCall } from "./calls.ts";
 export async function serveAttachments(
   connection: Connection,
   peer: Peer | undefined,
-  { store, control }: { readonly store: Pick<SwarmStore, "view">; readonly control: ControlApi },
+  {
+    store,
+    control,
+  }: { readonly store: Pick<SwarmStore, "view">; readonly control: FullControlApi },
 ): Promise<void> {
   const timer = setTimeout(() => connection.destroy(), ATTACH_CALL_TIMEOUT_MS);
   await serveRpc(connection, (method, params) => {

@@ -1,5 +1,5 @@
 import type { Random } from "@waggle/simkit";
-import { type ControlApi, isControlError } from "@waggle/swarm-manager";
+import { type FullControlApi, isControlError } from "@waggle/swarm-manager";
 import type { Node, Service, ServiceSpec } from "@waggle/swarm-state";
 import {
   constrained,
@@ -42,7 +42,7 @@ export class Administrator {
   readonly #busy = new Set<string>();
   #writes = 0;
   /** The manager of each request that has no answer yet. */
-  readonly #waiting = new Map<symbol, ControlApi>();
+  readonly #waiting = new Map<symbol, FullControlApi>();
 
   constructor(options: AdministratorOptions) {
     this.#options = options;
@@ -119,13 +119,13 @@ export class Administrator {
     }
   }
 
-  #control(): ControlApi | undefined {
+  #control(): FullControlApi | undefined {
     const managers = this.#options.swarm.hosts.flatMap(({ manager }) => manager ?? []);
     return managers.length === 0 ? undefined : this.#options.random.pick(managers).control;
   }
 
   /** Returns whether no request was refused. */
-  async #try(control: ControlApi, run: () => Promise<void>): Promise<boolean> {
+  async #try(control: FullControlApi, run: () => Promise<void>): Promise<boolean> {
     const request = Symbol();
     this.#waiting.set(request, control);
     try {
@@ -140,7 +140,7 @@ export class Administrator {
     }
   }
 
-  async #create(control: ControlApi): Promise<void> {
+  async #create(control: FullControlApi): Promise<void> {
     if (this.#written.size >= SERVICES_MAX) return;
     const number = (this.#writes += 1);
     const { random } = this.#options;
@@ -166,7 +166,7 @@ export class Administrator {
     return writes;
   }
 
-  async #changeService(control: ControlApi): Promise<void> {
+  async #changeService(control: FullControlApi): Promise<void> {
     const { random, count } = this.#options;
     const id = random.pick([...this.#written.keys()]);
     if (this.#busy.has(id)) return;
@@ -193,7 +193,7 @@ export class Administrator {
     }
   }
 
-  async #remove(control: ControlApi, id: string): Promise<void> {
+  async #remove(control: FullControlApi, id: string): Promise<void> {
     try {
       await control.removeService({ id });
     } catch (error) {
@@ -210,7 +210,7 @@ export class Administrator {
   }
 
   async #update(
-    control: ControlApi,
+    control: FullControlApi,
     service: Service,
     change: (spec: ServiceSpec) => ServiceSpec,
   ): Promise<void> {
@@ -228,7 +228,7 @@ export class Administrator {
     }
   }
 
-  async #changeNode(control: ControlApi): Promise<void> {
+  async #changeNode(control: FullControlApi): Promise<void> {
     const { random, count } = this.#options;
     const { node } = random.pick(await control.listNodes());
     const change = random.pick<Partial<Node["spec"]>>([
@@ -241,7 +241,11 @@ export class Administrator {
     await this.#updateNode(control, node, change);
   }
 
-  async #updateNode(control: ControlApi, node: Node, change: Partial<Node["spec"]>): Promise<void> {
+  async #updateNode(
+    control: FullControlApi,
+    node: Node,
+    change: Partial<Node["spec"]>,
+  ): Promise<void> {
     const { id, version, spec } = node;
     await control.updateNode({ id, version, spec: { ...spec, ...change } });
   }

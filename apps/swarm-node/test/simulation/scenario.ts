@@ -1,5 +1,5 @@
 import { createRandom } from "@waggle/simkit";
-import type { ControlApi } from "@waggle/swarm-manager";
+import type { FullControlApi } from "@waggle/swarm-manager";
 import {
   type ClusterSpec,
   defaultServiceSpec,
@@ -27,7 +27,7 @@ export class Scenario {
     this.everDown = everDown;
   }
 
-  get control(): ControlApi {
+  get control(): FullControlApi {
     return this.swarm.leader!.manager!.control;
   }
 

@@ -31,7 +31,7 @@ export function writeService(
       ? {
           RunningTasks: view.runningTasks,
           DesiredTasks: view.desiredTasks,
-          CompletedTasks: view.completedTasks,
+          CompletedTasks: view.completedTasks ?? 0,
         }
       : undefined,
     JobStatus: jobStatus && {
@@ -62,7 +62,7 @@ function writeEndpoint({ spec, endpoint }: Service, networks: NetworksById): obj
 }
 
 /** The docker command line waits for a job for ever, unless it reads this. Docker has no state for failed jobs. */
-function writeJobFailure({ completedTasks, failedTask }: ServiceView): object | undefined {
+function writeJobFailure({ completedTasks = 0, failedTask }: ServiceView): object | undefined {
   return (
     failedTask && {
       State: "paused",

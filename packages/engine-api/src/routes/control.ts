@@ -1,14 +1,21 @@
-import type { ControlApi } from "@waggle/swarm-manager";
+import type { FullControlApi } from "@waggle/swarm-manager";
+import { completeControlApi } from "../complete-control-api.ts";
 import { EngineApiError, toApiError } from "../errors.ts";
 import type { EnginePorts } from "../ports.ts";
+
+/** The swarm's control API with all methods. `undefined` if this node is not a manager. */
+export function controlOf(ports: EnginePorts): FullControlApi | undefined {
+  const control = ports.control();
+  return control && completeControlApi(control);
+}
 
 /**
  * Returns the swarm's control API, or throws Docker's error if this node is not a manager. A manager without a known
  * leader returns its API too, which waits for the next leader.
  * @throws EngineApiError `status`, 503 by default.
  */
-export function requireControl(ports: EnginePorts, status = 503): ControlApi {
-  const control = ports.control();
+export function requireControl(ports: EnginePorts, status = 503): FullControlApi {
+  const control = controlOf(ports);
   if (control !== undefined) return control;
   const { state, error } = ports.swarm.status();
   if (state === "locked") throw new EngineApiError(503, error);

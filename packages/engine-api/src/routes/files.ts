@@ -1,4 +1,4 @@
-import type { ControlApi, ObjectSelection } from "@waggle/swarm-manager";
+import type { FullControlApi, ObjectSelection } from "@waggle/swarm-manager";
 import type { Config, FileContent, Secret } from "@waggle/swarm-state";
 import { type Filters, objectSelection, parseFilters } from "../filters.ts";
 import { readJson } from "../http/body.ts";
@@ -24,13 +24,13 @@ interface FileKind {
   readonly kind: "secret" | "config";
   readonly spec: RecordCodec<FileContent>;
   readonly list: (
-    control: ControlApi,
+    control: FullControlApi,
     selection: ObjectSelection,
   ) => Promise<readonly (Secret | Config)[]>;
-  readonly get: (control: ControlApi, id: string) => Promise<Secret | Config>;
-  readonly create: (control: ControlApi, spec: FileContent) => Promise<Secret | Config>;
-  readonly update: (control: ControlApi, update: FileUpdate) => Promise<unknown>;
-  readonly remove: (control: ControlApi, id: string) => Promise<void>;
+  readonly get: (control: FullControlApi, id: string) => Promise<Secret | Config>;
+  readonly create: (control: FullControlApi, spec: FileContent) => Promise<Secret | Config>;
+  readonly update: (control: FullControlApi, update: FileUpdate) => Promise<unknown>;
+  readonly remove: (control: FullControlApi, id: string) => Promise<void>;
 }
 
 const secrets: FileKind = {

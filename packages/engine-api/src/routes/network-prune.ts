@@ -1,9 +1,10 @@
-import type { ControlApi } from "@waggle/swarm-manager";
+import type { FullControlApi } from "@waggle/swarm-manager";
 import { toApiError } from "../errors.ts";
 import { type Filters, matchesLabels, parseFilters } from "../filters.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { parsePastTime } from "../http/query.ts";
 import type { EnginePorts } from "../ports.ts";
+import { controlOf } from "./control.ts";
 import { listUnusedNodeNetworks, removeNodeNetwork } from "./node-networks.ts";
 
 const filterKeys = ["until", "label", "label!"] as const;
@@ -22,7 +23,7 @@ export async function pruneNetworks({ ports, query }: Exchange): Promise<Reply> 
   const filters = parseFilters(query, filterKeys);
   const times = (filters.get("until") ?? []).map((text) => parsePastTime(text, ports.now()));
   const untilMs = Math.min(...times);
-  const unused = [...(await unusedOfSwarm(ports.control())), ...(await unusedOfNode(ports))];
+  const unused = [...(await unusedOfSwarm(controlOf(ports))), ...(await unusedOfNode(ports))];
   const removed: string[] = [];
   for (const network of unused) {
     if (network.createdAtMs > untilMs || !isSelected(network, filters)) continue;
@@ -38,7 +39,9 @@ function isSelected({ labels }: UnusedNetwork, filters: Filters): boolean {
   );
 }
 
-async function unusedOfSwarm(control: ControlApi | undefined): Promise<readonly UnusedNetwork[]> {
+async function unusedOfSwarm(
+  control: FullControlApi | undefined,
+): Promise<readonly UnusedNetwork[]> {
   if (control === undefined) return [];
   const used = await usedNetworks(control);
   return (await control.listNetworks())
@@ -51,7 +54,7 @@ async function unusedOfSwarm(control: ControlApi | undefined): Promise<readonly 
     }));
 }
 
-async function removeOfSwarm(control: ControlApi, id: string): Promise<boolean> {
+async function removeOfSwarm(control: FullControlApi, id: string): Promise<boolean> {
   try {
     await control.removeNetwork({ id });
     return true;
@@ -72,7 +75,7 @@ async function unusedOfNode(ports: EnginePorts): Promise<readonly UnusedNetwork[
 }
 
 /** Ids of the networks in the specs of all services, and of those with attached containers. */
-export async function usedNetworks(control: ControlApi): Promise<ReadonlySet<string>> {
+export async function usedNetworks(control: FullControlApi): Promise<ReadonlySet<string>> {
   const [services, nodes] = await Promise.all([control.listServices(), control.listNodes()]);
   const users = [
     ...services.flatMap(({ service }) => service.spec.task.networks ?? []),

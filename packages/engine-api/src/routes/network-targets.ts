@@ -1,4 +1,4 @@
-import type { ControlApi } from "@waggle/swarm-manager";
+import type { FullControlApi } from "@waggle/swarm-manager";
 import type { ContainerSpec, Network, NetworkReference, ServiceSpec } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { lookUp } from "../lookup.ts";
@@ -17,7 +17,7 @@ export function asEngineNetwork(name: string): EngineNetwork | undefined {
 
 /** All networks that {@link lookUpNetwork} could find for these texts. */
 export async function networksCalled(
-  control: Pick<ControlApi, "listNetworks">,
+  control: Pick<FullControlApi, "listNetworks">,
   texts: readonly string[],
 ): Promise<readonly Network[]> {
   const lists = await Promise.all([

@@ -9,7 +9,7 @@ import { writeEngineNetwork, writeNetwork } from "../objects/network.ts";
 import { writeNetworkMembers, writeNetworkServices } from "../objects/network-members.ts";
 import { networkSpec } from "../objects/network-spec.ts";
 import type { EnginePorts } from "../ports.ts";
-import { requireControl } from "./control.ts";
+import { controlOf, requireControl } from "./control.ts";
 import { matchesNetwork, networkSelection, parseNetworkFilters } from "./network-filters.ts";
 import { pruneNetworks, usedNetworks } from "./network-prune.ts";
 import { asEngineNetwork, lookUpNetwork, networksCalled } from "./network-targets.ts";
@@ -28,7 +28,7 @@ export function addNetworkRoutes(router: Router): void {
 }
 
 async function list({ ports, query, request }: Exchange): Promise<Reply> {
-  const control = ports.control();
+  const control = controlOf(ports);
   const filters = parseNetworkFilters(query);
   const ofNode = await listNodeNetworks(ports, request.url ?? "");
   const used = control && filters.has("dangling") ? await usedNetworks(control) : undefined;
@@ -52,7 +52,7 @@ function networksOfWorker(ports: EnginePorts): readonly Network[] {
 async function findInSwarm({ ports, params, query }: Exchange): Promise<Network | undefined> {
   const wanted = params["*"] ?? "";
   const scope = query.get("scope") ?? "";
-  const control = ports.control();
+  const control = controlOf(ports);
   const networks = control ? await networksCalled(control, [wanted]) : networksOfWorker(ports);
   const named = networks.find(({ id, spec }) => id === wanted || spec.name === wanted);
   if (named !== undefined && scope !== "local") return named;
@@ -84,7 +84,7 @@ async function describe(
   network: Network,
   { ports, query }: Pick<Exchange, "ports" | "query">,
 ): Promise<object> {
-  const control = ports.control();
+  const control = controlOf(ports);
   if (control === undefined) {
     const ofNode = await findNodeNetwork(ports, ENGINE_NETWORK_PREFIX + network.id);
     return { ...writeNetwork(network), Containers: ofNode?.Containers ?? {} };

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { ControlApi, ReadOptions, ServiceView } from "@waggle/swarm-manager";
+import type { FullControlApi, ReadOptions, ServiceView } from "@waggle/swarm-manager";
 import type { NetworkAddress, Service, ServiceSpec } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { filterWords, objectSelection, parseFilters } from "../filters.ts";
@@ -109,7 +109,7 @@ async function create(exchange: Exchange): Promise<Reply> {
 
 /** The service was written, so a failure to read its warnings must not fail the request. */
 async function networkWarnings(
-  control: ControlApi,
+  control: FullControlApi,
   { id, endpoint }: Service,
 ): Promise<readonly string[]> {
   return endpoint === undefined ? [] : control.getServiceWarnings(id).catch(() => []);

@@ -11,6 +11,7 @@ import {
   writeVersionWithEngine,
 } from "../objects/system.ts";
 import type { EnginePorts, LocalRaftStatus } from "../ports.ts";
+import { controlOf } from "./control.ts";
 import type { Router } from "./router.ts";
 
 /** Ping, version and info, which clients request first. */
@@ -131,7 +132,7 @@ const TWO_MANAGERS_WARNING =
 
 /** Without a quorum, `/info` still answers, with the error instead of the counts. */
 async function swarmFacts(ports: EnginePorts): Promise<SwarmFacts> {
-  const api = ports.control();
+  const api = controlOf(ports);
   if (api === undefined || !ports.swarm.status().controlAvailable)
     return { counts: {}, warnings: null };
   try {

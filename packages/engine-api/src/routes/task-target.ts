@@ -1,4 +1,4 @@
-import type { ControlApi } from "@waggle/swarm-manager";
+import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, replicaNumber, type Task, type TaskAccess } from "@waggle/swarm-state";
 import { askEngine } from "../engine/ask-engine.ts";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
@@ -6,6 +6,7 @@ import type { Exchange, Reply, Route } from "../http/exchange.ts";
 import { TASK_PREFIX_CHARS_MIN } from "../limits.ts";
 import type { EnginePorts } from "../ports.ts";
 import { passOnWithNetworkNames } from "./container-networks.ts";
+import { controlOf } from "./control.ts";
 import { passOnRoute } from "./pass-on-route.ts";
 
 const ID_OR_PREFIX = new RegExp(`^[0-9a-z]{${TASK_PREFIX_CHARS_MIN},25}$`);
@@ -56,7 +57,7 @@ function forwardContainer(exchange: Exchange, name: string): Promise<Reply> {
 
 /** Finds none without a leader: local containers must not depend on the swarm. */
 async function findTasks(ports: EnginePorts, name: string): Promise<readonly Task[]> {
-  const control = ports.control();
+  const control = controlOf(ports);
   if (ports.tasks === undefined || control === undefined) return [];
   if (!ports.swarm.status().controlAvailable) return [];
   try {
@@ -68,7 +69,7 @@ async function findTasks(ports: EnginePorts, name: string): Promise<readonly Tas
   }
 }
 
-async function tasksNamed(control: ControlApi, name: string): Promise<readonly Task[]> {
+async function tasksNamed(control: FullControlApi, name: string): Promise<readonly Task[]> {
   if (ID_OR_PREFIX.test(name) || FULL_NAME.test(name)) {
     const ids = await control.findIds({ kind: "task", text: name });
     return ids.length === 0 ? [] : control.listTasks({ idPrefixes: ids });
@@ -77,7 +78,10 @@ async function tasksNamed(control: ControlApi, name: string): Promise<readonly T
 }
 
 /** All tasks of the replica with this name, also those that have ended. None for other names. */
-export async function tasksOfReplica(control: ControlApi, name: string): Promise<readonly Task[]> {
+export async function tasksOfReplica(
+  control: FullControlApi,
+  name: string,
+): Promise<readonly Task[]> {
   const [, service, replica = ""] = REPLICA.exec(name) ?? [];
   if (service === undefined) return [];
   const serviceIds = await control.findIds({ kind: "service", text: service });
@@ -90,7 +94,7 @@ export async function tasksOfReplica(control: ControlApi, name: string): Promise
 
 /** The id of the only node with this hostname. */
 async function nodeWithHostname(
-  control: ControlApi,
+  control: FullControlApi,
   hostname: string,
 ): Promise<string | undefined> {
   const [id, other] = await control.findIds({ kind: "node", text: hostname });

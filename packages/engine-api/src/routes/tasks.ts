@@ -1,4 +1,4 @@
-import type { ControlApi, TaskSelection } from "@waggle/swarm-manager";
+import type { FullControlApi, TaskSelection } from "@waggle/swarm-manager";
 import type { Task } from "@waggle/swarm-state";
 import {
   type Filters,
@@ -53,7 +53,7 @@ async function list({ ports, query }: Exchange): Promise<Reply> {
 }
 
 async function findAll(
-  control: ControlApi,
+  control: FullControlApi,
   kind: "node" | "service",
   names: readonly string[],
 ): Promise<readonly string[]> {
@@ -61,7 +61,7 @@ async function findAll(
 }
 
 /** The docker command asks only for up-to-date tasks while it waits for an update. */
-async function selectionOf(control: ControlApi, filters: Filters): Promise<TaskSelection> {
+async function selectionOf(control: FullControlApi, filters: Filters): Promise<TaskSelection> {
   const names = filters.get("service") ?? [];
   const nodes = filters.get("node") ?? [];
   const upToDate = filters.get("_up-to-date") ?? [];

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import {
   type Clock,
-  type ControlApi,
+  type FullControlApi,
   createControlApi,
   createOrchestrator,
   createPlannerLoop,
@@ -56,7 +56,7 @@ export function description(hostname: string): NodeDescription {
 /** A swarm inside this process: the real store and control API, one manager `queen` and one worker `bee`. */
 export interface Swarm {
   readonly store: SwarmStore;
-  readonly control: ControlApi;
+  readonly control: FullControlApi;
   readonly managers: Map<string, ManagerView>;
   /** Starts the real planners, and agents that run whatever they are given. */
   readonly run: () => void;

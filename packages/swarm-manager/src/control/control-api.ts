@@ -45,10 +45,15 @@ export interface ServiceView {
   readonly runningTasks: number;
   /** How many tasks should run; in a replicated job, how many may run at the same time. */
   readonly desiredTasks: number;
-  /** Replicas that have completed in the current run of a job. 0 for other services. */
-  readonly completedTasks: number;
+  /** Replicas that have completed in the current run of a job. 0 for other services. Default: 0. */
+  readonly completedTasks?: number;
   /** Present if the run of a job is over although not all replicas have completed: one of the tasks that failed. */
   readonly failedTask?: Task | undefined;
+}
+
+/** A {@link ServiceView} as this package returns it. */
+export interface FullServiceView extends ServiceView {
+  readonly completedTasks: number;
 }
 
 /** Tasks that move to other nodes, so that services are spread evenly. */
@@ -172,8 +177,8 @@ export interface ControlReads {
   countNodes(): Promise<{ readonly nodes: number; readonly managers: number }>;
   /** Accepts only a full id, as the other `get` methods do. `findIds` finds it by a name. */
   getNode(id: string, options?: ReadOptions): Promise<NodeView>;
-  listServices(selection?: ServiceSelection): Promise<readonly ServiceView[]>;
-  getService(id: string, options?: ReadOptions): Promise<ServiceView>;
+  listServices(selection?: ServiceSelection): Promise<readonly FullServiceView[]>;
+  getService(id: string, options?: ReadOptions): Promise<FullServiceView>;
   /** Sentences about what will not work for the service, because nodes have no overlay networks. */
   getServiceWarnings(id: string): Promise<readonly string[]>;
   listTasks(selection?: TaskSelection): Promise<readonly Task[]>;
@@ -290,7 +295,33 @@ export interface ControlWrites {
  * `already-exists`, `out-of-sequence`, `failed-precondition`, `unimplemented`. Nothing changed, retry: `no-leader`,
  * `unavailable`. The change may have happened: `unknown-outcome`.
  */
-export interface ControlApi extends ControlReads, ControlWrites {}
+export interface FullControlApi extends ControlReads, ControlWrites {}
+
+/** The methods that every control API has. This list never grows. */
+type BasicMethod =
+  | "getCluster"
+  | "updateCluster"
+  | "listNodes"
+  | "getNode"
+  | "updateNode"
+  | "removeNode"
+  | "createService"
+  | "updateService"
+  | "removeService"
+  | "listTasks"
+  | "getTask";
+
+/**
+ * A control API that you pass in, such as your own. It needs only the methods for the cluster, nodes, services and tasks.
+ * Unless it has all methods of {@link FullControlApi}, its lists of these may ignore their selection.
+ */
+export interface ControlApi
+  extends
+    Pick<FullControlApi, BasicMethod>,
+    Partial<Omit<FullControlApi, BasicMethod | "listServices" | "getService">> {
+  listServices(selection?: ServiceSelection): Promise<readonly ServiceView[]>;
+  getService(id: string, options?: ReadOptions): Promise<ServiceView>;
+}
 
 /** A machine's request to join the swarm. It comes through the join protocol, not through {@link ControlApi}. */
 export interface JoinRequest {

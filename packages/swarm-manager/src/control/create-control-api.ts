@@ -1,5 +1,5 @@
 import { isStoreError } from "@waggle/swarm-state";
-import type { ControlApi, ReadOptions } from "./control-api.ts";
+import type { FullControlApi, ReadOptions } from "./control-api.ts";
 import { READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
 import { ControlError, controlErrorOf, isControlError } from "./errors.ts";
 import { managersTooOld } from "./managers-too-old.ts";
@@ -18,7 +18,7 @@ export interface ControlApiOptions extends ControlContext {
  * elsewhere they fail with `no-leader` and change nothing. {@link createForwardingControlApi} forwards them to the
  * leader.
  */
-export function createControlApi(options: ControlApiOptions): ControlApi {
+export function createControlApi(options: ControlApiOptions): FullControlApi {
   const api: Record<string, (request: never, options?: ReadOptions) => Promise<unknown>> = {};
   for (const [name, read] of Object.entries(READ_METHODS))
     api[name] = async (request, { seenVersion = Infinity } = {}) => {
@@ -36,8 +36,8 @@ export function createControlApi(options: ControlApiOptions): ControlApi {
         throw controlErrorOf(error);
       }
     };
-  // The tables contain exactly the methods of ControlApi; the type system cannot express that.
-  return api as unknown as ControlApi;
+  // The tables contain exactly the methods of FullControlApi; the type system cannot express that.
+  return api as unknown as FullControlApi;
 }
 
 async function passBarrier(barrier: () => Promise<void>): Promise<void> {

@@ -16,7 +16,7 @@ export async function dispatchControlCall(
   params: unknown,
 ): Promise<unknown> {
   const known = CONTROL_WRITES.find((name) => name === method);
-  if (known === undefined) {
+  if (known === undefined || api[known] === undefined) {
     throw new ControlError("unimplemented", `no such control method: ${method.slice(0, 64)}`);
   }
   checkParameters(WRITE_METHODS[known].request, method, params);

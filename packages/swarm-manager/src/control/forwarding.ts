@@ -1,6 +1,6 @@
 import type { Clock } from "../clock.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import type { ControlApi } from "./control-api.ts";
+import type { ControlApi, FullControlApi } from "./control-api.ts";
 import { CONTROL_WRITES, READ_METHODS } from "./control-methods.ts";
 import type { ControlWrite } from "./control-methods.ts";
 import { isControlError, type ControlError } from "./errors.ts";
@@ -40,21 +40,26 @@ export interface ForwardingOptions {
 /**
  * Creates the control API that works on every manager: reads run here, writes on the leader. Calls that fail with
  * `no-leader` or `unavailable` are retried until `retryForMs` is over. `unknown-outcome` is not retried, since the
- * change may have happened.
+ * change may have happened. The result has the methods that `options.local` has.
  */
+export function createForwardingControlApi(
+  options: ForwardingOptions & { readonly local: FullControlApi },
+): FullControlApi;
+export function createForwardingControlApi(options: ForwardingOptions): ControlApi;
 export function createForwardingControlApi(options: ForwardingOptions): ControlApi {
   const local = options.local as unknown as Methods;
+  const isOffered = (name: string): boolean => local[name] !== undefined;
   const api: Record<string, Methods[string]> = {};
-  for (const name of Object.keys(READ_METHODS))
+  for (const name of Object.keys(READ_METHODS).filter(isOffered))
     api[name] = (...args) => retryWhileUndone(options, () => call(local, name, args));
-  for (const name of CONTROL_WRITES)
+  for (const name of CONTROL_WRITES.filter(isOffered))
     api[name] = (request) =>
       retryWhileUndone(options, (deadlineMs) =>
         options.isLeader()
           ? call(local, name, [request])
           : forward(options, { name, request, deadlineMs }),
       );
-  // The tables contain exactly the methods of ControlApi.
+  // The tables contain exactly the methods of FullControlApi.
   return api as unknown as ControlApi;
 }
 

@@ -1,15 +1,15 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { isInCurrentRun, isResult } from "../planner/replicas.ts";
 import { isLive } from "../planner/task-facts.ts";
-import type { ServiceView } from "./control-api.ts";
+import type { FullServiceView } from "./control-api.ts";
 
 /** Adds the task counts. Of a job, only tasks of its current run count. */
-export function serviceView(view: View, service: Service): ServiceView {
+export function serviceView(view: View, service: Service): FullServiceView {
   return withCounts(view, service, tasksOnDownNodes(view, [service]));
 }
 
 /** As {@link serviceView}, for several services. */
-export function serviceViews(view: View, services: readonly Service[]): readonly ServiceView[] {
+export function serviceViews(view: View, services: readonly Service[]): readonly FullServiceView[] {
   const unreachable = tasksOnDownNodes(view, services);
   return services.map((service) => withCounts(view, service, unreachable));
 }
@@ -18,7 +18,7 @@ function withCounts(
   view: View,
   service: Service,
   unreachable: ReadonlyMap<string, number>,
-): ServiceView {
+): FullServiceView {
   const running = view.countBy("task", "running", service.id);
   return {
     service,
@@ -51,7 +51,10 @@ function shorterLists(view: View, services: readonly Service[]): readonly Iterab
 }
 
 /** Reads the tasks only where the spec does not have their number: for global services and for jobs. */
-function progressOf(view: View, service: Service): Omit<ServiceView, "service" | "runningTasks"> {
+function progressOf(
+  view: View,
+  service: Service,
+): Omit<FullServiceView, "service" | "runningTasks"> {
   const { mode } = service.spec;
   if (mode.type === "replicated") return { desiredTasks: mode.replicas, completedTasks: 0 };
   const nodes = new Set<string>();

@@ -67,7 +67,7 @@ async function readInTurns(
 
 function tryFork(store: SwarmStore, clock: Clock): StateFork | undefined {
   try {
-    return store.fork({ now: () => clock.now() });
+    return store.fork?.({ now: () => clock.now() });
   } catch (error) {
     if (isStoreError(error) && error.code === "busy") return undefined;
     throw error;

@@ -58,7 +58,7 @@ export function createLeadership(options: LeadershipOptions): Leadership {
     begin: () => {
       if (leading) return;
       leading = true;
-      clock.advanceTo(store.latestMs);
+      clock.advanceTo(store.latestMs ?? -Infinity);
       store.startLeading({ now: () => clock.now() });
       monitor.start();
       planners.start();

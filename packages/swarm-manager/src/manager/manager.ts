@@ -1,6 +1,6 @@
 import type { SwarmStore } from "@waggle/swarm-state";
 import type { CertificateService } from "../authority/certificate-service.ts";
-import type { ControlApi } from "../control/control-api.ts";
+import type { FullControlApi } from "../control/control-api.ts";
 import { createForwardingControlApi, type ForwardingOptions } from "../control/forwarding.ts";
 import { contentTooNew, managersTooOld } from "../control/managers-too-old.ts";
 import type { SessionChannel, SessionPeer } from "../dispatcher/session-channel.ts";
@@ -22,7 +22,7 @@ import { createServices } from "./services.ts";
 /** A manager of a swarm, leader or follower. */
 export interface Manager {
   /** The control API. Writes are forwarded to the leader. */
-  readonly control: ControlApi;
+  readonly control: FullControlApi;
   readonly joins: JoinService;
   readonly certificates: CertificateService;
   /** Serves the connection of one agent until it ends. `peer` is the certificate that it showed. */

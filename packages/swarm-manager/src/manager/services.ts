@@ -1,7 +1,7 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
 import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
 import { Certificates } from "../authority/certificate-service.ts";
-import type { ControlApi } from "../control/control-api.ts";
+import type { FullControlApi } from "../control/control-api.ts";
 import { createControlApi } from "../control/create-control-api.ts";
 import { dispatchControlCall } from "../control/dispatch-call.ts";
 import { noLeader } from "../control/errors.ts";
@@ -28,7 +28,7 @@ import { createStateVersionReconciler } from "./state-version-reconciler.ts";
 /** The parts of a manager. */
 export interface Services {
   /** The control API of this manager's own store. */
-  readonly local: ControlApi;
+  readonly local: FullControlApi;
   readonly joins: JoinService;
   readonly certificates: Certificates;
   readonly dispatcher: Dispatcher;

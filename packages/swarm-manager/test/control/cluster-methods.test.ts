@@ -1,11 +1,15 @@
 import { type NetworkSpec, STATE_VERSION, type SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
-import { type ControlApi, initialiseCluster, type NewClusterSettings } from "../../src/index.ts";
+import {
+  type FullControlApi,
+  initialiseCluster,
+  type NewClusterSettings,
+} from "../../src/index.ts";
 import { openControl, refused, rejection } from "../support/control.ts";
 import { createIds, idOf } from "../support/samples.ts";
 
 let store: SwarmStore;
-let api: ControlApi;
+let api: FullControlApi;
 
 beforeEach(() => {
   ({ store, api } = openControl());

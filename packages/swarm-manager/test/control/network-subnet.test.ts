@@ -11,12 +11,12 @@ import {
   type Subnet,
 } from "../../src/addressing/ipv4.ts";
 import { addNode } from "../../src/control/joining.ts";
-import { type ControlApi, initialiseCluster, validateNewCluster } from "../../src/index.ts";
+import { type FullControlApi, initialiseCluster, validateNewCluster } from "../../src/index.ts";
 import { openControl, refused } from "../support/control.ts";
 import { create, openStore } from "../support/open-store.ts";
 import { createIds, idOf, node } from "../support/samples.ts";
 
-let api: ControlApi;
+let api: FullControlApi;
 let store: SwarmStore;
 
 beforeEach(async () => {

@@ -1,13 +1,13 @@
 import { FORKS_MAX, type SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, expect, test } from "vitest";
 import { TASKS_PER_LIST_TURN_MAX } from "../../src/control/limits.ts";
-import type { ControlApi, TaskSelection } from "../../src/index.ts";
+import type { FullControlApi, TaskSelection } from "../../src/index.ts";
 import { openControl } from "../support/control.ts";
 import { create } from "../support/open-store.ts";
 import { idOf, node, serviceSpec, task } from "../support/samples.ts";
 
 let store: SwarmStore;
-let api: ControlApi;
+let api: FullControlApi;
 
 beforeEach(async () => {
   ({ store, api } = openControl());
@@ -87,6 +87,6 @@ test("long lists leave forks for explanations, and are also read if no fork is f
   await expect(api.explain({ kind: "node", id: idOf("n2") })).resolves.toBeDefined();
   for (const list of await Promise.all(lists)) expect(list).toHaveLength(ids.length);
 
-  for (let at = 0; at < FORKS_MAX; at++) store.fork({ now: () => 1 });
+  for (let at = 0; at < FORKS_MAX; at++) store.fork!({ now: () => 1 });
   expect(await api.listTasks()).toHaveLength(ids.length);
 });

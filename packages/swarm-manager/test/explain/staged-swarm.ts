@@ -13,7 +13,7 @@ import type {
 import { createLeaderService } from "../../src/dispatcher/leader-service.ts";
 import { createControlApi } from "../../src/index.ts";
 import type {
-  ControlApi,
+  FullControlApi,
   Explanation,
   GossipPort,
   GossipState,
@@ -51,7 +51,7 @@ export function spec(
 export class StagedSwarm {
   readonly clock = createManualClock();
   readonly store: SwarmStore = openStore(() => this.clock.now());
-  readonly api: ControlApi = this.#controlOf(this.store);
+  readonly api: FullControlApi = this.#controlOf(this.store);
   behaviour: Behaviour = () => ({ state: "running" });
   /** Whether agents stop tasks. */
   stops = true;
@@ -185,7 +185,7 @@ export class StagedSwarm {
     return [summary, ...lines].join("\n").replaceAll(/task0+(\d+)/g, "T$1");
   }
 
-  #controlOf(store: SwarmStore): ControlApi {
+  #controlOf(store: SwarmStore): FullControlApi {
     return createControlApi({
       store,
       clock: this.clock,

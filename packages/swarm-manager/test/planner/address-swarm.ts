@@ -7,7 +7,7 @@ import type {
   Task,
   TaskState,
 } from "@waggle/swarm-state";
-import type { ControlApi } from "../../src/index.ts";
+import type { FullControlApi } from "../../src/index.ts";
 import { createControlApi, initialiseCluster } from "../../src/index.ts";
 import { writePlan } from "../../src/loop/plan-writer.ts";
 import { createPlannerQueue } from "../../src/loop/planner-queue.ts";
@@ -24,7 +24,7 @@ const agentSteps: readonly TaskState[] = ["assigned", "preparing", "starting", "
 export class AddressSwarm {
   readonly random: () => number;
   readonly store: SwarmStore;
-  readonly api: ControlApi;
+  readonly api: FullControlApi;
   nowMs = 1_000_000;
   readonly #newId = createIds();
   #queues: readonly PlannerQueue[] = [];
