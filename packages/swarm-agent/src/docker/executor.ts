@@ -19,6 +19,7 @@ import { createEngineNetworks } from "./networks/engine-networks.ts";
 import { SOCKET_PATH_DEFAULT, validateDockerOptions } from "./options.ts";
 import type { DockerExecutorOptions } from "./options.ts";
 import type { ExecutorParts } from "./parts.ts";
+import { TaskSockets } from "./socket/task-sockets.ts";
 
 const silent: AgentLogger = { info: () => undefined, warn: () => undefined };
 
@@ -89,7 +90,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
 }
 
 function createParts(options: DockerExecutorOptions): ExecutorParts {
-  const { nodeId, clock = createSystemClock(), logger = silent } = options;
+  const { nodeId, clock = createSystemClock(), logger = silent, apiSockets = [] } = options;
   const socketPath = options.socketPath ?? SOCKET_PATH_DEFAULT;
   const engine = createEngineClient(socketPath, clock);
   const node = {
@@ -97,12 +98,14 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     os: process.platform,
     architecture: machine(),
   };
+  const files = createTaskFiles({ folder: options.memoryFolder, nodeId, node });
   return {
     engine,
     watch: createEngineWatch({ engine, nodeId, clock, logger }),
     processes: createLocalProcesses(socketPath, options.directory),
     images: createImageStore({ engine, clock, logger }),
-    files: createTaskFiles({ folder: options.memoryFolder, nodeId, node }),
+    files,
+    sockets: new TaskSockets({ engineSocket: socketPath, apiSockets, files, clock }),
     engineNetworks: createEngineNetworks(engine, nodeId),
     relay: options.relay,
     taskNetworks: options.networks,

@@ -1,5 +1,6 @@
 export { endAbandonedContainers } from "./abandoned.ts";
 export { createDockerExecutor } from "./executor.ts";
+export { provideSteadySocket } from "./socket/steady-socket.ts";
 
 export type { TaskNetwork, TaskNetworks } from "./networks/task-networks.ts";
 export type { DockerExecutorOptions } from "./options.ts";

@@ -3,3 +3,6 @@
 export const TASK_LABEL = "com.docker.swarm.task.id";
 export const NODE_LABEL = "com.docker.swarm.node.id";
 export const NETWORK_LABEL = "waggle.network.id";
+
+/** With the value `engine`, a task that mounts the Engine's socket gets the Engine there, not the node's API. */
+export const SOCKET_LABEL = "waggle.docker-socket";

@@ -98,3 +98,9 @@ export const LOG_FRAME_BYTES_MAX: number = 4 * 1024 * 1024;
 
 /** Time between the stop signal and SIGKILL for the containers of a node whose records are gone. */
 export const ABANDONED_GRACE_SECONDS = 5;
+
+/** Time for the start of the process behind the Docker socket of containers. */
+export const STEADY_SOCKET_START_MS = 60_000;
+
+/** Interval at which a task checks that process, and the process checks whether a task still needs it. */
+export const STEADY_SOCKET_CHECK_MS = 2_000;

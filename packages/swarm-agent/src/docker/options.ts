@@ -11,6 +11,11 @@ export interface DockerExecutorOptions {
   readonly nodeId: string;
   /** The Engine's Unix socket. Default: `/var/run/docker.sock`. */
   readonly socketPath?: string;
+  /**
+   * The Unix sockets of the node's own API. A container that mounts one of them, or the Engine's socket, reaches the first,
+   * also after a restart of the node. Needs Linux, and `memoryFolder`. Default: none; containers get what they mount.
+   */
+  readonly apiSockets?: readonly string[] | undefined;
   /** The value of `{{.Node.Hostname}}`. Default: the machine's hostname. */
   readonly nodeHostname?: string;
   /** Overlay networks. Default: none; tasks with networks are refused. */
@@ -44,6 +49,8 @@ export function validateDockerOptions(options: DockerExecutorOptions): void {
     const path = options[name];
     if (path !== undefined && !isAbsolute(path)) throw invalid(`${name} must be an absolute path`);
   }
+  if (options.apiSockets?.every(isAbsolute) === false)
+    throw invalid("apiSockets must be absolute paths");
 }
 
 function invalid(what: string): AgentError {

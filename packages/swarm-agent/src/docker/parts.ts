@@ -9,6 +9,7 @@ import type { ImageStore } from "./images/image-store.ts";
 import type { EngineNetworks } from "./networks/engine-networks.ts";
 import type { TaskRelay } from "../task-relay.ts";
 import type { TaskNetworks } from "./networks/task-networks.ts";
+import type { TaskSockets } from "./socket/task-sockets.ts";
 
 /** Shared by all controllers of an executor. */
 export interface ExecutorParts {
@@ -17,6 +18,7 @@ export interface ExecutorParts {
   readonly processes: LocalProcesses;
   readonly images: ImageStore;
   readonly files: TaskFiles;
+  readonly sockets: TaskSockets;
   readonly engineNetworks: EngineNetworks;
   /** `undefined`: refuse tasks with networks. */
   readonly relay: TaskRelay | undefined;

@@ -29,7 +29,7 @@ import { ContainerProcess } from "./container-process.ts";
 import { createContainerWatch } from "./container-watch.ts";
 import type { ContainerWatch } from "./container-watch.ts";
 import { assertOwn, provideContainer } from "./create-container.ts";
-import { disconnected, exitOf, gone, interrupted, unhealthy } from "./exit.ts";
+import { disconnected, exitOf, gone, interrupted, socketLost, unhealthy } from "./exit.ts";
 import { graceSecondsOf } from "./grace-period.ts";
 import { publishedPorts } from "./ports.ts";
 import { planContainer, writeFiles } from "./prepare.ts";
@@ -100,33 +100,14 @@ class ContainerController implements Controller {
 
   async wait(options: StepOptions): Promise<TaskExit> {
     this.#assertUsable();
-    const { task } = this.#preparation;
-    const names = networkNamesOf(task);
-    const lostBy = ({ networks }: Container): string | undefined =>
-      names.find((name) => !networks.includes(name));
-    const needsAction = (container: Container): boolean =>
-      !container.isRunning ||
-      container.health === "unhealthy" ||
-      (container.pid > 0 &&
-        (container.pid !== this.#connectedPid || lostBy(container) !== undefined));
-    for (;;) {
-      const container = await this.#until(
-        needsAction,
-        options.signal,
-        this.#process.failIfEnded(task),
-      );
-      if (!container.isRunning) {
-        await this.#removeFiles();
-        return exitOf(container);
-      }
-      if (container.health === "unhealthy") throw await this.#stopUnhealthy(container, options);
-      const lost = lostBy(container);
-      if (lost !== undefined) {
-        await this.shutdown(options);
-        throw disconnected(lost);
-      }
-      await this.#reconnect(container, options.signal);
-    }
+    const { task, parts } = this.#preparation;
+    const watched = { task, container: () => this.#container, signal: options.signal };
+    const exit = await parts.sockets.whileWorking(watched, (signal) =>
+      this.#untilEnded({ ...options, signal }),
+    );
+    if (exit !== undefined) return exit;
+    await this.shutdown(options);
+    throw socketLost();
   }
 
   async shutdown({ signal }: StepOptions): Promise<void> {
@@ -227,9 +208,40 @@ class ContainerController implements Controller {
     } else if (container.status !== "created") return;
     // An earlier attempt to start the container failed.
     else if (container.exitCode !== 0) throw new EngineError(400, container.error);
-    const { engine } = this.#preparation.parts;
+    const { task, parts } = this.#preparation;
     await writeFiles(this.#preparation, options);
-    await this.#alter(options.signal, () => startContainer(engine, this.#name));
+    await parts.sockets.provide(task);
+    await this.#alter(options.signal, () => startContainer(parts.engine, this.#name));
+  }
+
+  async #untilEnded(options: StepOptions): Promise<TaskExit> {
+    const { task } = this.#preparation;
+    const names = networkNamesOf(task);
+    const lostBy = ({ networks }: Container): string | undefined =>
+      names.find((name) => !networks.includes(name));
+    const needsAction = (container: Container): boolean =>
+      !container.isRunning ||
+      container.health === "unhealthy" ||
+      (container.pid > 0 &&
+        (container.pid !== this.#connectedPid || lostBy(container) !== undefined));
+    for (;;) {
+      const container = await this.#until(
+        needsAction,
+        options.signal,
+        this.#process.failIfEnded(task),
+      );
+      if (!container.isRunning) {
+        await this.#removeFiles();
+        return exitOf(container);
+      }
+      if (container.health === "unhealthy") throw await this.#stopUnhealthy(container, options);
+      const lost = lostBy(container);
+      if (lost !== undefined) {
+        await this.shutdown(options);
+        throw disconnected(lost);
+      }
+      await this.#reconnect(container, options.signal);
+    }
   }
 
   /** Waits for the result of the health check. The image may define it, so only the Engine knows how long that may take. */

@@ -41,3 +41,10 @@ export function disconnected(network: string): ExecutorError {
   const message = `the container was disconnected from network ${network} from outside the swarm`;
   return new ExecutorError("interrupted", message);
 }
+
+export function socketLost(): ExecutorError {
+  return new ExecutorError(
+    "interrupted",
+    "the container's Docker socket no longer led to the node, so the task was stopped",
+  );
+}

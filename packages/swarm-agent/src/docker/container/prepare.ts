@@ -30,7 +30,8 @@ export async function planContainer(
   const networks = await joinNetworks(preparation, options);
   const files = await writeFiles(preparation, options);
   const localPorts = await reservePorts(preparation, options);
-  return { task, node: parts.node, networks, localPorts, files, apiMinor };
+  const withSocket = await parts.sockets.provide(task);
+  return { task: withSocket, node: parts.node, networks, localPorts, files, apiMinor };
 }
 
 /** Writes the task's secrets and configs. Called again before the start, because a reboot deletes them. */

@@ -23,6 +23,8 @@ export interface Container {
   readonly memoryLimitBytes: number;
   readonly labels: ReadonlyMap<string, string>;
   readonly networks: readonly string[];
+  /** What its creator asked to mount. */
+  readonly mountSources: readonly string[];
   /** Port numbers on this host, by container port, e.g. `80/tcp`. */
   readonly ports: ReadonlyMap<string, readonly number[]>;
 }
@@ -51,6 +53,7 @@ export function readContainer(answer: unknown): Container {
     memoryLimitBytes: numberAt(answer, "HostConfig", "Memory"),
     labels: labelsOf(answer, "Config", "Labels"),
     networks: entriesAt(answer, "NetworkSettings", "Networks").map(([name]) => name),
+    mountSources: listAt(answer, "HostConfig", "Mounts").map((mount) => textAt(mount, "Source")),
     ports: new Map(entriesAt(answer, "NetworkSettings", "Ports").map(readBindings)),
   };
 }

@@ -39,6 +39,8 @@ export interface TaskFiles {
    * @throws ExecutorError `temporary`, `spec-unsupported`, `platform-unsupported`.
    */
   write(task: Task, options: WriteOptions): Promise<readonly MountedFile[]>;
+  /** Creates the folder of the task's files, and returns its path. @throws ExecutorError `platform-unsupported`. */
+  folder(taskId: string): Promise<string>;
   remove(taskId: string): Promise<void>;
   /** Ids of tasks with files. */
   taskIds(): Promise<readonly string[]>;
@@ -47,12 +49,17 @@ export interface TaskFiles {
 export function createTaskFiles({ folder, nodeId, node }: TaskFilesOptions): TaskFiles {
   // One folder per node, because each node deletes the files of tasks that it does not know.
   const folders = folder === undefined ? memoryFolders(`waggle-${nodeId}`) : [folder];
+  const folderOf = async (taskId: string): Promise<string> => {
+    const path = join(await createMemoryFolder(folders), taskId);
+    await mkdir(path, { recursive: true, mode: 0o700 });
+    return path;
+  };
   return {
+    folder: folderOf,
     write: async (task, options) => {
       const referenced = referencedFiles(task.spec.container);
       if (referenced.length === 0) return [];
-      const taskFolder = join(await createMemoryFolder(folders), task.id);
-      await mkdir(taskFolder, { recursive: true, mode: 0o700 });
+      const taskFolder = await folderOf(task.id);
       const files: MountedFile[] = [];
       for (const [index, { kind, reference, target, owner }] of referenced.entries()) {
         refuseColon(kind, reference);
