@@ -259,3 +259,6 @@ export const JOIN_REDIRECTS_MAX = 5;
 
 /** Longest path of a Unix socket on Linux. With a longer one, the node does not start. */
 export const SOCKET_PATH_BYTES_MAX = 107;
+
+/** Interval at which a node with `--take-docker-socket` checks whether the Engine has created that socket again. */
+export const DOCKER_SOCKET_CHECK_MS = 1_000;

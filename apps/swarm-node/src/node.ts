@@ -1,7 +1,8 @@
-import { createEngineApi } from "@waggle/engine-api";
+import { resolve } from "node:path";
 import { formatAddress } from "@waggle/transport";
 import { createConditions } from "./conditions.ts";
 import { createEnginePorts } from "./engine/engine-ports.ts";
+import { type ApiSockets, serveApi } from "./engine/serve-api.ts";
 import { endAsCopy, resumeUnlessCopy } from "./holder/refused-copy.ts";
 import { readIdentity } from "./identity/identity-file.ts";
 import { LOCKED } from "./identity/lock.ts";
@@ -15,8 +16,8 @@ import type { NodeContext } from "./swarm/context.ts";
 import { isMachineStopping } from "./systemd/machine-state.ts";
 import { stopLockedTasks } from "./worker.ts";
 
-export interface NodeOptions extends Omit<NodeContext, "conditions" | "inTurn"> {
-  readonly socketPath: string;
+export interface NodeOptions
+  extends Omit<NodeContext, "conditions" | "inTurn" | "apiSockets">, ApiSockets {
   /** For TCP and UDP, as typed by the user. Port 0: that of the stored membership, otherwise any free port. */
   readonly listenAddress: string | undefined;
   /** Current addresses of other nodes, if the stored ones are outdated. As typed by the user. Default: none. */
@@ -37,7 +38,7 @@ export interface RunningNode {
  * @throws NodeError if the port is in use or the directory is damaged. Nothing is running then, and nothing changed.
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
-  const { dataDirectory, socketPath, logger } = options;
+  const { dataDirectory, logger } = options;
   const listen =
     options.listenAddress === undefined
       ? undefined
@@ -47,6 +48,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     ...options,
     listenAddress: listen && formatAddress(listen),
     peerAddresses: options.peerAddresses?.map(readPeerAddress),
+    apiSockets: socketsForTasks(options),
     conditions: createConditions(logger),
     tenancy: await Tenancy.open(options),
     inTurn: (change) => state.inTurn(change),
@@ -74,8 +76,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     // A join waits for it, the API does not.
     if (state.member === undefined && state.locked === undefined)
       void state.inTurn(async () => context.tenancy?.endPredecessors());
-    const api = createEngineApi(createEnginePorts(context, state));
-    await api.listen(socketPath);
+    const api = await serveApi(createEnginePorts(context, state), options);
+    const { socketPath } = api;
     logger.info({ socketPath, nodeId: identity?.nodeId }, "node started");
     return {
       socketPath,
@@ -108,6 +110,12 @@ async function startMetrics(
   const server = await serveMetrics({ address, families: nodeMetrics(options, state), logger });
   logger.info({ url: server.url }, "serving metrics");
   return server;
+}
+
+/** On other systems the Engine runs in a virtual machine, which a socket of the node does not reach. */
+function socketsForTasks({ socketPath, sharedSocketPath }: ApiSockets): readonly string[] {
+  if (process.platform !== "linux") return [];
+  return [resolve(socketPath), ...(sharedSocketPath === undefined ? [] : [sharedSocketPath])];
 }
 
 /** @throws NodeError `invalid-argument` */

@@ -146,6 +146,7 @@ function localOptions(
     dataDirectory,
     hostname,
     engineSocket: socketPath,
+    apiSockets,
     genericResources = [],
     labels = {},
   } = context;
@@ -155,7 +156,7 @@ function localOptions(
   const docker =
     socketPath === undefined
       ? undefined
-      : createDockerExecutor({ ...common, nodeId, socketPath, directory, logger });
+      : createDockerExecutor({ ...common, nodeId, socketPath, apiSockets, directory, logger });
   if (docker !== undefined) attachments?.useExecutor(docker);
   return {
     nodeId,

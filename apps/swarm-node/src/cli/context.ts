@@ -1,6 +1,8 @@
+import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { InvalidArgumentError } from "commander";
+import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "../engine/shared-socket.ts";
 import { awaitStartingNode } from "./await-starting-node.ts";
 import { createEngineClient, type EngineClient } from "./engine-client.ts";
 
@@ -26,7 +28,7 @@ export interface GlobalOptions {
 export function defaultDataDirectory(env: CliIo["env"]): string {
   const named = variable(env, "WAGGLE_DATA_DIR");
   if (named !== undefined) return named;
-  if (process.getuid?.() === 0) return "/var/lib/waggle";
+  if (isRoot()) return SYSTEM_DATA_DIRECTORY;
   const data = variable(env, "XDG_DATA_HOME") ?? join(homeDirectory(env), ".local", "share");
   return join(data, "waggle");
 }
@@ -63,6 +65,14 @@ export function socketPath(options: GlobalOptions, io: CliIo): string {
   return path;
 }
 
+/** The socket for client commands. A user who has never run a node means that of root, if there is one. */
+export function clientSocketPath(options: GlobalOptions, io: CliIo): string {
+  const path = socketPath(options, io);
+  const named = namedSocket(options, io) ?? options.dataDir ?? variable(io.env, "WAGGLE_DATA_DIR");
+  const shared = sharedSocketOf(SYSTEM_DATA_DIRECTORY);
+  return named === undefined && !existsSync(dirname(path)) && existsSync(shared) ? shared : path;
+}
+
 /** The socket, if it is not the default. */
 export function namedSocket({ socket }: GlobalOptions, io: CliIo): string | undefined {
   return (socket ?? variable(io.env, "WAGGLE_SOCKET"))?.replace(/^unix:\/\//, "");
@@ -79,7 +89,7 @@ export async function withClient<T>(
   io: CliIo,
   use: (client: EngineClient) => Promise<T>,
 ): Promise<T> {
-  const path = socketPath(options, io);
+  const path = clientSocketPath(options, io);
   await awaitStartingNode(path, directoryOf(options, path, io), io);
   const client = createEngineClient(path);
   try {

@@ -9,11 +9,13 @@ const PROBE_BYTES = 4_096;
 
 /**
  * Creates the data directory if it does not exist, and locks it until the returned function is called.
+ * With `isForGroup`, other users can enter a new folder of the socket.
  * @throws NodeError if another node uses the directory or the API's socket, or the directory is not writable.
  */
 export async function openDataDirectory(
   directory: string,
   socketPath: string,
+  { isForGroup = false } = {},
 ): Promise<() => Promise<void>> {
   await assertSocketFree(socketPath);
   await usable("data directory", directory, async () => {
@@ -21,7 +23,9 @@ export async function openDataDirectory(
     await assertWritable(directory);
   });
   const socketDirectory = dirname(resolve(socketPath));
-  await usable("socket", socketPath, () => makeDirectory(socketDirectory));
+  await usable("socket", socketPath, () =>
+    makeDirectory(socketDirectory, isForGroup ? 0o755 : 0o700),
+  );
   return lockDataDirectory(directory);
 }
 
@@ -46,16 +50,16 @@ async function usable(
 }
 
 /** Creates missing parents too. Node's option `recursive` does not return for paths in /proc. */
-async function makeDirectory(path: string): Promise<void> {
+async function makeDirectory(path: string, mode = 0o700): Promise<void> {
   try {
-    await mkdir(path, { mode: 0o700 });
+    await mkdir(path, { mode });
   } catch (error) {
     if (codeOf(error) === "EEXIST" && (await stat(path)).isDirectory()) return;
     const parent = dirname(path);
     const isParentMissing = codeOf(error) === "ENOENT" && !(await exists(parent));
     if (!isParentMissing || parent === path) throw error;
-    await makeDirectory(parent);
-    await mkdir(path, { mode: 0o700 });
+    await makeDirectory(parent, mode);
+    await mkdir(path, { mode });
   }
 }
 

@@ -122,6 +122,8 @@ class NodeProcess implements LocalNode {
       ...(this.#options.program ?? swarmNodeProgram()),
       "run",
       `--data-dir=${this.dataDirectory}`,
+      // Otherwise a node of root also has a socket outside of the folder.
+      `--socket=${this.socketPath}`,
       ...(listenAddress === "" ? [] : [`--listen-addr=${listenAddress}`]),
       `--hostname=${this.name}`,
       `--log-level=${logLevel}`,

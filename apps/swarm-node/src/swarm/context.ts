@@ -19,6 +19,8 @@ export interface NodeContext {
   readonly dashboard?: DashboardSettings | undefined;
   /** The Docker Engine's Unix socket. `undefined`: this node runs no containers. */
   readonly engineSocket: string | undefined;
+  /** The node's own sockets. Containers that mount one of them, or the Engine's, reach the first. Default: none. */
+  readonly apiSockets?: readonly string[] | undefined;
   /** Labels of the machine, which constraints can use as `engine.labels.…`. Default: none. */
   readonly labels?: Labels | undefined;
   /** What the node offers to tasks besides processors and memory, such as GPUs. Default: nothing. */

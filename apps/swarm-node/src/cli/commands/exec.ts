@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { collectVariables, readCommandLine } from "../arguments.ts";
-import { type CliIo, socketPath, withClient } from "../context.ts";
+import { type CliIo, clientSocketPath, withClient } from "../context.ts";
 import type { ExecFlags } from "./exec-session.ts";
 
 /** `swarm-node exec` */
@@ -29,7 +29,7 @@ export function addExecCommand(program: Command, io: CliIo): void {
       const argv = readCommandLine(words, "the task");
       const { runExec } = await import("./exec-session.ts");
       const flags = command.optsWithGlobals<ExecFlags>();
-      const path = socketPath(flags, io);
+      const path = clientSocketPath(flags, io);
       process.exitCode = await withClient(flags, io, (client) =>
         runExec({ client, socketPath: path, signal: io.signal }, task, argv, flags),
       );

@@ -3,6 +3,8 @@ import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { openDataDirectory } from "../../data-directory/open.ts";
+import { behindNode, restoreDockerSocket, takeDockerSocket } from "../../engine/docker-socket.ts";
+import { isRoot, sharedSocketOf } from "../../engine/shared-socket.ts";
 import { forwardAbort } from "../../forward-abort.ts";
 import { START_ABORT_TIMEOUT_MS } from "../../limits.ts";
 import type { LogLevel } from "../../logger.ts";
@@ -12,7 +14,13 @@ import { readGenericResources } from "../generic-resources.ts";
 import { collect } from "../output.ts";
 import { dashboardOption, dashboardSettings } from "./dashboard.ts";
 import { pairs } from "./service-spec.ts";
-import { type CliIo, dataDirectory, type GlobalOptions, socketPath } from "../context.ts";
+import {
+  type CliIo,
+  dataDirectory,
+  type GlobalOptions,
+  namedSocket,
+  socketPath,
+} from "../context.ts";
 
 interface RunOptions extends GlobalOptions {
   readonly listenAddr?: string;
@@ -22,6 +30,8 @@ interface RunOptions extends GlobalOptions {
   readonly dashboardAddr?: string;
   readonly hostname: string;
   readonly engine?: string;
+  readonly socketGroup?: string;
+  readonly takeDockerSocket: boolean;
   readonly label: readonly string[];
   readonly nodeGenericResource: readonly string[];
   readonly logLevel: LogLevel;
@@ -35,7 +45,7 @@ interface RunOptions extends GlobalOptions {
 
 /** `run`: runs the node until SIGTERM or SIGINT. */
 export function addRunCommand(program: Command, io: CliIo): void {
-  withAddressOptions(program.command("run"))
+  withSocketOptions(withAddressOptions(program.command("run")))
     .description("run the node in the foreground, until SIGINT or SIGTERM")
     .option("--hostname <name>", "name of the node in lists", readHostname, hostname())
     .option(
@@ -117,6 +127,20 @@ function electionTimeoutOption(): Option {
     .argParser(check);
 }
 
+function withSocketOptions(command: Command): Command {
+  return command
+    .option(
+      "--socket-group <group>",
+      "group whose members may use the node's API, and so become root on every node (default for root: docker, if it exists)",
+    )
+    .option(
+      "--take-docker-socket",
+      "answer at /var/run/docker.sock too, so that plain `docker` and `docker -H ssh://…` reach the swarm; the Engine moves to" +
+        " /run/docker-engine.sock until the node stops",
+      false,
+    );
+}
+
 function withAddressOptions(command: Command): Command {
   return command
     .option(
@@ -150,13 +174,24 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
   const files = { dataDirectory: dataDirectory(options, io), socketPath: socketPath(options, io) };
   const started = killIfStartHangs(io);
   // First, so that client commands see that a node is starting.
-  const release = await openDataDirectory(files.dataDirectory, files.socketPath);
+  const { socketGroup } = options;
+  const isForGroup = isRoot() || socketGroup !== undefined;
+  const release = await openDataDirectory(files.dataDirectory, files.socketPath, { isForGroup });
+  let giveBack: (() => Promise<void>) | undefined;
   try {
     // Loaded only here, because they would double the start time of other commands.
     const { createLogger } = await import("../../logger.ts");
     const { startNode } = await import("../../node.ts");
+    const logger = createLogger(options.logLevel);
+    if (options.takeDockerSocket)
+      giveBack = await takeDockerSocket({ ...files, socketGroup, logger });
+    else if (isRoot()) await restoreDockerSocket(files.socketPath);
+    const isShared =
+      isRoot() && process.platform === "linux" && namedSocket(options, io) === undefined;
     const node = await startNode({
       ...files,
+      sharedSocketPath: isShared ? sharedSocketOf(files.dataDirectory) : undefined,
+      socketGroup,
       hostname: options.hostname,
       listenAddress: options.listenAddr,
       advertiseAddress: options.advertiseAddr,
@@ -171,7 +206,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       stopsTasks: options.stopTasks,
       holdsUpgrade: options.holdUpgrade,
       electionTimeoutMs: readDurationMs(options.electionTimeout ?? ""),
-      logger: createLogger(options.logLevel),
+      logger,
     });
     started();
     io.out(`swarm-node ready: docker -H unix://${node.socketPath}\n`);
@@ -179,6 +214,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
     await node.runUntil(io.signal, { stopTasks: options.stopTasks });
   } finally {
     started();
+    await giveBack?.();
     await release();
   }
 }
@@ -210,9 +246,9 @@ const DEFAULT_ENGINE_SOCKET = "/var/run/docker.sock";
 export function engineSocket(given: string | undefined): string | undefined {
   if (given === "none") return undefined;
   if (given === undefined) {
-    return existsSync(DEFAULT_ENGINE_SOCKET) ? DEFAULT_ENGINE_SOCKET : undefined;
+    return existsSync(DEFAULT_ENGINE_SOCKET) ? behindNode(DEFAULT_ENGINE_SOCKET) : undefined;
   }
-  const path = resolve(given.replace(/^unix:\/\//, ""));
+  const path = behindNode(resolve(given.replace(/^unix:\/\//, "")));
   // If there is no file yet, the Engine may start later.
   const isOther = statSync(path, { throwIfNoEntry: false })?.isSocket() === false;
   if (given !== "" && !isOther) return path;

@@ -2,6 +2,8 @@ import { existsSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import type { Command, Option } from "commander";
 import { swarmNodeProgram } from "../../own-files.ts";
+import { restoreDockerSocket } from "../../engine/docker-socket.ts";
+import { isRoot } from "../../engine/shared-socket.ts";
 import { NodeError } from "../../errors.ts";
 import { installUnit, type SystemdTarget, uninstallUnit, UNIT } from "../../systemd/install.ts";
 import { renderUnit } from "../../systemd/unit.ts";
@@ -9,7 +11,13 @@ import { type CliIo, dataDirectory, type GlobalOptions, namedSocket } from "../c
 
 interface InstallOptions extends GlobalOptions {
   readonly print: boolean;
+  readonly takeDockerSocket: boolean;
 }
+
+const DOCKER_SOCKET_OFFER = `
+Plain \`docker\` and \`docker -H ssh://…\` do not reach the swarm on this machine.
+To change that, run this command again with --take-docker-socket.
+`;
 
 /** `systemd`: runs the node as a system service. The command `service` is for services of the swarm. */
 export function addSystemdCommands(program: Command, io: CliIo): void {
@@ -25,13 +33,13 @@ export function addSystemdCommands(program: Command, io: CliIo): void {
     .option("--print", "only print the unit file", false)
     .action(async (_options: unknown, command: Command) => {
       const { print, ...given } = command.optsWithGlobals<InstallOptions>();
-      const isRoot = process.getuid?.() === 0;
       const unit = renderUnit({
         command: [...swarmNodeProgram(), "run", ...runArguments(command, options, given, io)],
-        target: isRoot ? "multi-user.target" : "default.target",
+        target: isRoot() ? "multi-user.target" : "default.target",
       });
       if (print) io.out(unit);
       else await installService(unit, io);
+      if (!print && isRoot() && !given.takeDockerSocket) io.out(DOCKER_SOCKET_OFFER);
     });
   for (const option of options) install.addOption(option);
   group
@@ -41,6 +49,8 @@ export function addSystemdCommands(program: Command, io: CliIo): void {
     )
     .action(async () => {
       const wasThere = await uninstallUnit(findSystemd(io));
+      // A node that has crashed did not give it back.
+      if (wasThere && isRoot()) await restoreDockerSocket();
       io.out(
         wasThere
           ? `Stopped the node and removed ${UNIT}. Its data and tasks are still there.\n`
@@ -112,7 +122,7 @@ function findSystemd(io: CliIo): SystemdTarget {
         " SIGTERM.",
     );
   }
-  if (process.getuid?.() === 0) return { folder: "/etc/systemd/system", options: [] };
+  if (isRoot()) return { folder: "/etc/systemd/system", options: [] };
   const configuration = io.env["XDG_CONFIG_HOME"] ?? join(io.env["HOME"] ?? "", ".config");
   return { folder: join(configuration, "systemd", "user"), options: ["--user"] };
 }

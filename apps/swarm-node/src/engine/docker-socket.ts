@@ -1,0 +1,149 @@
+// Makes the machine's usual Docker socket lead to the node, without a restart of the Engine:
+//
+//   /run/docker.sock         a symbolic link to a steady socket in /run/waggle, which passes connections on to the node
+//   /run/docker-engine.sock  the file on which the Engine listens; a Unix socket works under any name
+import { readlinkSync } from "node:fs";
+import { link, lstat, readdir, rename, rm, stat, symlink } from "node:fs/promises";
+import { dirname, join, relative, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { lockDataDirectory } from "../data-directory/lock.ts";
+import { codeOf, messageOf, NodeError } from "../errors.ts";
+import { DOCKER_SOCKET_CHECK_MS } from "../limits.ts";
+import type { Logger } from "../logger.ts";
+import { giveToGroup, provideSharedFolder, SHARED_FOLDER, shortName } from "./shared-socket.ts";
+
+const USUAL = "/run/docker.sock";
+const STEADY_PREFIX = join(SHARED_FOLDER, "steady-");
+
+/** Where the Engine answers while a node has its usual socket. */
+export const MOVED_ENGINE_SOCKET = "/run/docker-engine.sock";
+
+export interface DockerSocketOptions {
+  /** The node's API. */
+  readonly socketPath: string;
+  readonly socketGroup: string | undefined;
+  readonly logger: Logger;
+}
+
+/** The Engine's socket that a user means by `path`. */
+export function behindNode(path: string): string {
+  const isUsual = path === USUAL || path === `/var${USUAL}`;
+  return isUsual && takenBy() !== undefined ? MOVED_ENGINE_SOCKET : path;
+}
+
+/**
+ * Takes the usual socket, and takes it again whenever the Engine creates a new one. Returns a function that gives it back.
+ * @throws NodeError. The Engine has its socket then.
+ */
+export async function takeDockerSocket(options: DockerSocketOptions): Promise<() => Promise<void>> {
+  const steady = steadySocketOf(options.socketPath);
+  const unlock = await lock();
+  try {
+    await take(steady, options);
+    await giveToGroup(steady, options.socketGroup);
+  } catch (cause) {
+    await restoreDockerSocket(options.socketPath).finally(unlock);
+    throw cause instanceof NodeError ? cause : cannotTake(messageOf(cause), cause);
+  }
+  const stopped = new AbortController();
+  const kept = keepTaken(steady, options, stopped.signal);
+  return async () => {
+    stopped.abort();
+    await kept;
+    await giveBack().finally(unlock);
+  };
+}
+
+/**
+ * Undoes all that {@link takeDockerSocket} did for the node at `socketPath`, or for any node. It also ends the steady socket,
+ * which otherwise stays for containers of `docker run` that have mounted it.
+ */
+export async function restoreDockerSocket(socketPath?: string): Promise<void> {
+  const prefix = socketPath === undefined ? STEADY_PREFIX : steadySocketOf(socketPath);
+  if (takenBy()?.startsWith(prefix) === true) await giveBack();
+  for (const name of await readdir(SHARED_FOLDER).catch(() => [])) {
+    const path = join(SHARED_FOLDER, name);
+    if (path.startsWith(prefix)) await rm(path, { force: true });
+  }
+}
+
+async function lock(): Promise<() => Promise<void>> {
+  if (process.platform !== "linux" || process.getuid?.() !== 0)
+    throw cannotTake("that needs root on Linux");
+  await provideSharedFolder().catch((cause: unknown) => {
+    throw cannotTake(messageOf(cause), cause);
+  });
+  return lockDataDirectory(SHARED_FOLDER).catch((cause: unknown) => {
+    throw cannotTake("another node has it", cause);
+  });
+}
+
+async function keepTaken(
+  steady: string,
+  options: DockerSocketOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  let lastReason: string | undefined;
+  while (await sleep(DOCKER_SOCKET_CHECK_MS, true, { signal }).catch(() => false)) {
+    const reason = await take(steady, options).then(() => undefined, messageOf);
+    if (reason !== undefined && reason !== lastReason)
+      options.logger.warn({ reason }, `could not make ${USUAL} lead to this node`);
+    lastReason = reason;
+  }
+}
+
+async function take(steady: string, options: DockerSocketOptions): Promise<void> {
+  const { provideSteadySocket } = await import("@waggle/swarm-agent/docker");
+  await provideSharedFolder();
+  await provideSteadySocket(steady, resolve(options.socketPath));
+  const isNew = ((await stat(steady)).mode & 0o060) === 0;
+  if (isNew) await giveToGroup(steady, options.socketGroup);
+  const holder = takenBy();
+  if (holder === steady) return;
+  const found = await lstat(USUAL).catch(() => undefined);
+  if (found !== undefined && holder === undefined)
+    await replace(MOVED_ENGINE_SOCKET, (path) => link(USUAL, path));
+  // Relative, so that it also works in a container that mounts /run elsewhere.
+  await replace(USUAL, (path) => symlink(relative(dirname(USUAL), steady), path));
+}
+
+async function giveBack(): Promise<void> {
+  if (takenBy() !== undefined) {
+    await rename(MOVED_ENGINE_SOCKET, USUAL).catch(async (error: unknown) => {
+      if (codeOf(error) !== "ENOENT") throw error;
+      await rm(USUAL);
+    });
+  }
+  await rm(MOVED_ENGINE_SOCKET, { force: true });
+}
+
+/** In one step, so that clients never find the path empty. */
+async function replace(path: string, create: (path: string) => Promise<void>): Promise<void> {
+  const next = `${path}.new`;
+  await rm(next, { force: true });
+  await create(next);
+  // If both are links to one file, `rename` leaves both.
+  await rename(next, path).finally(() => rm(next, { force: true }));
+}
+
+/** The steady socket to which the usual one leads, if a node has taken it. */
+function takenBy(): string | undefined {
+  try {
+    const target = resolve(dirname(USUAL), readlinkSync(USUAL));
+    return target.startsWith(STEADY_PREFIX) ? target : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function steadySocketOf(socketPath: string): string {
+  return `${STEADY_PREFIX}${shortName(socketPath)}.sock`;
+}
+
+function cannotTake(reason: string, cause?: unknown): NodeError {
+  return new NodeError(
+    "unavailable",
+    `the node cannot take ${USUAL}: ${reason}. Nothing was changed. Start it without --take-docker-socket.`,
+    { cause },
+  );
+}
