@@ -86,7 +86,8 @@ function startProgram(
 ): RunningProgram {
   // A single pipe keeps the order of output and errors.
   const child = spawn("sh", ["-c", 'exec "$0" "$@" 2>&1', program, ...args], {
-    env,
+    // `nft -i` would keep all commands in a file in the home folder, and read it at each start.
+    env: { ...env, HOME: "/dev/null" },
     stdio: ["pipe", "pipe", "ignore"],
   });
   let hasEnded = false;

@@ -14,7 +14,7 @@ const APP = resolve(import.meta.dirname, "..", "..");
 async function makeBaseImage(host: Host, context: string): Promise<void> {
   await loadTestImage(host, {
     reference: "node:files",
-    programs: [process.execPath, "ip", "bridge", "nft", "conntrack", "sh"],
+    programs: [process.execPath, "ip", "bridge", "nft", "iptables", "conntrack", "sh"],
     folders: ["/run", "/usr/bin"],
   });
   const file = join(context, "Dockerfile");

@@ -22,12 +22,18 @@ export class Conversation {
   #running: RunningProgram | undefined;
   #output = "";
   #lines = 0;
+  #chars = 0;
   #settle: ((hasAnswered: boolean) => void) | undefined;
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(system: HostSystem, dialect: Dialect) {
     this.#system = system;
     this.#dialect = dialect;
+  }
+
+  /** Characters that were sent since the program last started. */
+  get chars(): number {
+    return this.#chars;
   }
 
   /** Sends lines. Resolves with the program's output, and the number of the first line. */
@@ -66,7 +72,9 @@ export class Conversation {
         this.#settle = undefined;
         resolve(isAlive);
       };
-      running.write(`${[...lines, text].join("\n")}\n`);
+      const input = `${[...lines, text].join("\n")}\n`;
+      this.#chars += input.length;
+      running.write(input);
     });
     if (hasAnswered) return { output: this.#output.replace(seen, ""), firstLine };
     throw new Error(`${this.#dialect.program} ended: ${this.#output.trim() || "without output"}`);
@@ -75,6 +83,7 @@ export class Conversation {
   #start(): RunningProgram {
     const { program, args } = this.#dialect;
     this.#lines = 0;
+    this.#chars = 0;
     const running = this.#system.start(program, args, {
       onOutput: (text) => {
         if (this.#running !== running) return;

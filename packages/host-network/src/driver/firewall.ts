@@ -15,7 +15,7 @@ export interface FirewallOptions {
 export class Firewall {
   readonly #system: HostSystem;
   readonly #chain: string;
-  readonly #program: string;
+  #program: string;
   /** The rules as written, and as iptables listed them afterwards. */
   #written = "";
   #listed = "";
@@ -47,6 +47,7 @@ export class Firewall {
   }
 
   async remove(): Promise<void> {
+    await this.#findAnchor();
     if ((await this.#list(this.#chain)) === undefined) return;
     for (const anchor of ANCHORS) {
       // Another program may have added the jump again.
@@ -63,9 +64,14 @@ export class Firewall {
    * rules, a firewall may drop everything in `FORWARD`.
    */
   async #findAnchor(): Promise<string | undefined> {
-    const forward = (await this.#list("FORWARD")) ?? "";
-    if (/^-A FORWARD -j DOCKER-USER$/m.test(forward)) return "DOCKER-USER";
-    return /^-P FORWARD DROP|^-A FORWARD -j (DROP|REJECT)/m.test(forward) ? "FORWARD" : undefined;
+    const { output, errors } = await this.#iptables(["-S", "FORWARD"]);
+    const anchor = anchorIn(output);
+    if (anchor !== undefined || !errors.includes("-legacy tables present")) return anchor;
+    // In a container, iptables may be of the other variant than that of the host.
+    const legacy = `${this.#program}-legacy`;
+    const other = anchorIn((await this.#system.run(legacy, ["-w", "-S", "FORWARD"])).output);
+    if (other !== undefined) this.#program = legacy;
+    return other;
   }
 
   async #list(chain: string): Promise<string | undefined> {
@@ -79,6 +85,11 @@ export class Firewall {
 }
 
 const ANCHORS = ["DOCKER-USER", "FORWARD"];
+
+function anchorIn(forward: string): string | undefined {
+  if (/^-A FORWARD -j DOCKER-USER$/m.test(forward)) return "DOCKER-USER";
+  return /^-P FORWARD DROP|^-A FORWARD -j (DROP|REJECT)/m.test(forward) ? "FORWARD" : undefined;
+}
 
 function rulesOf(chain: string, { devicePrefix, uplinks }: FirewallOptions): string {
   const overlays = `${devicePrefix}-+`;

@@ -20,6 +20,8 @@ import { runInSlices } from "./run-in-slices.ts";
 import { wakeTable } from "./wake-clients.ts";
 import { WireGuard } from "./wireguard.ts";
 
+const NFT_INPUT_CHARS_MAX: number = 256 * 1024;
+
 /** Reads and changes devices, neighbours and nftables of the kernel with the host's programs. */
 export class Kernel {
   readonly #system: HostSystem;
@@ -101,8 +103,12 @@ export class Kernel {
    * Keeps address translation on while a firewall reloads. The kernel turns it off when its last rule is removed, and this
    * host would then reset the existing connections. `nft flush ruleset` skips a table that a running process owns. Does
    * nothing before Linux 5.12, which has no such tables.
+   *
+   * Also replaces an `nft` that has grown, because it keeps every command in memory. Its tables end with it.
    */
   async holdTranslation(): Promise<void> {
+    // The call rejects when the program has ended.
+    if (this.#nft.chars > NFT_INPUT_CHARS_MAX) await this.#nft.say(["quit"]).catch(() => undefined);
     for (const { family, table } of this.#tables) {
       const held = `${family} ${table}_hold`;
       this.#heldTables.add(held);

@@ -12,8 +12,10 @@ import type { HostSystem } from "../system.ts";
 import type { OverlayNetwork } from "../types.ts";
 import { Firewall } from "./firewall.ts";
 import { startForwarding, stopForwarding } from "./forwarding.ts";
+import { keepHalfClosed } from "./half-closed.ts";
 import { Ipv6Routing } from "./ipv6-routing.ts";
 import type { Kernel } from "./kernel.ts";
+import { findMissingPrograms, type MissingProgram } from "./missing-programs.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import type { Underlay } from "./underlay.ts";
 import { findUplinks } from "./underlay.ts";
@@ -47,6 +49,7 @@ export class Reconciler {
   #isHostEmpty = false;
   #wereRulesMissing = false;
   #failures: readonly string[] = [];
+  #missingPrograms: readonly MissingProgram[] = [];
 
   constructor(parts: ReconcilerParts) {
     this.#parts = parts;
@@ -57,6 +60,11 @@ export class Reconciler {
   /** The errors of the last call of `reconcile`. */
   get failures(): readonly string[] {
     return this.#failures;
+  }
+
+  /** Programs that the networks of this host need, as of the last comparison. */
+  get missingPrograms(): readonly MissingProgram[] {
+    return this.#missingPrograms;
   }
 
   /** Makes the next call of `reconcile` set up what this network needs for IPv6, if it is the first. */
@@ -133,6 +141,7 @@ export class Reconciler {
     if (resources.of(FORWARDING).length > 0) await stopForwarding(system);
     resources.replace(FORWARDING, []);
     await this.#ipv6.remove();
+    this.#missingPrograms = [];
     return failures;
   }
 
@@ -189,6 +198,7 @@ export class Reconciler {
     if (this.#isHostPrepared && !this.#isStale) return [];
     const { system, kernel, underlay, config, resources } = this.#parts;
     await kernel.holdTranslation();
+    await keepHalfClosed(system);
     const unrouted = await startForwarding(system);
     if (unrouted.length > 0) {
       const elements = unrouted.map(
@@ -199,6 +209,7 @@ export class Reconciler {
     const uplinks = await findUplinks(system, underlay);
     const failures = await this.#firewall.ensure({ ...config, uplinks });
     failures.push(...(await this.#ipv6.ensure()));
+    this.#missingPrograms = await findMissingPrograms(system);
     this.#isHostPrepared = failures.length === 0;
     return failures;
   }

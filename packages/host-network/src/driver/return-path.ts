@@ -1,6 +1,7 @@
 import { HostNetworkError } from "../errors.ts";
 import type { NetworkBridge } from "../host-network.ts";
 import type { HostSystem } from "../system.ts";
+import { HALF_CLOSED_SECONDS, HALF_CLOSED_SETTING } from "./half-closed.ts";
 
 /** A member's network namespace, and its address in one network. */
 export interface MemberNamespace {
@@ -33,6 +34,8 @@ export async function setReturnPath(
   const links = await run(["ip", "-o", "addr", "show", "to", address]);
   const [, device = ""] = links.split(/\s+/);
   await run(["nft", "-f", "-"], rulesOf(device, subnet));
+  // The mark is lost when the member's namespace forgets the connection.
+  await run(["sh", "-c", `echo ${HALF_CLOSED_SECONDS} >/proc/sys/${HALF_CLOSED_SETTING}`]);
   // Answers must leave through this device, and those of UDP must get its address.
   await run(["ip", "route", "replace", "default", "via", gateway, "dev", device]);
 }

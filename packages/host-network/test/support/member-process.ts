@@ -27,6 +27,9 @@ const server = createServer((socket) => {
       socket.end("the end");
     } else if (String(data) === "reset") {
       socket.resetAndDestroy();
+    } else if (String(data) === "stay") {
+      socket.allowHalfOpen = true;
+      socket.once("end", () => socket.write("still here"));
     } else if (String(data) === "download") {
       send();
     } else {
@@ -135,6 +138,11 @@ answerCalls({
     socket.write("reset");
     await once(socket, "error");
     return answer;
+  },
+  /** Closes its own side of a connection. Resolves when the server has answered on the other side. */
+  halfClose: async (connection: number) => {
+    const socket = connections.get(connection) as Socket;
+    await once(socket.end("stay"), "data", { signal: AbortSignal.timeout(timeoutMs) });
   },
   /** Says something on an open connection and resolves with the answer. */
   ask: (connection: number, withinMs?: number) => ask(connections.get(connection)!, withinMs),
