@@ -11,6 +11,16 @@ export interface ProcessIdentity {
   readonly startedAt: string;
 }
 
+const PS_TIME_ZONE = "UTC0";
+
+/**
+ * A shell command that puts the shell's start time into `waggle_start`. The output of `ps` must not depend on the time
+ * zone, the language or the `PATH` of a task. It has no single quotes, so that it can stand between them.
+ */
+export const READ_START_TIME: string =
+  'if { IFS= read -r waggle_start <"/proc/$$/stat"; } 2>/dev/null; then :; else ' +
+  `waggle_start=$(/usr/bin/env -i PATH="$PATH:/bin:/usr/bin" TZ=${PS_TIME_ZONE} ps -o lstart= -p $$); fi`;
+
 /** Reads the processes of this machine. */
 export interface ProcessTable {
   /** Whether this process is alive. False for a zombie. */
@@ -45,24 +55,10 @@ const procTable: ProcessTable = {
 };
 
 const psTable: ProcessTable = {
-  isAlive: async ({ pid, startedAt }) => {
-    try {
-      const { stdout } = await promisify(execFile)("ps", [
-        "-o",
-        "stat=",
-        "-o",
-        "lstart=",
-        "-p",
-        `${pid}`,
-      ]);
-      const [state = "", ...rest] = stdout.trim().split(/\s+/);
-      return !state.startsWith("Z") && rest.join(" ") === startedAt;
-    } catch (error) {
-      // Exit code 1: the process does not exist. Other errors say nothing about it.
-      if (exitCodeOf(error) === 1) return false;
-      throw error;
-    }
-  },
+  isAlive: async (identity) =>
+    (await psShows(identity, { PATH: process.env["PATH"], TZ: PS_TIME_ZONE })) ||
+    // Earlier releases wrote the local time.
+    psShows(identity, process.env),
   parseIdentity: (line) => {
     const parsed = splitLine(line);
     if (parsed === undefined || parsed.rest === "") return undefined;
@@ -70,6 +66,22 @@ const psTable: ProcessTable = {
   },
   bootId: () => Promise.resolve(""),
 };
+
+async function psShows(
+  { pid, startedAt }: ProcessIdentity,
+  env: NodeJS.ProcessEnv,
+): Promise<boolean> {
+  try {
+    const args = ["-o", "stat=", "-o", "lstart=", "-p", `${pid}`];
+    const { stdout } = await promisify(execFile)("ps", args, { env });
+    const [state = "", ...rest] = stdout.trim().split(/\s+/);
+    return !state.startsWith("Z") && rest.join(" ") === startedAt;
+  } catch (error) {
+    // Exit code 1: the process does not exist. Other errors say nothing about it.
+    if (exitCodeOf(error) === 1) return false;
+    throw error;
+  }
+}
 
 async function readStat(pid: number): Promise<string | undefined> {
   try {

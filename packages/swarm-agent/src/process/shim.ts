@@ -1,3 +1,5 @@
+import { READ_START_TIME } from "./identity.ts";
+
 /** The file descriptor in which the task's shell keeps the task's mount namespace open, if it has one. */
 export const NAMESPACE_FD = 4;
 
@@ -16,20 +18,20 @@ export const NAMESPACE_FD = 4;
  * ignore SIGINT. The shell would report a command that was ended by a signal in the task's output, so it has no output of
  * its own. When the command has ended, the remaining processes of its group are killed, as in a container.
  */
-export const SHIM_SCRIPT = `
+export const SHIM_SCRIPT: string = String.raw`
 waggle_dir=$1; shift
 trap : HUP INT QUIT USR1 USR2 PIPE ALRM TERM
 set -C
-if { IFS= read -r waggle_start <"/proc/$$/stat"; } 2>/dev/null; then :; else waggle_start=$(ps -o lstart= -p $$); fi
-printf '%s %s\\n' "$$" "$waggle_start" >"$waggle_dir/shim" || exit 125
+${READ_START_TIME}
+printf '%s %s\n' "$$" "$waggle_start" >"$waggle_dir/shim" || exit 125
 exec 3>&2 2>/dev/null
 (exec /bin/sh -c '
 waggle_dir=$1; shift
-if { IFS= read -r waggle_start <"/proc/$$/stat"; } 2>/dev/null; then :; else waggle_start=$(ps -o lstart= -p $$); fi
-printf "%s %s\\n" "$$" "$waggle_start" >"$waggle_dir/pid" || exit 125
+${READ_START_TIME}
+printf "%s %s\n" "$$" "$waggle_start" >"$waggle_dir/pid" || exit 125
 unset waggle_dir waggle_start
 exec "$@"
 ' waggle-task "$waggle_dir" "$@") 2>&3 3>&-
-printf '%s\\n' "$?" >"$waggle_dir/exit"
+printf '%s\n' "$?" >"$waggle_dir/exit"
 kill -s KILL 0
 `;

@@ -1,7 +1,8 @@
-import { expect, test } from "vitest";
-import { spawnSync } from "node:child_process";
+import { expect, onTestFinished, test } from "vitest";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createProcessTable } from "../../src/process/identity.ts";
+import { createProcessTable, READ_START_TIME } from "../../src/process/identity.ts";
 
 const { pid } = process;
 const lines = {
@@ -21,6 +22,20 @@ for (const source of ["proc", "ps"] as const) {
     expect(await table.isAlive({ pid: 2 ** 30, startedAt: own.startedAt })).toBe(false);
   });
 }
+
+test(
+  "without /proc, the start time does not depend on the variables of a task",
+  { tags: ["ps"] },
+  async () => {
+    const script = `${READ_START_TIME.replace("/proc/", "/none/")}; echo $$ $waggle_start; read -r _`;
+    const env = { TZ: "JST-9", PATH: "/none", LC_ALL: "de_DE.UTF-8", COLUMNS: "10" };
+    const shell = spawn("/bin/sh", ["-c", script], { env });
+    onTestFinished(() => void shell.stdin.end());
+    const table = createProcessTable("ps");
+    const line = String((await once(shell.stdout, "data"))[0]).trim();
+    expect(await table.isAlive(table.parseIdentity(line)!)).toBe(true);
+  },
+);
 
 test("a name with blanks and brackets does not shift the fields", () => {
   const rest = Array.from({ length: 30 }, (_, index) => String(index + 4)).join(" ");

@@ -1,7 +1,7 @@
 import { mkdir, readFile, readdir, rm } from "node:fs/promises";
 import { constants } from "node:os";
 import { join } from "node:path";
-import type { ProcessTable } from "../identity.ts";
+import { type ProcessTable, READ_START_TIME } from "../identity.ts";
 import { EXEC_SWEEPS_MAX } from "../limits.ts";
 import { kill } from "../process-state.ts";
 import type { TaskFiles } from "../task-files.ts";
@@ -11,7 +11,7 @@ export const EXEC_VARIABLE = "WAGGLE_EXEC";
 
 /** Arguments: the record's file, the command. Writes pid and start time, as the task's shell does. */
 const RECORD_SCRIPT = `
-if { IFS= read -r waggle_start <"/proc/$$/stat"; } 2>/dev/null; then :; else waggle_start=$(ps -o lstart= -p $$); fi
+${READ_START_TIME}
 printf '%s %s\\n' "$$" "$waggle_start" >"$1" || exit 125
 shift; exec "$@"`;
 
