@@ -1,26 +1,35 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { pipeline } from "node:stream/promises";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import type { LocalEngine } from "../ports.ts";
 import { engineFailure } from "./ask-engine.ts";
 import { answerHeaders, hasBody, requestHeaders } from "./headers.ts";
 import { requestEngine } from "./request-engine.ts";
 
+/** How a forwarded request and its response differ from the originals. */
+export interface Changes {
+  /** Pass it if the request's body was already read. */
+  readonly body?: Uint8Array | undefined;
+  readonly path?: string | undefined;
+  /** Returns the body of the response. */
+  readonly rewrite?: (answer: IncomingMessage) => AsyncIterable<string>;
+}
+
 /**
- * Forwards a request to the node's Docker Engine and streams the response back, with back-pressure. Pass `body` if the
- * request's body was already read.
+ * Forwards a request to the node's Docker Engine and streams the response back, with back-pressure.
  * @throws EngineApiError 503 if the Engine does not answer.
  */
 export function passOn(
   engine: LocalEngine,
   { request, response }: Pick<Exchange, "request" | "response">,
-  body?: Uint8Array,
+  { body, path = request.url, rewrite }: Changes = {},
 ): Promise<Reply> {
-  const { method, url: path } = request;
+  const { method } = request;
   const headers = requestHeaders(request);
   return new Promise((resolve, reject) => {
     const passed = requestEngine(engine, { method, path, headers });
     passed.on("error", (error) => reject(engineFailure(error)));
-    passed.on("response", (answer) => resolve(passBack(answer, response)));
+    passed.on("response", (answer) => resolve(passBack(answer, response, rewrite)));
     // If the client disconnects, end its request too, e.g. a stream of logs.
     response.on("close", () => passed.destroy());
     if (body === undefined && hasBody(request)) request.pipe(passed);
@@ -29,14 +38,21 @@ export function passOn(
 }
 
 /** Streams a response of the Engine to the client. If it breaks off, the client's connection is closed as well. */
-export function passBack(answer: IncomingMessage, response: ServerResponse): Reply {
+export function passBack(
+  answer: IncomingMessage,
+  response: ServerResponse,
+  rewrite?: Changes["rewrite"],
+): Reply {
   for (const name of response.getHeaderNames()) response.removeHeader(name);
   // Node 20 loses all but the last value of a repeated header that is given to `writeHead`.
-  for (const [name, value] of answerHeaders(answer)) response.appendHeader(name, value);
+  for (const [name, value] of answerHeaders(answer))
+    if (rewrite === undefined || name.toLowerCase() !== "content-length")
+      response.appendHeader(name, value);
   response.writeHead(answer.statusCode ?? 502, answer.statusMessage);
   // Send the headers now: clients wait for them even if the stream has no data yet.
   response.flushHeaders();
   answer.on("error", () => response.destroy());
-  answer.pipe(response);
+  if (rewrite === undefined) answer.pipe(response);
+  else pipeline(rewrite(answer), response).catch(() => answer.destroy());
   return { type: "handled" };
 }

@@ -6,6 +6,7 @@ import { EngineApiError } from "../errors.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { ENGINE_ANSWER_BYTES_MAX, ENGINE_TIMEOUT_MS } from "../limits.ts";
 import type { LocalEngine } from "../ports.ts";
+import { eventsPath, eventsWithNames } from "../routes/container-networks.ts";
 import type { EventRequest } from "./event-request.ts";
 
 /** An event of the Docker Engine, as it wrote it. */
@@ -28,17 +29,17 @@ export async function openEngineEvents(
   exchange: Exchange,
   { sinceUs, untilUs, signal }: EventRequest & { readonly signal: AbortSignal },
 ): Promise<EngineEvents> {
-  const ask = (times: Record<string, string>): Promise<IncomingMessage> =>
+  const ask = (times: Record<string, string>): Promise<AsyncIterable<string>> =>
     askForEvents(engine, exchange, { times, signal });
   const cutUs = (Math.floor(exchange.ports.now()) - 1) * 1_000;
   const hasPast = (sinceUs ?? untilUs) !== undefined && (sinceUs ?? 0) <= cutUs;
   const isAllPast = untilUs !== undefined && untilUs <= cutUs;
   try {
-    if (!hasPast) return { past: [], coming: wholeLines(await ask({})) };
+    if (!hasPast) return { past: [], coming: await ask({}) };
     if (isAllPast) return { past: await readPast(await ask({})) };
     const cut = `${Math.floor(cutUs / 1e6)}.${String(cutUs % 1e6).padStart(6, "0")}`;
     const past = await readPast(await ask({ until: `${cut}000` }));
-    return { past, coming: wholeLines(await ask({ since: `${cut}001` })) };
+    return { past, coming: await ask({ since: `${cut}001` }) };
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new EngineApiError(
@@ -52,12 +53,12 @@ export async function openEngineEvents(
 /** Repeats the client's request with other times. */
 async function askForEvents(
   engine: LocalEngine,
-  { request, query }: Exchange,
+  { ports, request, query }: Exchange,
   { times, signal }: { readonly times: Record<string, string>; readonly signal: AbortSignal },
-): Promise<IncomingMessage> {
+): Promise<AsyncIterable<string>> {
   signal.throwIfAborted();
   const search = new URLSearchParams({ ...Object.fromEntries(query), ...times });
-  const path = `${(request.url ?? "").split("?")[0] ?? ""}?${search.toString()}`;
+  const path = eventsPath(ports, `${(request.url ?? "").split("?")[0] ?? ""}?${search.toString()}`);
   const sent = requestEngine(engine, { method: "GET", path, headers: requestHeaders() });
   signal.addEventListener("abort", () => sent.destroy(), { once: true });
   const timer = setTimeout(() => sent.destroy(new Error("no answer in time")), ENGINE_TIMEOUT_MS);
@@ -65,12 +66,12 @@ async function askForEvents(
     sent.on("response", resolve).on("error", reject).end();
   }).finally(() => clearTimeout(timer));
   if (answer.statusCode !== 200) throw new Error((await text(answer)).trim());
-  return answer;
+  return eventsWithNames(ports, answer);
 }
 
-async function readPast(answer: IncomingMessage): Promise<EngineEvent[]> {
+async function readPast(events: AsyncIterable<string>): Promise<EngineEvent[]> {
   let all = "";
-  for await (const lines of wholeLines(answer)) {
+  for await (const lines of events) {
     all += lines;
     if (all.length > ENGINE_ANSWER_BYTES_MAX) throw new Error("the answer is too large");
   }
@@ -81,15 +82,4 @@ async function readPast(answer: IncomingMessage): Promise<EngineEvent[]> {
       const { timeNano = 0 } = JSON.parse(line) as { readonly timeNano?: number };
       return { timeUs: timeNano / 1_000, line: `${line}\n` };
     });
-}
-
-async function* wholeLines(answer: IncomingMessage): AsyncGenerator<string> {
-  let rest = "";
-  for await (const chunk of answer.setEncoding("utf8")) {
-    const received = rest + (chunk as string);
-    const end = received.lastIndexOf("\n") + 1;
-    rest = received.slice(end);
-    if (rest.length > ENGINE_ANSWER_BYTES_MAX) throw new Error("an event is too large");
-    if (end > 0) yield received.slice(0, end);
-  }
 }

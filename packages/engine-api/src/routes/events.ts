@@ -3,8 +3,8 @@ import { readEventRequest } from "../events/event-request.ts";
 import { streamEvents } from "../events/stream-events.ts";
 import { createTurns } from "../internal/turns.ts";
 import { EVENT_TURN_MS } from "../limits.ts";
+import { passOnEvents } from "./container-networks.ts";
 import { requireControl } from "./control.ts";
-import { passOnRoute } from "./pass-on-route.ts";
 import type { Router } from "./router.ts";
 
 /** Events of the swarm, on managers, and those of the node's Docker Engine. */
@@ -13,10 +13,10 @@ export function addEventRoute(router: Router): void {
   router.on("GET", "/events", (exchange) => {
     const { ports } = exchange;
     const request = readEventRequest(exchange.query);
-    if (!request.kinds.tasks && !request.kinds.others) return passOnRoute(exchange);
+    if (!request.kinds.tasks && !request.kinds.others) return passOnEvents(exchange);
     const port = ports.events?.();
     if (port !== undefined) return streamEvents(exchange, { ...port, request, turns });
-    if (request.wantsLocal && ports.engine?.() !== undefined) return passOnRoute(exchange);
+    if (request.wantsLocal && ports.engine?.() !== undefined) return passOnEvents(exchange);
     // The client would wait forever.
     requireControl(ports);
     throw unimplemented("this node does not record events of the swarm");

@@ -35,6 +35,16 @@ export async function listNodeNetworks(
   return networks.filter(({ Labels: labels }) => !Object.hasOwn(labels ?? {}, NETWORK_LABEL));
 }
 
+/** The ids of the swarm's networks, by the ids that they have in the Docker Engine. Empty if it does not answer. */
+export async function listSwarmNetworkIds(
+  ports: EnginePorts,
+): Promise<ReadonlyMap<string, string | undefined>> {
+  const filters = encodeURIComponent(JSON.stringify({ label: [NETWORK_LABEL] }));
+  const answer = await askEngine(ports, { path: `/networks?filters=${filters}` });
+  const networks = JSON.parse(answer?.text ?? "[]") as readonly NodeNetwork[];
+  return new Map(networks.map((network) => [network.Id, swarmNetworkIdOf(network)]));
+}
+
 /** Networks of this node that users created and no container uses. */
 export function listUnusedNodeNetworks(ports: EnginePorts): Promise<readonly NodeNetwork[]> {
   const filters = JSON.stringify({ dangling: { true: true }, type: { custom: true } });

@@ -22,6 +22,6 @@ export function passOnRoute(exchange: Exchange, body?: Uint8Array): Promise<Repl
   const engine = requireEngine(exchange.ports);
   const { upgrade } = exchange;
   return upgrade === undefined
-    ? passOn(engine, exchange, body)
+    ? passOn(engine, exchange, { body })
     : passOnUpgrade(engine, exchange, upgrade);
 }

@@ -69,7 +69,8 @@ export function createRoutes(): Routes {
 
 /** The route of a request that the node's Docker Engine answers. */
 function engineRoute(method: string, path: string): Route {
-  if (method === "GET" && path === "/containers/json") return passOnWithNetworkNames;
+  if (method === "GET" && ["/containers/json", "/system/df"].includes(path))
+    return passOnWithNetworkNames;
   const isStart = method === "POST" && /^\/containers\/[^/]+\/(?:re)?start$/.test(path);
   return isStart ? startContainer : passOnRoute;
 }
