@@ -51,6 +51,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   serf: "serf",
   setpriv: "util-linux",
   ss: "iproute2",
+  sshd: "openssh-server",
   systemd: "systemd",
   "systemd-analyze": "systemd",
   tc: "iproute2",
@@ -61,11 +62,15 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   wrk: "wrk",
 };
 
+/** Programs that Debian does not have. conda-forge has each under its name. */
+const CONDA_PROGRAMS: readonly string[] = ["traefik"];
+
 /** Where those are that the PATH does not have. */
 const FILES: Readonly<Record<string, string | undefined>> = {
   chromium: process.env["CHROMIUM"],
   libfaketime: `${LIBRARIES}/faketime/libfaketimeMT.so.1`,
   "nginx-stream": "/usr/lib/nginx/modules/ngx_stream_module.so",
+  sshd: "/usr/sbin/sshd",
   systemd: "/usr/lib/systemd/systemd",
 };
 
@@ -76,7 +81,12 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   registry: ["engines", "docker-registry", "htpasswd"],
 };
 
-export const NEEDS: readonly string[] = ["root", ...Object.keys(GROUPS), ...Object.keys(PROGRAMS)];
+export const NEEDS: readonly string[] = [
+  "root",
+  ...Object.keys(GROUPS),
+  ...Object.keys(PROGRAMS),
+  ...CONDA_PROGRAMS,
+];
 
 /** With `CI` set, anything that is missing is a failure. */
 export const isCi: boolean = (process.env["CI"] ?? "") !== "";
@@ -92,8 +102,9 @@ export function findMissing(needs: readonly string[]): Missing[] {
   });
 }
 
-/** The Debian packages of all programs that are missing. */
-export function missingPackages(): string[] {
+/** The packages of all programs that are missing. */
+export function missingPackages(source: "debian" | "conda-forge"): string[] {
+  if (source === "conda-forge") return findMissing(CONDA_PROGRAMS).map(({ name }) => name);
   return [...new Set(findMissing(Object.keys(PROGRAMS)).map(({ name }) => PROGRAMS[name]!))];
 }
 
@@ -110,6 +121,10 @@ function findRemedy(name: string): string | undefined {
   // Only root can find out, with these programs.
   if (name === "namespaces")
     return findMissing(["root", "ip", "unshare"]).length === 0 ? missingInKernel() : undefined;
+  if (CONDA_PROGRAMS.includes(name))
+    return findProgram(name) === undefined
+      ? `micromamba install -c conda-forge ${name}`
+      : undefined;
   const debianPackage = PROGRAMS[name];
   if (debianPackage === undefined) throw new RangeError(`no such need: ${name}`);
   const file = FILES[name];

@@ -22,5 +22,6 @@ jobs:
         with:
           node-version: 20
           package-manager-cache: false
+      - uses: mamba-org/setup-micromamba@v2
       # The tests of networks and containers need root.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run

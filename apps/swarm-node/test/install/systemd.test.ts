@@ -58,8 +58,11 @@ describe("the node under systemd", { tags: ["hosts", "systemd"] }, () => {
 
   test("starts, keeps its tasks during a restart, and is removed", async () => {
     const data = `--data-dir=${join(project.directory, "node data")}`;
-    expect(await swarmNode("systemd", "install", data)).toContain("The node is running.");
-    expect(await swarmNode("systemd", "install", data)).toContain("with these options");
+    const install = (...flags: string[]) => swarmNode("systemd", "install", data, ...flags);
+    const offer = /The node is running\..*again with --take-docker-socket/s;
+    expect(await install()).toMatch(offer);
+    expect(await install("--take-docker-socket")).not.toMatch(offer);
+    expect(await install("--take-docker-socket")).toContain("with these options");
     await swarmNode("init", data);
     await swarmNode("service", "create", data, "--name=web", "process", "sleep", "600");
     const task = async (): Promise<string | undefined> =>
@@ -85,10 +88,12 @@ describe("the node under systemd", { tags: ["hosts", "systemd"] }, () => {
     expect(await on("pgrep", "--exact", "--full", "[^ ]*sleep 600")).toMatch(/^\d+\n$/);
     await on("systemctl", "start", "swarm-node");
     expect(await task()).toBe(before);
+    expect(await swarmNode("service", "ls", "--socket=/var/run/docker.sock")).toContain("web");
 
     await swarmNode("leave", "--force", data);
     expect(await swarmNode("systemd", "uninstall")).toContain("Stopped the node");
     expect(await swarmNode("systemd", "uninstall")).toContain("There is no");
     expect(await show("waggle-tasks")).toContain("ActiveState=inactive");
+    expect(await on("find", "/run/waggle", "/run", "-maxdepth", "1", "-name", "*.sock")).toBe("");
   });
 });
