@@ -262,3 +262,9 @@ export const SOCKET_PATH_BYTES_MAX = 107;
 
 /** Interval at which a node with `--take-docker-socket` checks whether the Engine has created that socket again. */
 export const DOCKER_SOCKET_CHECK_MS = 1_000;
+
+/** How often a node without a Docker Engine looks for one. */
+export const ENGINE_SEARCH_INTERVAL_MS = 2_000;
+
+/** Time for a socket to answer whether it belongs to a Docker Engine. */
+export const ENGINE_PROBE_MS = 2_000;

@@ -1,5 +1,11 @@
 import { join } from "node:path";
-import { type Agent, type AgentLogger, type AgentOptions, createAgent } from "@waggle/swarm-agent";
+import {
+  type Agent,
+  type AgentLogger,
+  type AgentOptions,
+  createAgent,
+  type Executor,
+} from "@waggle/swarm-agent";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import type { ManagerPeer } from "@waggle/swarm-state";
@@ -7,6 +13,8 @@ import { type Address, parseAddress } from "@waggle/transport";
 import type { NodeAttachments } from "./attachments/node-attachments.ts";
 import { describeTls } from "./certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "./containers/node-networks.ts";
+import { engineSocketOf } from "./engine/find-engine.ts";
+import { lateExecutor } from "./engine/late-executor.ts";
 import { describeNode } from "./engine/system.ts";
 import { messageOf, NodeError } from "./errors.ts";
 import type { Reachability } from "./gossip/reachability.ts";
@@ -124,7 +132,8 @@ export async function stopLockedTasks(context: NodeContext, node: NodeName): Pro
  * know them, and their subnets would conflict with those of the next swarm. Never rejects.
  */
 export async function removeContainers(context: NodeContext, nodeId: string): Promise<void> {
-  const { engineSocket: socketPath, logger } = context;
+  const { logger } = context;
+  const socketPath = engineSocketOf(context);
   if (socketPath === undefined) return;
   const docker = createDockerExecutor({ nodeId, socketPath });
   try {
@@ -145,7 +154,7 @@ function localOptions(
   const {
     dataDirectory,
     hostname,
-    engineSocket: socketPath,
+    lateEngine,
     apiSockets,
     genericResources = [],
     labels = {},
@@ -153,11 +162,23 @@ function localOptions(
   const logger = agentLogger(context.logger);
   const common = { nodeHostname: hostname, networks, relay: relay?.routing };
   const directory = join(dataDirectory, "agent");
+  const dockerAt = (socketPath: string): Executor => {
+    const executor = createDockerExecutor({
+      ...common,
+      nodeId,
+      socketPath,
+      apiSockets,
+      directory,
+      logger,
+    });
+    attachments?.useExecutor(executor);
+    return executor;
+  };
+  const engineSocket = engineSocketOf(context);
   const docker =
-    socketPath === undefined
-      ? undefined
-      : createDockerExecutor({ ...common, nodeId, socketPath, apiSockets, directory, logger });
-  if (docker !== undefined) attachments?.useExecutor(docker);
+    engineSocket === undefined
+      ? lateEngine && lateExecutor(lateEngine.found, dockerAt)
+      : dockerAt(engineSocket);
   return {
     nodeId,
     directory,

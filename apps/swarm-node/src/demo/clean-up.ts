@@ -1,5 +1,5 @@
 import { execFile, spawn } from "node:child_process";
-import { closeSync, existsSync, openSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,6 +8,7 @@ import type { Executor } from "@waggle/swarm-agent";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import { removeOverlayNetworks } from "../containers/node-networks.ts";
+import { findEngine } from "../engine/find-engine.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { readIdentity } from "../identity/identity-file.ts";
 import { createLogger } from "../logger.ts";
@@ -16,8 +17,6 @@ import { isRunning, listProcesses } from "../processes/list-processes.ts";
 const NODE_STOP_TIMEOUT_MS = 20_000;
 const KILL_TIMEOUT_MS = 5_000;
 const POLL_MS = 50;
-/** The Docker Engine that the nodes of a demo use, if it exists. */
-export const ENGINE_SOCKET = "/var/run/docker.sock";
 
 /**
  * Stops all nodes and tasks of a demo on this machine, including tasks of killed nodes, and deletes its folder. Can be
@@ -109,11 +108,9 @@ async function haveEnded(pids: readonly number[], timeoutMs: number): Promise<bo
 async function executorsOf(dataDirectory: string): Promise<readonly Executor[]> {
   const processes = createProcessExecutor({ directory: join(dataDirectory, "processes") });
   const identity = await readIdentity(dataDirectory);
-  if (identity === undefined || !existsSync(ENGINE_SOCKET)) return [processes];
-  const containers = createDockerExecutor({
-    nodeId: identity.nodeId,
-    socketPath: ENGINE_SOCKET,
-  });
+  const socketPath = await findEngine({ env: process.env });
+  if (identity === undefined || socketPath === undefined) return [processes];
+  const containers = createDockerExecutor({ nodeId: identity.nodeId, socketPath });
   // If the Engine is down, or this user cannot access it, it runs no containers of this node.
   const reachable = await containers.heldTaskIds?.().then(
     () => true,

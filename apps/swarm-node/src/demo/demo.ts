@@ -5,7 +5,8 @@ import { createdSchema } from "../cli/api-types.ts";
 import { useCliTerms } from "../cli/cli-terms.ts";
 import { newSpec } from "../cli/commands/service-spec.ts";
 import { messageOf, NodeError } from "../errors.ts";
-import { cleanUpRun, ENGINE_SOCKET } from "./clean-up.ts";
+import { USUAL_ENGINE_SOCKET } from "../engine/find-engine.ts";
+import { cleanUpRun } from "./clean-up.ts";
 import { dashboardLink } from "./dashboard-link.ts";
 import { type DemoAddresses, instructions } from "./instructions.ts";
 import { createLocalNode, formSwarm, type LocalNode } from "./local-swarm.ts";
@@ -57,7 +58,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const directory = resolve(given ?? defaultDirectory());
   const port = await choosePort(wanted);
   // Only containers need overlay networks, and these change the firewall of the machine.
-  const flags = overlay && existsSync(ENGINE_SOCKET) ? [] : ["--no-overlay"];
+  const flags = overlay && existsSync(USUAL_ENGINE_SOCKET) ? [] : ["--no-overlay"];
   const run = await openRun(directory);
   const create = (role: string, count: number): LocalNode[] =>
     Array.from({ length: count }, (_, index) =>

@@ -10,6 +10,7 @@ import { PROTOCOLS } from "../network/protocols.ts";
 import type { NodeState } from "../node-state.ts";
 import type { NodeContext } from "../swarm/context.ts";
 import { createSwarmPort } from "./swarm-port.ts";
+import { engineSocketOf } from "./find-engine.ts";
 import { createSystemPort } from "./system.ts";
 
 const ENDED = taskStateRank("complete");
@@ -33,8 +34,10 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
       labels: context.labels ?? {},
       tasks: () => countTasks(state),
     }),
-    engine: () =>
-      context.engineSocket === undefined ? undefined : { socketPath: context.engineSocket },
+    engine: () => {
+      const socketPath = engineSocketOf(context);
+      return socketPath === undefined ? undefined : { socketPath };
+    },
     attachments: () => state.member?.attachments,
     checkPath: async (from, to) => {
       const { checkPath } = await import("../doctor/network/check-path.ts");

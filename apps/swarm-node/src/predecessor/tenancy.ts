@@ -8,6 +8,7 @@ import {
   findAbandonedNodes,
 } from "@waggle/swarm-agent/process";
 import { removeOverlayNetworks } from "../containers/node-networks.ts";
+import { engineSocketOf } from "../engine/find-engine.ts";
 import { messageOf } from "../errors.ts";
 import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
 import { endRelay } from "../relay/start-node-relay.ts";
@@ -15,7 +16,7 @@ import type { NodeContext } from "../swarm/context.ts";
 import { isRunning, releaseOverlay, showRunning, takeOverlay } from "./presence.ts";
 import { forgetAtEarlierPath, readTenants, type Tenant, writeTenants } from "./record.ts";
 
-type TenancyOptions = Pick<NodeContext, "dataDirectory" | "engineSocket" | "logger">;
+type TenancyOptions = Pick<NodeContext, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">;
 
 /**
  * Records which nodes have used the data directory, and ends what earlier ones left on this machine. A predecessor is a
@@ -177,9 +178,11 @@ export class Tenancy {
 
 /** @throws the first error. The other parts were removed. */
 async function removeLeftovers(
-  { dataDirectory, engineSocket: socketPath, logger }: TenancyOptions,
+  options: TenancyOptions,
   { nodeId, taskIds }: Tenant,
 ): Promise<void> {
+  const { dataDirectory, logger } = options;
+  const socketPath = engineSocketOf(options);
   const directory = join(dataDirectory, "processes");
   const results = await Promise.allSettled([
     endAbandonedProcesses({ nodeId, directory, taskIds }),

@@ -1,6 +1,7 @@
 import type { Availability, GenericResource, Labels } from "@waggle/swarm-state";
 import type { Conditions } from "../conditions.ts";
 import type { DashboardSettings } from "../dashboard/dashboard.ts";
+import type { LateEngine } from "../engine/find-engine.ts";
 import type { Logger } from "../logger.ts";
 import type { Tenancy } from "../predecessor/tenancy.ts";
 
@@ -17,8 +18,10 @@ export interface NodeContext {
   readonly peerAddresses?: readonly string[] | undefined;
   /** For the time in which this node is a manager. Default: no dashboard. */
   readonly dashboard?: DashboardSettings | undefined;
-  /** The Docker Engine's Unix socket. `undefined`: this node runs no containers. */
+  /** The Docker Engine's Unix socket. `undefined`: there was none at the start. */
   readonly engineSocket: string | undefined;
+  /** Without `engineSocket`. Default: the node runs no containers. */
+  readonly lateEngine?: LateEngine | undefined;
   /** The node's own sockets. Containers that mount one of them, or the Engine's, reach the first. Default: none. */
   readonly apiSockets?: readonly string[] | undefined;
   /** Labels of the machine, which constraints can use as `engine.labels.…`. Default: none. */

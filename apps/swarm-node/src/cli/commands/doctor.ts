@@ -3,7 +3,7 @@ import { printFindings } from "../../doctor/print-findings.ts";
 import { type CliIo, dataDirectory, type GlobalOptions, socketPath } from "../context.ts";
 import { collect, type Format, formatOption } from "../output.ts";
 import { addNetworkDoctor } from "./doctor-network.ts";
-import { engineSocket } from "./run.ts";
+import { engineSocket } from "../engine-option.ts";
 
 interface DoctorOptions extends GlobalOptions {
   readonly listenAddr?: string;
@@ -39,7 +39,10 @@ export function addDoctorCommands(program: Command, io: CliIo): void {
         socketPath: socketPath(options, io),
         listenAddress: options.listenAddr,
         managers: options.manager,
-        engine: { socket: engineSocket(options.engine), isGiven: options.engine !== undefined },
+        engine: {
+          socket: await engineSocket(options.engine, { env: io.env }),
+          isGiven: options.engine !== undefined,
+        },
       });
       printFindings(findings, options.format ?? "table", io);
     });

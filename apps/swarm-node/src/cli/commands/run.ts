@@ -1,15 +1,14 @@
-import { existsSync, statSync } from "node:fs";
 import { hostname } from "node:os";
-import { resolve } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { openDataDirectory } from "../../data-directory/open.ts";
-import { behindNode, restoreDockerSocket, takeDockerSocket } from "../../engine/docker-socket.ts";
+import { restoreDockerSocket, takeDockerSocket } from "../../engine/docker-socket.ts";
 import { isRoot, sharedSocketOf } from "../../engine/shared-socket.ts";
 import { forwardAbort } from "../../forward-abort.ts";
 import { START_ABORT_TIMEOUT_MS } from "../../limits.ts";
 import type { LogLevel } from "../../logger.ts";
 import { notifyReady } from "../../systemd/notify.ts";
 import { readDurationMs } from "../arguments.ts";
+import { engineOfNode } from "../engine-option.ts";
 import { readGenericResources } from "../generic-resources.ts";
 import { collect } from "../output.ts";
 import { dashboardOption, dashboardSettings } from "./dashboard.ts";
@@ -50,7 +49,7 @@ export function addRunCommand(program: Command, io: CliIo): void {
     .option("--hostname <name>", "name of the node in lists", readHostname, hostname())
     .option(
       "--engine <socket>",
-      "Unix socket of the Docker Engine that runs containers, or none (default: /var/run/docker.sock if it exists)",
+      "Unix socket of the Docker Engine that runs containers, or none (default: /var/run/docker.sock, or the Engine of this user, also if it starts later)",
     )
     .option(
       "--label <key=value>",
@@ -198,7 +197,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       peerAddresses: options.peerAddr,
       metricsAddress: options.metricsAddr,
       dashboard: dashboardSettings(options.dashboardAddr, files.socketPath),
-      engineSocket: engineSocket(options.engine),
+      ...(await engineOfNode(options, files.socketPath, io)),
       labels: pairs(options.label),
       genericResources: readGenericResources(options.nodeGenericResource),
       tasksWhenRemoved: options.keepTasksWhenRemoved ? "keep" : "stop",
@@ -238,23 +237,6 @@ function killIfStartHangs({ signal, err }: CliIo): () => void {
     signal.removeEventListener("abort", onAbort);
     clearTimeout(timer);
   };
-}
-
-const DEFAULT_ENGINE_SOCKET = "/var/run/docker.sock";
-
-/** Reads the option `--engine`. @throws InvalidArgumentError */
-export function engineSocket(given: string | undefined): string | undefined {
-  if (given === "none") return undefined;
-  if (given === undefined) {
-    return existsSync(DEFAULT_ENGINE_SOCKET) ? behindNode(DEFAULT_ENGINE_SOCKET) : undefined;
-  }
-  const path = behindNode(resolve(given.replace(/^unix:\/\//, "")));
-  // If there is no file yet, the Engine may start later.
-  const isOther = statSync(path, { throwIfNoEntry: false })?.isSocket() === false;
-  if (given !== "" && !isOther) return path;
-  throw new InvalidArgumentError(
-    `--engine needs the Unix socket of a Docker Engine, or none: "${given}" is not a socket.`,
-  );
 }
 
 function readHostname(given: string): string {
