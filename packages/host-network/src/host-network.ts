@@ -10,7 +10,7 @@ export interface NetworkBridge {
   readonly gateway: string;
   readonly mtu: number;
   readonly internal: boolean;
-  /** This host's DNS server, and that of another host in the network as a fallback, if there is one. */
+  /** This host's DNS server, and that of another host in the network as a fallback, if there is one. With `standIn`, use only the first. */
   readonly dnsServers: readonly string[];
   /** Absent if the network has no IPv6. */
   readonly ipv6?: { readonly subnet: string; readonly gateway: string };

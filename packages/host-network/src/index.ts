@@ -15,7 +15,7 @@ export type {
   ServiceAddress,
 } from "./types.ts";
 export type { HostNetwork, HostNetworkProblem, NetworkBridge } from "./host-network.ts";
-export type { HostNetworkLogger, HostNetworkOptions } from "./options.ts";
+export type { HostNetworkLogger, HostNetworkOptions, NameStandInOptions } from "./options.ts";
 export type { HostNetworkClock } from "./clock.ts";
 export type { HostCapabilities } from "./capabilities.ts";
 export type { HostSystem, ProgramResult, RunningProgram } from "./system.ts";
@@ -23,5 +23,7 @@ export type { HostNetworkErrorCode } from "./errors.ts";
 export { HostNetworkError, isHostNetworkError } from "./errors.ts";
 export { isDnsName, isIpAddress } from "./core/check-values.ts";
 export { createHostNetwork } from "./driver/create-host-network.ts";
+export { startNameStandIn } from "./dns/stand-in.ts";
+export { runNameStandIn } from "./dns/stand-in-program.ts";
 export { VXLAN_PORT_DEFAULT, WIREGUARD_PORT_DEFAULT } from "./limits.ts";
 export type { MemberNamespace } from "./driver/return-path.ts";

@@ -55,6 +55,18 @@ export const DNS_FORWARDED_MAX = 1_024;
 /** Time for another DNS server to answer before the next one is tried. */
 export const DNS_FORWARD_TIMEOUT_MS = 2_000;
 
+/** Time for which the host's own list of DNS servers is used before it is read again. */
+export const DNS_HOST_RESOLVERS_AGE_MS = 1_000;
+
+/** Least time between two saves of the names for the stand-in. After a crash, it lacks the changes of this time. */
+export const NAMES_SAVE_INTERVAL_MS = 1_000;
+
+/** Members and services that are saved per second. With more of them, the time between two saves is longer. */
+export const NAMES_SAVED_PER_SECOND = 2_000;
+
+/** How often the stand-in looks whether the next process has taken over. */
+export const STAND_IN_POLL_MS = 1_000;
+
 /** Default UDP port of the tunnels: the registered port of VXLAN. */
 export const VXLAN_PORT_DEFAULT = 4_789;
 

@@ -10,6 +10,14 @@ export interface HostNetworkLogger {
   warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
 
+/** A program that answers DNS queries with the last names while no process manages the networks. */
+export interface NameStandInOptions {
+  /** Absolute path of the file for the names. The stand-in ends when it is deleted. */
+  readonly file: string;
+  /** A program that calls `runNameStandIn` with its further arguments. */
+  readonly command: readonly [string, ...string[]];
+}
+
 /** Options of {@link createHostNetwork}. */
 export interface HostNetworkOptions {
   /** This host's address for the other hosts: IPv4 on all hosts, or IPv6 on all. */
@@ -27,6 +35,8 @@ export interface HostNetworkOptions {
   readonly devicePrefix?: string;
   /** DNS servers for external names, as `ADDRESS` or `ADDRESS:PORT`. Default: those of this host. */
   readonly resolvers?: readonly string[];
+  /** Starts when this process is killed, or closes with `keep`. Default: none. */
+  readonly standIn?: NameStandInOptions;
   /**
    * Whether the rest of a change is applied if an item is invalid, unsupported, or in conflict with another one. That item
    * then waits in `obstacles`. Default: no, the whole change is refused.

@@ -26,6 +26,10 @@ export interface OverlayNetwork {
    * at the same position: `10.20.0.11` has `fd00:20::b`. Default: no IPv6.
    */
   readonly ipv6Subnet?: string;
+  /** Each name of the network also resolves as `NAME.DOMAIN`. Reverse lookups use the first. Default: none. */
+  readonly domains?: readonly string[];
+  /** Whether the network only carries published ports, so that its members do not see each other's names. Default: no. */
+  readonly routingOnly?: boolean;
 }
 
 /** A member's address in one network. */
@@ -46,6 +50,8 @@ export interface Member {
   readonly addresses: readonly MemberAddress[];
   /** DNS names of this member alone, e.g. `web.2.TASKID`. */
   readonly names: readonly string[];
+  /** IP addresses of the DNS servers for its external names. Default: those of the host. */
+  readonly resolvers?: readonly string[];
   /** The service that the member belongs to. */
   readonly serviceId?: string;
   /**

@@ -26,6 +26,7 @@ export function checkNetwork(network: OverlayNetwork): void {
   if (own === undefined || !isHostAddress(range, own)) {
     throw invalid(`network ${id}: address must be one of ${subnet}, not ${address}`);
   }
+  checkNames(`network ${id}`, network.domains ?? []);
   checkInteger(`network ${id}: hostsMtu`, network.hostsMtu ?? 1, [1, Number.MAX_SAFE_INTEGER]);
   checkInteger(`network ${id}: vxlanId`, vxlanId, [1, VXLAN_ID_MAX]);
   checkInteger(`network ${id}: mtu`, mtu, [

@@ -27,7 +27,8 @@ export function damageInRules(line: string, context: EventContext): Damage | und
   }
   const isFirewall =
     table === "filter" && ["FORWARD", "DOCKER-USER", context.table.toUpperCase()].includes(chain);
-  return isFirewall ? "host" : undefined;
+  const isInput = /input/i.test(chain) || line.includes(" hook input ");
+  return isFirewall || isInput ? "host" : undefined;
 }
 
 /** Judges a line of `ip -oneline monitor link address netconf`. */

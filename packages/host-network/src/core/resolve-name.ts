@@ -1,17 +1,10 @@
 import type { Member } from "../types.ts";
+import type { Asker } from "./asker.ts";
+import { networkAt } from "./asker.ts";
 import { addressClaim } from "./claims.ts";
-import { contains, parseIpv4, parseSubnet } from "./ipv4.ts";
 import { mappingOf } from "./ipv6.ts";
 import type { NetworkModel } from "./model.ts";
 import { nameKey } from "./model.ts";
-
-/** What the sender of a DNS query can see. */
-export interface Asker {
-  /** Its networks, in the order in which names are looked up. */
-  readonly networkIds: readonly string[];
-  /** Whether it can reach other networks, and so may resolve external names too. */
-  readonly hasWayOut: boolean;
-}
 
 /** The result of a lookup. */
 export type Answer =
@@ -23,28 +16,6 @@ export type Answer =
   | { readonly kind: "no-such-name" }
   /** Another DNS server must answer. */
   | { readonly kind: "not-ours" };
-
-/** Identifies the sender of a query by its address: a member, another address in a network, or this host. */
-export function askerOf(model: NetworkModel, address: string): Asker {
-  const number = parseIpv4(address) ?? 0;
-  for (const network of model.networks.values()) {
-    const subnet = parseSubnet(network.subnet);
-    if (subnet === undefined || !contains(subnet, number)) continue;
-    if (network.address === address) break;
-    const owner = model.claims.get(addressClaim(network.id, address));
-    const member = owner?.kind === "member" ? model.members.get(owner.id) : undefined;
-    const networkIds = member === undefined ? [network.id] : networksOf(model, member);
-    const hasWayOut = networkIds.some((id) => model.networks.get(id)?.internal === false);
-    return { networkIds, hasWayOut };
-  }
-  return { networkIds: [...model.networks.keys()], hasWayOut: true };
-}
-
-function networksOf(model: NetworkModel, { addresses, groupId }: Member): readonly string[] {
-  const group = groupId === undefined ? undefined : [...model.membersByGroup.get(groupId)];
-  const all = group?.flatMap((id) => model.members.get(id)?.addresses ?? []) ?? addresses;
-  return all.map(({ networkId }) => networkId);
-}
 
 /** Where names are looked up. */
 export interface Directory {
@@ -63,14 +34,30 @@ export function resolveName(
     return resolveAddress(directory.model, reverse.slice(1).reverse().join("."), networkIds);
   }
   if (IPV6_REVERSE.test(name)) return resolveIpv6Address(directory.model, name, networkIds);
-  for (const networkId of networkIds) {
-    const found = addressesOf(directory, networkId, name);
+  for (const [networkId, plainName] of readingsOf(directory.model, name, networkIds)) {
+    const found = addressesOf(directory, networkId, plainName);
     if (found === undefined) continue;
     const addresses =
       type === "A" ? found : otherRecords(directory.model, networkId, { type, found });
     return addresses.length > 0 ? { kind: "addresses", addresses } : { kind: "nothing" };
   }
   return { kind: "not-ours" };
+}
+
+/** What a name can mean, best first: itself in each network, then `NAME.DOMAIN` in the network with that domain. */
+function* readingsOf(
+  { networks }: NetworkModel,
+  name: string,
+  networkIds: readonly string[],
+): Iterable<readonly [networkId: string, name: string]> {
+  const searched = networkIds.filter((id) => networks.get(id)?.routingOnly !== true);
+  for (const id of searched) yield [id, name];
+  for (const id of searched) {
+    for (const domain of networks.get(id)?.domains ?? []) {
+      const ending = `.${domain.toLowerCase()}`;
+      if (name.toLowerCase().endsWith(ending)) yield [id, name.slice(0, -ending.length)];
+    }
+  }
 }
 
 const IPV6_REVERSE = /^(?:[0-9a-f]\.){32}ip6\.arpa$/i;
@@ -119,10 +106,17 @@ function addressesOf(
     ofTasks === undefined ? undefined : model.servicesByName.get(nameKey(networkId, ofTasks));
   if (tasksOf !== undefined && tasksOf.size > 0) return [...tasksOf].flatMap(readyAddresses);
   const members = model.membersByName.get(nameKey(networkId, name));
-  return members.size === 0 ? undefined : [...members].flatMap(addressesOfMember);
+  if (members.size === 0) return undefined;
+  // A member can be found before it is ready, but does not compete with the one that it will replace.
+  const ready = addressesOfReady(members);
+  return ready.length > 0 ? ready : [...members].flatMap(addressesOfMember);
 
   function readyAddresses(serviceId: string): string[] {
-    return [...model.membersByService.get(serviceId)].flatMap((id) => {
+    return addressesOfReady(model.membersByService.get(serviceId));
+  }
+
+  function addressesOfReady(ids: ReadonlySet<string>): string[] {
+    return [...ids].flatMap((id) => {
       const member = model.members.get(id);
       return member !== undefined && isReady(member) ? addressesOfMember(id) : [];
     });
@@ -139,17 +133,15 @@ function resolveAddress(
   address: string,
   networkIds: readonly string[],
 ): Answer {
-  const number = parseIpv4(address);
-  const networkId = networkIds.find((id) => {
-    const subnet = parseSubnet(model.networks.get(id)?.subnet ?? "");
-    return subnet !== undefined && number !== undefined && contains(subnet, number);
-  });
-  if (networkId === undefined) return { kind: "not-ours" };
+  const { id: networkId = "", domains = [] } = networkAt(model, address) ?? {};
+  if (!networkIds.includes(networkId)) return { kind: "not-ours" };
   const owner = model.claims.get(addressClaim(networkId, address));
   const names =
     owner?.kind === "service"
       ? model.services.get(owner.id)?.addresses.find((each) => each.networkId === networkId)?.names
       : model.members.get(owner?.id ?? "")?.names;
   const name = names?.[0];
-  return name === undefined ? { kind: "no-such-name" } : { kind: "name", name };
+  return name === undefined
+    ? { kind: "no-such-name" }
+    : { kind: "name", name: [name, ...domains.slice(0, 1)].join(".") };
 }

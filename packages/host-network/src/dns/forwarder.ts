@@ -4,7 +4,11 @@ import { connect, isIPv6 } from "node:net";
 import { DNS_FORWARDED_MAX, DNS_FORWARD_TIMEOUT_MS } from "../limits.ts";
 import { frame, readFrames } from "./frames.ts";
 
-/** Forwards queries to other DNS servers, one after the other, and returns the first response unchanged. */
+const HEADER_BYTES = 12;
+const AUTHORITATIVE = 0x04;
+const [SERVFAIL, NXDOMAIN, REFUSED] = [2, 3, 5];
+
+/** Forwards queries to other DNS servers, one after the other, and returns the first response that is not SERVFAIL or REFUSED. */
 export class Forwarder {
   readonly #servers: () => readonly string[];
   #inFlight = 0;
@@ -14,15 +18,23 @@ export class Forwarder {
     this.#servers = servers;
   }
 
-  /** `undefined` if no server answered, or if too many queries are in progress. */
-  async ask(query: Buffer, transport: "tcp" | "udp"): Promise<Buffer | undefined> {
+  /** `undefined` if no server had such a response, or if too many queries are in progress. */
+  async ask(
+    query: Buffer,
+    transport: "tcp" | "udp",
+    servers: readonly string[] = this.#servers(),
+  ): Promise<Buffer | undefined> {
     if (this.#inFlight >= DNS_FORWARDED_MAX) return undefined;
     this.#inFlight += 1;
     try {
-      for (const server of this.#servers()) {
+      for (const server of servers) {
         const ask = transport === "udp" ? askOverUdp : askOverTcp;
         const response = await ask(parseServer(server), query);
-        if (response !== undefined) return response;
+        if (response === undefined || response.length < HEADER_BYTES) continue;
+        const code = response.readUInt8(3) & 0x0f;
+        // Docker Engine 20.10 asks its next server unless NXDOMAIN is authoritative.
+        if (code === NXDOMAIN) response.writeUInt8(response.readUInt8(2) | AUTHORITATIVE, 2);
+        if (code !== SERVFAIL && code !== REFUSED) return response;
       }
       return undefined;
     } finally {
@@ -58,7 +70,8 @@ function askOverUdp({ host, port }: Server, query: Buffer): Promise<Buffer | und
     const timer = setTimeout(end, DNS_FORWARD_TIMEOUT_MS);
     socket.on("error", () => end());
     socket.on("message", (response) => {
-      if (response.length >= 12 && response.readUInt16BE(0) === id) end(withId(response, query));
+      if (response.length >= HEADER_BYTES && response.readUInt16BE(0) === id)
+        end(withId(response, query));
     });
     // Do not use the callback of `connect`: it is also called on errors.
     socket.on("connect", () => {

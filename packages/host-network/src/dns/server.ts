@@ -2,9 +2,10 @@ import { createSocket } from "node:dgram";
 import type { Socket as DatagramSocket, SocketOptions } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import type { AddressInfo, Server, Socket } from "node:net";
+import type { Server, Socket } from "node:net";
+import { askerOf, mayAsk } from "../core/asker.ts";
 import type { Directory } from "../core/resolve-name.ts";
-import { askerOf, resolveName } from "../core/resolve-name.ts";
+import { resolveName } from "../core/resolve-name.ts";
 import {
   DNS_CONNECTIONS_MAX,
   DNS_CONNECTION_IDLE_MS,
@@ -47,30 +48,38 @@ export class NameServer {
   async listen(preferredPort: number): Promise<number> {
     if (this.#sockets !== undefined) return this.#sockets.datagrams.address().port;
     for (let attempt = 1; ; attempt += 1) {
-      const server = createServer((socket) => this.#serve(socket));
-      const datagrams = createSocket({ type: "udp4", lookup: asItIs });
       try {
-        server.listen({ host: ADDRESS, port: attempt === 1 ? preferredPort : 0 });
-        await once(server, "listening");
-        const { port } = server.address() as AddressInfo;
-        // Without a lookup, `bind` ends at once.
-        const bound = once(datagrams, "listening");
-        datagrams.bind(port, ADDRESS);
-        await bound;
-        datagrams.on("message", (bytes, { address, port: from }) => {
-          this.#respond(bytes, { address, transport: "udp" }, (response) => {
-            if (response !== undefined && this.#sockets !== undefined)
-              datagrams.send(response, from, address);
-          });
-        });
-        datagrams.on("error", () => undefined);
-        this.#sockets = { datagrams, server };
-        return port;
+        return await this.resume({ port: attempt === 1 ? preferredPort : 0 });
       } catch (error) {
-        server.close();
-        datagrams.close();
         if (attempt === DNS_PORT_ATTEMPTS_MAX) throw error;
       }
+    }
+  }
+
+  /** Listens on exactly this port, or on the inherited UDP socket and its port. Returns the port. */
+  async resume(place: { readonly port: number } | { readonly fd: number }): Promise<number> {
+    const server = createServer((socket) => this.#serve(socket));
+    const datagrams = createSocket({ type: "udp4", lookup: asItIs });
+    datagrams.on("message", (bytes, { address, port }) => {
+      this.#respond(bytes, { address, transport: "udp" }, (response) => {
+        if (response !== undefined && this.#sockets !== undefined)
+          datagrams.send(response, port, address);
+      });
+    });
+    try {
+      // Without a lookup, `bind` ends at once.
+      const bound = once(datagrams, "listening");
+      datagrams.bind({ ...place, address: ADDRESS });
+      await bound;
+      const { port } = datagrams.address();
+      await once(server.listen({ host: ADDRESS, port }), "listening");
+      datagrams.on("error", () => undefined);
+      this.#sockets = { datagrams, server };
+      return port;
+    } catch (error) {
+      server.close();
+      datagrams.close();
+      throw error;
     }
   }
 
@@ -125,9 +134,10 @@ export class NameServer {
       const response = encodeAnswer(query, turned, bytesMax(query, client.transport));
       if (isDatagram) this.#cache.put(client.address, bytes, response);
       send(response);
-    } else if (asker.hasWayOut) {
+    } else if (asker.hasWayOut || asker.resolvers !== undefined) {
+      const own = asker.resolvers?.filter((each) => mayAsk(this.#directory.model, asker, each));
       void this.#forwarder
-        .ask(bytes, client.transport)
+        .ask(bytes, client.transport, own)
         .then((response) => send(response ?? encodeFailure(query, "server-failure")));
     } else {
       send(encodeFailure(query, "no-such-name"));

@@ -43,9 +43,9 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
   };
   const capabilities = { ...basics, ipv6, encryption, mtu: config.mtu };
   const unlock = await lockTable(checked.table);
-  const { resolvers, partial = false } = options;
+  const { resolvers, standIn, partial = false } = options;
   const parts = { config, capabilities, resolvers, system, clock, logger, underlay, unlock };
-  const network = new HostNetworkDriver({ ...parts, privateKey, partial });
+  const network = new HostNetworkDriver({ ...parts, privateKey, partial, standIn });
   try {
     await network.start();
     return network;

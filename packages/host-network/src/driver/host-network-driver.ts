@@ -1,4 +1,3 @@
-import { Resolver } from "node:dns";
 import type { HostCapabilities } from "../capabilities.ts";
 import { mustBeSupported } from "../capabilities.ts";
 import type { HostNetworkClock } from "../clock.ts";
@@ -16,11 +15,13 @@ import type { Damage } from "../core/read-events.ts";
 import type { Steps } from "../core/steps.ts";
 import { ipv4Table } from "../core/table.ts";
 import { Forwarder } from "../dns/forwarder.ts";
+import { followHostResolvers } from "../dns/host-resolvers.ts";
 import { NameServer } from "../dns/server.ts";
+import { StandIn } from "../dns/stand-in.ts";
 import { HostNetworkError, isHostNetworkError } from "../errors.ts";
 import type { HostNetwork, HostNetworkProblem, NetworkBridge } from "../host-network.ts";
 import { COMPARISON_INTERVAL_MS, DNS_PORT_PREFERRED, RETRY_INTERVAL_MS } from "../limits.ts";
-import type { HostNetworkLogger } from "../options.ts";
+import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
 import type { HostSystem } from "../system.ts";
 import type { HostNetworkObstacle, Member, NetworkChange, NetworkState } from "../types.ts";
 import { DamageWatch } from "./damage-watch.ts";
@@ -40,6 +41,7 @@ export interface HostNetworkParts {
   readonly capabilities: HostCapabilities;
   /** DNS servers for external names. `undefined`: those of the host. */
   readonly resolvers: readonly string[] | undefined;
+  readonly standIn: NameStandInOptions | undefined;
   readonly system: HostSystem;
   readonly clock: HostNetworkClock;
   readonly logger: HostNetworkLogger;
@@ -62,6 +64,7 @@ export class HostNetworkDriver implements HostNetwork {
   readonly #kernel: Kernel;
   readonly #reconciler: Reconciler;
   readonly #names: NameServer;
+  readonly #standIn: StandIn | undefined;
   readonly #flows: FlowCleaner;
   readonly #watch: DamageWatch;
   readonly #memberMtus: MemberMtus;
@@ -71,7 +74,6 @@ export class HostNetworkDriver implements HostNetwork {
   /** The problems and obstacles that the subscribers know. */
   #reported = "[[],[]]";
   #cancelRetry: (() => void) | undefined;
-  #resolvers: readonly string[] = [];
   #cancelTimer: () => void = () => undefined;
   /** Before there is a state, nothing on the host may be removed. */
   #hasState = false;
@@ -88,8 +90,10 @@ export class HostNetworkDriver implements HostNetwork {
     this.#reconciler = new Reconciler({ ...parts, kernel: this.#kernel, resources });
     const isReady = (member: Member): boolean => this.#wanted.isReady(member);
     this.#memberMtus = new MemberMtus(parts, this.#model.networks);
-    const forwarder = new Forwarder(() => this.#resolvers);
-    this.#names = new NameServer({ model: this.#model, isReady }, forwarder);
+    const forwarder = new Forwarder(followHostResolvers(this.#model, parts.resolvers));
+    const directory = { model: this.#model, isReady };
+    this.#names = new NameServer(directory, forwarder);
+    this.#standIn = parts.standIn && new StandIn(parts.standIn, directory, parts);
     this.#flows = new FlowCleaner({ ...parts, table: config.table, model: this.#model, isReady });
     this.#watch = new DamageWatch({
       ...parts,
@@ -115,7 +119,6 @@ export class HostNetworkDriver implements HostNetwork {
 
   async start(): Promise<void> {
     this.#wanted.adopt(await this.#reconciler.adopt());
-    this.#refreshResolvers();
     this.#setTimer();
   }
 
@@ -192,6 +195,7 @@ export class HostNetworkDriver implements HostNetwork {
     this.#cancelRetry?.();
     this.#watch.stop();
     await this.#flows.idle();
+    await this.#standIn?.close({ keep });
     await Promise.all([this.#names.close(), this.#ports.close()]);
     const failures = keep ? [] : await this.#reconciler.removeAll();
     await this.#kernel.close();
@@ -240,14 +244,17 @@ export class HostNetworkDriver implements HostNetwork {
 
   async #derive(change: () => Steps<void> | Promise<Steps<void>>): Promise<void> {
     this.#mustBeOpen();
-    await this.#rounds.request(async () => runInSlices(await change()));
+    await this.#rounds.request(async () => {
+      await runInSlices(await change());
+      this.#standIn?.noteChange();
+    });
   }
 
   async #round(): Promise<void> {
     this.#hasState = true;
     this.#names.forgetResponses();
     const hasNetworks = this.#model.networks.size > 0;
-    // Not before there is a state. Until then, clients use the DNS server of another host.
+    // Not before there is a state. Until then, the stand-in or another host answers.
     if (hasNetworks) this.#kernel.dnsPort = await this.#names.listen(DNS_PORT_PREFERRED);
     if (hasNetworks) this.#watch.start();
     else this.#watch.stop();
@@ -257,6 +264,8 @@ export class HostNetworkDriver implements HostNetwork {
     } finally {
       await this.#ports.release();
       this.#report();
+      if (hasNetworks) await this.#standIn?.update(this.#kernel.dnsPort);
+      else await this.#standIn?.close({ keep: false });
     }
     if (!hasNetworks) await this.#names.close();
   }
@@ -300,7 +309,6 @@ export class HostNetworkDriver implements HostNetwork {
 
   /** Finds and reverts changes of other programs. Also tries again what has failed. */
   async #mend(damage: Damage | "none"): Promise<void> {
-    this.#refreshResolvers();
     if (!this.#hasState || this.#closing !== undefined) return;
     // The reconciler has logged each error, and a timer tries again.
     const ignore = (): void => undefined;
@@ -314,11 +322,5 @@ export class HostNetworkDriver implements HostNetwork {
       .catch(ignore);
     if (this.#reconciler.takeUnbalancedFlows()) await this.#flows.clean(new Set()).catch(ignore);
     if (damage !== "none") await this.#memberMtus.align();
-  }
-
-  #refreshResolvers(): void {
-    const own = new Set(Array.from(this.#model.networks.values(), ({ address }) => address));
-    const servers = this.#parts.resolvers ?? new Resolver().getServers();
-    this.#resolvers = servers.filter((server) => !own.has(server));
   }
 }

@@ -10,6 +10,7 @@ import { ATTEMPTS_MAX, FAILURES_NAMED_MAX } from "../limits.ts";
 import type { HostNetworkLogger } from "../options.ts";
 import type { HostSystem } from "../system.ts";
 import type { OverlayNetwork } from "../types.ts";
+import { DnsFirewall } from "./dns-firewall.ts";
 import { Firewall } from "./firewall.ts";
 import { startForwarding, stopForwarding } from "./forwarding.ts";
 import { keepHalfClosed } from "./half-closed.ts";
@@ -39,6 +40,7 @@ const FORWARDING = "forwarding";
 export class Reconciler {
   readonly #parts: ReconcilerParts;
   readonly #firewall: Firewall;
+  readonly #dnsFirewall: DnsFirewall;
   readonly #ipv6: Ipv6Routing;
   /** Whether the kernel may differ from the last applied state. */
   #isStale = true;
@@ -54,6 +56,7 @@ export class Reconciler {
   constructor(parts: ReconcilerParts) {
     this.#parts = parts;
     this.#firewall = new Firewall(parts.system, parts.config.table);
+    this.#dnsFirewall = new DnsFirewall(parts);
     this.#ipv6 = new Ipv6Routing(parts);
   }
 
@@ -137,6 +140,7 @@ export class Reconciler {
   async removeAll(): Promise<string[]> {
     const { system, kernel, resources } = this.#parts;
     await this.#firewall.remove();
+    await this.#dnsFirewall.remove();
     const failures = await kernel.removeAll();
     if (resources.of(FORWARDING).length > 0) await stopForwarding(system);
     resources.replace(FORWARDING, []);
@@ -210,6 +214,7 @@ export class Reconciler {
     const failures = await this.#firewall.ensure({ ...config, uplinks });
     failures.push(...(await this.#ipv6.ensure()));
     this.#missingPrograms = await findMissingPrograms(system);
+    await this.#dnsFirewall.ensure();
     this.#isHostPrepared = failures.length === 0;
     return failures;
   }

@@ -16,6 +16,8 @@ test.for([
   ["delete rule ip filter DOCKER-USER handle 3", "host"],
   ["create chain ip filter DOCKER-USER", "host"],
   ["add chain ip filter FORWARD { type filter hook forward priority 0; policy drop; }", "host"],
+  ["add chain inet mine in { type filter hook input priority 0; policy drop; }", "host"],
+  ["delete rule ip filter INPUT handle 3", "host"],
   // Normal changes of this package and of Docker.
   ["delete rule ip waggle tcp-8080 handle 40", undefined],
   ["delete chain ip waggle tcp-8080", undefined],

@@ -104,6 +104,18 @@ test("other questions go to the next server when one is silent, and answers come
   expect(asked).toHaveLength(1);
 });
 
+test("SERVFAIL and REFUSED lead to the next server, and NXDOMAIN is final", async () => {
+  const saying = (flags: number): Promise<string> =>
+    otherServer((socket, { id = 0, questions = [] }, port) => {
+      socket.send(packet.encode({ type: "response", id, flags, questions }), port, "127.0.0.1");
+    });
+  const port = await startServer(await Promise.all([2, 5, 3, 0].map(saying)));
+  expect(await askOverUdp(port, "example.test")).toMatchObject({
+    rcode: "NXDOMAIN",
+    flag_aa: true,
+  });
+});
+
 test("without another server, other questions fail at once", async () => {
   const port = await startServer([]);
   const answer = await askOverUdp(port, "example.test");

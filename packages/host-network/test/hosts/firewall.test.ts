@@ -80,4 +80,21 @@ describe("a host that forwards packets for its members", { tags: ["hosts"] }, ()
     await lab.agents[1]!.call("close", false);
     expect(await host.run(["iptables", "-S"])).not.toContain("WAGGLE");
   });
+
+  test("firewalls that drop all input are opened for DNS alone", async () => {
+    const host = lab.hosts[1]!;
+    await lab.startClient(2).call("serve", 9000);
+    const firewall = `add table inet own; add chain inet own in { type filter hook input priority 0; policy drop; }
+      add table ip more; add chain ip more in { type filter hook input priority 5; }; add rule ip more in counter reject`;
+    await host.run(["nft", firewall]);
+    await host.run(["iptables", "-P", "INPUT", "DROP"]);
+    for (const _ of [1, 2]) await lab.agents[2]!.call("compare");
+    expect(await tasks[2]!.call("resolve", ["10.20.1.252"], "web", "A")).toEqual(["10.20.1.5"]);
+    await expect(tasks[2]!.call("open", "tcp", "10.20.1.252", 9000, 500)).rejects.toThrow("abort");
+    const rules = (): Promise<string> =>
+      host.run(["sh", "-c", "iptables -S INPUT; nft list table inet own; nft list table ip more"]);
+    expect((await rules()).match(/waggle-dns/g)).toHaveLength(3);
+    await lab.agents[2]!.call("close", false);
+    expect(await rules()).not.toContain("waggle");
+  });
 });

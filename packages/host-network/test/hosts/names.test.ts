@@ -1,9 +1,11 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { Member, NetworkService } from "../../src/index.ts";
 import type { Lab } from "../support/lab.ts";
 import { createLab } from "../support/lab.ts";
 import type { RemoteProcess } from "../support/remote-calls.ts";
-import { startWeb } from "../support/web.ts";
+import { startWeb, webState } from "../support/web.ts";
 
 // Processes on hosts of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
@@ -86,6 +88,17 @@ describe("two networks, one of them internal", { tags: ["hosts"] }, () => {
     await expect(ask(database, "web", "A", "10.20.2.251")).rejects.toThrow("ENOTFOUND");
   });
 
+  test("a member's own DNS servers replace those of the host", async () => {
+    const askWith = async (...resolvers: string[]): Promise<unknown> => {
+      const put = [member("between", ["1", "2"], { resolvers })];
+      await lab.agents[1]!.call("apply", { members: { put } });
+      return ask(between, "example.test");
+    };
+    await expect(askWith("10.88.0.2")).rejects.toThrow("ESERVFAIL");
+    await outside.call("serveNames", 53);
+    expect(await askWith("10.88.0.1", "10.88.0.2")).toEqual(["192.0.2.80"]);
+  });
+
   test("another host answers while the own process is away", async () => {
     const { dnsServers } = (await lab.agents[1]!.call("bridgeOf", "1")) as { dnsServers: string[] };
     expect(dnsServers).toEqual(["10.20.1.251", "10.20.1.252"]);
@@ -94,6 +107,37 @@ describe("two networks, one of them internal", { tags: ["hosts"] }, () => {
     await lab.startAgent(1);
     // It knows nothing yet.
     expect(await tasks[1]!.call("resolve", dnsServers, "web", "A")).toEqual(["10.20.1.5"]);
+  });
+
+  test("a stand-in answers while the own process is away, and ends when it is back", async () => {
+    const host = lab.hosts[1]!;
+    const file = join(host.directory, "names.json");
+    const state = webState(lab, 2);
+    const askAll = (): Promise<unknown[]> =>
+      Promise.all(["web", "example.test"].map((name) => ask(tasks[2]!, name, "A", "10.20.1.252")));
+    const servers = async (): Promise<number> =>
+      (await host.run(["ss", "-Hlun", "src", "127.0.0.1"])).split("\n").length - 1;
+    const restart = async (): Promise<void> => {
+      await lab.agents[2]!.kill();
+      await lab.startAgent(2, file);
+    };
+    await restart();
+    await lab.agents[2]!.call("replaceAll", state);
+    await expect.poll(() => existsSync(file), { timeout: 30_000 }).toBe(true);
+    await lab.agents[2]!.kill();
+    // The first query waits for its start.
+    expect(await askAll()).toEqual([["10.20.1.5"], ["192.0.2.80"]]);
+    await restart();
+    expect(await askAll()).toEqual([["10.20.1.5"], ["192.0.2.80"]]);
+    await lab.agents[2]!.call("replaceAll", { ...state, services: [] });
+    expect(await askAll()).toEqual([["192.0.2.80"], ["192.0.2.80"]]);
+    await expect.poll(servers, { timeout: 30_000 }).toBe(1);
+    await lab.agents[2]!.call("replaceAll", state);
+    await lab.agents[2]!.call("close", true);
+    expect(await askAll()).toEqual([["10.20.1.5"], ["192.0.2.80"]]);
+    await restart();
+    await lab.agents[2]!.call("close", false);
+    await expect.poll(servers, { timeout: 30_000 }).toBe(0);
   });
 
   test("an internal network has no way out or in, and networks do not reach each other", async () => {

@@ -4,7 +4,7 @@ import { createHostNetwork } from "../../src/index.ts";
 import type { HostNetwork, NetworkChange, NetworkState } from "../../src/index.ts";
 import { COMPARISON_INTERVAL_MS } from "../../src/limits.ts";
 import { createHostSystem } from "../../src/system.ts";
-import { answerCalls } from "./remote-calls.ts";
+import { answerCalls, programArgv } from "./remote-calls.ts";
 
 const pauses = monitorEventLoopDelay({ resolution: 1 });
 pauses.enable();
@@ -16,10 +16,13 @@ const system = createHostSystem();
 let broken: string | undefined;
 
 answerCalls({
-  start: async (underlayAddress: string, resolvers: string[]) => {
+  start: async (underlayAddress: string, resolvers: string[], namesFile?: string) => {
     network = await createHostNetwork({
       underlayAddress,
       resolvers,
+      ...(typeof namesFile === "string" && {
+        standIn: { file: namesFile, command: programArgv("stand-in-process.ts") },
+      }),
       system: {
         ...system,
         run: (program, ...rest) =>

@@ -10,7 +10,7 @@ export interface Lab {
   /** By number of the host, from 1. */
   readonly agents: RemoteProcess[];
   /** Starts the process that manages the networks of a host, in the place of an earlier one. */
-  startAgent(host: number): Promise<void>;
+  startAgent(host: number, namesFile?: string): Promise<void>;
   /** A network as that host has it: `10.20.ID.0/24`, in which host N is `.25N`. */
   networkOn(host: number, id: number, more?: Partial<OverlayNetwork>): OverlayNetwork;
   /** All other hosts, as members of networks. */
@@ -51,14 +51,14 @@ export async function createLab(
     return process;
   };
   const hostAt = (number: number): Host => hosts[number - 1]!;
-  const startAgent = async (number: number): Promise<void> => {
+  const startAgent = async (number: number, namesFile?: string): Promise<void> => {
     const host = hostAt(number);
     const address = ipv6AddressOf?.(number) ?? host.address;
     if (address !== host.address) {
       await host.run(["ip", "addr", "replace", `${address}/64`, "dev", "eth0", "nodad"]);
     }
     agents[number] = start(host, programArgv("agent-process.ts"));
-    await agents[number].call("start", address, resolvers);
+    await agents[number].call("start", address, resolvers, namesFile);
   };
   await Promise.all(hosts.map((_, index) => startAgent(index + 1)));
   let devices = 0;

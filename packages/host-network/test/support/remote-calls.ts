@@ -75,7 +75,7 @@ export class RemoteProcess {
 }
 
 /** Argv of a program beside this file. */
-export function programArgv(file: string, ...args: readonly string[]): string[] {
+export function programArgv(file: string, ...args: readonly string[]): [string, ...string[]] {
   const path = new URL(file, import.meta.url).pathname;
   return [process.execPath, "--conditions=@waggle/source", path, ...args];
 }

@@ -1,0 +1,3 @@
+import { runNameStandIn } from "../../src/index.ts";
+
+await runNameStandIn(process.argv.slice(2));
