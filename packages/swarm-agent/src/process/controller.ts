@@ -22,6 +22,7 @@ import type { LogCollector } from "./logs/collector.ts";
 import { logSettings } from "./logs/log-options.ts";
 import { readLog } from "./logs/read-log.ts";
 import type { ProcessLimits } from "./groups/process-limits.ts";
+import { keepNameFiles } from "./mounts/keep-name-files.ts";
 import type { ProcessMounts } from "./mounts/process-mounts.ts";
 import type { ProcessNetwork } from "./network/process-network.ts";
 import { watchOutput } from "./output-watch.ts";
@@ -139,7 +140,7 @@ class ProcessController implements Controller {
     const state = await this.#untilState(
       (current) => isOver(current) || this.#health.status === "unhealthy",
       { signal },
-    );
+    ).finally(keepNameFiles(this.#options));
     if (!isOver(state)) throw await this.#stopUnhealthy({ signal });
     await this.#cleanUp();
     if (state.kind === "ended") return this.#exitOf(state.exitCode);

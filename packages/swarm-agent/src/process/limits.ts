@@ -92,3 +92,9 @@ export const ABANDONED_POLL_MS = 200;
 
 /** Processes whose environments are read at the same time, to find those of such a node. */
 export const ENVIRONMENTS_AT_ONCE_MAX = 64;
+
+/** How often the node's `resolv.conf` and `hosts` are checked for a replacement, which removes those of tasks. */
+export const NAME_FILES_POLL_MS = 250;
+
+/** Time for mounting one of these files again. */
+export const NAME_FILE_MOUNT_MS = 10_000;

@@ -15,7 +15,8 @@ const NEVER_LAUNCHED_EXIT_CODE = 125;
  *     killed           written before the task is killed, after which there is no exit code
  *     groups           folders of the task's control groups, written before they are created
  *     reason           why the task ended, if that is known
- *     resolv.conf      name servers of a task with networks
+ *     resolv.conf      the task's own file, if it has networks or DNS settings
+ *     hosts            the same for /etc/hosts
  *     mounts/          empty mount points for building the task's mount namespace
  *     files/           secrets and configs, only on macOS
  *     variables        ports and addresses of a task with networks
@@ -30,6 +31,7 @@ export interface TaskFiles {
   readonly stderr: string;
   readonly logs: string;
   readonly resolver: string;
+  readonly hosts: string;
   readonly variables: string;
   readonly execs: string;
   create(): Promise<void>;
@@ -82,6 +84,7 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
     stderr: at("output/stderr"),
     logs: at("log"),
     resolver: at("resolv.conf"),
+    hosts: at("hosts"),
     variables: at("variables"),
     execs: at("exec"),
     create: async () => {

@@ -1,12 +1,22 @@
 import { existsSync } from "node:fs";
-import { mkdir, readFile, readdir, symlink, writeFile } from "node:fs/promises";
+import { mkdir, readFile, readdir, rename, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import type { Mount } from "@waggle/swarm-state";
+import { createProcessTable } from "../../src/process/identity.ts";
+import { keepNameFiles } from "../../src/process/mounts/keep-name-files.ts";
+import { createTaskFiles } from "../../src/process/task-files.ts";
 import { AS_DOCKER_CP, archiveOf, contentsOfArchive, run } from "../support/access.ts";
 import { fileReference, withFiles } from "../support/files.ts";
 import { testFolder } from "../support/folder.ts";
-import { logTexts, never, runScript, startTask, testExecutor } from "../support/processes.ts";
+import {
+  logTexts,
+  never,
+  runScript,
+  startTask,
+  testExecutor,
+  untilLine,
+} from "../support/processes.ts";
 import { testTask } from "../support/tasks.ts";
 
 const files = withFiles({
@@ -159,6 +169,22 @@ describe("a process with a mount namespace", { tags: ["hosts", "mount"] }, () =>
       "nameserver 127.0.0.53",
       "search a.test b.test",
     ]);
+  });
+
+  test("gets its resolv.conf back when the node replaces its own", async () => {
+    const [etc, executor] = [await testFolder(), await testExecutor()];
+    const [target, next] = [join(etc, "resolv.conf"), join(etc, "next")];
+    for (const file of [target, next]) await writeFile(file, "of the node\n");
+    const command = ["sh", "-c", `while sleep 0.05; do cat ${target}; done`];
+    const controller = await startTask(executor, { command, mounts: [bind("/dev/null", target)] });
+    const table = createProcessTable();
+    const own = createTaskFiles(join(executor.directory, testTask().id), table);
+    await writeFile(own.resolver, "of the task\n");
+    await rename(next, target);
+    await untilLine(controller, "of the node");
+    onTestFinished(keepNameFiles({ files: own, table }, etc));
+    await untilLine(controller, "of the task");
+    expect(await readFile(target, "utf8")).toBe("of the node\n");
   });
 
   test.each([

@@ -15,20 +15,17 @@ export function hostsFile(lines: readonly string[], ofNode: string): string {
   return own.join("") + ofNode;
 }
 
-/**
- * The task's `resolv.conf`: `base` with the DNS settings of the spec. As in Docker, they replace those of the node. The
- * name servers of networks stay first, because only they know the names of services.
- */
+/** The `resolv.conf` of a task without networks. As in Docker, the settings of the spec replace those of the node. */
 export function resolverWithSettings(
-  base: { readonly text: string; readonly isOfNetworks: boolean },
+  ofNode: string,
   { servers = [], search = [], options = [] }: NonNullable<ContainerSpec["dns"]>,
 ): string {
   const replaced = [
-    ...(servers.length > 0 && !base.isOfNetworks ? ["nameserver"] : []),
+    ...(servers.length > 0 ? ["nameserver"] : []),
     ...(search.length > 0 ? ["search", "domain"] : []),
-    ...(options.length > 0 && !base.isOfNetworks ? ["options"] : []),
+    ...(options.length > 0 ? ["options"] : []),
   ];
-  const kept = base.text
+  const kept = ofNode
     .split("\n")
     .filter((line) => line !== "" && !replaced.includes(line.split(/\s/, 1)[0] ?? ""));
   const added = [

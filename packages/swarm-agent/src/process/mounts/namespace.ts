@@ -9,6 +9,7 @@ import { readContent } from "../../files/read-content.ts";
 import { writeOwned } from "../../files/write-owned.ts";
 import type { Owner } from "../../files/write-owned.ts";
 import { expandTemplates } from "../../internal/templates.ts";
+import { RESOLVER_FILE, readResolverOfNode } from "../../internal/resolver-file.ts";
 import { textOf } from "../../internal/text.ts";
 import { startFailed } from "../command.ts";
 import { openShell } from "../shell.ts";
@@ -107,17 +108,16 @@ async function nameFileMounts(
   const read = (path: string): Promise<string | undefined> =>
     readFile(path, "utf8").catch(() => undefined);
   const mounts: BindMount[] = [];
-  const add = async (target: string, text: string): Promise<void> => {
+  const add = async (target: string, copy: string, text: string): Promise<void> => {
+    await writeOwned(copy, Buffer.from(text), PUBLIC_FILE);
     mounts.push(await fileMount(tree, target, Buffer.from(text), PUBLIC_FILE));
   };
   if (hosts !== undefined)
-    await add("/etc/hosts", hostsFile(hosts, (await read("/etc/hosts")) ?? ""));
-  const ofNetworks = await read(files.resolver);
-  if (ofNetworks !== undefined || dns !== undefined) {
-    const text = ofNetworks ?? (await read("/etc/resolv.conf")) ?? "";
-    const base = { text, isOfNetworks: ofNetworks !== undefined };
-    await add("/etc/resolv.conf", resolverWithSettings(base, dns ?? {}));
-  }
+    await add("/etc/hosts", files.hosts, hostsFile(hosts, (await read("/etc/hosts")) ?? ""));
+  if (task.addresses !== undefined)
+    await add(RESOLVER_FILE, files.resolver, await readFile(files.resolver, "utf8"));
+  else if (dns !== undefined)
+    await add(RESOLVER_FILE, files.resolver, resolverWithSettings(await readResolverOfNode(), dns));
   return mounts;
 }
 

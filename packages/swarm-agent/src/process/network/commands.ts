@@ -1,3 +1,5 @@
+import type { ContainerSpec } from "@waggle/swarm-state";
+import { resolverSettingsOf, resolverText } from "../../internal/resolver-file.ts";
 import { macOf } from "../../internal/task-networks.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
 
@@ -53,14 +55,18 @@ function ipv6Commands(networks: readonly TaskNetwork[]): string[] {
   });
 }
 
-/** A `resolv.conf` with the network's name servers and the node's search domains. */
-export function resolverFile(networks: readonly TaskNetwork[], ofNode: string): string {
-  return toLines([
-    ...(networks[0]?.dnsServers ?? []).map((server) => `nameserver ${server}`),
-    ...ofNode.split("\n").filter((line) => /^(search|domain)\s/.test(line)),
-    // Look up service names, which have no dots, unchanged first.
-    "options ndots:0",
-  ]);
+/**
+ * The task's `resolv.conf`. The node asks the servers of the spec: musl would ask them at the same time as the node, and take
+ * the first answer. Only those in the task's own namespace are listed.
+ */
+export function resolverFile(
+  networks: readonly TaskNetwork[],
+  ofNode: string,
+  dns?: ContainerSpec["dns"],
+): string {
+  const local = (dns?.servers ?? []).filter((server) => /^(127\.|::1$)/.test(server));
+  const servers = [...(networks[0]?.dnsServers ?? []), ...local];
+  return resolverText(servers, resolverSettingsOf(dns ?? {}, ofNode));
 }
 
 /** The kernel allows 15 characters. */

@@ -1,7 +1,8 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import type { Task } from "@waggle/swarm-state";
 import { ExecutorError } from "../../errors.ts";
 import type { StepOptions } from "../../executor.ts";
+import { RESOLVER_FILE, readResolverOfNode } from "../../internal/resolver-file.ts";
 import { textOf } from "../../internal/text.ts";
 import type { TaskNetworks } from "../../task-networks.ts";
 import type { TaskRelay } from "../../task-relay.ts";
@@ -10,8 +11,6 @@ import { inOrder, withoutRelay } from "../../internal/task-networks.ts";
 import { resolverFile } from "./commands.ts";
 import { createNamespace, namespaceFile, removeNamespace } from "./namespace.ts";
 import { storeVariables } from "./task-variables.ts";
-
-const RESOLVER_FILE = "/etc/resolv.conf";
 
 /** Arguments: the program `mount`, the task's `resolv.conf`, the command. `exec` keeps the pid. */
 const ENTER_SCRIPT = `"$1" --bind "$2" ${RESOLVER_FILE} || exit 125; shift 2; exec "$@"`;
@@ -104,8 +103,8 @@ class NamespaceNetwork implements ProcessNetwork {
     const { task } = this.#options;
     const networks = inOrder(await this.#networks().join(task, options));
     try {
-      const ofNodeItself = await readFile(RESOLVER_FILE, "utf8");
-      await writeFile(this.#options.resolverFile, resolverFile(networks, ofNodeItself));
+      const text = resolverFile(networks, await readResolverOfNode(), task.spec.container.dns);
+      await writeFile(this.#options.resolverFile, text);
       await createNamespace(task.id, networks);
       await this.#networks().configure?.(task, namespaceFile(task.id));
       await this.#networks().started(task);

@@ -1,0 +1,60 @@
+import { execFile } from "node:child_process";
+import { unwatchFile, watchFile } from "node:fs";
+import { access, readFile, realpath, stat } from "node:fs/promises";
+import { promisify } from "node:util";
+import type { ProcessTable } from "../identity.ts";
+import { NAME_FILES_POLL_MS, NAME_FILE_MOUNT_MS } from "../limits.ts";
+import type { TaskFiles } from "../task-files.ts";
+
+interface RunningTask {
+  readonly files: TaskFiles;
+  readonly table: ProcessTable;
+}
+
+/**
+ * When the node replaces a file, the kernel removes the mounts on it in all namespaces. This mounts the task's own
+ * `resolv.conf` and `hosts` again: now, and after each change. Returns a function that ends that.
+ */
+export function keepNameFiles(task: RunningTask, etc = "/etc"): () => void {
+  const pairs = [
+    [task.files.resolver, `${etc}/resolv.conf`],
+    [task.files.hosts, `${etc}/hosts`],
+  ] as const;
+  const stops = pairs.map(([source, target]) => {
+    let last = Promise.resolve();
+    // Most tasks have no such file. The node's may be missing for a moment, and the task may have ended.
+    const check = (): void => {
+      last = last.then(() => restore(task, source, target)).catch(() => undefined);
+    };
+    // All watchers of a path share one timer.
+    watchFile(target, { interval: NAME_FILES_POLL_MS, persistent: false }, check);
+    check();
+    return () => unwatchFile(target, check);
+  });
+  return () => stops.forEach((stop) => stop());
+}
+
+async function restore(
+  { files, table }: RunningTask,
+  source: string,
+  target: string,
+): Promise<void> {
+  await access(source);
+  const main = await files.main();
+  if (main === undefined || !(await table.isAlive(main))) return;
+  const path = await realpath(target);
+  const [ofNode, ofTask] = [await stat(path), await stat(`/proc/${main.pid}/root${path}`)];
+  if (ofNode.dev !== ofTask.dev || ofNode.ino !== ofTask.ino) return;
+  if (!(await hasOwnMounts(main.pid))) return;
+  const mount = ["mount", "--no-mtab", "-o", "bind,ro", source, path];
+  await promisify(execFile)("nsenter", [`--mount=/proc/${main.pid}/ns/mnt`, "--", ...mount], {
+    timeout: NAME_FILE_MOUNT_MS,
+  });
+}
+
+/** A task that has just started may still be in the node's namespace, or pass its mounts on to it. */
+async function hasOwnMounts(pid: number): Promise<boolean> {
+  if ((await stat(`/proc/${pid}/ns/mnt`)).ino === (await stat("/proc/self/ns/mnt")).ino)
+    return false;
+  return !/^(\S+ ){4}\/ \S+ shared:/m.test(await readFile(`/proc/${pid}/mountinfo`, "utf8"));
+}
