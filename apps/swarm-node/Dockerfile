@@ -11,6 +11,9 @@ RUN command -v ip && command -v nft && command -v conntrack || { apt-get update 
 ADD waggle-swarm-node-*.tgz /opt/
 RUN mkdir -p /usr/local/bin && ln -s /opt/package/bin/swarm-node.cjs /usr/local/bin/swarm-node
 
+# Tells the node that no process outlives it.
+ENV container=oci
+
 # Contains the node's keys, and on managers the state of the swarm.
 VOLUME /var/lib/waggle
 ENTRYPOINT ["node", "/opt/package/bin/swarm-node.cjs"]

@@ -19,7 +19,11 @@ const { build, stop } = await import("esbuild");
 rmSync(outdir, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: app,
-  entryPoints: { main: "src/main.ts", relay: "src/relay/main.ts" },
+  entryPoints: {
+    main: "src/main.ts",
+    relay: "src/relay/main.ts",
+    names: "src/containers/stand-in-main.ts",
+  },
   outdir,
   bundle: true,
   // Parts that a command does not need are files of their own, loaded on demand.

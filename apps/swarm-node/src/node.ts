@@ -1,6 +1,8 @@
 import { resolve } from "node:path";
+import { startNameStandIn } from "@waggle/host-network";
 import { formatAddress } from "@waggle/transport";
 import { createConditions } from "./conditions.ts";
+import { standInOf } from "./containers/stand-in.ts";
 import { createEnginePorts } from "./engine/engine-ports.ts";
 import { type ApiSockets, serveApi } from "./engine/serve-api.ts";
 import { endAsCopy, resumeUnlessCopy } from "./holder/refused-copy.ts";
@@ -70,6 +72,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     } else if ("locked" in identity) {
       state.locked = identity;
       logger.warn({}, LOCKED);
+      startNameStandIn(standInOf(dataDirectory));
     } else {
       await state.inTurn(() => resumeUnlessCopy(context, state, identity));
     }

@@ -17,6 +17,13 @@ export function relayProgram(): readonly [string, ...string[]] {
     : [process.execPath, fileOf("./relay.js")];
 }
 
+/** The command that starts the stand-in for the node's DNS server. */
+export function standInProgram(): readonly [string, ...string[]] {
+  return isSource
+    ? [process.execPath, "--conditions=@waggle/source", fileOf("./containers/stand-in-main.ts")]
+    : [process.execPath, fileOf("./names.js")];
+}
+
 /** The path of `swarm-node`, for instructions to users. */
 export function swarmNodeCommand(): string {
   return fileOf("../bin/swarm-node.cjs");

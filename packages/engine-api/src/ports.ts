@@ -225,6 +225,8 @@ export interface WantedEndpoint {
   /** Default: any free address. */
   readonly address?: string | undefined;
   readonly aliases: readonly string[];
+  /** The DNS settings of a new container. Absent if it exists already. */
+  readonly dns?: Readonly<Record<"servers" | "search" | "options", readonly string[]>> | undefined;
 }
 
 /** An address in a network of the swarm that is ready for a container. */
@@ -234,6 +236,10 @@ export interface PreparedEndpoint {
   /** Fields for the container's `EndpointSettings`. */
   readonly settings: object;
   readonly dnsServers: readonly string[];
+  /** Search domains for a new container, instead of its own. */
+  readonly dnsSearch?: readonly string[] | undefined;
+  /** Further labels for a new container. */
+  readonly labels?: Readonly<Record<string, string>> | undefined;
   /** Called when the Engine has answered. Must free the address if no container has it, and must not reject. */
   finish(): Promise<void>;
 }

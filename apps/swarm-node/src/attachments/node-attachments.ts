@@ -13,7 +13,7 @@ import type { ManagerStoreOptions } from "./manager-store.ts";
 export interface NodeAttachmentsOptions extends ManagerStoreOptions {
   readonly networks: Pick<
     NodeNetworks,
-    "drivers" | "networksAt" | "gatewayOf" | "containerStarted"
+    "drivers" | "networksAt" | "gatewayOf" | "containerStarted" | "useResolvers"
   >;
   readonly logger: Logger;
 }
@@ -119,6 +119,7 @@ export class NodeAttachments implements AttachmentsPort {
         ),
       gatewayOf: (networkId) => this.#options.networks.gatewayOf(networkId),
       started: (networkId) => this.#options.networks.containerStarted(networkId),
+      useResolvers: (address, servers) => this.#options.networks.useResolvers(address, servers),
       newId: createObjectId,
     });
   }

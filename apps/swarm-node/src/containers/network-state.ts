@@ -7,7 +7,14 @@ import type {
   OverlayNetwork,
 } from "@waggle/host-network";
 import type { NetworkUpdate } from "@waggle/swarm-agent";
-import type { Network, NetworkMember, NetworkService, PortConfig } from "@waggle/swarm-state";
+import type {
+  Network,
+  NetworkAddress,
+  NetworkMember,
+  NetworkService,
+  PortConfig,
+} from "@waggle/swarm-state";
+import { OwnAttachments } from "./own-attachments.ts";
 import { SmallestMtus } from "./smallest-mtus.ts";
 
 const MTU_OPTION = "com.docker.network.driver.mtu";
@@ -19,6 +26,8 @@ export interface NetworkTranslator {
   /** Converts an incremental update into a change. */
   toChange(update: Omit<NetworkUpdate, "complete">): NetworkChange;
   network(id: string): Network | undefined;
+  /** Sets the DNS servers of this node's attachment at this address. Returns the change, if it is one. */
+  withResolvers(address: NetworkAddress, servers: readonly string[]): NetworkChange | undefined;
 }
 
 export interface NetworkTranslatorOptions {
@@ -38,6 +47,7 @@ export function createNetworkTranslator({
   const networks = new Map<string, Network>();
   const ownAddresses = new Map<string, string>();
   const mtus = new SmallestMtus();
+  const attachments = new OwnAttachments(ownNodeId);
 
   const takeOwn = (member: NetworkMember): void => {
     ownAddresses.clear();
@@ -57,6 +67,10 @@ export function createNetworkTranslator({
 
   return {
     network: (id) => networks.get(id),
+    withResolvers: (address, servers) => {
+      const member = attachments.setResolvers(address, servers);
+      return member && { members: { put: toMembers([member], ownNodeId) } };
+    },
     toState: (changed) => {
       networks.clear();
       ownAddresses.clear();
@@ -65,7 +79,7 @@ export function createNetworkTranslator({
       take(changed);
       return {
         networks: [...networks.values()].flatMap(overlay),
-        members: toMembers(changed, ownNodeId),
+        members: toMembers(attachments.replaceAll(changed), ownNodeId),
         services: toServices(changed, networks),
       };
     },
@@ -83,7 +97,7 @@ export function createNetworkTranslator({
       return {
         networks: { put: concerned.flatMap(overlay), remove: gone("network") },
         members: {
-          put: toMembers(changed, ownNodeId),
+          put: toMembers(attachments.apply(changed, gone("member")), ownNodeId),
           remove: [...gone("member"), ...unreachable],
         },
         services: { put: toServices(changed, networks), remove: gone("endpoint") },
@@ -109,6 +123,10 @@ function toNetwork(
     vxlanId,
     subnet,
     internal: spec.internal,
+    // The Engine answers reverse lookups for its own containers, with its name for the network.
+    ...(spec.ingress
+      ? { routingOnly: true }
+      : { domains: [spec.name, `waggle-${id}`].filter(isDnsName) }),
     address,
     ...(!Number.isNaN(wanted) && { mtu: wanted }),
     ...(hostsMtu !== undefined && { hostsMtu }),
@@ -141,13 +159,14 @@ function toServices(
 }
 
 function toMember(member: NetworkMember, ownNodeId: string): Member {
-  const { id, nodeId, host, hostKey, addresses, names, ready } = member;
+  const { id, nodeId, host, hostKey, addresses, names, aliases = [], resolvers, ready } = member;
   return {
     id,
     host: nodeId === ownNodeId ? undefined : host,
     ...(hostKey !== undefined && { hostKey }),
     addresses,
-    names,
+    names: [...names, ...aliases],
+    ...(resolvers !== undefined && { resolvers }),
     ready,
     ...roleOf(member),
   };

@@ -1,7 +1,8 @@
+import { rm } from "node:fs/promises";
 import { isIPv6 } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createHostNetwork, HostNetworkError, isHostNetworkError } from "@waggle/host-network";
-import type { HostNetwork } from "@waggle/host-network";
+import type { HostNetwork, HostNetworkOptions } from "@waggle/host-network";
 import { ExecutorError, type NetworkUpdate } from "@waggle/swarm-agent";
 import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
 import { directNetworkOf } from "@waggle/swarm-state";
@@ -18,6 +19,7 @@ import { readHostRoutes, readIpv6HostRoutes } from "./host-routes.ts";
 import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
 import { OverlayMarker } from "./overlay-marker.ts";
+import { standInOf } from "./stand-in.ts";
 import { toTaskNetwork } from "./task-network.ts";
 
 export interface NodeNetworksOptions {
@@ -49,6 +51,8 @@ export interface NodeNetworks extends TaskNetworks {
   gatewayOf(networkId: string): string | undefined;
   /** Call it after a running container or process was connected to the network. */
   containerStarted(networkId: string): Promise<void>;
+  /** Sets the DNS servers of a container of `docker run` on this node, which the managers do not know. */
+  useResolvers(address: NetworkAddress, servers: readonly string[]): Promise<void>;
   /** What the managers must know of this machine's own networks. */
   describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes">;
   diagnose(): NetworkDiagnosis;
@@ -66,12 +70,14 @@ export interface NodeNetworks extends TaskNetworks {
 /** If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
   const marker = new OverlayMarker(options.dataDirectory, options.logger);
+  const standIn = standInOf(options.dataDirectory);
   if (options.usesOverlay === false) {
+    await rm(standIn.file, { force: true }).catch(() => undefined);
     if (marker.exists && (await removeOverlayNetworks(options.logger))) await marker.set(false);
     return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
   }
   try {
-    const host = await createCapableHostNetwork(options);
+    const host = await createCapableHostNetwork({ ...options, standIn });
     await marker.set(true);
     return new HostNodeNetworks(host, marker, options);
   } catch (error) {
@@ -107,11 +113,14 @@ export async function removeOverlayNetworks(logger: Logger): Promise<boolean> {
 async function createCapableHostNetwork({
   address,
   dataPathPort,
+  standIn,
   logger,
-}: Pick<NodeNetworksOptions, "address" | "dataPathPort" | "logger">): Promise<HostNetwork> {
+}: Pick<NodeNetworksOptions, "address" | "dataPathPort" | "logger"> &
+  Pick<HostNetworkOptions, "standIn">): Promise<HostNetwork> {
   const host = await createHostNetwork({
     underlayAddress: address,
     partial: true,
+    ...(standIn && { standIn }),
     ...(dataPathPort !== undefined && { vxlanPort: dataPathPort }),
     logger: {
       info: (message, fields = {}) => logger.info(fields, message),
@@ -136,6 +145,7 @@ const withoutNetworks: Omit<NodeNetworks, "diagnose"> = {
   networksAt: () => Promise.resolve([]),
   gatewayOf: () => undefined,
   containerStarted: () => Promise.resolve(),
+  useResolvers: () => Promise.resolve(),
   describeHost: () => ({}),
   join: (task) =>
     task.addresses === undefined
@@ -227,6 +237,13 @@ class HostNodeNetworks implements NodeNetworks {
 
   containerStarted(networkId: string): Promise<void> {
     return this.#host.containerStarted(networkId);
+  }
+
+  async useResolvers(address: NetworkAddress, servers: readonly string[]): Promise<void> {
+    const change = this.#translator.withResolvers(address, servers);
+    if (change === undefined) return;
+    this.#changes.apply(change);
+    await this.#untilApplied();
   }
 
   describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes"> {

@@ -1,6 +1,7 @@
 import type { NetworkBridge } from "@waggle/host-network";
 import type { TaskNetwork } from "@waggle/swarm-agent/docker";
 import { ipv6AddressOf, type Network } from "@waggle/swarm-state";
+import { hasLastingStandIn } from "./stand-in.ts";
 
 /** What an executor needs to give a task this IPv4 address, and the IPv6 address that belongs to it. */
 export function toTaskNetwork(
@@ -9,7 +10,9 @@ export function toTaskNetwork(
   address: string,
 ): TaskNetwork {
   const { id: networkId, engineRange } = network;
-  const ipv4 = { ...bridge, networkId, address, engineRange };
+  // The second server is another node, which may leave the network. It is better than none.
+  const dnsServers = hasLastingStandIn() ? [bridge.gateway] : bridge.dnsServers;
+  const ipv4 = { ...bridge, networkId, address, engineRange, dnsServers };
   if (ipv6 === undefined) return ipv4;
   const toIpv6 = (each: string): string => ipv6AddressOf(network, each) ?? "";
   const [first = "", prefixLength] = engineRange.split("/");

@@ -56,6 +56,7 @@ test("the node's own address is part of the network, not a member", () => {
       vxlanId: 4097,
       subnet: "10.0.1.0/24",
       internal: false,
+      domains: ["front", `waggle-${id("front")}`],
       address: "10.0.1.1",
     },
   ]);
@@ -126,4 +127,16 @@ test("stored aliases that are no DNS names are left out", () => {
   expect(create().toState([network("front"), service]).services).toMatchObject([
     { addresses: [{ names: ["web", "*.example"] }] },
   ]);
+});
+
+test("the DNS servers of an attached container stay until it is removed", () => {
+  const translator = create();
+  const attached = member("a7", "n1", { serviceId: id("a7"), containerId: "" });
+  const [address, resolvers] = [attached.addresses[0]!, ["192.0.2.53"]];
+  translator.toState([network("front"), attached]);
+  expect(translator.withResolvers(address, resolvers)?.members?.put).toMatchObject([{ resolvers }]);
+  expect(translator.withResolvers(address, resolvers)).toBeUndefined();
+  expect(translator.toState([network("front"), attached]).members).toMatchObject([{ resolvers }]);
+  translator.toChange({ changed: [], removed: [`member/${attached.id}`] });
+  expect(translator.withResolvers(address, [])).toBeUndefined();
 });

@@ -7,7 +7,7 @@ import type { Exchange, Reply } from "../http/exchange.ts";
 import { spelledAs } from "../json/codec.ts";
 import { optional, text, texts } from "../json/values.ts";
 import { CONTAINER_NETWORKS_MAX } from "../limits.ts";
-import type { EnginePorts, PreparedEndpoint } from "../ports.ts";
+import type { EnginePorts, PreparedEndpoint, WantedEndpoint } from "../ports.ts";
 import { ENGINE_NETWORK_PREFIX, findNamedNodeNetwork, swarmNetworkIdOf } from "./node-networks.ts";
 import { passOnRoute, requireEngine } from "./pass-on-route.ts";
 
@@ -22,6 +22,8 @@ const FIELD_NAMES = (
 /** Values of `NetworkMode` that name no network of the swarm. */
 const ENGINE_MODES = /^(|default|bridge|host|none|container:.*)$/;
 
+const HOSTNAME = /^(?=.{1,64}$)[\w-]{1,63}(\.[\w-]{1,63})*$/;
+
 /**
  * Creates a container. For each network of the swarm, the Engine gets the name of its own network, and an address from the
  * managers. Other requests are forwarded unchanged.
@@ -34,7 +36,7 @@ export async function createContainer(exchange: Exchange): Promise<Reply> {
   const prepared = new Map<string, PreparedEndpoint>();
   const send = async () => {
     for (const [name, settings] of wanted) {
-      const endpoint = await prepare(exchange.ports, name, settings);
+      const endpoint = await prepare(exchange.ports, name, settings, body);
       if (endpoint !== undefined) prepared.set(name, endpoint);
     }
     if (prepared.size === 0) return undefined;
@@ -132,6 +134,7 @@ async function prepare(
   ports: EnginePorts,
   name: string,
   settings: Fields,
+  newContainer?: Fields,
 ): Promise<PreparedEndpoint | undefined> {
   const attachments = ports.attachments?.();
   if (attachments === undefined || ENGINE_MODES.test(name)) return undefined;
@@ -143,7 +146,8 @@ async function prepare(
   const wanted = {
     network,
     address: optional(text).read(addresses["IPv4Address"], "IPv4Address"),
-    aliases: texts.read(settings["Aliases"], "Aliases"),
+    aliases: [...texts.read(settings["Aliases"], "Aliases"), ...hostnamesOf(newContainer)],
+    ...(newContainer && { dns: dnsOf(newContainer) }),
   };
   return attachments.prepare(wanted).catch((cause: unknown) => {
     const { status, message } = toApiError(cause);
@@ -151,6 +155,17 @@ async function prepare(
     const shown = status === 404 ? 503 : status;
     throw new EngineApiError(shown, `Could not attach to network ${name}: ${message}`, { cause });
   });
+}
+
+/** The host name of a container is one of its DNS names, if it can be one. */
+function hostnamesOf({ Hostname: name }: Fields = {}): string[] {
+  return typeof name === "string" && HOSTNAME.test(name) ? [name] : [];
+}
+
+function dnsOf(container: Fields): NonNullable<WantedEndpoint["dns"]> {
+  const host = fieldsOf(container["HostConfig"]);
+  const read = (field: string): readonly string[] => texts.read(host[field], `HostConfig.${field}`);
+  return { servers: read("Dns"), search: read("DnsSearch"), options: read("DnsOptions") };
 }
 
 /** The settings for each network of a new container, by the name that the user gave. That of `NetworkMode` is first. */
@@ -182,13 +197,16 @@ function withEndpoints(
       : ([endpoint.engineNetwork, settingsFor(settings, endpoint)] as const);
   });
   const [first] = prepared.values();
+  const search = [...prepared.values()].flatMap(({ dnsSearch = [] }) => dnsSearch);
   return {
     ...body,
+    ...(first?.labels && { Labels: { ...fieldsOf(body["Labels"]), ...first.labels } }),
     HostConfig: {
       ...host,
       NetworkMode: main?.engineNetwork ?? host["NetworkMode"],
       // The servers of one network resolve the names of all networks of the container.
-      Dns: [...(first?.dnsServers ?? []), ...texts.read(host["Dns"], "HostConfig.Dns")],
+      Dns: [...new Set([...(first?.dnsServers ?? []), ...dnsOf(body).servers])],
+      ...(search.length > 0 && { DnsSearch: [...new Set(search)] }),
     },
     NetworkingConfig: { EndpointsConfig: Object.fromEntries(endpoints) },
   };

@@ -6,3 +6,5 @@ export const NETWORK_LABEL = "waggle.network.id";
 
 /** With the value `engine`, a task that mounts the Engine's socket gets the Engine there, not the node's API. */
 export const SOCKET_LABEL = "waggle.docker-socket";
+/** The servers of `docker run --dns`, separated by commas. */
+export const DNS_LABEL = "waggle.dns";

@@ -36,6 +36,10 @@ export interface NetworkMember {
   readonly serviceId: string;
   /** DNS names of this member alone, e.g. `web.2.TASKID`. */
   readonly names: readonly string[];
+  /** Only for a task: its host name and the short id of its container. Earlier agents would also answer them in the ingress network. */
+  readonly aliases?: readonly string[] | undefined;
+  /** Only for a task: the DNS servers of its spec, if it has any. */
+  readonly resolvers?: readonly string[] | undefined;
   /** Whether it gets traffic: it runs, is healthy, and will not be stopped. */
   readonly ready: boolean;
   /** Only for a node: `NodeDescription.overlayMtu`. */
@@ -87,6 +91,8 @@ const memberSchema = record<NetworkMember>({
   addresses: list(networkAddressSchema, LIST_ITEMS_MAX),
   serviceId: shortText,
   names: longTexts,
+  aliases: optional(longTexts),
+  resolvers: optional(longTexts),
   ready: flag,
   overlayMtu: optional(count),
   directNetworkId: optional(objectId),

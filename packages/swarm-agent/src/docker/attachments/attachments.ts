@@ -14,6 +14,7 @@ import {
 } from "../limits.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import type { ExecutorParts } from "../parts.ts";
+import { prepareDns } from "./container-dns.ts";
 import { ContainerSetup } from "./container-setup.ts";
 import { listPlainContainers, type PlainContainer } from "./list-attached.ts";
 import { restoreNetworks } from "./restore-networks.ts";
@@ -78,6 +79,7 @@ export class Attachments implements ContainerAttachments {
         engineNetwork: engineNetworkName(network.networkId),
         settings: endpointsOf([network], apiMinor)[0]?.config ?? {},
         dnsServers: network.dnsServers,
+        ...(await prepareDns(network, wanted, this.#options)),
         finish,
       };
     } catch (error) {

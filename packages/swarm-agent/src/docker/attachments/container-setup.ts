@@ -1,18 +1,18 @@
 import { execFile } from "node:child_process";
+import { ENGINE_RESOLVER } from "../../internal/resolver-file.ts";
 import { macOf } from "../../internal/task-networks.ts";
 import { textOf } from "../../internal/text.ts";
 import { pathOf } from "../engine/containers.ts";
 import { listAt, numberAt } from "../engine/json.ts";
 import { CONTAINER_NETWORK_COMMAND_MS } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
+import { ownServersOf } from "./container-dns.ts";
 import type { ContainerEndpoint, PlainContainer } from "./list-attached.ts";
 import type { AttachmentOptions } from "./types.ts";
 
 const TABLE = "ip waggle_names";
-/** The Engine's DNS server in each container. */
-const ENGINE_RESOLVER = "127.0.0.11";
 
-type Host = Pick<AttachmentOptions, "gatewayOf" | "started">;
+type Host = Pick<AttachmentOptions, "gatewayOf" | "started" | "useResolvers">;
 
 interface Connections {
   readonly endpoints: readonly ContainerEndpoint[];
@@ -68,6 +68,8 @@ export class ContainerSetup {
     const details = await this.#parts.engine.call("GET", `${pathOf(id)}/json`);
     const pid = numberAt(details, "State", "Pid");
     if (pid === 0) return;
+    const servers = ownServersOf(details, gateways);
+    for (const endpoint of endpoints) await this.#host.useResolvers?.(endpoint, servers);
     for (const { address, mac } of endpoints)
       if (mac !== macOf(address)) await setMac(pid, address);
     const server = String(listAt(details, "HostConfig", "Dns")[0]);

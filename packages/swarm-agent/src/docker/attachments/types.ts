@@ -8,6 +8,8 @@ export interface WantedEndpoint {
   /** Default: any free address. */
   readonly address?: string | undefined;
   readonly aliases: readonly string[];
+  /** The DNS settings of a new container. Absent if it exists already. */
+  readonly dns?: Readonly<Record<"servers" | "search" | "options", readonly string[]>> | undefined;
 }
 
 /** The attachments of this node in the swarm's state. All calls can be repeated. */
@@ -33,6 +35,10 @@ export interface AttachmentOptions {
   readonly gatewayOf: (networkId: string) => string | undefined;
   /** Called when a running container was connected to the bridge of a network. */
   readonly started: (networkId: string) => Promise<void>;
+  /** Makes the node's DNS server ask these servers for the container at this address. Without any, those of the node. */
+  readonly useResolvers?:
+    | ((address: NetworkAddress, servers: readonly string[]) => Promise<void>)
+    | undefined;
   /** Returns a new id of 25 characters `[0-9a-z]`. */
   readonly newId: () => string;
 }
@@ -44,6 +50,10 @@ export interface PreparedEndpoint {
   /** Fields for the container's `EndpointSettings`. */
   readonly settings: object;
   readonly dnsServers: readonly string[];
+  /** Search domains for a new container, instead of its own. */
+  readonly dnsSearch?: readonly string[] | undefined;
+  /** Further labels for a new container. */
+  readonly labels?: Readonly<Record<string, string>> | undefined;
   /** Call it when the Engine has answered. Frees the address if no container has it. Never rejects. */
   finish(): Promise<void>;
 }

@@ -8,6 +8,7 @@ import type { MountedFile } from "../files/task-files.ts";
 import type { TaskNetwork } from "../networks/task-networks.ts";
 import type { ExecutorParts } from "../parts.ts";
 import type { ContainerPlan } from "./create-body.ts";
+import { withoutNdots, writeResolverFile } from "./ndots.ts";
 import { checkEngineVersion } from "./required-version.ts";
 
 /** A task, and what is needed to create its container. */
@@ -30,20 +31,25 @@ export async function planContainer(
   const networks = await joinNetworks(preparation, options);
   const files = await writeFiles(preparation, options);
   const localPorts = await reservePorts(preparation, options);
-  const withSocket = await parts.sockets.provide(task);
-  return { task: withSocket, node: parts.node, networks, localPorts, files, apiMinor };
+  const forEngine = await withoutNdots(await parts.sockets.provide(task));
+  return { task: forEngine, node: parts.node, networks, localPorts, files, apiMinor };
 }
 
-/** Writes the task's secrets and configs. Called again before the start, because a reboot deletes them. */
+/** Writes the task's secrets, configs and `resolv.conf`. Called again before the start, because a reboot deletes them. */
 export async function writeFiles(
   { task, context, parts }: Preparation,
   options: StepOptions,
 ): Promise<readonly MountedFile[]> {
   const { secrets = [], configs = [] } = task.spec.container;
-  if (secrets.length + configs.length === 0) return [];
+  const resolver = await writeResolverFile(task, parts.files);
+  if (secrets.length + configs.length === 0) return resolver;
   const { rootUid, rootGid } =
     parts.watch.info() ?? (await readEngineInfo(parts.engine, options.signal));
-  return parts.files.write(task, { ...options, contents: context?.files, rootUid, rootGid });
+  const contents = context?.files;
+  return [
+    ...resolver,
+    ...(await parts.files.write(task, { ...options, contents, rootUid, rootGid })),
+  ];
 }
 
 async function joinNetworks(

@@ -3,6 +3,7 @@ import {
   directNetworkOf,
   holdsAddresses,
   targetPortsOf,
+  taskName,
 } from "@waggle/swarm-state";
 import type {
   Network,
@@ -19,6 +20,7 @@ import type {
 import { isDnsName } from "../../addressing/dns-name.ts";
 import { hostOf } from "../../addressing/host-of.ts";
 import { relayNetworksOfNode } from "./relay-networks.ts";
+import { dnsOf } from "./task-dns.ts";
 
 /**
  * What agents get for a network: the network itself, its members and its services. Deeply frozen, so that it is encoded
@@ -52,8 +54,6 @@ export function describeTask(view: View, task: Task): NetworkMember | undefined 
     return undefined;
   const node = view.get("node", task.nodeId);
   if (node?.description === undefined) return undefined;
-  // In a global service the node identifies the replica.
-  const replica = task.slot === 0 ? task.nodeId : task.slot;
   return Object.freeze({
     kind: "member",
     id: task.id,
@@ -62,7 +62,8 @@ export function describeTask(view: View, task: Task): NetworkMember | undefined 
     ...hostKeyOf(view, node, addresses),
     addresses,
     serviceId: task.serviceId,
-    names: Object.freeze([`${task.service.name}.${replica}.${task.id}`]),
+    names: Object.freeze([taskName(task)]),
+    ...(addresses.length > 0 && dnsOf(task)),
     ready:
       task.status.state === "running" &&
       task.desiredState === "running" &&
