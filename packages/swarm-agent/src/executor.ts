@@ -16,6 +16,8 @@ export interface LogLine {
   /** When the executor read the line, by the node's clock. */
   readonly timestampMs: number;
   readonly text: Uint8Array;
+  /** What log options such as `labels` add, in Docker's format: `key=value,…`, escaped as in a query. */
+  readonly attributes?: string | undefined;
 }
 
 /** Which part of a task's output to read. */

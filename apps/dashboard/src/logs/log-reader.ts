@@ -12,7 +12,8 @@ export interface LogLine {
 
 const HEADER_BYTES = 8;
 const STREAMS = ["stdout", "stdout", "stderr", "notice"] as const;
-const PREFIX = /^(\S+) com\.docker\.swarm\.node\.id=(\w+),\S+\.task\.id=(\w+) /;
+const PREFIX =
+  /^(\S+) (?:\S+,)?com\.docker\.swarm\.node\.id=(\w+),\S+,com\.docker\.swarm\.task\.id=(\w+)\S* /;
 const TERMINAL_CODES = /\u001b\[[0-9;?]*[A-Za-z]|\r?\n$/g;
 
 /** Splits a log stream of the Engine API into lines. It must have timestamps and details. */

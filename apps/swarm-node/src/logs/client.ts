@@ -37,7 +37,9 @@ export async function* readTaskLogs(
     const backlog = onBacklog !== undefined;
     const frames = Math.max(1, Math.floor(readAheadBytes / LOG_BATCH_BYTES));
     const framesInFlight = Math.min(frames, LOG_FRAMES_IN_FLIGHT_MAX);
-    await connection.send(encodeLogRequest({ ...request, framesInFlight, backlog }));
+    await connection.send(
+      encodeLogRequest({ ...request, framesInFlight, backlog, attributes: true }),
+    );
     for await (const frame of connection.frames) {
       const message = decodeLogMessage(frame);
       if ("backlog" in message) {

@@ -16,6 +16,8 @@ const requestSchema = z.object({
   framesInFlight: z.number().int().min(1).max(LOG_FRAMES_IN_FLIGHT_MAX).optional(),
   /** Whether to send first how many lines exist. Only with `framesInFlight`. */
   backlog: z.boolean().optional(),
+  /** Whether the client reads attributes. Only with `framesInFlight`. Earlier nodes ignore it, and send none. */
+  attributes: z.boolean().optional(),
 });
 
 /** The first frame of a log stream, sent by the client. Closing the connection ends the stream. */
@@ -25,6 +27,7 @@ export interface StreamedLine {
   readonly stream: "stdout" | "stderr";
   readonly timestampMs: number;
   readonly text: Uint8Array;
+  readonly attributes?: string | undefined;
 }
 
 export function encodeLogRequest(request: LogRequest): Uint8Array {
@@ -47,6 +50,7 @@ export function decodeLogRequest(frame: Uint8Array): LogRequest {
  *   3     the stream failed: the reason in UTF-8
  *   4     lines: for each line its kind, its time as above, the length of its text (uint32), its text
  *   5     the number of lines that exist (float64)
+ *   6     only in a frame of kind 4, in the form of a line: the attributes of the following lines of that frame
  *
  * The client answers each frame of kind 4 with an empty frame when it has processed its lines.
  */
@@ -55,6 +59,7 @@ const KIND_STDERR = 2;
 const KIND_FAILED = 3;
 const KIND_LINES = 4;
 const KIND_BACKLOG = 5;
+const KIND_ATTRIBUTES = 6;
 const LINE_HEADER_BYTES = 9;
 const LISTED_LINE_HEADER_BYTES = LINE_HEADER_BYTES + 4;
 /** The latest time that a JavaScript date can represent. */
@@ -75,23 +80,35 @@ export function encodeLogLine(line: StreamedLine): Uint8Array {
   return frame;
 }
 
-/** Bytes that a line takes in a frame with many lines. */
-export function listedLineBytes(line: StreamedLine): number {
-  return LISTED_LINE_HEADER_BYTES + line.text.length;
+/** The most bytes that a line takes in a frame with many lines. It includes the entry that ends its attributes. */
+export function listedLineBytes({ text, attributes }: StreamedLine): number {
+  const more = attributes === undefined ? 0 : 2 * LISTED_LINE_HEADER_BYTES + attributes.length;
+  return LISTED_LINE_HEADER_BYTES + text.length + more;
 }
 
 export function encodeLogLines(lines: readonly StreamedLine[]): Uint8Array {
-  const length = lines.reduce((sum, line) => sum + listedLineBytes(line), 1);
-  const frame = Buffer.allocUnsafe(length);
+  const frame = Buffer.allocUnsafe(lines.reduce((sum, line) => sum + listedLineBytes(line), 1));
   frame[0] = KIND_LINES;
   let at = 1;
+  let attributes: string | undefined;
   for (const line of lines) {
-    writeLineHeader(frame, at, line);
-    frame.writeUInt32BE(line.text.length, at + LINE_HEADER_BYTES);
-    frame.set(line.text, at + LISTED_LINE_HEADER_BYTES);
-    at += listedLineBytes(line);
+    if (line.attributes !== attributes) {
+      ({ attributes } = line);
+      const start = at;
+      at = writeListed(frame, at, { ...line, text: Buffer.from(attributes ?? "", "latin1") });
+      frame[start] = KIND_ATTRIBUTES;
+    }
+    at = writeListed(frame, at, line);
   }
-  return frame;
+  return frame.subarray(0, at);
+}
+
+/** Returns where the line ends. */
+function writeListed(frame: Buffer, at: number, line: StreamedLine): number {
+  writeLineHeader(frame, at, line);
+  frame.writeUInt32BE(line.text.length, at + LINE_HEADER_BYTES);
+  frame.set(line.text, at + LISTED_LINE_HEADER_BYTES);
+  return at + LISTED_LINE_HEADER_BYTES + line.text.length;
 }
 
 export function encodeLogBacklog(lines: number): Uint8Array {
@@ -129,13 +146,20 @@ export function decodeLogMessage(bytes: Uint8Array): LogMessage {
 
 function decodeLines(frame: Buffer): readonly StreamedLine[] {
   const lines: StreamedLine[] = [];
+  let attributes = "";
   for (let at = 1; at < frame.length;) {
     const start = at + LISTED_LINE_HEADER_BYTES;
     if (start > frame.length) throw invalidFrame();
-    const { stream, timestampMs } = readLineHeader(frame, at);
+    const header = frame[at] === KIND_ATTRIBUTES ? undefined : readLineHeader(frame, at);
     at = start + frame.readUInt32BE(at + LINE_HEADER_BYTES);
     if (at > frame.length) throw invalidFrame();
-    lines.push({ stream, timestampMs, text: frame.subarray(start, at) });
+    if (header === undefined) {
+      attributes = frame.toString("latin1", start, at);
+      continue;
+    }
+    const { stream, timestampMs } = header;
+    const line = { stream, timestampMs, text: frame.subarray(start, at) };
+    lines.push(attributes === "" ? line : { ...line, attributes });
   }
   return lines;
 }

@@ -61,7 +61,8 @@ async function stream(connection: Connection, source: TaskLogSource): Promise<vo
     const wantsBacklog = isBatched && backlog === true;
     const options = { signal: abort.signal, ...(wantsBacklog ? { onBacklog } : {}) };
     for await (const line of source(request, options)) {
-      const room = sender.send(line);
+      const isUnderstood = line.attributes === undefined || request.attributes === true;
+      const room = sender.send(isUnderstood ? line : { ...line, attributes: undefined });
       if (room !== undefined) await room;
     }
     await sender.flush();

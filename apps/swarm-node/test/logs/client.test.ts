@@ -56,7 +56,7 @@ describe("readTaskLogs", () => {
       await connection.close();
     });
     expect(await collect(stream())).toEqual(["one", "two"]);
-    expect(requests).toEqual([{ ...REQUEST, framesInFlight: 1, backlog: false }]);
+    expect(requests).toEqual([{ ...REQUEST, framesInFlight: 1, backlog: false, attributes: true }]);
     await accepted[0]!.closed;
   });
 

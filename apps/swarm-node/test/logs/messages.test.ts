@@ -52,6 +52,14 @@ describe("a log line", () => {
     );
   });
 
+  it("keeps its attributes, which a frame has only where they change", () => {
+    const tagged = { ...LINE, attributes: "tier=front" };
+    const lines = [LINE, tagged, tagged, LINE, { ...LINE, attributes: "a=b" }];
+    const frame = encodeLogLines(lines);
+    expect(decodeLogMessage(frame)).toEqual({ lines, isAcknowledged: true });
+    expect(Buffer.from(frame).toString().match(/tier/g)).toHaveLength(1);
+  });
+
   it("can be decoded from the middle of a larger buffer", () => {
     const frame = encodeLogLine({ stream: "stderr", timestampMs: 7, text: Buffer.from("x") });
     const within = new Uint8Array(frame.length + 20).fill(9);

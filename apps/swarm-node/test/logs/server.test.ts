@@ -59,6 +59,20 @@ describe("a log server", () => {
     vi.useRealTimers();
   });
 
+  it.each([
+    [true, "a=b"],
+    [undefined, undefined],
+  ])("sends attributes only to a client that reads them: %s", async (attributes, expected) => {
+    const server = createLogServer(async function* () {
+      yield await Promise.resolve({ ...line("one"), attributes: "a=b" });
+    });
+    const { near, accepted, read } = await open(server);
+    await near.send(encodeLogRequest({ ...REQUEST, framesInFlight: 1, attributes }));
+    expect(linesOf(await read()).map((each) => each.attributes)).toEqual([expected]);
+    await near.send(LOG_ACKNOWLEDGEMENT);
+    await accepted;
+  });
+
   it("sends the requested lines and closes the connection", async () => {
     const requests: LogRequest[] = [];
     const server = createLogServer((request, options) => {

@@ -35,6 +35,12 @@ export const ENGINE_SILENCE_MS = 10_000;
 /** Interval at which all containers are listed and compared with their tasks, in case an event was lost. */
 export const LIST_INTERVAL_MS = 30_000;
 
+/** Interval at which the labels and plugins of the Engine are read again. */
+export const INFO_INTERVAL_MS = 15_000;
+
+/** Longest attributes of a log line, as the Engine writes them. A line is shown without longer ones. */
+export const LOG_ATTRIBUTES_BYTES_MAX: number = 64 * 1024;
+
 /** Delay after a failed inspection of a container. While the Engine is away, its process is checked at this interval. */
 export const LOOK_AGAIN_MS = 1_000;
 

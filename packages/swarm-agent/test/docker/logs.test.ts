@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
+import { defaultTaskSpec } from "@waggle/swarm-state";
+import type { LogDriver } from "@waggle/swarm-state";
 import { BACKLOG_BYTES_MAX, LOOK_AGAIN_MS, RESUMED_LINES_MAX } from "../../src/docker/limits.ts";
 import type { LogLine, LogOptions } from "../../src/index.ts";
 import { LOG_LINE_BYTES_MAX } from "../../src/limits.ts";
 import { settle } from "../support/clock.ts";
-import { setupDocker } from "../support/docker.ts";
+import { LOCAL_IMAGE, setupDocker } from "../support/docker.ts";
 import type { DockerSetup } from "../support/docker.ts";
 import { refuse } from "../support/fake-engine.ts";
 import type { ReceivedCall } from "../support/fake-engine.ts";
@@ -28,6 +30,7 @@ function frame(stream: "stdout" | "stderr", text: string): Buffer {
 async function setup(
   answers: readonly { data: Buffer; cut?: boolean }[],
   tty = false,
+  logDriver?: LogDriver,
 ): Promise<
   DockerSetup & {
     calls: ReceivedCall[];
@@ -45,7 +48,10 @@ async function setup(
     if (cut) response.write("", () => response.destroy());
     else response.end();
   });
-  const task = await docker.controller({ tty });
+  const task = await docker.controller(
+    {},
+    { spec: { ...defaultTaskSpec({ image: LOCAL_IMAGE, tty }), logDriver } },
+  );
   await task.prepare({ signal: never });
   await task.start({ signal: never });
   return { ...docker, calls, lines: (more = {}) => task.logs({ ...options, ...more }) };
@@ -67,6 +73,19 @@ test("frames become lines, with their stream and time", async () => {
   expect(calls[0]!.query.toString()).toBe(
     "stdout=1&stderr=1&timestamps=1&follow=0&since=1.500000000&until=9000000000.000000000&tail=5",
   );
+});
+
+test.each([false, true])("lines have the attributes of log options; terminal: %s", async (tty) => {
+  const long = "x".repeat(16_384);
+  const pieces = [`${stamp(1)} a=b+c ${long}`, `${stamp(1)} a=b+c y z\n`, `${stamp(2)}  none\n`];
+  const data = Buffer.concat(
+    pieces.map((each) => (tty ? Buffer.from(each) : frame("stdout", each))),
+  );
+  const { calls, lines } = await setup([{ data }], tty, { name: "", options: { labels: "a" } });
+  const all = await collectAll(lines());
+  expect(all.map(describeLine)).toEqual([`stdout ${long}y z`, "stdout none"]);
+  expect(all.map(({ attributes }) => attributes)).toEqual(["a=b+c", undefined]);
+  expect(calls[0]!.query.get("details")).toBe("1");
 });
 
 test.each([false, true])("pieces of a long line are joined; terminal: %s", async (tty) => {

@@ -20,6 +20,8 @@ export interface Container {
   /** From the spec or the image. Empty: SIGTERM. */
   readonly stopSignal: string;
   readonly hasTerminal: boolean;
+  /** Whether its log options, or the Engine's defaults for them, add attributes to each line. */
+  readonly hasLogAttributes: boolean;
   readonly memoryLimitBytes: number;
   readonly labels: ReadonlyMap<string, string>;
   readonly networks: readonly string[];
@@ -50,6 +52,9 @@ export function readContainer(answer: unknown): Container {
     finishedAtMs: Date.parse(textAt(state, "FinishedAt")),
     stopSignal: textAt(answer, "Config", "StopSignal"),
     hasTerminal: at(answer, "Config", "Tty") === true,
+    hasLogAttributes: entriesAt(answer, "HostConfig", "LogConfig", "Config").some(([option]) =>
+      /^(?:(?:labels|env)(?:-regex)?|tag)$/.test(option),
+    ),
     memoryLimitBytes: numberAt(answer, "HostConfig", "Memory"),
     labels: labelsOf(answer, "Config", "Labels"),
     networks: entriesAt(answer, "NetworkSettings", "Networks").map(([name]) => name),

@@ -1,5 +1,6 @@
 import type { LogLine } from "../../executor.ts";
 import { LOG_LINE_BYTES_MAX } from "../../limits.ts";
+import { LOG_ATTRIBUTES_BYTES_MAX } from "../limits.ts";
 import type { Payload } from "./payloads.ts";
 
 /** A line with the Engine's own timestamp, which includes nanoseconds. */
@@ -9,21 +10,28 @@ export interface StampedLine extends LogLine {
 
 interface Partial {
   readonly stamp: string;
+  readonly attributes?: string;
   readonly pieces: readonly Buffer[];
   readonly length: number;
 }
 
 /** Joins the parts of each line. Lines longer than {@link LOG_LINE_BYTES_MAX} are split. */
-export async function* joinLines(payloads: AsyncIterable<Payload>): AsyncGenerator<StampedLine> {
+export async function* joinLines(
+  payloads: AsyncIterable<Payload>,
+  hasAttributes: boolean,
+): AsyncGenerator<StampedLine> {
   const partials = new Map<Payload["stream"], Partial>();
   for await (const { stream, data } of payloads) {
     const blank = data.indexOf(0x20);
     const stamp = data.toString("latin1", 0, blank);
-    const text = data.subarray(blank + 1);
+    const lastBlank = hasAttributes ? data.indexOf(0x20, blank + 1) : blank;
+    const isShown = lastBlank > blank && lastBlank - blank <= LOG_ATTRIBUTES_BYTES_MAX;
+    const text = data.subarray(lastBlank + 1);
     const isWhole = text.at(-1) === 0x0a;
     const before = partials.get(stream) ?? { stamp, pieces: [], length: 0 };
     const joined = {
       stamp: before.stamp,
+      attributes: isShown ? data.toString("latin1", blank + 1, lastBlank) : "",
       pieces: [...before.pieces, isWhole ? withoutLineEnd(text) : text],
       length: before.length + text.length,
     };
@@ -36,8 +44,12 @@ export async function* joinLines(payloads: AsyncIterable<Payload>): AsyncGenerat
   for (const [stream, partial] of partials) yield lineOf(stream, partial);
 }
 
-function lineOf(stream: Payload["stream"], { stamp, pieces }: Partial): StampedLine {
-  return { stream, stamp, timestampMs: Date.parse(stamp), text: Buffer.concat(pieces) };
+function lineOf(
+  stream: Payload["stream"],
+  { stamp, attributes = "", pieces }: Partial,
+): StampedLine {
+  const line = { stream, stamp, timestampMs: Date.parse(stamp), text: Buffer.concat(pieces) };
+  return attributes === "" ? line : { ...line, attributes };
 }
 
 /** Terminals end lines with CR LF. */

@@ -1,7 +1,7 @@
 import { EngineError } from "../engine/errors.ts";
 import { LOG_FRAME_BYTES_MAX } from "../limits.ts";
 
-/** A part of the output: timestamp, space, text. Only the last part of a line ends with a line break. */
+/** A part of the output: timestamp, space, text. If attributes were requested, they and a space precede the text. Only the last part of a line ends with a line break. */
 export interface Payload {
   readonly stream: "stdout" | "stderr";
   readonly data: Buffer;
@@ -34,13 +34,16 @@ export async function* framedPayloads(body: AsyncIterable<unknown>): AsyncGenera
 }
 
 /** For containers with a terminal: one stream without headers. */
-export async function* terminalPayloads(body: AsyncIterable<unknown>): AsyncGenerator<Payload> {
+export async function* terminalPayloads(
+  body: AsyncIterable<unknown>,
+  hasAttributes: boolean,
+): AsyncGenerator<Payload> {
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of body as AsyncIterable<Buffer>) {
     rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
     let start = 0;
     for (;;) {
-      const end = endOfPiece(rest, start);
+      const end = endOfPiece(rest, start, hasAttributes);
       if (end === undefined) break;
       yield { stream: "stdout", data: rest.subarray(start, end) };
       start = end;
@@ -50,8 +53,9 @@ export async function* terminalPayloads(body: AsyncIterable<unknown>): AsyncGene
   if (rest.length > 0) yield { stream: "stdout", data: rest };
 }
 
-function endOfPiece(data: Buffer, start: number): number | undefined {
-  const text = data.indexOf(0x20, start) + 1;
+function endOfPiece(data: Buffer, start: number, hasAttributes: boolean): number | undefined {
+  const afterStamp = data.indexOf(0x20, start) + 1;
+  const text = hasAttributes && afterStamp > 0 ? data.indexOf(0x20, afterStamp) + 1 : afterStamp;
   if (text === 0) return undefined;
   const lineEnd = data.indexOf(0x0a, text) + 1;
   const pieceEnd = text + PIECE_BYTES;

@@ -6,6 +6,7 @@ import { BACKLOG_BYTES_MAX, LINE_OVERHEAD_BYTES, RESUMED_LINES_MAX } from "../li
 import type { ContainerWatch } from "../container/container-watch.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { cutOff } from "../engine/connection.ts";
+import type { Container } from "../engine/container.ts";
 import { pathOf } from "../engine/containers.ts";
 import { isEngineAway, isRefusal, toStepError } from "../engine/errors.ts";
 import { joinLines } from "./lines.ts";
@@ -46,7 +47,7 @@ export async function* readContainerLog(read: ReadLogOptions): AsyncGenerator<Lo
     if (container === undefined) return;
     let position: Position | undefined;
     if (tail !== undefined && read.options.onBacklog !== undefined) {
-      const backlog = await readBacklog(read, container.hasTerminal);
+      const backlog = await readBacklog(read, container);
       read.options.onBacklog(backlog.count);
       for (const line of backlog.lines) {
         position = { ...advance(position, line), linesMax: RESUMED_LINES_MAX };
@@ -56,7 +57,7 @@ export async function* readContainerLog(read: ReadLogOptions): AsyncGenerator<Lo
     }
     for (;;) {
       try {
-        for await (const line of linesFrom(read, container.hasTerminal, position)) {
+        for await (const line of linesFrom(read, container, position)) {
           position = advance(position, line);
           if (line.timestampMs >= untilMs) return;
           yield withoutStamp(line);
@@ -84,35 +85,40 @@ interface Backlog {
 }
 
 /** The Engine does not say how many lines it has, so read them all. */
-async function readBacklog(read: ReadLogOptions, hasTerminal: boolean): Promise<Backlog> {
+async function readBacklog(read: ReadLogOptions, container: Container): Promise<Backlog> {
   const existing = { ...read, options: { ...read.options, follow: false } };
   let lines: StampedLine[] = [];
   let bytes = 0;
   let count = 0;
-  for await (const line of linesFrom(existing, hasTerminal, undefined)) {
+  for await (const line of linesFrom(existing, container, undefined)) {
     count += 1;
-    bytes += line.text.length + LINE_OVERHEAD_BYTES;
+    bytes += line.text.length + (line.attributes?.length ?? 0) + LINE_OVERHEAD_BYTES;
     if (bytes <= BACKLOG_BYTES_MAX) lines.push(line);
     else lines = [];
   }
   return { count, lines, isComplete: bytes <= BACKLOG_BYTES_MAX };
 }
 
-function withoutStamp({ stream, timestampMs, text }: StampedLine): LogLine {
-  return { stream, timestampMs, text };
+function withoutStamp({ stream, timestampMs, text, attributes }: StampedLine): LogLine {
+  return attributes === undefined
+    ? { stream, timestampMs, text }
+    : { stream, timestampMs, text, attributes };
 }
 
 async function* linesFrom(
   read: ReadLogOptions,
-  hasTerminal: boolean,
+  container: Container,
   position: Position | undefined,
 ): AsyncGenerator<StampedLine> {
-  const body = await open(read, position);
+  const { hasTerminal, hasLogAttributes } = container;
+  const body = await open(read, hasLogAttributes, position);
   const chunks = inTurns(body);
-  const payloads = hasTerminal ? terminalPayloads(chunks) : framedPayloads(chunks);
+  const payloads = hasTerminal
+    ? terminalPayloads(chunks, hasLogAttributes)
+    : framedPayloads(chunks);
   let known = position?.lines ?? 0;
   try {
-    for await (const line of joinLines(payloads)) {
+    for await (const line of joinLines(payloads, hasLogAttributes)) {
       // The Engine repeats the lines with the requested timestamp.
       if (line.stamp === position?.stamp && known > 0) known -= 1;
       else yield line;
@@ -131,7 +137,11 @@ async function* inTurns(body: IncomingMessage): AsyncGenerator {
   }
 }
 
-function open(read: ReadLogOptions, position: Position | undefined): Promise<IncomingMessage> {
+function open(
+  read: ReadLogOptions,
+  hasAttributes: boolean,
+  position: Position | undefined,
+): Promise<IncomingMessage> {
   const { stdout, stderr, follow, tail, sinceMs, untilMs, signal } = read.options;
   const since =
     position === undefined ? sinceMs && secondsOf(sinceMs) : secondsOfStamp(position.stamp);
@@ -140,6 +150,7 @@ function open(read: ReadLogOptions, position: Position | undefined): Promise<Inc
       stdout: Number(stdout),
       stderr: Number(stderr),
       timestamps: 1,
+      details: hasAttributes ? 1 : undefined,
       follow: Number(follow),
       since,
       until: untilMs && secondsOf(untilMs),
