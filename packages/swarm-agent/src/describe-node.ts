@@ -22,7 +22,7 @@ export function describeNode(
   for (const each of able) labels.set(each.name, each.labels);
   const plugins = [...(node.engine.plugins ?? []), ...able.flatMap((each) => each.plugins ?? [])];
   const processLimits = able.flatMap((each) => each.processLimits ?? []);
-  const features = [node.engine, ...able].flatMap((each) => each.features ?? []);
+  const features = [...new Set([node.engine, ...able].flatMap((each) => each.features ?? []))];
   const generic = genericOf(node, able);
   const conditions = limitConditions([
     ...(node.conditions ?? []),

@@ -191,3 +191,16 @@ export type {
   TaskAccessErrorCode,
   TerminalSize,
 } from "./task-access.ts";
+export { CHOSEN_SIGTERM } from "./objects/container-spec.ts";
+export type { TemplateNode, TemplateTask } from "./templates/context.ts";
+export { TemplateError } from "./templates/errors.ts";
+export type { TemplateErrorCode } from "./templates/errors.ts";
+export { checkFileTemplate, expandFileTemplate } from "./templates/file-templates.ts";
+export type { FileTemplateOptions } from "./templates/file-templates.ts";
+export { expandPlaceholders } from "./templates/placeholders.ts";
+export {
+  createExpander,
+  taskHostname,
+  TEMPLATES_FEATURE,
+  withTemplates,
+} from "./templates/spec-templates.ts";

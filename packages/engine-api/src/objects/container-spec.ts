@@ -17,6 +17,7 @@ import {
 import { configReference, secretReference } from "./file-reference.ts";
 import { mount } from "./mount.ts";
 import { privileges } from "./privileges.ts";
+import { stopSignal } from "./stop-signal.ts";
 
 const DEFAULT_STOP_GRACE_PERIOD_MS = 10_000;
 
@@ -57,9 +58,12 @@ export const ulimit: RecordCodec<ResourceLimit> = record<ResourceLimit>("Ulimit"
 
 /**
  * In Docker's API, networks and credentials are not part of the container spec; see `network-targets.ts` and
- * `registry-auth.ts`.
+ * `registry-auth.ts`. The managers derive `templates`.
  */
-export type PlainContainerSpec = Omit<ContainerSpec, "engineNetwork" | "registryAuth">;
+export type PlainContainerSpec = Omit<
+  ContainerSpec,
+  "engineNetwork" | "registryAuth" | "templates"
+>;
 
 export const containerSpec: RecordCodec<PlainContainerSpec> = record<PlainContainerSpec>(
   "ContainerSpec",
@@ -76,7 +80,7 @@ export const containerSpec: RecordCodec<PlainContainerSpec> = record<PlainContai
       groups: field("Groups", optional(texts)),
       privileges: field("Privileges", optional(privileges)),
       init: shown("Init", nullable(flag)),
-      stopSignal: field("StopSignal", text),
+      stopSignal: field("StopSignal", stopSignal),
       tty: field("TTY", flag),
       openStdin: field("OpenStdin", optional(flag)),
       readOnly: field("ReadOnly", flag),

@@ -8,6 +8,7 @@ import { count, nullable, text } from "../json/values.ts";
 import { findId } from "../lookup.ts";
 import { writeExplanation, writePreview } from "../objects/explanation.ts";
 import { serviceSpec } from "../objects/service-spec.ts";
+import { withChosenSignal } from "../objects/stop-signal.ts";
 import { randomServiceName } from "../service-names.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
@@ -82,11 +83,15 @@ async function changeOf({ ports }: Exchange, request: PlanRequest): Promise<Prop
   }
   const spec = request.spec && (await resolveSpec(ports, request.spec));
   if (request.action === "create" && spec !== undefined)
-    return { type: "create", spec: { ...spec, name: spec.name || randomServiceName() } };
+    return {
+      type: "create",
+      spec: withChosenSignal({ ...spec, name: spec.name || randomServiceName() }),
+    };
   const serviceId = await findId(control, "service", request.service);
   if (request.action === "rollback") return { type: "rollback", serviceId };
-  if (spec !== undefined) return { type: "update", serviceId, spec };
   const { service } = await control.getService(serviceId);
+  if (spec !== undefined)
+    return { type: "update", serviceId, spec: withChosenSignal(spec, service.spec) };
   const { replicas } = request;
   const changed = replicas === undefined ? restarted(service) : scaled(service, replicas);
   return { type: "update", serviceId, spec: changed };

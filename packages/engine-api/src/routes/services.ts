@@ -13,6 +13,7 @@ import { refuseForProcess } from "../objects/process-image.ts";
 import { writeService } from "../objects/service.ts";
 import { serviceSpec } from "../objects/service-spec.ts";
 import { serviceWarnings } from "../objects/service-warnings.ts";
+import { withChosenSignal } from "../objects/stop-signal.ts";
 import { randomServiceName } from "../service-names.ts";
 import { findById, requireControl } from "./control.ts";
 import { networksCalled, resolveNetworks } from "./network-targets.ts";
@@ -96,23 +97,24 @@ export async function resolveSpec(
 async function create(exchange: Exchange): Promise<Reply> {
   const control = requireControl(exchange.ports);
   const posted = await readSpec(exchange);
-  const spec = withRegistryAuth(exchange, posted.spec);
+  const spec = withRegistryAuth(exchange, withChosenSignal(posted.spec));
   const named = spec.name === "" ? { ...spec, name: randomServiceName() } : spec;
   const service = await control.createService({ spec: named });
   const warnings = [
     ...posted.warnings,
     ...(serviceWarnings(service.spec) ?? []),
-    ...(await networkWarnings(control, service)),
+    ...(await warningsOfNodes(control, service)),
   ];
   return json({ ID: service.id, Warnings: warnings.length > 0 ? warnings : null }, 201);
 }
 
 /** The service was written, so a failure to read its warnings must not fail the request. */
-async function networkWarnings(
+async function warningsOfNodes(
   control: FullControlApi,
-  { id, endpoint }: Service,
+  { id, endpoint, spec }: Service,
 ): Promise<readonly string[]> {
-  return endpoint === undefined ? [] : control.getServiceWarnings(id).catch(() => []);
+  if (endpoint === undefined && spec.task.container.hostname === "") return [];
+  return control.getServiceWarnings(id).catch(() => []);
 }
 
 async function update(exchange: Exchange): Promise<Reply> {
@@ -121,7 +123,7 @@ async function update(exchange: Exchange): Promise<Reply> {
   const posted = await readSpec(exchange);
   const isRollback = rollbackParameter(exchange.query);
   const { service } = await findService(exchange, { seenVersion: version });
-  const spec = withRegistryAuth(exchange, posted.spec, service);
+  const spec = withRegistryAuth(exchange, withChosenSignal(posted.spec, service.spec), service);
   const updated = await control.updateService({
     id: service.id,
     version,
@@ -129,12 +131,12 @@ async function update(exchange: Exchange): Promise<Reply> {
     rollback: isRollback,
   });
   const isConcerned = !isDeepStrictEqual(
-    [updated.endpoint, updated.spec.task.placement],
-    [service.endpoint, service.spec.task.placement],
+    [updated.endpoint, updated.spec.task.placement, updated.spec.task.container.hostname],
+    [service.endpoint, service.spec.task.placement, service.spec.task.container.hostname],
   );
   const warnings = [
     ...posted.warnings,
-    ...(isConcerned ? await networkWarnings(control, updated) : []),
+    ...(isConcerned ? await warningsOfNodes(control, updated) : []),
   ];
   return json({ Warnings: warnings.length > 0 ? warnings : null });
 }

@@ -1,8 +1,10 @@
-import type { FileReference, Task } from "@waggle/swarm-state";
+import { expandFileTemplate, TemplateError } from "@waggle/swarm-state";
+import type { FileReference, FileTemplateOptions, Task } from "@waggle/swarm-state";
 import { ExecutorError } from "../errors.ts";
 import type { FileContents, StepOptions } from "../executor.ts";
 import type { TemplateNode } from "../internal/templates.ts";
-import { expandContent } from "./expand-content.ts";
+import { expandEarlierTemplate } from "./earlier-template.ts";
+import { referencedFiles } from "./file-references.ts";
 
 export interface TaskFile {
   readonly kind: "secret" | "config";
@@ -25,15 +27,31 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
   const spec = await contents.get(kind, reference.id, options);
   const data = Buffer.from(spec.data, "base64");
   if (spec.templating === undefined) return data;
-  const contentOf = async (wanted: "secret" | "config", name: string): Promise<string> => {
-    const { secrets = [], configs = [] } = task.spec.container;
-    const other = (wanted === "secret" ? secrets : configs).find((each) => each.file.name === name);
-    if (other === undefined) {
-      const message = `the template of ${kind} ${reference.name} names ${wanted} "${name}", which the task does not have`;
-      throw new ExecutorError("spec-unsupported", message);
-    }
-    const found = await contents.get(wanted, other.id, options);
-    return Buffer.from(found.data, "base64").toString("utf8");
+  const template = { task, node, contentOf: await readAll(task, contents, options) };
+  try {
+    return Buffer.from(expandFileTemplate(data.toString("latin1"), template), "latin1");
+  } catch (error) {
+    if (!(error instanceof TemplateError)) throw error;
+    const earlier = expandEarlierTemplate(data, template);
+    if (earlier !== undefined) return earlier;
+    const message = `the template of ${kind} ${reference.name} failed: ${error.message}`;
+    throw new ExecutorError("spec-unsupported", message, { cause: error });
+  }
+}
+
+/** A template may compute the name of the file that it reads, so it needs all files of the task. */
+async function readAll(
+  task: Task,
+  contents: FileContents,
+  options: StepOptions,
+): Promise<FileTemplateOptions["contentOf"]> {
+  const encoded = new Map<string, string>();
+  for (const { kind, reference } of referencedFiles(task.spec.container)) {
+    const { data } = await contents.get(kind, reference.id, options);
+    encoded.set(`${kind} ${reference.file.name}`, data);
+  }
+  return (kind, target) => {
+    const data = encoded.get(`${kind} ${target}`);
+    return data && Buffer.from(data, "base64").toString("latin1");
   };
-  return Buffer.from(await expandContent(data.toString("utf8"), { task, node, contentOf }));
 }

@@ -2,7 +2,7 @@ import { replicaNumber } from "@waggle/swarm-state";
 import type { Task } from "@waggle/swarm-state";
 import { ExecutorError } from "../errors.ts";
 import { resourceVariables } from "../internal/resource-variables.ts";
-import { expandTemplates } from "../internal/templates.ts";
+import { expanderOf } from "../internal/templates.ts";
 import type { TemplateNode } from "../internal/templates.ts";
 
 /** Variables that tasks inherit from the node unless their spec sets them. No others are passed on. */
@@ -44,7 +44,8 @@ export function environmentOf(
   if (hostPorts.length > 0) environment["PORT"] = String(Math.min(...hostPorts));
   for (const port of hostPorts) environment[`PORT_${port}`] = String(port);
   const { hostname, env } = task.spec.container;
-  if (hostname !== "") environment["HOSTNAME"] = expandTemplates(hostname, task, node);
+  const expand = expanderOf(task, node);
+  if (hostname !== "") environment["HOSTNAME"] = expand(hostname);
   for (const entry of env) {
     const at = entry.indexOf("=");
     const name = at < 0 ? entry : entry.slice(0, at);
@@ -53,7 +54,7 @@ export function environmentOf(
     }
     // As in Docker, a name without a value removes the variable.
     if (at < 0) Reflect.deleteProperty(environment, name);
-    else environment[name] = expandTemplates(entry.slice(at + 1), task, node);
+    else environment[name] = expand(entry.slice(at + 1));
   }
   for (const entry of resourceVariables(task)) {
     const at = entry.indexOf("=");

@@ -1,7 +1,12 @@
 import { mkdir, readdir } from "node:fs/promises";
 import { hostname, machine } from "node:os";
 import { join, resolve } from "node:path";
-import { executorFor } from "@waggle/swarm-state";
+import {
+  executorFor,
+  expandPlaceholders,
+  taskHostname,
+  TEMPLATES_FEATURE,
+} from "@waggle/swarm-state";
 import type { ProcessFeature, Task } from "@waggle/swarm-state";
 import { createSystemClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
@@ -18,7 +23,7 @@ import { createProcessTable } from "./identity.ts";
 import { createControlGroups } from "./groups/control-groups.ts";
 import type { LimitedResource } from "./groups/hierarchies.ts";
 import { createProcessLimits } from "./groups/process-limits.ts";
-import { applyKernelSettings } from "./kernel-settings.ts";
+import { applyHostname, applyKernelSettings } from "./kernel-settings.ts";
 import type { Launch } from "./launch.ts";
 import { logSettings } from "./logs/log-options.ts";
 import { createProcessMounts } from "./mounts/process-mounts.ts";
@@ -29,9 +34,9 @@ import { STOP_GRACE_PERIOD_MS_DEFAULT, validateProcessOptions } from "./options.
 import type { ProcessExecutorOptions } from "./options.ts";
 import { signalNumber } from "./signals.ts";
 import { createTaskFiles } from "./task-files.ts";
+import type { TaskFiles } from "./task-files.ts";
 import { resolveUser } from "./user.ts";
 import type { ProcessUser } from "./user.ts";
-import { expandTemplates } from "../internal/templates.ts";
 import type { TemplateNode } from "../internal/templates.ts";
 
 /**
@@ -54,9 +59,9 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   const groups = createControlGroups();
   let processLimits: readonly LimitedResource[] = [];
   const path = process.env["PATH"] ?? PATH_DEFAULT;
+  const defaultGraceMs = options.stopGracePeriodMs ?? STOP_GRACE_PERIOD_MS_DEFAULT;
   let features: readonly ProcessFeature[] | undefined;
-  const files = (taskId: string): ReturnType<typeof createTaskFiles> =>
-    createTaskFiles(join(directory, taskId), table);
+  const files = (taskId: string): TaskFiles => createTaskFiles(join(directory, taskId), table);
   return {
     name: "process",
     supports: (task) => executorFor(task.spec.container.image) === "process",
@@ -85,24 +90,20 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
         table,
         clock,
         onHeld: options.onHeld,
-        plan: async (planned) =>
-          planLaunch(await withStoredVariables(taskFiles.variables, planned), mounts, options),
+        plan: (planned) => planLaunch(planned, { taskFiles, mounts, offered }, options),
         check: async (checked) => {
           checkSpec(checked, offered);
           await userOf(checked, options);
         },
         stopSignal: signalNumber(stopSignal),
-        stopGracePeriodMs:
-          stopGracePeriodMs >= 0
-            ? stopGracePeriodMs
-            : (options.stopGracePeriodMs ?? STOP_GRACE_PERIOD_MS_DEFAULT),
+        stopGracePeriodMs: stopGracePeriodMs >= 0 ? stopGracePeriodMs : defaultGraceMs,
       });
     },
     open: async () => {
       processLimits = await groups.resources();
       features ??= await findFeatures(path);
     },
-    describe: () => ({ processLimits, features }),
+    describe: () => ({ processLimits, features: [...(features ?? []), TEMPLATES_FEATURE] }),
     heldTaskIds: () => foldersOf(directory),
     discard: async (taskId) => {
       assertTaskId(taskId);
@@ -119,11 +120,18 @@ function nodeOf(options: ProcessExecutorOptions): TemplateNode {
   };
 }
 
+interface LaunchParts {
+  readonly taskFiles: TaskFiles;
+  readonly mounts: ProcessMounts;
+  readonly offered: readonly ProcessFeature[];
+}
+
 async function planLaunch(
-  task: Task,
-  mounts: ProcessMounts,
+  planned: Task,
+  { taskFiles, mounts, offered }: LaunchParts,
   options: ProcessExecutorOptions,
 ): Promise<Launch> {
+  const task = await withStoredVariables(taskFiles.variables, planned);
   const node = nodeOf(options);
   const { command, args, dir } = task.spec.container;
   const base = resolve(options.defaultWorkingDirectory ?? process.cwd());
@@ -134,18 +142,21 @@ async function planLaunch(
     ...(await mounts.environment()),
     ...environmentOf(task, node, { ...nodeEnvironment, ...ofUser }),
   };
-  const argv = [...command, ...args].map((text) => expandTemplates(text, task, node));
+  // A command may use double braces itself, so it is not a template.
+  const argv = [...command, ...args].map((text) => expandPlaceholders(text, task, node));
   const { targets } = mounts;
   const path = environment["PATH"] ?? "";
   const program = await resolveTaskCommand(argv[0] ?? "", { cwd, path, targets });
   const enterMounts = await mounts.enter(cwd);
+  const ownName = offered.includes("process-hostname") ? taskHostname(task, node) : "";
+  const setHostname = await applyHostname(ownName, pathOf(options));
   const settings = await applyKernelSettings(task.spec.container, pathOf(options));
   return {
     argv: [program, ...argv.slice(1)],
     environment,
     // The node may not have the folder. The prefix enters it.
     cwd: enterMounts.length === 0 ? cwd : "/",
-    enter: [...enterMounts, ...settings, ...become],
+    enter: [...setHostname, ...enterMounts, ...settings, ...become],
     uid,
     keepsOutput: logSettings(task.spec.logDriver).keepsOutput,
   };

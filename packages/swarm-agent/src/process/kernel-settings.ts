@@ -5,6 +5,11 @@ import { resolveCommand } from "./command.ts";
 /** Arguments: the adjustment, the command. */
 const OOM_SCORE_SCRIPT = 'echo "$1" >/proc/self/oom_score_adj || exit 125; shift; exec "$@"';
 
+export const HOSTNAME_FILE = "/proc/sys/kernel/hostname";
+
+/** Arguments: the host name, the command. */
+const HOSTNAME_SCRIPT = `printf %s "$1" >${HOSTNAME_FILE} || exit 125; shift; exec "$@"`;
+
 /** Docker's names of ulimits. They are also the options of `prlimit`. */
 const ULIMITS: ReadonlySet<string> = new Set([
   ...["core", "cpu", "data", "fsize", "locks", "memlock", "msgqueue", "nice", "nofile"],
@@ -27,6 +32,13 @@ export async function applyKernelSettings(
     prefix.push(await resolveCommand("prlimit", "/", path), ...ulimits.map(optionOf), "--");
   }
   return prefix;
+}
+
+/** Returns a command prefix that sets the host name in a new UTS namespace. It must come before the change of the user. */
+export async function applyHostname(hostname: string, path: string): Promise<readonly string[]> {
+  if (hostname === "") return [];
+  const unshare = await resolveCommand("unshare", "/", path);
+  return [unshare, "--uts", "--", "/bin/sh", "-c", HOSTNAME_SCRIPT, "waggle-hostname", hostname];
 }
 
 function optionOf({ name, soft, hard }: ResourceLimit): string {

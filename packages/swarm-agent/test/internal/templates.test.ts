@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { expandTemplates, taskNameOf } from "../../src/internal/templates.ts";
+import { expanderOf, taskNameOf } from "../../src/internal/templates.ts";
 import { id, testTask } from "../support/tasks.ts";
 
 const node = { hostname: "host", os: "linux", architecture: "x64" };
@@ -11,15 +11,17 @@ test.each([
   ["{{.Task.ID}} {{.Task.Slot}}", `${id("task1")} 3`],
   ["{{.Task.Name}}", `web.3.${id("task1")}`],
   ['{{index .Service.Labels "tier"}}{{ index .Service.Labels "x" }}', "front"],
+  ['{{index .Service.Labels "constructor"}}', ""],
+  ['{{"{{.Task.Slot}}"}}', '{{"3"}}'],
   ["{{.Nothing}} {{range .}} {{", "{{.Nothing}} {{range .}} {{"],
-])("%s", (text, expanded) => {
+])("a text that the spec does not list as a template: %s", (text, expanded) => {
   const task = testTask({ service: { name: "web", labels: { tier: "front" } } });
-  expect(expandTemplates(text, task, node)).toBe(expanded);
+  expect(expanderOf(task, node)(text)).toBe(expanded);
 });
 
 test("what a placeholder stands for is not expanded again", () => {
   const task = testTask({ service: { name: "{{.Task.ID}}", labels: {} } });
-  expect(expandTemplates("{{.Service.Name}}", task, node)).toBe("{{.Task.ID}}");
+  expect(expanderOf(task, node)("{{.Service.Name}}")).toBe("{{.Task.ID}}");
 });
 
 test("a task without a slot is named by its node", () => {

@@ -1,8 +1,9 @@
 import { hostnameOf, STATE_VERSION } from "@waggle/swarm-state";
-import type { ObjectKind, StoreErrorOptions, View } from "@waggle/swarm-state";
+import type { ObjectKind, ServiceSpec, StoreErrorOptions, View } from "@waggle/swarm-state";
 import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";
 import { ControlError } from "./errors.ts";
 import { checkParameters } from "./method.ts";
+import { withValidTemplates } from "./validate-templates.ts";
 
 type NewContent = NonNullable<StoreErrorOptions["newContent"]>;
 
@@ -61,9 +62,19 @@ export function contentTooNew(
   if (understood >= STATE_VERSION) return undefined;
   const { since = 1, request: schema } = WRITE_METHODS[name];
   checkParameters(schema, name, request);
-  const content = since > 1 ? { stateVersion: since, path: "" } : schema.newest?.(request as never);
+  const stored = asStored(view, name, request);
+  const content = since > 1 ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
   if (content === undefined || content.stateVersion <= understood) return undefined;
   return { kind: kindOf(name), ...content };
+}
+
+/** The leader lists the templates of a service. An earlier one would store them as text. */
+function asStored(view: View, name: ControlWrite, request: unknown): unknown {
+  if (name !== "createService" && name !== "updateService") return request;
+  const write = request as { id?: string; spec: ServiceSpec; rollback?: boolean };
+  if (write.rollback === true) return request;
+  const before = view.get("service", write.id ?? "")?.spec;
+  return { ...write, spec: withValidTemplates(write.spec, before) };
 }
 
 /** The name of every write ends with the kind of object, e.g. `createNetwork`. */

@@ -12,6 +12,7 @@ import { hostPortsOf } from "../planner/host-ports.ts";
 import { hasSameSpec } from "../planner/task-dirt.ts";
 import type { ControlReads, ControlWrites } from "./control-api.ts";
 import { ControlError } from "./errors.ts";
+import { hostnameWarnings } from "./hostname-warnings.ts";
 import { readParameters, requestId } from "./method.ts";
 import type { ReadMethods, WriteMethods } from "./method.ts";
 import { networkWarnings } from "./network-warnings.ts";
@@ -26,6 +27,7 @@ import { validatePortsFree } from "./validate-endpoint.ts";
 import { validateReferences } from "./validate-references.ts";
 import { validateService } from "./validate-service.ts";
 import { validateStopSignal } from "./validate-stop-signal.ts";
+import { withValidTemplates } from "./validate-templates.ts";
 
 export const serviceReads: ReadMethods<
   Pick<ControlReads, "listServices" | "getService" | "getServiceWarnings">
@@ -39,7 +41,10 @@ export const serviceReads: ReadMethods<
     return serviceViews(view, services);
   },
   getService: (view, id) => serviceView(view, requireObject(view, "service", id)),
-  getServiceWarnings: (view, id) => networkWarnings(view, requireObject(view, "service", id).spec),
+  getServiceWarnings: (view, id) => {
+    const { spec } = requireObject(view, "service", id);
+    return [...networkWarnings(view, spec), ...hostnameWarnings(view, spec)];
+  },
 };
 
 /** Checks that depend on the state run in the transaction, so that the state cannot change in between. */
@@ -107,7 +112,7 @@ export function writeNewService(
   tx.create<Service>({
     kind: "service",
     id,
-    spec,
+    spec: withValidTemplates(spec, undefined),
     specVersion: 1,
     previousSpec: undefined,
     previousSpecVersion: undefined,
@@ -153,7 +158,7 @@ export function writeServiceUpdate(
   if (wanted.mode.type !== service.spec.mode.type) {
     throw new ControlError("unimplemented", "service mode change is not allowed");
   }
-  const spec = validSpec(wanted);
+  const spec = withValidTemplates(validSpec(wanted), isRollback ? wanted : service.spec);
   requireSpecSeen(service, version);
   if (spec.name !== service.spec.name) {
     throw new ControlError("unimplemented", "renaming services is not supported");

@@ -1,6 +1,7 @@
 import type { FileContent } from "@waggle/swarm-state";
 import { ControlError } from "./errors.ts";
 import { CONFIG_BYTES_END, FILE_NAME_LENGTH_MAX, SECRET_BYTES_END } from "./limits.ts";
+import { validateFileTemplate } from "./validate-templates.ts";
 
 const fileName = /^[a-zA-Z0-9]+(?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?$/;
 const base64 = /^[A-Za-z0-9+/]*={0,2}$/;
@@ -20,6 +21,7 @@ export function validateFileContent(kind: "secret" | "config", spec: FileContent
   if (bytes === 0 || bytes >= end) {
     throw invalid(`${kind} data must be larger than 0 and less than ${end} bytes`);
   }
+  validateFileTemplate(kind, spec);
 }
 
 function invalid(message: string): ControlError {

@@ -1,4 +1,9 @@
-import { CLIENT_ADDRESS_LABEL, executorFor, processFeaturesOf } from "@waggle/swarm-state";
+import {
+  CLIENT_ADDRESS_LABEL,
+  executorFor,
+  processFeaturesOf,
+  TEMPLATES_FEATURE,
+} from "@waggle/swarm-state";
 import type {
   Node,
   NodeDescription,
@@ -62,6 +67,11 @@ export function capabilitiesFor(
       isOffered: ({ features = [] }) => features.includes(CLIENT_ADDRESS_LABEL),
       name: `support for the label ${CLIENT_ADDRESS_LABEL}: update the node, and run it as root on Linux`,
     });
+  if (spec.container.templates !== undefined)
+    needs.push({
+      isOffered: ({ features = [] }) => features.includes(TEMPLATES_FEATURE),
+      name: "support for templates beyond single fields: update the node",
+    });
   if (isProcess) return [...needs, ...processLimits(spec), ...processFeatures(spec)];
   for (const { volume } of spec.container.mounts ?? []) {
     const driver = volume?.driver?.name ?? "";
@@ -73,7 +83,7 @@ export function capabilitiesFor(
   return needs;
 }
 
-const PROCESS_FEATURES: Readonly<Record<ProcessFeature, string>> = {
+const PROCESS_FEATURES: Readonly<Partial<Record<ProcessFeature, string>>> = {
   "process-files": "secrets and configs for processes: update the node",
   "process-mounts":
     "mounts, hosts and DNS settings for processes: run this release as root on Linux, with util-linux",
@@ -86,7 +96,7 @@ const PROCESS_FEATURES: Readonly<Record<ProcessFeature, string>> = {
 function processFeatures({ container }: TaskSpec): Capability[] {
   return processFeaturesOf(container).map((feature) => ({
     isOffered: ({ features = [] }) => features.includes(feature),
-    name: PROCESS_FEATURES[feature],
+    name: PROCESS_FEATURES[feature] ?? feature,
   }));
 }
 
@@ -112,12 +122,14 @@ function usesOverlay({ networks = [] }: TaskSpec, service: Service | undefined):
   );
 }
 
-/** Engines list plugins with a tag; specs often omit it. */
+/** A name without a tag means the tag `latest`. */
 function plugin(type: "Volume" | "Log", name: string): Capability {
+  const short = name.replace(/:latest$/, "");
   return {
     isOffered: ({ plugins = [] }) =>
       plugins.some(
-        (known) => known.type === type && (known.name === name || known.name === `${name}:latest`),
+        (known) =>
+          known.type === type && (known.name === short || known.name === `${short}:latest`),
       ),
     name: `${type.toLowerCase()} driver "${name}"`,
   };

@@ -338,10 +338,18 @@ describe("filters", () => {
     const nodes = [engineNode("n1"), engineNode("n2", { plugins })];
     expect(schedule(nodes, drivers("local", "json-file"), 2).places).toEqual(["n1", "n2"]);
     expect(schedule(nodes, drivers("nfs", "loki"), 2).places).toEqual(["n2", "n2"]);
+    expect(schedule(nodes, drivers("nfs:latest", "loki:latest"), 1).places).toEqual(["n2"]);
     expect(schedule(nodes, drivers("nfs", "other"), 1).errors).toEqual([
       "no suitable node (missing plugin on 2 nodes). 1 node has no volume driver " +
         '"nfs". 1 node has no log driver "other"',
     ]);
+  });
+
+  it("gives a task with templates only to a node that evaluates them", () => {
+    const nodes = [engineNode("n1"), engineNode("n2", { features: ["go-templates"] })];
+    const container = { ...withImage("nginx").container, hostname: "{{1}}", templates: ["{{1}}"] };
+    const spec = { ...withImage("nginx"), container };
+    expect(schedule(nodes, spec, 2).places).toEqual(["n2", "n2"]);
   });
 
   it("gives no two tasks with the same port to one node", () => {

@@ -65,6 +65,12 @@ export interface Privileges {
     | undefined;
 }
 
+/**
+ * The stop signal SIGTERM, also if the image names another one. Stored specs have `SIGTERM` as a default, so that spelling
+ * cannot say this. Engines and all releases ignore the case of a signal's name.
+ */
+export const CHOSEN_SIGTERM = "SIGterm";
+
 /** The container of a task. With the image name `process`, the command runs on the node itself. */
 export interface ContainerSpec {
   readonly image: string;
@@ -77,7 +83,7 @@ export interface ContainerSpec {
   readonly env: readonly string[];
   readonly dir: string;
   readonly user: string;
-  /** Default `SIGTERM`. */
+  /** Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. See {@link CHOSEN_SIGTERM}. */
   readonly stopSignal: string;
   /** Time between the stop signal and SIGKILL. Default 10 000. */
   readonly stopGracePeriodMs: number;
@@ -114,6 +120,11 @@ export interface ContainerSpec {
    * responses.
    */
   readonly registryAuth?: string | undefined;
+  /**
+   * The values of `env`, `hostname` and `mounts` that are evaluated as Go's templates. In all others only placeholders are
+   * replaced, as earlier releases did. The control API sets this field.
+   */
+  readonly templates?: readonly string[] | undefined;
 }
 
 const since2 = { since: 2 } as const;
@@ -200,6 +211,7 @@ const fieldsSchema = record<ContainerSpec>({
   oomScoreAdjust: optional(integer(-1000, 1000), since2),
   privileges: optional(privilegesSchema, since2),
   registryAuth: optional(longText, since2),
+  templates: optional(longTexts, { since: 7 }),
 });
 
 export const containerSpecSchema: Schema<ContainerSpec> = {
@@ -207,6 +219,9 @@ export const containerSpecSchema: Schema<ContainerSpec> = {
   newest: (container) => {
     // An earlier leader would assign such a process to a node that ignores the field.
     const path = firstFieldWithFeature(container);
-    return path === undefined ? fieldsSchema.newest?.(container) : { stateVersion: 5, path };
+    const newest = fieldsSchema.newest?.(container);
+    return path === undefined || (newest?.stateVersion ?? 1) > 5
+      ? newest
+      : { stateVersion: 5, path };
   },
 };

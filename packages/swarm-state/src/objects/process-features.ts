@@ -9,13 +9,15 @@ import { executorFor } from "./executors.ts";
  * - `process-ulimits`: ulimits.
  * - `process-oom-score`: the adjustment of the OOM score.
  * - `process-privileges`: groups, capabilities and `no-new-privileges`.
+ * - `process-hostname`: a host name of its own. No task needs it: on other nodes, it gets only the variable `HOSTNAME`.
  */
 export type ProcessFeature =
   | "process-files"
   | "process-mounts"
   | "process-ulimits"
   | "process-oom-score"
-  | "process-privileges";
+  | "process-privileges"
+  | "process-hostname";
 
 const FIELDS: readonly (readonly [keyof ContainerSpec, ProcessFeature])[] = [
   ["secrets", "process-files"],

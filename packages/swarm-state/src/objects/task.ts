@@ -135,6 +135,12 @@ export function replicaNumber({
 
 /** The full name of a task: `service.slot.id`, for global services `service.node.id`. */
 export function taskName(task: Task): string {
+  return fullNameOf(task);
+}
+
+export function fullNameOf(
+  task: Pick<Task, "id" | "service" | "slot" | "jobIteration" | "nodeId">,
+): string {
   return `${task.service.name}.${replicaNumber(task) ?? task.nodeId}.${task.id}`;
 }
 

@@ -1,7 +1,7 @@
-import { DEFAULT_STOP_SIGNAL } from "@waggle/swarm-state";
+import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL } from "@waggle/swarm-state";
 import type { HealthCheck, Labels, Task } from "@waggle/swarm-state";
 import { resourceVariables } from "../../internal/resource-variables.ts";
-import { expandTemplates, taskNameOf } from "../../internal/templates.ts";
+import { expanderOf, taskNameOf } from "../../internal/templates.ts";
 import type { TemplateNode } from "../../internal/templates.ts";
 import type { LocalPort } from "../../task-relay.ts";
 import type { MountedFile } from "../files/task-files.ts";
@@ -34,7 +34,7 @@ export interface ContainerPlan {
 export function createBodyOf(plan: ContainerPlan): object {
   const { task, node, apiMinor } = plan;
   const { container } = task.spec;
-  const expand = (text: string): string => expandTemplates(text, task, node);
+  const expand = expanderOf(task, node);
   const exposed = [...(task.hostPorts ?? []), ...(plan.localPorts ?? [])];
   return {
     Image: container.image,
@@ -93,7 +93,8 @@ function labelsOf(task: Task): Labels {
 
 /** The default of specs must not replace the stop signal of an image such as nginx. */
 function stopSignalOf(signal: string): object {
-  return signal === "" || signal === DEFAULT_STOP_SIGNAL ? {} : { StopSignal: signal };
+  if (signal === "" || signal === DEFAULT_STOP_SIGNAL) return {};
+  return { StopSignal: signal === CHOSEN_SIGTERM ? "SIGTERM" : signal };
 }
 
 function healthCheckOf(check: HealthCheck, apiMinor: number): object {

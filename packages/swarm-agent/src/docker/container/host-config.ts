@@ -38,7 +38,8 @@ export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => stri
     SecurityOpt: securityOptionsOf(container.privileges ?? {}),
     ExtraHosts: (container.hosts ?? []).flatMap(extraHostsOf),
     ...dnsOf(plan),
-    ...(logDriver === undefined || logDriver.name === ""
+    // Without a name, the options apply to the Engine's default driver.
+    ...(logDriver === undefined
       ? {}
       : { LogConfig: { Type: logDriver.name, Config: logDriver.options } }),
   };

@@ -3,7 +3,7 @@ import { processFeaturesOf } from "@waggle/swarm-state";
 import type { Task } from "@waggle/swarm-state";
 import type { FileContents, StepOptions } from "../../executor.ts";
 import { SECRETS_FOLDER, referencedFiles } from "../../files/file-references.ts";
-import { expandTemplates } from "../../internal/templates.ts";
+import { expanderOf } from "../../internal/templates.ts";
 import type { TemplateNode } from "../../internal/templates.ts";
 import { resolveCommand } from "../command.ts";
 import { NAMESPACE_FD } from "../shim.ts";
@@ -66,10 +66,11 @@ function inNamespace(options: ProcessMountsOptions): ProcessMounts {
   const { task, node, files, path } = options;
   const { mounts = [] } = task.spec.container;
   const referenced = referencedFiles(task.spec.container);
+  const expand = expanderOf(task, node);
   return {
     targets: [
       ...referenced.map(({ target }) => target),
-      ...mounts.map(({ target }) => resolve("/", expandTemplates(target, task, node))),
+      ...mounts.map(({ target }) => resolve("/", expand(target))),
     ],
     environment: () => Promise.resolve(referenced.length === 0 ? {} : variablesFor("/")),
     enter: async (cwd) => [

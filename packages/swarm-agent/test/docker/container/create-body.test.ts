@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { defaultTaskSpec } from "@waggle/swarm-state";
+import { CHOSEN_SIGTERM, defaultTaskSpec } from "@waggle/swarm-state";
 import type { ContainerSpec, Task } from "@waggle/swarm-state";
 import { createBodyOf } from "../../../src/docker/container/create-body.ts";
 import type { ContainerPlan } from "../../../src/docker/container/create-body.ts";
@@ -29,6 +29,40 @@ test("what a spec does not say is left to the image and the Engine", () => {
     expect(body).not.toHaveProperty(name);
   }
   for (const name of ["Init", "LogConfig"]) expect(body).not.toHaveProperty(`HostConfig.${name}`);
+});
+
+test("a chosen SIGTERM replaces the signal of the image", () => {
+  expect(createBodyOf(planOf({ stopSignal: CHOSEN_SIGTERM }))).toMatchObject({
+    StopSignal: "SIGTERM",
+  });
+});
+
+test("log options without a driver apply to the Engine's default driver", () => {
+  const logDriver = { name: "", options: { "max-size": "1m" } };
+  const spec = { ...defaultTaskSpec({ image: "web" }), logDriver };
+  expect(createBodyOf(planOf({}, {}, { spec }))).toMatchObject({
+    HostConfig: { LogConfig: { Type: "", Config: logDriver.options } },
+  });
+});
+
+test("templates are evaluated in variables, host name and mounts, or reject the task", () => {
+  const text = '{{printf "db-%02s" .Task.Slot}}';
+  const volume = { labels: { a: text }, driver: { name: "nfs", options: { b: text } } };
+  const mounts = [{ type: "volume", source: text, target: text, readOnly: false, volume }] as const;
+  const container = { env: [`A=${text}`], hostname: text, mounts, templates: [text] };
+  const VolumeOptions = { Labels: { a: "db-03" }, DriverConfig: { Options: { b: "db-03" } } };
+  expect(createBodyOf(planOf(container))).toMatchObject({
+    Env: ["A=db-03"],
+    Hostname: "db-03",
+    HostConfig: { Mounts: [{ Source: "db-03", Target: "db-03", VolumeOptions }] },
+  });
+  const hostname = "{{slice .Node.Hostname 9}}";
+  expect(() => createBodyOf(planOf({ hostname, templates: [hostname] }))).toThrow(
+    expect.objectContaining({
+      code: "spec-unsupported",
+      message: `template ${hostname}: an index is out of range`,
+    }),
+  );
 });
 
 test("a container gets the names of its generic resources", () => {

@@ -80,8 +80,19 @@ test.skipIf(!isLinux)("templates are filled in, with other files and the environ
 });
 
 test.skipIf(!isLinux).each([
-  ["{{if .Task.Slot}}x{{end}}", "the template action {{if .Task.Slot}} is not supported"],
-  ['{{secret "other"}}', 'names secret "other", which the task does not have'],
+  ['é {{range 2}}{{config (print "b") | len}}{{end}}', "é 22"],
+  // Go refuses these, but earlier releases stored and ran them.
+  ['{"slot":{{{.Task.Slot}}}} {{config "b"}}', '{"slot":{3}} ü'],
+  ["{{.Task.Slot}} a {{", "3 a {{"],
+])("the template %s gives %s", async (data, expected) => {
+  const contents = { a: { data, templating: "golang" }, b: { data: "ü" } } as const;
+  const [a] = await write(setup(), { configs: [file("a"), file("b")] }, contents);
+  expect(await readFile(a!.source, "utf8")).toBe(expected);
+});
+
+test.skipIf(!isLinux).each([
+  ["a\n{{upper .Task.Slot}}", 'config a failed: line 2: function "upper" is not defined'],
+  ['{{secret "other"}}', 'the task has no secret with the target "other"'],
 ])("a template that cannot be filled in is refused: %s", async (data, message) => {
   const configs = [file("a")];
   const written = write(setup(), { configs }, { a: { data, templating: "golang" } });

@@ -1,0 +1,27 @@
+import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL, executorFor } from "@waggle/swarm-state";
+import type { ServiceSpec } from "@waggle/swarm-state";
+import { convert } from "../json/codec.ts";
+import type { Codec } from "../json/codec.ts";
+import { text } from "../json/values.ts";
+
+export const stopSignal: Codec<string> = convert<string, string>(text, {
+  read: (signal) => signal,
+  write: (signal) => (signal === CHOSEN_SIGTERM ? "SIGTERM" : signal),
+});
+
+/**
+ * Makes the `SIGTERM` of a client replace the signal of the image. Clients also send back what they have read, so a
+ * service that has it as a default keeps that.
+ */
+export function withChosenSignal(spec: ServiceSpec, before?: ServiceSpec): ServiceSpec {
+  const { container } = spec.task;
+  const isChosen =
+    container.stopSignal === DEFAULT_STOP_SIGNAL &&
+    before?.task.container.stopSignal !== DEFAULT_STOP_SIGNAL &&
+    executorFor(container.image) === "docker";
+  if (!isChosen) return spec;
+  return {
+    ...spec,
+    task: { ...spec.task, container: { ...container, stopSignal: CHOSEN_SIGTERM } },
+  };
+}

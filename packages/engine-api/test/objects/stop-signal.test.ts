@@ -1,0 +1,30 @@
+import { expect, onTestFinished, test } from "vitest";
+import { CHOSEN_SIGTERM, defaultServiceSpec, defaultTaskSpec } from "@waggle/swarm-state";
+import { openEngine } from "../support/engine.ts";
+
+test.each([
+  { stored: "", after: CHOSEN_SIGTERM, specVersion: 2 },
+  { stored: CHOSEN_SIGTERM, after: CHOSEN_SIGTERM, specVersion: 1 },
+  { stored: "SIGTERM", after: "SIGTERM", specVersion: 1 },
+])("a client's SIGTERM makes $after of $stored", async ({ stored, after, specVersion }) => {
+  const engine = await openEngine();
+  onTestFinished(() => engine.close());
+  const { control } = engine.swarm;
+  const task = defaultTaskSpec({ image: "nginx", stopSignal: stored });
+  const { id, version } = await control.createService({
+    spec: defaultServiceSpec({ name: "web", task }),
+  });
+  const TaskTemplate = { ContainerSpec: { Image: "nginx", StopSignal: "SIGTERM" } };
+  const body = { Name: "web", TaskTemplate };
+  await engine.call("POST", `/services/web/update?version=${version}`, { body });
+  expect((await control.getService(id)).service).toMatchObject({
+    specVersion,
+    spec: { task: { container: { stopSignal: after } } },
+  });
+  await engine.call("POST", "/services/create", { body: { ...body, Name: "new" } });
+  const created = engine.swarm.store.view().byName("service", "new");
+  expect(created!.spec.task.container.stopSignal).toBe(CHOSEN_SIGTERM);
+  expect((await engine.call("GET", "/services/web")).json).toMatchObject({
+    Spec: { TaskTemplate },
+  });
+});

@@ -1,0 +1,72 @@
+import { defaultServiceSpec, defaultTaskSpec } from "../defaults.ts";
+import { Budget } from "./budget.ts";
+import { toBytes, toText } from "./bytes.ts";
+import type { Bytes } from "./bytes.ts";
+import { contextOf } from "./context.ts";
+import type { TemplateNode, TemplateTask } from "./context.ts";
+import { TemplateError } from "./errors.ts";
+import { evaluate } from "./evaluate.ts";
+import { FUNCTIONS, lookup } from "./functions.ts";
+import { expanderWithin, SOME_NODE, someTaskOf } from "./spec-templates.ts";
+
+/** What the template of a secret or config can read. */
+export interface FileTemplateOptions {
+  readonly task: TemplateTask;
+  readonly node: TemplateNode;
+  /** The content of the task's secret or config with this target, with one character for each byte. */
+  readonly contentOf: (kind: "secret" | "config", target: string) => string | undefined;
+}
+
+/**
+ * Evaluates a secret or config, which also has the functions `env`, `secret` and `config`. Source and result have one
+ * character for each byte (`latin1`).
+ * @throws TemplateError
+ */
+export function expandFileTemplate(source: string, options: FileTemplateOptions): string {
+  const { task, node, contentOf } = options;
+  const budget = new Budget();
+  const expand = expanderWithin(budget, task, node);
+  const { env } = task.spec.container;
+  return evaluateFile(source, { task, node, budget }, (kind, name) => {
+    if (kind === "env") {
+      budget.copy(env.length * name.length);
+      const entry = env.find((each) => each.startsWith(name) && each[name.length] === "=") ?? "";
+      budget.copy(entry.length);
+      return toBytes(expand(entry.slice(name.length + 1)));
+    }
+    const content = contentOf(kind, name);
+    budget.copy(content?.length ?? 0);
+    if (content !== undefined) return content;
+    throw new TemplateError("bad-value", `the task has no ${kind} with the target "${name}"`);
+  });
+}
+
+/**
+ * Checks the template of a new secret or config, as far as that is possible without a task. It has one character for each
+ * byte.
+ * @throws TemplateError `invalid`, `too-large`.
+ */
+export function checkFileTemplate(source: string): void {
+  const task = someTaskOf(defaultServiceSpec({ name: "s", task: defaultTaskSpec({ image: "" }) }));
+  try {
+    evaluateFile(source, { task, node: SOME_NODE, budget: new Budget() }, () => "1");
+  } catch (error) {
+    if (!(error instanceof TemplateError) || error.code !== "bad-value") throw error;
+  }
+}
+
+function evaluateFile(
+  source: Bytes,
+  { task, node, budget }: Omit<FileTemplateOptions, "contentOf"> & { readonly budget: Budget },
+  find: (kind: "env" | "secret" | "config", name: string) => Bytes,
+): Bytes {
+  const functions = new Map(FUNCTIONS);
+  for (const kind of ["env", "secret", "config"] as const) {
+    const call = (name: Bytes): Bytes => {
+      budget.scan(name.length);
+      return find(kind, toText(name));
+    };
+    functions.set(kind, lookup(call));
+  }
+  return evaluate(source, { data: contextOf(task, node), functions, budget });
+}

@@ -1,0 +1,111 @@
+import { LONG_TEXT_MAX } from "../limits.ts";
+import type { ContainerSpec } from "../objects/container-spec.ts";
+import type { ServiceSpec } from "../objects/service.ts";
+import { Budget } from "./budget.ts";
+import { isAscii, toBytes, toText } from "./bytes.ts";
+import { contextOf } from "./context.ts";
+import type { TemplateNode, TemplateTask } from "./context.ts";
+import { TemplateError } from "./errors.ts";
+import { evaluate } from "./evaluate.ts";
+import { FUNCTIONS } from "./functions.ts";
+import { expandPlaceholders, hasOnlyPlaceholders } from "./placeholders.ts";
+
+/** In `engine.features` of a node that evaluates `ContainerSpec.templates`. */
+export const TEMPLATES_FEATURE = "go-templates";
+
+const EXCERPT_LENGTH = 60;
+const SOME_ID = "0".repeat(25);
+
+/** Stands in for a node while a template is checked. */
+export const SOME_NODE: TemplateNode = {
+  hostname: "n".repeat(63),
+  os: "linux",
+  architecture: "x86_64",
+};
+
+/**
+ * Returns a function that expands a variable's value, the host name, or a text of a mount for one task. All its calls share
+ * one limit of steps. It throws TemplateError.
+ */
+export function createExpander(task: TemplateTask, node: TemplateNode): (text: string) => string {
+  return expanderWithin(new Budget(), task, node);
+}
+
+export function expanderWithin(
+  budget: Budget,
+  task: TemplateTask,
+  node: TemplateNode,
+): (text: string) => string {
+  const templates = new Set(task.spec.container.templates);
+  return (text) => {
+    if (!templates.has(text)) return expandPlaceholders(text, task, node);
+    try {
+      const data = contextOf(task, node);
+      const result = evaluate(toBytes(text), { data, functions: FUNCTIONS, budget });
+      if (result.length > LONG_TEXT_MAX) {
+        throw new TemplateError("too-large", `the result has more than ${LONG_TEXT_MAX} bytes`);
+      }
+      if (!isAscii(result)) budget.scan(result.length);
+      return toText(result);
+    } catch (error) {
+      if (!(error instanceof TemplateError)) throw error;
+      const excerpt = text.slice(text.indexOf("{{"));
+      const shown =
+        excerpt.length > EXCERPT_LENGTH ? `${excerpt.slice(0, EXCERPT_LENGTH)}…` : excerpt;
+      throw new TemplateError(error.code, `template ${shown}: ${error.message}`);
+    }
+  };
+}
+
+/** The host name of a task on its node. Empty if its spec has none, or if the template fails: such a task does not run. */
+export function taskHostname(task: TemplateTask, node: TemplateNode): string {
+  try {
+    return createExpander(task, node)(task.spec.container.hostname);
+  } catch (error) {
+    if (error instanceof TemplateError) return "";
+    throw error;
+  }
+}
+
+/**
+ * Returns the spec to store: its `templates` lists the texts that need more than placeholders. A text that `before` has
+ * too keeps its meaning. All others are tried with the values of a first task.
+ * @throws TemplateError
+ */
+export function withTemplates(spec: ServiceSpec, before?: ServiceSpec): ServiceSpec {
+  const { templates: _given, ...container } = spec.task.container;
+  const plain = new Set(before === undefined ? [] : textsOf(before.task.container));
+  for (const text of before?.task.container.templates ?? []) plain.delete(text);
+  const texts = textsOf(container).filter((text) => text.includes("{{") && !plain.has(text));
+  const listing = (templates: readonly string[]): ServiceSpec => ({
+    ...spec,
+    task: {
+      ...spec.task,
+      container: templates.length === 0 ? container : { ...container, templates },
+    },
+  });
+  const expand = createExpander(someTaskOf(listing(texts)), SOME_NODE);
+  for (const text of texts) expand(text);
+  return listing([...new Set(texts)].filter((text) => !hasOnlyPlaceholders(text)).sort());
+}
+
+/** Stands in for a task while a template is checked. */
+export function someTaskOf({ name, labels, task, mode }: ServiceSpec): TemplateTask {
+  const slot = mode.type === "global" || mode.type === "global-job" ? 0 : 1;
+  const service = { name, labels };
+  return { id: SOME_ID, serviceId: SOME_ID, nodeId: SOME_ID, service, slot, spec: task };
+}
+
+/** The texts that Docker evaluates. */
+function textsOf({ env, hostname, mounts = [] }: ContainerSpec): readonly string[] {
+  return [
+    ...env.flatMap((entry) => (entry.includes("=") ? [entry.slice(entry.indexOf("=") + 1)] : [])),
+    hostname,
+    ...mounts.flatMap(({ source, target, volume }) => [
+      source,
+      target,
+      ...Object.values(volume?.labels ?? {}),
+      ...Object.values(volume?.driver?.options ?? {}),
+    ]),
+  ];
+}
