@@ -117,6 +117,7 @@ test("managers learn that an Engine is gone, and what the next one is", async ()
       { type: "Network", name: "bridge" },
       { type: "Log", name: "json-file" },
     ],
+    features: ["go-templates"],
   });
   await engine.stop();
   await untilKnown(setup, false);

@@ -1,8 +1,9 @@
-import type { EnginePlugin } from "@waggle/swarm-state";
+import { TEMPLATES_FEATURE } from "@waggle/swarm-state";
 import type { ExecutorDescription } from "../../executor.ts";
 import type { EngineClient } from "./client.ts";
 import { readGenericResources } from "./generic-resources.ts";
-import { at, entriesAt, listAt, textAt } from "./json.ts";
+import { at, listAt, textAt } from "./json.ts";
+import { readPlugins } from "./plugins.ts";
 
 /** Properties of the Engine. */
 export interface EngineInfo {
@@ -33,11 +34,8 @@ export async function readEngineInfo(
       labels: Object.fromEntries(
         listAt(answer, "Labels").map((label) => splitLabel(String(label))),
       ),
-      plugins: entriesAt(answer, "Plugins").flatMap(([type, names]): EnginePlugin[] =>
-        type === "Authorization"
-          ? []
-          : listAt({ names }, "names").map((name) => ({ type, name: String(name) })),
-      ),
+      plugins: await readPlugins(engine, answer, signal),
+      features: [TEMPLATES_FEATURE],
       genericResources: readGenericResources(answer),
     },
     // Podman's containers do not depend on its service.

@@ -7,6 +7,7 @@ import { textOf } from "../../internal/text.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import {
   FIRST_CONTACT_MS,
+  INFO_INTERVAL_MS,
   LIST_INTERVAL_MS,
   RECONNECT_MS_MAX,
   RECONNECT_MS_MIN,
@@ -161,14 +162,14 @@ class Watch implements EngineWatch {
   #learn(change: () => unknown): void {
     const known = (): string => JSON.stringify([this.info(), this.problem()]);
     const before = known();
+    const wasAway = this.info() === undefined;
     change();
     if (known() === before) return;
     const [info, error] = [this.info(), this.problem()];
-    if (info !== undefined) this.#logEngine(info);
-    else {
+    if (info === undefined) {
       this.#options.logger.warn("the Docker Engine is not available", { error });
       this.#notifyAll();
-    }
+    } else if (wasAway) this.#logEngine(info);
     this.#listeners?.onChange();
   }
 
@@ -201,6 +202,11 @@ class Watch implements EngineWatch {
       const list = (): Promise<void> => this.#list(ended.signal).catch(() => undefined);
       if (this.#listeners !== undefined) void list();
       void repeat({ clock, intervalMs: LIST_INTERVAL_MS, signal: ended.signal }, list);
+      // A reload changes the Engine's labels, and users install plugins.
+      void repeat({ clock, intervalMs: INFO_INTERVAL_MS, signal: ended.signal }, async () => {
+        const info = await readEngineInfo(engine, ended.signal);
+        if (!ended.signal.aborted) this.#learn(() => (this.#info = info));
+      });
       for await (const event of jsonLines(events)) this.#take(event);
     } catch (error) {
       if (!signal.aborted) {

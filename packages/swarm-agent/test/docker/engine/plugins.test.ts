@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import { INFO_INTERVAL_MS } from "../../../src/docker/limits.ts";
+import { setupDocker } from "../../support/docker.ts";
+import { reply } from "../../support/fake-engine.ts";
+
+const plugin = (Name: string, type: string, Enabled = true): object => ({
+  Name,
+  Enabled,
+  Config: { Interface: { Types: [`docker.${type}/1.0`] } },
+});
+
+test("managers learn of installed plugins and new labels while the Engine runs", async () => {
+  const { engine, executor, clock } = await setupDocker();
+  let reported: unknown;
+  await executor.open!({ onChange: () => (reported = executor.describe!()) });
+  const installed = [
+    plugin("store:latest", "volumedriver"),
+    plugin("disabled:latest", "volumedriver", false),
+    plugin("weave:2", "networkdriver"),
+    plugin("loki:latest", "logdriver"),
+    plugin("opa:latest", "authz"),
+  ];
+  engine.routes.set("GET /plugins", (_call, response) => reply(response, 200, installed));
+  Object.assign(engine.info, {
+    Labels: ["disk=nvme"],
+    Plugins: { Network: ["weave:2", "bridge"] },
+  });
+  const look = async (): Promise<unknown> => {
+    await clock.advance(INFO_INTERVAL_MS / 10);
+    return reported;
+  };
+  await expect.poll(look, { interval: 10 }).toMatchObject({
+    labels: { disk: "nvme" },
+    plugins: [
+      { type: "Volume", name: "store:latest" },
+      { type: "Network", name: "bridge" },
+      { type: "Network", name: "weave:2" },
+      { type: "Log", name: "loki:latest" },
+    ],
+  });
+});
