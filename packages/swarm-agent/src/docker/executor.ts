@@ -1,4 +1,5 @@
 import { hostname, machine, uptime } from "node:os";
+import { resolve } from "node:path";
 import { executorFor } from "@waggle/swarm-state";
 import { createSystemClock } from "../clock.ts";
 import type { Executor } from "../executor.ts";
@@ -98,7 +99,8 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     os: process.platform,
     architecture: machine(),
   };
-  const files = createTaskFiles({ folder: options.memoryFolder, nodeId, node });
+  const diskFolder = options.directory && resolve(options.directory, "files");
+  const files = createTaskFiles({ folder: options.memoryFolder, diskFolder, nodeId, node });
   return {
     engine,
     watch: createEngineWatch({ engine, nodeId, clock, logger }),

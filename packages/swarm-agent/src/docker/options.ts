@@ -24,7 +24,7 @@ export interface DockerExecutorOptions {
   readonly relay?: TaskRelay | undefined;
   /**
    * Folder for the files of secrets and configs. It must be on a tmpfs, and the Engine must see it at the same path.
-   * Default: a folder below `/run` or `/dev/shm`.
+   * Default: a folder below `/run` or `/dev/shm`. macOS has no tmpfs, so there it is on the disk, in `directory`.
    */
   readonly memoryFolder?: string;
   /**

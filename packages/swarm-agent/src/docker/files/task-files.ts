@@ -1,4 +1,5 @@
 import { mkdir, readdir, rm, rmdir } from "node:fs/promises";
+import { platform } from "node:os";
 import { join } from "node:path";
 import type { FileReference, Task } from "@waggle/swarm-state";
 import { ExecutorError } from "../../errors.ts";
@@ -14,6 +15,8 @@ import type { Owner } from "../../files/write-owned.ts";
 export interface TaskFilesOptions {
   /** Absolute path. `undefined`: a folder on a tmpfs of the system. */
   readonly folder: string | undefined;
+  /** Used instead on a system that has no tmpfs. Default: none. */
+  readonly diskFolder?: string | undefined;
   readonly nodeId: string;
   readonly node: TemplateNode;
 }
@@ -46,11 +49,18 @@ export interface TaskFiles {
   taskIds(): Promise<readonly string[]>;
 }
 
-export function createTaskFiles({ folder, nodeId, node }: TaskFilesOptions): TaskFiles {
+export function createTaskFiles({
+  folder: given,
+  diskFolder,
+  nodeId,
+  node,
+}: TaskFilesOptions): TaskFiles {
+  const onDisk = given === undefined && platform() !== "linux" ? diskFolder : undefined;
+  const folder = given ?? onDisk;
   // One folder per node, because each node deletes the files of tasks that it does not know.
   const folders = folder === undefined ? memoryFolders(`waggle-${nodeId}`) : [folder];
   const folderOf = async (taskId: string): Promise<string> => {
-    const path = join(await createMemoryFolder(folders), taskId);
+    const path = join(onDisk ?? (await createMemoryFolder(folders)), taskId);
     await mkdir(path, { recursive: true, mode: 0o700 });
     return path;
   };
