@@ -3,8 +3,8 @@ ARG NODE_IMAGE=node:24-slim
 FROM ${NODE_IMAGE}
 
 # Networks between machines need these programs. They are installed only if one is missing.
-RUN command -v ip && command -v nft && command -v conntrack || { apt-get update \
-  && apt-get install --yes --no-install-recommends iproute2 nftables conntrack wireguard-tools \
+RUN command -v ip && command -v nft && command -v iptables && command -v conntrack || { apt-get update \
+  && apt-get install --yes --no-install-recommends iproute2 nftables iptables conntrack wireguard-tools \
   && rm -rf /var/lib/apt/lists/*; }
 
 # The package as `npm pack` writes it. It has no dependencies.

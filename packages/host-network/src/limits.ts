@@ -31,6 +31,12 @@ export const MTU_MAX = 65_485;
  */
 export const TRANSACTION_IN_CONVERSATION_CHARS_MAX: number = 64 * 1024;
 
+/** Characters after which the running `nft` is replaced at the next comparison, because it keeps them in memory. */
+export const NFT_INPUT_CHARS_MAX: number = 256 * 1024;
+
+/** Time for which a half-closed TCP connection may be idle. Then its next packets are lost. */
+export const HALF_CLOSED_SECONDS = 3_600;
+
 /** TTL of DNS responses in seconds. Short, because members change often. */
 export const DNS_TTL_SECONDS = 1;
 

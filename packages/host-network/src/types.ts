@@ -120,8 +120,11 @@ export interface NetworkState {
 
 /** Something that is wanted but not in effect. It is tried again by itself. */
 export interface HostNetworkObstacle {
-  /** `host`: no change takes effect, e.g. because `nft` fails. Otherwise the kind of the item that waits. */
-  readonly kind: "host" | "network" | "member" | "service";
+  /**
+   * `host`: no change takes effect, e.g. because `nft` fails. `program`: some traffic fails, because the program `id` is
+   * missing. Otherwise the kind of the item that waits.
+   */
+  readonly kind: "host" | "program" | "network" | "member" | "service";
   /** Id of the item. */
   readonly id?: string;
   /** The reason. */

@@ -27,6 +27,7 @@ function conditionOf(
     const message = `overlay networks cannot be changed: ${reason}. Repair that on the machine; the node keeps trying`;
     return { kind: "network", message };
   }
+  if (kind === "program") return { kind: "host", subject: id, message: reason };
   if (kind !== "network") return undefined;
   // A removed network stays on a node until its last task there has ended.
   const advice = /of network|has the VXLAN id/.test(reason)

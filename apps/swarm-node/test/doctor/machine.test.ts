@@ -11,6 +11,7 @@ import { checkClock } from "../../src/doctor/machine/clock.ts";
 import { checkDisk, judgeLatency, judgeSpace } from "../../src/doctor/machine/disk.ts";
 import { checkFreePort, checkManagerPort, checkPort } from "../../src/doctor/machine/ports.ts";
 import { type ManagerProbe, probeManager } from "../../src/doctor/machine/probe-manager.ts";
+import { checkPrograms } from "../../src/doctor/machine/programs.ts";
 import { checkEngine, checkVersions } from "../../src/doctor/machine/software.ts";
 import { askSocket, readSubject, type SocketAnswer } from "../../src/doctor/machine/subject.ts";
 import { createFakeHost } from "../support/fake-host.ts";
@@ -130,6 +131,17 @@ test.each([
   await serveEngine(version, api, swarm, socket);
   const { level, message } = await checkEngine({ socket, isGiven: true }, undefined);
   expect(`${level}: ${message}`).toContain(expected);
+});
+
+test("names the programs of overlay networks that are missing", async () => {
+  const without = (...names: string[]) =>
+    checkPrograms((name) =>
+      names.includes(name) ? Promise.reject(new Error(name)) : Promise.resolve(""),
+    );
+  expect(await without()).toEqual([]);
+  expect(await without("ip", "bridge", "iptables")).toMatchObject([
+    { level: "warning", fix: "apt-get install iproute2 iptables" },
+  ]);
 });
 
 test("finds a locked node of another release, and a damaged identity", async () => {

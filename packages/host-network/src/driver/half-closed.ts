@@ -1,9 +1,8 @@
+import { HALF_CLOSED_SECONDS } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
 
 /** How long the kernel remembers an idle TCP connection that one side has closed. Its default is a minute. */
 export const HALF_CLOSED_SETTING = "net/netfilter/nf_conntrack_tcp_timeout_close_wait";
-
-export const HALF_CLOSED_SECONDS = 3_600;
 
 /**
  * Lets a client that has closed its side wait for a slow answer. When the kernel has forgotten the connection, it no

@@ -273,9 +273,9 @@ export class HostNetworkDriver implements HostNetwork {
   /** Publishes what is not in effect after a round, and plans the next attempt. */
   #report(): void {
     const { config, clock } = this.#parts;
-    const { failures } = this.#reconciler;
+    const { failures, missingPrograms } = this.#reconciler;
     const refused = obstaclesOf(failures, this.#model.networks, config);
-    this.#obstacles = [...refused, ...this.#admission.obstacles];
+    this.#obstacles = [...refused, ...missingPrograms, ...this.#admission.obstacles];
     if (failures.length > 0 || !this.#ports.areAllReserved) {
       this.#cancelRetry ??= clock.setTimer(RETRY_INTERVAL_MS, () => {
         this.#cancelRetry = undefined;

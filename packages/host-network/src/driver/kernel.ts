@@ -11,7 +11,11 @@ import { isDevice } from "../core/resource.ts";
 import type { TableDefinition, TableOptions } from "../core/table.ts";
 import { ipv4Table, tableCommands } from "../core/table.ts";
 import { ipv6Table } from "../core/table6.ts";
-import { DNS_PORT_PREFERRED, TRANSACTION_IN_CONVERSATION_CHARS_MAX } from "../limits.ts";
+import {
+  DNS_PORT_PREFERRED,
+  NFT_INPUT_CHARS_MAX,
+  TRANSACTION_IN_CONVERSATION_CHARS_MAX,
+} from "../limits.ts";
 import type { HostSystem } from "../system.ts";
 import { Conversation } from "./conversation.ts";
 import { flowTable } from "./flow-zones.ts";
@@ -19,8 +23,6 @@ import { readFailures } from "./read-failures.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import { wakeTable } from "./wake-clients.ts";
 import { WireGuard } from "./wireguard.ts";
-
-const NFT_INPUT_CHARS_MAX: number = 256 * 1024;
 
 /** Reads and changes devices, neighbours and nftables of the kernel with the host's programs. */
 export class Kernel {

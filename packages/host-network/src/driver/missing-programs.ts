@@ -1,11 +1,5 @@
 import type { HostSystem } from "../system.ts";
-
-/** A program without which the networks work only in part. */
-export interface MissingProgram {
-  readonly name: string;
-  /** What does not work, and what to do. */
-  readonly message: string;
-}
+import type { HostNetworkObstacle } from "../types.ts";
 
 const EFFECTS = {
   conntrack: "UDP clients keep sending to members that have stopped",
@@ -13,14 +7,15 @@ const EFFECTS = {
 };
 
 /** Looks for the programs that this host needs besides those of `probeCapabilities`. */
-export async function findMissingPrograms(system: HostSystem): Promise<MissingProgram[]> {
+export async function findMissingPrograms(system: HostSystem): Promise<HostNetworkObstacle[]> {
   const isMissing = async (name: string): Promise<boolean> =>
     (await system.run(name, ["--version"])).exitCode !== 0;
   const names: (keyof typeof EFFECTS)[] = [];
   if (await isMissing("conntrack")) names.push("conntrack");
   if ((await isMissing("iptables")) && (await hasIptablesRules(system))) names.push("iptables");
   return names.map((name) => ({
-    name,
+    kind: "program",
+    id: name,
     message: `the program ${name} is missing, so ${EFFECTS[name]}. Install ${name}`,
   }));
 }

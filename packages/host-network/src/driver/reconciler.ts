@@ -9,14 +9,14 @@ import { HostNetworkError } from "../errors.ts";
 import { ATTEMPTS_MAX, FAILURES_NAMED_MAX } from "../limits.ts";
 import type { HostNetworkLogger } from "../options.ts";
 import type { HostSystem } from "../system.ts";
-import type { OverlayNetwork } from "../types.ts";
+import type { HostNetworkObstacle, OverlayNetwork } from "../types.ts";
 import { DnsFirewall } from "./dns-firewall.ts";
 import { Firewall } from "./firewall.ts";
 import { startForwarding, stopForwarding } from "./forwarding.ts";
 import { keepHalfClosed } from "./half-closed.ts";
 import { Ipv6Routing } from "./ipv6-routing.ts";
 import type { Kernel } from "./kernel.ts";
-import { findMissingPrograms, type MissingProgram } from "./missing-programs.ts";
+import { findMissingPrograms } from "./missing-programs.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import type { Underlay } from "./underlay.ts";
 import { findUplinks } from "./underlay.ts";
@@ -51,7 +51,7 @@ export class Reconciler {
   #isHostEmpty = false;
   #wereRulesMissing = false;
   #failures: readonly string[] = [];
-  #missingPrograms: readonly MissingProgram[] = [];
+  #missingPrograms: readonly HostNetworkObstacle[] = [];
 
   constructor(parts: ReconcilerParts) {
     this.#parts = parts;
@@ -66,7 +66,7 @@ export class Reconciler {
   }
 
   /** Programs that the networks of this host need, as of the last comparison. */
-  get missingPrograms(): readonly MissingProgram[] {
+  get missingPrograms(): readonly HostNetworkObstacle[] {
     return this.#missingPrograms;
   }
 

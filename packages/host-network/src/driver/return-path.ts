@@ -1,7 +1,8 @@
 import { HostNetworkError } from "../errors.ts";
 import type { NetworkBridge } from "../host-network.ts";
+import { HALF_CLOSED_SECONDS } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
-import { HALF_CLOSED_SECONDS, HALF_CLOSED_SETTING } from "./half-closed.ts";
+import { HALF_CLOSED_SETTING } from "./half-closed.ts";
 
 /** A member's network namespace, and its address in one network. */
 export interface MemberNamespace {

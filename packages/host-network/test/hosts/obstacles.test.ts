@@ -61,6 +61,22 @@ describe(
       expect(await agent.call("obstacles")).toEqual([]);
     });
 
+    test("a missing iptables is reported if the host's firewall needs it", async () => {
+      await agent.call("breakProgram", "iptables");
+      await agent.call("compare");
+      expect(await agent.call("obstacles")).toEqual([]);
+      await run("iptables -P FORWARD DROP");
+      await agent.call("compare");
+      expect(await agent.call("obstacles")).toMatchObject([{ kind: "program", id: "iptables" }]);
+      await run("iptables -P FORWARD ACCEPT");
+      await agent.call("breakProgram", "conntrack");
+      await agent.call("compare");
+      expect(await agent.call("obstacles")).toMatchObject([{ kind: "program", id: "conntrack" }]);
+      await agent.call("breakProgram");
+      await agent.call("compare");
+      expect(await agent.call("obstacles")).toEqual([]);
+    });
+
     test("a program that restarts gets its address of a published port back", async () => {
       const ports = [{ protocol: "tcp", publishedPort: 53, targetPort: 80, networkId: "1" }];
       for (let start = 0; start < 2; start += 1) {

@@ -11,10 +11,18 @@ import { shortText } from "./fields.ts";
  * - `disk`: a disk is full or cannot be written. With the subject `engine`, it is only that of the Docker Engine.
  * - `network`: an overlay network cannot be set up. The subject is its id; without one, all networks.
  * - `port`: a published port cannot be opened. The subject is e.g. `8080/tcp`.
+ * - `host`: the machine lacks a program or a setting, so some traffic fails. The subject is its name.
  * - `manager`: the node cannot work as a manager.
  * - `identity`: another machine uses the node's identity.
  */
-export type NodeConditionKind = "engine" | "disk" | "network" | "port" | "manager" | "identity";
+export type NodeConditionKind =
+  | "engine"
+  | "disk"
+  | "network"
+  | "port"
+  | "host"
+  | "manager"
+  | "identity";
 
 /** A problem that a node has now. It reports the problem until it is solved. */
 export interface NodeCondition {

@@ -1,4 +1,5 @@
 import { formatAddress } from "@waggle/transport";
+import { isRoot } from "../../engine/shared-socket.ts";
 import { DOCTOR_MANAGERS_MAX } from "../../limits.ts";
 import { thisHost } from "../../network/host.ts";
 import { DEFAULT_PORT, readTypedAddress } from "../../network/typed-address.ts";
@@ -9,6 +10,7 @@ import { checkClock } from "./clock.ts";
 import { checkDisk } from "./disk.ts";
 import { checkManagerPort, checkPort } from "./ports.ts";
 import { type ManagerProbe, probeManager } from "./probe-manager.ts";
+import { checkPrograms } from "./programs.ts";
 import { checkEngine, checkVersions, type EngineChoice } from "./software.ts";
 import { readSubject, type Subject } from "./subject.ts";
 
@@ -47,6 +49,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     port,
     ...probes.map(checkManagerPort),
     ...names,
+    ...(process.platform === "linux" && isRoot() ? await checkPrograms() : []),
     ...mtu,
     checkClock(probes),
     ...(await certificatesOf(subject, probes)),

@@ -1,5 +1,5 @@
 import { BlockList, isIPv4 } from "node:net";
-import type { Network } from "@waggle/swarm-state";
+import { conditionsOf, type Network } from "@waggle/swarm-state";
 import type { Finding } from "../finding.ts";
 import type { CheckedNode } from "./checked-node.ts";
 import { onNode, openDns, openForwarding, provide } from "./fixes.ts";
@@ -46,6 +46,9 @@ function* checkSoftware(node: CheckedNode, networks: readonly Network[]): Genera
     const fix = onNode(node, "apt-get install conntrack");
     yield { level: "fault", check: "conntrack", message, fix };
   }
+  for (const { kind, subject = kind, message } of conditionsOf(node.node))
+    if (kind === "host" && subject !== "conntrack")
+      yield { level: "fault", check: subject, message };
   for (const message of portProblems) {
     const fix = onNode(node, "ss -lntup");
     yield { level: "fault", check: "published-port", message, fix };
