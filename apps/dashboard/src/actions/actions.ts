@@ -74,7 +74,10 @@ export function rollBack(service: ServiceRow): Action {
       const current = await read(service);
       return {
         plan: await plan({ Action: "rollback", Service: service.id }),
-        changes: differences(current.Spec, current.PreviousSpec ?? current.Spec),
+        changes: differences(
+          current.Spec,
+          current.RollbackSpec ?? current.PreviousSpec ?? current.Spec,
+        ),
         apply: () => post(`${updatePath("services", current)}&rollback=previous`, current.Spec),
         done: `Rolling back ${service.name}.`,
         undo: restoreSpec(service, current.Spec),

@@ -26,6 +26,8 @@ export interface ServiceSpec {
 export interface ServiceJson extends Versioned {
   readonly Spec: ServiceSpec;
   readonly PreviousSpec?: ServiceSpec;
+  /** What a rollback restores, if that is not `PreviousSpec`. */
+  readonly RollbackSpec?: ServiceSpec;
   readonly Endpoint?: {
     readonly Ports?: readonly {
       readonly Protocol: string;

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { ServiceView } from "@waggle/swarm-manager";
 import type { Service, UpdateStatus } from "@waggle/swarm-state";
 import type { WriteStyle } from "../json/codec.ts";
@@ -20,11 +21,17 @@ export function writeService(
   style: ServiceStyle,
 ): object {
   const { service } = view;
-  const { previousSpec, updateStatus, jobStatus } = service;
+  const { previousSpec, isSpecRepeated = false, updateStatus, jobStatus } = service;
+  const spec = serviceSpec.write(service.spec, style);
+  const rollbackSpec = previousSpec && serviceSpec.write(previousSpec, style);
   return {
     ...writeMeta(service),
-    Spec: serviceSpec.write(service.spec, style),
-    PreviousSpec: previousSpec && serviceSpec.write(previousSpec, style),
+    Spec: spec,
+    // Tools compare the two specs to learn whether their update changed something.
+    PreviousSpec: isSpecRepeated ? spec : rollbackSpec,
+    // Not part of Docker's API, whose rollback would change nothing then.
+    RollbackSpec:
+      isSpecRepeated && !isDeepStrictEqual(previousSpec, service.spec) ? rollbackSpec : undefined,
     Endpoint: writeEndpoint(service, networks),
     UpdateStatus: updateStatus ? writeUpdateStatus(updateStatus) : writeJobFailure(view),
     ServiceStatus: style.status

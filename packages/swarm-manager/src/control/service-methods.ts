@@ -20,6 +20,7 @@ import { withAnyKey } from "./read-list.ts";
 import { requireIngress } from "./network-methods.ts";
 import { requireObject, requireSpecSeen } from "./require.ts";
 import { selectObjects } from "./select-objects.ts";
+import { stateVersionOf } from "../internal/state-version-of.ts";
 import { allocateEndpoint } from "./allocate-endpoint.ts";
 import { serviceView, serviceViews } from "./service-view.ts";
 import { validateGracePeriod } from "./validate-duration.ts";
@@ -140,6 +141,9 @@ function isJob({ mode }: ServiceSpec): boolean {
   return mode.type === "replicated-job" || mode.type === "global-job";
 }
 
+/** Managers of earlier releases would not clear `isSpecRepeated`. */
+const REPEATED_SPEC_STATE_VERSION = 7;
+
 interface ServiceUpdate {
   readonly id: string;
   readonly version: number;
@@ -172,6 +176,9 @@ export function writeServiceUpdate(
     spec,
     specVersion: sameTasks ? service.specVersion : service.specVersion + 1,
     ...previousOf(service, spec, sameTasks),
+    isSpecRepeated:
+      (deepEqual(spec, service.spec) && stateVersionOf(tx) >= REPEATED_SPEC_STATE_VERSION) ||
+      undefined,
     updateStatus:
       isRollback && service.jobStatus === undefined ? rollbackStarted(tx.nowMs) : undefined,
     endpoint: allocateEndpoint(tx, {
@@ -199,7 +206,8 @@ function previousOf(
   sameTasks: boolean,
 ): Pick<Service, "previousSpec" | "previousSpecVersion"> {
   const { previousSpec, previousSpecVersion, specVersion, updateStatus } = service;
-  if (deepEqual(spec, service.spec)) return { previousSpec, previousSpecVersion };
+  if (previousSpec !== undefined && deepEqual(spec, service.spec))
+    return { previousSpec, previousSpecVersion };
   const { state } = updateStatus ?? {};
   const isUpdating = state === "updating" || state === "paused";
   return sameTasks && isUpdating && previousSpec !== undefined

@@ -385,6 +385,7 @@ function rollBack(
     specVersion: service.specVersion + 1,
     previousSpec: undefined,
     previousSpecVersion: undefined,
+    isSpecRepeated: undefined,
     updateStatus: {
       state: "rollback-started",
       startedAtMs: out.nowMs,

@@ -1,5 +1,5 @@
 import { list, optional, record, variants } from "../schema/composites.ts";
-import { integer, number, oneOf } from "../schema/scalars.ts";
+import { flag, integer, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { cause, updateFailureSchema } from "./causes.ts";
@@ -117,8 +117,11 @@ export interface Service extends ObjectMeta {
    * Increases when a change of the spec requires new tasks. Each task has the `specVersion` that it was created from.
    */
   readonly specVersion: number;
+  /** What a rollback restores. */
   readonly previousSpec: ServiceSpec | undefined;
   readonly previousSpecVersion: number | undefined;
+  /** Whether the last update changed nothing, and so has not replaced `previousSpec`. */
+  readonly isSpecRepeated?: boolean | undefined;
   readonly updateStatus: UpdateStatus | undefined;
   readonly endpoint?: ServiceEndpoint | undefined;
   /** Only for jobs. */
@@ -184,6 +187,7 @@ export const serviceSchema: Schema<Service> = record<Service>({
   specVersion: count,
   previousSpec: optional(serviceSpecSchema),
   previousSpecVersion: optional(count),
+  isSpecRepeated: optional(flag, { since: 7 }),
   updateStatus: optional(
     record<UpdateStatus>({
       state: oneOf([
