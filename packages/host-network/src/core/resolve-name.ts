@@ -1,4 +1,4 @@
-import type { Member } from "../types.ts";
+import type { Member, OverlayNetwork } from "../types.ts";
 import type { Asker } from "./asker.ts";
 import { networkAt } from "./asker.ts";
 import { addressClaim } from "./claims.ts";
@@ -50,14 +50,23 @@ function* readingsOf(
   name: string,
   networkIds: readonly string[],
 ): Iterable<readonly [networkId: string, name: string]> {
-  const searched = networkIds.filter((id) => networks.get(id)?.routingOnly !== true);
-  for (const id of searched) yield [id, name];
-  for (const id of searched) {
-    for (const domain of networks.get(id)?.domains ?? []) {
+  const searched = networkIds
+    .flatMap((id) => networks.get(id) ?? [])
+    .filter(({ routingOnly }) => routingOnly !== true)
+    .sort(inOrderOfDocker);
+  for (const { id } of searched) yield [id, name];
+  for (const { id, domains = [] } of searched) {
+    for (const domain of domains) {
       const ending = `.${domain.toLowerCase()}`;
       if (name.toLowerCase().endsWith(ending)) yield [id, name.slice(0, -ending.length)];
     }
   }
+}
+
+/** Internal networks last, otherwise by name. */
+function inOrderOfDocker(a: OverlayNetwork, b: OverlayNetwork): number {
+  const [ofA = "", ofB = ""] = [a.domains?.[0], b.domains?.[0]];
+  return Number(a.internal) - Number(b.internal) || Number(ofA > ofB) - Number(ofA < ofB);
 }
 
 const IPV6_REVERSE = /^(?:[0-9a-f]\.){32}ip6\.arpa$/i;

@@ -64,7 +64,8 @@ export class DnsFirewall {
   async #setNftables(isWanted: boolean): Promise<string[]> {
     const { system, config } = this.#parts;
     const comment = `comment "${this.#comment}"`;
-    const rule = `iifname "${config.devicePrefix}-*" ip daddr 127.0.0.1 meta l4proto { tcp, udp } ct status dnat ct original proto-dst 53 accept ${comment}`;
+    // Without the original port: nft would list that in a form that it cannot load.
+    const rule = `iifname "${config.devicePrefix}-*" ip daddr 127.0.0.1 ct status dnat accept ${comment}`;
     const failures: string[] = [];
     for (const { family, table, name } of await this.#inputChains()) {
       const chain = `${family} ${table} ${name}`;

@@ -22,13 +22,14 @@ finish(
         network(1, { domains: ["Front", "other"] }),
         network(2, { domains: ["back"], internal: true, ipv6Subnet: "fd00:2::/64" }),
         network(3, { routingOnly: true }),
+        network(4, { domains: ["Early"] }),
       ],
     },
     services: {
       put: [
         {
           id: "db",
-          addresses: [1, 2].map((id) => ({
+          addresses: [1, 2, 4].map((id) => ({
             networkId: String(id),
             virtualIp: `10.0.${id}.5`,
             names: ["db"],
@@ -42,6 +43,7 @@ finish(
         member(10, [1, 2, 3], { serviceId: "db", names: ["db.1.task", "db-1"] }),
         member(11, [1, 2], { serviceId: "db", names: ["db-1", "starting"], ready: false }),
         member(20, [1]),
+        member(23, [2, 1, 4]),
         member(21, [2]),
         member(22, [3]),
       ],
@@ -51,6 +53,7 @@ finish(
 
 test.for([
   ["10.0.1.10", "db", "10.0.1.5"],
+  ["10.0.1.23", "db", "10.0.4.5"],
   ["10.0.1.10", "db.back", "10.0.2.5"],
   ["10.0.1.10", "DB.front", "10.0.1.5"],
   ["10.0.1.10", "tasks.db.back", "10.0.2.10"],

@@ -94,6 +94,8 @@ describe("a host that forwards packets for its members", { tags: ["hosts"] }, ()
     const rules = (): Promise<string> =>
       host.run(["sh", "-c", "iptables -S INPUT; nft list table inet own; nft list table ip more"]);
     expect((await rules()).match(/waggle-dns/g)).toHaveLength(3);
+    // Administrators save their rules so.
+    await host.run(["sh", "-c", "nft list table inet own | nft --check -f -"]);
     await lab.agents[2]!.call("close", false);
     expect(await rules()).not.toContain("waggle");
   });
