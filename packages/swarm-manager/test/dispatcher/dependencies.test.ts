@@ -312,3 +312,21 @@ describe("networks", () => {
     });
   });
 });
+
+test("a task comes with its DNS servers and short id, and with its host name until it is to stop", async () => {
+  const draft = networkTask("a", "n1", { last: 10, networks: ["front"] });
+  const dns = { servers: ["192.0.2.53"], search: [], options: [] };
+  const container = { ...draft.spec.container, hostname: "db-{{.Task.Slot}}", dns };
+  const started = { containerId: "0123456789abcdef", pid: 1, exitCode: undefined };
+  await create(store, network("front"), networkNode("n1", 1, "front"), {
+    ...draft,
+    spec: { ...draft.spec, container },
+    status: { ...draft.status, container: started },
+  });
+  const agent = connect("n1");
+  const member = (): unknown => agent.dependencies.get(`member/${idOf("a")}`);
+  expect(member()).toMatchObject({ aliases: ["db-1", "0123456789ab"], resolvers: dns.servers });
+  await setDesired("a", "shutdown");
+  agent.read();
+  expect(member()).toMatchObject({ aliases: ["0123456789ab"] });
+});

@@ -63,7 +63,7 @@ export function describeTask(view: View, task: Task): NetworkMember | undefined 
     addresses,
     serviceId: task.serviceId,
     names: Object.freeze([taskName(task)]),
-    ...(addresses.length > 0 && dnsOf(task)),
+    ...(addresses.length > 0 && dnsOf(task, node)),
     ready:
       task.status.state === "running" &&
       task.desiredState === "running" &&
