@@ -1,6 +1,5 @@
 import { RESTART_RECORDED, taskStateRank } from "@waggle/swarm-state";
 import type {
-  Labels,
   ManagerPeer,
   NodeCondition,
   NodeDescription,
@@ -14,7 +13,13 @@ import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 import { describeNode } from "./describe-node.ts";
 import { AgentError } from "./errors.ts";
 import type { AgentEvent, AgentListener, AgentLogger } from "./events.ts";
-import type { Executor, LogLine, LogOptions, StepOptions } from "./executor.ts";
+import type {
+  Executor,
+  ExecutorDescription,
+  LogLine,
+  LogOptions,
+  StepOptions,
+} from "./executor.ts";
 import { delay } from "./internal/delay.ts";
 import { repeat } from "./internal/repeat.ts";
 import { textOf } from "./internal/text.ts";
@@ -108,7 +113,7 @@ class NodeAgent implements Agent {
   readonly #session: SessionLoop;
   readonly #dependencies: Dependencies;
   readonly #stopped = new AbortController();
-  readonly #executorLabels = new Map<string, Labels | undefined>();
+  readonly #lastDescriptions = new Map<string, ExecutorDescription>();
   #worker: Worker | undefined;
   #disk: DiskWatch | undefined;
   /** Those of the last description. */
@@ -219,7 +224,7 @@ class NodeAgent implements Agent {
     const own = this.#options.describe();
     const conditions = [...(own.conditions ?? []), ...(this.#disk?.conditions() ?? [])];
     const node = conditions.length === 0 ? own : { ...own, conditions };
-    const description = describeNode(node, this.#options.executors, this.#executorLabels);
+    const description = describeNode(node, this.#options.executors, this.#lastDescriptions);
     this.#conditions = description.conditions ?? [];
     return description;
   }

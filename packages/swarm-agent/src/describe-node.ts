@@ -1,28 +1,33 @@
-import { limitConditions } from "@waggle/swarm-state";
+import { ENGINE_PLATFORM_FEATURE, limitConditions } from "@waggle/swarm-state";
 import type { GenericResource, Labels, NodeDescription } from "@waggle/swarm-state";
 import type { Executor, ExecutorDescription } from "./executor.ts";
 
-type LabelsByExecutor = Map<string, Labels | undefined>;
+type LastDescriptions = Map<string, ExecutorDescription>;
 
 /**
  * Adds to a node's description what its executors report. Executors that cannot run tasks now are left out, except for
- * their last labels: without these, the managers would stop running tasks whose constraints need them.
- * @param labels By the name of the executor. It is updated.
+ * their last labels and platform: without these, the managers would stop running tasks whose constraints need them.
+ * @param last The last descriptions, by the name of the executor. It is updated.
  */
 export function describeNode(
   node: NodeDescription,
   executors: readonly Executor[],
-  labels: LabelsByExecutor = new Map(),
+  last: LastDescriptions = new Map(),
 ): NodeDescription {
   const able = executors.flatMap((executor) => {
     const description: ExecutorDescription | undefined =
       executor.describe === undefined ? {} : executor.describe();
     return description === undefined ? [] : [{ name: executor.name, ...description }];
   });
-  for (const each of able) labels.set(each.name, each.labels);
+  for (const each of able) last.set(each.name, each);
+  const platforms = [...last.values()]
+    .flatMap((each) => each.features ?? [])
+    .filter((feature) => feature.startsWith(ENGINE_PLATFORM_FEATURE));
   const plugins = [...(node.engine.plugins ?? []), ...able.flatMap((each) => each.plugins ?? [])];
   const processLimits = able.flatMap((each) => each.processLimits ?? []);
-  const features = [...new Set([node.engine, ...able].flatMap((each) => each.features ?? []))];
+  const features = [
+    ...new Set([...[node.engine, ...able].flatMap((each) => each.features ?? []), ...platforms]),
+  ];
   const generic = genericOf(node, able);
   const conditions = limitConditions([
     ...(node.conditions ?? []),
@@ -35,8 +40,8 @@ export function describeNode(
     engine: {
       ...node.engine,
       version: able.find(({ version }) => version !== undefined)?.version ?? node.engine.version,
-      labels: [...labels.values()].reduce<Labels>(
-        (all, own) => ({ ...all, ...own }),
+      labels: [...last.values()].reduce<Labels>(
+        (all, own) => ({ ...all, ...own.labels }),
         node.engine.labels,
       ),
       executors: able.map(({ name }) => name),

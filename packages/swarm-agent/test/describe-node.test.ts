@@ -1,7 +1,7 @@
 import { NODE_CONDITIONS_MAX } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { describeNode } from "../src/describe-node.ts";
-import type { Executor } from "../src/index.ts";
+import type { Executor, ExecutorDescription } from "../src/index.ts";
 import { description } from "./support/managers.ts";
 
 const engine: Executor = {
@@ -39,9 +39,11 @@ test("a description is valid with any conditions, and keeps those of the whole n
   expect(described.conditions?.[0]).toEqual(down);
 });
 
-test("the labels of an Engine stay while it is away, so that constraints do not stop its tasks", () => {
-  const labels = new Map<string, Record<string, string>>();
-  describeNode(description, [{ ...engine, describe: () => ({ labels: { disk: "ssd" } }) }], labels);
+test("the labels and the platform of an Engine stay while it is away, so that constraints do not stop its tasks", () => {
+  const labels = new Map<string, ExecutorDescription>();
+  const features = ["engine-platform:linux/aarch64"];
+  const own = { labels: { disk: "ssd" }, features: ["other", ...features] };
+  describeNode(description, [{ ...engine, describe: () => own }], labels);
   const described = describeNode(description, [{ ...engine, describe: () => undefined }], labels);
-  expect(described.engine).toMatchObject({ labels: { disk: "ssd" }, executors: [] });
+  expect(described.engine).toMatchObject({ labels: { disk: "ssd" }, features, executors: [] });
 });

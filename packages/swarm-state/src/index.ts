@@ -91,6 +91,7 @@ export type {
   View,
 } from "./store.ts";
 export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
+export { ENGINE_PLATFORM_FEATURE, platformFor } from "./objects/engine-platform.ts";
 export { executorFor, PROCESS_IMAGE } from "./objects/executors.ts";
 export { processFeaturesOf } from "./objects/process-features.ts";
 export type { ProcessFeature } from "./objects/process-features.ts";

@@ -1,4 +1,4 @@
-import { hostname, machine, uptime } from "node:os";
+import { hostname, uptime } from "node:os";
 import { resolve } from "node:path";
 import { executorFor } from "@waggle/swarm-state";
 import { createSystemClock } from "../clock.ts";
@@ -12,6 +12,8 @@ import { createEngineClient } from "./engine/client.ts";
 import { EngineConditions } from "./engine/conditions.ts";
 import { listContainers, removeContainer } from "./engine/containers.ts";
 import { toStepError } from "./engine/errors.ts";
+import { readEngineInfo } from "./engine/info.ts";
+import { describeEngine, platformOf } from "./engine/platform.ts";
 import { createEngineWatch } from "./engine/watch.ts";
 import { createTaskFiles } from "./files/task-files.ts";
 import { createImageStore } from "./images/image-store.ts";
@@ -74,13 +76,14 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       opened?.abort();
       opened = new AbortController();
       void conditions.watchDisk(onChange, opened.signal);
+      void conditions.watchFirewall(options.nodeId, onChange, opened.signal);
       const onRunning = (taskId: string): void => {
         if (hasEnded?.(taskId) === true) void stopEnded(taskId);
       };
       return watch.open({ onChange, onRunning });
     },
     conditions: () => conditions.current(),
-    describe: () => watch.info()?.description,
+    describe: () => describeEngine(watch.info()),
     close: () => {
       opened?.abort();
       images.close();
@@ -94,21 +97,28 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
   const { nodeId, clock = createSystemClock(), logger = silent, apiSockets = [] } = options;
   const socketPath = options.socketPath ?? SOCKET_PATH_DEFAULT;
   const engine = createEngineClient(socketPath, clock);
+  const watch = createEngineWatch({ engine, nodeId, clock, logger });
   const node = {
     hostname: options.nodeHostname ?? hostname(),
-    os: process.platform,
-    architecture: machine(),
+    get os() {
+      return platformOf(watch.info()).os;
+    },
+    get architecture() {
+      return platformOf(watch.info()).architecture;
+    },
   };
+  const usesNftables = async (): Promise<boolean> =>
+    (watch.info() ?? (await readEngineInfo(engine, new AbortController().signal))).usesNftables;
   const diskFolder = options.directory && resolve(options.directory, "files");
   const files = createTaskFiles({ folder: options.memoryFolder, diskFolder, nodeId, node });
   return {
     engine,
-    watch: createEngineWatch({ engine, nodeId, clock, logger }),
+    watch,
     processes: createLocalProcesses(socketPath, options.directory),
     images: createImageStore({ engine, clock, logger }),
     files,
     sockets: new TaskSockets({ engineSocket: socketPath, apiSockets, files, clock }),
-    engineNetworks: createEngineNetworks(engine, nodeId),
+    engineNetworks: createEngineNetworks(engine, nodeId, usesNftables),
     relay: options.relay,
     taskNetworks: options.networks,
     node,

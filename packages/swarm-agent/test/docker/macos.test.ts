@@ -1,8 +1,9 @@
 import { readdir, readFile, stat } from "node:fs/promises";
+import { machine } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { createTaskFiles } from "../../src/docker/files/task-files.ts";
-import { contentsOf } from "../support/docker.ts";
+import { contentsOf, setupDocker } from "../support/docker.ts";
 import { testFolder } from "../support/folder.ts";
 import { never } from "../support/processes.ts";
 import { testTask } from "../support/tasks.ts";
@@ -12,6 +13,16 @@ function pretendMacOs(): void {
   Object.defineProperty(process, "platform", { value: "darwin" });
   onTestFinished(() => void Object.defineProperty(process, "platform", { value: real }));
 }
+
+test("containers have the platform of the Engine, not that of the node", async () => {
+  const { container, controller, engine, executor } = await setupDocker();
+  Object.assign(engine.info, { OSType: "linux", Architecture: machine() });
+  pretendMacOs();
+  await executor.open!({ onChange: () => undefined });
+  expect(executor.describe!()?.features).toContain(`engine-platform:linux/${machine()}`);
+  await (await controller({ env: ["OS={{.Node.Platform.OS}}"] })).prepare({ signal: never });
+  expect(container().body).toMatchObject({ Env: expect.arrayContaining(["OS=linux"]) as unknown });
+});
 
 test("on macOS, the secrets of a container are in a private folder on the disk", async () => {
   const diskFolder = join(await testFolder(), "files");

@@ -11,7 +11,7 @@ export function hostnameWarnings(view: View, { name, task }: ServiceSpec): reado
   let unable = 0;
   for (const node of view.list("node")) {
     const { executors = [], features = [] } = node.description?.engine ?? {};
-    const mayRun = executors.includes("process") && meetsConstraints(node, task.placement);
+    const mayRun = executors.includes("process") && meetsConstraints(node, task);
     if (mayRun && !features.includes(FEATURE)) unable += 1;
   }
   if (unable === 0) return [];

@@ -1,6 +1,7 @@
 import { NO_RESOURCES, portKey } from "@waggle/swarm-state";
 import type { Node, View } from "@waggle/swarm-state";
 import { createConstraintMatcher, parseConstraint } from "../planner/constraints.ts";
+import { nodeFor } from "../planner/placement.ts";
 import { freeUnits, unitsOf } from "../planner/generic-resources.ts";
 import { hindranceOn } from "../planner/hindrance.ts";
 import type { FilteredTask, NodeFilter } from "../planner/node-filters.ts";
@@ -43,10 +44,12 @@ export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obst
       return [{ text: filter.details ?? "", remedy: "add what it lacks" }];
     case "constraints":
       return task.spec.placement.constraints
-        .filter((constraint) => !createConstraintMatcher([constraint])(usage.node))
+        .filter(
+          (constraint) => !createConstraintMatcher([constraint])(nodeFor(usage.node, task.spec)),
+        )
         .map((constraint) => unmetConstraint(constraint, attempt));
     case "platform":
-      return [wrongPlatform(usage.node, task)];
+      return [wrongPlatform(nodeFor(usage.node, task.spec), task)];
     case "host-ports":
       return portsInUse(attempt);
     case "max-replicas": {

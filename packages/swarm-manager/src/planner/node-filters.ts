@@ -141,16 +141,16 @@ function resourceFilters({ spec: { reservations } }: FilteredTask): NodeFilter[]
   ];
 }
 
-function placementFilters({ spec: { placement } }: FilteredTask): NodeFilter[] {
+function placementFilters({ spec }: FilteredTask): NodeFilter[] {
   return [
     {
       name: "constraints",
-      passes: ({ node }) => meetsConstraints(node, placement),
+      passes: ({ node }) => meetsConstraints(node, spec),
       explain: (nodes) => `scheduling constraints not satisfied on ${nodes}`,
     },
     {
       name: "platform",
-      passes: ({ node }) => hasPlatform(node, placement),
+      passes: ({ node }) => hasPlatform(node, spec),
       explain: (nodes) => `unsupported platform on ${nodes}`,
     },
   ];

@@ -1,4 +1,5 @@
-import type { Node, Placement } from "@waggle/swarm-state";
+import { platformFor } from "@waggle/swarm-state";
+import type { Node, TaskSpec } from "@waggle/swarm-state";
 import { commonArchitecture } from "./architecture.ts";
 import { createConstraintMatcher } from "./constraints.ts";
 
@@ -6,21 +7,33 @@ import { createConstraintMatcher } from "./constraints.ts";
 const matchers = new WeakMap<readonly string[], (node: Node) => boolean>();
 
 /** Whether the node meets all constraints on labels, role, platform and address. */
-export function meetsConstraints(node: Node, { constraints }: Placement): boolean {
+export function meetsConstraints(node: Node, spec: TaskSpec): boolean {
+  const { constraints } = spec.placement;
   if (constraints.length === 0) return true;
   let matches = matchers.get(constraints);
   if (matches === undefined) {
     matches = createConstraintMatcher(constraints);
     matchers.set(constraints, matches);
   }
-  return matches(node);
+  return matches(nodeFor(node, spec));
+}
+
+/** The node with the platform that it has for this task. */
+export function nodeFor(node: Node, { container }: TaskSpec): Node {
+  const { description } = node;
+  if (description === undefined) return node;
+  const platform = platformFor(description, container.image);
+  return platform === description.platform
+    ? node
+    : { ...node, description: { ...description, platform } };
 }
 
 /** Whether the node has one of the platforms. An empty OS or architecture matches every node. */
-export function hasPlatform({ description }: Node, { platforms }: Placement): boolean {
+export function hasPlatform({ description }: Node, { placement, container }: TaskSpec): boolean {
+  const { platforms } = placement;
   if (platforms.length === 0) return true;
   if (description === undefined) return false;
-  const { os: nodeOs, architecture: nodeArchitecture } = description.platform;
+  const { os: nodeOs, architecture: nodeArchitecture } = platformFor(description, container.image);
   return platforms.some(
     ({ os, architecture }) =>
       (os === "" || os === nodeOs) &&

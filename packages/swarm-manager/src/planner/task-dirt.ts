@@ -24,7 +24,7 @@ export function isTaskDirty(service: Service, task: Task, node: Node | undefined
   const wanted = service.spec.task;
   const difference = differenceOf(task.spec, wanted);
   if (difference !== "placement") return difference === "other";
-  return node?.id !== task.nodeId || !meetsConstraints(node, wanted.placement);
+  return node?.id !== task.nodeId || !meetsConstraints(node, wanted);
 }
 
 function hasNetworking(node: Node): boolean {

@@ -58,7 +58,7 @@ export function causeToLeave(
   if (node.status.state === "down" && !isHeld(node)) return "node-down";
   const { availability } = node.spec;
   if (availability === "drain") return "node-drained";
-  const isExcluded = availability === "active" && !meetsConstraints(node, spec.placement);
+  const isExcluded = availability === "active" && !meetsConstraints(node, spec);
   return isExcluded ? "constraints" : undefined;
 }
 

@@ -39,9 +39,9 @@ export function canUseRelay(view: View, { container, networks = [] }: TaskSpec):
 }
 
 /** Whether a node with overlay networks meets the constraints of the spec, even if it is unavailable now. */
-export function fitsOverlayNode(view: View, { placement }: TaskSpec): boolean {
+export function fitsOverlayNode(view: View, spec: TaskSpec): boolean {
   for (const node of view.listBy("node", "mode", "overlay"))
-    if (meetsConstraints(node, placement) && hasPlatform(node, placement)) return true;
+    if (meetsConstraints(node, spec) && hasPlatform(node, spec)) return true;
   return false;
 }
 

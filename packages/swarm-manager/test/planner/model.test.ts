@@ -28,7 +28,7 @@ function expectAtRest(simulation: Simulation, { id }: Service): void {
   const isSuitable = (node: Node) =>
     node.status.state === "ready" &&
     node.spec.availability === "active" &&
-    meetsConstraints(node, spec.task.placement);
+    meetsConstraints(node, spec.task);
   const live = simulation.liveByReplica(id);
   expect(live.size).toBe(
     spec.mode.type === "replicated"

@@ -2,15 +2,21 @@ import type { NodeCondition } from "@waggle/swarm-state";
 import { repeat } from "../../internal/repeat.ts";
 import { textOf } from "../../internal/text.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../../limits.ts";
+import { LIST_INTERVAL_MS } from "../limits.ts";
+import { findClosedNetworks } from "../networks/engine-firewall.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { rootProblemOf } from "./root-disk.ts";
 
-type Parts = Pick<ExecutorParts, "watch" | "images" | "pruneImages" | "clock" | "logger">;
+type Parts = Pick<
+  ExecutorParts,
+  "engine" | "watch" | "images" | "pruneImages" | "clock" | "logger"
+>;
 
-/** The problems of the Engine: it does not answer, or its disk is full or read-only. */
+/** The problems of the Engine: it does not answer, its disk is full or read-only, or its firewall drops traffic. */
 export class EngineConditions {
   readonly #parts: Parts;
   #diskProblem: string | undefined;
+  #firewall: NodeCondition | undefined;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -22,7 +28,22 @@ export class EngineConditions {
     return [
       ...(away === undefined ? [] : [{ kind: "engine", message: away } as const]),
       ...(disk === undefined ? [] : [{ kind: "disk", subject: "engine", message: disk } as const]),
+      ...(this.#firewall === undefined ? [] : [this.#firewall]),
     ];
+  }
+
+  /** Checks the networks of an Engine with nftables until `signal` is aborted. */
+  async watchFirewall(nodeId: string, onChange: () => void, signal: AbortSignal): Promise<void> {
+    const { engine, watch, clock } = this.#parts;
+    await repeat({ clock, intervalMs: LIST_INTERVAL_MS, signal }, async () => {
+      const found =
+        watch.info()?.usesNftables === true
+          ? await findClosedNetworks(engine, nodeId).catch(() => this.#firewall)
+          : undefined;
+      if (found?.message === this.#firewall?.message || signal.aborted) return;
+      this.#firewall = found;
+      onChange();
+    });
   }
 
   /** Checks the disk until `signal` is aborted. */

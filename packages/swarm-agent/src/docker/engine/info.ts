@@ -8,6 +8,10 @@ import { readPlugins } from "./plugins.ts";
 /** Properties of the Engine. */
 export interface EngineInfo {
   readonly description: ExecutorDescription;
+  /** Of its machine, which may be a virtual one. Empty if the Engine does not say. */
+  readonly platform: { readonly os: string; readonly architecture: string };
+  /** Whether its firewall is nftables, not iptables. */
+  readonly usesNftables: boolean;
   /** Whether containers continue while the Engine is down. */
   readonly hasLiveRestore: boolean;
   /** The host's user id of root in containers. 0, unless user namespaces are enabled. */
@@ -38,6 +42,8 @@ export async function readEngineInfo(
       features: [TEMPLATES_FEATURE],
       genericResources: readGenericResources(answer),
     },
+    platform: { os: textAt(answer, "OSType"), architecture: textAt(answer, "Architecture") },
+    usesNftables: textAt(answer, "FirewallBackend", "Driver").startsWith("nftables"),
     // Podman's containers do not depend on its service.
     hasLiveRestore:
       at(answer, "LiveRestoreEnabled") === true || at(answer, "BuildahVersion") !== undefined,

@@ -2,8 +2,9 @@ import { ExecutorError } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { listContainers } from "../engine/containers.ts";
 import { EngineError, isRefusal } from "../engine/errors.ts";
-import { listAt, textAt } from "../engine/json.ts";
+import { entriesAt, listAt, textAt } from "../engine/json.ts";
 import { NETWORK_LABEL, NODE_LABEL } from "../labels.ts";
+import { isClosed, OPEN_OPTIONS } from "./engine-firewall.ts";
 import type { TaskNetwork } from "./task-networks.ts";
 
 /** Name of a network in the Engine. It contains the id, because users may have local networks with the same name. */
@@ -21,19 +22,26 @@ export interface EngineNetworks {
   removeUnused(): Promise<void>;
 }
 
-export function createEngineNetworks(engine: EngineClient, nodeId: string): EngineNetworks {
-  return new Networks(engine, nodeId);
+/** @param usesNftables Whether the Engine's firewall is nftables. */
+export function createEngineNetworks(
+  engine: EngineClient,
+  nodeId: string,
+  usesNftables: () => Promise<boolean>,
+): EngineNetworks {
+  return new Networks(engine, nodeId, usesNftables);
 }
 
 class Networks implements EngineNetworks {
   readonly #engine: EngineClient;
   readonly #nodeId: string;
+  readonly #usesNftables: () => Promise<boolean>;
   /** Tasks by network name. The Engine knows only tasks whose container exists already. */
   readonly #holders = new Map<string, Set<string>>();
   /** Changes run one by one, because Docker 20.10 creates a network twice if it gets two requests at the same time. */
   #last: Promise<void> = Promise.resolve();
 
-  constructor(engine: EngineClient, nodeId: string) {
+  constructor(engine: EngineClient, nodeId: string, usesNftables: () => Promise<boolean>) {
+    this.#usesNftables = usesNftables;
     this.#engine = engine;
     this.#nodeId = nodeId;
   }
@@ -77,6 +85,7 @@ class Networks implements EngineNetworks {
   async #provide(network: TaskNetwork): Promise<void> {
     const name = engineNetworkName(network.networkId);
     const found = await this.#inspect(name);
+    const mustBeOpen = await this.#usesNftables();
     if (found !== undefined) {
       const addressing = listAt(found, "IPAM", "Config").find(
         (each) => textAt(each, "Subnet") === network.subnet,
@@ -84,13 +93,19 @@ class Networks implements EngineNetworks {
       const isSame =
         textAt(addressing, "Gateway") === network.gateway &&
         textAt(found, "Options", "com.docker.network.bridge.name") === network.bridge;
-      if (isSame) return;
+      if (isSame && !(mustBeOpen && isClosed(found))) return;
+      // The node reports a closed network in which containers run.
+      if (isSame && entriesAt(found, "Containers").length > 0) return;
       await this.#engine.call("DELETE", `/networks/${name}`);
     }
     try {
-      const body = describe(name, network, this.#nodeId);
+      const body = describe(name, network, this.#nodeId, mustBeOpen);
       await this.#engine.call("POST", "/networks/create", { body });
     } catch (error) {
+      if (error instanceof EngineError && error.message.includes("is already used on the host")) {
+        const message = "Podman cannot run tasks in networks of the swarm: use a Docker Engine";
+        throw new ExecutorError("platform-unsupported", message, { cause: error });
+      }
       if (!isRefusal(error, 403, /overlaps/i)) throw error;
       throw new ExecutorError(
         "start-failed",
@@ -121,7 +136,7 @@ class Networks implements EngineNetworks {
   }
 }
 
-function describe(name: string, network: TaskNetwork, nodeId: string): object {
+function describe(name: string, network: TaskNetwork, nodeId: string, isOpen: boolean): object {
   const { networkId, bridge, mtu, internal, ipv6 } = network;
   return {
     Name: name,
@@ -133,6 +148,7 @@ function describe(name: string, network: TaskNetwork, nodeId: string): object {
     Options: {
       "com.docker.network.bridge.name": bridge,
       "com.docker.network.driver.mtu": String(mtu),
+      ...(isOpen && !internal ? OPEN_OPTIONS : {}),
     },
     IPAM: {
       Config: (ipv6 === undefined ? [network] : [network, ipv6]).map(

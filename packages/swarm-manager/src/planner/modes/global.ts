@@ -55,9 +55,5 @@ export function decideOnNode(view: View, service: Service, replica: Replica): De
 
 /** A node's attributes are known only after its first session. */
 function isWanted(node: Node, { spec: { task } }: Service): boolean {
-  return (
-    node.description !== undefined &&
-    meetsConstraints(node, task.placement) &&
-    hasPlatform(node, task.placement)
-  );
+  return node.description !== undefined && meetsConstraints(node, task) && hasPlatform(node, task);
 }

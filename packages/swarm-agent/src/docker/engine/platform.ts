@@ -1,0 +1,21 @@
+import { machine, platform } from "node:os";
+import { ENGINE_PLATFORM_FEATURE } from "@waggle/swarm-state";
+import type { ExecutorDescription } from "../../executor.ts";
+import type { EngineInfo } from "./info.ts";
+
+/** The platform of containers. That of this machine, unless the Engine has named another. */
+export function platformOf(info: EngineInfo | undefined): EngineInfo["platform"] {
+  const { os = "", architecture = "" } = info?.platform ?? {};
+  const isKnown = os !== "" && architecture !== "";
+  return isKnown ? { os, architecture } : { os: platform(), architecture: machine() };
+}
+
+/** The description of the Engine, with its platform if that is not the one of this machine. */
+export function describeEngine(info: EngineInfo | undefined): ExecutorDescription | undefined {
+  const { os, architecture } = platformOf(info);
+  if (info === undefined || (os === platform() && architecture === machine()))
+    return info?.description;
+  const { features = [] } = info.description;
+  const own = `${ENGINE_PLATFORM_FEATURE}${os}/${architecture}`;
+  return { ...info.description, features: [...features, own] };
+}
