@@ -76,7 +76,7 @@ export interface Words<T> {
   readonly refused?: Readonly<Record<string, string>>;
 }
 
-/** One of the given strings. */
+/** One of the given lower-case strings. It is read in any case, as Docker reads most of them. */
 export function word<const T extends string>(
   words: readonly T[],
   { zero, unknown, refused = {} }: Words<NoInfer<T>>,
@@ -84,7 +84,7 @@ export function word<const T extends string>(
   return {
     read: (json, path) => {
       const given = text.read(json, path);
-      const known = given === "" ? zero : words.find((each) => each === given);
+      const known = given === "" ? zero : words.find((each) => each === given.toLowerCase());
       if (known !== undefined) return known;
       const sentence = Object.hasOwn(refused, given) ? refused[given] : undefined;
       if (sentence !== undefined) throw unimplemented(sentence);

@@ -40,6 +40,7 @@ export const tmpfsOptions: RecordCodec<TmpfsOptions> = record<TmpfsOptions>("Tmp
 });
 
 const mountType = word(["bind", "volume", "tmpfs", "image"], {
+  zero: "bind",
   unknown: (type) => `invalid MountType: ${JSON.stringify(type)}`,
   refused: {
     npipe: "mounts of type npipe are not supported: Linux has no Windows pipes",

@@ -81,7 +81,11 @@ export function writeEngineNetwork(name: "host" | "bridge" | "none"): object {
 /** A network in the different format that tasks contain. */
 export function writeNetworkObject(network: Network): object {
   const { spec } = network;
-  const ipam = { Driver: { Name: "default" }, Configs: writeSubnets(network) };
+  const Configs = writeSubnets(network).map(({ IPRange, ...rest }) => ({
+    ...rest,
+    Range: IPRange,
+  }));
+  const ipam = { Driver: { Name: "default" }, Configs };
   return {
     ...writeMeta(network),
     Spec: {
@@ -100,7 +104,7 @@ export function writeNetworkObject(network: Network): object {
   };
 }
 
-function writeSubnets(network: Network): object[] {
+function writeSubnets(network: Network): Record<string, string | undefined>[] {
   const { subnet, ipv6Subnet, spec } = network;
   const gateway = spec.addressing?.gateway ?? firstAddress(subnet);
   const ipv4 = { Subnet: subnet, IPRange: spec.addressing?.range, Gateway: gateway };

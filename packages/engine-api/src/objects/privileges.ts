@@ -59,7 +59,10 @@ export const privileges: RecordCodec<Privileges> = record<Privileges>("Privilege
       "AppArmor",
       optional(convert(appArmorOptions, { read: ({ mode }) => mode, write: (mode) => ({ mode }) })),
     ),
-    noNewPrivileges: field("NoNewPrivileges", optional(flag)),
+    noNewPrivileges: shown("NoNewPrivileges", {
+      read: optional(flag).read,
+      write: (isSet) => isSet === true,
+    }),
   },
   refused: { CredentialSpec: "only Windows has credential specs" },
 });

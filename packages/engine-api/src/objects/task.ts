@@ -1,4 +1,4 @@
-import type { Network, Task, TaskSpec, TaskStatus } from "@waggle/swarm-state";
+import type { Network, NetworkAddress, Task, TaskSpec, TaskStatus } from "@waggle/swarm-state";
 import { replicaNumber, shownDesiredState } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
@@ -31,9 +31,12 @@ function writeSpec(spec: TaskSpec): object {
   return { ...(taskSpec.write(spec, { insertDefaults: false }) as object), Runtime: undefined };
 }
 
-/** Omits networks that were removed while their last tasks stop. */
+/** The ingress network comes first, as in Docker. Omits networks that were removed while their last tasks stop. */
 function writeAttachments(task: Task, networks: NetworksById): readonly object[] | undefined {
-  const attachments = (task.addresses ?? []).flatMap((address) => {
+  const rank = ({ networkId }: NetworkAddress): number =>
+    networks.get(networkId)?.spec.ingress === true ? 0 : 1;
+  const addresses = (task.addresses ?? []).toSorted((a, b) => rank(a) - rank(b));
+  const attachments = addresses.flatMap((address) => {
     const network: Network | undefined = networks.get(address.networkId);
     return network === undefined
       ? []

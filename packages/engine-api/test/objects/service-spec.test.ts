@@ -337,7 +337,7 @@ function refusal(containerChange: object, templateChange: object = {}): unknown 
 
 test.each([
   [{ Isolation: "hyperv" }, 501, /ContainerSpec.Isolation can only be "default"/],
-  [{ Mounts: [{}] }, 400, /^invalid MountType: ""$/],
+  [{ Mounts: [{ Type: "a" }] }, 400, /^invalid MountType: "a"$/],
   [{ Mounts: [{ Type: "npipe" }] }, 501, /npipe are not supported: Linux has no Windows pipes/],
   [
     { Mounts: [{ Type: "tmpfs", TmpfsOptions: { Options: [["uid"]] } }] },

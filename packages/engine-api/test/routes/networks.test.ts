@@ -217,7 +217,9 @@ test("the networks of a container engine are named by their names", async () => 
 });
 
 test("an endpoint has its addresses and ports, and tasks have theirs", async () => {
-  const front = await create("front");
+  const front = await create("front", {
+    IPAM: { Config: [{ Subnet: "10.0.0.0/24", IPRange: "10.0.0.0/25" }] },
+  });
   const id = await createService([{ Target: "front" }], {
     EndpointSpec: { Ports: [{ TargetPort: 80 }, { TargetPort: 53, Protocol: "udp" }] },
   });
@@ -246,7 +248,11 @@ test("an endpoint has its addresses and ports, and tasks have theirs", async () 
     publishedPort: 40_000,
     publishMode: "host",
   } as const;
-  const draft = taskDraft("one", id, { addresses: [{ networkId: front, address: "10.0.0.77" }] });
+  const addresses = [
+    { networkId: front, address: "10.0.0.77" },
+    { networkId: ingress.id, address: "10.0.1.77" },
+  ];
+  const draft = taskDraft("one", id, { addresses });
   const gone = { networkId: "gone0".repeat(5), address: "10.9.0.1" };
   await addTasks(
     engine.swarm.store,
@@ -257,11 +263,12 @@ test("an endpoint has its addresses and ports, and tasks have theirs", async () 
     Network: {
       ID: front,
       Spec: { Name: "front", Scope: "swarm", DriverConfiguration: { Name: "overlay" } },
+      IPAMOptions: { Configs: [{ Subnet: "10.0.0.0/24", Range: "10.0.0.0/25" }] },
     },
     Addresses: ["10.0.0.77/24"],
   };
   expect((await engine.call("GET", `/tasks/${draft.id}`)).json).toMatchObject({
-    NetworksAttachments: [attachment],
+    NetworksAttachments: [{ Network: { ID: ingress.id } }, attachment],
     Status: { PortStatus: { Ports: [{ PublishedPort: 40_000, PublishMode: "host" }] } },
   });
   expect((await engine.call("GET", "/tasks/two")).status).toBe(200);

@@ -101,9 +101,11 @@ test("a container that cannot be started fails, and is not tried again", async (
   engine.fail(`POST /containers/web.3.${id("task1")}/start`, { status: 400, message });
   const failure = { code: "start-failed", message: `starting container failed: ${message}` };
   await expect(task.start(step)).rejects.toMatchObject(failure);
+  expect(task.status()).toBeUndefined();
   Object.assign(container(), { exitCode: 127, error: message });
   await expect(task.start(step)).rejects.toMatchObject(failure);
   expect(container().status).toBe("created");
+  expect(task.status()).toEqual({ containerId: container().id, pid: 0, exitCode: 127 });
 });
 
 test("with a health check, a task runs once it is healthy", async () => {

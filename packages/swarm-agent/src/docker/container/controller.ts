@@ -84,6 +84,8 @@ class ContainerController implements Controller {
         await this.#start(options);
       });
     } catch (error) {
+      // The status of the task shows the exit code that the Engine gave the container.
+      if (!isEngineAway(error)) await this.#look(options.signal).catch(() => undefined);
       options.signal.throwIfAborted();
       throw toStepError(error, "start-failed", "starting container failed: ");
     }
@@ -166,8 +168,9 @@ class ContainerController implements Controller {
   }
 
   status(): ContainerStatus | undefined {
-    if (this.#container === undefined || this.#container.status === "created") return undefined;
-    const { id, isRunning, exitCode } = this.#container;
+    if (this.#container === undefined) return undefined;
+    const { id, status, isRunning, exitCode } = this.#container;
+    if (status === "created" && exitCode === 0) return undefined;
     return { containerId: id, pid: this.#process.pid, exitCode: isRunning ? undefined : exitCode };
   }
 
