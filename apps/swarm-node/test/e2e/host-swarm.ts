@@ -17,6 +17,8 @@ export interface HostSwarmOptions {
   readonly workers: number;
   /** Whether the managers run containers. Default: they do. */
   readonly managersHaveEngines?: boolean;
+  /** Flags of `dockerd`. */
+  readonly engineFlags?: readonly string[];
 }
 
 const SWARM_PORT = 2377;
@@ -47,9 +49,13 @@ export class HostSwarm {
   }
 
   /** @throws if this machine does not support such hosts. */
-  static async create({ workers, ...options }: HostSwarmOptions): Promise<HostSwarm> {
+  static async create({
+    workers,
+    engineFlags = [],
+    ...options
+  }: HostSwarmOptions): Promise<HostSwarm> {
     const count = options.managers + workers;
-    return new HostSwarm(await createHosts({ count, engines: true }), options);
+    return new HostSwarm(await createHosts({ count, engines: true, engineFlags }), options);
   }
 
   /** The machines with a running node. */

@@ -1,0 +1,82 @@
+import { readdirSync } from "node:fs";
+import { afterEach, expect, test, vi } from "vitest";
+import type { Codec } from "../../packages/engine-api/src/json/codec.ts";
+import type { RecordCodec } from "../../packages/engine-api/src/json/record.ts";
+import { compare, flatten } from "../compare/facts.ts";
+import { judge, parseList } from "../compare/list.ts";
+import { merge, serviceWith } from "../compare/objects.ts";
+import * as samples from "../compare/samples.ts";
+
+/** Docker Swarm has no such requests. */
+const NOT_OF_SWARM = /^(exec|recovery)/;
+
+afterEach(() => vi.restoreAllMocks());
+
+test("each field of the API's tables has a sample", async () => {
+  const folder = new URL("../../packages/engine-api/src/objects/", import.meta.url);
+  const codecs: Record<string, Codec<unknown> | RecordCodec<unknown>> = {};
+  for (const file of readdirSync(folder)) Object.assign(codecs, await import(folder.href + file));
+  const tables = Object.entries(codecs).flatMap(([name, codec]) =>
+    typeof codec === "object" && "outcomes" in codec && !NOT_OF_SWARM.test(name)
+      ? [{ name, codec, read: vi.spyOn(codec, "read") }]
+      : [],
+  );
+  const single = (kind: keyof typeof samples.SINGLE, base = {}) =>
+    Object.entries(samples.SINGLE[kind]).map(([path, value]) => merge(base, { [path]: value }));
+  const requests = {
+    serviceSpec: [...samples.SERVICES, ...single("service", serviceWith("single"))],
+    networkSpec: [...samples.NETWORKS, samples.INGRESS, ...single("network")],
+    secretSpec: [...samples.FILES, ...single("secret")],
+    configSpec: samples.FILES,
+    nodeSpec: [samples.NODE],
+    swarmFields: single("swarm"),
+    initRequest: [samples.INIT, samples.RECOVER],
+    joinRequest: [samples.JOIN],
+    unlockRequest: [samples.UNLOCK],
+  };
+  for (const [name, bodies] of Object.entries(requests)) {
+    for (const body of bodies) {
+      try {
+        codecs[name]!.read(body, "");
+      } catch (error) {
+        expect(error).toHaveProperty("status");
+      }
+    }
+  }
+  const untried = tables.flatMap(({ name, codec, read }) => {
+    const tried = read.mock.calls.flatMap(([json]) => Object.keys(json ?? {}));
+    const fields = [...codec.outcomes.keys()].filter((field) => !tried.includes(field));
+    return fields.map((field) => `${name}.${field}`);
+  });
+  expect(tables.length).toBeGreaterThan(40);
+  expect(untried, "add them to scripts/compare/samples.ts").toEqual([]);
+});
+
+const differences = (docker: object, waggle: object) =>
+  compare(new Map(flatten("a", docker)), new Map(flatten("a", waggle)));
+
+test("an empty value differs only if Waggle lacks it", () => {
+  expect(differences({ theirs: {} }, { ours: {} })).toEqual([
+    { path: "a.theirs", docker: "{}", waggle: "nothing" },
+  ]);
+  expect(differences({ list: [{ n: 1 }] }, { list: [{ n: 0 }], more: 1 })).toEqual([
+    { path: "a.list.0.n", docker: "1", waggle: "0" },
+    { path: "a.more", docker: "nothing", waggle: "1" },
+  ]);
+});
+
+test("answers with different statuses are one difference", () => {
+  expect(differences({ status: 201, ID: "x" }, { status: 501, message: "no" })).toEqual([
+    { path: "a.status", docker: "201", waggle: "501" },
+  ]);
+});
+
+test("the page explains only what its patterns for this Engine match", () => {
+  const page = "a.d\n<!-- seen\na.{b,c} = 1 -> 2\n20-24: a.d\n28-: gone.*\n-->";
+  const found = differences({ b: 1, c: 1, d: 1 }, { b: 2, c: 3, d: 2 });
+  expect(judge(found, parseList(page, 28))).toEqual({
+    unexplained: found.slice(1),
+    unused: ["gone.*"],
+  });
+  expect(judge(found, parseList(page, 20))).toEqual({ unexplained: [found[1]], unused: [] });
+});
