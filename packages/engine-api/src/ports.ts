@@ -152,6 +152,8 @@ export interface LogLine {
   readonly stream: "stdout" | "stderr";
   readonly timestampMs: number;
   readonly text: Uint8Array;
+  /** What log options such as `labels` add, in Docker's format: `key=value,…`, escaped as in a query. */
+  readonly attributes?: string | undefined;
 }
 
 /** Which part of a task's output to read. */

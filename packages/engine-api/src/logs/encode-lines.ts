@@ -21,7 +21,7 @@ export interface LogShape {
   /** Whether the task has a terminal. Its output is sent without frames. */
   readonly tty: boolean;
   readonly timestamps: boolean;
-  /** Whether each line starts with the ids of node, service and task. */
+  /** Whether each line starts with its attributes, and the ids of node, service and task. */
   readonly details: boolean;
 }
 
@@ -37,11 +37,11 @@ export function createLineEncoder(shape: LogShape): LineEncoder {
   let parts: Uint8Array[] = [];
   let length = 0;
   const timestamp = createTimestamps();
-  const detailsOf = createDetails();
+  const details = createDetails();
   return {
-    add: (task, { stream, timestampMs, text }) => {
+    add: (task, { stream, timestampMs, text, attributes = "" }) => {
       const time = shape.timestamps ? timestamp(timestampMs) : "";
-      const prefix = shape.details ? `${time}${detailsOf(task)}` : time;
+      const prefix = shape.details ? `${time}${details(task, attributes)}` : time;
       const start = startOfLine(shape.tty ? undefined : STREAMS[stream], prefix, text.length + 1);
       parts.push(start, text, LINE_END);
       length += start.length + text.length + 1;
@@ -86,18 +86,29 @@ function createTimestamps(): (ms: number) => string {
   };
 }
 
-/** Sorted by key. Ids need no escaping. */
-function createDetails(): (task: Task) => string {
-  const known = new WeakMap<Task, string>();
-  return (task) => {
+/** The lines of a task usually have the same attributes. */
+function createDetails(): (task: Task, attributes: string) => string {
+  const known = new WeakMap<Task, { readonly attributes: string; readonly details: string }>();
+  return (task, attributes) => {
     const before = known.get(task);
-    if (before !== undefined) return before;
-    const details = [
-      `com.docker.swarm.node.id=${task.nodeId}`,
-      `com.docker.swarm.service.id=${task.serviceId}`,
-      `com.docker.swarm.task.id=${task.id}`,
-    ].join(",");
-    known.set(task, `${details} `);
-    return `${details} `;
+    if (before?.attributes === attributes) return before.details;
+    const details = `${detailsOf(task, attributes)} `;
+    known.set(task, { attributes, details });
+    return details;
   };
+}
+
+/** Sorted by key. The ids need no escaping, and replace attributes with their keys. */
+function detailsOf(task: Task, attributes: string): string {
+  const pairs = attributes.match(/[^\s,]+/g) ?? [];
+  const ids = [
+    `com.docker.swarm.node.id=${task.nodeId}`,
+    `com.docker.swarm.service.id=${task.serviceId}`,
+    `com.docker.swarm.task.id=${task.id}`,
+  ];
+  const byKey = new Map([...pairs, ...ids].map((pair) => [pair.split("=", 1).join(), pair]));
+  return [...byKey.keys()]
+    .sort()
+    .map((key) => byKey.get(key))
+    .join(",");
 }

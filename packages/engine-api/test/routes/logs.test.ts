@@ -112,6 +112,19 @@ test("timestamps and details stand before the text", async () => {
   );
 });
 
+test("details have the attributes of each line, sorted in with the ids", async () => {
+  await addTasks(engine.swarm.store, taskDraft("one", web));
+  const attributes = "COLOR=dark+red,com.docker.swarm.node.id=other,tier=a%2Cb";
+  engine.readLogs = () => linesOf([{ ...line("a"), attributes }, line("b")]);
+  const stream = await open(`/tasks/${idOf("one")}/logs?stdout=1&details=1`);
+  await stream.ended;
+  const ids = `com.docker.swarm.node.id=${BEE},com.docker.swarm.service.id=${web},com.docker.swarm.task.id=${idOf("one")}`;
+  expect(stream.frames().map(({ text }) => text)).toEqual([
+    `COLOR=dark+red,${ids},tier=a%2Cb a\n`,
+    `${ids} b\n`,
+  ]);
+});
+
 test("what is asked for is passed on", async () => {
   await addTasks(
     engine.swarm.store,
