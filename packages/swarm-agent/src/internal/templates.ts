@@ -17,7 +17,3 @@ export function expanderOf(task: Task, node: TemplateNode): (text: string) => st
     }
   };
 }
-
-export function expandTemplates(text: string, task: Task, node: TemplateNode): string {
-  return expanderOf(task, node)(text);
-}

@@ -71,9 +71,12 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       const { stopSignal, stopGracePeriodMs } = task.spec.container;
       const taskFiles = files(task.id);
       const offered = (features ??= await findFeatures(path));
+      const ownName = offered.includes("process-hostname")
+        ? taskHostname(task, nodeOf(options))
+        : "";
       const mounts = createProcessMounts({
         ...{ task, node: nodeOf(options), files: taskFiles, contents: context?.files, path },
-        mayMount: offered.includes("process-mounts"),
+        ...{ mayMount: offered.includes("process-mounts"), hostname: ownName },
       });
       return openProcessController({
         task,
@@ -90,7 +93,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
         table,
         clock,
         onHeld: options.onHeld,
-        plan: (planned) => planLaunch(planned, { taskFiles, mounts, offered }, options),
+        plan: (planned) => planLaunch(planned, { taskFiles, mounts, ownName }, options),
         check: async (checked) => {
           checkSpec(checked, offered);
           await userOf(checked, options);
@@ -123,12 +126,13 @@ function nodeOf(options: ProcessExecutorOptions): TemplateNode {
 interface LaunchParts {
   readonly taskFiles: TaskFiles;
   readonly mounts: ProcessMounts;
-  readonly offered: readonly ProcessFeature[];
+  /** Empty: the task has the host name of its node. */
+  readonly ownName: string;
 }
 
 async function planLaunch(
   planned: Task,
-  { taskFiles, mounts, offered }: LaunchParts,
+  { taskFiles, mounts, ownName }: LaunchParts,
   options: ProcessExecutorOptions,
 ): Promise<Launch> {
   const task = await withStoredVariables(taskFiles.variables, planned);
@@ -148,7 +152,6 @@ async function planLaunch(
   const path = environment["PATH"] ?? "";
   const program = await resolveTaskCommand(argv[0] ?? "", { cwd, path, targets });
   const enterMounts = await mounts.enter(cwd);
-  const ownName = offered.includes("process-hostname") ? taskHostname(task, node) : "";
   const setHostname = await applyHostname(ownName, pathOf(options));
   const settings = await applyKernelSettings(task.spec.container, pathOf(options));
   return {

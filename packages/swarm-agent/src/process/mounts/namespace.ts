@@ -8,7 +8,7 @@ import { SECRETS_FOLDER, referencedFiles } from "../../files/file-references.ts"
 import { readContent } from "../../files/read-content.ts";
 import { writeOwned } from "../../files/write-owned.ts";
 import type { Owner } from "../../files/write-owned.ts";
-import { expandTemplates } from "../../internal/templates.ts";
+import { expanderOf } from "../../internal/templates.ts";
 import { RESOLVER_FILE, readResolverOfNode } from "../../internal/resolver-file.ts";
 import { textOf } from "../../internal/text.ts";
 import { startFailed } from "../command.ts";
@@ -68,9 +68,10 @@ async function folderMounts(
     const options = ["bind", "ro"];
     result.push({ source, target: SECRETS_FOLDER, isFolder: true, isOwn: true, options });
   }
+  const expand = expanderOf(task, node);
   for (const mount of mounts) {
-    const source = expandTemplates(mount.source, task, node);
-    const target = resolve("/", expandTemplates(mount.target, task, node));
+    const source = expand(mount.source);
+    const target = resolve("/", expand(mount.target));
     const expanded = { ...mount, source, target };
     result.push(await (mount.type === "tmpfs" ? tmpfsMount(tree, expanded) : bindMount(expanded)));
   }
@@ -102,9 +103,12 @@ async function bindMount({ source, target, readOnly, bind = {} }: Mount): Promis
 /** `/etc/hosts` and `/etc/resolv.conf`, if they differ from those of the node. */
 async function nameFileMounts(
   tree: MountTree,
-  { task, files }: ProcessMountsOptions,
+  { task, files, hostname = "" }: ProcessMountsOptions,
 ): Promise<BindMount[]> {
-  const { hosts, dns } = task.spec.container;
+  const { dns, hosts: given = [] } = task.spec.container;
+  // Many programs look up their own host name.
+  const own = task.addresses?.[0]?.address ?? "127.0.1.1";
+  const hosts = hostname.trim() === "" ? given : [...given, `${own} ${hostname}`];
   const read = (path: string): Promise<string | undefined> =>
     readFile(path, "utf8").catch(() => undefined);
   const mounts: BindMount[] = [];
@@ -112,7 +116,7 @@ async function nameFileMounts(
     await writeOwned(copy, Buffer.from(text), PUBLIC_FILE);
     mounts.push(await fileMount(tree, target, Buffer.from(text), PUBLIC_FILE));
   };
-  if (hosts !== undefined)
+  if (hosts.length > 0)
     await add("/etc/hosts", files.hosts, hostsFile(hosts, (await read("/etc/hosts")) ?? ""));
   if (task.addresses !== undefined)
     await add(RESOLVER_FILE, files.resolver, await readFile(files.resolver, "utf8"));

@@ -10,9 +10,13 @@ import { NAMESPACE_FD } from "../shim.ts";
 import type { TaskFiles } from "../task-files.ts";
 import { fillPrivateFolder, providePrivateFolder, removePrivateFolder } from "./private-folder.ts";
 
-/** Arguments: the program `nsenter`, the task's folder, the command. The task's shell keeps the namespace open. */
+/**
+ * Arguments: the program `nsenter`, the task's folder, `needed` or `optional`, the command. The task's shell keeps the
+ * namespace open. Earlier releases started a task without one if it had only a host name.
+ */
 const ENTER_SCRIPT = `read -r waggle_pid waggle_rest <"$2/shim" || exit 125
-waggle_nsenter=$1; shift 2
+waggle_nsenter=$1; waggle_need=$3; shift 3
+[ "$waggle_need" = needed ] || [ -e "/proc/$waggle_pid/fd/${NAMESPACE_FD}" ] || exec "$@"
 exec "$waggle_nsenter" --mount="/proc/$waggle_pid/fd/${NAMESPACE_FD}" -- "$@" ${NAMESPACE_FD}<&-`;
 
 /** Arguments: the working directory, the command. Entering a mount namespace resets the working directory. */
@@ -43,6 +47,8 @@ export interface ProcessMountsOptions {
   readonly contents: FileContents | undefined;
   /** Whether the node can create mount namespaces. */
   readonly mayMount: boolean;
+  /** The task's own host name, for its `/etc/hosts`. Needs `mayMount`. Default: none. */
+  readonly hostname?: string;
   /** Where to find `nsenter`, `unshare` and `mount`, in the format of `PATH`. */
   readonly path: string;
 }
@@ -58,11 +64,13 @@ export const NO_MOUNTS: ProcessMounts = {
 
 export function createProcessMounts(options: ProcessMountsOptions): ProcessMounts {
   const needs = processFeaturesOf(options.task.spec.container);
-  if (!needs.includes("process-files") && !needs.includes("process-mounts")) return NO_MOUNTS;
-  return options.mayMount ? inNamespace(options) : inFolder(options);
+  if (needs.includes("process-files") || needs.includes("process-mounts")) {
+    return options.mayMount ? inNamespace(options, "needed") : inFolder(options);
+  }
+  return (options.hostname ?? "") === "" ? NO_MOUNTS : inNamespace(options, "optional");
 }
 
-function inNamespace(options: ProcessMountsOptions): ProcessMounts {
+function inNamespace(options: ProcessMountsOptions, need: "needed" | "optional"): ProcessMounts {
   const { task, node, files, path } = options;
   const { mounts = [] } = task.spec.container;
   const referenced = referencedFiles(task.spec.container);
@@ -75,7 +83,7 @@ function inNamespace(options: ProcessMountsOptions): ProcessMounts {
     environment: () => Promise.resolve(referenced.length === 0 ? {} : variablesFor("/")),
     enter: async (cwd) => [
       ...["/bin/sh", "-c", ENTER_SCRIPT, "waggle-mounts"],
-      ...[await resolveCommand("nsenter", "/", path), files.directory],
+      ...[await resolveCommand("nsenter", "/", path), files.directory, need],
       ...["/bin/sh", "-c", CHDIR_SCRIPT, "waggle-chdir", cwd],
     ],
     create: async (step, launch) => {
