@@ -84,12 +84,12 @@ export const NODE_CONDITIONS_MAX = 100;
 
 /**
  * Steps to read and evaluate the templates of a task's spec, or of one secret or config. An action such as
- * `{{.Task.Slot}}` takes about nine. Beyond it the write or the task is refused.
+ * `{{.Task.Slot}}` takes about ten. Beyond it the write or the task is refused.
  */
-export const TEMPLATE_STEPS_MAX = 50_000;
+export const TEMPLATE_STEPS_MAX = 25_000;
 
 /** Bytes that a template reads or writes in one step. So it produces at most 6.4 MB. */
-export const TEMPLATE_STEP_BYTES = 128;
+export const TEMPLATE_STEP_BYTES = 256;
 
 /** Levels of actions, parentheses and calls of `template` in a template. A running `if`, `with` or `range` counts twice. */
 export const TEMPLATE_DEPTH_MAX = 200;

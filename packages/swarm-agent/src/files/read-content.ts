@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { expandFileTemplate, TemplateError } from "@waggle/swarm-state";
 import type { FileReference, FileTemplateOptions, Task } from "@waggle/swarm-state";
 import { ExecutorError } from "../errors.ts";
@@ -32,6 +33,7 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
     return Buffer.from(expandFileTemplate(data.toString("latin1"), template), "latin1");
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
+    await nextTurn();
     const earlier = expandEarlierTemplate(data, template);
     if (earlier !== undefined) return earlier;
     const message = `the template of ${kind} ${reference.name} failed: ${error.message}`;

@@ -68,7 +68,7 @@ class Run {
           continue;
         }
         this.offset = part.offset;
-        const jump = this.#action(part, dot);
+        const jump = this.#action(part.action, dot);
         if (jump !== undefined) return jump;
       }
       return undefined;
@@ -174,6 +174,7 @@ class Run {
   }
 
   #variable(name: Bytes): Variable {
+    this.#budget.copy(name.length * this.#variables.length);
     const variable = this.#variables.findLast((each) => each.name === name);
     if (variable === undefined) throw invalid(`variable ${nameOf(name)} is not defined`);
     return variable;

@@ -25,20 +25,30 @@ export interface FileTemplateOptions {
 export function expandFileTemplate(source: string, options: FileTemplateOptions): string {
   const { task, node, contentOf } = options;
   const budget = new Budget();
-  const expand = expanderWithin(budget, task, node);
-  const { env } = task.spec.container;
+  budget.step(task.spec.container.env.length);
+  const variableOf = variablesOf(task, expanderWithin(budget, task, node));
   return evaluateFile(source, { task, node, budget }, (kind, name) => {
-    if (kind === "env") {
-      budget.copy(env.length * name.length);
-      const entry = env.find((each) => each.startsWith(name) && each[name.length] === "=") ?? "";
-      budget.copy(entry.length);
-      return toBytes(expand(entry.slice(name.length + 1)));
-    }
+    if (kind === "env") return variableOf(name);
     const content = contentOf(kind, name);
     budget.copy(content?.length ?? 0);
     if (content !== undefined) return content;
     throw new TemplateError("bad-value", `the task has no ${kind} with the target "${name}"`);
   });
+}
+
+/** Expands each variable at most once. As in Docker, the first entry with a name counts. */
+function variablesOf(
+  task: TemplateTask,
+  expand: (text: string) => string,
+): (name: string) => Bytes {
+  const values = new Map<string, () => Bytes>();
+  for (const entry of task.spec.container.env.toReversed()) {
+    const at = entry.indexOf("=");
+    let bytes: Bytes | undefined;
+    if (at >= 0)
+      values.set(entry.slice(0, at), () => (bytes ??= toBytes(expand(entry.slice(at + 1)))));
+  }
+  return (name) => values.get(name)?.() ?? "";
 }
 
 /**

@@ -23,7 +23,8 @@ const PLAIN: Directive = {
   position: undefined,
   verb: "v",
 };
-const DIRECTIVE = /%([-+# 0]*)([1-9]\d{0,5})?(?:\.(\d{0,6}))?(?:\[([1-9]\d{0,5})\])?([a-zA-Z%])/y;
+const DIRECTIVE =
+  /%([-+# 0]{0,8})([1-9]\d{0,5})?(?:\.(\d{0,6}))?(?:\[([1-9]\d{0,5})\])?([a-zA-Z%])/y;
 
 /** Radix, and the prefix for the flag `#`. */
 const BASES: Readonly<Partial<Record<string, readonly [number, string]>>> = {
@@ -91,7 +92,7 @@ export function parseFormat(pattern: Bytes, budget: Budget): readonly (Bytes | D
       );
     }
     const directive = {
-      flags: [...new Set(flags)].join(""),
+      flags,
       width: Number(width),
       precision: precision === undefined ? undefined : Number(precision),
       position: position === undefined ? undefined : Number(position),
@@ -117,7 +118,7 @@ function format(value: Value, directive: Directive, budget: Budget): Bytes {
     if ("vsqxX".includes(verb)) return formatString(value, directive);
   } else if (isInteger(value)) {
     // With `%v`, the plus asks for the names of fields.
-    const flags = verb === "v" ? directive.flags.replace("+", "") : directive.flags;
+    const flags = verb === "v" ? directive.flags.replaceAll("+", "") : directive.flags;
     if ("vdboxXcq".includes(verb)) return formatInteger(BigInt(value), { ...directive, flags });
   } else if (verb === "v" || (verb === "t" && value !== null)) {
     return pad(String(value ?? "<nil>"), directive);
@@ -160,7 +161,7 @@ function formatInteger(value: bigint, directive: Directive): Bytes {
   const { verb, flags, width, precision } = directive;
   if (verb === "c") return pad(characterOf(value), directive);
   if (verb === "q") return pad(quote(characterOf(value), "'", flags.includes("+")), directive);
-  const withSpaces = { ...directive, flags: flags.replace("0", "") };
+  const withSpaces = { ...directive, flags: flags.replaceAll("0", "") };
   if (precision === 0 && value === 0n) return pad("", withSpaces);
   const [radix = 10, prefix = ""] = BASES[verb] ?? [];
   const sign = value < 0n ? "-" : (["+", " "].find((flag) => flags.includes(flag)) ?? "");

@@ -51,7 +51,7 @@ const DOT = /\./y;
 const OPEN = /\(/y;
 const CLOSE = /\)/y;
 const PIPE = /\|/y;
-const NAME_LENGTH_MAX = 256;
+const SHOWN_NAME_BYTES = 128;
 const CONSTANTS: ReadonlyMap<string, Value> = new Map([
   ["true", true],
   ["false", false],
@@ -61,6 +61,7 @@ const CONSTANTS: ReadonlyMap<string, Value> = new Map([
 /** Reads up to the end of the action or parenthesis. Only `range` has two variables. @throws TemplateError */
 export function parsePipeline(parsing: Parsing, variablesMax = 1): Pipeline {
   const { scanner } = parsing;
+  parsing.budget.step();
   scanner.skipSpace();
   const declaration = scanner.take(VARIABLES) ?? "";
   const variables = declaration.match(/\$[\w\x80-\xff]*/g) ?? [];
@@ -145,12 +146,13 @@ function parseTerm(parsing: Parsing): Term {
   return { kind: "function", name, definition };
 }
 
-function requireVariable({ variables }: Parsing, name: Bytes): Bytes {
-  if (name.length <= NAME_LENGTH_MAX && variables.includes(name)) return name;
+function requireVariable({ variables, budget }: Parsing, name: Bytes): Bytes {
+  budget.copy(name.length * variables.length);
+  if (variables.includes(name)) return name;
   throw invalid(`variable ${nameOf(name)} is not defined`);
 }
 
 /** A name for a message. */
 export function nameOf(name: Bytes): string {
-  return toText(name.slice(0, NAME_LENGTH_MAX));
+  return toText(name.slice(0, SHOWN_NAME_BYTES));
 }

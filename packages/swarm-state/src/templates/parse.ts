@@ -7,7 +7,7 @@ import type { Parsing, Pipeline } from "./parse-pipeline.ts";
 import { Scanner } from "./scanner.ts";
 
 /** Texts and actions. `offset` is the place of an action in the source. */
-export type Body = readonly (Bytes | (Action & { readonly offset: number }))[];
+export type Body = readonly (Bytes | { readonly action: Action; readonly offset: number })[];
 
 export type Action =
   | { readonly kind: "print"; readonly pipeline: Pipeline }
@@ -30,6 +30,8 @@ export interface Template {
 
 interface Scope extends Parsing {
   readonly defined: Map<Bytes, Body>;
+  /** The names in `defined` whose bodies have more than spaces. */
+  readonly filled: Set<Bytes>;
   readonly isTop: boolean;
   readonly isInRange: boolean;
 }
@@ -46,6 +48,7 @@ export function parseTemplate(source: Bytes, functions: Functions, budget: Budge
     budget,
     functions,
     defined,
+    filled: new Set<Bytes>(),
     variables: ["$"],
     isTop: true,
     isInRange: false,
@@ -73,7 +76,7 @@ function parseBody(scope: Scope): { body: Body; end: "else" | "end" | undefined 
     const keyword = scanner.take(KEYWORD)?.trim();
     if (keyword === "else" || keyword === "end") return { body, end: keyword };
     if (keyword === "define" && scope.isTop) parseDefinition(scope, parseName(scope));
-    else body.push({ ...parseAction(scope, keyword), offset });
+    else body.push({ action: parseAction(scope, keyword), offset });
   }
 }
 
@@ -123,7 +126,7 @@ function parseBranch(outer: Scope, kind: Branch["kind"]): Branch {
     scanner.close();
     if (end === "else") otherwise = parseToEnd(scope, kind);
   } else if (next === kind && kind !== "range") {
-    otherwise = [{ ...budget.nested(() => parseBranch(scope, kind)), offset }];
+    otherwise = [{ action: budget.nested(() => parseBranch(scope, kind)), offset }];
   } else throw invalid(`unexpected {{else ${next}}} in {{${kind}}}`);
   variables.length = known;
   return { kind, pipeline, body, otherwise };
@@ -146,16 +149,12 @@ function parseName({ scanner }: Scope): Bytes {
 
 /** As in Go, a body of only spaces can be replaced, and replaces no other. */
 function parseDefinition(outer: Scope, name: Bytes): void {
-  const { scanner, budget, defined } = outer;
+  const { scanner, budget, defined, filled } = outer;
   scanner.close();
   const scope = { ...outer, variables: ["$"], isTop: false, isInRange: false };
   const body = budget.nested(() => parseToEnd(scope, "define"));
-  const before = defined.get(name) ?? [];
-  budget.step(before.length);
-  if (isBlank(before)) defined.set(name, body);
-  else if (!isBlank(body)) throw invalid(`template "${nameOf(name)}" is defined twice`);
-}
-
-function isBlank(body: Body): boolean {
-  return body.every((part) => typeof part === "string" && part.trim() === "");
+  const isBlank = body.every((part) => typeof part === "string" && part.trim() === "");
+  if (!filled.has(name)) defined.set(name, body);
+  else if (!isBlank) throw invalid(`template "${nameOf(name)}" is defined twice`);
+  if (!isBlank) filled.add(name);
 }

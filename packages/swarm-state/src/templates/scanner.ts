@@ -86,7 +86,8 @@ export class Scanner {
   /** A string, a character or an integer, if one follows. */
   literal(): Bytes | bigint | undefined {
     const raw = this.take(RAW);
-    if (raw !== undefined) return raw.slice(1, -1).split("\r").join("");
+    if (raw?.includes("\r") === true) this.#budget.scan(raw.length);
+    if (raw !== undefined) return raw.slice(1, -1).replaceAll("\r", "");
     const number = this.take(NUMBER);
     if (number !== undefined) return integerOf(number);
     const quoted = this.take(QUOTED);

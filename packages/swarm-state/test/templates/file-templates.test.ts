@@ -15,7 +15,7 @@ test.each([
   '{{secret "a"}}{{config "b"}}{{env "C"}}',
   "{{.Service.Labels.zone}}",
   '{{slice (secret "a") 0 8}}',
-  `${"x".repeat(500)}{{.Task.Slot}}`.repeat(1_980),
+  `${"x".repeat(600)}{{.Task.Slot}}`.repeat(1_660),
 ])("a new file may depend on its task, and be large: %#", (source) => {
   expect(() => checkFileTemplate(source)).not.toThrow();
 });

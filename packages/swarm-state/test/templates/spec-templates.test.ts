@@ -49,11 +49,11 @@ test("a label that a template needs cannot be removed", () => {
 });
 
 test("the templates of a task share the limit of steps", () => {
-  const text = "{{range 30000}}{{end}}";
+  const text = "{{range 15000}}{{end}}";
   const expand = createExpander(taskWith({ templates: [text] }), node);
   expect(expand(text)).toBe("");
-  expect(() => expand(text)).toThrow("templates may take 50000 steps");
-  expect(() => listed(specOf({ env: [`A=${text}`, `B=${text}`] }))).toThrow("50000 steps");
+  expect(() => expand(text)).toThrow("templates may take 25000 steps");
+  expect(() => listed(specOf({ env: [`A=${text}`, `B=${text}`] }))).toThrow("25000 steps");
 });
 
 test.each([
