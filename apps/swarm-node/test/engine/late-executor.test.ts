@@ -13,7 +13,7 @@ test("an Engine that starts after the node gets an executor, unless the agent ha
       name: "docker",
       supports: () => true,
       controller: () => Promise.reject(new Error("no task is started")),
-      open: ({ onChange }) => Promise.resolve(onChange()),
+      open: ({ onChange }) => Promise.resolve().then(onChange),
       describe: () => ({ version: "29.0.0" }),
     };
   };
