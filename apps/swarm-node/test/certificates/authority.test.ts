@@ -143,6 +143,14 @@ describe("secrets of the swarm", () => {
     expect(JSON.stringify(toOld)).not.toContain('"trust"');
   });
 
+  it("an update that ends autolock may also ask for a new unlock key, as in Docker", async () => {
+    const swarm = await LocalSwarm.start();
+    await swarm.update({ autolock: true });
+    await swarm.update({ autolock: undefined }, { unlockKey: true });
+    expect(swarm.cluster.keys?.unlock).toBeUndefined();
+    await expect(swarm.update({}, { unlockKey: true })).rejects.toThrow("no unlock key to rotate");
+  });
+
   it("a change of keys does not refuse the update of a user who read the settings before", async () => {
     const swarm = await LocalSwarm.start();
     const { version, spec } = swarm.cluster;

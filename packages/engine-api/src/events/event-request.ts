@@ -17,7 +17,6 @@ export interface EventRequest {
 
 /** As in Docker, these filters match the start of the id or name of any object: `service=web` finds `web.1.…` too. */
 const NAME_FILTERS = [...SWARM_EVENT_TYPES, "container", "volume", "plugin", "daemon"];
-const FILTERS = [...NAME_FILTERS, "type", "event", "scope", "label", "image"];
 
 /** @throws EngineApiError 400 */
 export function readEventRequest(query: URLSearchParams): EventRequest {
@@ -30,7 +29,8 @@ export function readEventRequest(query: URLSearchParams): EventRequest {
       `\`since\` time (${since}) cannot be after \`until\` time (${until})`,
     );
   }
-  const filters = parseFilters(query, FILTERS);
+  // Docker ignores unknown filters of events, unlike those of lists.
+  const filters = parseFilters(query);
   const has = (key: string): boolean => (filters.get(key) ?? []).length > 0;
   const hasType = (matches: (type: string) => boolean): boolean =>
     matchesAny(filters, "type", matches);

@@ -40,6 +40,10 @@ export function refuseForProcess({ task, endpoint }: ServiceSpec): void {
       `ContainerSpec.${name} is not supported for image "process", which runs a command without a container`,
     );
   }
+  if (task.networks?.some(({ driverOptions }) => driverOptions !== undefined) === true)
+    throw unimplemented(
+      'DriverOpts of networks are not supported for image "process": they are options of the Docker Engine',
+    );
   for (const mount of container.mounts ?? []) refuseMount(mount);
   refuseProfiles(container.privileges ?? {});
   const { engineNetwork = "host" } = container;

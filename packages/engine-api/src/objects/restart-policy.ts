@@ -19,8 +19,17 @@ export const restartPolicy: RecordCodec<RestartPolicy> = record<RestartPolicy>("
   },
 });
 
+/** Docker shows a window of 0 only if the client sent it. Here it is shown where it counts: with a limit of attempts. */
+const withWindow: Codec<RestartPolicy> = {
+  read: restartPolicy.read,
+  write: (policy, style) => ({
+    ...(policy.maxAttempts > 0 && { Window: 0 }),
+    ...(restartPolicy.write(policy, style) as object),
+  }),
+};
+
 /** The restart policy in a task spec, where it may be absent. */
-export const taskRestartPolicy: Codec<RestartPolicy> = orHidden(restartPolicy, {
+export const taskRestartPolicy: Codec<RestartPolicy> = orHidden(withWindow, {
   condition: "any",
   delayMs: DEFAULT_DELAY_MS,
   maxAttempts: 0,

@@ -23,7 +23,7 @@ interface ServiceFields {
   readonly mode: ServiceMode;
   readonly update: UpdateConfig | undefined;
   readonly rollback: UpdateConfig | undefined;
-  /** Old clients put the networks here instead of into the task. */
+  /** Old clients put the networks here instead of into the task. As in Docker, those of the task come first. */
   readonly networks: readonly NetworkReference[] | undefined;
   readonly endpoint: EndpointSpec | undefined;
 }
@@ -43,7 +43,7 @@ export const serviceFields: RecordCodec<ServiceFields> = record<ServiceFields>("
 
 const specOfFields = convert<ServiceFields, ServiceSpec>(serviceFields, {
   read: ({ networks, task, ...rest }) => {
-    const all = [...(task.networks ?? []), ...(networks ?? [])];
+    const all = task.networks ?? networks ?? [];
     const restart = isJob(rest.mode) ? restartOfJob(task.restart) : task.restart;
     return {
       ...rest,

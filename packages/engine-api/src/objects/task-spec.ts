@@ -17,8 +17,11 @@ import { taskRestartPolicy } from "./restart-policy.ts";
 export const networkAttachment: RecordCodec<NetworkReference> = record<NetworkReference>(
   "NetworkAttachmentConfig",
   {
-    fields: { networkId: field("Target", text), aliases: field("Aliases", texts) },
-    refused: { DriverOpts: "an address in an overlay network has no options" },
+    fields: {
+      networkId: field("Target", text),
+      aliases: field("Aliases", texts),
+      driverOptions: field("DriverOpts", optional(textMap)),
+    },
   },
 );
 

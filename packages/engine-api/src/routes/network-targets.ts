@@ -1,6 +1,6 @@
 import type { FullControlApi } from "@waggle/swarm-manager";
 import type { ContainerSpec, Network, NetworkReference, ServiceSpec } from "@waggle/swarm-state";
-import { EngineApiError } from "../errors.ts";
+import { EngineApiError, unimplemented } from "../errors.ts";
 import { lookUp } from "../lookup.ts";
 import { networksById } from "../objects/network.ts";
 import type { EnginePorts } from "../ports.ts";
@@ -49,9 +49,9 @@ export async function resolveNetworks(
   if (named.length === 0) return spec;
   const resolved: NetworkReference[] = [];
   // One after the other, so that the first unknown name ends the search.
-  for (const { networkId: name, aliases } of named) {
-    const networkId = await resolveTarget(name, { ports, networks });
-    resolved.push({ networkId, aliases });
+  for (const reference of named) {
+    const networkId = await resolveTarget(reference.networkId, { ports, networks });
+    resolved.push({ ...reference, networkId });
   }
   const ofEngine = resolved.find(({ networkId }) => asEngineNetwork(networkId) !== undefined);
   if (ofEngine === undefined) {
@@ -65,6 +65,10 @@ export async function resolveNetworks(
     );
   }
   refuseAliases(ofEngine, spec.name);
+  if (ofEngine.driverOptions !== undefined)
+    throw unimplemented(
+      `DriverOpts are not supported in network ${ofEngine.networkId}: use a network of the swarm`,
+    );
   return { ...spec, task: { ...task, container: { ...container, engineNetwork } } };
 }
 
@@ -97,12 +101,13 @@ async function resolveTarget(
 
 /** Merges references to the same network. */
 function uniqueNetworks(references: readonly NetworkReference[]): readonly NetworkReference[] {
-  const aliases = new Map<string, Set<string>>();
+  const merged = new Map<string, NetworkReference>();
   for (const reference of references) {
-    const known = aliases.get(reference.networkId) ?? [];
-    aliases.set(reference.networkId, new Set([...known, ...reference.aliases]));
+    const known = merged.get(reference.networkId);
+    const aliases = [...new Set([...(known?.aliases ?? []), ...reference.aliases])];
+    merged.set(reference.networkId, { ...known, ...reference, aliases });
   }
-  return [...aliases].map(([networkId, names]) => ({ networkId, aliases: [...names] }));
+  return [...merged.values()];
 }
 
 /**

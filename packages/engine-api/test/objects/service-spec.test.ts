@@ -111,7 +111,7 @@ const stackRequest = {
       MaxReplicas: 2,
       Platforms: [{ Architecture: "amd64", OS: "linux" }],
     },
-    Networks: [{ Target: "0ko8szso6x12y7n4uyzsocxuw", Aliases: ["web"] }],
+    Networks: [{ Target: "0ko8szso6x12y7n4uyzsocxuw", Aliases: ["web"], DriverOpts: { a: "b" } }],
     LogDriver: { Name: "json-file", Options: { "max-size": "1m" } },
     ForceUpdate: 4,
   },
@@ -211,7 +211,17 @@ test("networks can stand where old clients have them", () => {
     TaskTemplate: { ...template, Networks: [{ Target: "a" }] },
     Networks: [{ Target: "b" }],
   });
-  expect(spec.task.networks?.map(({ networkId }) => networkId)).toEqual(["a", "b"]);
+  expect(spec.task.networks?.map(({ networkId }) => networkId)).toEqual(["a"]);
+  const old = read({ TaskTemplate: template, Networks: [{ Target: "b" }] });
+  expect(old.task.networks).toMatchObject([{ networkId: "b" }]);
+});
+
+test("a restart policy with a limit of attempts shows its window, also 0", () => {
+  const RestartPolicy = { Condition: "any", Delay: 5, MaxAttempts: 5, Window: 0 };
+  const spec = read({ TaskTemplate: { ContainerSpec: { Image: "a" }, RestartPolicy } });
+  expect(serviceSpec.write(spec, { insertDefaults: false })).toMatchObject({
+    TaskTemplate: { RestartPolicy },
+  });
 });
 
 const nanoseconds = fc.integer({ min: 0, max: 2 ** 51 });
@@ -359,7 +369,6 @@ test.each([
 });
 
 test.each([
-  [{ Networks: [{ Target: "x", DriverOpts: { a: "b" } }] }, 501, /DriverOpts is not supported/],
   [
     {
       Resources: {

@@ -182,12 +182,12 @@ test("filters select by name, id, attribute and time; since and until are includ
   const at = `${NOW - 90}.000001`;
   expect(await found(`since=${at}&until=${at}`)).toEqual([task]);
   expect(await found(`since=${at}001&${PAST}`)).toEqual([db]);
+  expect(await found(`since=${at}001&${PAST}&${filters({ unknown: ["a"] })}`)).toEqual([db]);
 });
 
 test.each([
   ["since=10&until=1", "`since` time (10) cannot be after `until` time (1)"],
   ["since=soon", 'invalid value for "since": soon'],
-  [filters({ colour: ["red"] }), "invalid filter 'colour'"],
 ])("%s is refused", async (query, message) => {
   expect(await engine.call("GET", `/events?${query}`)).toMatchObject({
     status: 400,

@@ -196,6 +196,24 @@ test("services name networks by id or name, and are the same then", async () => 
   });
 });
 
+test("DriverOpts are kept for containers in networks of the swarm, and refused elsewhere", async () => {
+  const Target = await create("front");
+  const DriverOpts = { a: "b" };
+  const post = async (Image: string, network: string): Promise<number> => {
+    const ContainerSpec = { Image, Args: ["true"] };
+    const body = {
+      Name: "web",
+      TaskTemplate: { ContainerSpec, Networks: [{ Target: network, DriverOpts }] },
+    };
+    return (await engine.call("POST", "/services/create", { body })).status;
+  };
+  expect([await post("process", "front"), await post("nginx", "bridge")]).toEqual([501, 501]);
+  expect(await post("nginx", "front")).toBe(201);
+  expect((await engine.call("GET", "/services/web")).json).toMatchObject({
+    Spec: { TaskTemplate: { Networks: [{ Target, DriverOpts }] } },
+  });
+});
+
 test("the networks of a container engine are named by their names", async () => {
   const host = await engine.call("GET", "/networks/host?scope=swarm");
   expect(host.json).toMatchObject({ Id: "host", Name: "host", Scope: "swarm" });

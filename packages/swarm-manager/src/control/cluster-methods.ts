@@ -96,7 +96,7 @@ function withNewKeys(
   const changesRoot = rotate.root !== undefined || forceRotate !== (before.spec.forceRotate ?? 0);
   const changesLock = rotate.unlockKey === true || autolock !== (before.spec.autolock ?? false);
   if (!changesRoot && !changesLock) return before;
-  if (rotate.unlockKey === true && !autolock) {
+  if (rotate.unlockKey === true && !autolock && before.spec.autolock !== true) {
     throw precondition(
       "There is no unlock key to rotate. Create one with `docker swarm update --autolock=true`.",
     );

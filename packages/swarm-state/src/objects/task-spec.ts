@@ -52,6 +52,8 @@ export interface NetworkReference {
   readonly networkId: string;
   /** Additional DNS names of the service in this network. */
   readonly aliases: readonly string[];
+  /** Options of a container's endpoint in the Docker Engine, such as `com.docker.network.endpoint.sysctls`. */
+  readonly driverOptions?: Readonly<Record<string, string>> | undefined;
 }
 
 /** What each task of a service runs, and where and when. */
@@ -96,7 +98,14 @@ export const taskSpecSchema: Schema<TaskSpec> = record<TaskSpec>({
   logDriver: optional(record<LogDriver>({ name: shortText, options: labels })),
   forceUpdate: count,
   networks: optional(
-    list(record<NetworkReference>({ networkId: objectId, aliases: longTexts }), LIST_ITEMS_MAX),
+    list(
+      record<NetworkReference>({
+        networkId: objectId,
+        aliases: longTexts,
+        driverOptions: optional(labels, { since: 7 }),
+      }),
+      LIST_ITEMS_MAX,
+    ),
     { since: 2 },
   ),
 });

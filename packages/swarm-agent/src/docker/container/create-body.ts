@@ -56,14 +56,14 @@ export function createBodyOf(plan: ContainerPlan): object {
       ? {}
       : { Healthcheck: healthCheckOf(container.healthCheck, apiMinor) }),
     HostConfig: hostConfigOf(plan, expand),
-    ...networkingOf(plan.networks, apiMinor),
+    ...networkingOf(plan),
   };
 }
 
-function networkingOf(networks: readonly TaskNetwork[], apiMinor: number): object {
+function networkingOf({ task, networks, apiMinor }: ContainerPlan): object {
   const [first] = inOrder(networks);
   if (first === undefined) return {};
-  const endpoints = endpointsOf(networks, apiMinor)
+  const endpoints = endpointsOf(networks, apiMinor, task.spec.networks)
     .slice(0, endpointsAtCreation(apiMinor))
     .map(({ network, config }) => [network, config] as const);
   return {

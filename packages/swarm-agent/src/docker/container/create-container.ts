@@ -25,7 +25,11 @@ export async function provideContainer(engine: EngineClient, plan: ContainerPlan
     throw new ExecutorError("temporary", "the container was removed while it was created");
   }
   assertOwn(container, plan.task.id);
-  for (const { network, config } of endpointsOf(plan.networks, plan.apiMinor)) {
+  for (const { network, config } of endpointsOf(
+    plan.networks,
+    plan.apiMinor,
+    plan.task.spec.networks,
+  )) {
     if (container.networks.includes(network)) continue;
     const body = { Container: container.id, EndpointConfig: config };
     await engine.call("POST", `/networks/${network}/connect`, { body });

@@ -1,3 +1,4 @@
+import type { NetworkReference } from "@waggle/swarm-state";
 import { inOrder, macOf } from "../../internal/task-networks.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import type { TaskNetwork } from "../networks/task-networks.ts";
@@ -12,11 +13,13 @@ export interface Endpoint {
 export function endpointsOf(
   networks: readonly TaskNetwork[],
   apiMinor: number,
+  references: readonly NetworkReference[] = [],
 ): readonly Endpoint[] {
   return inOrder(networks).map(({ networkId, address, ipv6 }, index) => ({
     network: engineNetworkName(networkId),
     config: {
       IPAMConfig: { IPv4Address: address, ...(ipv6 && { IPv6Address: ipv6.address }) },
+      DriverOpts: references.find((each) => each.networkId === networkId)?.driverOptions,
       ...(apiMinor >= 44 ? { MacAddress: macOf(address) } : {}),
       ...(apiMinor >= 48 && index === 0 ? { GwPriority: 1 } : {}),
     },

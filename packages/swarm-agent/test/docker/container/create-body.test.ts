@@ -204,6 +204,18 @@ test("every field of a spec is part of the creation", () => {
   });
 });
 
+test("the options of a network go to its endpoint", () => {
+  const plan = planOf({}, { networks: [front] });
+  const driverOptions = { "com.docker.network.endpoint.ifname": "front0" };
+  const networks = [{ networkId: front.networkId, aliases: [], driverOptions }];
+  const task = { ...plan.task, spec: { ...plan.task.spec, networks } };
+  expect(createBodyOf({ ...plan, task })).toMatchObject({
+    NetworkingConfig: {
+      EndpointsConfig: { [`waggle-${id("front")}`]: { DriverOpts: driverOptions } },
+    },
+  });
+});
+
 test("networks, by what the Engine's version knows", () => {
   const inner = { ...front, networkId: id("inner"), internal: true, address: "10.21.0.4" };
   const [frontName, innerName] = [`waggle-${id("front")}`, `waggle-${id("inner")}`];
