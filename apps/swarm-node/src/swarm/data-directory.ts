@@ -14,7 +14,7 @@ const LOG_FOLDER = /^raft(?:-[0-9]{1,16})?$/;
 const WITNESS = /^witness-(raft(?:-[0-9]+)?)\.[0-9]+$/;
 
 /** What belongs to a membership in the data directory, in addition to its identity and Raft logs. */
-const MEMBER_FILES = ["agent", "processes", "last-path"] as const;
+const MEMBER_FILES = ["agent", "processes", "last-path", "names.json"] as const;
 
 /** The folder of a manager's Raft log and snapshots, in the data directory. */
 export function logFolderOf({ logFolder }: ManagerKeys): string {

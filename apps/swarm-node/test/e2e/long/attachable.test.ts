@@ -55,6 +55,7 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
       manager,
       ...["service", "create", "-d", "--no-resolve-image", "--name", "web", "--network", "front"],
       ...["--network", "name=back,alias=inner", "--constraint", "node.role==manager"],
+      ...["--hostname", "web-{{.Task.Slot}}", "--dns-option", "ndots:2"],
       ...server("web"),
     );
     await until("the task", async () => (task = await docker(manager, "ps", "-q")) !== "");
@@ -68,7 +69,9 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
       ...["run", "-d", "--name", "db", "--network", "front", "--ip", "10.20.0.200"],
       ...["--network-alias", "store", ...server("db")],
     );
-    await untilAnswer([worker, "db"], "web", "web");
+    for (const name of ["web", "web-1", task, "tasks.web.front"])
+      await untilAnswer([worker, "db"], name, "web");
+    expect(await docker(manager, "exec", task, "cat", "/etc/resolv.conf")).toContain("ndots:2");
     for (const name of ["db", "store", "10.20.0.200"])
       await untilAnswer([manager, task], name, "db");
     const format = "{{range .Containers}}{{.Name}} {{.IPv4Address}}{{end}}";
@@ -212,6 +215,10 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
     const exited = worker.node.exited();
     worker.node.signal("SIGKILL");
     await exited;
+    const lookUp = ["exec", "db", "nslookup", "-type=a", "store.front."];
+    await until("the stand-in", async () =>
+      (await worker.host.docker(lookUp)).includes("10.20.0.200"),
+    );
     await docker(manager, "service", "rm", "who");
     // As if the agent was killed between the removal of the task's container and that of its networks.
     const who = await worker.host.docker(["ps", "-aq", "--filter", "name=who"]);
