@@ -134,6 +134,8 @@ export const ATTACH_NETWORK_POLL_MS = 20;
 
 /** How long a node that leaves the swarm waits for the managers to free the addresses of its attached containers. */
 export const DETACH_TIMEOUT_MS = 3_000;
+/** Networks that a node has left, whose names it still shows in containers and events. The oldest ones are forgotten. */
+export const FORMER_NETWORKS_MAX = 1_000;
 
 /** The TCP port on which relays connect to each other. If it is taken, the node uses a free one. */
 export const RELAY_PORT = 4789;

@@ -256,6 +256,8 @@ export interface AttachmentsPort {
   repair?(): Promise<void>;
   /** The networks of the swarm that this node is connected to now. */
   networks(): readonly Network[];
+  /** Names by id, also of networks that the node has left: stopped containers and events still refer to them. Default: those of `networks`. */
+  networkNames?(): ReadonlyMap<string, string>;
 }
 
 /** The swarm's events on a manager. */

@@ -6,7 +6,12 @@ import { createObjectId } from "@waggle/swarm-identity";
 import { type Attachment, dependencyKey, type Network } from "@waggle/swarm-state";
 import type { NodeNetworks } from "../containers/node-networks.ts";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
-import { ATTACH_NETWORK_POLL_MS, ATTACH_NETWORK_TIMEOUT_MS, DETACH_TIMEOUT_MS } from "../limits.ts";
+import {
+  ATTACH_NETWORK_POLL_MS,
+  ATTACH_NETWORK_TIMEOUT_MS,
+  DETACH_TIMEOUT_MS,
+  FORMER_NETWORKS_MAX,
+} from "../limits.ts";
 import type { Logger } from "../logger.ts";
 import type { ManagerStoreOptions } from "./manager-store.ts";
 
@@ -23,6 +28,7 @@ export class NodeAttachments implements AttachmentsPort {
   readonly #options: NodeAttachmentsOptions;
   /** This node's networks and attachments in the session with the managers, by `dependencyKey`. */
   readonly #networks = new Map<string, Network>();
+  readonly #names = new Map<string, string>();
   readonly #own = new Set<string>();
   #executor: DockerExecutor | undefined;
   #opened: Promise<ContainerAttachments> | undefined;
@@ -44,7 +50,7 @@ export class NodeAttachments implements AttachmentsPort {
     }
     const before = this.#own.size;
     for (const item of changed) {
-      if (item.kind === "network") this.#networks.set(dependencyKey(item), item);
+      if (item.kind === "network") this.#add(item);
       if (item.kind !== "member" || item.containerId === undefined) continue;
       if (item.nodeId === this.#options.nodeId) this.#own.add(dependencyKey(item));
     }
@@ -54,6 +60,19 @@ export class NodeAttachments implements AttachmentsPort {
 
   networks(): readonly Network[] {
     return [...this.#networks.values()];
+  }
+
+  networkNames(): ReadonlyMap<string, string> {
+    return this.#names;
+  }
+
+  #add(network: Network): void {
+    this.#networks.set(dependencyKey(network), network);
+    this.#names.set(network.id, network.spec.name);
+    if (this.#names.size <= this.#networks.size + FORMER_NETWORKS_MAX) return;
+    const present = new Set(this.networks().map(({ id }) => id));
+    const oldest = [...this.#names.keys()].find((id) => !present.has(id));
+    if (oldest !== undefined) this.#names.delete(oldest);
   }
 
   async prepare(wanted: WantedEndpoint): Promise<PreparedEndpoint | undefined> {

@@ -80,7 +80,10 @@ function swarmNameOf(ports: EnginePorts, engineName: string): string | undefined
 
 function networkNames(ports: EnginePorts): ReadonlyMap<string, string> {
   const attachments = ports.attachments?.();
-  return new Map(attachments?.networks().map(({ id, spec }) => [id, spec.name]));
+  return (
+    attachments?.networkNames?.() ??
+    new Map(attachments?.networks().map(({ id, spec }) => [id, spec.name]))
+  );
 }
 
 /** Adds the Engine's names to the filter `network`. */

@@ -1,5 +1,4 @@
 import type { ServerResponse } from "node:http";
-import type { Network } from "@waggle/swarm-state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createEngineApi, createEventHistory, type EngineApi } from "../../src/index.ts";
 import { call, type Engine, filters, openEngine } from "../support/engine.ts";
@@ -54,7 +53,9 @@ beforeAll(async () => {
     attachments: () => ({
       prepare: () => Promise.resolve(undefined),
       synchronise: () => Promise.resolve(),
-      networks: () => [{ id: ID, spec: { name: "ingress" } } as Network],
+      // The node has left the network.
+      networks: () => [],
+      networkNames: () => new Map([[ID, "ingress"]]),
     }),
   });
   await api.listen(`${node.socketPath}2`);
