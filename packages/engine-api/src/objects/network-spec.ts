@@ -123,7 +123,10 @@ export const networkSpec: Codec<NetworkSpec> = convert<NetworkRequest, NetworkSp
   {
     read: ({ driverName, driverOptions: options, enableIpv6, subnets, ...rest }) => {
       if (driverName !== "" && driverName !== "overlay") {
-        throw new EngineApiError(404, `plugin "${driverName}" not found`);
+        throw new EngineApiError(
+          404,
+          `plugin "${driverName}" not found for networks of the swarm: use the driver overlay`,
+        );
       }
       return {
         ...rest,

@@ -135,7 +135,11 @@ test.each([
   [{ ConfigFrom: { Network: "x" } }, 501, /ConfigFrom is not supported/],
   [{ Options: { encrypted: "false" } }, 400, /encrypted cannot be "false"/],
   [{ Options: { other: "1" } }, 501, /the network option other is not supported/],
-  [{ Driver: "weave", Scope: "swarm" }, 404, /^plugin "weave" not found$/],
+  [
+    { Driver: "weave", Scope: "swarm" },
+    404,
+    /^plugin "weave" not found for networks of the swarm: use the driver overlay$/,
+  ],
   [{ Driver: "bridge" }, 501, /^this node has no container engine: /],
   [{ Name: "host" }, 403, /^host is a pre-defined network and cannot be created$/],
   [{ Name: "" }, 400, /name must be provided/],
