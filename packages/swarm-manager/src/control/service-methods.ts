@@ -24,7 +24,7 @@ import { stateVersionOf } from "../internal/state-version-of.ts";
 import { allocateEndpoint } from "./allocate-endpoint.ts";
 import { serviceView, serviceViews } from "./service-view.ts";
 import { validateGracePeriod } from "./validate-duration.ts";
-import { validatePortsFree } from "./validate-endpoint.ts";
+import { validatePortsFree, validateProtocols } from "./validate-endpoint.ts";
 import { validateReferences } from "./validate-references.ts";
 import { validateService } from "./validate-service.ts";
 import { validateStopSignal } from "./validate-stop-signal.ts";
@@ -109,6 +109,7 @@ export function writeNewService(
   }
   validateStopping(spec.task.container, undefined);
   validateReferences(tx, spec.task);
+  validateProtocols(spec.endpoint, undefined);
   validatePortsFree(tx, spec.endpoint, undefined);
   tx.create<Service>({
     kind: "service",
@@ -162,13 +163,15 @@ export function writeServiceUpdate(
   if (wanted.mode.type !== service.spec.mode.type) {
     throw new ControlError("unimplemented", "service mode change is not allowed");
   }
-  const spec = withValidTemplates(validSpec(wanted), isRollback ? wanted : service.spec);
+  const stored = isRollback ? wanted : service.spec;
+  const spec = withValidTemplates(validSpec(wanted), stored);
   requireSpecSeen(service, version);
   if (spec.name !== service.spec.name) {
     throw new ControlError("unimplemented", "renaming services is not supported");
   }
   validateStopping(spec.task.container, service.spec.task.container);
   validateReferences(tx, spec.task);
+  validateProtocols(spec.endpoint, stored.endpoint);
   validatePortsFree(tx, spec.endpoint, id);
   const sameTasks = needsSameTasks(spec, service.spec);
   tx.update({

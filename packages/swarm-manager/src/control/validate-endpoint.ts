@@ -20,6 +20,27 @@ export function validateEndpoint(endpoint: EndpointSpec | undefined): void {
   }
 }
 
+/**
+ * The load balancers do not forward SCTP. Earlier releases accepted such a port, so a service may keep one that it has.
+ * @throws ControlError `unimplemented`
+ */
+export function validateProtocols(
+  endpoint: EndpointSpec | undefined,
+  before: EndpointSpec | undefined,
+): void {
+  const targetsOf = ({ ports }: Pick<EndpointSpec, "ports"> = { ports: [] }): number[] =>
+    ports
+      .filter(({ protocol, publishMode }) => protocol === "sctp" && publishMode === "ingress")
+      .map(({ targetPort }) => targetPort);
+  const known = new Set(targetsOf(before));
+  const added = targetsOf(endpoint).find((port) => !known.has(port));
+  if (added === undefined) return;
+  throw new ControlError(
+    "unimplemented",
+    `port ${added}/sctp is not supported in mode "ingress": publish it in mode "host". Nothing was changed.`,
+  );
+}
+
 function validatePort({ targetPort, publishedPort }: PortConfig): void {
   if (targetPort < 1 || targetPort > PORT_MAX) {
     throw invalid(`EndpointSpec: invalid target port ${targetPort}`);
