@@ -28,9 +28,10 @@ import {
 import { ContainerProcess } from "./container-process.ts";
 import { createContainerWatch } from "./container-watch.ts";
 import type { ContainerWatch } from "./container-watch.ts";
-import { assertOwn, provideContainer } from "./create-container.ts";
+import { assertOwn } from "./create-container.ts";
 import { disconnected, exitOf, gone, interrupted, socketLost, unhealthy } from "./exit.ts";
 import { graceSecondsOf } from "./grace-period.ts";
+import { provideWithHostsFile } from "./hosts-file.ts";
 import { publishedPorts } from "./ports.ts";
 import { planContainer, writeFiles } from "./prepare.ts";
 import type { Preparation } from "./prepare.ts";
@@ -198,7 +199,7 @@ class ContainerController implements Controller {
     const plan = await planContainer(this.#preparation, options);
     await this.#alter(options.signal, async () => {
       await parts.engineNetworks.hold(plan.task.id, plan.networks);
-      await provideContainer(parts.engine, plan);
+      await provideWithHostsFile(parts, plan);
     });
   }
 

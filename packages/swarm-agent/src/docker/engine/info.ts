@@ -14,6 +14,7 @@ export interface EngineInfo {
   readonly usesNftables: boolean;
   /** Whether containers continue while the Engine is down. */
   readonly hasLiveRestore: boolean;
+  readonly hasSeLinux: boolean;
   /** The host's user id of root in containers. 0, unless user namespaces are enabled. */
   readonly rootUid: number;
   readonly rootGid: number;
@@ -26,12 +27,11 @@ export async function readEngineInfo(
   signal: AbortSignal,
 ): Promise<EngineInfo> {
   const answer = await engine.call("GET", "/info", { signal });
-  const hasUserNamespaces = listAt(answer, "SecurityOptions").some((option) =>
-    String(option).startsWith("name=userns"),
-  );
+  const uses = (name: string): boolean =>
+    listAt(answer, "SecurityOptions").some((option) => String(option).startsWith(`name=${name}`));
   // With user namespaces, the Engine's folder is named after the first ids, e.g. `/var/lib/docker/100000.100000`.
   const ids = /\/(\d+)\.(\d+)$/.exec(textAt(answer, "DockerRootDir"));
-  const [, uid = "0", gid = "0"] = hasUserNamespaces && ids !== null ? ids : [];
+  const [, uid = "0", gid = "0"] = uses("userns") && ids !== null ? ids : [];
   return {
     description: {
       version: textAt(answer, "ServerVersion"),
@@ -47,6 +47,7 @@ export async function readEngineInfo(
     // Podman's containers do not depend on its service.
     hasLiveRestore:
       at(answer, "LiveRestoreEnabled") === true || at(answer, "BuildahVersion") !== undefined,
+    hasSeLinux: uses("selinux"),
     rootUid: Number(uid),
     rootGid: Number(gid),
     rootFolder: textAt(answer, "DockerRootDir"),

@@ -1,0 +1,58 @@
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { expect, onTestFinished, test as anywhere } from "vitest";
+import type { ContainerSpec } from "@waggle/swarm-state";
+import { front, LOCAL_IMAGE, networksOf, setupDocker } from "../../support/docker.ts";
+import { id, testTask } from "../../support/tasks.ts";
+
+const test = anywhere.skipIf(process.platform !== "linux");
+
+const ingress = { ...front, networkId: id("ingress"), bridge: "wgl-4096", address: "10.0.0.5" };
+
+/** A task in `front` that publishes a port. */
+async function setup(container: Partial<ContainerSpec> = {}) {
+  const folder = await mkdtemp("/dev/shm/waggle-test-");
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const docker = await setupDocker({ networks: networksOf(front, ingress), memoryFolder: folder });
+  const { spec } = testTask({}, { image: LOCAL_IMAGE, ...container });
+  const task = await docker.controller(container, {
+    addresses: [front, ingress],
+    spec: { ...spec, networks: [{ networkId: front.networkId, aliases: [] }] },
+  });
+  const source = `${folder}/${id("task1")}/hosts`;
+  const create = async (): Promise<boolean> => {
+    await task.prepare({ signal: new AbortController().signal });
+    return JSON.stringify(docker.container()).includes(source);
+  };
+  return { ...docker, source, create };
+}
+
+test("the host name of a task with a published port has no ingress address", async () => {
+  const { container, create, source } = await setup({ hosts: ["192.0.2.7 a b"] });
+  expect(await create()).toBe(true);
+  expect((await readFile(source, "utf8")).split("\n").slice(6)).toEqual([
+    "192.0.2.7\ta",
+    "192.0.2.7\tb",
+    `${front.address}\t${container().id.slice(0, 12)}`,
+    "",
+  ]);
+});
+
+test("a host name with a domain is also listed without it", async () => {
+  const { create, source } = await setup({ hostname: "db-{{.Task.Slot}}.test" });
+  await create();
+  expect(await readFile(source, "utf8")).toContain(`${front.address}\tdb-3.test db-3\n`);
+});
+
+test.for<Partial<ContainerSpec>>([
+  { hosts: ["host-gateway host"] },
+  { mounts: [{ type: "bind", source: "/etc/hosts", target: "/etc/hosts", readOnly: true }] },
+])("the file is left to the Engine with %j", async (container) => {
+  expect(await (await setup(container)).create()).toBe(false);
+});
+
+test("the file is left to an Engine that does not see the node's folder", async () => {
+  const { create, engine, source } = await setup();
+  const message = `invalid mount config for type "bind": bind source path does not exist: ${source}`;
+  engine.fail("POST /containers/create", { status: 400, message });
+  expect(await create()).toBe(false);
+});
