@@ -20,6 +20,7 @@ const INSIDE = {
   rights: "grep -E '^(Cap|NoNewPrivs|Seccomp:)' /proc/self/status",
   limits: "ulimit -Sn; ulimit -Hn; cat /proc/1/oom_score_adj /proc/sys/net/core/somaxconn",
   mtu: "cat /sys/class/net/eth*/mtu | sort",
+  martians: "cat /proc/sys/net/ipv4/conf/eth*/log_martians | grep -c 1",
   gateway: "ip route | grep -c default",
 };
 

@@ -82,7 +82,7 @@ export async function names(side: Side): Promise<void> {
     "local",
     await ask(
       "db",
-      each(["db", "db-1", "hidden", "db.back"], (name) => lookUp(name)),
+      each(["db", "hidden", "db.back"], (name) => lookUp(name)),
     ),
   );
   side.note(

@@ -70,7 +70,6 @@ const NETWORKS: Readonly<Record<string, Body>> = {
   "second-ingress": { Ingress: true },
   "subnet-bad": { "IPAM.Config": [{ Subnet: "10.0.0.0/33" }] },
   "gateway-outside": { "IPAM.Config": [{ Subnet: "10.41.0.0/24", Gateway: "10.42.0.1" }] },
-  driver: { Driver: "absent" },
 };
 
 /** Changes of objects, by the path of the object. */

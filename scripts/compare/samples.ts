@@ -62,6 +62,7 @@ const ENV = [
   'LOGIC={{if eq .Task.Slot "1"}}first{{else}}other{{end}} {{- .Task.Slot | printf "%03s"}}',
 ];
 
+const MARTIANS = "net.ipv4.conf.IFNAME.log_martians=1";
 const SECCOMP = btoa('{"defaultAction":"SCMP_ACT_ALLOW"}');
 const UPDATE = { Parallelism: 2, Delay: SECOND, Monitor: 2 * SECOND, MaxFailureRatio: 0.25 };
 
@@ -141,7 +142,10 @@ const TASK: Columns = {
     ["amd64", "arm64"].map((Architecture) => ({ Architecture, OS: "linux" })),
   ],
   Networks: [
-    [{ Target: "full", Aliases: ["alias"] }, { Target: "closed" }],
+    [
+      { Target: "full", Aliases: ["alias"] },
+      { Target: "closed", DriverOpts: { "com.docker.network.endpoint.sysctls": MARTIANS } },
+    ],
     _,
     [{ Target: "full" }],
   ],

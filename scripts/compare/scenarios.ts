@@ -1,5 +1,6 @@
 import { fields, singleFields } from "./fields.ts";
 import { names } from "./names.ts";
+import { placement } from "./placement.ts";
 import { requests } from "./requests.ts";
 import type { Side } from "./side.ts";
 import { swarm } from "./swarm.ts";
@@ -14,5 +15,6 @@ export const scenarios: Readonly<Record<string, (side: Side) => Promise<void>>> 
   updates,
   logs,
   requests,
+  placement,
   swarm,
 };
