@@ -88,6 +88,9 @@ export const NODE_CONDITIONS_MAX = 100;
  */
 export const TEMPLATE_STEPS_MAX = 25_000;
 
+/** Steps for the template of a host name. It has fewer, because managers evaluate it for all tasks of a network. */
+export const HOSTNAME_STEPS_MAX = 500;
+
 /** Bytes that a template reads or writes in one step. So it produces at most 6.4 MB. */
 export const TEMPLATE_STEP_BYTES = 256;
 

@@ -9,15 +9,20 @@ const SCANNED_BYTES_PER_STEP = 2;
  * before the work. Each method throws TemplateError `too-large`.
  */
 export class Budget {
+  readonly #stepsMax: number;
   #steps = 0;
   #depth = 0;
 
+  constructor(stepsMax: number = TEMPLATE_STEPS_MAX) {
+    this.#stepsMax = stepsMax;
+  }
+
   step(count = 1): void {
     this.#steps += count;
-    if (this.#steps <= TEMPLATE_STEPS_MAX) return;
+    if (this.#steps <= this.#stepsMax) return;
     throw new TemplateError(
       "too-large",
-      `templates may take ${TEMPLATE_STEPS_MAX} steps: use fewer actions, shorter loops or less text`,
+      `templates may take ${this.#stepsMax} steps: use fewer actions, shorter loops or less text`,
     );
   }
 

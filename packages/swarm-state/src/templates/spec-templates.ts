@@ -1,4 +1,4 @@
-import { LONG_TEXT_MAX } from "../limits.ts";
+import { HOSTNAME_STEPS_MAX, LONG_TEXT_MAX } from "../limits.ts";
 import type { ContainerSpec } from "../objects/container-spec.ts";
 import type { ServiceSpec } from "../objects/service.ts";
 import { Budget } from "./budget.ts";
@@ -57,14 +57,18 @@ export function expanderWithin(
   };
 }
 
-/** The host name of a task on its node. Empty if its spec has none, or if the template fails: such a task does not run. */
+/** The host name of a task on its node. Empty if its spec has none, or if the template fails. */
 export function taskHostname(task: TemplateTask, node: TemplateNode): string {
   try {
-    return createExpander(task, node)(task.spec.container.hostname);
+    return expandHostname(task, node);
   } catch (error) {
     if (error instanceof TemplateError) return "";
     throw error;
   }
+}
+
+function expandHostname(task: TemplateTask, node: TemplateNode): string {
+  return expanderWithin(new Budget(HOSTNAME_STEPS_MAX), task, node)(task.spec.container.hostname);
 }
 
 /**
@@ -84,7 +88,9 @@ export function withTemplates(spec: ServiceSpec, before?: ServiceSpec): ServiceS
       container: templates.length === 0 ? container : { ...container, templates },
     },
   });
-  const expand = createExpander(someTaskOf(listing(texts)), SOME_NODE);
+  const task = someTaskOf(listing(texts));
+  expandHostname(task, SOME_NODE);
+  const expand = createExpander(task, SOME_NODE);
   for (const text of texts) expand(text);
   return listing([...new Set(texts)].filter((text) => !hasOnlyPlaceholders(text)).sort());
 }

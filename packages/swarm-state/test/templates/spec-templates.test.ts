@@ -56,6 +56,10 @@ test("the templates of a task share the limit of steps", () => {
   expect(() => listed(specOf({ env: [`A=${text}`, `B=${text}`] }))).toThrow("25000 steps");
 });
 
+test("a host name has fewer steps", () => {
+  expect(() => listed(specOf({ hostname: "a{{range 500}}{{end}}" }))).toThrow("take 500 steps");
+});
+
 test.each([
   ["{{slice .Node.Hostname 1}}", "ost"],
   ["{{slice .Node.Hostname 9}}", ""],
