@@ -1,4 +1,5 @@
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
+import { machine } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
@@ -10,12 +11,22 @@ const tags = ["engines", "nft", "conntrack", "curl"];
 
 const APP = resolve(import.meta.dirname, "..", "..");
 
+/** With the extensions that it loads for the node's rules. */
+const IPTABLES = [
+  "iptables",
+  "iptables-restore",
+  ...["standard", "conntrack", "comment"].map(
+    (name) => `/usr/lib/${machine()}-linux-gnu/xtables/libxt_${name}.so`,
+  ),
+];
+
 /** Builds `node:test`, which replaces `node:24-slim`, because test hosts cannot reach a registry. */
 async function makeBaseImage(host: Host, context: string): Promise<void> {
   await loadTestImage(host, {
     reference: "node:files",
-    programs: [process.execPath, "ip", "bridge", "nft", "iptables", "conntrack", "sh"],
+    programs: [process.execPath, "ip", "bridge", "nft", "conntrack", "sh", ...IPTABLES],
     folders: ["/run", "/usr/bin"],
+    config: { Env: ["PATH=/usr/local/bin:/usr/bin:/bin", "XTABLES_LIBDIR=/bin"] },
   });
   const file = join(context, "Dockerfile");
   await writeFile(file, "FROM node:files\nRUN mkdir -p /var && ln -s ../run /var/run\n");
@@ -109,6 +120,8 @@ describe("the node in a container", { tags }, () => {
     const tasks = await untilTasksRun("web");
     await untilTasksRun("plain");
     await untilPublished(8080);
+    // Other machines need this rule.
+    expect(await host.run(["iptables", "-S", "DOCKER-USER"])).toContain("-j WAGGLE");
     // The other replica may not listen yet.
     await expect
       .poll(() => host.run(["curl", "--silent", `http://${host.address}:8080/word`]))
