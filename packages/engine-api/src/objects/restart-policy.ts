@@ -21,7 +21,7 @@ export const restartPolicy: RecordCodec<RestartPolicy> = record<RestartPolicy>("
 
 /** Docker shows a window of 0 only if the client sent it. Here it is shown where it counts: with a limit of attempts. */
 const withWindow: Codec<RestartPolicy> = {
-  read: restartPolicy.read,
+  read: (json, path, ignored) => restartPolicy.read(json, path, ignored),
   write: (policy, style) => ({
     ...(policy.maxAttempts > 0 && { Window: 0 }),
     ...(restartPolicy.write(policy, style) as object),
