@@ -93,7 +93,7 @@ export async function singleFields(side: Side): Promise<void> {
   await create(side, "config", { Name: "single", Data: btoa("a") });
   const bases = {
     service: serviceWith("single", { "Mode.Replicated.Replicas": 0 }),
-    network: { Name: "single", Driver: "overlay" },
+    network: { Name: "single", Driver: "overlay", Scope: "swarm" },
     secret: { Name: "single", Data: btoa("a") },
   };
   for (const kind of ["service", "network", "secret"] as const) {

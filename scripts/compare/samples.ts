@@ -255,6 +255,7 @@ export const UNLOCK: Body = { UnlockKey: "<unlock>" };
 export const SINGLE = {
   service: {
     Networks: [{ Target: "host" }],
+    "EndpointSpec.Ports": [{ Protocol: "sctp", TargetPort: 80 }],
     ...below("TaskTemplate", {
       PluginSpec: { Name: "plugin" },
       NetworkAttachmentSpec: { ContainerID: "container" },
