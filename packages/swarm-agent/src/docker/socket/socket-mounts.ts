@@ -26,8 +26,9 @@ export async function replaceSocket(
   mounts: readonly Mount[],
   sockets: readonly string[],
   replacement: () => Promise<string>,
+  folders: readonly string[] = USUAL_FOLDERS,
 ): Promise<readonly Mount[]> {
-  const usual = USUAL_FOLDERS.map((folder) => posix.join(folder, USUAL_NAME));
+  const usual = folders.map((folder) => posix.join(folder, USUAL_NAME));
   const known = await Promise.all([...usual, ...sockets].map(resolved));
   const result: Mount[] = [];
   for (const mount of mounts) {
@@ -35,16 +36,19 @@ export async function replaceSocket(
     const isSocket = type === "bind" && known.includes(await resolved(mount.source));
     result.push(isSocket ? { ...mount, source: await replacement() } : mount);
     const target = posix.join(mount.target, USUAL_NAME);
-    if ((await containsSocket(mount)) && !mounts.some((other) => other.target === target))
+    if ((await containsSocket(mount, folders)) && !mounts.some((other) => other.target === target))
       result.push({ type, source: await replacement(), target, readOnly });
   }
   return result;
 }
 
 /** Whether it mounts the whole folder. With shared propagation, a mount on top would also hide the socket on the host. */
-async function containsSocket({ type, source, bind }: Mount): Promise<boolean> {
+async function containsSocket(
+  { type, source, bind }: Mount,
+  folders: readonly string[],
+): Promise<boolean> {
   if (type !== "bind" || bind?.propagation?.endsWith("shared") === true) return false;
-  if (!USUAL_FOLDERS.includes(posix.resolve("/", source))) return false;
+  if (!folders.includes(posix.resolve("/", source))) return false;
   return (await lstat(posix.join(source, USUAL_NAME)).catch(() => undefined))?.isSocket() === true;
 }
 
