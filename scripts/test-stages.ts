@@ -72,9 +72,10 @@ const CACHED: readonly Stage[] = [
     name: "static",
     command: turbo("format limits knip api:check types types:root lint lint:root"),
   },
-  { name: "unit", command: turbo("test"), reports: unitReports },
   { name: "repository", command: turbo("test:root"), reports: [".cache/tests.json"] },
   { name: "packages", command: turbo("check:pkg") },
+  // Last, because it keeps all cores busy when the other list has ended.
+  { name: "unit", command: turbo("test"), reports: unitReports },
 ];
 
 /** These need none of the files that turbo builds. */
