@@ -93,3 +93,5 @@ export const ARCHIVE_HELD_BYTES: number = 1024 * 1024;
 
 /** Largest value of a list's parameter `limit`. A page is read in one turn of the event loop. */
 export const PAGE_OBJECTS_MAX = 10_000;
+/** Time for which a client that has closed its side may get no data. Then its connection is closed. */
+export const HALF_CLOSED_IDLE_MS = 10_000;

@@ -11,6 +11,7 @@ import { EngineApiError, toApiError } from "../errors.ts";
 import { createTurns, type Turns } from "../internal/turns.ts";
 import {
   CONNECTIONS_CHECK_INTERVAL_MS,
+  HALF_CLOSED_IDLE_MS,
   HEADERS_TIMEOUT_MS,
   REQUESTS_TURN_MS,
   URL_LENGTH_MAX,
@@ -20,6 +21,7 @@ import type { Routes } from "../routes/routes.ts";
 import { API_VERSION, refuseOldVersion, splitVersion } from "./api-version.ts";
 import { limitConnections } from "./connections.ts";
 import type { Reply } from "./exchange.ts";
+import { answerHalfClosed } from "./half-close.ts";
 import { sendError, sendReply } from "./send-reply.ts";
 import { createUpgradeResponse } from "./upgrade-response.ts";
 
@@ -64,6 +66,7 @@ export function createBoundedServer({ request, upgrade }: HttpListeners): Server
   );
   server.on("upgrade", upgrade);
   limitConnections(server);
+  answerHalfClosed(server, HALF_CLOSED_IDLE_MS);
   return server;
 }
 
