@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { printFindings } from "../../doctor/print-findings.ts";
-import { type CliIo, dataDirectory, type GlobalOptions, socketPath } from "../context.ts";
+import { type CliIo, clientSocketPath, dataDirectory, type GlobalOptions } from "../context.ts";
 import { collect, type Format, formatOption } from "../output.ts";
 import { addNetworkDoctor } from "./doctor-network.ts";
 import { engineSocket } from "../engine-option.ts";
@@ -36,7 +36,7 @@ export function addDoctorCommands(program: Command, io: CliIo): void {
       const { checkMachine } = await import("../../doctor/machine/check-machine.ts");
       const findings = await checkMachine({
         dataDirectory: dataDirectory(options, io),
-        socketPath: socketPath(options, io),
+        socketPath: clientSocketPath(options, io),
         listenAddress: options.listenAddr,
         managers: options.manager,
         engine: {
