@@ -55,10 +55,12 @@ export async function loadTestImage(
 ): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "waggle-image-"));
   try {
-    const { archive, id } = await buildImage(folder, options);
+    const { archive, id, reference } = await buildImage(folder, options);
     const targets: readonly Host[] = "name" in hosts ? [hosts] : hosts;
     await Promise.all(targets.map((host) => host.docker(["load", "--quiet", "--input", archive])));
-    return id;
+    // The image store of containerd gives it another id.
+    const seen = await targets[0]?.docker(["image", "inspect", "--format={{.Id}}", reference]);
+    return seen?.trim() ?? id;
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
@@ -68,7 +70,7 @@ export async function loadTestImage(
 async function buildImage(
   folder: string,
   options: TestImageOptions,
-): Promise<{ archive: string; id: string }> {
+): Promise<{ archive: string; id: string; reference: string }> {
   const { reference = "waggle-test:1", config = { Cmd: ["sh"] } } = options;
   const programs = (options.programs ?? []).map(pathOf);
   const folders = options.folders ?? [];
@@ -88,7 +90,7 @@ async function buildImage(
   await writeFile(join(image, `${id}.json`), description);
   await writeFile(join(image, "manifest.json"), JSON.stringify(manifest));
   await pack(image, archive);
-  return { archive, id: `sha256:${id}` };
+  return { archive, id: `sha256:${id}`, reference };
 }
 
 function pathOf(program: string): string {
