@@ -71,13 +71,11 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       const { stopSignal, stopGracePeriodMs } = task.spec.container;
       const taskFiles = files(task.id);
       const offered = (features ??= await findFeatures(path));
-      const ownName = offered.includes("process-hostname")
-        ? taskHostname(task, nodeOf(options))
-        : "";
-      const mounts = createProcessMounts({
-        ...{ task, node: nodeOf(options), files: taskFiles, contents: context?.files, path },
-        ...{ mayMount: offered.includes("process-mounts"), hostname: ownName },
-      });
+      const node = nodeOf(options);
+      const ownName = offered.includes("process-hostname") ? taskHostname(task, node) : "";
+      const mayMount = offered.includes("process-mounts");
+      const own = { files: taskFiles, contents: context?.files, hostname: ownName };
+      const mounts = createProcessMounts({ ...own, task, node, path, mayMount });
       return openProcessController({
         task,
         mounts,

@@ -1,7 +1,10 @@
 import { EngineError } from "../engine/errors.ts";
 import { LOG_FRAME_BYTES_MAX } from "../limits.ts";
 
-/** A part of the output: timestamp, space, text. If attributes were requested, they and a space precede the text. Only the last part of a line ends with a line break. */
+/**
+ * A part of the output: timestamp, space, text. If attributes were requested, they and a space come before the text. Only
+ * the last part of a line ends with a line break.
+ */
 export interface Payload {
   readonly stream: "stdout" | "stderr";
   readonly data: Buffer;
