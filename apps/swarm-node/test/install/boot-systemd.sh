@@ -11,6 +11,9 @@ cd "$1/root"
 rm -rf etc/systemd/system/*.wants etc/systemd/system/*.requires
 : >etc/fstab
 : >etc/machine-id
+# systemd empties these at boot, which takes minutes on a machine with many files there.
+mount -t tmpfs tmpfs tmp
+mount -t tmpfs tmpfs var/tmp
 mkdir -p "./$2" old
 mount --rbind "$2" "./$2"
 mount -t proc proc proc
