@@ -5,6 +5,7 @@ import { defineConfig } from "vitest/config";
 import type { TestUserConfig } from "vitest/node";
 import { needsReporter } from "./scripts/needs-reporter.ts";
 import { findMissing, NEEDS } from "./scripts/needs.ts";
+import { createReporter } from "./scripts/test-report.ts";
 
 /** Not the working directory: turbo runs the tests of a package in its folder. */
 const root = import.meta.dirname;
@@ -16,7 +17,7 @@ export const common: TestUserConfig = {
   isolate: false,
   setupFiles: [join(root, "scripts/seed-tests.ts"), join(root, "scripts/test-host.ts")],
   tags: NEEDS.map((name) => (findMissing([name]).length > 0 ? { name, skip: true } : { name })),
-  reporters: ["default", needsReporter, "json"],
+  reporters: ["default", needsReporter, createReporter(root)],
   outputFile: ".cache/tests.json",
   // Green also on a busy machine; most tests take milliseconds.
   testTimeout: 60_000,

@@ -1,11 +1,12 @@
-import { readFileSync } from "node:fs";
-import { relative } from "node:path";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, relative, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import type { Reporter, TestModule } from "vitest/node";
 
 /** The result of a run of vitest. */
 export interface TestReport {
   readonly passed: number;
-  /** Failed tests, and files that failed outside of their tests. */
+  /** Failed tests, and files and groups that failed outside of their tests. */
   readonly failures: readonly Failure[];
   /** The tags of each skipped test. */
   readonly skipped: readonly (readonly string[])[];
@@ -17,57 +18,56 @@ export interface Failure {
   readonly error: string;
 }
 
-interface FileResult {
-  readonly name: string;
-  readonly status: string;
-  readonly message: string;
-  readonly assertionResults: readonly {
-    readonly fullName: string;
-    readonly status: string;
-    readonly tags?: readonly string[];
-    readonly failureMessages: readonly string[] | null;
-  }[];
-}
-
 const ERROR_LENGTH_MAX = 300;
 
-/** Reads the file of vitest's JSON reporter. Returns undefined if vitest ended before it wrote the file. */
-export function readTestReport(file: string, root: string): TestReport | undefined {
+/**
+ * Writes the report to vitest's `outputFile`, with paths relative to `root`. vitest's own JSON leaves out the errors
+ * of hooks in a `describe`.
+ */
+export function createReporter(root: string): Reporter {
+  let file: string;
+  return {
+    onInit({ config }) {
+      file = resolve(config.root, config.outputFile as string);
+    },
+    onTestRunEnd(modules) {
+      const tests = (state: "passed" | "skipped") =>
+        modules.flatMap(({ children }) => [...children.allTests(state)]);
+      const report: TestReport = {
+        passed: tests("passed").length,
+        failures: modules.flatMap((module) => failuresOf(module, root)),
+        skipped: tests("skipped").map(({ tags }) => tags),
+      };
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, JSON.stringify(report));
+    },
+  };
+}
+
+/** Returns undefined if vitest ended before it wrote the file. */
+export function readTestReport(file: string): TestReport | undefined {
   try {
-    const { numPassedTests: passed, testResults } = JSON.parse(readFileSync(file, "utf8")) as {
-      numPassedTests: number;
-      testResults: FileResult[];
-    };
-    const failures = testResults.flatMap((result) => failuresOf(result, root));
-    const skipped = testResults
-      .flatMap(({ assertionResults }) => assertionResults)
-      .filter(({ status }) => status === "skipped")
-      .map(({ tags = [] }) => tags);
-    return { passed, failures, skipped };
+    return JSON.parse(readFileSync(file, "utf8")) as TestReport;
   } catch {
     return undefined;
   }
 }
 
-function failuresOf(file: FileResult, root: string): readonly Failure[] {
-  const path = relative(root, file.name);
-  const tests = file.assertionResults.filter(({ status }) => status === "failed");
-  if (tests.length === 0 && file.status === "failed")
-    return [{ name: path, error: firstLine(file.message) }];
-  return tests.map(({ fullName, failureMessages }) => ({
-    name: `${path}${lineIn(file.name, failureMessages?.[0] ?? "")} > ${fullName}`,
-    error: firstLine(failureMessages?.[0] ?? ""),
-  }));
+function failuresOf(module: TestModule, root: string): Failure[] {
+  const { moduleId, children } = module;
+  const parts = [module, ...children.allSuites(), ...children.allTests("failed")];
+  return parts.flatMap((part) => {
+    const [error] = part.type === "test" ? (part.result().errors ?? []) : part.errors();
+    if (error === undefined) return [];
+    const place = relative(root, moduleId) + lineIn(moduleId, error.stack ?? "");
+    const name = part.type === "module" ? place : `${place} > ${part.fullName}`;
+    const [line = ""] = stripVTControlCharacters(error.message).trim().split("\n");
+    return [{ name, error: line.slice(0, ERROR_LENGTH_MAX) }];
+  });
 }
 
 /** The line of the test in the stack of its error, as `:12`. The test is the outermost caller in its file. */
 function lineIn(file: string, stack: string): string {
   const [, ...frames] = stack.split(file);
   return /^:\d+/.exec(frames.at(-1) ?? "")?.[0] ?? "";
-}
-
-function firstLine(text: string): string {
-  const [line = ""] = stripVTControlCharacters(text).trim().split("\n");
-  // The report has only the stack of an error. That of a timeout starts with this placeholder.
-  return line === "Error: STACK_TRACE_ERROR" ? "timed out" : line.slice(0, ERROR_LENGTH_MAX);
 }

@@ -68,7 +68,7 @@ async function runStage(stage: Stage, isAlone: boolean): Promise<Outcome> {
   const { code, output } = await run(stage, isAlone);
   const seconds = (performance.now() - startedAt) / 1000;
 
-  const reports = files.flatMap((file) => readTestReport(file, root) ?? []);
+  const reports = files.flatMap((file) => readTestReport(file) ?? []);
   const failures = reports.flatMap((report) => report.failures);
   const skipped = reports.flatMap((report) => report.skipped);
   const missing = findMissing(skipped.flat());

@@ -1,35 +1,43 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readTestReport } from "../test-report.ts";
 
-test("names failed tests and files, each with its place and the first line of its error", () => {
-  const folder = mkdtempSync(join(tmpdir(), "waggle-report-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "unit.json");
-  expect(readTestReport(file, "/repo")).toBeUndefined();
+const VITEST = join(import.meta.dirname, "../../node_modules/vitest/vitest.mjs");
 
-  const stack = "Error: late\n at see (/repo/a.test.ts:3:9)\n at /repo/a.test.ts:12:5";
-  const assertionResults = [
-    { fullName: "adds", status: "passed", failureMessages: [] },
-    { fullName: "gossips", status: "skipped", failureMessages: [], tags: ["serf"] },
-    { fullName: "divides", status: "failed", failureMessages: ["Error: by zero\n  at divide"] },
-    { fullName: "waits", status: "failed", failureMessages: [stack] },
-  ];
-  const testResults = [
-    { name: "/repo/a.test.ts", status: "failed", message: "", assertionResults },
-    { name: "/repo/b.test.ts", status: "failed", message: "no swarm", assertionResults: [] },
-    { name: "/repo/c.test.ts", status: "passed", message: "", assertionResults: [] },
-  ];
-  writeFileSync(file, JSON.stringify({ numPassedTests: 1, testResults }));
-  expect(readTestReport(file, "/repo")).toEqual({
-    passed: 1,
-    skipped: [["serf"]],
-    failures: [
-      { name: "a.test.ts > divides", error: "Error: by zero" },
-      { name: "a.test.ts:12 > waits", error: "Error: late" },
-      { name: "b.test.ts", error: "no swarm" },
-    ],
-  });
+const FILES = {
+  "vitest.config.mjs": `
+    import { createReporter } from ${JSON.stringify(join(import.meta.dirname, "../test-report.ts"))};
+    const reporters = [createReporter(import.meta.dirname)];
+    export default { test: { reporters, globals: true, tags: [{ name: "serf", skip: true }] } };`,
+  "a.test.mjs": `
+    const fail = (text) => { throw new Error(text); };
+    test("adds", () => {});
+    test("gossips", { tags: ["serf"] }, () => {});
+    test("divides", () => fail("by zero\\nand more"));
+    describe("a swarm", () => {
+      beforeAll(() => fail("no engine"));
+      test("starts", () => {});
+    });`,
+  "b.test.mjs": `throw new Error("no swarm");`,
+};
+
+test("names failed tests, hooks and files, each with its place and the first line of its error", () => {
+  const cwd = realpathSync(mkdtempSync(join(tmpdir(), "waggle-report-")));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const file = join(cwd, "reports/unit.json");
+  expect(readTestReport(file)).toBeUndefined();
+
+  for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
+  spawnSync(process.execPath, [VITEST, "run", "--outputFile=reports/unit.json"], { cwd });
+
+  const { failures, ...counts } = readTestReport(file)!;
+  expect(counts).toEqual({ passed: 1, skipped: [["serf"], []] });
+  expect(failures.map(({ name, error }) => `${name}: ${error}`).sort()).toEqual([
+    "a.test.mjs:5 > divides: by zero",
+    "a.test.mjs:7 > a swarm: no engine",
+    "b.test.mjs:1: no swarm",
+  ]);
 });
