@@ -36,7 +36,10 @@ const { metafile } = await build({
   platform: "node",
   target: "node20",
   nodePaths: [libraries],
-  plugins: [{ name: "packages", setup: resolvePackages }],
+  plugins: [
+    { name: "packages", setup: resolvePackages },
+    { name: "http", setup: requireHttp },
+  ],
   // A faster checksum, where it is installed; Node has one too.
   external: ["@node-rs/crc32"],
   // Libraries in CommonJS load Node's modules with `require`.
@@ -117,6 +120,18 @@ function resolvePackages({ onResolve }) {
     const entry = exports[[".", ...rest].join("/")];
     return { path: join(packages, name, entry["@waggle/source"]), sideEffects: false };
   });
+}
+
+/** An `import` of `node:http` reads all its exports. Since Node 22, that loads the whole client behind `fetch`. */
+function requireHttp({ onResolve, onLoad }) {
+  onResolve({ filter: /^node:http$/, namespace: "file" }, ({ path }) => ({
+    path,
+    namespace: "required",
+    sideEffects: false,
+  }));
+  onLoad({ filter: /^/, namespace: "required" }, ({ path }) => ({
+    contents: `module.exports = require("${path}");`,
+  }));
 }
 
 /** The licences of the libraries in the bundle, which ask to be distributed with them. */

@@ -58,6 +58,14 @@ describe("swarm-node in a project without a checkout", () => {
   test("npm install --global of the packed app", async () => {
     await installApp(project, packed);
     await expectToRunAService("swarm-node");
+
+    // The newest Node loads its client for `fetch` on demand, which would slow down each command.
+    const probe =
+      'data:text/javascript,process.on("exit",()=>console.log(process.moduleLoadList+""))';
+    const program = join(project.directory, "global/bin/swarm-node");
+    const loaded = await project.run(process.execPath, "--import", probe, program, "--version");
+    expect(loaded).toContain("NativeModule http,");
+    expect(loaded).not.toContain("undici");
   });
 
   test("npx", async () => {
