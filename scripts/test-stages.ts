@@ -86,12 +86,6 @@ const UNCACHED: readonly Stage[] = [
   script("sim:gossip", "sim-gossip.ts --members=10 --minutes=0.5 --profile=lan,memberlist"),
 ];
 
-/** Real nodes and hosts, which mostly wait. */
-const WAITING: readonly Stage[] = [
-  withNodes(vitest("e2e-long")),
-  withNodes(vitest("security", "--project=e2e-security")),
-];
-
 /** The oldest supported release (`engines`), and the later lines. The stage `unit` runs on the newest. */
 const BUILT: readonly Stage[] = [
   built("20.8.0", []),
@@ -99,13 +93,19 @@ const BUILT: readonly Stage[] = [
   built("24.24.0", PLATFORM),
 ];
 
-/** Some of these write or copy the app's built files, so they run one after the other. */
+/** These write or copy the app's built files, so they run one after the other. */
 const INSTALLED: readonly Stage[] = [
   script("release", "release-rehearse.ts"),
   vitest("install", "--project=e2e-install"),
-  withNodes(vitest("browser", "--project=e2e-browser")),
-  withNodes(script("docker-cli", "docker-cli.ts --check", ["engines"])),
   script("bench", "bench.ts --only=start,dials --quick --rounds=1", ["ps"]),
+];
+
+/** These depend on no other stage. The longest come first, so that no core is idle at the end. */
+const INDEPENDENT: readonly Stage[] = [
+  withNodes(vitest("e2e-long")),
+  withNodes(script("docker-cli", "docker-cli.ts --check", ["engines"])),
+  withNodes(vitest("security", "--project=e2e-security")),
+  withNodes(vitest("browser", "--project=e2e-browser")),
   script(
     "bench:raft",
     "bench-raft.ts --quick --only=writes,catch-up --seconds=0.3 --clients=8 --mib=4",
@@ -113,8 +113,10 @@ const INSTALLED: readonly Stage[] = [
   ),
 ];
 
-/** The steps run one after the other. The lists of one step run at the same time. */
+/** The steps run one after the other. Up to three lists of a step run at the same time. */
 export const steps: readonly (readonly (readonly Stage[])[])[] = [
   [CACHED, UNCACHED],
-  [WAITING, BUILT, INSTALLED].map((stages) => stages.map((stage) => ({ ...stage, isLong: true }))),
+  [BUILT, INSTALLED, ...INDEPENDENT.map((stage) => [stage])].map((stages) =>
+    stages.map((stage) => ({ ...stage, isLong: true })),
+  ),
 ];

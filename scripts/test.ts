@@ -10,6 +10,7 @@ import { type Outcome, summarize } from "./test-summary.ts";
 /** Last lines of a failed stage that the summary repeats if there is no failed test to name. */
 const LAST_LINES = 40;
 const OUTPUT_AFTER_EXIT_MS = 5_000;
+const LISTS_AT_ONCE = 3;
 
 const PROGRAM = join(root, ".cache/program");
 
@@ -81,10 +82,16 @@ async function runStage(stage: Stage, isAlone: boolean): Promise<Outcome> {
   return { name, passed, skipped: skipped.length, failures, missing, seconds };
 }
 
-async function runInOrder(stages: readonly Stage[], isAlone: boolean): Promise<Outcome[]> {
-  const outcomes: Outcome[] = [];
-  for (const stage of stages) outcomes.push(await runStage(stage, isAlone));
-  return outcomes;
+/** A further list begins when an earlier one has ended. */
+async function runLists(lists: readonly (readonly Stage[])[]): Promise<Outcome[]> {
+  const outcomes = new Map<Stage, Outcome>();
+  const waiting = lists.values();
+  const work = async (): Promise<void> => {
+    for (const stages of waiting)
+      for (const stage of stages) outcomes.set(stage, await runStage(stage, lists.length === 1));
+  };
+  await Promise.all(Array.from({ length: LISTS_AT_ONCE }, work));
+  return lists.flat().flatMap((stage) => outcomes.get(stage) ?? []);
 }
 
 const wanted = process.argv.slice(2);
@@ -101,8 +108,7 @@ if (steps.flat(2).some((stage) => stage.startsNodes === true && isAsked(stage)))
 const outcomes: Outcome[] = [];
 for (const step of steps) {
   const lists = step.map((stages) => stages.filter(isAsked)).filter(({ length }) => length > 0);
-  const results = await Promise.all(lists.map((stages) => runInOrder(stages, lists.length === 1)));
-  outcomes.push(...results.flat());
+  outcomes.push(...(await runLists(lists)));
 }
 const { text, failed } = summarize(outcomes, { isCi });
 console.log(text);
