@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { type CommandResult, type RunningCommand, startCommand } from "../e2e/run-command.ts";
 
-const INSTALL_TIMEOUT_MS = 240_000;
+/** Beside real swarms, npm can take ten times as long as alone. */
+const INSTALL_TIMEOUT_MS = 480_000;
 export const REPOSITORY: string = resolve(import.meta.dirname, "../../../..");
 
 /** An npm project outside the repository, with an empty package cache and a data directory for a node. */
