@@ -100,23 +100,25 @@ const INSTALLED: readonly Stage[] = [
   script("bench", "bench.ts --only=start,dials --quick --rounds=1", ["ps"]),
 ];
 
-/** These depend on no other stage. The longest come first, so that no core is idle at the end. */
-const INDEPENDENT: readonly Stage[] = [
-  withNodes(vitest("e2e-long")),
-  withNodes(script("docker-cli", "docker-cli.ts --check", ["engines"])),
-  withNodes(vitest("security", "--project=e2e-security")),
-  withNodes(vitest("browser", "--project=e2e-browser")),
-  script(
-    "bench:raft",
-    "bench-raft.ts --quick --only=writes,catch-up --seconds=0.3 --clients=8 --mib=4",
-    ["etcd", "etcdctl"],
-  ),
+/** The longest lists come first, so that no core is idle at the end. */
+const LONG: readonly (readonly Stage[])[] = [
+  BUILT,
+  [withNodes(vitest("e2e-long"))],
+  INSTALLED,
+  [withNodes(script("docker-cli", "docker-cli.ts --check", ["engines"]))],
+  [withNodes(vitest("security", "--project=e2e-security"))],
+  [withNodes(vitest("browser", "--project=e2e-browser"))],
+  [
+    script(
+      "bench:raft",
+      "bench-raft.ts --quick --only=writes,catch-up --seconds=0.3 --clients=8 --mib=4",
+      ["etcd", "etcdctl"],
+    ),
+  ],
 ];
 
-/** The steps run one after the other. Up to three lists of a step run at the same time. */
+/** The steps run one after the other. Two lists of a step run at the same time. */
 export const steps: readonly (readonly (readonly Stage[])[])[] = [
   [CACHED, UNCACHED],
-  [BUILT, INSTALLED, ...INDEPENDENT.map((stage) => [stage])].map((stages) =>
-    stages.map((stage) => ({ ...stage, isLong: true })),
-  ),
+  LONG.map((stages) => stages.map((stage) => ({ ...stage, isLong: true }))),
 ];

@@ -10,7 +10,8 @@ import { type Outcome, summarize } from "./test-summary.ts";
 /** Last lines of a failed stage that the summary repeats if there is no failed test to name. */
 const LAST_LINES = 40;
 const OUTPUT_AFTER_EXIT_MS = 5_000;
-const LISTS_AT_ONCE = 3;
+/** Most stages use more than one core. */
+const LISTS_AT_ONCE = 2;
 
 const PROGRAM = join(root, ".cache/program");
 
