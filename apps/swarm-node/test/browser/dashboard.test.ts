@@ -11,6 +11,7 @@ import type { LocalNode } from "../../src/demo/local-swarm.ts";
 import { type Browser, type Page, startBrowser } from "../e2e/browser.ts";
 import { dashboardLink, startDashboardSwarm } from "../e2e/dashboard-swarm.ts";
 import type { TestSwarm } from "../e2e/harness.ts";
+import { waitUntil } from "../e2e/wait-until.ts";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
 const PAGE_BYTES_MAX = 300_000;
@@ -84,7 +85,9 @@ const see = (text: string | RegExp) => page.getByText(text).first().waitFor();
 async function confirm(verb: string, preview: string | RegExp): Promise<void> {
   await dialog().getByText(preview).first().waitFor();
   await dialog().getByRole("button", { name: verb, exact: true }).click();
-  await dialog().waitFor({ state: "detached" });
+  await waitUntil("the dialog to close", async () => (await dialog().count()) === 0 || undefined, {
+    describe: async () => JSON.stringify(await dialog().allInnerTexts()),
+  });
 }
 
 async function environmentOf(serviceId: string): Promise<unknown> {
