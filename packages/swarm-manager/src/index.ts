@@ -24,13 +24,13 @@ export type {
   ServiceSelection,
   TaskSelection,
 } from "./control/control-api.ts";
-export { createOrchestrator } from "./planner/orchestrator.ts";
-export type { OrchestratorOptions } from "./planner/orchestrator.ts";
-export { createUpdater } from "./planner/updater.ts";
-export type { UpdaterOptions } from "./planner/updater.ts";
+export { createOrchestrator } from "./planner/orchestrator/orchestrator.ts";
+export type { OrchestratorOptions } from "./planner/orchestrator/orchestrator.ts";
+export { createUpdater } from "./planner/updater/updater.ts";
+export type { UpdaterOptions } from "./planner/updater/updater.ts";
 export { createNodeAddressPlanner } from "./planner/node-addresses.ts";
 export { createPlanners } from "./planner/create-planners.ts";
-export { createScheduler } from "./planner/scheduler.ts";
+export { createScheduler } from "./planner/scheduler/scheduler.ts";
 export { createReaper } from "./planner/reaper.ts";
 export { isTaskDirty } from "./planner/task-dirt.ts";
 export { parseConstraint } from "./planner/constraints.ts";
@@ -46,34 +46,34 @@ export type {
 export { createManager } from "./manager/manager.ts";
 export type { Manager } from "./manager/manager.ts";
 export type { ManagerOptions } from "./manager/options.ts";
-export type { CertificateService, Grant, Promotion } from "./authority/certificate-service.ts";
+export type { CertificateService, Grant, Promotion } from "./membership/certificate-service.ts";
 export type {
   CertificateAndKey,
   CertificateSubject,
   CryptoPort,
   RootAndKey,
   SignedCertificate,
-} from "./authority/crypto-port.ts";
+} from "./ports/crypto.ts";
 export type { Applicant, NodeChain } from "./authority/issue.ts";
 export { isKeyOfNode } from "./authority/node-key.ts";
 export type { ProvenKey } from "./authority/node-key.ts";
 export type { RootRequest } from "./authority/root-rotation.ts";
 export type { EndReason } from "./manager/follow-raft.ts";
-export type { Joiner, JoinService } from "./manager/join-service.ts";
+export type { Joiner, JoinService } from "./membership/join-service.ts";
 export { createLocalRaft } from "./manager/local-raft.ts";
-export type { ManagerChannels } from "./manager/manager-channels.ts";
-export { createPeerDirectory } from "./manager/peer-directory.ts";
+export type { ManagerChannels } from "./ports/manager-channels.ts";
+export { createPeerDirectory } from "./membership/peer-directory.ts";
 export type {
   KnownManager,
   PeerDirectory,
   PeerDirectoryOptions,
-} from "./manager/peer-directory.ts";
-export type { RaftPort, RaftPortEvent, RaftPortStatus } from "./manager/raft-port.ts";
+} from "./membership/peer-directory.ts";
+export type { RaftPort, RaftPortEvent, RaftPortStatus } from "./ports/raft.ts";
 export type { Clock } from "./clock.ts";
 export type { Logger } from "./logger.ts";
-export { ControlError, isControlError } from "./control/errors.ts";
-export type { ControlErrorCode, ControlErrorData } from "./control/errors.ts";
-export type { MembershipPort } from "./control/membership.ts";
+export { ControlError, isControlError } from "./errors.ts";
+export type { ControlErrorCode, ControlErrorData } from "./errors.ts";
+export type { MembershipPort } from "./ports/membership.ts";
 export { createControlApi } from "./control/create-control-api.ts";
 export type { ControlApiOptions } from "./control/create-control-api.ts";
 export { createForwardingControlApi } from "./control/forwarding.ts";
@@ -81,14 +81,14 @@ export type { ForwardingOptions } from "./control/forwarding.ts";
 export { dispatchControlCall } from "./control/dispatch-call.ts";
 export { CONTROL_WRITES } from "./control/control-methods.ts";
 export type { ControlWrite } from "./control/control-methods.ts";
-export { initialiseCluster } from "./control/initialise-cluster.ts";
-export type { InitialiseClusterOptions } from "./control/initialise-cluster.ts";
-export { validateNewCluster } from "./control/validate-cluster.ts";
-export type { NewClusterSettings } from "./control/validate-cluster.ts";
-export { addNode, setManagerMembership, withdrawNode } from "./control/joining.ts";
-export { otherManagers, recoverCluster } from "./control/recover-cluster.ts";
-export { createRoleReconciler } from "./control/role-reconciler.ts";
-export type { RoleReconciler, RoleReconcilerOptions } from "./control/role-reconciler.ts";
+export { initialiseCluster } from "./membership/initialise-cluster.ts";
+export type { InitialiseClusterOptions } from "./membership/initialise-cluster.ts";
+export { validateNewCluster } from "./control/validate/cluster.ts";
+export type { NewClusterSettings } from "./control/validate/cluster.ts";
+export { addNode, setManagerMembership, withdrawNode } from "./membership/joining.ts";
+export { otherManagers, recoverCluster } from "./membership/recover-cluster.ts";
+export { createRoleReconciler } from "./membership/role-reconciler.ts";
+export type { RoleReconciler, RoleReconcilerOptions } from "./membership/role-reconciler.ts";
 export { PROCESS_IMAGE } from "@waggle/swarm-state";
 export { createDispatcher } from "./dispatcher/dispatcher.ts";
 export type { Dispatcher, DispatcherOptions } from "./dispatcher/dispatcher.ts";
@@ -119,7 +119,7 @@ export {
   decideNodeLiveness as decide,
 } from "./liveness/decide.ts";
 export type { NodeFacts, Verdict } from "./liveness/decide.ts";
-export type { GossipPort, GossipState, Silence, Suspicion } from "./liveness/gossip-port.ts";
+export type { GossipPort, GossipState, Silence, Suspicion } from "./ports/gossip.ts";
 export { createNodeMonitor } from "./liveness/node-monitor.ts";
 export type { NodeMonitor, NodeMonitorOptions } from "./liveness/node-monitor.ts";
 export { LIVENESS_DEFAULTS } from "./liveness/options.ts";
@@ -137,4 +137,4 @@ export type {
   PreviewedTasks,
   ProposedChange,
 } from "./explain/explanation.ts";
-export { restoreCluster, type RestoreClusterOptions } from "./control/restore-cluster.ts";
+export { restoreCluster, type RestoreClusterOptions } from "./membership/restore-cluster.ts";

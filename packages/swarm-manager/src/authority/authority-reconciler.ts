@@ -4,7 +4,7 @@ import type { Clock } from "../clock.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { Logger } from "../logger.ts";
 import { AwaitedNodes } from "./awaited-nodes.ts";
-import type { CryptoPort } from "./crypto-port.ts";
+import type { CryptoPort } from "../ports/crypto.ts";
 import { gossipKeysDueMs, turnGossipKeys } from "./gossip-keys.ts";
 import {
   AUTHORITY_RETRY_MS,

@@ -1,7 +1,7 @@
 import { DEFAULT_NODE_CERTIFICATE_MS, hostnameOf, signingRoot } from "@waggle/swarm-state";
 import type { IssuedCertificate, Issuer, Node, Transaction, View } from "@waggle/swarm-state";
-import { ControlError } from "../control/errors.ts";
-import type { CryptoPort, SignedCertificate } from "./crypto-port.ts";
+import { ControlError } from "../errors.ts";
+import type { CryptoPort, SignedCertificate } from "../ports/crypto.ts";
 import { NODE_CERTIFICATE_MS_MIN, REVOKED_KEYS_MAX } from "./limits.ts";
 import { isKeyOfNode, type ProvenKey } from "./node-key.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";

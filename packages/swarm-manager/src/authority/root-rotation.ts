@@ -1,5 +1,5 @@
 import { signingRoot } from "@waggle/swarm-state";
-import type { CertificateAndKey, CryptoPort } from "./crypto-port.ts";
+import type { CertificateAndKey, CryptoPort } from "../ports/crypto.ts";
 import { RETIRED_ROOTS_MAX } from "./limits.ts";
 import type { SecuredCluster } from "./secured-cluster.ts";
 

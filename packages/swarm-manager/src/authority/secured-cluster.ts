@@ -1,5 +1,5 @@
 import type { Cluster, SwarmAuthority, SwarmKeys, View } from "@waggle/swarm-state";
-import { ControlError } from "../control/errors.ts";
+import { ControlError } from "../errors.ts";
 
 /** A swarm with a certificate authority. */
 export interface SecuredCluster extends Cluster {

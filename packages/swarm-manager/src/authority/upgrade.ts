@@ -1,5 +1,5 @@
 import type { Cluster, Node } from "@waggle/swarm-state";
-import type { CryptoPort } from "./crypto-port.ts";
+import type { CryptoPort } from "../ports/crypto.ts";
 import type { SecuredCluster } from "./secured-cluster.ts";
 
 /** The state version that added certificates. */

@@ -8,10 +8,10 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { chooseAddress } from "../addressing/choose-address.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../errors.ts";
 import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "./limits.ts";
 import { proxyProtocolOf } from "./proxy-protocol.ts";
-import { requireObject } from "./require.ts";
+import { requireObject } from "../require.ts";
 
 /** What {@link allocateEndpoint} needs to know of the service. */
 export interface EndpointRequest {

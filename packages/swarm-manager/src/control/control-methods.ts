@@ -1,15 +1,15 @@
-import { attachmentWrites } from "./attachment-methods.ts";
-import { clusterReads, clusterWrites } from "./cluster-methods.ts";
+import { attachmentWrites } from "./methods/attachment.ts";
+import { clusterReads, clusterWrites } from "./methods/cluster.ts";
 import type { ControlReads, ControlWrites } from "./control-api.ts";
-import { explainReads } from "./explain-methods.ts";
-import { fileReads, fileWrites } from "./file-methods.ts";
+import { explainReads } from "./methods/explain.ts";
+import { fileReads, fileWrites } from "./methods/file.ts";
 import type { ReadMethods, WriteMethods } from "./method.ts";
-import { findReads } from "./find-ids.ts";
-import { networkReads, networkWrites } from "./network-methods.ts";
-import { nodeReads, nodeWrites } from "./node-methods.ts";
-import { rebalanceWrites } from "./rebalance-service.ts";
-import { serviceReads, serviceWrites } from "./service-methods.ts";
-import { taskReads } from "./task-methods.ts";
+import { findReads } from "./methods/find-ids.ts";
+import { networkReads, networkWrites } from "./methods/network.ts";
+import { nodeReads, nodeWrites } from "./methods/node.ts";
+import { rebalanceWrites } from "./methods/rebalance-service.ts";
+import { serviceReads, serviceWrites } from "./methods/service.ts";
+import { taskReads } from "./methods/task.ts";
 
 /** All reads of the control API. The API and its retries are generated from this table. */
 export const READ_METHODS: ReadMethods<ControlReads> = {

@@ -1,7 +1,7 @@
 import { isStoreError } from "@waggle/swarm-state";
 import type { FullControlApi, ReadOptions } from "./control-api.ts";
 import { READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
-import { ControlError, controlErrorOf, isControlError } from "./errors.ts";
+import { ControlError, controlErrorOf, isControlError } from "../errors.ts";
 import { managersTooOld } from "./managers-too-old.ts";
 import type { ControlContext } from "./method.ts";
 

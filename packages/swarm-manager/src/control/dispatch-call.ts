@@ -1,7 +1,7 @@
 import type { ControlApi } from "./control-api.ts";
 import { CONTROL_WRITES, WRITE_METHODS } from "./control-methods.ts";
 import type { ControlWrite } from "./control-methods.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../errors.ts";
 import { checkParameters } from "./method.ts";
 
 /**

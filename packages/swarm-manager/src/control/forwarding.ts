@@ -3,7 +3,7 @@ import { withResolvers } from "../internal/with-resolvers.ts";
 import type { ControlApi, FullControlApi } from "./control-api.ts";
 import { CONTROL_WRITES, READ_METHODS } from "./control-methods.ts";
 import type { ControlWrite } from "./control-methods.ts";
-import { isControlError, type ControlError } from "./errors.ts";
+import { isControlError, type ControlError } from "../errors.ts";
 import {
   FORWARD_RETRY_DELAY_MS_MAX,
   FORWARD_RETRY_DELAY_MS_MIN,

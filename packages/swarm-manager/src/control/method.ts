@@ -1,13 +1,13 @@
 import type { SwarmStore, View } from "@waggle/swarm-state";
 import { ShapeError, text } from "@waggle/swarm-state/schema";
 import type { Schema } from "@waggle/swarm-state/schema";
-import type { CryptoPort } from "../authority/crypto-port.ts";
+import type { CryptoPort } from "../ports/crypto.ts";
 import type { Clock } from "../clock.ts";
-import type { GossipPort } from "../liveness/gossip-port.ts";
+import type { GossipPort } from "../ports/gossip.ts";
 import type { ManagerView } from "./control-api.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../errors.ts";
 import { ID_LENGTH_MAX } from "./limits.ts";
-import type { MembershipPort } from "./membership.ts";
+import type { MembershipPort } from "../ports/membership.ts";
 
 /** What the methods of the control API need. */
 export interface ControlContext {

@@ -1,6 +1,6 @@
 import { hostnameOf } from "@waggle/swarm-state";
 import type { ServiceSpec, View } from "@waggle/swarm-state";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../errors.ts";
 
 const LABEL = "waggle.proxy-protocol";
 

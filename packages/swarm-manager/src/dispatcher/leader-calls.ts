@@ -9,7 +9,7 @@ import {
   text,
 } from "@waggle/swarm-state/schema";
 import type { Schema } from "@waggle/swarm-state/schema";
-import { ControlError } from "../control/errors.ts";
+import { ControlError } from "../errors.ts";
 import { checkParameters, requestId } from "../control/method.ts";
 import type {
   LeaderPort,

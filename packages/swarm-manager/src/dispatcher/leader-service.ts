@@ -1,6 +1,6 @@
 import { taskStateRank } from "@waggle/swarm-state";
 import type { NodeStatus, SwarmStore, Transaction } from "@waggle/swarm-state";
-import { ControlError, controlErrorOf } from "../control/errors.ts";
+import { ControlError, controlErrorOf } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
 import { RESTARTING_MESSAGE } from "../liveness/restart.ts";

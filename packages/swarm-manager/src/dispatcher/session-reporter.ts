@@ -1,7 +1,7 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
 import type { NodeDescription } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
-import { isControlError } from "../control/errors.ts";
+import { isControlError } from "../errors.ts";
 import { createBackoff, type Backoff } from "./backoff.ts";
 import type { LeaderPort, SessionClosed } from "./leader-port.ts";
 import { CLOSE_REPORT_ATTEMPTS_MAX } from "./limits.ts";

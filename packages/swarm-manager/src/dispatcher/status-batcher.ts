@@ -1,5 +1,5 @@
 import type { Clock } from "../clock.ts";
-import { isControlError } from "../control/errors.ts";
+import { isControlError } from "../errors.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import type { Logger } from "../logger.ts";
 import { createBackoff, type Backoff } from "./backoff.ts";

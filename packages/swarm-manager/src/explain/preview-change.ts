@@ -1,11 +1,11 @@
 import type { Service, Task, Transaction } from "@waggle/swarm-state";
 import type { ControlContext } from "../control/method.ts";
-import { writeNodeSpec } from "../control/node-methods.ts";
-import { requireObject } from "../control/require.ts";
-import { validSpec, writeNewService, writeServiceUpdate } from "../control/service-methods.ts";
+import { writeNodeSpec } from "../control/methods/node.ts";
+import { requireObject } from "../require.ts";
+import { validSpec, writeNewService, writeServiceUpdate } from "../control/methods/service.ts";
 import { isResult } from "../planner/replicas.ts";
 import { hasEnded, isLive, isUnassigned, wasAssigned } from "../planner/task-facts.ts";
-import { phaseOf } from "../planner/update-progress.ts";
+import { phaseOf } from "../planner/updater/update-progress.ts";
 import type { ExplainContext } from "./context.ts";
 import { nodesWithoutTask } from "./explain-service.ts";
 import type {

@@ -3,10 +3,10 @@ import { CHANGES_PER_TRANSACTION_MAX } from "../loop/limits.ts";
 import { writePlan } from "../loop/plan-writer.ts";
 import { createEmptyQueue, createPlannerQueue } from "../loop/planner-queue.ts";
 import type { PlannerQueue } from "../loop/planner-queue.ts";
-import { createOrchestrator } from "../planner/orchestrator.ts";
-import { createScheduler } from "../planner/scheduler.ts";
+import { createOrchestrator } from "../planner/orchestrator/orchestrator.ts";
+import { createScheduler } from "../planner/scheduler/scheduler.ts";
 import { isLive, mayStillRun } from "../planner/task-facts.ts";
-import { createUpdater } from "../planner/updater.ts";
+import { createUpdater } from "../planner/updater/updater.ts";
 import { SIMULATED_TASKS_MAX } from "./limits.ts";
 
 export interface SimulationOptions {

@@ -1,6 +1,6 @@
 import type { Service, UpdateFailure, View } from "@waggle/swarm-state";
-import { prepareRollback } from "../planner/rollback.ts";
-import { updateConfigOf } from "../planner/update-progress.ts";
+import { prepareRollback } from "../planner/updater/rollback.ts";
+import { updateConfigOf } from "../planner/updater/update-progress.ts";
 import { info, problem } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
 import type { Finding } from "./explanation.ts";

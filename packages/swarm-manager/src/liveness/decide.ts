@@ -1,7 +1,7 @@
 import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { NodeState } from "@waggle/swarm-state";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
-import type { GossipState } from "./gossip-port.ts";
+import type { GossipState } from "../ports/gossip.ts";
 import type { LivenessOptions } from "./options.ts";
 import { RESTARTING_MESSAGE } from "./restart.ts";
 

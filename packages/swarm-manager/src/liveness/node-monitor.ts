@@ -1,6 +1,6 @@
 import type { ChangeEvent, Node, SwarmStore, Transaction } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
-import { ControlError } from "../control/errors.ts";
+import { ControlError } from "../errors.ts";
 import type { SessionObserver } from "../dispatcher/leader-service.ts";
 import type { SessionClosed, SessionOpened, SessionsAnnounced } from "../dispatcher/leader-port.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
@@ -9,7 +9,7 @@ import { silentLogger, type Logger } from "../logger.ts";
 import { DOWN_MESSAGES, ifStorable } from "../planner/causes.ts";
 import { Brake, isMassFailure } from "./brake.ts";
 import { decideNodeLiveness, type NodeFacts, type Verdict } from "./decide.ts";
-import type { GossipPort, Suspicion } from "./gossip-port.ts";
+import type { GossipPort, Suspicion } from "../ports/gossip.ts";
 import { NODES_PER_TRANSACTION_MAX, WRITE_RETRY_DELAY_MS } from "./limits.ts";
 import { NodeRecord } from "./node-record.ts";
 import { accusersOf } from "./outage.ts";

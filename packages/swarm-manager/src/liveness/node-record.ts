@@ -1,6 +1,6 @@
 import type { Node } from "@waggle/swarm-state";
 import type { NodeFacts } from "./decide.ts";
-import type { GossipState } from "./gossip-port.ts";
+import type { GossipState } from "../ports/gossip.ts";
 import { SESSIONS_PER_NODE_MAX } from "./limits.ts";
 import { isRestartExpected } from "./restart.ts";
 

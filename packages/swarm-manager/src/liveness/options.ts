@@ -1,6 +1,6 @@
 import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { View } from "@waggle/swarm-state";
-import { ControlError } from "../control/errors.ts";
+import { ControlError } from "../errors.ts";
 
 /** After which time the leader marks silent nodes as down. All in milliseconds. Settings of the swarm come first. */
 export interface LivenessOptions {

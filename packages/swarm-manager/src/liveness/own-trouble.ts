@@ -1,6 +1,6 @@
 import type { Clock } from "../clock.ts";
 import type { NodeFacts } from "./decide.ts";
-import type { GossipPort } from "./gossip-port.ts";
+import type { GossipPort } from "../ports/gossip.ts";
 import { SILENCE_MS, TIMER_LATE_MS } from "./limits.ts";
 import type { LivenessOptions } from "./options.ts";
 

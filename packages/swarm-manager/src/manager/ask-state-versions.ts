@@ -1,8 +1,8 @@
 import { STATE_VERSION, type SwarmStore } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
-import { isControlError } from "../control/errors.ts";
+import { isControlError } from "../errors.ts";
 import { STATE_VERSION_ANSWER_MS } from "./limits.ts";
-import type { ManagerChannels } from "./manager-channels.ts";
+import type { ManagerChannels } from "../ports/manager-channels.ts";
 
 /** A call to another manager that returns its `STATE_VERSION`. Earlier releases do not know it. */
 export const STATE_VERSION_CALL = "getStateVersion";

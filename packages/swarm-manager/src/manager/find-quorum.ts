@@ -1,8 +1,8 @@
 import type { Clock } from "../clock.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { QUORUM_ANSWER_MS } from "./limits.ts";
-import type { ManagerChannels } from "./manager-channels.ts";
-import type { KnownManager, PeerDirectory } from "./peer-directory.ts";
+import type { ManagerChannels } from "../ports/manager-channels.ts";
+import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
 
 /** A call to another manager that is answered once a leader and a quorum have confirmed a read there. */
 export const QUORUM_CALL = "confirmQuorum";

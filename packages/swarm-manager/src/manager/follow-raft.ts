@@ -1,7 +1,7 @@
 import type { Dispatcher } from "../dispatcher/dispatcher.ts";
 import type { Leadership } from "./leadership.ts";
-import type { PeerDirectory } from "./peer-directory.ts";
-import type { RaftPort, RaftPortEvent } from "./raft-port.ts";
+import type { PeerDirectory } from "../membership/peer-directory.ts";
+import type { RaftPort, RaftPortEvent } from "../ports/raft.ts";
 
 /** Options of {@link followRaft}. */
 export interface FollowRaftOptions {

@@ -1,8 +1,8 @@
-import { noLeader } from "../control/errors.ts";
+import { noLeader } from "../errors.ts";
 import { createRemoteLeader } from "../dispatcher/leader-calls.ts";
 import type { LeaderPort } from "../dispatcher/leader-port.ts";
-import type { ManagerChannels } from "./manager-channels.ts";
-import type { RaftPort } from "./raft-port.ts";
+import type { ManagerChannels } from "../ports/manager-channels.ts";
+import type { RaftPort } from "../ports/raft.ts";
 
 /** Options of {@link createLeaderRoute}. */
 export interface LeaderRouteOptions {

@@ -1,15 +1,15 @@
 import type { Availability, SwarmStore } from "@waggle/swarm-state";
-import { initialiseCluster } from "../control/initialise-cluster.ts";
-import { setManagerMembership } from "../control/joining.ts";
-import type { MembershipPort } from "../control/membership.ts";
-import type { NewClusterSettings } from "../control/validate-cluster.ts";
-import { createRoleReconciler } from "../control/role-reconciler.ts";
+import { initialiseCluster } from "../membership/initialise-cluster.ts";
+import { setManagerMembership } from "../membership/joining.ts";
+import type { MembershipPort } from "../ports/membership.ts";
+import type { NewClusterSettings } from "../control/validate/cluster.ts";
+import { createRoleReconciler } from "../membership/role-reconciler.ts";
 import type { NodeMonitor } from "../liveness/node-monitor.ts";
 import type { Logger } from "../logger.ts";
 import { createPlannerLoop, type PlannerRun } from "../loop/planner-loop.ts";
 import { createPlanners } from "../planner/create-planners.ts";
 import type { SteadyClock } from "../steady-clock.ts";
-import type { KnownManager } from "./peer-directory.ts";
+import type { KnownManager } from "../membership/peer-directory.ts";
 
 /** Options of {@link createLeadership}. */
 export interface LeadershipOptions {

@@ -1,5 +1,5 @@
-import { ControlError } from "../control/errors.ts";
-import type { RaftPort } from "./raft-port.ts";
+import { ControlError } from "../errors.ts";
+import type { RaftPort } from "../ports/raft.ts";
 
 /**
  * A Raft group with one member and no log, which is always the leader. For tests and examples, with a store on

@@ -1,10 +1,10 @@
 import type { Clock } from "../clock.ts";
 import type { Dispatcher } from "../dispatcher/dispatcher.ts";
-import type { GossipPort } from "../liveness/gossip-port.ts";
+import type { GossipPort } from "../ports/gossip.ts";
 import type { Logger } from "../logger.ts";
 import { HEARTBEAT_INTERVAL_MS, LOG_CHECK_INTERVAL_MS, LOG_CHECK_MISSES_MAX } from "./limits.ts";
-import type { PeerDirectory } from "./peer-directory.ts";
-import type { RaftPort } from "./raft-port.ts";
+import type { PeerDirectory } from "../membership/peer-directory.ts";
+import type { RaftPort } from "../ports/raft.ts";
 
 /** Options of {@link LogWatch}. */
 export interface LogWatchOptions {

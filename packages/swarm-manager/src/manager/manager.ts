@@ -1,5 +1,5 @@
 import type { SwarmStore } from "@waggle/swarm-state";
-import type { CertificateService } from "../authority/certificate-service.ts";
+import type { CertificateService } from "../membership/certificate-service.ts";
 import type { FullControlApi } from "../control/control-api.ts";
 import { createForwardingControlApi, type ForwardingOptions } from "../control/forwarding.ts";
 import { contentTooNew, managersTooOld } from "../control/managers-too-old.ts";
@@ -10,13 +10,13 @@ import { createSteadyClock } from "../steady-clock.ts";
 import { askStateVersions, type AskStateVersionsOptions } from "./ask-state-versions.ts";
 import { findQuorum } from "./find-quorum.ts";
 import { type EndReason, followRaft } from "./follow-raft.ts";
-import type { JoinService } from "./join-service.ts";
+import type { JoinService } from "../membership/join-service.ts";
 import type { LeaderRoute } from "./leader-route.ts";
 import { LogWatch } from "./log-watch.ts";
 import type { ManagerOptions } from "./options.ts";
-import { createPeerDirectory, type KnownManager } from "./peer-directory.ts";
-import { isRaftMember } from "./raft-membership.ts";
-import type { RaftPort, RaftPortEvent } from "./raft-port.ts";
+import { createPeerDirectory, type KnownManager } from "../membership/peer-directory.ts";
+import { isRaftMember } from "../membership/raft-membership.ts";
+import type { RaftPort, RaftPortEvent } from "../ports/raft.ts";
 import { createServices } from "./services.ts";
 
 /** A manager of a swarm, leader or follower. */

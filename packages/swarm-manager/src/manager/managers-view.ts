@@ -1,7 +1,7 @@
 import type { ManagerPeer, SwarmStore } from "@waggle/swarm-state";
 import type { ManagerView } from "../control/control-api.ts";
-import type { GossipPort } from "../liveness/gossip-port.ts";
-import type { RaftPort } from "./raft-port.ts";
+import type { GossipPort } from "../ports/gossip.ts";
+import type { RaftPort } from "../ports/raft.ts";
 
 /** The current view of each manager, by node id: role from Raft, reachability from gossip and conditions. */
 export function viewManagers(

@@ -1,15 +1,15 @@
 import type { Availability, SwarmStore } from "@waggle/swarm-state";
-import type { CryptoPort } from "../authority/crypto-port.ts";
+import type { CryptoPort } from "../ports/crypto.ts";
 import type { Clock } from "../clock.ts";
-import type { NewClusterSettings } from "../control/validate-cluster.ts";
+import type { NewClusterSettings } from "../control/validate/cluster.ts";
 import type { DispatcherOptions } from "../dispatcher/dispatcher.ts";
-import type { GossipPort } from "../liveness/gossip-port.ts";
+import type { GossipPort } from "../ports/gossip.ts";
 import type { Logger } from "../logger.ts";
 import type { PlannerRun } from "../loop/planner-loop.ts";
 import type { EndReason } from "./follow-raft.ts";
-import type { ManagerChannels } from "./manager-channels.ts";
-import type { KnownManager, PeerDirectory } from "./peer-directory.ts";
-import type { RaftPort } from "./raft-port.ts";
+import type { ManagerChannels } from "../ports/manager-channels.ts";
+import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
+import type { RaftPort } from "../ports/raft.ts";
 
 /** Options of {@link createManager}. */
 export interface ManagerOptions {

@@ -1,10 +1,10 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
 import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
-import { Certificates } from "../authority/certificate-service.ts";
+import { Certificates } from "../membership/certificate-service.ts";
 import type { FullControlApi } from "../control/control-api.ts";
 import { createControlApi } from "../control/create-control-api.ts";
 import { dispatchControlCall } from "../control/dispatch-call.ts";
-import { noLeader } from "../control/errors.ts";
+import { noLeader } from "../errors.ts";
 import { createDispatcher, type Dispatcher } from "../dispatcher/dispatcher.ts";
 import { dispatchLeaderCall, isLeaderCall } from "../dispatcher/leader-calls.ts";
 import { createLeaderService } from "../dispatcher/leader-service.ts";
@@ -14,16 +14,16 @@ import { silentLogger } from "../logger.ts";
 import type { SteadyClock } from "../steady-clock.ts";
 import { STATE_VERSION_CALL } from "./ask-state-versions.ts";
 import { QUORUM_CALL } from "./find-quorum.ts";
-import { createJoinService, type JoinService } from "./join-service.ts";
+import { createJoinService, type JoinService } from "../membership/join-service.ts";
 import { createLeaderRoute, type LeaderRoute } from "./leader-route.ts";
 import { createLeadership, type Leadership } from "./leadership.ts";
 import { managerPeers, viewManagers } from "./managers-view.ts";
 import type { ManagerOptions } from "./options.ts";
-import type { PeerDirectory } from "./peer-directory.ts";
-import { createRaftMembership, isRaftMember } from "./raft-membership.ts";
-import type { RaftPort } from "./raft-port.ts";
-import { retireMember } from "./retire-member.ts";
-import { createStateVersionReconciler } from "./state-version-reconciler.ts";
+import type { PeerDirectory } from "../membership/peer-directory.ts";
+import { createRaftMembership, isRaftMember } from "../membership/raft-membership.ts";
+import type { RaftPort } from "../ports/raft.ts";
+import { retireMember } from "../membership/retire-member.ts";
+import { createStateVersionReconciler } from "../membership/state-version-reconciler.ts";
 
 /** The parts of a manager. */
 export interface Services {

@@ -1,10 +1,10 @@
 import { createNodeAddressPlanner } from "./node-addresses.ts";
-import { createOrchestrator } from "./orchestrator.ts";
-import type { OrchestratorOptions } from "./orchestrator.ts";
+import { createOrchestrator } from "./orchestrator/orchestrator.ts";
+import type { OrchestratorOptions } from "./orchestrator/orchestrator.ts";
 import type { Planner } from "./planner.ts";
 import { createReaper } from "./reaper.ts";
-import { createScheduler } from "./scheduler.ts";
-import { createUpdater } from "./updater.ts";
+import { createScheduler } from "./scheduler/scheduler.ts";
+import { createUpdater } from "./updater/updater.ts";
 
 /** Creates all planners of a swarm, in the order in which a planner loop calls them. */
 export function createPlanners(options: OrchestratorOptions): readonly Planner[] {

@@ -1,5 +1,5 @@
 import type { StopCause, Task, View } from "@waggle/swarm-state";
-import { hasReferences } from "../control/validate-references.ts";
+import { hasReferences } from "../control/validate/references.ts";
 import { ifStorable, originOf } from "./causes.ts";
 import { STOP_WAIT_MS_MAX } from "./limits.ts";
 import { newTask } from "./new-task.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { PLANNING_TURN_MS } from "../../src/loop/limits.ts";
 import { createPlannerLoop } from "../../src/loop/planner-loop.ts";
-import { createOrchestrator } from "../../src/planner/orchestrator.ts";
+import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import type { ChangedIds, Plan, PlannedChange, Planner } from "../../src/planner/planner.ts";
-import { createScheduler } from "../../src/planner/scheduler.ts";
+import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
 import { createIds, makeNode, makeService, makeTask } from "../planner/fixtures.ts";
 import { FakeStore, ManualClock, settle } from "./fakes.ts";
 

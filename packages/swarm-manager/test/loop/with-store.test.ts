@@ -2,10 +2,10 @@ import { createLocalProposer, createSwarmStore } from "@waggle/swarm-state";
 import type { Node, ObjectDraft, Service, SwarmStore, Task, TaskState } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import { createPlannerLoop } from "../../src/loop/planner-loop.ts";
-import { createOrchestrator } from "../../src/planner/orchestrator.ts";
+import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import { createReaper } from "../../src/planner/reaper.ts";
-import { createScheduler } from "../../src/planner/scheduler.ts";
-import { createUpdater } from "../../src/planner/updater.ts";
+import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
+import { createUpdater } from "../../src/planner/updater/updater.ts";
 import { createIds, makeNode, makeService, taskSpec } from "../planner/fixtures.ts";
 import { ManualClock } from "./fakes.ts";
 

@@ -1,10 +1,10 @@
 import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import type { Node, Placement, Service, ServiceSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
-import { createOrchestrator } from "../../src/planner/orchestrator.ts";
+import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import { createReaper } from "../../src/planner/reaper.ts";
-import { createScheduler } from "../../src/planner/scheduler.ts";
-import { createUpdater } from "../../src/planner/updater.ts";
+import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
+import { createUpdater } from "../../src/planner/updater/updater.ts";
 import { createIds, FakeState, makeNode, makeService, makeTask, taskSpec } from "./fixtures.ts";
 
 const none = { services: new Set<string>(), nodes: new Set<string>(), tasks: new Set<string>() };

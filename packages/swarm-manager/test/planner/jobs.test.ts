@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { Service, ServiceMode, Task, TaskSpec } from "@waggle/swarm-state";
 import { describe, expect, it, vi } from "vitest";
-import { createOrchestrator } from "../../src/planner/orchestrator.ts";
+import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import { createReaper } from "../../src/planner/reaper.ts";
 import { isLive } from "../../src/planner/task-facts.ts";
 import {

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createPlanners } from "../../src/planner/create-planners.ts";
 import { NEW_TASKS_PER_PLAN_MAX, SINGLE_TASKS_PER_PLAN_MAX } from "../../src/planner/limits.ts";
-import { LiveReplicas } from "../../src/planner/live-replicas.ts";
+import { LiveReplicas } from "../../src/planner/orchestrator/live-replicas.ts";
 import { replicatedMode } from "../../src/planner/modes/replicated.ts";
 import { groupReplicas } from "../../src/planner/replicas.ts";
 import { isLive } from "../../src/planner/task-facts.ts";

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planMoves } from "../../src/planner/rebalance.ts";
 import type { TaskMove } from "../../src/planner/rebalance.ts";
-import { UsageTable } from "../../src/planner/usage-table.ts";
+import { UsageTable } from "../../src/planner/scheduler/usage-table.ts";
 import { FakeState, makeCluster, makeNode, makeService, makeTask, taskSpec } from "./fixtures.ts";
 import { Simulation } from "./simulation.ts";
 

@@ -1,6 +1,6 @@
 import type { Node, Service, ServiceSpec, TaskState } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { createOrchestrator } from "../../src/planner/orchestrator.ts";
+import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import {
   createIds,
   FakeState,

@@ -1,11 +1,11 @@
 import { replicaKey, taskStateRank } from "@waggle/swarm-state";
 import type { Task, TaskState } from "@waggle/swarm-state";
-import { createOrchestrator } from "../../src/planner/orchestrator.ts";
+import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import type { Planner } from "../../src/planner/planner.ts";
 import { createReaper } from "../../src/planner/reaper.ts";
-import { createScheduler } from "../../src/planner/scheduler.ts";
+import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
 import { isLive, isUnassigned } from "../../src/planner/task-facts.ts";
-import { createUpdater } from "../../src/planner/updater.ts";
+import { createUpdater } from "../../src/planner/updater/updater.ts";
 import { createPlannerQueue } from "../../src/loop/planner-queue.ts";
 import type { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import { createIds, createRandom } from "./fixtures.ts";

@@ -1,0 +1,133 @@
+import type { Cluster, Transaction, View } from "@waggle/swarm-state";
+import {
+  clusterSpecSchema,
+  flag,
+  integer,
+  optional,
+  record,
+  text,
+} from "@waggle/swarm-state/schema";
+import type { CertificateAndKey } from "../../ports/crypto.ts";
+import { PEM_LENGTH_MAX } from "../../authority/limits.ts";
+import { beginRotation, type RootRequest } from "../../authority/root-rotation.ts";
+import { requireCertificates, withoutKeys } from "../../authority/secured-cluster.ts";
+import {
+  AUTHORITY_STATE_VERSION,
+  finishUpgrade,
+  lacksCertificate,
+} from "../../authority/upgrade.ts";
+import type { ControlReads, ControlWrites } from "../control-api.ts";
+import { ControlError } from "../../errors.ts";
+import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
+import { requireSpecSeen } from "../../require.ts";
+import { validateCluster } from "../validate/cluster.ts";
+
+type ClusterUpdate = Parameters<ControlWrites["updateCluster"]>[0];
+
+/** Returns the cluster object. @throws ControlError `not-found` if the swarm is not initialised yet. */
+export function requireCluster(view: View): Cluster {
+  for (const cluster of view.list("cluster")) return cluster;
+  throw new ControlError("not-found", "the swarm has no cluster object");
+}
+
+export const clusterReads: ReadMethods<Pick<ControlReads, "getCluster">> = {
+  getCluster: (view) => withoutKeys(requireCluster(view)),
+};
+
+const pem = text(PEM_LENGTH_MAX);
+const rootRequest = record<RootRequest>({
+  own: optional(record<CertificateAndKey>({ certificate: pem, key: pem })),
+  isCompromised: flag,
+});
+
+export const clusterWrites: WriteMethods<
+  Pick<ControlWrites, "updateCluster" | "finishClusterUpgrade">
+> = {
+  updateCluster: {
+    request: record<ClusterUpdate>({
+      version: integer(),
+      spec: clusterSpecSchema,
+      rotate: record<ClusterUpdate["rotate"]>({
+        workerToken: flag,
+        managerToken: flag,
+        unlockKey: optional(flag, { since: AUTHORITY_STATE_VERSION }),
+        root: optional(rootRequest, { since: AUTHORITY_STATE_VERSION }),
+      }),
+    }),
+    run: async (context, request) => {
+      validateCluster(request.spec);
+      await context.store.update((tx) => update(tx, request, context));
+      return withoutKeys(requireCluster(context.store.view()));
+    },
+  },
+  finishClusterUpgrade: {
+    request: record<{ readonly force: boolean }>({ force: flag }),
+    run: ({ store, newId }, { force }) =>
+      store.update((tx) => {
+        const cluster = requireCertificates(tx, "Finishing the upgrade");
+        if (cluster.authority.upgrade === undefined) {
+          throw precondition("This swarm has no shared secret, so there is nothing to finish.");
+        }
+        if (!force) assertAllHaveCertificates(tx);
+        tx.update(finishUpgrade(cluster, newId));
+      }),
+  },
+};
+
+/** Rotating a token replaces its secret; the old token becomes invalid. */
+function update(tx: Transaction, request: ClusterUpdate, context: ControlContext): void {
+  requireSpecSeen(requireCluster(tx), request.version);
+  const { spec, rotate } = request;
+  const cluster = withNewKeys(tx, request, context);
+  const { worker, manager } = cluster.joinSecrets;
+  // A stranger could otherwise join during the rotation, and get the new keys.
+  const isCompromised = rotate.root?.isCompromised === true;
+  const joinSecrets = {
+    worker: rotate.workerToken || isCompromised ? context.newId() : worker,
+    manager: rotate.managerToken || isCompromised ? context.newId() : manager,
+  };
+  tx.update({ ...cluster, spec, joinSecrets });
+}
+
+/** Returns the cluster object with the root and the unlock key that the update asks for. */
+function withNewKeys(
+  view: View,
+  { spec, rotate }: ClusterUpdate,
+  { crypto }: ControlContext,
+): Cluster {
+  const before = requireCluster(view);
+  const { autolock = false, forceRotate = 0 } = spec;
+  const changesRoot = rotate.root !== undefined || forceRotate !== (before.spec.forceRotate ?? 0);
+  const changesLock = rotate.unlockKey === true || autolock !== (before.spec.autolock ?? false);
+  if (!changesRoot && !changesLock) return before;
+  if (rotate.unlockKey === true && !autolock && before.spec.autolock !== true) {
+    throw precondition(
+      "There is no unlock key to rotate. Create one with `docker swarm update --autolock=true`.",
+    );
+  }
+  if (crypto === undefined)
+    throw new ControlError("unimplemented", "this swarm has no certificates");
+  const secured = requireCertificates(view, changesRoot ? "Rotating the root" : "Autolock");
+  const cluster = changesRoot
+    ? beginRotation(secured, rotate.root ?? { isCompromised: false }, crypto)
+    : secured;
+  if (!changesLock) return cluster;
+  return {
+    ...cluster,
+    keys: { ...cluster.keys, unlock: autolock ? crypto.createSecret() : undefined },
+  };
+}
+
+function assertAllHaveCertificates(view: View): void {
+  for (const node of view.list("node")) {
+    if (!lacksCertificate(node)) continue;
+    throw precondition(
+      "Some nodes have no certificate yet, and would have to join again. Nothing changed. `swarm-node ca status` lists" +
+        " them. Start them with this release, or use --force.",
+    );
+  }
+}
+
+function precondition(message: string): ControlError {
+  return new ControlError("failed-precondition", message);
+}

@@ -1,0 +1,79 @@
+import type { StateFork } from "@waggle/swarm-state";
+import { Turns } from "../../dispatcher/turns.ts";
+import { PREVIEW_MS_MAX } from "../../explain/limits.ts";
+import type { ControlReads } from "../control-api.ts";
+import { ControlError, controlErrorOf } from "../../errors.ts";
+import type { ControlContext, ReadMethods } from "../method.ts";
+import { requireObject } from "../../require.ts";
+
+/**
+ * Both work on a fork of the state, so that they can pause for other requests and still see one state. They are rarely
+ * used, so their code is loaded on demand.
+ */
+export const explainReads: ReadMethods<Pick<ControlReads, "explain" | "previewChange">> = {
+  explain: (_view, { kind, id }, context) =>
+    withFork(context, async ({ fork, time, pause }) => {
+      const view = fork.view();
+      const facts = { view, nowMs: time.nowMs, pause };
+      if (kind === "task") {
+        const { explainTask } = await import("../../explain/explain-task.ts");
+        return explainTask(facts, requireObject(view, kind, id));
+      }
+      if (kind === "service") {
+        const { explainService } = await import("../../explain/explain-service.ts");
+        return explainService(facts, requireObject(view, kind, id));
+      }
+      const { explainNode } = await import("../../explain/explain-node.ts");
+      const { gossip } = context;
+      const isSilent = gossip?.stateOf(id) === "suspect" || gossip?.stateOf(id) === "dead";
+      return explainNode(facts, requireObject(view, kind, id), {
+        suspicion: isSilent ? gossip.suspicionOf?.(id) : undefined,
+        manager: context.managers().get(id),
+      });
+    }),
+  previewChange: (_view, change, context) =>
+    withFork(context, async (work) => {
+      const { previewChange } = await import("../../explain/preview-change.ts");
+      const endMs = nowOf(context) + PREVIEW_MS_MAX;
+      const isLate = (): boolean => nowOf(context) > endMs;
+      const { newId, membership } = context;
+      return previewChange({ ...work, newId, membership, isLate }, change);
+    }),
+};
+
+interface ForkWork {
+  readonly fork: StateFork;
+  /** The time of the fork's transactions. */
+  readonly time: { nowMs: number };
+  readonly pause: () => Promise<void> | undefined;
+}
+
+async function withFork<T>(
+  context: ControlContext,
+  use: (work: ForkWork) => Promise<T>,
+): Promise<T> {
+  const { store, clock } = context;
+  if (store.fork === undefined)
+    throw new ControlError("unimplemented", "explanations and plans need a store that can fork");
+  const time = { nowMs: Math.max(nowOf(context), (store.latestMs ?? -Infinity) + 1) };
+  let fork: StateFork;
+  try {
+    fork = store.fork({ now: () => time.nowMs });
+  } catch (cause) {
+    const message = "this manager is busy with other explanations and plans. Try again.";
+    throw new ControlError("unavailable", message, { cause });
+  }
+  const turns = clock && new Turns(clock);
+  try {
+    return await use({ fork, time, pause: () => turns?.enter() });
+  } catch (error) {
+    throw controlErrorOf(error);
+  } finally {
+    turns?.stop();
+    fork.close();
+  }
+}
+
+function nowOf({ clock }: ControlContext): number {
+  return clock?.now() ?? Date.now();
+}

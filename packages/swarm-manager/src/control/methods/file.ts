@@ -1,0 +1,120 @@
+import type { Config, FileContent, ObjectOf, Secret, Transaction } from "@waggle/swarm-state";
+import { fileContentSchema, integer, record } from "@waggle/swarm-state/schema";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import type { ControlReads, ControlWrites } from "../control-api.ts";
+import { ControlError } from "../../errors.ts";
+import { readParameters, requestId } from "../method.ts";
+import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
+import { requireObject, requireSpecSeen } from "../../require.ts";
+import { selectObjects } from "./select-objects.ts";
+import { validateFileContent } from "../validate/file-content.ts";
+
+type FileKind = "secret" | "config";
+
+/** API responses never contain the data of a secret. Only nodes with a task that uses it get the data. */
+function withoutData(secret: Secret): Secret {
+  return { ...secret, spec: { ...secret.spec, data: "" } };
+}
+
+export const fileReads: ReadMethods<
+  Pick<ControlReads, "listSecrets" | "getSecret" | "listConfigs" | "getConfig">
+> = {
+  listSecrets: (view, selection) => selectObjects(view, "secret", selection).map(withoutData),
+  getSecret: (view, id) => withoutData(requireObject(view, "secret", id)),
+  listConfigs: (view, selection) => selectObjects(view, "config", selection),
+  getConfig: (view, id) => requireObject(view, "config", id),
+};
+
+const createRequest = record<{ readonly spec: FileContent }>({ spec: fileContentSchema });
+const removeRequest = record<{ readonly id: string }>({ id: requestId });
+const updateRequest = record<UpdateRequest>({
+  id: requestId,
+  version: integer(),
+  spec: fileContentSchema,
+});
+
+export const fileWrites: WriteMethods<
+  Pick<
+    ControlWrites,
+    | "createSecret"
+    | "updateSecret"
+    | "removeSecret"
+    | "createConfig"
+    | "updateConfig"
+    | "removeConfig"
+  >
+> = {
+  createSecret: {
+    request: createRequest,
+    run: async (context, { spec }) => withoutData(await create(context, "secret", spec)),
+  },
+  updateSecret: {
+    request: updateRequest,
+    run: async (context, request) => withoutData(await update(context, "secret", request)),
+  },
+  removeSecret: { request: removeRequest, run: (context, { id }) => remove(context, "secret", id) },
+  createConfig: {
+    request: createRequest,
+    run: (context, { spec }) => create(context, "config", spec),
+  },
+  updateConfig: {
+    request: updateRequest,
+    run: (context, request) => update(context, "config", request),
+  },
+  removeConfig: { request: removeRequest, run: (context, { id }) => remove(context, "config", id) },
+};
+
+async function create<K extends FileKind>(
+  { store, newId }: ControlContext,
+  kind: K,
+  request: FileContent,
+): Promise<ObjectOf<K>> {
+  validateFileContent(kind, request);
+  const spec = readParameters(fileContentSchema, "spec", request);
+  const id = newId();
+  await store.update((tx) => {
+    if (tx.byName(kind, spec.name) !== undefined)
+      throw new ControlError("already-exists", `${kind} ${spec.name} already exists`);
+    tx.create<Secret | Config>({ kind, id, spec });
+  });
+  return requireObject(store.view(), kind, id);
+}
+
+interface UpdateRequest {
+  readonly id: string;
+  readonly version: number;
+  readonly spec: FileContent;
+}
+
+/** Only labels can change, because running tasks keep the old content. */
+async function update<K extends FileKind>(
+  { store }: ControlContext,
+  kind: K,
+  { id, version, spec }: UpdateRequest,
+): Promise<ObjectOf<K>> {
+  await store.update((tx: Transaction) => {
+    const stored: Secret | Config = requireObject<FileKind>(tx, kind, id);
+    requireSpecSeen(stored, version);
+    const wanted = { ...stored.spec, labels: spec.labels };
+    const given = { ...spec, data: spec.data === "" ? stored.spec.data : spec.data };
+    if (!deepEqual(wanted, given))
+      throw new ControlError("invalid-argument", "only updates to Labels are allowed");
+    tx.update({ ...stored, spec: wanted });
+  });
+  return requireObject(store.view(), kind, id);
+}
+
+async function remove({ store }: ControlContext, kind: FileKind, id: string): Promise<void> {
+  await store.update((tx) => {
+    const { spec } = requireObject<FileKind>(tx, kind, id);
+    const users = [...tx.listBy("service", kind, id)].map((service) => service.spec.name);
+    if (users.length > 0) {
+      const noun = users.length === 1 ? "service" : "services";
+      throw new ControlError(
+        "invalid-argument",
+        `${kind} '${spec.name}' is in use by the following ${noun}: ${users.join(", ")}`,
+      );
+    }
+    tx.delete(kind, id);
+  });
+}

@@ -1,0 +1,31 @@
+import { hostnameOf, taskName } from "@waggle/swarm-state";
+import type { SwarmObject, View } from "@waggle/swarm-state";
+import type { ControlReads } from "../control-api.ts";
+import type { ReadMethods } from "../method.ts";
+import { withIdPrefix } from "./read-list.ts";
+
+export const findReads: ReadMethods<Pick<ControlReads, "findIds">> = {
+  findIds: (view, { kind, text }) => {
+    if (text === "") return [];
+    if (view.get(kind, text) !== undefined) return [text];
+    const named = Array.from(candidates(view, kind, text))
+      .filter((object) => nameOf(object) === text)
+      .map(({ id }) => id);
+    if (named.length > 0) return named;
+    const [prefixed = []] = withIdPrefix(view, kind, [text])?.lists("") ?? [];
+    return Array.from(prefixed, ({ id }) => id);
+  },
+};
+
+/** Objects that may have this name. The index of names ignores case. */
+function candidates(view: View, kind: SwarmObject["kind"], name: string): Iterable<SwarmObject> {
+  if (kind !== "task") return view.listNamed(kind, name);
+  const task = view.get("task", name.slice(name.lastIndexOf(".") + 1));
+  return task === undefined ? [] : [task];
+}
+
+function nameOf(object: SwarmObject): string {
+  if (object.kind === "node") return hostnameOf(object);
+  if (object.kind === "task") return taskName(object);
+  return object.spec.name;
+}

@@ -1,0 +1,115 @@
+import {
+  DEFAULT_ADDRESS_POOL,
+  findFullBlock,
+  findHostRoute,
+  findNetworkIn,
+  hasNodeAddressIn,
+  hostnameOf,
+} from "@waggle/swarm-state";
+import type { Network, NetworkSpec, View } from "@waggle/swarm-state";
+import { chooseSubnet } from "../../addressing/choose-subnet.ts";
+import { formatSubnet, parseSubnet } from "../../addressing/ipv4.ts";
+import type { Subnet } from "../../addressing/ipv4.ts";
+import { requireCluster } from "./cluster.ts";
+import { ControlError } from "../../errors.ts";
+
+type Overlap = NonNullable<ReturnType<typeof findHostRoute>>;
+
+/**
+ * The subnet of a new network: the user's, or a free one of the pool.
+ * @throws ControlError `invalid-argument`, `failed-precondition`
+ */
+export function subnetFor(view: View, spec: NetworkSpec): Subnet {
+  const wanted = spec.addressing && parseSubnet(spec.addressing.subnet);
+  if (wanted === undefined) return fromPool(view);
+  refuseOverlap(view, formatSubnet(wanted));
+  return wanted;
+}
+
+/**
+ * Refuses a user's IPv4 or IPv6 subnet if a network or a node's machine uses its addresses.
+ * @throws ControlError `invalid-argument`
+ */
+export function refuseOverlap(view: View, subnet: string): void {
+  const clash = findNetworkIn(view, subnet);
+  if (clash !== undefined) {
+    const other = subnet.includes(":") ? clash.ipv6Subnet : clash.subnet;
+    throw new ControlError(
+      "invalid-argument",
+      `subnet ${subnet} overlaps network ${clash.spec.name} (${other})`,
+    );
+  }
+  const conflict = findConflict(view, subnet);
+  if (conflict === undefined) return;
+  throw new ControlError(
+    "invalid-argument",
+    `subnet ${subnet} overlaps ${describe(conflict)}. Nothing changed. Choose another subnet, or leave out --subnet`,
+  );
+}
+
+/** Whether {@link refuseOverlap} accepts the subnet. */
+export function isFree(view: View, subnet: string): boolean {
+  return (findNetworkIn(view, subnet) ?? findConflict(view, subnet)) === undefined;
+}
+
+/** Warnings about the subnets of a network. */
+export function subnetWarnings(view: View, network: Network): readonly string[] {
+  const subnets = [network.subnet, network.ipv6Subnet].filter((subnet) => subnet !== undefined);
+  return subnets.flatMap((subnet) => {
+    const overlap = findConflict(view, subnet) ?? findWiderRoute(view, subnet);
+    if (overlap === undefined) return [];
+    return `Subnet ${subnet} overlaps ${describe(overlap)}. Nodes in the network cannot reach other machines with these addresses.`;
+  });
+}
+
+/** A wide route, such as 10.0.0.0/8 to a VPN, may cover the whole pool. It is avoided only while that is possible. */
+function fromPool(view: View): Subnet {
+  const pool = requireCluster(view).addressPool ?? DEFAULT_ADDRESS_POOL;
+  let last: Overlap | undefined;
+  for (const avoidsWider of [true, false]) {
+    const chosen = chooseSubnet(pool, (candidate) => {
+      const taken = findTaken(view, candidate);
+      if (taken !== undefined) return taken;
+      const subnet = formatSubnet(candidate);
+      const overlap =
+        findConflict(view, subnet) ?? (avoidsWider ? findWiderRoute(view, subnet) : undefined);
+      last = overlap ?? last;
+      if (overlap !== undefined) return parseSubnet(overlap.route.subnet) ?? candidate;
+      // Nodes keep their addresses in a removed network until its last tasks have stopped.
+      return hasNodeAddressIn(view, subnet) ? candidate : undefined;
+    });
+    if (chosen !== undefined) return chosen;
+  }
+  const cause = last === undefined ? "" : `, which overlaps ${describe(last)}`;
+  throw new ControlError(
+    "failed-precondition",
+    `no free subnet is left in the swarm's address pool (${pool.subnets.join(", ")})${cause}: remove a network, or give a subnet`,
+  );
+}
+
+/** A range that overlaps the candidate and that networks use completely. */
+function findTaken(view: View, candidate: Subnet): Subnet | undefined {
+  const subnet = formatSubnet(candidate);
+  const prefixLength = findFullBlock(view, subnet);
+  if (prefixLength === undefined) return parseSubnet(findNetworkIn(view, subnet)?.subnet ?? "");
+  const size = 2 ** (32 - prefixLength);
+  return { first: candidate.first - (candidate.first % size), size, prefixLength };
+}
+
+/** An overlap that breaks the network or the node: with a subnet that the node is in, or with a route that would win. */
+function findConflict(view: View, subnet: string): Overlap | undefined {
+  return (
+    findHostRoute(view, { subnet, isDirect: true, isWider: true }) ??
+    findHostRoute(view, { subnet, isDirect: true, isWider: false }) ??
+    findHostRoute(view, { subnet, isDirect: false, isWider: false })
+  );
+}
+
+function findWiderRoute(view: View, subnet: string): Overlap | undefined {
+  return findHostRoute(view, { subnet, isDirect: false, isWider: true });
+}
+
+function describe({ node, route }: Overlap): string {
+  const what = route.isDirect ? "the subnet" : "the route to";
+  return `${what} ${route.subnet} on interface ${route.device} of node ${hostnameOf(node)}`;
+}

@@ -1,0 +1,44 @@
+import { executorFor, targetPortsOf } from "@waggle/swarm-state";
+import type { ServiceSpec, View } from "@waggle/swarm-state";
+import { canUseRelay, fitsOverlayNode } from "../../planner/task-relay.ts";
+
+/** On Linux, only root may open lower ports by default. */
+const UNPRIVILEGED_PORT_MIN = 1_024;
+
+/** Sentences about what will not work for a service, because nodes of the swarm have no overlay networks. */
+export function networkWarnings(view: View, spec: ServiceSpec): readonly string[] {
+  if (view.countBy("node", "mode", "relay") === 0) return [];
+  const lowPorts = (spec.endpoint?.ports ?? [])
+    .filter(({ publishMode, publishedPort }) => publishMode === "ingress" && publishedPort > 0)
+    .filter(({ publishedPort }) => publishedPort < UNPRIVILEGED_PORT_MIN)
+    .map(
+      ({ publishedPort, protocol }) =>
+        `Port ${publishedPort}/${protocol} may stay closed on nodes that do not run as root. Their logs say so. Publish a port` +
+        ` from ${UNPRIVILEGED_PORT_MIN}, or lower net.ipv4.ip_unprivileged_port_start there.`,
+    );
+  return [...lowPorts, ...warningsOfNetworks(view, spec)];
+}
+
+function warningsOfNetworks(view: View, { name, task, endpoint }: ServiceSpec): readonly string[] {
+  if ((task.networks ?? []).length === 0 || fitsOverlayNode(view, task)) return [];
+  if (!canUseRelay(view, task)) {
+    const isProcess = executorFor(task.container.image) === "process";
+    return [
+      `${name} cannot start yet: ${isProcess ? "its networks need" : "containers in networks need"} a node with overlay` +
+        " networks, and none meets its constraints. Add a node that runs as root on Linux.",
+    ];
+  }
+  const start = `${name} will run on nodes without overlay networks`;
+  if (view.countBy("node", "mode", "overlay") > 0)
+    return [
+      `${start}. Tasks on nodes with overlay networks reach it only through published ports.`,
+    ];
+  const usesVariables =
+    targetPortsOf(task, endpoint).length > 0 ||
+    task.container.env.some((entry) => /^\w+_(?:ADDRESS|HOST|URL)=/.test(entry));
+  if (usesVariables) return [];
+  return [
+    `${start}, where names of services do not resolve. It finds a service "web" at $WEB_ADDRESS. Other services reach it` +
+      " only if it declares its port, such as with --env PORT=3000.",
+  ];
+}

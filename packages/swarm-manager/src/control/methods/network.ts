@@ -1,0 +1,156 @@
+import { textKeys } from "@waggle/swarm-state";
+import type { Network, NetworkSpec, Task, Transaction, View } from "@waggle/swarm-state";
+import { networkSpecSchema, record } from "@waggle/swarm-state/schema";
+import { formatSubnet } from "../../addressing/ipv4.ts";
+import { hasEnded, isLive } from "../../planner/task-facts.ts";
+import { refuseAttached } from "./attachment.ts";
+import type { ControlReads, ControlWrites } from "../control-api.ts";
+import { ControlError } from "../../errors.ts";
+import { ENGINE_RANGE_BITS, VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
+import { readParameters, requestId } from "../method.ts";
+import type { ReadMethods, WriteMethods } from "../method.ts";
+import { ipv6Fields } from "./network-ipv6.ts";
+import { subnetFor, subnetWarnings } from "./network-subnet.ts";
+import { byId, type Candidates } from "./read-list.ts";
+import { requireObject } from "../../require.ts";
+import { selectObjects } from "./select-objects.ts";
+import { validateNetwork } from "../validate/network.ts";
+
+export const networkReads: ReadMethods<
+  Pick<ControlReads, "listNetworks" | "getNetwork" | "getNetworkWarnings">
+> = {
+  listNetworks: (view, selection = {}) => {
+    const { idParts, nameParts } = selection;
+    return selectObjects(view, "network", selection, {
+      candidates: [
+        withAnyPart(view, "id-part", idParts),
+        withAnyPart(view, "name-part", nameParts),
+      ],
+      matches: ({ id, spec }) =>
+        idParts?.some((part) => id.includes(part)) !== false &&
+        nameParts?.some((part) => spec.name.includes(part)) !== false,
+    });
+  },
+  getNetwork: (view, id) => requireObject(view, "network", id),
+  getNetworkWarnings: (view, id) => subnetWarnings(view, requireObject(view, "network", id)),
+};
+
+/** Networks that may contain one of the texts. `undefined` if a text is too short for the index. */
+function withAnyPart(
+  view: View,
+  index: "id-part" | "name-part",
+  parts: readonly string[] | undefined,
+): Candidates<Network> | undefined {
+  if (parts === undefined) return undefined;
+  const count = (key: string): number => view.countBy("network", index, key);
+  const found = new Set<Network>();
+  for (const part of parts) {
+    const [rarest] = textKeys(part).toSorted((a, b) => count(a) - count(b));
+    if (rarest === undefined) return undefined;
+    for (const network of view.listBy("network", index, rarest)) found.add(network);
+  }
+  return { size: found.size, lists: () => [[...found].sort(byId)] };
+}
+
+export const networkWrites: WriteMethods<Pick<ControlWrites, "createNetwork" | "removeNetwork">> = {
+  createNetwork: {
+    request: record<Parameters<ControlWrites["createNetwork"]>[0]>({ spec: networkSpecSchema }),
+    run: async ({ store, newId }, request) => {
+      validateNetwork(request.spec);
+      const spec = readParameters(networkSpecSchema, "spec", request.spec);
+      const id = newId();
+      await store.update((tx) => {
+        if (spec.ingress) refuseSecondIngress(tx);
+        if (tx.byName("network", spec.name) !== undefined)
+          throw new ControlError("already-exists", `network with name ${spec.name} already exists`);
+        createNetwork(tx, id, spec);
+      });
+      return requireObject(store.view(), "network", id);
+    },
+  },
+  removeNetwork: {
+    request: record<Parameters<ControlWrites["removeNetwork"]>[0]>({ id: requestId }),
+    run: async ({ store }, { id }) => {
+      await store.update((tx) => {
+        const network = requireObject(tx, "network", id);
+        refuseInUse(tx, network);
+        refuseAttached(tx, network);
+        tx.delete("network", id);
+      });
+    },
+  },
+};
+
+/** The ingress network, which carries traffic to published ports. Created when the first service needs it. */
+export function requireIngress(tx: Transaction, newId: () => string): Network {
+  const existing = findIngress(tx);
+  if (existing !== undefined) return existing;
+  const id = newId();
+  createNetwork(tx, id, {
+    name: "ingress",
+    labels: {},
+    driver: { name: "overlay", options: {} },
+    internal: false,
+    attachable: false,
+    ingress: true,
+  });
+  return requireObject(tx, "network", id);
+}
+
+export function findIngress(view: View): Network | undefined {
+  const [network] = view.listBy("network", "mode", "ingress");
+  return network;
+}
+
+function createNetwork(tx: Transaction, id: string, spec: NetworkSpec): void {
+  const subnet = subnetFor(tx, spec);
+  const { first, size } = subnet;
+  const engineSize = 2 ** (32 - ENGINE_RANGE_BITS);
+  const engineRange = { first: first + size - engineSize, prefixLength: ENGINE_RANGE_BITS };
+  tx.create<Network>({
+    kind: "network",
+    id,
+    spec,
+    vxlanId: freeVxlanId(tx, id),
+    subnet: formatSubnet(subnet),
+    engineRange: formatSubnet({ ...engineRange, size: engineSize }),
+    ...ipv6Fields(tx, { id, spec, subnet }),
+  });
+}
+
+/** Does not begin with the lowest one: nodes may still use that of a removed network, until its last tasks have stopped. */
+function freeVxlanId(view: View, networkId: string): number {
+  const count = VXLAN_ID_MAX - VXLAN_ID_MIN + 1;
+  for (let at = parseInt(networkId.slice(-8), 36) % count; ; at = (at + 1) % count) {
+    const id = VXLAN_ID_MIN + at;
+    const [holder] = view.listBy("network", "vxlan", String(id));
+    if (holder === undefined) return id;
+  }
+}
+
+function refuseSecondIngress(view: View): void {
+  const existing = findIngress(view);
+  if (existing === undefined) return;
+  throw new ControlError("already-exists", `ingress network (${existing.id}) is already present`);
+}
+
+/**
+ * Tasks that will be stopped do not count, because `docker stack rm` removes networks directly after their services.
+ */
+function refuseInUse(view: View, { id, spec }: Network): void {
+  for (const service of view.listBy("service", "network", id))
+    throw new ControlError(
+      "failed-precondition",
+      spec.ingress
+        ? `ingress network cannot be removed because service ${service.id} depends on it`
+        : `network ${id} is in use by service ${service.id}`,
+    );
+  for (const task of view.listBy("task", "network", id))
+    if (isUsing(view, task))
+      throw new ControlError("failed-precondition", `network ${id} is in use by task ${task.id}`);
+}
+
+/** Tasks of a removed service do not count: the orchestrator stops them soon. */
+function isUsing(view: View, task: Task): boolean {
+  return isLive(task) && !hasEnded(task) && view.get("service", task.serviceId) !== undefined;
+}

@@ -1,0 +1,127 @@
+import type { Service, Transaction, View } from "@waggle/swarm-state";
+import { flag, list, record } from "@waggle/swarm-state/schema";
+import { Turns } from "../../dispatcher/turns.ts";
+import { planMoves } from "../../planner/rebalance.ts";
+import type { TaskMove } from "../../planner/rebalance.ts";
+import { isLive } from "../../planner/task-facts.ts";
+import { phaseOf } from "../../planner/updater/update-progress.ts";
+import type { ControlWrites, Rebalance } from "../control-api.ts";
+import { ControlError } from "../../errors.ts";
+import { MOVES_AT_ONCE_MAX, PREVIEWED_MOVES_MAX, REBALANCED_SERVICES_MAX } from "../limits.ts";
+import { requestId } from "../method.ts";
+import type { ControlContext, WriteMethods } from "../method.ts";
+import { readUsage } from "./read-usage.ts";
+import { requireObject } from "../../require.ts";
+
+type Request = Parameters<ControlWrites["rebalanceService"]>[0];
+
+/**
+ * Finds tasks that would be better placed elsewhere, and marks them. The updater then replaces them like outdated ones,
+ * with the update settings of the service. The scheduler chooses the nodes of the new tasks.
+ */
+export const rebalanceWrites: WriteMethods<Pick<ControlWrites, "rebalanceService">> = {
+  rebalanceService: {
+    request: record<Request>({
+      serviceIds: list(requestId, REBALANCED_SERVICES_MAX),
+      dryRun: flag,
+    }),
+    run: async (context, { serviceIds, dryRun }) => {
+      if (dryRun) return toRebalance(await plan(context, serviceIds, PREVIEWED_MOVES_MAX));
+      const [id = "", ...others] = serviceIds;
+      if (others.length > 0) {
+        throw new ControlError(
+          "invalid-argument",
+          "services are rebalanced one after the other: name a single one. Nothing was changed.",
+        );
+      }
+      requireObject(context.store.view(), "service", id);
+      const found = await plan(context, [id], MOVES_AT_ONCE_MAX);
+      if (found.moves.length > 0)
+        await context.store.update((tx) => markTasks(tx, id, found.moves));
+      return toRebalance(found);
+    },
+  },
+};
+
+interface PlannedRebalance extends Omit<Rebalance, "moves"> {
+  readonly moves: readonly TaskMove[];
+}
+
+/** Plans the moves of these services, or of all. Each service takes the moves of earlier ones into account. */
+async function plan(
+  { store, clock }: ControlContext,
+  serviceIds: readonly string[],
+  movesMax: number,
+): Promise<PlannedRebalance> {
+  const turns = clock && new Turns(clock);
+  const pause = (): Promise<void> | undefined => turns?.enter();
+  const view = store.view();
+  const ids = serviceIds.length > 0 ? serviceIds : Array.from(view.list("service"), ({ id }) => id);
+  const usage = await readUsage(store, pause);
+  const options = { view, nodes: usage.nodes(), nowMs: clock?.now() ?? Date.now() };
+  const moves: TaskMove[] = [];
+  const skipped: Rebalance["skipped"][number][] = [];
+  for (const serviceId of ids) {
+    const service = view.get("service", serviceId);
+    if (service === undefined) continue;
+    const reason = whyNot(view, service);
+    if (reason !== undefined) {
+      skipped.push({ serviceId, reason });
+      continue;
+    }
+    for (const move of planMoves(options, service)) {
+      if (moves.length === movesMax) return { moves, skipped, isComplete: false };
+      moves.push(move);
+      await pause();
+    }
+    await pause();
+  }
+  return { moves, skipped, isComplete: true };
+}
+
+/** Why the tasks of the service cannot be moved now. */
+function whyNot(view: View, { id, spec, updateStatus }: Service): string | undefined {
+  if (spec.mode.type === "global") return "it has one task on each node";
+  if (spec.mode.type !== "replicated") return "it is a job";
+  const phase = phaseOf(updateStatus);
+  if (phase === "paused")
+    return "its last update is paused: continue with `docker service update`, or roll it back";
+  if (phase !== "idle") return "it is being updated";
+  for (const task of view.tasksOfService(id))
+    if (task.mustMove === true && isLive(task)) return "its tasks are being moved already";
+  return undefined;
+}
+
+/** The plan may be some milliseconds old, so tasks that changed since are left out. */
+function markTasks(tx: Transaction, serviceId: string, moves: readonly TaskMove[]): void {
+  const service = requireObject(tx, "service", serviceId);
+  const reason = whyNot(tx, service);
+  if (reason !== undefined) {
+    throw new ControlError(
+      "failed-precondition",
+      `service ${serviceId} was not changed: ${reason}`,
+    );
+  }
+  for (const { task, from } of moves) {
+    const current = tx.get("task", task.id);
+    if (current === undefined || !isLive(current) || current.nodeId !== from.id) continue;
+    tx.update({ ...current, mustMove: true });
+  }
+  // As after `docker service update --force`: the previous spec is the same one.
+  const { spec: previousSpec, specVersion: previousSpecVersion } = service;
+  tx.update({ ...service, previousSpec, previousSpecVersion, updateStatus: undefined });
+}
+
+function toRebalance({ moves, ...rest }: PlannedRebalance): Rebalance {
+  return {
+    ...rest,
+    moves: moves.map(({ task, from, to, reason }) => ({
+      serviceId: task.serviceId,
+      taskId: task.id,
+      slot: task.slot,
+      fromNodeId: from.id,
+      toNodeId: to.id,
+      reason,
+    })),
+  };
+}

@@ -1,0 +1,55 @@
+import { hostnameOf } from "@waggle/swarm-state";
+import type { Labels, ObjectOf, View } from "@waggle/swarm-state";
+import type { ObjectSelection } from "../control-api.ts";
+import { byId, readList, withAnyKey, withIdPrefix, withNamePrefix } from "./read-list.ts";
+import type { ListRequest } from "./read-list.ts";
+
+type SelectableKind = "node" | "service" | "network" | "secret" | "config";
+
+/**
+ * Returns the matching objects, sorted by id. Reads them from an index.
+ * @param more - The filters that only this kind has.
+ */
+export function selectObjects<K extends SelectableKind>(
+  view: View,
+  kind: K,
+  selection: ObjectSelection = {},
+  more?: ListRequest<ObjectOf<K>>,
+): readonly ObjectOf<K>[] {
+  const { idPrefixes, namePrefixes, labels = [], after, limit } = selection;
+  const candidates = [
+    withIdPrefix(view, kind, idPrefixes),
+    withNamePrefix(view, kind, namePrefixes),
+    ...labels.map((label) => withAnyKey(view, kind, "label", [label])),
+    ...(more?.candidates ?? []),
+  ];
+  const hasId = startsWithAny(idPrefixes);
+  const hasName = startsWithAny(namePrefixes);
+  const isSelected = (object: ObjectOf<SelectableKind>): boolean =>
+    hasId(object.id) && hasName(nameOf(object)) && hasLabels(object.spec.labels, labels);
+  const matches = (object: ObjectOf<K>): boolean =>
+    isSelected(object) && more?.matches(object) !== false;
+  return readList(view, kind, { candidates, matches, after, limit }).sort(byId);
+}
+
+/** Returns a check of texts. It passes all if there is no filter, and is fast also with many prefixes. */
+export function startsWithAny(prefixes: readonly string[] | undefined): (text: string) => boolean {
+  if (prefixes === undefined) return () => true;
+  const all = new Set(prefixes);
+  const lengths = [...new Set(prefixes.map(({ length }) => length))];
+  return (text) => lengths.some((length) => all.has(text.slice(0, length)));
+}
+
+/** Whether `labels` has all that are wanted: `NAME` with any value, or `NAME=VALUE`. */
+export function hasLabels(labels: Labels, wanted: readonly string[]): boolean {
+  return wanted.every((label) => {
+    const at = label.indexOf("=");
+    return at < 0
+      ? Object.hasOwn(labels, label)
+      : labels[label.slice(0, at)] === label.slice(at + 1);
+  });
+}
+
+function nameOf(object: ObjectOf<SelectableKind>): string {
+  return object.kind === "node" ? hostnameOf(object) : object.spec.name;
+}

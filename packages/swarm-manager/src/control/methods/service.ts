@@ -1,0 +1,250 @@
+import { targetPortsOf } from "@waggle/swarm-state";
+import type {
+  ContainerSpec,
+  Service,
+  ServiceSpec,
+  Transaction,
+  UpdateStatus,
+} from "@waggle/swarm-state";
+import { flag, integer, optional, record, serviceSpecSchema } from "@waggle/swarm-state/schema";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import { hostPortsOf } from "../../planner/host-ports.ts";
+import { hasSameSpec } from "../../planner/task-dirt.ts";
+import type { ControlReads, ControlWrites } from "../control-api.ts";
+import { ControlError } from "../../errors.ts";
+import { hostnameWarnings } from "./hostname-warnings.ts";
+import { readParameters, requestId } from "../method.ts";
+import type { ReadMethods, WriteMethods } from "../method.ts";
+import { networkWarnings } from "./network-warnings.ts";
+import { withAnyKey } from "./read-list.ts";
+import { requireIngress } from "./network.ts";
+import { requireObject, requireSpecSeen } from "../../require.ts";
+import { selectObjects } from "./select-objects.ts";
+import { stateVersionOf } from "../../internal/state-version-of.ts";
+import { allocateEndpoint } from "../allocate-endpoint.ts";
+import { serviceView, serviceViews } from "../service-view.ts";
+import { validateGracePeriod } from "../validate/duration.ts";
+import { validatePortsFree, validateProtocols } from "../validate/endpoint.ts";
+import { validateReferences } from "../validate/references.ts";
+import { validateService } from "../validate/service.ts";
+import { validateStopSignal } from "../validate/stop-signal.ts";
+import { withValidTemplates } from "../validate/templates.ts";
+
+export const serviceReads: ReadMethods<
+  Pick<ControlReads, "listServices" | "getService" | "getServiceWarnings">
+> = {
+  listServices: (view, selection = {}) => {
+    const { modes } = selection;
+    const services = selectObjects(view, "service", selection, {
+      candidates: [withAnyKey(view, "service", "mode", modes)],
+      matches: ({ spec }) => modes?.includes(spec.mode.type) !== false,
+    });
+    return serviceViews(view, services);
+  },
+  getService: (view, id) => serviceView(view, requireObject(view, "service", id)),
+  getServiceWarnings: (view, id) => {
+    const { spec } = requireObject(view, "service", id);
+    return [...networkWarnings(view, spec), ...hostnameWarnings(view, spec)];
+  },
+};
+
+/** Checks that depend on the state run in the transaction, so that the state cannot change in between. */
+export const serviceWrites: WriteMethods<
+  Pick<ControlWrites, "createService" | "updateService" | "removeService">
+> = {
+  createService: {
+    request: record<Parameters<ControlWrites["createService"]>[0]>({ spec: serviceSpecSchema }),
+    run: async ({ store, newId }, request) => {
+      const spec = validSpec(request.spec);
+      const id = newId();
+      await store.update((tx) => writeNewService(tx, { id, spec, newId }));
+      return requireObject(store.view(), "service", id);
+    },
+  },
+  updateService: {
+    request: record<Parameters<ControlWrites["updateService"]>[0]>({
+      id: requestId,
+      version: integer(),
+      spec: serviceSpecSchema,
+      // Leaders of earlier releases do not know this field. They apply `spec` as a plain update.
+      rollback: optional(flag),
+    }),
+    run: async ({ store, newId }, request) => {
+      const { id } = request;
+      await store.update((tx) => writeServiceUpdate(tx, { ...request, newId }));
+      return requireObject(store.view(), "service", id);
+    },
+  },
+  removeService: {
+    request: record<Parameters<ControlWrites["removeService"]>[0]>({ id: requestId }),
+    run: async ({ store }, { id }) => {
+      await store.update((tx) => {
+        requireObject(tx, "service", id);
+        tx.delete("service", id);
+      });
+    },
+  },
+};
+
+/** Checks and normalises a spec, so that equal specs compare equal. @throws ControlError `invalid-argument` */
+export function validSpec(spec: ServiceSpec): ServiceSpec {
+  validateService(spec);
+  return readParameters(serviceSpecSchema, "spec", spec);
+}
+
+/** `spec` must come from {@link validSpec}. */
+export function writeNewService(
+  tx: Transaction,
+  {
+    id,
+    spec,
+    newId,
+  }: { readonly id: string; readonly spec: ServiceSpec; readonly newId: () => string },
+): void {
+  if (tx.byName("service", spec.name) !== undefined) {
+    throw new ControlError(
+      "already-exists",
+      `name conflicts with an existing object: service ${spec.name} already exists`,
+    );
+  }
+  validateStopping(spec.task.container, undefined);
+  validateReferences(tx, spec.task);
+  validateProtocols(spec.endpoint, undefined);
+  validatePortsFree(tx, spec.endpoint, undefined);
+  tx.create<Service>({
+    kind: "service",
+    id,
+    spec: withValidTemplates(spec, undefined),
+    specVersion: 1,
+    previousSpec: undefined,
+    previousSpecVersion: undefined,
+    updateStatus: undefined,
+    endpoint: allocateEndpoint(tx, {
+      serviceId: id,
+      spec,
+      before: undefined,
+      ingress: () => requireIngress(tx, newId),
+    }),
+    jobStatus: isJob(spec) ? { iteration: 0, startedAtMs: tx.nowMs } : undefined,
+  });
+}
+
+/** Earlier releases accepted any signal and grace period. A service that has one of those can still be changed in other ways. */
+function validateStopping(
+  { stopSignal, stopGracePeriodMs }: ContainerSpec,
+  before: ContainerSpec | undefined,
+): void {
+  if (stopSignal !== before?.stopSignal) validateStopSignal(stopSignal);
+  if (stopGracePeriodMs !== before?.stopGracePeriodMs) validateGracePeriod(stopGracePeriodMs);
+}
+
+function isJob({ mode }: ServiceSpec): boolean {
+  return mode.type === "replicated-job" || mode.type === "global-job";
+}
+
+/** Managers of earlier releases would not clear `isSpecRepeated`. */
+const REPEATED_SPEC_STATE_VERSION = 7;
+
+interface ServiceUpdate {
+  readonly id: string;
+  readonly version: number;
+  readonly spec: ServiceSpec;
+  readonly rollback?: boolean | undefined;
+  readonly newId: () => string;
+}
+
+export function writeServiceUpdate(
+  tx: Transaction,
+  { id, version, newId, ...request }: ServiceUpdate,
+): void {
+  const service = requireObject(tx, "service", id);
+  const isRollback = request.rollback === true;
+  const wanted = isRollback ? requirePreviousSpec(service) : request.spec;
+  if (wanted.mode.type !== service.spec.mode.type) {
+    throw new ControlError("unimplemented", "service mode change is not allowed");
+  }
+  const stored = isRollback ? wanted : service.spec;
+  const spec = withValidTemplates(validSpec(wanted), stored);
+  requireSpecSeen(service, version);
+  if (spec.name !== service.spec.name) {
+    throw new ControlError("unimplemented", "renaming services is not supported");
+  }
+  validateStopping(spec.task.container, service.spec.task.container);
+  validateReferences(tx, spec.task);
+  validateProtocols(spec.endpoint, stored.endpoint);
+  validatePortsFree(tx, spec.endpoint, id);
+  const sameTasks = needsSameTasks(spec, service.spec);
+  tx.update({
+    ...service,
+    spec,
+    specVersion: sameTasks ? service.specVersion : service.specVersion + 1,
+    ...previousOf(service, spec, sameTasks),
+    isSpecRepeated:
+      (deepEqual(spec, service.spec) && stateVersionOf(tx) >= REPEATED_SPEC_STATE_VERSION) ||
+      undefined,
+    updateStatus:
+      isRollback && service.jobStatus === undefined ? rollbackStarted(tx.nowMs) : undefined,
+    endpoint: allocateEndpoint(tx, {
+      serviceId: id,
+      spec,
+      before: service.endpoint,
+      ingress: () => requireIngress(tx, newId),
+    }),
+    jobStatus:
+      service.jobStatus === undefined || sameTasks
+        ? service.jobStatus
+        : { iteration: service.jobStatus.iteration + 1, startedAtMs: tx.nowMs },
+  });
+}
+
+/**
+ * What a later rollback restores: the current spec, as in Docker, with two exceptions. An update without any change, such
+ * as one that continues a paused update, does not replace the previous spec. And while tasks are being replaced, a change
+ * of something else, such as the number of replicas, does not replace the previous task spec. So if the update fails, the
+ * rollback leads back to the tasks before it.
+ */
+function previousOf(
+  service: Service,
+  spec: ServiceSpec,
+  sameTasks: boolean,
+): Pick<Service, "previousSpec" | "previousSpecVersion"> {
+  const { previousSpec, previousSpecVersion, specVersion, updateStatus } = service;
+  if (previousSpec !== undefined && deepEqual(spec, service.spec))
+    return { previousSpec, previousSpecVersion };
+  const { state } = updateStatus ?? {};
+  const isUpdating = state === "updating" || state === "paused";
+  return sameTasks && isUpdating && previousSpec !== undefined
+    ? { previousSpec: { ...spec, task: previousSpec.task }, previousSpecVersion }
+    : { previousSpec: service.spec, previousSpecVersion: specVersion };
+}
+
+/** The spec for a rollback. As in Docker, the current spec then becomes the previous one. */
+function requirePreviousSpec({ id, previousSpec }: Service): ServiceSpec {
+  if (previousSpec !== undefined) return previousSpec;
+  throw new ControlError("failed-precondition", `service ${id} does not have a previous spec`);
+}
+
+/** With this status, the updater uses the settings for rollbacks. */
+function rollbackStarted(nowMs: number): UpdateStatus {
+  return {
+    state: "rollback-started",
+    startedAtMs: nowMs,
+    completedAtMs: undefined,
+    message: "manually requested rollback",
+  };
+}
+
+/** Whether tasks of one spec need not be replaced for the other one. */
+function needsSameTasks(a: ServiceSpec, b: ServiceSpec): boolean {
+  return (
+    hasSameSpec(a.task, b.task) &&
+    deepEqual(hostPortsOf(a), hostPortsOf(b)) &&
+    publishesIngress(a) === publishesIngress(b) &&
+    deepEqual(targetPortsOf(a.task, a.endpoint), targetPortsOf(b.task, b.endpoint))
+  );
+}
+
+/** Whether the tasks are connected to the ingress network. */
+function publishesIngress({ endpoint }: ServiceSpec): boolean {
+  return endpoint?.ports.some((port) => port.publishMode === "ingress") === true;
+}

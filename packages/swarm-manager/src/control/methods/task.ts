@@ -1,0 +1,117 @@
+import { isStoreError, shownDesiredState, taskName } from "@waggle/swarm-state";
+import type { StateFork, SwarmStore, Task, View } from "@waggle/swarm-state";
+import { type Clock, nextTurn } from "../../clock.ts";
+import { isInCurrentRun } from "../../planner/replicas.ts";
+import { isTaskDirty } from "../../planner/task-dirt.ts";
+import { isInNetwork } from "../../planner/task-networks.ts";
+import type { ControlReads, TaskSelection } from "../control-api.ts";
+import { TASKS_PER_LIST_TURN_MAX } from "../limits.ts";
+import type { ReadMethods } from "../method.ts";
+import { fewestOf, readList, withAnyKey, withIdPrefix } from "./read-list.ts";
+import type { ListRequest } from "./read-list.ts";
+import { requireObject } from "../../require.ts";
+import { hasLabels, startsWithAny } from "./select-objects.ts";
+
+export const taskReads: ReadMethods<Pick<ControlReads, "listTasks" | "getTask">> = {
+  listTasks: (view, selection = {}, { store, clock }) => {
+    const { after = "", limit } = selection;
+    const candidates = candidatesOf(view, selection);
+    const isLong =
+      after === "" &&
+      limit === undefined &&
+      fewestOf(view, "task", candidates).size > TASKS_PER_LIST_TURN_MAX;
+    if (isLong && clock !== undefined)
+      return afterOtherLists(store, () => readInTurns(store, clock, selection));
+    const matches = createMatcher(view, selection);
+    return readList(view, "task", { candidates, matches, after, limit });
+  },
+  getTask: (view, id) => requireObject(view, "task", id),
+};
+
+/** The last long list that was requested from each store. */
+const lastLists = new WeakMap<SwarmStore, Promise<void>>();
+
+/** Long lists are read one after the other, so that they need one fork and leave the others to `explain` and plans. */
+function afterOtherLists(store: SwarmStore, read: () => Promise<Task[]>): Promise<Task[]> {
+  const list = (lastLists.get(store) ?? Promise.resolve()).then(read);
+  const ignore = (): void => undefined;
+  lastLists.set(store, list.then(ignore, ignore));
+  return list;
+}
+
+/**
+ * Reads a long list from a fork, so that it shows one state although other work goes on in between. If no fork is free,
+ * reads it without a pause.
+ */
+async function readInTurns(
+  store: SwarmStore,
+  clock: Clock,
+  selection: TaskSelection,
+): Promise<Task[]> {
+  const fork = tryFork(store, clock);
+  try {
+    const view = (fork ?? store).view();
+    const matches = createMatcher(view, selection);
+    const found: Task[] = [];
+    let count = 0;
+    for (const list of fewestOf(view, "task", candidatesOf(view, selection)).lists(""))
+      for (const task of list) {
+        if (matches(task)) found.push(task);
+        if (fork !== undefined && ++count % TASKS_PER_LIST_TURN_MAX === 0) await nextTurn(clock);
+      }
+    return found;
+  } finally {
+    fork?.close();
+  }
+}
+
+function tryFork(store: SwarmStore, clock: Clock): StateFork | undefined {
+  try {
+    return store.fork?.({ now: () => clock.now() });
+  } catch (error) {
+    if (isStoreError(error) && error.code === "busy") return undefined;
+    throw error;
+  }
+}
+
+function candidatesOf(view: View, selection: TaskSelection): ListRequest<Task>["candidates"] {
+  const { idPrefixes, namePrefixes, serviceIds, nodeIds, networkId, desiredStates } = selection;
+  const ofServices = (ids: Iterable<string> | undefined) =>
+    withAnyKey(view, "task", "service", ids);
+  // The name of a task begins with that of its service, which has no dot.
+  const named = namePrefixes?.flatMap((prefix) => [
+    ...view.servicesOfTasks({ namePrefix: prefix.replace(/\..*/s, "") }),
+  ]);
+  return [
+    withIdPrefix(view, "task", idPrefixes),
+    ofServices(serviceIds),
+    ofServices(named),
+    ...(selection.labels ?? []).map((label) => ofServices(view.servicesOfTasks({ label }))),
+    withAnyKey(view, "task", "node", nodeIds),
+    withAnyKey(view, "task", "network", networkId === undefined ? undefined : [networkId]),
+    withAnyKey(view, "task", "desired", desiredStates),
+  ];
+}
+
+function createMatcher(view: View, selection: TaskSelection): (task: Task) => boolean {
+  const { namePrefixes, networkId, desiredStates, upToDate, labels = [] } = selection;
+  const hasId = startsWithAny(selection.idPrefixes);
+  const hasName = startsWithAny(namePrefixes);
+  const serviceIds = selection.serviceIds && new Set(selection.serviceIds);
+  const nodeIds = selection.nodeIds && new Set(selection.nodeIds);
+  return (task) =>
+    hasId(task.id) &&
+    serviceIds?.has(task.serviceId) !== false &&
+    nodeIds?.has(task.nodeId) !== false &&
+    desiredStates?.includes(shownDesiredState(task)) !== false &&
+    (namePrefixes === undefined || hasName(taskName(task))) &&
+    (labels.length === 0 || hasLabels(task.service.labels, labels)) &&
+    (networkId === undefined || isInNetwork(task, networkId)) &&
+    (upToDate === undefined || isUpToDate(view, task) === upToDate);
+}
+
+function isUpToDate(view: View, task: Task): boolean {
+  const service = view.get("service", task.serviceId);
+  if (service === undefined || !isInCurrentRun(service, task)) return false;
+  return !isTaskDirty(service, task, view.get("node", task.nodeId));
+}

@@ -1,0 +1,61 @@
+import type { ContainerSpec, HealthCheck, Mount } from "@waggle/swarm-state";
+import { ControlError } from "../../errors.ts";
+import { isImageReference } from "./image-reference.ts";
+import { validateDuration } from "./duration.ts";
+
+/** Checks a container spec on its own. @throws ControlError `invalid-argument` with Docker's text. */
+export function validateContainer(container: ContainerSpec): void {
+  const { image, env, stopGracePeriodMs, mounts = [], healthCheck } = container;
+  if (image === "") {
+    throw invalid(
+      'ContainerSpec: image reference must be provided: a container image, or "process" to run a command without one',
+    );
+  }
+  if (!isImageReference(image)) {
+    throw invalid(`ContainerSpec: ${JSON.stringify(image)} is not a valid repository/tag`);
+  }
+  if (env.some((entry) => entry === "" || entry.startsWith("="))) {
+    throw invalid("ContainerSpec: an environment variable needs a name");
+  }
+  validateDuration("stop-grace-period", stopGracePeriodMs);
+  validateMounts(mounts);
+  if (healthCheck !== undefined) validateHealthCheck(healthCheck);
+}
+
+function validateMounts(mounts: readonly Mount[]): void {
+  const targets = new Set<string>();
+  for (const { type, source, target } of mounts) {
+    if (target === "") throw invalid("ContainerSpec: a mount needs a target");
+    if (targets.has(target)) throw invalid(`ContainerSpec: duplicate mount point: ${target}`);
+    targets.add(target);
+    if (type === "bind" && !source.startsWith("/")) {
+      throw invalid(`invalid bind mount source, must be an absolute path: ${source}`);
+    }
+    if (type === "tmpfs" && source !== "") {
+      throw invalid(`ContainerSpec: a tmpfs mount has no source, but ${target} names ${source}`);
+    }
+  }
+}
+
+const MILLISECOND = "cannot be less than 1ms";
+
+function validateHealthCheck(check: HealthCheck): void {
+  const durations = {
+    Interval: check.intervalMs,
+    Timeout: check.timeoutMs,
+    StartPeriod: check.startPeriodMs,
+    StartInterval: check.startIntervalMs,
+  };
+  for (const [name, durationMs] of Object.entries(durations)) {
+    if (durationMs !== 0 && durationMs < 1) {
+      throw invalid(`ContainerSpec: ${name} in HealthConfig ${MILLISECOND}`);
+    }
+  }
+  if (check.retries < 0) {
+    throw invalid("ContainerSpec: Retries in HealthConfig cannot be negative");
+  }
+}
+
+function invalid(message: string): ControlError {
+  return new ControlError("invalid-argument", message);
+}

@@ -1,0 +1,83 @@
+import type { Node, NodeSpec, View } from "@waggle/swarm-state";
+import { requireCertificates } from "../../authority/secured-cluster.ts";
+import { lacksCertificate } from "../../authority/upgrade.ts";
+import { ControlError } from "../../errors.ts";
+import { NODE_LABEL_NAME_LENGTH_MAX } from "../limits.ts";
+import type { MembershipPort } from "../../ports/membership.ts";
+
+/** Checks a node spec on its own. @throws ControlError `invalid-argument` */
+export function validateNode(spec: NodeSpec): void {
+  for (const key of Object.keys(spec.labels)) {
+    if (key === "" || key.length > NODE_LABEL_NAME_LENGTH_MAX) {
+      throw new ControlError(
+        "invalid-argument",
+        `a label's name has 1 to ${NODE_LABEL_NAME_LENGTH_MAX} characters`,
+      );
+    }
+  }
+}
+
+/**
+ * Checks that a manager can become a worker now. Call it in the transaction that writes the node.
+ * @throws ControlError `failed-precondition`, `not-found`
+ */
+export function validateDemotion(
+  view: View,
+  node: Node,
+  membership: Pick<MembershipPort, "canRemoveManager" | "isMember">,
+): void {
+  const managers = view.list("node");
+  let others = 0;
+  for (const other of managers) {
+    if (other.id !== node.id && other.spec.role === "manager") others += 1;
+  }
+  if (others === 0) {
+    throw precondition("attempting to demote the last manager of the swarm");
+  }
+  if (node.manager === undefined) {
+    if (membership.isMember?.(node.id) === false) return;
+    throw new ControlError("not-found", "can't find manager in raft memberlist");
+  }
+  if (!membership.canRemoveManager(node.manager.raftId)) {
+    throw precondition("can't remove member from the raft: this would result in a loss of quorum");
+  }
+}
+
+/**
+ * Checks that a node can become a manager. Only a certificate proves which node gets the swarm's keys.
+ * @throws ControlError `failed-precondition`
+ */
+export function validatePromotion(view: View, node: Node): void {
+  if (node.manager !== undefined) return;
+  requireCertificates(view, "Promoting a worker");
+  if (!lacksCertificate(node)) return;
+  throw precondition(
+    `node ${node.id} has no certificate yet. Nothing changed. Start it with this release, then promote it.`,
+  );
+}
+
+/**
+ * Checks that a node can be removed from the swarm. A machine whose join as a manager was interrupted has the role, but
+ * is not a member of the Raft group.
+ * @throws ControlError `failed-precondition`
+ */
+export function validateNodeRemoval(
+  node: Node,
+  { force, membership }: { force: boolean; membership: Pick<MembershipPort, "isMember"> },
+): void {
+  const mayBeMember = node.spec.role === "manager" && membership.isMember?.(node.id) !== false;
+  if (node.manager !== undefined || mayBeMember) {
+    throw precondition(
+      `node ${node.id} is a cluster manager and is a member of the raft cluster. ` +
+        "It must be demoted to worker before removal",
+    );
+  }
+  // A node that restarts was stopped, too.
+  if (!force && node.status.state !== "down" && node.status.state !== "disconnected") {
+    throw precondition(`node ${node.id} is not down and can't be removed`);
+  }
+}
+
+function precondition(message: string): ControlError {
+  return new ControlError("failed-precondition", message);
+}

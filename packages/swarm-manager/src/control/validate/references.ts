@@ -1,0 +1,57 @@
+import type { FileReference, TaskSpec, View } from "@waggle/swarm-state";
+import { ControlError } from "../../errors.ts";
+
+/**
+ * Checks that the networks, secrets and configs of a service exist. Call it in the transaction that writes the service.
+ * @throws ControlError `invalid-argument`, `not-found` with Docker's text.
+ */
+export function validateReferences(view: View, { container, networks = [] }: TaskSpec): void {
+  for (const { networkId } of networks) {
+    const network = view.get("network", networkId);
+    if (network === undefined)
+      throw new ControlError("not-found", `network ${networkId} not found`);
+    if (network.spec.ingress)
+      throw invalid(
+        `Service cannot be explicitly attached to the ingress network "${network.spec.name}"`,
+      );
+  }
+  validateFiles(view, "secret", container.secrets ?? []);
+  validateFiles(view, "config", container.configs ?? []);
+}
+
+/** Whether the networks, secrets and configs of an earlier spec still exist. */
+export function hasReferences(view: View, spec: TaskSpec): boolean {
+  try {
+    validateReferences(view, spec);
+    return true;
+  } catch (error) {
+    if (error instanceof ControlError) return false;
+    throw error;
+  }
+}
+
+function validateFiles(
+  view: View,
+  kind: "secret" | "config",
+  references: readonly FileReference[],
+): void {
+  const missing = references.filter(({ id, name }) => view.get(kind, id)?.spec.name !== name);
+  if (missing.length > 0) {
+    const names = missing.map(({ name }) => name).join(", ");
+    throw invalid(`${kind}${missing.length === 1 ? "" : "s"} not found: ${names}`);
+  }
+  const targets = new Map<string, string>();
+  for (const { name, file } of references) {
+    if (file.name === "") throw invalid(`malformed ${kind} reference, no target provided`);
+    const other = targets.get(file.name);
+    if (other !== undefined)
+      throw invalid(
+        `${kind} references '${other}' and '${name}' have a conflicting target: '${file.name}'`,
+      );
+    targets.set(file.name, name);
+  }
+}
+
+function invalid(message: string): ControlError {
+  return new ControlError("invalid-argument", message);
+}

@@ -1,0 +1,66 @@
+import type { ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
+import { ControlError } from "../../errors.ts";
+import { REPLICAS_MAX, SERVICE_SPEC_BYTES_MAX } from "../limits.ts";
+import { validateClientAddress } from "./client-address.ts";
+import { validateEndpoint } from "./endpoint.ts";
+import { validateName } from "./name.ts";
+import { validateDuration } from "./duration.ts";
+import { validateTask } from "./task.ts";
+
+/**
+ * Checks a service spec on its own, without the state of the swarm.
+ * @throws ControlError `invalid-argument` with Docker's text.
+ */
+export function validateService(spec: ServiceSpec): void {
+  validateName(spec.name);
+  validateTask(spec.task);
+  validateUpdate(spec.update);
+  validateUpdate(spec.rollback);
+  validateEndpoint(spec.endpoint);
+  validateClientAddress(spec);
+  validateMode(spec);
+  const bytes = new TextEncoder().encode(JSON.stringify(spec)).length;
+  if (bytes > SERVICE_SPEC_BYTES_MAX) {
+    throw invalid(`the service has ${bytes} bytes, more than ${SERVICE_SPEC_BYTES_MAX}`);
+  }
+}
+
+function validateMode({ mode, update, rollback, task }: ServiceSpec): void {
+  switch (mode.type) {
+    case "replicated":
+      validateCount("Number of replicas", mode.replicas);
+      return;
+    case "global":
+      return;
+    case "replicated-job":
+      validateCount("Maximum concurrent jobs", mode.maxConcurrent);
+      validateCount("Total completed jobs", mode.totalCompletions);
+      break;
+    case "global-job":
+  }
+  if (update !== undefined) throw invalid("Jobs may not have an update config");
+  if (rollback !== undefined) throw invalid("Jobs may not have a rollback config");
+  if (task.restart.condition === "any")
+    throw invalid('Jobs may not have the restart condition "any": use "on-failure" or "none"');
+}
+
+function validateCount(name: string, count: number): void {
+  if (!Number.isSafeInteger(count) || count < 0) throw invalid(`${name} must be non-negative`);
+  if (count > REPLICAS_MAX) throw invalid(`${name} must be at most ${REPLICAS_MAX}`);
+}
+
+function validateUpdate(update: UpdateConfig | undefined): void {
+  if (update === undefined) return;
+  validateDuration("update-delay", update.delayMs);
+  validateDuration("update-monitor", update.monitorMs);
+  if (!Number.isSafeInteger(update.parallelism) || update.parallelism < 0) {
+    throw invalid("TaskSpec: update-parallelism cannot be negative");
+  }
+  if (!(update.maxFailureRatio >= 0 && update.maxFailureRatio <= 1)) {
+    throw invalid("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1");
+  }
+}
+
+function invalid(message: string): ControlError {
+  return new ControlError("invalid-argument", message);
+}

@@ -1,0 +1,65 @@
+import type {
+  GenericResource,
+  ResourceAmounts,
+  RestartPolicy,
+  TaskSpec,
+} from "@waggle/swarm-state";
+import { ControlError } from "../../errors.ts";
+import { MEMORY_BYTES_MIN, NANO_CPUS_MIN, SERVICE_ALIASES_MAX } from "../limits.ts";
+import { validateConstraints } from "./constraints.ts";
+import { validateContainer } from "./container.ts";
+import { validateAliases } from "./name.ts";
+import { validateDuration } from "./duration.ts";
+
+/** @throws ControlError `invalid-argument` with Docker's text. */
+export function validateTask(task: TaskSpec): void {
+  validateResources(task.limits);
+  validateResources(task.reservations);
+  validateGeneric(task.reservations.generic);
+  validateRestart(task.restart);
+  validateConstraints(task.placement.constraints);
+  if (task.placement.maxReplicasPerNode < 0) {
+    throw invalid("TaskSpec: max-replicas-per-node cannot be negative");
+  }
+  validateContainer(task.container);
+  const aliases = (task.networks ?? []).flatMap((network) => network.aliases);
+  if (aliases.length > SERVICE_ALIASES_MAX) {
+    throw invalid(`a service can have at most ${SERVICE_ALIASES_MAX} aliases`);
+  }
+  validateAliases(aliases);
+}
+
+function validateResources(amounts: ResourceAmounts): void {
+  const { nanoCpus, memoryBytes } = amounts;
+  if (nanoCpus !== 0 && nanoCpus < NANO_CPUS_MIN) {
+    throw invalid(`invalid cpu value ${shortest(nanoCpus / 1e9)}: Must be at least 0.001`);
+  }
+  if (memoryBytes !== 0 && memoryBytes < MEMORY_BYTES_MIN) {
+    throw invalid(`invalid memory value ${memoryBytes}: Must be at least 4MiB`);
+  }
+}
+
+function validateGeneric(resources: readonly GenericResource[] = []): void {
+  const kinds = new Set<string>();
+  for (const { kind, count } of resources) {
+    if (count === 0) throw invalid(`invalid generic resource ${kind}=0: reserve at least one unit`);
+    if (kinds.has(kind)) throw invalid(`generic resource ${kind} is reserved twice`);
+    kinds.add(kind);
+  }
+}
+
+/** Formats a number like Go's %g, for Docker's error text: exponents below 0.0001, with two digits. */
+function shortest(value: number): string {
+  if (value === 0 || Math.abs(value) >= 1e-4) return String(value);
+  return value.toExponential().replace(/e-(\d)$/, "e-0$1");
+}
+
+function validateRestart(restart: RestartPolicy): void {
+  validateDuration("restart-delay", restart.delayMs);
+  validateDuration("restart-window", restart.windowMs);
+  if (restart.maxAttempts < 0) throw invalid("TaskSpec: restart-max-attempts cannot be negative");
+}
+
+function invalid(message: string): ControlError {
+  return new ControlError("invalid-argument", message);
+}

@@ -1,0 +1,32 @@
+import { checkFileTemplate, TemplateError, withTemplates } from "@waggle/swarm-state";
+import type { FileContent, ServiceSpec } from "@waggle/swarm-state";
+import { ControlError } from "../../errors.ts";
+
+/**
+ * Checks the new templates of a spec, and lists them in the result. Texts of `before` keep their meaning.
+ * @throws ControlError `invalid-argument`
+ */
+export function withValidTemplates(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+): ServiceSpec {
+  return refusing("ContainerSpec", () => withTemplates(spec, before));
+}
+
+/** @throws ControlError `invalid-argument` */
+export function validateFileTemplate(kind: "secret" | "config", spec: FileContent): void {
+  if (spec.templating === undefined) return;
+  refusing(`the template of ${kind} ${spec.name}`, () => checkFileTemplate(atob(spec.data)));
+}
+
+function refusing<T>(subject: string, check: () => T): T {
+  try {
+    return check();
+  } catch (error) {
+    if (!(error instanceof TemplateError)) throw error;
+    const advice =
+      error.code === "invalid" ? ' To keep double braces as text, write {{"{{"}}.' : "";
+    const message = `${subject}: ${error.message}. Nothing was changed.${advice}`;
+    throw new ControlError("invalid-argument", message);
+  }
+}

@@ -1,0 +1,168 @@
+import type { ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
+import type { Clock } from "../clock.ts";
+import type { JoinRequest } from "../control/control-api.ts";
+import { ControlError, isControlError } from "../errors.ts";
+import { addNode, setManagerMembership, withdrawNode } from "./joining.ts";
+import type { Logger } from "../logger.ts";
+import { JOIN_PROMOTION_TIMEOUT_MS } from "../manager/limits.ts";
+import type { ManagerChannels } from "../ports/manager-channels.ts";
+import { encodeMemberContext, type PeerDirectory } from "./peer-directory.ts";
+import { isRaftMember } from "./raft-membership.ts";
+import type { RaftPort } from "../ports/raft.ts";
+import type { StateVersionReconciler } from "./state-version-reconciler.ts";
+
+/** A machine that was registered but has not completed its join. */
+export interface Joiner {
+  readonly nodeId: string;
+  readonly address: string;
+  /** Its id in the Raft group; only for managers. */
+  readonly raftId: number | undefined;
+  readonly stateVersion: number;
+}
+
+/** Adds machines to the swarm. Runs on the leader. The caller has already checked the join token. */
+export interface JoinService {
+  /**
+   * The leader's address, or undefined if this manager is the leader.
+   * @throws ControlError `unavailable` while there is no leader.
+   */
+  leaderElsewhere(): string | undefined;
+  /**
+   * Creates the node object. @throws ControlError as every write; `invalid-argument` if the release is too old for a
+   * manager.
+   */
+  register(request: JoinRequest): Promise<Joiner>;
+  /**
+   * Adds a registered manager to the Raft group as a learner, after checking that its address is reachable, and makes
+   * it a voter if it catches up soon. `unknown`: the change may still take effect. If it rejects, the machine is not a
+   * member.
+   */
+  activate(joiner: Joiner): Promise<"member" | "unknown">;
+  /** Deletes the node object of a machine that did not become a member. Never rejects; failures are logged. */
+  withdraw(joiner: Joiner): Promise<void>;
+}
+
+/** Options of {@link createJoinService}. */
+export interface JoinServiceOptions {
+  readonly raft: RaftPort;
+  readonly store: SwarmStore;
+  readonly peers: PeerDirectory;
+  readonly versions: Pick<StateVersionReconciler, "whileJoining">;
+  readonly channels: Pick<ManagerChannels, "probe">;
+  readonly newId: () => string;
+  readonly newRaftId: () => number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export function createJoinService(options: JoinServiceOptions): JoinService {
+  const { raft, store, peers, versions, channels, newId, newRaftId, logger } = options;
+  return {
+    leaderElsewhere: () => {
+      const { leader, id } = raft.status();
+      if (leader === id) return undefined;
+      const address = leader === undefined ? undefined : peers.addressOf(leader);
+      if (address === undefined) {
+        throw new ControlError("unavailable", "The swarm does not have a leader; try again");
+      }
+      return address;
+    },
+
+    register: async (request) => {
+      const { role, address, stateVersion = 1 } = request;
+      const add = (): Promise<Node> => addNode(store, request, { newId });
+      const isManager = role === "manager";
+      const node = await (isManager ? versions.whileJoining(stateVersion, add) : add());
+      const raftId = isManager ? newRaftId() : undefined;
+      return { nodeId: node.id, raftId, address, stateVersion };
+    },
+
+    activate: async ({ nodeId, raftId, address, stateVersion }) => {
+      if (raftId === undefined) {
+        throw new ControlError("invalid-argument", "a worker cannot be a member of the Raft group");
+      }
+      await assertReachable(channels, address);
+      const outcome = await versions.whileJoining(stateVersion, async () => {
+        try {
+          await raft.addLearner(raftId, encodeMemberContext({ nodeId, address }));
+        } catch (error) {
+          if (isOutcomeUnknown(error)) return "unknown";
+          throw error;
+        }
+        const membership = { raftId, address, stateVersion };
+        await recordMember(options, nodeId, membership);
+        return "member";
+      });
+      if (outcome === "member") await promoteSoon(options, raftId);
+      return outcome;
+    },
+
+    withdraw: async ({ nodeId, raftId }) => {
+      // If it is a member after all, its node stays too.
+      if (raftId !== undefined && isRaftMember(raft, raftId)) return;
+      await withdrawNode(store, nodeId).catch((error: unknown) => {
+        logger.warn(
+          { nodeId, error },
+          "could not delete a node that did not complete its join; remove it with `node rm --force`",
+        );
+      });
+    },
+  };
+}
+
+/** The machine is a member already. If the write fails, the next leader repeats it. */
+async function recordMember(
+  { raft, store }: JoinServiceOptions,
+  nodeId: string,
+  membership: ManagerMembership,
+): Promise<void> {
+  try {
+    await setManagerMembership(store, nodeId, membership);
+  } catch (error) {
+    if (!isControlError(error) || error.code !== "not-found") return;
+    // A user has removed the node meanwhile.
+    await raft.removeMember(membership.raftId);
+    throw error;
+  }
+}
+
+/** Whether the change may still take effect; see {@link RaftPort.addLearner}. */
+function isOutcomeUnknown(error: unknown): boolean {
+  return error instanceof Error && "outcome" in error && error.outcome === "unknown";
+}
+
+/** Makes a learner a voter before the join is answered, if it catches up in time. */
+async function promoteSoon(
+  { raft, clock, logger }: JoinServiceOptions,
+  raftId: number,
+): Promise<void> {
+  const abort = new AbortController();
+  const cancel = clock.setTimer(JOIN_PROMOTION_TIMEOUT_MS, () => abort.abort());
+  try {
+    await raft.promoteMember(raftId, { signal: abort.signal });
+  } catch (error) {
+    logger.warn(
+      { raftId, error },
+      "a manager has joined; it counts in the quorum when it has caught up",
+    );
+  } finally {
+    cancel();
+  }
+}
+
+/** A member that the others cannot reach would weaken the quorum. */
+async function assertReachable(
+  channels: Pick<ManagerChannels, "probe">,
+  address: string,
+): Promise<void> {
+  try {
+    await channels.probe(address);
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new ControlError(
+      "invalid-argument",
+      `the managers cannot reach the joining node at ${address}: ${reason}. Choose its --advertise-addr so that they can.`,
+      { cause },
+    );
+  }
+}

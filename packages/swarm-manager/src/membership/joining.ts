@@ -1,0 +1,85 @@
+import type { ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
+import { deleteNode, revokeManagerKeys } from "../authority/revoke.ts";
+import type { JoinRequest } from "../control/control-api.ts";
+import { ControlError, controlErrorOf } from "../errors.ts";
+import { stateVersionOf } from "../internal/state-version-of.ts";
+import { requireObject } from "../require.ts";
+
+/**
+ * Registers a machine that joins the swarm. Runs on the leader. The node's state is `unknown` until its agent opens a
+ * session. A manager becomes a Raft member with {@link setManagerMembership}.
+ * @throws ControlError `no-leader`, `unavailable`, `unknown-outcome`
+ */
+export async function addNode(
+  store: SwarmStore,
+  request: JoinRequest,
+  options: { readonly newId: () => string },
+): Promise<Node> {
+  const [cluster] = store.view().list("cluster");
+  if (cluster?.dataPathPort !== undefined && (request.stateVersion ?? 1) < 5) {
+    throw new ControlError(
+      "failed-precondition",
+      `this swarm uses the data path port ${cluster.dataPathPort}, which the machine's release cannot use. Nothing changed. Update it and join again.`,
+    );
+  }
+  const id = options.newId();
+  await write(() =>
+    store.update((tx) =>
+      tx.create<Node>({
+        kind: "node",
+        id,
+        spec: { name: "", labels: {}, role: request.role, availability: request.availability },
+        description: undefined,
+        // Earlier releases do not know this field.
+        hostname: stateVersionOf(tx) < 3 ? undefined : request.hostname,
+        status: { state: "unknown", message: "", address: request.address },
+        manager: undefined,
+      }),
+    ),
+  );
+  return requireObject(store.view(), "node", id);
+}
+
+/**
+ * Records that a node is a member of the Raft group, or with `undefined` that it no longer is. That revokes its
+ * certificates as a manager.
+ * @throws ControlError `not-found`, `no-leader`, `unavailable`, `unknown-outcome`
+ */
+export async function setManagerMembership(
+  store: SwarmStore,
+  nodeId: string,
+  membership: ManagerMembership | undefined,
+): Promise<void> {
+  await write(() =>
+    store.update((tx) => {
+      const node = { ...requireObject(tx, "node", nodeId), manager: membership };
+      tx.update(membership === undefined ? revokeManagerKeys(tx, node) : node);
+    }),
+  );
+}
+
+/**
+ * Removes a node of {@link addNode} whose join failed. Fails if the node has had a session or is a Raft member. Does
+ * nothing if the node does not exist.
+ * @throws ControlError `failed-precondition`, `no-leader`, `unavailable`, `unknown-outcome`
+ */
+export async function withdrawNode(store: SwarmStore, nodeId: string): Promise<void> {
+  await write(() =>
+    store.update((tx) => {
+      const node = tx.get("node", nodeId);
+      if (node === undefined) return;
+      if (node.manager !== undefined || node.description !== undefined) {
+        throw new ControlError("failed-precondition", `node ${nodeId} is part of the swarm`);
+      }
+      deleteNode(tx, node);
+    }),
+  );
+}
+
+async function write(run: () => Promise<void>): Promise<void> {
+  try {
+    await run();
+  } catch (error) {
+    throw controlErrorOf(error);
+  }
+}

@@ -1,0 +1,327 @@
+import type { Service, Task, View } from "@waggle/swarm-state";
+import { AddressBook } from "../address-book.ts";
+import { evictTasks } from "./evict-tasks.ts";
+import { claimUnits } from "../generic-resources.ts";
+import {
+  FAULTY_NODE_FAILURES_MIN,
+  NEW_TASKS_PER_PLAN_MAX,
+  SINGLE_TASKS_PER_PLAN_MAX,
+} from "../limits.ts";
+import { createNodeFilters } from "../node-filters.ts";
+import type { NodeFilters } from "../node-filters.ts";
+import { countRecent, recentFailures, versionKey } from "../node-usage.ts";
+import type { UsedNode } from "../node-usage.ts";
+import { createPlacementTree } from "./placement-tree.ts";
+import type { NodeChooser } from "./placement-tree.ts";
+import { createPlanBuilder } from "../plan-builder.ts";
+import type { PlanBuilder } from "../plan-builder.ts";
+import { PlanRoom } from "./plan-room.ts";
+import type { ChangedIds, Planner } from "../planner.ts";
+import { RecentAddresses } from "../recent-addresses.ts";
+import { RecentFailures } from "./recent-failures.ts";
+import { hasEnded, isLive, isUnassigned } from "../task-facts.ts";
+import { hasOverlay, isInNetwork, networksOf } from "../task-networks.ts";
+import { relayFieldsOf } from "../task-relay.ts";
+import { UsageTable } from "./usage-table.ts";
+import type { WaitingGroup } from "./waiting-group.ts";
+import { WaitingTasks } from "./waiting-tasks.ts";
+
+/**
+ * Assigns nodes and network addresses to waiting tasks.
+ *
+ * First, nodes are filtered: ready and active, free resources, capabilities, constraints, platform, host ports, tasks
+ * per node, free addresses. Then they are ranked: spread labels first, then nodes without repeated failures of this
+ * service version, then the fewest tasks of the service, then the fewest tasks overall, then the lowest id. So the same
+ * state always gives the same plan. Tasks of global services are created for a node; they are assigned first, and wait
+ * until their node passes the filters.
+ *
+ * A task that fits on no node stays `pending`, with the reasons in `status.error`. It is tried again whenever a node,
+ * its load or a service changes. A task that is stopped before it got a node becomes `shutdown`.
+ *
+ * If a node has fewer resources than before, tasks that no longer fit are stopped, and the orchestrator replaces them.
+ *
+ * An agent gets a task in state `assigned`. By then the task's node has an address in each of the task's networks, too.
+ * On a node without overlay networks, neither gets addresses: relays carry the task's connections.
+ */
+export function createScheduler(): Planner {
+  const name = "scheduler";
+  const recent = new RecentAddresses();
+  let plannedAtMs = 0;
+  const failures = new RecentFailures();
+  const waiting = new WaitingTasks();
+  const usage = new UsageTable(
+    (task) => recent.add(task, plannedAtMs),
+    (task) => failures.add(task),
+  );
+  return {
+    name,
+    portionsOf: ["node", "task"],
+    plan(view, nowMs, changed) {
+      const out = createPlanBuilder(name, nowMs);
+      plannedAtMs = nowMs;
+      usage.update(view, changed);
+      waiting.update(view, changed);
+      // While a large state is read in portions, the free resources of the nodes are not known yet.
+      if (!usage.isComplete) return out.build();
+      if (changed !== undefined && !mayMatter(view, changed)) return out.build();
+      for (const changedNode of usage.changedNodes(changed)) evictTasks(view, out, changedNode);
+      const book = new AddressBook(view, nowMs, recent);
+      const context = { view, out, usage, book, failures };
+      checkSingleTasks(
+        context,
+        waiting,
+        changed === undefined ? Infinity : SINGLE_TASKS_PER_PLAN_MAX,
+      );
+      placeGroups(context, waiting.groups());
+      for (const node of book.joinedNodes()) out.updateFirst(node.id, node);
+      usage.endPlan();
+      return out.build();
+    },
+  };
+}
+
+/** Only the progress of assigned tasks never affects waiting ones. */
+function mayMatter(view: View, changed: ChangedIds): boolean {
+  if (changed.nodes.size > 0 || changed.services.size > 0 || changed.portion?.isLast === true)
+    return true;
+  for (const id of changed.tasks) {
+    const task = view.get("task", id);
+    if (task === undefined || isUnassigned(task) || hasEnded(task) || !isLive(task)) return true;
+  }
+  return false;
+}
+
+interface PlacementContext {
+  readonly view: View;
+  readonly out: PlanBuilder;
+  readonly usage: UsageTable;
+  readonly book: AddressBook;
+  /** Of deleted tasks. */
+  readonly failures: RecentFailures;
+}
+
+function checkSingleTasks(context: PlacementContext, waiting: WaitingTasks, max: number): void {
+  const { out } = context;
+  const room = new PlanRoom(out, max);
+  for (const task of waiting.due()) {
+    if (!room.isLeftFor(task)) return;
+    room.use();
+    waiting.checked(task);
+    if (isLive(task)) placeOnOwnNode(context, task);
+    else close(out, task);
+  }
+}
+
+function close(out: PlanBuilder, task: Task): void {
+  const { nowMs } = out;
+  const status = { state: "shutdown", timestampMs: nowMs, appliedAtMs: nowMs } as const;
+  out.update(task.id, { ...task, status: { ...task.status, ...status, message: "shutdown" } });
+}
+
+/** Assigns a task of a global service to its node, or lets it wait. */
+function placeOnOwnNode(context: PlacementContext, task: Task): void {
+  const node = context.usage.nodeOf(task);
+  if (node === undefined) return;
+  const service = context.view.get("service", task.serviceId);
+  const filters = createNodeFilters(task, service, context.book);
+  if (!filters.passes(node) || !assign(context, task, { node, service }))
+    keepWaiting(context.out, task, filters.explainNode(node));
+}
+
+/** A group with tasks that fit on no node. */
+interface Misfit {
+  readonly group: WaitingGroup;
+  readonly reason: string;
+  /** Its other tasks, which this plan assigns. */
+  readonly placed: ReadonlySet<Task>;
+}
+
+/** Errors are written last, and those of small groups first. So a large group that cannot be placed delays no other. */
+function placeGroups(context: PlacementContext, groups: readonly WaitingGroup[]): void {
+  const room = new PlanRoom(context.out, NEW_TASKS_PER_PLAN_MAX);
+  const misfits: Misfit[] = [];
+  for (const group of groups) {
+    const sample = group.oldest();
+    if (sample === undefined) continue;
+    if (!room.isLeftFor(sample)) return;
+    const misfit = placeGroup(context, group, { sample, room });
+    if (misfit !== undefined) misfits.push(misfit);
+  }
+  for (const { group, reason, placed } of misfits.sort((a, b) => a.group.size - b.group.size))
+    for (const task of group.withOtherError(reason)) {
+      if (placed.has(task)) continue;
+      if (!room.isLeftFor(task)) return;
+      room.use();
+      keepWaiting(context.out, task, reason);
+    }
+}
+
+/** Places the oldest tasks, until one does not fit. */
+function placeGroup(
+  context: PlacementContext,
+  group: WaitingGroup,
+  { sample, room }: { readonly sample: Task; readonly room: PlanRoom },
+): Misfit | undefined {
+  const service = context.view.get("service", sample.serviceId);
+  const filters = createNodeFilters(sample, service, context.book);
+  const count = Math.min(group.size, room.left);
+  const chooser = createChooser(context, sample, { filters, count });
+  const placed = new Set<Task>();
+  for (const task of group.oldestFirst()) {
+    if (!room.isLeftFor(task)) break;
+    if (!placeOne(context, task, { service, chooser })) {
+      const reason = filters.explainNoNode(context.usage.nodes());
+      // Tasks with another error get their reason when that is written.
+      if (task.status.error === reason) context.out.addReason(task.id, reason);
+      return { group, placed, reason };
+    }
+    room.use();
+    placed.add(task);
+  }
+  return undefined;
+}
+
+/** Returns whether a node took the task. If a node has no address for it, it fails the filters from then on. */
+function placeOne(
+  context: PlacementContext,
+  task: Task,
+  { service, chooser }: { readonly service: Service | undefined; readonly chooser: NodeChooser },
+): boolean {
+  for (let node = chooser.next(); node !== undefined; node = chooser.next())
+    if (assign(context, task, { node, service })) {
+      chooser.placed();
+      return true;
+    }
+  return false;
+}
+
+interface ChooserOptions {
+  readonly filters: NodeFilters;
+  /** Number of tasks to place. */
+  readonly count: number;
+}
+
+/** Compares all nodes only if there are spread labels, or too few nodes without a task of the service. */
+function createChooser(
+  context: PlacementContext,
+  sample: Task,
+  { filters, count }: ChooserOptions,
+): NodeChooser {
+  const { spread } = sample.spec.placement;
+  const { isBetter, isUnused } = createRanking(sample, context);
+  const fits = (usage: UsedNode) => filters.passes(usage);
+  const compareAll = (): NodeChooser => {
+    const nodes = context.usage.nodes();
+    // For a single task, one pass over the nodes is cheaper than sorting them.
+    if (count === 1 && spread.length === 0)
+      return { next: () => bestNode(nodes, fits, isBetter), placed: () => undefined };
+    const tasksOn = (usage: UsedNode) => usage.liveByService.get(sample.serviceId) ?? 0;
+    return createPlacementTree({ nodes: nodes.filter(fits), spread, tasksOn, isBetter, fits });
+  };
+  if (spread.length > 0) return compareAll();
+  const unused = context.usage.leastLoaded(count, (usage) => isUnused(usage) && fits(usage));
+  let others: NodeChooser | undefined;
+  return {
+    next: () => {
+      // Earlier tasks may have taken the last addresses that a node needs.
+      for (let usage = unused.shift(); usage !== undefined; usage = unused.shift())
+        if (fits(usage)) return usage;
+      others ??= compareAll();
+      return others.next();
+    },
+    placed: () => others?.placed(),
+  };
+}
+
+function bestNode(
+  nodes: readonly UsedNode[],
+  fits: (usage: UsedNode) => boolean,
+  isBetter: (a: UsedNode, b: UsedNode) => boolean,
+): UsedNode | undefined {
+  let best: UsedNode | undefined;
+  for (const usage of nodes)
+    if ((best === undefined || isBetter(usage, best)) && fits(usage)) best = usage;
+  return best;
+}
+
+interface Ranking {
+  readonly isBetter: (a: UsedNode, b: UsedNode) => boolean;
+  /** Whether the node has neither tasks nor repeated failures of the service. Such nodes are better than all others. */
+  readonly isUnused: (usage: UsedNode) => boolean;
+}
+
+function createRanking(
+  task: Task,
+  { out: { nowMs }, failures: deleted }: PlacementContext,
+): Ranking {
+  const version = versionKey(task);
+  const older = deleted.of(version);
+  const failures = (usage: UsedNode) => {
+    if (usage.failuresAtMs.size === 0 && older === undefined) return 0;
+    const count =
+      recentFailures(usage, version, nowMs) + countRecent(older?.get(usage.node.id), nowMs);
+    return count < FAULTY_NODE_FAILURES_MIN ? 0 : count;
+  };
+  const ofService = (usage: UsedNode) => usage.liveByService.get(task.serviceId) ?? 0;
+  const isBetter = (a: UsedNode, b: UsedNode): boolean => {
+    const order =
+      failures(a) - failures(b) || ofService(a) - ofService(b) || a.liveTasks - b.liveTasks;
+    return order === 0 ? a.node.id < b.node.id : order < 0;
+  };
+  return { isBetter, isUnused: (usage) => ofService(usage) === 0 && failures(usage) === 0 };
+}
+
+/**
+ * Assigns the task to the node, with an address in each of its networks. Returns false if a network has no free
+ * address.
+ */
+function assign(
+  context: PlacementContext,
+  task: Task,
+  { node: usage, service }: { readonly node: UsedNode; readonly service: Service | undefined },
+): boolean {
+  const { node } = usage;
+  const networkIds = hasOverlay(node) ? networksOf(task.spec, service) : [];
+  const addresses = context.book.take(task.id, node, networkIds);
+  if (addresses === undefined) return false;
+  const { nowMs } = context.out;
+  const assigned: Task = {
+    ...task,
+    nodeId: node.id,
+    status: {
+      state: "assigned",
+      timestampMs: nowMs,
+      appliedAtMs: nowMs,
+      message: "scheduler assigned task to node",
+      error: "",
+      container: undefined,
+    },
+    addresses: addresses.length > 0 ? addresses : undefined,
+    ...relayFieldsOf(context.view, task, { node, service }),
+    genericResources: claimUnits(usage.node, usage.generic, task.spec),
+  };
+  // This plan may also assign an address to the node; that change is written first.
+  const isNodeReady = (view: View): boolean =>
+    addresses.every(({ networkId }) => isInNetwork(view.get("node", node.id) ?? {}, networkId));
+  context.out.update(task.id, assigned, addresses.length > 0 ? isNodeReady : undefined);
+  context.usage.plan(assigned);
+  return true;
+}
+
+/** Writes only new errors, so that a task that cannot be placed does not cause a write at every attempt. */
+function keepWaiting(out: PlanBuilder, task: Task, error: string): void {
+  out.addReason(task.id, error);
+  if (task.status.state === "pending" && task.status.error === error) return;
+  const { nowMs } = out;
+  out.update(task.id, {
+    ...task,
+    status: {
+      state: "pending",
+      timestampMs: nowMs,
+      appliedAtMs: nowMs,
+      message: "pending task scheduling",
+      error,
+      container: undefined,
+    },
+  });
+}

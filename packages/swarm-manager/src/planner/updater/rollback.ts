@@ -1,0 +1,32 @@
+import type { Service, ServiceEndpoint, ServiceSpec, View } from "@waggle/swarm-state";
+import { allocateEndpoint } from "../../control/allocate-endpoint.ts";
+import { ControlError } from "../../errors.ts";
+import { validatePortsFree } from "../../control/validate/endpoint.ts";
+import { validateReferences } from "../../control/validate/references.ts";
+
+/** The spec and endpoint that a rollback gives a service, or why that spec can no longer run. */
+export type Rollback =
+  | { readonly spec: ServiceSpec; readonly endpoint: ServiceEndpoint | undefined }
+  | { readonly obstacle: string };
+
+/**
+ * Checks the previous spec as the API checks a user's rollback: its secrets, configs and networks may be gone, and its
+ * ports taken. Undefined if both specs need the same tasks, as in a rebalance, so that a rollback would not help.
+ */
+export function prepareRollback(view: View, service: Service): Rollback | undefined {
+  const { id: serviceId, previousSpec: spec, endpoint: before } = service;
+  if (spec === undefined || service.previousSpecVersion === service.specVersion) return undefined;
+  const ingress = () => {
+    const [network] = view.listBy("network", "mode", "ingress");
+    if (network === undefined) throw new ControlError("not-found", "ingress network not found");
+    return network;
+  };
+  try {
+    validateReferences(view, spec.task);
+    validatePortsFree(view, spec.endpoint, serviceId);
+    return { spec, endpoint: allocateEndpoint(view, { serviceId, spec, before, ingress }) };
+  } catch (error) {
+    if (error instanceof ControlError) return { obstacle: error.message };
+    throw error;
+  }
+}

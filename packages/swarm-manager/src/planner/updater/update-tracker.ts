@@ -1,0 +1,235 @@
+import type { Service, Task, UpdateConfig, View } from "@waggle/swarm-state";
+import { replicaOf, toReplica } from "../replicas.ts";
+import type { Replica, ReplicaName } from "../replicas.ts";
+import { UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
+import { endedByItself } from "../restart-policy.ts";
+import { isOutdated } from "../task-dirt.ts";
+import {
+  classifyReplica,
+  firstFailureOf,
+  isBusy,
+  phaseOf,
+  settledAtMs,
+  updateConfigOf,
+} from "./update-progress.ts";
+import type { UpdatedReplica, UpdatePhase } from "./update-progress.ts";
+
+/** The slot, or in a global service the id of the node. */
+type Key = number | string;
+
+/** The order in which outdated replicas are updated. */
+export const TURNS = ["retry", "idle", "serving"] as const;
+export type Turn = (typeof TURNS)[number];
+
+/** What the updater has to know of each replica. */
+interface Facts {
+  /** Present if the replica must be updated. */
+  readonly turn: Turn | undefined;
+  /** Whether it counts for the share of failed replicas. */
+  readonly isConcerned: boolean;
+  /** A task of the update that failed. */
+  readonly failed: Task | undefined;
+  /** Whether it has several live tasks, or one with the version of an earlier spec. */
+  readonly isMixed: boolean;
+  /** Whether it was updated and can get a new task now. */
+  readonly isUpdated: boolean;
+  /** When its new task was first observed running. */
+  readonly settledAtMs: number | undefined;
+}
+
+/**
+ * The progress of one service's update. Keeps a few facts on each replica, so that a changed task costs the same in large
+ * and small services. Everything follows from the state: a new tracker for the same state has the same content.
+ */
+export class UpdateTracker {
+  readonly config: UpdateConfig;
+  #service: Service;
+  /** The last task that was read; `undefined` when all were. */
+  #lastRead: string | undefined = "";
+  readonly #facts = new Map<Key, Facts>();
+  readonly #outdated: Record<Turn, Set<Key>> = {
+    retry: new Set(),
+    idle: new Set(),
+    serving: new Set(),
+  };
+  readonly #mixed = new Set<Key>();
+  readonly #busy = new Set<Key>();
+  readonly #failed = new Set<Key>();
+  readonly #unsettled = new Set<Key>();
+  #concerned = 0;
+
+  /** Call {@link read} before anything else. */
+  constructor(service: Service) {
+    this.#service = service;
+    this.config = updateConfigOf(service);
+  }
+
+  get phase(): UpdatePhase {
+    return phaseOf(this.#service.updateStatus);
+  }
+
+  /** Reads the next tasks of the service. Returns whether all are read. */
+  read(view: View): boolean {
+    if (this.#lastRead === undefined) return true;
+    let room = UPDATE_TASKS_PER_PLAN_MAX;
+    for (const task of view.tasksOfService(this.#service.id, this.#lastRead)) {
+      if (room-- === 0) return false;
+      this.#lastRead = task.id;
+      const key = keyOf(replicaOf(task));
+      if (!this.#facts.has(key)) this.#add(view, replicaFor(view, this.#service, key));
+    }
+    this.#lastRead = undefined;
+    for (const turn of TURNS) this.#outdated[turn] = sorted(this.#outdated[turn]);
+    return true;
+  }
+
+  /**
+   * Whether the tracker is valid for this version of the service: nothing has changed, or only the update has begun. No
+   * task of the update existed before.
+   */
+  follows(service: Service): boolean {
+    const before = this.#service;
+    const hasBegun = this.phase === "idle" && phaseOf(service.updateStatus) === "updating";
+    if (before !== service && !(hasBegun && hasSameSpecObject(before, service))) return false;
+    this.#service = service;
+    return true;
+  }
+
+  /** Whether an update or a rollback is running. */
+  get isUnderWay(): boolean {
+    return this.phase === "updating" || this.phase === "rolling-back";
+  }
+
+  /** Whether no update is running or paused, and none is necessary. */
+  get isSettled(): boolean {
+    return this.phase === "idle" && this.outdatedCount === 0 && this.#mixed.size === 0;
+  }
+
+  /** Number of replicas that still have to be updated. */
+  get outdatedCount(): number {
+    return TURNS.reduce((sum, turn) => sum + this.#outdated[turn].size, 0);
+  }
+
+  /** Call it when a task has changed, and when its node has. */
+  taskChanged(view: View, task: Task): void {
+    const replica = replicaFor(view, this.#service, keyOf(task));
+    this.#remove(keyOf(replica));
+    this.#add(view, replica);
+  }
+
+  /** Outdated replicas, in the order in which they are updated. */
+  *outdated(view: View, turn: Turn): Generator<UpdatedReplica> {
+    yield* this.#read(view, this.#outdated[turn]);
+  }
+
+  /** Replicas with several live tasks, or with tasks that lack the current version. */
+  mixed(view: View): Iterable<UpdatedReplica> {
+    return this.#read(view, this.#mixed);
+  }
+
+  /** Replicas that count for `parallelism`. */
+  *busy(view: View, nowMs: number): Generator<UpdatedReplica> {
+    for (const updated of this.#read(view, this.#busy))
+      if (isBusy(updated, this.config, nowMs)) yield updated;
+      // Time only moves on, so the replica is not busy again before one of its tasks changes.
+      else this.#busy.delete(keyOf(updated.replica));
+  }
+
+  /** If more replicas failed than `maxFailureRatio` allows, the task that failed first; else `undefined`. */
+  firstFailure(): Task | undefined {
+    const { failureAction, maxFailureRatio } = this.config;
+    if (failureAction === "continue") return undefined;
+    if (this.#failed.size <= maxFailureRatio * this.#concerned) return undefined;
+    let first: Task | undefined;
+    for (const key of this.#failed) {
+      const task = this.#facts.get(key)?.failed;
+      if (task !== undefined && !(first && first.status.appliedAtMs <= task.status.appliedAtMs))
+        first = task;
+    }
+    return first;
+  }
+
+  /**
+   * When the last new task was first observed running: `undefined` if one does not run yet, and `-Infinity` if nothing was
+   * replaced.
+   */
+  lastSettledAtMs(): number | undefined {
+    if (this.#unsettled.size > 0) return undefined;
+    let latestMs = -Infinity;
+    for (const { isUpdated, settledAtMs: timeMs = -Infinity } of this.#facts.values())
+      if (isUpdated) latestMs = Math.max(latestMs, timeMs);
+    return latestMs;
+  }
+
+  *#read(view: View, keys: ReadonlySet<Key>): Generator<UpdatedReplica> {
+    for (const key of keys) {
+      const updated = classifyReplica(view, this.#service, replicaFor(view, this.#service, key));
+      if (updated !== undefined) yield updated;
+    }
+  }
+
+  #add(view: View, replica: Replica): void {
+    const updated = classifyReplica(view, this.#service, replica);
+    if (updated === undefined) return;
+    const key = keyOf(replica);
+    const facts = this.#factsOf(updated);
+    this.#facts.set(key, facts);
+    if (facts.turn !== undefined) this.#outdated[facts.turn].add(key);
+    if (facts.isMixed) this.#mixed.add(key);
+    if (facts.isConcerned) this.#concerned++;
+    if (facts.failed !== undefined) this.#failed.add(key);
+    if (facts.isUpdated && facts.settledAtMs === undefined) this.#unsettled.add(key);
+    // Whether the update delay is over depends on the time.
+    if (updated.isUpdatable && isBusy(updated, this.config, -Infinity)) this.#busy.add(key);
+  }
+
+  #remove(key: Key): void {
+    const facts = this.#facts.get(key);
+    if (facts === undefined) return;
+    this.#facts.delete(key);
+    if (facts.isConcerned) this.#concerned--;
+    for (const keys of [...Object.values(this.#outdated), this.#mixed, this.#busy, this.#failed])
+      keys.delete(key);
+    this.#unsettled.delete(key);
+  }
+
+  #factsOf(updated: UpdatedReplica): Facts {
+    const { replica, clean, made, isUpdatable } = updated;
+    const isMixed =
+      replica.live.length > 1 ||
+      (clean.length > 0 && replica.live.some((task) => isOutdated(this.#service, task)));
+    return {
+      turn: clean.length === 0 && isUpdatable ? turnOf(updated) : undefined,
+      isConcerned: clean.length === 0 || made.length > 0,
+      failed: firstFailureOf(updated, this.config),
+      isMixed,
+      isUpdated: made.length > 0 && isUpdatable,
+      settledAtMs: settledAtMs(updated),
+    };
+  }
+}
+
+function hasSameSpecObject(a: Service, b: Service): boolean {
+  return a.spec === b.spec || (a.specIndex ?? a.version) === (b.specIndex ?? b.version);
+}
+
+/** By slot, or by node. Large services keep the order of the task ids, because sorting them would take too long. */
+function sorted(keys: Set<Key>): Set<Key> {
+  if (keys.size > UPDATE_TASKS_PER_PLAN_MAX) return keys;
+  return new Set([...keys].sort((a, b) => (a < b ? -1 : 1)));
+}
+
+function keyOf({ slot, nodeId }: ReplicaName): Key {
+  return slot === 0 ? nodeId : slot;
+}
+
+function replicaFor(view: View, service: Service, key: Key): Replica {
+  const name = typeof key === "number" ? { slot: key, nodeId: "" } : { slot: 0, nodeId: key };
+  return toReplica(service, name, [...view.tasksOfReplica({ serviceId: service.id, ...name })]);
+}
+
+/** Replicas without a running task are updated first, since this interrupts nothing. */
+function turnOf({ replica, made }: UpdatedReplica): Turn {
+  if (made.some(endedByItself)) return "retry";
+  return replica.live.some((task) => task.status.state === "running") ? "serving" : "idle";
+}

@@ -1,0 +1,71 @@
+import { defaultClusterSpec, defaultTaskSpec, type ServiceSpec } from "@waggle/swarm-state";
+import { expect, test } from "vitest";
+import { contentTooNew } from "../../../src/control/managers-too-old.ts";
+import { openControl, refused } from "../../support/control.ts";
+import { idOf, serviceSpec } from "../../support/samples.ts";
+
+function withEnv(...env: string[]): ServiceSpec {
+  return serviceSpec("web", { task: defaultTaskSpec({ image: "nginx", env }) });
+}
+
+test("a wrong template is refused at creation and in an update", async () => {
+  const { api } = openControl();
+  const spec = withEnv("A=secret{{json .}}");
+  const refusal =
+    'invalid-argument: ContainerSpec: template {{json .}}: function "json" is not defined. Nothing was changed.' +
+    ' To keep double braces as text, write {{"{{"}}.';
+  expect(await refused(api.createService({ spec }))).toBe(refusal);
+  const { id, version, spec: stored } = await api.createService({ spec: withEnv("A={{1}}") });
+  expect(stored.task.container.templates).toEqual(["{{1}}"]);
+  expect(await refused(api.updateService({ id, version, spec }))).toBe(refusal);
+});
+
+test("texts of an earlier release stay texts in a scale, an update and a rollback", async () => {
+  const { api, store } = openControl();
+  const earlier = withEnv("A={{json .}}", "B={{1}}");
+  const created = await api.createService({ spec: withEnv() });
+  await store.update((tx) => tx.update({ ...created, spec: earlier }));
+  const update = async (spec: ServiceSpec, rollback = false): Promise<unknown> => {
+    const { id, version } = (await api.getService(created.id)).service;
+    const updated = await api.updateService({ id, version, spec, rollback });
+    return [updated.specVersion, updated.spec.task.container.templates];
+  };
+  const scaled = { ...earlier, mode: { type: "replicated", replicas: 7 } } as const;
+  expect(await update(scaled)).toEqual([1, undefined]);
+  expect(await update(withEnv("C={{2}}"))).toEqual([2, ["{{2}}"]]);
+  expect(await update(withEnv("C={{2}}"))).toEqual([2, ["{{2}}"]]);
+  expect(await update(earlier, true)).toEqual([3, undefined]);
+});
+
+test.each(["createSecret", "createConfig"] as const)(
+  "%s refuses a wrong template",
+  async (call) => {
+    const { api } = openControl();
+    const spec = { name: "a", labels: {}, data: btoa("a\n{{if 1}}") };
+    expect(await refused(api[call]({ spec: { ...spec, templating: "golang" } }))).toMatch(
+      /^invalid-argument: the template of \w+ a: line 2: \{\{if\}\} has no \{\{end\}\}\. Nothing/,
+    );
+    await expect(api[call]({ spec })).resolves.toBeDefined();
+  },
+);
+
+test("no template is stored or forwarded while a manager would take it for text", async () => {
+  const { api, store } = openControl();
+  await store.update((tx) =>
+    tx.create({
+      kind: "cluster",
+      id: idOf("c"),
+      spec: defaultClusterSpec(),
+      stateVersion: 6,
+      joinSecrets: { worker: "w", manager: "m" },
+    }),
+  );
+  const spec = withEnv("A={{1}}");
+  expect(await refused(api.createService({ spec }))).toContain(
+    "services with templates need a newer release on every manager",
+  );
+  expect(contentTooNew(store.view(), "createService", { spec })).toMatchObject({ stateVersion: 7 });
+  const plain = { spec: withEnv("A={{.Task.Slot}}") };
+  expect(contentTooNew(store.view(), "createService", plain)).toBeUndefined();
+  await expect(api.createService(plain)).resolves.toBeDefined();
+});

@@ -1,0 +1,138 @@
+import type { Cluster, SwarmStore } from "@waggle/swarm-state";
+import { defaultClusterSpec } from "@waggle/swarm-state";
+import { beforeEach, describe, expect, it } from "vitest";
+import { withResolvers } from "../../src/internal/with-resolvers.ts";
+import {
+  createStateVersionReconciler,
+  type StateVersionReconciler,
+} from "../../src/membership/state-version-reconciler.ts";
+import { createFakeRaft, type FakeRaft } from "../support/fake-raft.ts";
+import { createManualClock, type ManualClock, settle } from "../support/manual-clock.ts";
+import { change, create, openStore } from "../support/open-store.ts";
+import { idOf, managerNode } from "../support/samples.ts";
+
+const CLUSTER = idOf("cluster");
+const MANAGERS = ["m1", "m2", "m3"] as const;
+
+let store: SwarmStore;
+let raft: FakeRaft;
+let clock: ManualClock;
+let versions: StateVersionReconciler;
+/** Makes the next writes of the reconciler fail. */
+let failures: number;
+
+beforeEach(async () => {
+  store = openStore();
+  clock = createManualClock();
+  raft = createFakeRaft();
+  raft.voters.push(2, 3);
+  failures = 0;
+  await store.update((tx) =>
+    tx.create<Cluster>({
+      kind: "cluster",
+      id: CLUSTER,
+      spec: defaultClusterSpec(),
+      joinSecrets: { worker: "w", manager: "m" },
+    }),
+  );
+  await create(store, ...MANAGERS.map((id, index) => managerNode(id, index + 1)));
+  const update: SwarmStore["update"] = (write) =>
+    failures-- > 0 ? Promise.reject(new Error("busy")) : store.update(write);
+  versions = createStateVersionReconciler({
+    store: {
+      ...store,
+      update,
+      view: () => store.view(),
+      subscribe: (call) => store.subscribe(call),
+    },
+    raft,
+    clock,
+    logger: { warn: () => undefined },
+  });
+  versions.start();
+});
+
+const swarmVersion = (): number | undefined => store.view().get("cluster", CLUSTER)?.stateVersion;
+const versionOf = (id: string): number | undefined =>
+  store.view().get("node", idOf(id))?.manager?.stateVersion;
+
+async function announce(stateVersion: number, ...managers: readonly string[]): Promise<void> {
+  for (const id of managers) versions.announced(idOf(id), stateVersion);
+  await settle();
+}
+
+describe("the state version of a swarm", () => {
+  it("rises once every manager understands a newer one", async () => {
+    await announce(2, "m1", "m3");
+    expect([versionOf("m1"), versionOf("m2"), versionOf("m3")]).toEqual([2, undefined, 2]);
+    expect(swarmVersion()).toBeUndefined();
+    await announce(1, "m2");
+    expect(swarmVersion()).toBeUndefined();
+    await announce(2, "m2");
+    expect(swarmVersion()).toBe(2);
+  });
+
+  it("rises to what the oldest manager understands, and never falls", async () => {
+    await announce(4, "m1", "m2");
+    await announce(3, "m3");
+    expect(swarmVersion()).toBe(3);
+    await announce(1, "m3");
+    expect([versionOf("m3"), swarmVersion()]).toEqual([1, 3]);
+  });
+
+  it("rises when the last manager of an earlier release is demoted or removed", async () => {
+    await announce(2, "m1", "m2");
+    raft.voters.splice(raft.voters.indexOf(3), 1);
+    await change(store, ["node", idOf("m3")], (node) => ({ ...node, manager: undefined }));
+    await settle();
+    expect(swarmVersion()).toBe(2);
+  });
+
+  it("waits for a member of the group that the state does not have yet", async () => {
+    raft.learners.push(4);
+    await announce(2, ...MANAGERS, "m4");
+    expect(swarmVersion()).toBeUndefined();
+    await create(store, managerNode("m4", 4));
+    await settle();
+    expect([versionOf("m4"), swarmVersion()]).toEqual([2, 2]);
+  });
+
+  it("is written later when it cannot be now, and not at all without leadership", async () => {
+    failures = 1;
+    await announce(2, ...MANAGERS);
+    expect(versionOf("m1")).toBeUndefined();
+    await clock.advance(1_000);
+    expect(swarmVersion()).toBe(2);
+    failures = 1;
+    await announce(3, ...MANAGERS);
+    versions.stop();
+    await clock.advance(1_000);
+    expect([swarmVersion(), clock.timers]).toEqual([2, 0]);
+  });
+});
+
+describe("the join of a manager", () => {
+  it("holds the version back that the joiner does not understand", async () => {
+    const joined = withResolvers<string>();
+    const joining = versions.whileJoining(1, () => joined.promise);
+    await announce(2, ...MANAGERS);
+    expect(swarmVersion()).toBeUndefined();
+    joined.resolve("joined");
+    expect(await joining).toBe("joined");
+    await settle();
+    expect(swarmVersion()).toBe(2);
+  });
+
+  it("is refused when the swarm's version is newer, also while that is being written", async () => {
+    for (const id of MANAGERS) versions.announced(idOf(id), 2);
+    let isAsked = false;
+    const joining = versions.whileJoining(1, () => Promise.resolve((isAsked = true)));
+    await expect(joining).rejects.toMatchObject({
+      name: "ControlError",
+      code: "invalid-argument",
+      message: expect.stringContaining("Update it to the release of the managers") as string,
+    });
+    expect(isAsked).toBe(false);
+    expect(await versions.whileJoining(2, () => Promise.resolve("joined"))).toBe("joined");
+  });
+});
