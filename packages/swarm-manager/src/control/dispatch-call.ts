@@ -1,8 +1,8 @@
+import { checkParameters } from "../requests.ts";
 import type { ControlApi } from "./control-api.ts";
 import { CONTROL_WRITES, WRITE_METHODS } from "./control-methods.ts";
 import type { ControlWrite } from "./control-methods.ts";
 import { ControlError } from "../errors.ts";
-import { checkParameters } from "./method.ts";
 
 /**
  * Runs a forwarded call on the leader. Checks method name and parameters first. Pass the `api` from `createControlApi`,

@@ -20,9 +20,6 @@ export const NAME_LENGTH_MAX = 63;
 /** Replicas of one service, or completions of one job. Guards against typos; more are refused. */
 export const REPLICAS_MAX = 100_000;
 
-/** Length of an id in a request. Ids have 25 characters. */
-export const ID_LENGTH_MAX = 64;
-
 /** Longest time between the stop signal and SIGKILL: one day, as on the nodes. Longer ones are refused. */
 export const STOP_GRACE_PERIOD_MS_MAX = 86_400_000;
 

@@ -1,8 +1,8 @@
 import { hostnameOf, STATE_VERSION } from "@waggle/swarm-state";
 import type { ObjectKind, ServiceSpec, StoreErrorOptions, View } from "@waggle/swarm-state";
+import { checkParameters } from "../requests.ts";
 import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";
 import { ControlError } from "../errors.ts";
-import { checkParameters } from "./method.ts";
 import { withValidTemplates } from "./validate/templates.ts";
 
 type NewContent = NonNullable<StoreErrorOptions["newContent"]>;

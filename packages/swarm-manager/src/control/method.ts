@@ -1,12 +1,9 @@
 import type { SwarmStore, View } from "@waggle/swarm-state";
-import { ShapeError, text } from "@waggle/swarm-state/schema";
 import type { Schema } from "@waggle/swarm-state/schema";
 import type { CryptoPort } from "../ports/crypto.ts";
 import type { Clock } from "../clock.ts";
 import type { GossipPort } from "../ports/gossip.ts";
 import type { ManagerView } from "./control-api.ts";
-import { ControlError } from "../errors.ts";
-import { ID_LENGTH_MAX } from "./limits.ts";
 import type { MembershipPort } from "../ports/membership.ts";
 
 /** What the methods of the control API need. */
@@ -46,25 +43,3 @@ export type WriteMethods<T> = {
     readonly since?: number;
   };
 };
-
-/** An id in a request. */
-export const requestId: Schema<string> = text(ID_LENGTH_MAX);
-
-/** Checks and normalises a request or a part of it. @throws ControlError `invalid-argument` that names the field. */
-export function readParameters<T>(schema: Schema<T>, name: string, value: unknown): T {
-  return checked(() => schema.read(value, name));
-}
-
-/** Checks a request without changing it. @throws ControlError `invalid-argument` that names the field. */
-export function checkParameters(schema: Schema<unknown>, name: string, value: unknown): void {
-  checked(() => schema.check(value, name));
-}
-
-function checked<T>(run: () => T): T {
-  try {
-    return run();
-  } catch (error) {
-    if (!(error instanceof ShapeError)) throw error;
-    throw new ControlError("invalid-argument", error.message, { cause: error });
-  }
-}

@@ -10,7 +10,7 @@ import {
 } from "@waggle/swarm-state/schema";
 import type { Schema } from "@waggle/swarm-state/schema";
 import { ControlError } from "../errors.ts";
-import { checkParameters, requestId } from "../control/method.ts";
+import { checkParameters, requestId } from "../requests.ts";
 import type {
   LeaderPort,
   ReportedStatus,

@@ -1,9 +1,3 @@
-/** Time for a new manager to catch up before its join is answered. After it the leader continues in the background. */
-export const JOIN_PROMOTION_TIMEOUT_MS = 10_000;
-
-/** Delay before a failed write of the managers' state versions is tried again. */
-export const STATE_VERSION_RETRY_MS = 1_000;
-
 /** Time for the managers to report their state versions, before an error names those that need an update. */
 export const STATE_VERSION_ANSWER_MS = 1_000;
 

@@ -9,8 +9,8 @@ import {
   variants,
 } from "@waggle/swarm-state/schema";
 import { ControlError, controlErrorOf, isControlError } from "../errors.ts";
+import { readParameters, requestId } from "../requests.ts";
 import { setManagerMembership } from "./joining.ts";
-import { readParameters, requestId } from "../control/method.ts";
 import type { Logger } from "../logger.ts";
 import type { JoinService } from "./join-service.ts";
 import type { CryptoPort } from "../ports/crypto.ts";

@@ -9,8 +9,8 @@ import type {
 import type { Clock } from "../clock.ts";
 import { ControlError } from "../errors.ts";
 import type { Logger } from "../logger.ts";
-import { STATE_VERSION_RETRY_MS } from "../manager/limits.ts";
 import type { RaftPort } from "../ports/raft.ts";
+import { STATE_VERSION_RETRY_MS } from "./limits.ts";
 
 /** Options of {@link createStateVersionReconciler}. */
 export interface StateVersionReconcilerOptions {

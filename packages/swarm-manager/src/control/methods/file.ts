@@ -1,9 +1,9 @@
 import type { Config, FileContent, ObjectOf, Secret, Transaction } from "@waggle/swarm-state";
 import { fileContentSchema, integer, record } from "@waggle/swarm-state/schema";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { readParameters, requestId } from "../../requests.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";
 import { ControlError } from "../../errors.ts";
-import { readParameters, requestId } from "../method.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
 import { selectObjects } from "./select-objects.ts";

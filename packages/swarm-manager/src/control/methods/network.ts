@@ -3,11 +3,11 @@ import type { Network, NetworkSpec, Task, Transaction, View } from "@waggle/swar
 import { networkSpecSchema, record } from "@waggle/swarm-state/schema";
 import { formatSubnet } from "../../addressing/ipv4.ts";
 import { hasEnded, isLive } from "../../planner/task-facts.ts";
+import { readParameters, requestId } from "../../requests.ts";
 import { refuseAttached } from "./attachment.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";
 import { ControlError } from "../../errors.ts";
 import { ENGINE_RANGE_BITS, VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
-import { readParameters, requestId } from "../method.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { ipv6Fields } from "./network-ipv6.ts";
 import { subnetFor, subnetWarnings } from "./network-subnet.ts";

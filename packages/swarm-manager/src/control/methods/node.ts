@@ -3,9 +3,9 @@ import { flag, integer, nodeSpecSchema, record } from "@waggle/swarm-state/schem
 import { deleteNode, revokeManagerKeys } from "../../authority/revoke.ts";
 import { roleOf } from "../../authority/trust-of.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
+import { requestId } from "../../requests.ts";
 import type { ControlReads, ControlWrites, ManagerView, NodeView } from "../control-api.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
-import { requestId } from "../method.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { withAnyKey } from "./read-list.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";

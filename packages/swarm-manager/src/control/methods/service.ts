@@ -10,10 +10,10 @@ import { flag, integer, optional, record, serviceSpecSchema } from "@waggle/swar
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { hostPortsOf } from "../../planner/host-ports.ts";
 import { hasSameSpec } from "../../planner/task-dirt.ts";
+import { readParameters, requestId } from "../../requests.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";
 import { ControlError } from "../../errors.ts";
 import { hostnameWarnings } from "./hostname-warnings.ts";
-import { readParameters, requestId } from "../method.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { networkWarnings } from "./network-warnings.ts";
 import { withAnyKey } from "./read-list.ts";

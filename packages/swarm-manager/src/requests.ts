@@ -1,0 +1,25 @@
+import { ShapeError, text, type Schema } from "@waggle/swarm-state/schema";
+import { ControlError } from "./errors.ts";
+import { ID_LENGTH_MAX } from "./limits.ts";
+
+/** An id in a request. */
+export const requestId: Schema<string> = text(ID_LENGTH_MAX);
+
+/** Checks and normalises a request or a part of it. @throws ControlError `invalid-argument` that names the field. */
+export function readParameters<T>(schema: Schema<T>, name: string, value: unknown): T {
+  return checked(() => schema.read(value, name));
+}
+
+/** Checks a request without changing it. @throws ControlError `invalid-argument` that names the field. */
+export function checkParameters(schema: Schema<unknown>, name: string, value: unknown): void {
+  checked(() => schema.check(value, name));
+}
+
+function checked<T>(run: () => T): T {
+  try {
+    return run();
+  } catch (error) {
+    if (!(error instanceof ShapeError)) throw error;
+    throw new ControlError("invalid-argument", error.message, { cause: error });
+  }
+}
