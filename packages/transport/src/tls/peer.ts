@@ -22,9 +22,30 @@ export interface TlsPeer {
 
 /**
  * Decides whether a peer may use a protocol. Returns the `keyId` of the connection. To refuse the peer, it throws a
- * `TransportError`, whose `reason` and `message` a refused dialer receives.
+ * `TransportError`, or the error from `verifyPeer` of `@waggle/swarm-identity`. A refused dialer receives their reason and
+ * message, and nothing of other errors.
  */
 export type AuthorizePeer = (peer: TlsPeer, protocol: string) => string;
+
+const identityBrand = Symbol.for("@waggle/swarm-identity.IdentityError");
+
+/** Codes of `@waggle/swarm-identity` that describe the peer's certificate. The others describe this node's settings. */
+const PEER_CODES = ["bad-certificate", "untrusted", "expired", "not-yet-valid", "wrong-peer"];
+
+/** Calls `authorize`. Only a string accepts the peer: a returned error or promise must not let everybody in. */
+export function authorizePeer(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
+  try {
+    const keyId: unknown = authorize(peer, protocol);
+    if (typeof keyId === "string") return keyId;
+    if (keyId instanceof Error) throw keyId;
+    throw new TypeError("`authorize` must return a string, and must not be async");
+  } catch (error) {
+    if (!(error instanceof Error && identityBrand in error && "code" in error)) throw error;
+    const reason = String(error.code);
+    if (!PEER_CODES.includes(reason)) throw error;
+    throw new TransportError("unauthenticated", error.message, { reason, cause: error });
+  }
+}
 
 /**
  * Accepts peers with a valid certificate. The `keyId` is the SHA-256 fingerprint of the certificate.

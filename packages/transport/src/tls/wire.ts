@@ -9,7 +9,7 @@ import { TlsNodeConnection } from "./connection.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsSettings } from "./options.ts";
 import type { AuthorizePeer, TlsPeer } from "./peer.ts";
-import { readPeer } from "./peer.ts";
+import { authorizePeer, readPeer } from "./peer.ts";
 
 /** TLS between TCP and frames. */
 export class TlsWire implements Wire<TlsNodeConnection> {
@@ -83,7 +83,7 @@ export class TlsWire implements Wire<TlsNodeConnection> {
       identify: (socket): CreateConnection<TlsNodeConnection> => {
         const peer = readPeer(tlsSocket(socket), this.#credentials.roots);
         return (framed, settings, protocol) => {
-          const keyId = authorize(peer, protocol);
+          const keyId = authorizePeer(authorize, peer, protocol);
           return new TlsNodeConnection(framed, settings, { protocol, keyId, peer });
         };
       },
@@ -99,7 +99,7 @@ function authorizeListener(
   address: Address,
 ): string {
   try {
-    return authorize(peer, protocol);
+    return authorizePeer(authorize, peer, protocol);
   } catch (error) {
     const reason = isTransportError(error) ? error.reason : undefined;
     const text = error instanceof Error ? error.message : String(error);
