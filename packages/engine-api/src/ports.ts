@@ -1,5 +1,5 @@
 import type { ControlApi, NewClusterSettings } from "@waggle/swarm-manager";
-import type { Availability, Network, Task, TaskAccess } from "@waggle/swarm-state";
+import type { Availability, LogLine, Network, Task, TaskAccess } from "@waggle/swarm-state";
 import type { EventHistory } from "./events/event-history.ts";
 import type { GossipJson, LoadJson, ManagersJson } from "./objects/monitoring.ts";
 
@@ -147,14 +147,7 @@ export interface SwarmRestore {
   readonly autolock: boolean;
 }
 
-/** One line of a task's output, without the line break. */
-export interface LogLine {
-  readonly stream: "stdout" | "stderr";
-  readonly timestampMs: number;
-  readonly text: Uint8Array;
-  /** What log options such as `labels` add, in Docker's format: `key=value,…`, escaped as in a query. */
-  readonly attributes?: string | undefined;
-}
+export type { LogLine };
 
 /** Which part of a task's output to read. */
 export interface LogOptions {

@@ -1,4 +1,4 @@
-import { RESTART_RECORDED, taskStateRank } from "@waggle/swarm-state";
+import { hasEnded, RESTART_RECORDED } from "@waggle/swarm-state";
 import type {
   ManagerPeer,
   NodeCondition,
@@ -93,10 +93,6 @@ export interface Agent {
 export function createAgent(options: AgentOptions): Agent {
   validateAgentOptions(options);
   return new NodeAgent(options);
-}
-
-function hasEnded({ state }: TaskStatus): boolean {
-  return taskStateRank(state) > taskStateRank("running");
 }
 
 /** How long a stop waits until the leader has stored the restart. */
@@ -332,7 +328,7 @@ class NodeAgent implements Agent {
    */
   async #leaveRemovedSwarm(reason: string): Promise<void> {
     if (this.#options.tasksWhenRemoved === "keep") return;
-    const running = this.taskStatuses().filter(({ status }) => !hasEnded(status));
+    const running = this.taskStatuses().filter((task) => !hasEnded(task));
     this.#logger.warn("stopping all tasks, because this node is not part of the swarm any more", {
       reason,
       tasks: running.length,

@@ -4,21 +4,14 @@ import type {
   FileContent,
   GenericResource,
   Labels,
+  LogLine,
   NodeCondition,
   PortConfig,
   Task,
   TaskAccess,
 } from "@waggle/swarm-state";
 
-/** One line of a task's output, without the line break. */
-export interface LogLine {
-  readonly stream: "stdout" | "stderr";
-  /** When the executor read the line, by the node's clock. */
-  readonly timestampMs: number;
-  readonly text: Uint8Array;
-  /** What log options such as `labels` add, in Docker's format: `key=value,…`, escaped as in a query. */
-  readonly attributes?: string | undefined;
-}
+export type { LogLine };
 
 /** Which part of a task's output to read. */
 export interface LogOptions {

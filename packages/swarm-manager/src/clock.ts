@@ -1,3 +1,6 @@
+import { Turns } from "@waggle/swarm-state/turns";
+import { WORK_PER_TURN_MS } from "./limits.ts";
+
 /** A source of time: the system clock in production, a simulated one in tests. */
 export interface Clock {
   /** Unix milliseconds. May jump when the system clock is set. */
@@ -19,4 +22,12 @@ export function nextTurn(clock: Clock): Promise<void> {
     if (clock.soon === undefined) clock.setTimer(0, resolve);
     else clock.soon(resolve);
   });
+}
+
+/** Turns of {@link WORK_PER_TURN_MS} for long work. */
+export function createTurns(clock: Clock): Turns {
+  return new Turns(
+    { now: () => clock.now(), nextTurn: (call) => clock.setTimer(0, call) },
+    WORK_PER_TURN_MS,
+  );
 }

@@ -15,6 +15,7 @@ export type {
 export { signingRoot } from "./objects/authority.ts";
 export { CAUSES_SINCE } from "./objects/causes.ts";
 export type { NodeOutage, StopCause, TaskOrigin, UpdateFailure } from "./objects/causes.ts";
+export { clusterOf } from "./objects/cluster.ts";
 export type { AddressPool, Cluster, ClusterSpec } from "./objects/cluster.ts";
 export type {
   Availability,
@@ -72,6 +73,7 @@ export type {
 } from "./objects/task-spec.ts";
 export {
   annotationsOf,
+  hasEnded,
   replicaNumber,
   shownDesiredState,
   TASK_STATES,
@@ -93,10 +95,10 @@ export type {
 export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
 export { ENGINE_PLATFORM_FEATURE, platformFor } from "./objects/engine-platform.ts";
 export { executorFor, PROCESS_IMAGE } from "./objects/executors.ts";
-export { processFeaturesOf } from "./objects/process-features.ts";
+export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";
 export type { ProcessFeature } from "./objects/process-features.ts";
 export type { ExecutorName } from "./objects/executors.ts";
-export { STATE_VERSION } from "./objects/state-version.ts";
+export { STATE_VERSION, understoodVersion } from "./objects/state-version.ts";
 export { addressKey, jobKey, portKey, replicaKey, STACK_LABEL } from "./tables/index-keys.ts";
 export type { AnnotationSearch } from "./tables/annotation-index.ts";
 export {
@@ -180,6 +182,7 @@ export {
   encodeAgentMessage,
   encodeDispatcherMessage,
 } from "./session/codec.ts";
+export { formatIpv4, macOf, parseIpv4 } from "./objects/ipv4.ts";
 export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./objects/ipv6.ts";
 export { TaskAccessError } from "./task-access.ts";
 export type {
@@ -187,6 +190,7 @@ export type {
   Exec,
   ExecCommand,
   ExecOutput,
+  LogLine,
   PathStat,
   TaskAccess,
   TaskAccessErrorCode,

@@ -105,3 +105,13 @@ export class TaskAccessError extends Error {
     this.code = code;
   }
 }
+
+/** One line of a task's output, without the line break. */
+export interface LogLine {
+  readonly stream: "stdout" | "stderr";
+  /** When the executor read the line, by the node's clock. */
+  readonly timestampMs: number;
+  readonly text: Uint8Array;
+  /** What log options such as `labels` add, in Docker's format: `key=value,…`, escaped as in a query. */
+  readonly attributes?: string | undefined;
+}

@@ -1,5 +1,5 @@
 import type { NodeView, ServiceView } from "@waggle/swarm-manager";
-import { type Network, type Task, taskName } from "@waggle/swarm-state";
+import { macOf, type Network, type Task, taskName } from "@waggle/swarm-state";
 import { writeAddress, writeIpv6Address } from "./network.ts";
 import { hostOf } from "./node.ts";
 
@@ -65,10 +65,7 @@ function writeMember({ id, name, address }: Member, network: Network): object {
     Name: name,
     EndpointID: id,
     // Docker derives the MAC address from the IP address.
-    MacAddress: `02:42:${address
-      .split(".")
-      .map((byte) => Number(byte).toString(16).padStart(2, "0"))
-      .join(":")}`,
+    MacAddress: macOf(address),
     IPv4Address: writeAddress({ networkId: network.id, address }, new Map([[network.id, network]])),
     IPv6Address: writeIpv6Address(address, network) ?? "",
   };

@@ -1,21 +1,6 @@
-import { executorFor } from "@waggle/swarm-state";
-import type {
-  ContainerSpec,
-  Mount,
-  PortConfig,
-  Privileges,
-  ServiceSpec,
-  TaskSpec,
-} from "@waggle/swarm-state";
+import { executorFor, whyNoProcess } from "@waggle/swarm-state";
+import type { Mount, PortConfig, Privileges, ServiceSpec, TaskSpec } from "@waggle/swarm-state";
 import { EngineApiError, unimplemented } from "../errors.ts";
-
-/** Container settings that processes do not support, with Docker's field names. */
-const ofContainers: Partial<Record<keyof ContainerSpec, string>> = {
-  tty: "TTY",
-  readOnly: "ReadOnly",
-  openStdin: "OpenStdin",
-  sysctls: "Sysctls",
-};
 
 /** All but `none` mean the node's own log. */
 const LOG_DRIVERS: readonly string[] = ["", "json-file", "local", "none"];
@@ -33,13 +18,8 @@ const LOG_OPTIONS: ReadonlyMap<string, RegExp> = new Map([
 export function refuseForProcess({ task, endpoint }: ServiceSpec): void {
   const { container, logDriver } = task;
   if (executorFor(container.image) !== "process") return;
-  for (const [key, name] of Object.entries(ofContainers)) {
-    const value = container[key as keyof ContainerSpec];
-    if (value === undefined || value === false) continue;
-    throw unimplemented(
-      `ContainerSpec.${name} is not supported for image "process", which runs a command without a container`,
-    );
-  }
+  const refusal = whyNoProcess(container);
+  if (refusal !== undefined) throw unimplemented(refusal);
   if (task.networks?.some(({ driverOptions }) => driverOptions !== undefined) === true)
     throw unimplemented(
       'DriverOpts of networks are not supported for image "process": they are options of the Docker Engine',
@@ -93,12 +73,7 @@ function refuseHostPorts({ networks = [] }: TaskSpec, ports: readonly PortConfig
   );
 }
 
-function refuseMount({ type, bind = {} }: Mount): void {
-  if (type !== "bind" && type !== "tmpfs") {
-    throw unimplemented(
-      `mounts of type ${type} are not supported for image "process": use type bind or tmpfs`,
-    );
-  }
+function refuseMount({ bind = {} }: Mount): void {
   const { propagation = "rprivate", readOnlyForceRecursive = false } = bind;
   if (!/^r?(?:private|slave)$/.test(propagation)) {
     throw unimplemented(

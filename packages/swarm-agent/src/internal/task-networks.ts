@@ -1,12 +1,6 @@
 import { ExecutorError } from "../errors.ts";
 import type { TaskNetwork } from "../task-networks.ts";
 
-/** The MAC address for an IPv4 address in an overlay network: `02:42`, then the four bytes. */
-export function macOf(address: string): string {
-  const bytes = address.split(".").map((byte) => Number(byte).toString(16).padStart(2, "0"));
-  return ["02", "42", ...bytes].join(":");
-}
-
 /** The error for a task with `relayNetworkIds` on a node that cannot serve it. */
 export function withoutRelay(): ExecutorError {
   return new ExecutorError(

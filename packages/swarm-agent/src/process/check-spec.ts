@@ -1,4 +1,4 @@
-import { processFeaturesOf } from "@waggle/swarm-state";
+import { processFeaturesOf, whyNoProcess } from "@waggle/swarm-state";
 import type { ProcessFeature, Task } from "@waggle/swarm-state";
 import { ExecutorError } from "../errors.ts";
 import { signalNumber } from "./signals.ts";
@@ -8,30 +8,15 @@ import { signalNumber } from "./signals.ts";
  * @throws ExecutorError `spec-unsupported`.
  */
 export function checkSpec(task: Task, features: readonly ProcessFeature[]): void {
-  const {
-    command,
-    args,
-    tty,
-    readOnly,
-    stopSignal,
-    sysctls,
-    mounts = [],
-    user,
-    secrets,
-    configs,
-  } = task.spec.container;
+  const { command, args, stopSignal, user, secrets, configs } = task.spec.container;
   if (command.length + args.length === 0) {
     throw unsupported(`image "${task.spec.container.image}" needs a command: add one`);
   }
   if ([...command, ...args].some((text) => text.includes("\0"))) {
     throw unsupported("a command cannot contain a zero byte");
   }
-  if (tty) throw unsupported("the process executor has no terminals (TTY)");
-  if (readOnly) throw unsupported("the process executor has no read-only root");
-  if (sysctls !== undefined) throw unsupported("the process executor has no sysctls");
-  if (mounts.some(({ type }) => type !== "bind" && type !== "tmpfs")) {
-    throw unsupported("the process executor has only mounts of type bind and tmpfs");
-  }
+  const refusal = whyNoProcess(task.spec.container);
+  if (refusal !== undefined) throw unsupported(refusal);
   const missing = processFeaturesOf(task.spec.container).find((need) => !features.includes(need));
   if (missing !== undefined) {
     throw unsupported(`this node lacks the feature "${missing}": the task needs another node`);

@@ -1,4 +1,4 @@
-import { taskStateRank } from "@waggle/swarm-state";
+import { hasEnded } from "@waggle/swarm-state";
 import type { StatusReport, TaskStatus } from "@waggle/swarm-state";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
 import { assert } from "../internal/assert.ts";
@@ -60,8 +60,7 @@ class Reporter implements StatusReporter {
   report(taskId: string, status: TaskStatus): void {
     this.#pending.set(taskId, status);
     this.#unsent.add(taskId);
-    const hasEnded = taskStateRank(status.state) > taskStateRank("running");
-    this.#schedule(hasEnded ? 0 : STATUS_BATCH_DELAY_MS);
+    this.#schedule(hasEnded({ status }) ? 0 : STATUS_BATCH_DELAY_MS);
   }
 
   forget(taskId: string): void {

@@ -1,4 +1,4 @@
-import { taskStateRank } from "@waggle/swarm-state";
+import { hasEnded, taskStateRank } from "@waggle/swarm-state";
 import type { DesiredState, NodeCondition, Task, TaskState, TaskStatus } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import { isExecutorError } from "../errors.ts";
@@ -154,7 +154,7 @@ class Runner implements TaskRunner {
   }
 
   #untilFinal(): Promise<void> {
-    if (this.#released || isFinal(this.#status)) return Promise.resolve();
+    if (this.#released || hasEnded({ status: this.#status })) return Promise.resolve();
     return new Promise((resolve) => this.#ended.push(resolve));
   }
 
@@ -165,7 +165,7 @@ class Runner implements TaskRunner {
       const step = nextStep(this.#status.state, this.#desired);
       if (step === "none") await this.#changed();
       else await this.#perform(step);
-      if (isFinal(this.#status)) this.#resolveEnded();
+      if (hasEnded({ status: this.#status })) this.#resolveEnded();
     }
     this.#resolveEnded();
   }
@@ -318,8 +318,4 @@ class Runner implements TaskRunner {
 
 function isStopDesired(desired: DesiredState): boolean {
   return desired === "shutdown" || desired === "remove";
-}
-
-export function isFinal(status: TaskStatus): boolean {
-  return taskStateRank(status.state) >= taskStateRank("complete");
 }

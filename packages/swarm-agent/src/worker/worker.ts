@@ -1,4 +1,4 @@
-import { TaskAccessError, taskStateRank } from "@waggle/swarm-state";
+import { hasEnded, TaskAccessError, taskStateRank } from "@waggle/swarm-state";
 import type { Assignments, NodeCondition, Task, TaskAccess, TaskStatus } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
@@ -9,7 +9,7 @@ import { TASKS_MAX } from "../limits.ts";
 import { controllerFor } from "./choose-executor.ts";
 import type { RecordWriter } from "./record-writer.ts";
 import { isTaskId } from "./task-id.ts";
-import { createTaskRunner, isFinal } from "./task-runner.ts";
+import { createTaskRunner } from "./task-runner.ts";
 import type { TaskRunner } from "./task-runner.ts";
 import type { StoredTask } from "./task-store.ts";
 
@@ -105,7 +105,7 @@ class TaskWorker implements Worker {
 
   hasEnded(taskId: string): boolean {
     const runner = this.#runners.get(taskId);
-    return runner !== undefined && isFinal(runner.status());
+    return runner !== undefined && hasEnded({ status: runner.status() });
   }
 
   statuses(): readonly { readonly taskId: string; readonly status: TaskStatus }[] {
@@ -186,7 +186,7 @@ class TaskWorker implements Worker {
   }
 
   #reject(task: Task, error: string): void {
-    if (taskStateRank(task.status.state) >= taskStateRank("complete")) return;
+    if (hasEnded(task)) return;
     const timestampMs = this.#options.clock.now();
     this.#options.report(task.id, { ...task.status, state: "rejected", timestampMs, error });
   }

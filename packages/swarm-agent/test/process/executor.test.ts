@@ -102,7 +102,7 @@ test.each([
   [{}, /needs a command/],
   [{ command: ["true"], tty: true }, /TTY/],
   [{ command: ["true"], user: "somebody-else" }, /no user "somebody-else"/],
-  [{ command: ["true"], readOnly: true }, /read-only/],
+  [{ command: ["true"], readOnly: true }, /ReadOnly/],
 ])("what a process cannot be given is refused: %o", async (container, message) => {
   const executor = await testExecutor();
   await expect(startTask(executor, container)).rejects.toMatchObject({

@@ -1,5 +1,5 @@
-import type { Network } from "@waggle/swarm-state";
-import { contains, formatIpv4, parseSubnet } from "./ipv4.ts";
+import { formatIpv4, type Network } from "@waggle/swarm-state";
+import { contains, parseSubnet } from "./ipv4.ts";
 import type { Subnet } from "./ipv4.ts";
 
 /** Which addresses {@link chooseAddress} must not or should not choose. */

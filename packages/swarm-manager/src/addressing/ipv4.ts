@@ -1,21 +1,11 @@
+import { formatIpv4, parseIpv4 } from "@waggle/swarm-state";
+
 /** An IPv4 subnet. Addresses are numbers. */
 export interface Subnet {
   readonly first: number;
   /** Number of addresses. */
   readonly size: number;
   readonly prefixLength: number;
-}
-
-/** The address as a number, or undefined if `text` is not a dotted IPv4 address. */
-export function parseIpv4(text: string): number | undefined {
-  const parts = text.split(".");
-  if (parts.length !== 4 || !parts.every((part) => /^\d{1,3}$/.test(part) && Number(part) < 256))
-    return undefined;
-  return parts.reduce((value, part) => value * 256 + Number(part), 0);
-}
-
-export function formatIpv4(address: number): string {
-  return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join(".");
 }
 
 /** Parses CIDR notation, e.g. `10.20.0.0/24`. Undefined if it is malformed or has host bits set. */

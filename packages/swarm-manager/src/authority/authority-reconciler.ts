@@ -1,4 +1,4 @@
-import { signingRoot } from "@waggle/swarm-state";
+import { clusterOf, signingRoot } from "@waggle/swarm-state";
 import type { ChangeEvent, Cluster, SwarmStore, View } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
@@ -132,7 +132,7 @@ export class AuthorityReconciler {
     const secured = securedCluster(view);
     if (secured !== undefined)
       return [this.#gossipStep(secured), ...this.#certificateSteps(view, secured)];
-    const [cluster] = view.list("cluster");
+    const cluster = clusterOf(view);
     if (cluster === undefined || stateVersionOf(view) < AUTHORITY_STATE_VERSION) return [];
     return [{ dueMs: 0, take: (nowMs) => createAuthority(cluster, nowMs, this.#options) }];
   }

@@ -1,4 +1,10 @@
-import type { Cluster, SwarmAuthority, SwarmKeys, View } from "@waggle/swarm-state";
+import {
+  type Cluster,
+  clusterOf,
+  type SwarmAuthority,
+  type SwarmKeys,
+  type View,
+} from "@waggle/swarm-state";
 import { ControlError } from "../errors.ts";
 
 /** A swarm with a certificate authority. */
@@ -9,7 +15,7 @@ export interface SecuredCluster extends Cluster {
 
 /** Returns the cluster object if it has an authority. */
 export function securedCluster(view: View): SecuredCluster | undefined {
-  const [cluster] = view.list("cluster");
+  const cluster = clusterOf(view);
   return cluster?.authority && cluster.keys && (cluster as SecuredCluster);
 }
 

@@ -1,4 +1,4 @@
-import { hostnameOf, STATE_VERSION } from "@waggle/swarm-state";
+import { hostnameOf, STATE_VERSION, understoodVersion } from "@waggle/swarm-state";
 import type { ObjectKind, ServiceSpec, StoreErrorOptions, View } from "@waggle/swarm-state";
 import { checkParameters } from "../requests.ts";
 import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";
@@ -57,8 +57,7 @@ export function contentTooNew(
   name: ControlWrite,
   request: unknown,
 ): NewContent | undefined {
-  let understood = STATE_VERSION;
-  for (const cluster of view.list("cluster")) understood = cluster.stateVersion ?? 1;
+  const understood = understoodVersion(view);
   if (understood >= STATE_VERSION) return undefined;
   const { since = 1, request: schema } = WRITE_METHODS[name];
   checkParameters(schema, name, request);

@@ -8,10 +8,11 @@ import type {
   SwarmStore,
   Trust,
 } from "@waggle/swarm-state";
+import type { Turns } from "@waggle/swarm-state/turns";
 import { isKeyOfNode } from "../authority/node-key.ts";
 import { securedCluster, usesOnlyCertificates } from "../authority/secured-cluster.ts";
 import { swarmSizeOf, trustOf } from "../authority/trust-of.ts";
-import type { Clock } from "../clock.ts";
+import { type Clock, createTurns } from "../clock.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { silentLogger, type Logger } from "../logger.ts";
@@ -23,7 +24,6 @@ import { createSessionReporter, type SessionReporter } from "./session-reporter.
 import { Session, type SessionHooks } from "./session.ts";
 import { spread, type Spread } from "./spread.ts";
 import { createStatusBatcher, type PendingReport, type StatusBatcher } from "./status-batcher.ts";
-import { Turns } from "./turns.ts";
 
 /** Options of {@link createDispatcher}. */
 export interface DispatcherOptions {
@@ -116,7 +116,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#options = options;
     this.clock = clock;
     this.logger = logger;
-    this.turns = new Turns(clock);
+    this.turns = createTurns(clock);
     this.#sessionsMax = options.sessionsMax ?? SESSIONS_MAX;
     this.#assignments = createAssignmentSource(() => options.store.view());
     this.#batcher = createStatusBatcher({ leader, clock, logger });

@@ -52,9 +52,6 @@ export const NETWORK_CHANGES_KEPT_MAX = 20_000;
  */
 export const NETWORK_CONTENTS_KEPT_MAX = 8;
 
-/** Time for which sessions read and prepare messages without returning to the event loop. */
-export const WORK_PER_TURN_MS = 6;
-
 /**
  * Minimum time between two batches of statuses to the leader, for all sessions together. After a longer pause the next
  * one is sent at once.

@@ -1,6 +1,6 @@
-import { dependencyKey } from "@waggle/swarm-state";
+import { dependencyKey, hasEnded } from "@waggle/swarm-state";
 import type { Config, Secret, Task, View } from "@waggle/swarm-state";
-import { hasEnded, wasAssigned } from "../planner/task-facts.ts";
+import { wasAssigned } from "../planner/task-facts.ts";
 import { FILE_CHARACTERS_PER_MESSAGE_MAX } from "./limits.ts";
 
 type File = Secret | Config;

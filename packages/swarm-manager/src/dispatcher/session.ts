@@ -8,6 +8,7 @@ import type {
   SessionHello,
   Trust,
 } from "@waggle/swarm-state";
+import type { Turns } from "@waggle/swarm-state/turns";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { AssignmentSet } from "./assignment-set.ts";
@@ -20,7 +21,6 @@ import {
 } from "./limits.ts";
 import type { PendingReport } from "./status-batcher.ts";
 import type { SessionChannel, SessionPeer } from "./session-channel.ts";
-import type { Turns } from "./turns.ts";
 
 /** What a session needs from its dispatcher. */
 export interface SessionHooks {
@@ -91,7 +91,7 @@ export class Session {
     let reason: "bye" | "lost" = "lost";
     try {
       for await (const frame of this.channel.frames) {
-        await this.#hooks.turns.enter();
+        await this.#hooks.turns.pause();
         const message = decodeAgentMessage(frame);
         if (message.type === "bye") {
           reason = "bye";
@@ -201,13 +201,13 @@ export class Session {
     this.#sending = true;
     try {
       const { turns } = this.#hooks;
-      await turns.enter();
-      while (this.#state === "open" && this.#assignments?.prepare() === true) await turns.enter();
+      await turns.pause();
+      while (this.#state === "open" && this.#assignments?.prepare() === true) await turns.pause();
       for (let message = this.#next(); message !== undefined; message = this.#next()) {
-        await turns.enter();
+        await turns.pause();
         for (const frame of framesOf(message)) {
           await this.#send(frame);
-          await turns.enter();
+          await turns.pause();
         }
       }
     } catch (error) {

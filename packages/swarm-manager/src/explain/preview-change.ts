@@ -1,10 +1,10 @@
-import type { Service, Task, Transaction } from "@waggle/swarm-state";
+import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
 import type { ControlContext } from "../control/method.ts";
 import { writeNodeSpec } from "../control/methods/node.ts";
 import { requireObject } from "../require.ts";
 import { validSpec, writeNewService, writeServiceUpdate } from "../control/methods/service.ts";
 import { isResult } from "../planner/replicas.ts";
-import { hasEnded, isLive, isUnassigned, wasAssigned } from "../planner/task-facts.ts";
+import { isLive, isUnassigned, wasAssigned } from "../planner/task-facts.ts";
 import { phaseOf } from "../planner/updater/update-progress.ts";
 import type { ExplainContext } from "./context.ts";
 import { nodesWithoutTask } from "./explain-service.ts";

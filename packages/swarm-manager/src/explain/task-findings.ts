@@ -1,8 +1,8 @@
-import type { Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Task, type View } from "@waggle/swarm-state";
 import { impairmentOf } from "../planner/hindrance.ts";
 import { isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
-import { hasEnded, isHeld, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
+import { isHeld, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
 import { impairedFinding } from "./conditions.ts";
 import { info, problem } from "./context.ts";
 import type { ExplainContext } from "./context.ts";

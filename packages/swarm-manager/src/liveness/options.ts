@@ -1,4 +1,4 @@
-import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
+import { clusterOf, DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { View } from "@waggle/swarm-state";
 import { ControlError } from "../errors.ts";
 
@@ -48,7 +48,7 @@ export function resolveLivenessOptions(options: Partial<LivenessOptions> = {}): 
 
 /** Applies the settings of the swarm. No node is marked as down earlier than one that has crashed. */
 export function withSwarmSettings(options: LivenessOptions, view: View): LivenessOptions {
-  const [cluster] = view.list("cluster");
+  const cluster = clusterOf(view);
   const {
     nodeDownMs = options.sessionLossGraceMs,
     nodeRestartMs = options.restartGraceMs ?? DEFAULT_NODE_RESTART_MS,

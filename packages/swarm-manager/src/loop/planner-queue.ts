@@ -1,6 +1,6 @@
-import type { Change, ChangeEvent, View } from "@waggle/swarm-state";
+import { type Change, type ChangeEvent, hasEnded, type View } from "@waggle/swarm-state";
 import type { ChangedIds, Plan, PlannedChange, Planner, Wake } from "../planner/planner.ts";
-import { hasEnded, isLive } from "../planner/task-facts.ts";
+import { isLive } from "../planner/task-facts.ts";
 import {
   CHANGED_IDS_MAX,
   FAILURE_BACKOFF_MS_MAX,

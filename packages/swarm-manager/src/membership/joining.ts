@@ -1,4 +1,4 @@
-import type { ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
+import { clusterOf, type ManagerMembership, type Node, type SwarmStore } from "@waggle/swarm-state";
 import { deleteNode, revokeManagerKeys } from "../authority/revoke.ts";
 import type { JoinRequest } from "../control/control-api.ts";
 import { ControlError, controlErrorOf } from "../errors.ts";
@@ -15,7 +15,7 @@ export async function addNode(
   request: JoinRequest,
   options: { readonly newId: () => string },
 ): Promise<Node> {
-  const [cluster] = store.view().list("cluster");
+  const cluster = clusterOf(store.view());
   if (cluster?.dataPathPort !== undefined && (request.stateVersion ?? 1) < 5) {
     throw new ControlError(
       "failed-precondition",

@@ -1,9 +1,15 @@
-import type { Availability, SwarmStore, Task, Transaction } from "@waggle/swarm-state";
+import {
+  type Availability,
+  hasEnded,
+  type SwarmStore,
+  type Task,
+  type Transaction,
+} from "@waggle/swarm-state";
 import { deleteNode } from "../authority/revoke.ts";
 import { writeHalved } from "../internal/write-halved.ts";
 import type { KnownManager } from "./peer-directory.ts";
 import { ifStorable } from "../planner/causes.ts";
-import { hasEnded, isLive, wasAssigned } from "../planner/task-facts.ts";
+import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { recoverCluster } from "./recover-cluster.ts";
 import { requireObject } from "../require.ts";
 

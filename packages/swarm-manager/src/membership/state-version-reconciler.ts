@@ -1,10 +1,9 @@
-import type {
-  ChangeEvent,
-  Cluster,
-  Node,
-  SwarmStore,
-  Transaction,
-  View,
+import {
+  type ChangeEvent,
+  clusterOf,
+  type Node,
+  type SwarmStore,
+  type Transaction,
 } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import { ControlError } from "../errors.ts";
@@ -176,11 +175,6 @@ function writeVersion(tx: Transaction, nodeId: string, stateVersion: number): vo
   const node = tx.get("node", nodeId);
   if (node?.manager === undefined) return;
   tx.update({ ...node, manager: { ...node.manager, stateVersion } });
-}
-
-function clusterOf(view: View): Cluster | undefined {
-  const [cluster] = view.list("cluster");
-  return cluster;
 }
 
 function joinerTooOld(): ControlError {

@@ -1,12 +1,10 @@
-import { CAUSES_SINCE } from "@waggle/swarm-state";
+import { CAUSES_SINCE, understoodVersion } from "@waggle/swarm-state";
 import type { StopCause, Task, TaskOrigin, UpdateFailure, View } from "@waggle/swarm-state";
 import { UPDATE_ERROR_CHARS_MAX } from "./limits.ts";
 
 /** Returns the cause if the state can store it: all managers must understand it. */
 export function ifStorable<T>(view: Pick<View, "list">, cause: T): T | undefined {
-  for (const { stateVersion = 1 } of view.list("cluster"))
-    if (stateVersion < CAUSES_SINCE) return undefined;
-  return cause;
+  return understoodVersion(view) < CAUSES_SINCE ? undefined : cause;
 }
 
 /** `NodeStatus.message` of a node that is down, by cause. */

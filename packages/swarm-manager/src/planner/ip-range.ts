@@ -1,4 +1,4 @@
-import { parseIpv6 } from "@waggle/swarm-state";
+import { parseIpv4, parseIpv6 } from "@waggle/swarm-state";
 
 interface IpAddress {
   readonly bits: 32 | 128;
@@ -24,14 +24,7 @@ export function createIpMatcher(text: string): ((address: string) => boolean) | 
 }
 
 function parseIp(text: string): IpAddress | undefined {
-  const value = text.includes(":") ? parseIpv6(text) : parseIpV4(text);
+  const value = text.includes(":") ? parseIpv6(text) : parseIpv4(text);
   if (value === undefined) return undefined;
-  return { bits: text.includes(":") ? 128 : 32, value };
-}
-
-function parseIpV4(text: string): bigint | undefined {
-  const parts = text.split(".");
-  if (parts.length !== 4 || !parts.every((part) => /^\d{1,3}$/.test(part) && Number(part) < 256))
-    return undefined;
-  return parts.reduce((value, part) => (value << 8n) | BigInt(part), 0n);
+  return { bits: text.includes(":") ? 128 : 32, value: BigInt(value) };
 }

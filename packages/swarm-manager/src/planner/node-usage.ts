@@ -1,9 +1,9 @@
-import { portKey } from "@waggle/swarm-state";
+import { hasEnded, portKey } from "@waggle/swarm-state";
 import type { Node, Task } from "@waggle/swarm-state";
 import { countUnits } from "./generic-resources.ts";
 import type { UsedUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_WINDOW_MS } from "./limits.ts";
-import { hasEnded, isLive, wasAssigned } from "./task-facts.ts";
+import { isLive, wasAssigned } from "./task-facts.ts";
 
 /** The resources that tasks use on one node. */
 export interface NodeUsage {

@@ -1,4 +1,4 @@
-import { DEFAULT_TASK_HISTORY_LIMIT, replicaKey } from "@waggle/swarm-state";
+import { clusterOf, DEFAULT_TASK_HISTORY_LIMIT, hasEnded, replicaKey } from "@waggle/swarm-state";
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { NODE_FORGOTTEN_AFTER_MS } from "./limits.ts";
 import { createPlanBuilder } from "./plan-builder.ts";
@@ -6,7 +6,7 @@ import type { PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";
 import { byAge, isResult, replicaGroup, replicaOf } from "./replicas.ts";
 import { endedByItself } from "./restart-policy.ts";
-import { hasEnded, isLive, mayStillRun, wasAssigned } from "./task-facts.ts";
+import { isLive, mayStillRun, wasAssigned } from "./task-facts.ts";
 
 /**
  * Deletes tasks that are no longer needed: tasks marked for removal once they have ended or their node is lost, and the
@@ -33,8 +33,7 @@ export function createReaper(): Planner {
 }
 
 function historyLimit(view: View): number {
-  for (const cluster of view.list("cluster")) return cluster.spec.taskHistoryLimit;
-  return DEFAULT_TASK_HISTORY_LIMIT;
+  return clusterOf(view)?.spec.taskHistoryLimit ?? DEFAULT_TASK_HISTORY_LIMIT;
 }
 
 /** The tasks of each replica that may have too many. With `changed`, only of the affected replicas. */

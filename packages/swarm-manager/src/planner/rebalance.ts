@@ -1,4 +1,4 @@
-import type { Node, Service, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Node, type Service, type Task, type View } from "@waggle/swarm-state";
 import { AddressBook } from "./address-book.ts";
 import { claimUnits } from "./generic-resources.ts";
 import { hostPortsOf } from "./host-ports.ts";
@@ -8,7 +8,7 @@ import { countTask, recentFailures, versionKey } from "./node-usage.ts";
 import type { UsedNode } from "./node-usage.ts";
 import { byAge } from "./replicas.ts";
 import { ServiceSpread } from "./service-spread.ts";
-import { hasEnded, isLive, wasAssigned } from "./task-facts.ts";
+import { isLive, wasAssigned } from "./task-facts.ts";
 
 /** A task that should move to another node. */
 export interface TaskMove {

@@ -1,4 +1,4 @@
-import type { StopCause, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type StopCause, type Task, type View } from "@waggle/swarm-state";
 import { hasReferences } from "../control/validate/references.ts";
 import { ifStorable, originOf } from "./causes.ts";
 import { STOP_WAIT_MS_MAX } from "./limits.ts";
@@ -9,7 +9,7 @@ import type { Replica } from "./replicas.ts";
 import { isFinished, restartsAfter } from "./restart-policy.ts";
 import { mayStay } from "./returned-tasks.ts";
 import type { ServiceContext } from "./service-context.ts";
-import { causeToLeave, hasEnded, isStopping, mayStillRun, mustLeaveNode } from "./task-facts.ts";
+import { causeToLeave, isStopping, mayStillRun, mustLeaveNode } from "./task-facts.ts";
 
 /** Creates a task for a replica without a live one. It waits if an earlier task is still stopping. */
 export function createFirstTask(

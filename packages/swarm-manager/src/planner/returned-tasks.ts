@@ -1,4 +1,4 @@
-import type { Service, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { DOWN_MESSAGES } from "./causes.ts";
 import { RETURNED_REPORT_WAIT_MS } from "./limits.ts";
@@ -6,7 +6,7 @@ import { isInCurrentRun, replicaGroup } from "./replicas.ts";
 import type { Replica } from "./replicas.ts";
 import type { ServiceContext } from "./service-context.ts";
 import { isTaskDirty } from "./task-dirt.ts";
-import { hasEnded, isLive, mustLeaveNode, wasAssigned } from "./task-facts.ts";
+import { isLive, mustLeaveNode, wasAssigned } from "./task-facts.ts";
 
 /** With the value `false`, a task of this service that was stopped because its node was down always ends. */
 const KEEP_RETURNED_LABEL = "waggle.keep-returned-tasks";

@@ -1,14 +1,8 @@
-import { taskStateRank } from "@waggle/swarm-state";
+import { hasEnded, taskStateRank } from "@waggle/swarm-state";
 import type { Node, StopCause, Task, View } from "@waggle/swarm-state";
 import { meetsConstraints } from "./placement.ts";
 
-const runningRank = taskStateRank("running");
 const assignedRank = taskStateRank("assigned");
-
-/** Whether the task was observed to have ended, for any reason. */
-export function hasEnded(task: Task): boolean {
-  return taskStateRank(task.status.state) > runningRank;
-}
 
 /** Whether the task still waits for the scheduler. Tasks of global services have a node already. */
 export function isUnassigned(task: Task): boolean {

@@ -1,8 +1,8 @@
-import { defaultTaskSpec } from "@waggle/swarm-state";
+import { defaultTaskSpec, hasEnded } from "@waggle/swarm-state";
 import type { EndpointSpec, ServiceSpec } from "@waggle/swarm-state";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { hasEnded, isLive, wasAssigned } from "../../src/planner/task-facts.ts";
+import { isLive, wasAssigned } from "../../src/planner/task-facts.ts";
 import { change } from "../support/open-store.ts";
 import { idOf, serviceSpec } from "../support/samples.ts";
 import { AddressSwarm, engineNode, smallNetwork } from "./address-swarm.ts";

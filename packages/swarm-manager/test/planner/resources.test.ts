@@ -1,8 +1,14 @@
-import type { GenericResource, Node, Task, TaskSpec } from "@waggle/swarm-state";
+import {
+  type GenericResource,
+  hasEnded,
+  type Node,
+  type Task,
+  type TaskSpec,
+} from "@waggle/swarm-state";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
-import { hasEnded, isLive, wasAssigned } from "../../src/planner/task-facts.ts";
+import { isLive, wasAssigned } from "../../src/planner/task-facts.ts";
 import { FakeState, makeCluster, makeNode, makeService, makeTask, taskSpec } from "./fixtures.ts";
 import { Simulation } from "./simulation.ts";
 

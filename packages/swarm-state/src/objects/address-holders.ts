@@ -1,6 +1,6 @@
 import type { NetworkAddress } from "./network-address.ts";
 import type { SwarmObject } from "./object.ts";
-import { taskStateRank } from "./task.ts";
+import { hasEnded } from "./task.ts";
 
 const NO_ADDRESSES: readonly NetworkAddress[] = [];
 
@@ -15,5 +15,5 @@ export function addressesOf(object: SwarmObject): readonly NetworkAddress[] {
 
 /** Whether the object's addresses are in use. A task's addresses are free again once it has ended. */
 export function holdsAddresses(object: SwarmObject): boolean {
-  return object.kind !== "task" || taskStateRank(object.status.state) <= taskStateRank("running");
+  return object.kind !== "task" || !hasEnded(object);
 }

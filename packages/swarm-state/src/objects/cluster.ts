@@ -2,6 +2,7 @@ import { list, optional, record } from "../schema/composites.ts";
 import { flag, integer, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
+import type { View } from "../store.ts";
 import { swarmAuthoritySchema, swarmKeysSchema } from "./authority.ts";
 import type { SwarmAuthority, SwarmKeys } from "./authority.ts";
 import { annotationFields, metaFields } from "./meta.ts";
@@ -81,3 +82,9 @@ export const clusterSchema: Schema<Cluster> = record<Cluster>({
   authority: optional(swarmAuthoritySchema, { since: 4 }),
   keys: optional(swarmKeysSchema, { since: 4 }),
 });
+
+/** The swarm's only cluster object. `undefined` until the swarm is initialised. */
+export function clusterOf(view: Pick<View, "list">): Cluster | undefined {
+  const [cluster] = view.list("cluster");
+  return cluster;
+}

@@ -1,3 +1,4 @@
+import { parseIpv4 } from "./ipv4.ts";
 import type { Network } from "./network.ts";
 
 /** The address as a 128-bit number, or `undefined` if `text` is not an IPv6 address in hexadecimal form. */
@@ -30,12 +31,9 @@ export function ipv6AddressOf(
   { subnet, ipv6Subnet }: Pick<Network, "subnet" | "ipv6Subnet">,
   address: string,
 ): string | undefined {
-  const base = ipv6Subnet === undefined ? undefined : parseIpv6(ipv6Subnet.replace(/\/.*/, ""));
-  if (base === undefined) return undefined;
-  return formatIpv6(base + BigInt(ipv4Number(address) - ipv4Number(subnet)));
-}
-
-/** Ignores a prefix length. */
-function ipv4Number(text: string): number {
-  return text.split(".").reduce((value, byte) => value * 256 + parseInt(byte, 10), 0);
+  if (ipv6Subnet === undefined) return undefined;
+  const base = parseIpv6(ipv6Subnet.replace(/\/.*/, ""));
+  const [own, first] = [address, subnet].map((text) => parseIpv4(text.replace(/\/.*/, "")));
+  if (base === undefined || own === undefined || first === undefined) return undefined;
+  return formatIpv6(base + BigInt(own - first));
 }

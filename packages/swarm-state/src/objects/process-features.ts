@@ -19,19 +19,61 @@ export type ProcessFeature =
   | "process-privileges"
   | "process-hostname";
 
-const FIELDS: readonly (readonly [keyof ContainerSpec, ProcessFeature])[] = [
-  ["secrets", "process-files"],
-  ["configs", "process-files"],
-  ["mounts", "process-mounts"],
-  ["hosts", "process-mounts"],
-  ["dns", "process-mounts"],
-  ["ulimits", "process-ulimits"],
-  ["oomScoreAdjust", "process-oom-score"],
-  ["groups", "process-privileges"],
-  ["capabilityAdd", "process-privileges"],
-  ["capabilityDrop", "process-privileges"],
-  ["privileges", "process-privileges"],
-];
+/** Every node runs processes with the field, only nodes with a feature do, or none does. `refusedAs` is Docker's name. */
+type Support = "everywhere" | ProcessFeature | { readonly refusedAs: string };
+
+/** Has every field, so that a new one does not compile without a decision. */
+const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
+  image: "everywhere",
+  labels: "everywhere",
+  command: "everywhere",
+  args: "everywhere",
+  hostname: "everywhere",
+  env: "everywhere",
+  dir: "everywhere",
+  user: "everywhere",
+  stopSignal: "everywhere",
+  stopGracePeriodMs: "everywhere",
+  init: "everywhere",
+  engineNetwork: "everywhere",
+  healthCheck: "everywhere",
+  registryAuth: "everywhere",
+  templates: "everywhere",
+  secrets: "process-files",
+  configs: "process-files",
+  mounts: "process-mounts",
+  hosts: "process-mounts",
+  dns: "process-mounts",
+  ulimits: "process-ulimits",
+  oomScoreAdjust: "process-oom-score",
+  groups: "process-privileges",
+  capabilityAdd: "process-privileges",
+  capabilityDrop: "process-privileges",
+  privileges: "process-privileges",
+  tty: { refusedAs: "TTY" },
+  readOnly: { refusedAs: "ReadOnly" },
+  openStdin: { refusedAs: "OpenStdin" },
+  sysctls: { refusedAs: "Sysctls" },
+};
+
+const FIELDS = Object.entries(SUPPORT) as readonly [keyof ContainerSpec, Support][];
+
+const FEATURE_FIELDS = FIELDS.flatMap(([field, support]) =>
+  typeof support === "string" && support !== "everywhere" ? [[field, support] as const] : [],
+);
+
+/** Why no node can run this spec as a process: a sentence for users. `undefined` if its fields are supported. */
+export function whyNoProcess(container: ContainerSpec): string | undefined {
+  for (const [field, support] of FIELDS) {
+    if (typeof support === "string" || (container[field] ?? false) === false) continue;
+    return `ContainerSpec.${support.refusedAs} is not supported for image "process", which runs a command without a container`;
+  }
+  const mount = container.mounts?.find(({ type }) => type !== "bind" && type !== "tmpfs");
+  return (
+    mount &&
+    `mounts of type ${mount.type} are not supported for image "process": use type bind or tmpfs`
+  );
+}
 
 /** The features that a task with this spec needs from its node. Empty for containers. */
 export function processFeaturesOf(container: ContainerSpec): readonly ProcessFeature[] {
@@ -43,7 +85,7 @@ export function firstFieldWithFeature(container: ContainerSpec): string | undefi
   return fieldsWithFeatures(container)[0]?.[0];
 }
 
-function fieldsWithFeatures(container: ContainerSpec): typeof FIELDS {
+function fieldsWithFeatures(container: ContainerSpec): typeof FEATURE_FIELDS {
   if (executorFor(container.image) !== "process") return [];
-  return FIELDS.filter(([field]) => container[field] !== undefined);
+  return FEATURE_FIELDS.filter(([field]) => container[field] !== undefined);
 }

@@ -1,5 +1,6 @@
 import type { NewContent, Schema } from "../schema/schema.ts";
 import type { View } from "../store.ts";
+import { clusterOf } from "./cluster.ts";
 import { KINDS } from "./object.ts";
 import type { SwarmObject } from "./object.ts";
 
@@ -17,8 +18,8 @@ export function newContentOf(object: SwarmObject): NewContent | undefined {
   return (schema as Schema<SwarmObject>).newest?.(object);
 }
 
-/** The state version that all managers of the swarm understand. */
+/** The state version that all managers of the swarm understand. Without a cluster object, that of this release. */
 export function understoodVersion(view: Pick<View, "list">): number {
-  for (const cluster of view.list("cluster")) return cluster.stateVersion ?? 1;
-  return STATE_VERSION;
+  const cluster = clusterOf(view);
+  return cluster === undefined ? STATE_VERSION : (cluster.stateVersion ?? 1);
 }

@@ -46,6 +46,13 @@ export function taskStateRank(state: TaskState): number {
   return RANKS.get(state) ?? -1;
 }
 
+const RUNNING_RANK = taskStateRank("running");
+
+/** Whether the task was observed to have ended, for any reason. */
+export function hasEnded({ status }: { readonly status: Pick<TaskStatus, "state"> }): boolean {
+  return taskStateRank(status.state) > RUNNING_RANK;
+}
+
 /** The container or process of a task. */
 export interface ContainerStatus {
   readonly containerId: string;

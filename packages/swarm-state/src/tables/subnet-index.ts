@@ -1,3 +1,4 @@
+import { parseIpv4 } from "../objects/ipv4.ts";
 import { parseIpv6 } from "../objects/ipv6.ts";
 import type { Network } from "../objects/network.ts";
 import type { HostRoute, Node } from "../objects/node.ts";
@@ -152,8 +153,8 @@ function blocksOf(bits: string, length: number): readonly string[] {
 /** `10.0.0.0/8` → `00001010`. */
 function bitsOf(subnet: string): string {
   const [address = "", length] = subnet.split("/");
-  const ipv6 = address.includes(":") ? parseIpv6(address) : undefined;
-  if (ipv6 !== undefined) return ipv6.toString(2).padStart(128, "0").slice(0, Number(length));
-  const bytes = address.split(".").map((byte) => Number(byte).toString(2).padStart(8, "0"));
-  return bytes.join("").slice(0, Number(length));
+  const [value = 0, bits] = address.includes(":")
+    ? [parseIpv6(address), 128]
+    : [parseIpv4(address), 32];
+  return value.toString(2).padStart(bits, "0").slice(0, Number(length));
 }

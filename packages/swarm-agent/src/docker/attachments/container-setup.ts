@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
+import { macOf } from "@waggle/swarm-state";
 import { ENGINE_RESOLVER } from "../../internal/resolver-file.ts";
-import { macOf } from "../../internal/task-networks.ts";
 import { textOf } from "../../internal/text.ts";
 import { pathOf } from "../engine/containers.ts";
 import { listAt, numberAt } from "../engine/json.ts";

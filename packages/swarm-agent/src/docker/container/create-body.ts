@@ -1,4 +1,4 @@
-import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL } from "@waggle/swarm-state";
+import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL, macOf } from "@waggle/swarm-state";
 import type { HealthCheck, Labels, Task } from "@waggle/swarm-state";
 import { resourceVariables } from "../../internal/resource-variables.ts";
 import { expanderOf, taskNameOf } from "../../internal/templates.ts";
@@ -7,7 +7,7 @@ import type { LocalPort } from "../../task-relay.ts";
 import type { MountedFile } from "../files/task-files.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import type { TaskNetwork } from "../networks/task-networks.ts";
-import { inOrder, macOf } from "../../internal/task-networks.ts";
+import { inOrder } from "../../internal/task-networks.ts";
 import { endpointsAtCreation, endpointsOf } from "./endpoints.ts";
 import { graceSecondsOf } from "./grace-period.ts";
 import { hostConfigOf } from "./host-config.ts";

@@ -1,5 +1,5 @@
-import type { NetworkReference } from "@waggle/swarm-state";
-import { inOrder, macOf } from "../../internal/task-networks.ts";
+import { macOf, type NetworkReference } from "@waggle/swarm-state";
+import { inOrder } from "../../internal/task-networks.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import type { TaskNetwork } from "../networks/task-networks.ts";
 

@@ -1,6 +1,5 @@
-import type { ContainerSpec } from "@waggle/swarm-state";
+import { type ContainerSpec, macOf } from "@waggle/swarm-state";
 import { resolverSettingsOf, resolverText } from "../../internal/resolver-file.ts";
-import { macOf } from "../../internal/task-networks.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
 
 /** Group of the task's network devices, so that one command can remove them all. */

@@ -1,8 +1,8 @@
-import { addressKey, holdsAddresses, hostnameOf } from "@waggle/swarm-state";
+import { addressKey, formatIpv4, holdsAddresses, hostnameOf, parseIpv4 } from "@waggle/swarm-state";
 import type { Attachment, Network, Node, Transaction, View } from "@waggle/swarm-state";
 import { attachedContainerSchema, list, optional, record, text } from "@waggle/swarm-state/schema";
 import { isReserved } from "../../addressing/choose-address.ts";
-import { contains, formatIpv4, parseIpv4, parseSubnet } from "../../addressing/ipv4.ts";
+import { contains, parseSubnet } from "../../addressing/ipv4.ts";
 import { AddressBook } from "../../planner/address-book.ts";
 import { isCapable } from "../../planner/capabilities.ts";
 import { networkNeeds } from "../../planner/network-needs.ts";

@@ -1,4 +1,4 @@
-import type { Cluster, Transaction, View } from "@waggle/swarm-state";
+import { type Cluster, clusterOf, type Transaction, type View } from "@waggle/swarm-state";
 import {
   clusterSpecSchema,
   flag,
@@ -26,7 +26,8 @@ type ClusterUpdate = Parameters<ControlWrites["updateCluster"]>[0];
 
 /** Returns the cluster object. @throws ControlError `not-found` if the swarm is not initialised yet. */
 export function requireCluster(view: View): Cluster {
-  for (const cluster of view.list("cluster")) return cluster;
+  const cluster = clusterOf(view);
+  if (cluster !== undefined) return cluster;
   throw new ControlError("not-found", "the swarm has no cluster object");
 }
 

@@ -1,5 +1,5 @@
 import type { StateFork } from "@waggle/swarm-state";
-import { Turns } from "../../dispatcher/turns.ts";
+import { createTurns } from "../../clock.ts";
 import { PREVIEW_MS_MAX } from "../../explain/limits.ts";
 import type { ControlReads } from "../control-api.ts";
 import { ControlError, controlErrorOf } from "../../errors.ts";
@@ -63,9 +63,9 @@ async function withFork<T>(
     const message = "this manager is busy with other explanations and plans. Try again.";
     throw new ControlError("unavailable", message, { cause });
   }
-  const turns = clock && new Turns(clock);
+  const turns = clock && createTurns(clock);
   try {
-    return await use({ fork, time, pause: () => turns?.enter() });
+    return await use({ fork, time, pause: () => turns?.pause() });
   } catch (error) {
     throw controlErrorOf(error);
   } finally {

@@ -1,8 +1,8 @@
-import { textKeys } from "@waggle/swarm-state";
+import { hasEnded, textKeys } from "@waggle/swarm-state";
 import type { Network, NetworkSpec, Task, Transaction, View } from "@waggle/swarm-state";
 import { networkSpecSchema, record } from "@waggle/swarm-state/schema";
 import { formatSubnet } from "../../addressing/ipv4.ts";
-import { hasEnded, isLive } from "../../planner/task-facts.ts";
+import { isLive } from "../../planner/task-facts.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import { refuseAttached } from "./attachment.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";

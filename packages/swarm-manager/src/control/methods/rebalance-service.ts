@@ -1,6 +1,6 @@
 import type { Service, Transaction, View } from "@waggle/swarm-state";
 import { flag, list, record } from "@waggle/swarm-state/schema";
-import { Turns } from "../../dispatcher/turns.ts";
+import { createTurns } from "../../clock.ts";
 import { planMoves } from "../../planner/rebalance.ts";
 import type { TaskMove } from "../../planner/rebalance.ts";
 import { isLive } from "../../planner/task-facts.ts";
@@ -53,8 +53,8 @@ async function plan(
   serviceIds: readonly string[],
   movesMax: number,
 ): Promise<PlannedRebalance> {
-  const turns = clock && new Turns(clock);
-  const pause = (): Promise<void> | undefined => turns?.enter();
+  const turns = clock && createTurns(clock);
+  const pause = (): Promise<void> | undefined => turns?.pause();
   const view = store.view();
   const ids = serviceIds.length > 0 ? serviceIds : Array.from(view.list("service"), ({ id }) => id);
   const usage = await readUsage(store, pause);

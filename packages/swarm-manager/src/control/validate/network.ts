@@ -1,5 +1,5 @@
-import type { NetworkSpec } from "@waggle/swarm-state";
-import { contains, parseIpv4, parseSubnet } from "../../addressing/ipv4.ts";
+import { type NetworkSpec, parseIpv4 } from "@waggle/swarm-state";
+import { contains, parseSubnet } from "../../addressing/ipv4.ts";
 import { reservedRangeIn } from "../../addressing/reserved-ranges.ts";
 import { ControlError } from "../../errors.ts";
 import {

@@ -1,8 +1,8 @@
-import type { Service, View } from "@waggle/swarm-state";
+import { hasEnded, type Service, type View } from "@waggle/swarm-state";
 import { isResult } from "../replicas.ts";
 import type { Replica } from "../replicas.ts";
 import { isFinished } from "../restart-policy.ts";
-import { hasEnded, mustLeaveNode } from "../task-facts.ts";
+import { mustLeaveNode } from "../task-facts.ts";
 import type { Decision } from "./mode.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { replicaKey } from "@waggle/swarm-state";
+import { hasEnded, replicaKey } from "@waggle/swarm-state";
 import type { Service, StopCause, Task, View } from "@waggle/swarm-state";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Decision } from "../modes/mode.ts";
@@ -17,7 +17,7 @@ import type { Replica, ReplicaName } from "../replicas.ts";
 import { continueReplica, createFirstTask, remove, shutDown } from "../replica-tasks.ts";
 import { hasReturned, settleReturned } from "../returned-tasks.ts";
 import { SteadyServices } from "./steady-services.ts";
-import { causeToLeave, hasEnded, isLive, mustLeaveNode } from "../task-facts.ts";
+import { causeToLeave, isLive, mustLeaveNode } from "../task-facts.ts";
 
 /** Options of {@link createOrchestrator}. */
 export interface OrchestratorOptions {

@@ -1,4 +1,4 @@
-import type { Node, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Node, type Task, type View } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
 import { countUnits, hasUnits } from "../generic-resources.ts";
 import type { UsedUnits } from "../generic-resources.ts";
@@ -7,7 +7,7 @@ import type { UsedNode } from "../node-usage.ts";
 import type { PlanBuilder } from "../plan-builder.ts";
 import { shutDown } from "../replica-tasks.ts";
 import { byAge } from "../replicas.ts";
-import { hasEnded, isLive, wasAssigned } from "../task-facts.ts";
+import { isLive, wasAssigned } from "../task-facts.ts";
 import { hasOverlay, isInNetwork } from "../task-networks.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { Service, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
 import { AddressBook } from "../address-book.ts";
 import { evictTasks } from "./evict-tasks.ts";
 import { claimUnits } from "../generic-resources.ts";
@@ -19,7 +19,7 @@ import { PlanRoom } from "./plan-room.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { RecentAddresses } from "../recent-addresses.ts";
 import { RecentFailures } from "./recent-failures.ts";
-import { hasEnded, isLive, isUnassigned } from "../task-facts.ts";
+import { isLive, isUnassigned } from "../task-facts.ts";
 import { hasOverlay, isInNetwork, networksOf } from "../task-networks.ts";
 import { relayFieldsOf } from "../task-relay.ts";
 import { UsageTable } from "./usage-table.ts";

@@ -1,9 +1,8 @@
-import type { Node, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Node, type Task, type View } from "@waggle/swarm-state";
 import { LoadOrder } from "./load-order.ts";
 import { countTask, emptyUsage } from "../node-usage.ts";
 import type { NodeUsage, UsedNode } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";
-import { hasEnded } from "../task-facts.ts";
 
 /**
  * The resources that tasks use on each node. Computed from the state and updated with each change, so that placing a

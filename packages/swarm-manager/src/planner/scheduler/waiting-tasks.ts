@@ -1,9 +1,9 @@
-import type { Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Task, type View } from "@waggle/swarm-state";
 import { addTo, deleteFrom } from "../../internal/map-of-sets.ts";
 import { NO_FREE_ADDRESS } from "../address-book.ts";
 import { versionKey } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";
-import { hasEnded, isLive, isUnassigned } from "../task-facts.ts";
+import { isLive, isUnassigned } from "../task-facts.ts";
 import { WaitingGroup } from "./waiting-group.ts";
 
 /**

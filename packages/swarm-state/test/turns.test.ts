@@ -1,24 +1,25 @@
 import { expect, test } from "vitest";
-import { WORK_PER_TURN_MS } from "../../src/dispatcher/limits.ts";
-import { Turns } from "../../src/dispatcher/turns.ts";
-import type { Clock } from "../../src/index.ts";
-import { settle } from "../support/manual-clock.ts";
+import { type TurnClock, Turns } from "../src/turns.ts";
+
+const TURN_MS = 6;
+
+const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** A clock on which work takes time, and whose timers fire when they are told to. */
-function openTurns() {
+function openTurns(turnMs = TURN_MS) {
   let nowMs = 0;
   let timers: (() => void)[] = [];
-  const clock: Clock = {
+  const clock: TurnClock = {
     now: () => nowMs,
-    setTimer: (_, call) => {
+    nextTurn: (call) => {
       timers.push(call);
       return () => (timers = timers.filter((each) => each !== call));
     },
   };
-  const turns = new Turns(clock);
+  const turns = new Turns(clock, turnMs);
   const done: string[] = [];
   const work = async (name: string, durationMs: number): Promise<void> => {
-    await turns.enter();
+    await turns.pause();
     nowMs += durationMs;
     done.push(name);
   };
@@ -30,14 +31,14 @@ function openTurns() {
   return { turns, work, nextTurn, timers: () => timers.length };
 }
 
-test("work goes on at once until a turn has taken long; the rest follows in order, turn by turn", async () => {
+test("work runs at once until the budget is used; the rest follows in order in later turns", async () => {
   const { work, nextTurn, timers } = openTurns();
-  const half = WORK_PER_TURN_MS / 2;
+  const half = TURN_MS / 2;
   const all = ["a", "b", "c", "d", "e"].map((name) => work(name, half));
   // The first five enter before any of them has worked.
   await Promise.all(all);
   expect(await nextTurn()).toEqual(["a", "b", "c", "d", "e"]);
-  await work("long", WORK_PER_TURN_MS);
+  await work("long", TURN_MS);
   const later = ["f", "g", "h"].map((name) => work(name, half));
   await settle();
   expect(await nextTurn()).toEqual(["long", "f", "g"]);
@@ -47,13 +48,21 @@ test("work goes on at once until a turn has taken long; the rest follows in orde
   expect(timers()).toBe(0);
 });
 
-test("who waits goes on when it is over, and nobody waits afterwards", async () => {
+test("stop resumes waiting work, and later work does not wait", async () => {
   const { turns, work, timers } = openTurns();
-  await work("long", WORK_PER_TURN_MS);
+  await work("long", TURN_MS);
   const waiting = work("waiting", 1);
   turns.stop();
   await waiting;
-  await work("late", WORK_PER_TURN_MS);
+  await work("late", TURN_MS);
   await work("later", 1);
   expect(timers()).toBe(0);
+});
+
+test("each turn runs one piece of work, even without a budget", async () => {
+  const { work, nextTurn } = openTurns(0);
+  const all = ["a", "b", "c"].map((name) => work(name, 1));
+  expect(await nextTurn()).toEqual(["a", "b"]);
+  expect(await nextTurn()).toEqual(["c"]);
+  await Promise.all(all);
 });

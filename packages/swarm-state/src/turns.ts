@@ -1,0 +1,59 @@
+/**
+ * Divides long work into short turns, so that the event loop also gets to other work, such as Raft's heartbeats.
+ * @packageDocumentation
+ */
+
+/** The event loop, as {@link Turns} needs it. */
+export interface TurnClock {
+  /** Milliseconds since any moment. */
+  now(): number;
+  /** Calls `call` once, in the next turn of the event loop. Returns a cancel function. */
+  nextTurn(call: () => void): () => void;
+  /** Resolves after all promises that can continue now. Default: only the first step of resumed work is counted. */
+  afterPromises?(): Promise<void>;
+}
+
+/** All work that uses the same `Turns` shares one budget: ten streams block the event loop no longer than one. */
+export class Turns {
+  readonly #clock: TurnClock;
+  readonly #turnMs: number;
+  readonly #waiting: (() => void)[] = [];
+  /** `undefined` until the first piece of work in this turn of the event loop. */
+  #endsAtMs: number | undefined;
+  #cancel: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(clock: TurnClock, turnMs: number) {
+    this.#clock = clock;
+    this.#turnMs = turnMs;
+  }
+
+  /** Call it before each small piece of work. Returns a promise to wait for if the turn is over. */
+  pause(): Promise<void> | undefined {
+    if (this.#isStopped || (this.#waiting.length === 0 && this.#hasTime())) return undefined;
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  /** Resumes all waiting work; later calls do not wait. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel?.();
+    for (const resolve of this.#waiting.splice(0)) resolve();
+  }
+
+  #hasTime(): boolean {
+    if (this.#endsAtMs !== undefined) return this.#clock.now() < this.#endsAtMs;
+    this.#endsAtMs = this.#clock.now() + this.#turnMs;
+    this.#cancel = this.#clock.nextTurn(() => void this.#resume());
+    return true;
+  }
+
+  async #resume(): Promise<void> {
+    this.#endsAtMs = undefined;
+    while (this.#waiting.length > 0 && this.#hasTime()) {
+      this.#waiting.shift()?.();
+      // Lets the work continue before the time is checked again.
+      await this.#clock.afterPromises?.();
+    }
+  }
+}
