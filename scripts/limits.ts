@@ -1,8 +1,8 @@
-// Writes the page docs/limits.md of each package from its `limits.ts`.
+// Checks that each limit in a `limits.ts` has a comment, and writes the pages docs/limits.md from these.
 //   node scripts/limits.ts           writes the pages
 //   node scripts/limits.ts --check   fails if a page differs from the code
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { findFiles } from "./find-files.ts";
 
 const root = resolve(import.meta.dirname, "..");
@@ -76,10 +76,11 @@ for (const [folder, files] of byPackage) {
   const page = join(folder, "docs", "limits.md");
   const path = join(root, page);
   const text = render(files);
+  // Only the general libraries have a page. To give a package one, create an empty file.
+  if (!existsSync(path)) continue;
   if (!process.argv.includes("--check")) {
-    mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);
-  } else if (!existsSync(path) || readFileSync(path, "utf8") !== text) {
+  } else if (readFileSync(path, "utf8") !== text) {
     console.error(`${page} is out of date: run \`node scripts/limits.ts\``);
     process.exitCode = 1;
   }
