@@ -46,7 +46,8 @@ export type {
 export { createManager } from "./manager/manager.ts";
 export type { Manager } from "./manager/manager.ts";
 export type { ManagerOptions } from "./manager/options.ts";
-export type { CertificateService, Grant, Promotion } from "./membership/certificate-service.ts";
+export type { Grant, Promotion } from "./membership/certificate-calls.ts";
+export type { CertificateService } from "./membership/certificate-service.ts";
 export type {
   CertificateAndKey,
   CertificateSubject,

@@ -1,3 +1,4 @@
+import { type CallTable, type Client, createClient } from "@waggle/swarm-state/calls";
 import { ShapeError, text, type Schema } from "@waggle/swarm-state/schema";
 import { ControlError } from "./errors.ts";
 import { ID_LENGTH_MAX } from "./limits.ts";
@@ -22,4 +23,17 @@ function checked<T>(run: () => T): T {
     if (!(error instanceof ShapeError)) throw error;
     throw new ControlError("invalid-argument", error.message, { cause: error });
   }
+}
+
+/** Options of a call to another manager. */
+export interface CallOptions {
+  readonly signal?: AbortSignal;
+}
+
+/** A client for calls to another manager. After an invalid answer, the outcome is unknown. */
+export function managerClient<T extends CallTable<T>>(
+  table: T,
+  send: (method: keyof T & string, params: unknown, options?: CallOptions) => Promise<unknown>,
+): Client<T, CallOptions> {
+  return createClient(table, send, (...details) => new ControlError("unknown-outcome", ...details));
 }

@@ -1,7 +1,6 @@
-import { checkParameters } from "../requests.ts";
-import type { ControlApi } from "./control-api.ts";
-import { CONTROL_WRITES, WRITE_METHODS } from "./control-methods.ts";
-import type { ControlWrite } from "./control-methods.ts";
+import { createServer } from "@waggle/swarm-state/calls";
+import type { ControlApi, FullControlApi } from "./control-api.ts";
+import { WRITE_METHODS } from "./control-methods.ts";
 import { ControlError } from "../errors.ts";
 
 /**
@@ -10,16 +9,11 @@ import { ControlError } from "../errors.ts";
  * @throws ControlError `unimplemented` for an unknown method, `invalid-argument` for invalid parameters, and errors of the
  * method.
  */
-export async function dispatchControlCall(
+export function dispatchControlCall(
   api: ControlApi,
   method: string,
   params: unknown,
 ): Promise<unknown> {
-  const known = CONTROL_WRITES.find((name) => name === method);
-  if (known === undefined || api[known] === undefined) {
-    throw new ControlError("unimplemented", `no such control method: ${method.slice(0, 64)}`);
-  }
-  checkParameters(WRITE_METHODS[known].request, method, params);
-  const methods = api as Readonly<Record<ControlWrite, (request: never) => Promise<unknown>>>;
-  return methods[known](params as never);
+  // The server refuses methods that `api` lacks.
+  return createServer(WRITE_METHODS, api as FullControlApi, ControlError)(method, params);
 }

@@ -1,3 +1,4 @@
+import { createServer } from "@waggle/swarm-state/calls";
 import {
   list,
   integer,
@@ -10,7 +11,7 @@ import {
 } from "@waggle/swarm-state/schema";
 import type { Schema } from "@waggle/swarm-state/schema";
 import { ControlError } from "../errors.ts";
-import { checkParameters, requestId } from "../requests.ts";
+import { requestId } from "../requests.ts";
 import type {
   LeaderPort,
   ReportedStatus,
@@ -23,42 +24,49 @@ import { ADDRESS_LENGTH_MAX, ANNOUNCED_SESSIONS_MAX, STATUS_BATCH_ITEMS_MAX } fr
 /** Name of a call from a dispatcher to the leader. */
 export type LeaderCall = keyof LeaderPort;
 
-const REQUESTS: { readonly [K in LeaderCall]: Schema<Parameters<LeaderPort[K]>[0]> } = {
-  reportStatuses: record<Parameters<LeaderPort["reportStatuses"]>[0]>({
-    statuses: list(
-      record<ReportedStatus>({ nodeId: requestId, taskId: requestId, status: taskStatusSchema }),
-      STATUS_BATCH_ITEMS_MAX,
-    ),
-  }),
-  sessionOpened: record<SessionOpened>({
-    managerId: requestId,
-    nodeId: requestId,
-    sessionId: requestId,
-    description: nodeDescriptionSchema,
-    address: text(ADDRESS_LENGTH_MAX),
-  }),
-  sessionClosed: record<SessionClosed>({
-    managerId: requestId,
-    nodeId: requestId,
-    sessionId: requestId,
-    reason: oneOf(["bye", "lost"]),
-  }),
-  announceSessions: record<SessionsAnnounced>({
-    managerId: requestId,
-    sessions: list(
-      record<SessionsAnnounced["sessions"][number]>({ nodeId: requestId, sessionId: requestId }),
-      ANNOUNCED_SESSIONS_MAX,
-    ),
-    stateVersion: optional(integer(1)),
-  }),
+/** The calls from dispatchers to the leader. */
+export const DISPATCHER_CALLS: {
+  readonly [K in LeaderCall]: { readonly request: Schema<Parameters<LeaderPort[K]>[0]> };
+} = {
+  reportStatuses: {
+    request: record<Parameters<LeaderPort["reportStatuses"]>[0]>({
+      statuses: list(
+        record<ReportedStatus>({ nodeId: requestId, taskId: requestId, status: taskStatusSchema }),
+        STATUS_BATCH_ITEMS_MAX,
+      ),
+    }),
+  },
+  sessionOpened: {
+    request: record<SessionOpened>({
+      managerId: requestId,
+      nodeId: requestId,
+      sessionId: requestId,
+      description: nodeDescriptionSchema,
+      address: text(ADDRESS_LENGTH_MAX),
+    }),
+  },
+  sessionClosed: {
+    request: record<SessionClosed>({
+      managerId: requestId,
+      nodeId: requestId,
+      sessionId: requestId,
+      reason: oneOf(["bye", "lost"]),
+    }),
+  },
+  announceSessions: {
+    request: record<SessionsAnnounced>({
+      managerId: requestId,
+      sessions: list(
+        record<SessionsAnnounced["sessions"][number]>({ nodeId: requestId, sessionId: requestId }),
+        ANNOUNCED_SESSIONS_MAX,
+      ),
+      stateVersion: optional(integer(1)),
+    }),
+  },
 };
 
 /** The names of all {@link LeaderCall}s. */
-export const LEADER_CALLS: readonly LeaderCall[] = Object.keys(REQUESTS) as LeaderCall[];
-
-export function isLeaderCall(method: string): method is LeaderCall {
-  return Object.hasOwn(REQUESTS, method);
-}
+export const LEADER_CALLS: readonly LeaderCall[] = Object.keys(DISPATCHER_CALLS) as LeaderCall[];
 
 /**
  * The leader service as seen from another manager. `call` sends a request to the current leader. If it rejects with
@@ -90,10 +98,5 @@ export async function dispatchLeaderCall(
   method: string,
   params: unknown,
 ): Promise<void> {
-  if (!isLeaderCall(method)) {
-    throw new ControlError("unimplemented", `no such leader call: ${method.slice(0, 64)}`);
-  }
-  checkParameters(REQUESTS[method], method, params);
-  const calls = service as Readonly<Record<LeaderCall, (request: never) => Promise<void>>>;
-  await calls[method](params as never);
+  await createServer(DISPATCHER_CALLS, service, ControlError)(method, params);
 }

@@ -1,11 +1,9 @@
 import { STATE_VERSION, type SwarmStore } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import { isControlError } from "../errors.ts";
+import { peerClient } from "./calls.ts";
 import { STATE_VERSION_ANSWER_MS } from "./limits.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
-
-/** A call to another manager that returns its `STATE_VERSION`. Earlier releases do not know it. */
-export const STATE_VERSION_CALL = "getStateVersion";
 
 /** Options of {@link askStateVersions}. */
 export interface AskStateVersionsOptions {
@@ -28,9 +26,7 @@ export async function askStateVersions(
   const cancel = clock.setTimer(STATE_VERSION_ANSWER_MS, () => abort.abort());
   const ask = async (raftId: number, stored: number): Promise<number> => {
     try {
-      const { signal } = abort;
-      const answer = await channels.call(raftId, STATE_VERSION_CALL, null, { signal });
-      return typeof answer === "number" ? answer : stored;
+      return await peerClient(channels, raftId).getStateVersion(null, { signal: abort.signal });
     } catch (error) {
       return isControlError(error) && error.code === "unimplemented" ? 1 : stored;
     }

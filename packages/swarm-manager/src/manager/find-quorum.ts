@@ -1,11 +1,9 @@
 import type { Clock } from "../clock.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
+import { peerClient } from "./calls.ts";
 import { QUORUM_ANSWER_MS } from "./limits.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
-
-/** A call to another manager that is answered once a leader and a quorum have confirmed a read there. */
-export const QUORUM_CALL = "confirmQuorum";
 
 /** Options of {@link findQuorum}. */
 export interface FindQuorumOptions {
@@ -32,9 +30,8 @@ export async function findQuorum({
   const others = peers.all().filter(({ nodeId }) => nodeId !== selfId);
   const asked = others.map(async (manager) => {
     try {
-      const { signal } = abort;
-      if ((await channels.call(manager.raftId, QUORUM_CALL, null, { signal })) === true)
-        resolve(manager);
+      const peer = peerClient(channels, manager.raftId);
+      if (await peer.confirmQuorum(null, { signal: abort.signal })) resolve(manager);
     } catch {
       // It is down, or has no quorum either.
     }

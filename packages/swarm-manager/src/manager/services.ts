@@ -1,19 +1,19 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
+import { createServer, type Server } from "@waggle/swarm-state/calls";
 import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
+import { CERTIFICATE_CALLS } from "../membership/certificate-calls.ts";
 import { Certificates } from "../membership/certificate-service.ts";
 import type { FullControlApi } from "../control/control-api.ts";
 import { createControlApi } from "../control/create-control-api.ts";
-import { dispatchControlCall } from "../control/dispatch-call.ts";
-import { noLeader } from "../errors.ts";
+import { ControlError, noLeader } from "../errors.ts";
 import { createDispatcher, type Dispatcher } from "../dispatcher/dispatcher.ts";
-import { dispatchLeaderCall, isLeaderCall } from "../dispatcher/leader-calls.ts";
 import { createLeaderService } from "../dispatcher/leader-service.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";
+import { managerClient } from "../requests.ts";
 import type { SteadyClock } from "../steady-clock.ts";
-import { STATE_VERSION_CALL } from "./ask-state-versions.ts";
-import { QUORUM_CALL } from "./find-quorum.ts";
+import { MANAGER_CALLS } from "./calls.ts";
 import { createJoinService, type JoinService } from "../membership/join-service.ts";
 import { createLeaderRoute, type LeaderRoute } from "./leader-route.ts";
 import { createLeadership, type Leadership } from "./leadership.ts";
@@ -35,7 +35,7 @@ export interface Services {
   readonly leader: LeaderRoute;
   readonly leadership: Leadership;
   /** Handles a call of another manager. */
-  readonly answer: (method: string, params: unknown) => Promise<unknown>;
+  readonly answer: Server;
 }
 
 /** Wires up the manager's services. */
@@ -61,12 +61,7 @@ export function createServices(
   });
   const managers = () => viewManagers(store, raft, gossip);
   const local = createControlApi({ ...shared, managers, membership, admitWrite, crypto, gossip });
-  const answer: Services["answer"] = async (method, params) => {
-    if (method === STATE_VERSION_CALL) return stateVersion();
-    if (method === QUORUM_CALL) return barrier().then(() => true);
-    if (isLeaderCall(method)) return dispatchLeaderCall(service, method, params);
-    return certificates.answer(method, params) ?? dispatchControlCall(local, method, params);
-  };
+  const answer: Server = (method, params) => server(method, params);
   const leader = createLeaderRoute({ raft, channels, here: service, answer });
   const joins = createJoinService({ ...options, clock, peers, versions, logger });
   const certificates = new Certificates({
@@ -75,8 +70,16 @@ export function createServices(
     joins,
     isRaftMember: (raftId) => isRaftMember(raft, raftId),
     retireMember: (nodeId) => retireMember({ store, raft, peers }, nodeId),
-    callLeader: (method, params) => leader.call(method, params),
+    leader: managerClient(CERTIFICATE_CALLS, (...call) => leader.call(...call)),
   });
+  const handlers = {
+    ...local,
+    ...service,
+    ...certificates.handlers,
+    getStateVersion: stateVersion,
+    confirmQuorum: () => barrier().then(() => true),
+  };
+  const server = createServer(MANAGER_CALLS, handlers, ControlError);
   const dispatcher = createDispatcher({
     ...shared,
     managerId: self.nodeId,

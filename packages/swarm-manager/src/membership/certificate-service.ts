@@ -1,15 +1,7 @@
 import type { SwarmStore, Trust } from "@waggle/swarm-state";
-import {
-  integer,
-  number,
-  oneOf,
-  optional,
-  record,
-  text,
-  variants,
-} from "@waggle/swarm-state/schema";
+import type { Client, Handlers, RequestOf } from "@waggle/swarm-state/calls";
 import { ControlError, controlErrorOf, isControlError } from "../errors.ts";
-import { readParameters, requestId } from "../requests.ts";
+import type { CertificateCalls, Grant, Promotion } from "./certificate-calls.ts";
 import { setManagerMembership } from "./joining.ts";
 import type { Logger } from "../logger.ts";
 import type { JoinService } from "./join-service.ts";
@@ -22,22 +14,8 @@ import {
   type NodeChain,
   requireMember,
 } from "../authority/issue.ts";
-import { PEM_LENGTH_MAX } from "../authority/limits.ts";
 import { isKeyOfNode, type ProvenKey } from "../authority/node-key.ts";
 import { trustOf } from "../authority/trust-of.ts";
-
-/** What a node gets from the authority. */
-export interface Grant {
-  readonly trust: Trust;
-  readonly certificate?: NodeChain | undefined;
-}
-
-/** A promoted node whose Raft member has started. */
-export interface Promotion {
-  readonly raftId: number;
-  readonly address: string;
-  readonly stateVersion: number;
-}
 
 /**
  * The swarm's authority, as nodes use it. Works on every manager. Requests are PKCS#10 as PEM.
@@ -71,38 +49,9 @@ export interface CertificatesOptions {
   readonly isRaftMember: (raftId: number) => boolean;
   readonly retireMember: (nodeId: string) => Promise<void>;
   readonly barrier: () => Promise<void>;
-  readonly callLeader: (method: string, params: unknown) => Promise<unknown>;
+  readonly leader: Client<CertificateCalls>;
   readonly logger: Logger;
 }
-
-const ISSUE_CALL = "issueCertificate";
-const PROMOTION_CALL = "completePromotion";
-const RETIRE_CALL = "retireMember";
-
-const issueSchema = record<{ readonly applicant: Applicant; readonly request: string }>({
-  applicant: variants<Applicant, "type">("type", {
-    member: {
-      schema: record({
-        type: oneOf(["member"]),
-        nodeId: requestId,
-        keyHash: text(64),
-        notBeforeMs: optional(number()),
-      }),
-    },
-    new: { schema: record({ type: oneOf(["new"]), nodeId: requestId }) },
-    "shared-secret": { schema: record({ type: oneOf(["shared-secret"]), nodeId: requestId }) },
-  }),
-  request: text(PEM_LENGTH_MAX),
-});
-
-const promotionSchema = record<Promotion & { readonly nodeId: string }>({
-  nodeId: requestId,
-  raftId: integer(1),
-  address: text(300),
-  stateVersion: integer(1),
-});
-
-const retireSchema = record<{ readonly nodeId: string }>({ nodeId: requestId });
 
 /** Implements {@link CertificateService}, and the calls to the leader that it makes. */
 export class Certificates implements CertificateService {
@@ -117,8 +66,8 @@ export class Certificates implements CertificateService {
     return trustOf(this.#options.store.view(), nodeId, { isProven: true });
   }
 
-  async issue(applicant: Applicant, request: string): Promise<Grant> {
-    return (await this.#options.callLeader(ISSUE_CALL, { applicant, request })) as Grant;
+  issue(applicant: Applicant, request: string): Promise<Grant> {
+    return this.#options.leader.issueCertificate({ applicant, request });
   }
 
   async refresh(key: ProvenKey, request: string | undefined): Promise<Grant> {
@@ -130,24 +79,23 @@ export class Certificates implements CertificateService {
 
   async completePromotion(key: ProvenKey, promotion: Promotion): Promise<void> {
     await this.#assertKey(key);
-    await this.#options.callLeader(PROMOTION_CALL, { ...promotion, nodeId: key.nodeId });
+    await this.#options.leader.completePromotion({ ...promotion, nodeId: key.nodeId });
   }
 
   async retireMember(key: ProvenKey): Promise<Grant> {
     await this.#assertKey(key);
-    return (await this.#options.callLeader(RETIRE_CALL, { nodeId: key.nodeId })) as Grant;
+    return this.#options.leader.retireMember({ nodeId: key.nodeId });
   }
 
-  /** Handles a call on the leader. `undefined` if the method belongs to another service. */
-  answer(method: string, params: unknown): Promise<unknown> | undefined {
-    if (method === ISSUE_CALL) return this.#issueHere(params);
-    if (method === RETIRE_CALL) return this.#retireHere(params);
-    return method === PROMOTION_CALL ? this.#promoteHere(params) : undefined;
-  }
+  /** Runs the calls on the leader. */
+  readonly handlers: Handlers<CertificateCalls> = {
+    issueCertificate: (asked) => this.#issueHere(asked),
+    completePromotion: (joiner) => this.#promoteHere(joiner),
+    retireMember: ({ nodeId }) => this.#retireHere(nodeId),
+  };
 
-  async #issueHere(params: unknown): Promise<Grant> {
+  async #issueHere(asked: RequestOf<CertificateCalls["issueCertificate"]>): Promise<Grant> {
     const { store, logger } = this.#options;
-    const asked = readParameters(issueSchema, ISSUE_CALL, params);
     const { nodeId } = asked.applicant;
     try {
       const certificate = await store.update((tx) => issueCertificate(tx, asked, this.#crypto()));
@@ -163,10 +111,9 @@ export class Certificates implements CertificateService {
     }
   }
 
-  async #promoteHere(params: unknown): Promise<void> {
+  async #promoteHere(joiner: Promotion & { readonly nodeId: string }): Promise<void> {
     const { store, joins, isRaftMember } = this.#options;
-    const joiner = readParameters(promotionSchema, PROMOTION_CALL, params);
-    const { nodeId, ...membership } = joiner;
+    const { nodeId, raftId, address, stateVersion } = joiner;
     const { spec, manager } = requireMember(store.view(), nodeId);
     if (manager !== undefined || this.#promoting.has(nodeId)) return;
     if (spec.role !== "manager") {
@@ -174,14 +121,13 @@ export class Certificates implements CertificateService {
     }
     this.#promoting.add(nodeId);
     // An earlier attempt may have added the member without recording it.
-    const added = isRaftMember(joiner.raftId)
-      ? setManagerMembership(store, nodeId, membership)
+    const added = isRaftMember(raftId)
+      ? setManagerMembership(store, nodeId, { raftId, address, stateVersion })
       : joins.activate(joiner);
     await added.finally(() => this.#promoting.delete(nodeId));
   }
 
-  async #retireHere(params: unknown): Promise<Grant> {
-    const { nodeId } = readParameters(retireSchema, RETIRE_CALL, params);
+  async #retireHere(nodeId: string): Promise<Grant> {
     await this.#options.retireMember(nodeId).catch((error: unknown) => {
       throw controlErrorOf(error);
     });
