@@ -1,5 +1,5 @@
 // `npm run compare`: runs the same scenarios on Waggle and on Docker Swarm, and prints the differences that
-// docs/DIFFERENCES.md does not explain. It uses the first `dockerd` in the PATH.
+// docs/reference/DIFFERENCES.md does not explain. It uses the first `dockerd` in the PATH.
 //   npm run compare -- fields names   only these scenarios
 //   npm run compare -- --all          also prints the explained differences
 import { readFileSync } from "node:fs";
@@ -54,7 +54,7 @@ for (const [name, scenario] of Object.entries(scenarios)) {
   for (const { facts } of [docker, waggle]) facts.clear();
 }
 
-const page = readFileSync(new URL("../docs/DIFFERENCES.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../docs/reference/DIFFERENCES.md", import.meta.url), "utf8");
 const { unexplained, unused } = judge(differences, parseList(page, parseInt(Version)));
 for (const { path, docker: theirs, waggle: ours } of values.all ? differences : unexplained) {
   console.log(`${path}\n  Docker: ${theirs}\n  Waggle: ${ours}`);

@@ -1,5 +1,5 @@
 // `npm run docker-cli`: tries every command and option of the docker command line that concerns swarms, and writes
-// docs/DOCKER-CLI.md.
+// docs/reference/DOCKER-CLI.md.
 //   npm run docker-cli -- --docker PATH --docker PATH   with several versions of the command line
 //   npm run docker-cli -- --only "service create"       prints the results of some commands, and writes nothing
 //   npm run docker-cli -- --check                       writes nothing, and fails if the page is out of date
@@ -12,7 +12,7 @@ import { type Outcome, parsePage, renderPage } from "./docker-cli/page.ts";
 import { readVersion } from "./docker-cli/read-help.ts";
 import { openTrialSwarm } from "./docker-cli/trial-swarm.ts";
 
-const page = join(resolve(import.meta.dirname, ".."), "docs", "DOCKER-CLI.md");
+const page = join(resolve(import.meta.dirname, ".."), "docs", "reference", "DOCKER-CLI.md");
 
 const { values } = parseArgs({
   options: {
@@ -52,7 +52,9 @@ else if (values.check) {
     return listed.get(name) !== (refusal === undefined ? "works" : "refused");
   });
   for (const { command, option, refusal } of outdated) {
-    console.error(`docs/DOCKER-CLI.md is wrong about ${command} ${option}: ${refusal ?? "works"}`);
+    console.error(
+      `docs/reference/DOCKER-CLI.md is wrong about ${command} ${option}: ${refusal ?? "works"}`,
+    );
   }
   if (outdated.length > 0) {
     console.error("Run npm run docker-cli, and commit the page.");

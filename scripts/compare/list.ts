@@ -1,7 +1,7 @@
 import type { Difference } from "./facts.ts";
 
 /**
- * Reads the patterns in the comments of docs/DIFFERENCES.md that hold for a major version of the Engine. A pattern is
+ * Reads the patterns in the comments of docs/reference/DIFFERENCES.md that hold for a major version of the Engine. A pattern is
  * `PATH` or `PATH = DOCKER -> WAGGLE`, in which `*` is any text and `{a,b}` a choice. It can begin with versions, as in
  * `20-24:` or `28-:`.
  */

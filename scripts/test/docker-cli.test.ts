@@ -4,9 +4,9 @@ import { describe, expect, test } from "vitest";
 import { parsePage, renderPage } from "../docker-cli/page.ts";
 import { optionsIn, readCommands, subcommandsIn } from "../docker-cli/read-help.ts";
 
-const page = join(resolve(import.meta.dirname, "..", ".."), "docs", "DOCKER-CLI.md");
+const page = join(resolve(import.meta.dirname, "..", ".."), "docs", "reference", "DOCKER-CLI.md");
 
-describe("docs/DOCKER-CLI.md", () => {
+describe("docs/reference/DOCKER-CLI.md", () => {
   test("lists every command and option of the installed command line", { tags: ["docker"] }, () => {
     const listed = parsePage(readFileSync(page, "utf8"));
     const missing = [...readCommands("docker")].flatMap(([command, options]) =>
