@@ -1,7 +1,7 @@
 import {
   runSwarmSeed,
   traceSwarmSeed,
-} from "../apps/swarm-node/test/simulation/swarm-simulation.ts";
+} from "../packages/node/test/simulation/swarm-simulation.ts";
 import {
   runSwimSeed,
   traceSwimSeed,

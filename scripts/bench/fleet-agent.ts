@@ -1,5 +1,5 @@
-import { Machine } from "../../apps/swarm-node/test/simulation/machine.ts";
-import { RecordDisk } from "../../apps/swarm-node/test/simulation/record-disk.ts";
+import { Machine } from "../../packages/node/test/simulation/machine.ts";
+import { RecordDisk } from "../../packages/node/test/simulation/record-disk.ts";
 import { createRandom } from "../../packages/simkit/src/index.ts";
 import { type AgentOptions, createAgent } from "../../packages/swarm-agent/src/index.ts";
 import { parseAddress } from "../../packages/transport/src/index.ts";

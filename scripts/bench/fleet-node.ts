@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { requestJoin } from "../../apps/swarm-node/src/join/client.ts";
-import { createJoinDialer } from "../../apps/swarm-node/src/join/dialer.ts";
-import { PROTOCOLS } from "../../apps/swarm-node/src/network/protocols.ts";
+import { requestJoin } from "../../packages/node/src/protocols/join/client.ts";
+import { createJoinDialer } from "../../packages/node/src/protocols/join/dialer.ts";
+import { PROTOCOLS } from "../../packages/node/src/peer/network/protocols.ts";
 import {
   createCertificateRequest,
   parseJoinToken,

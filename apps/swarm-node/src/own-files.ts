@@ -13,14 +13,14 @@ export function swarmNodeProgram(): readonly [string, ...string[]] {
 /** The command that starts a process of the relay. */
 export function relayProgram(): readonly [string, ...string[]] {
   return isSource
-    ? [process.execPath, "--conditions=@waggle/source", fileOf("./relay/main.ts")]
+    ? [process.execPath, "--conditions=@waggle/source", fileOf("./relay-main.ts")]
     : [process.execPath, fileOf("./relay.js")];
 }
 
 /** The command that starts the stand-in for the node's DNS server. */
 export function standInProgram(): readonly [string, ...string[]] {
   return isSource
-    ? [process.execPath, "--conditions=@waggle/source", fileOf("./containers/stand-in-main.ts")]
+    ? [process.execPath, "--conditions=@waggle/source", fileOf("./stand-in-main.ts")]
     : [process.execPath, fileOf("./names.js")];
 }
 

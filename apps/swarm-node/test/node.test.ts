@@ -12,10 +12,10 @@ import {
 } from "../src/cli/api-types.ts";
 import { newSpec } from "../src/cli/commands/service-spec.ts";
 import { createEngineClient, type EngineClient } from "../src/cli/engine-client.ts";
-import { openDataDirectory } from "../src/data-directory/open.ts";
-import { startNode } from "../src/node.ts";
-import { createSilentLogger } from "./support/silent-logger.ts";
-import { HOST } from "./support/test-authority.ts";
+import { openDataDirectory } from "../../../packages/node/src/base/data-directory/open.ts";
+import { startNode } from "../../../packages/node/src/node.ts";
+import { createSilentLogger } from "../../../packages/node/test/support/silent-logger.ts";
+import { HOST } from "../../../packages/node/test/support/test-authority.ts";
 
 interface TestNode {
   readonly client: EngineClient;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isDataDirectoryLocked } from "../data-directory/lock.ts";
-import { connectFailure } from "../engine/socket-path.ts";
-import { START_GRACE_MS_MAX, START_WAIT_TIMEOUT_MS } from "../limits.ts";
+import { isDataDirectoryLocked } from "../../../../packages/node/src/base/data-directory/lock.ts";
+import { connectFailure } from "../../../../packages/node/src/base/host/socket-path.ts";
+import { START_GRACE_MS_MAX, START_WAIT_TIMEOUT_MS } from "../../../../packages/node/src/base/limits.ts";
 import type { CliIo } from "./context.ts";
 
 const POLL_MS = 50;

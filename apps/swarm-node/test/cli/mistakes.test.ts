@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
-import { startNode } from "../../src/node.ts";
-import { createSilentLogger } from "../support/silent-logger.ts";
+import { startNode } from "../../../../packages/node/src/node.ts";
+import { createSilentLogger } from "../../../../packages/node/test/support/silent-logger.ts";
 
 /** The first `init` also loads the code of managers. */
 const TIMEOUT_MS = 120_000;

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
-import { NetworkMetrics } from "../../src/metrics/network-metrics.ts";
+import { NetworkMetrics } from "../../../../packages/node/src/task-networks/network-metrics.ts";
 import { startSwarm, type TestSwarm } from "./harness.ts";
 import { METRICS_FLAGS, metricsUrl, MONITORING, promtool, scrape } from "./monitoring.ts";
 

@@ -5,8 +5,8 @@ import {
   DASHBOARD_HOST,
   DEFAULT_DASHBOARD_PORT,
   readDashboardAddress,
-} from "../../dashboard/address.ts";
-import type { DashboardSettings } from "../../dashboard/dashboard.ts";
+} from "../dashboard-address.ts";
+import type { DashboardSettings } from "../../../../../packages/node/src/roles/dashboard/dashboard.ts";
 import { dashboardSchema } from "../api-types.ts";
 import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
 

@@ -14,7 +14,7 @@ export function addNetworkDoctor(doctor: Command, io: CliIo): void {
     .addOption(formatOption());
   command.action(async (first: string | undefined, second: string | undefined) => {
     const options = command.optsWithGlobals<GlobalOptions & { readonly format: Format }>();
-    const { checkSwarmNetwork } = await import("../../doctor/network/check-swarm.ts");
+    const { checkSwarmNetwork } = await import("../../doctor/check-swarm.ts");
     const findings = await withClient(options, io, (client) =>
       checkSwarmNetwork(client, first, second),
     );

@@ -1,11 +1,11 @@
 import { hostname } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { openDataDirectory } from "../../data-directory/open.ts";
-import { restoreDockerSocket, takeDockerSocket } from "../../engine/docker-socket.ts";
-import { isRoot, sharedSocketOf } from "../../engine/shared-socket.ts";
-import { forwardAbort } from "../../forward-abort.ts";
-import { START_ABORT_TIMEOUT_MS } from "../../limits.ts";
-import type { LogLevel } from "../../logger.ts";
+import { openDataDirectory } from "../../../../../packages/node/src/base/data-directory/open.ts";
+import { restoreDockerSocket, takeDockerSocket } from "../../../../../packages/node/src/base/host/docker-socket.ts";
+import { isRoot, sharedSocketOf } from "../../../../../packages/node/src/base/host/shared-socket.ts";
+import { forwardAbort } from "../../../../../packages/node/src/base/forward-abort.ts";
+import { START_ABORT_TIMEOUT_MS } from "../../../../../packages/node/src/base/limits.ts";
+import type { LogLevel } from "../../../../../packages/node/src/base/logger.ts";
 import { notifyReady } from "../../systemd/notify.ts";
 import { readDurationMs } from "../arguments.ts";
 import { engineOfNode } from "../engine-option.ts";
@@ -179,8 +179,8 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
   let giveBack: (() => Promise<void>) | undefined;
   try {
     // Loaded only here, because they would double the start time of other commands.
-    const { createLogger } = await import("../../logger.ts");
-    const { startNode } = await import("../../node.ts");
+    const { createLogger } = await import("../../../../../packages/node/src/base/logger.ts");
+    const { startNode } = await import("../../../../../packages/node/src/node.ts");
     const logger = createLogger(options.logLevel);
     if (options.takeDockerSocket)
       giveBack = await takeDockerSocket({ ...files, socketGroup, logger });

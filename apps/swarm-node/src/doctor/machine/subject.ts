@@ -1,11 +1,11 @@
 import * as z from "zod";
 import { infoSchema } from "../../cli/api-types.ts";
 import { createEngineClient } from "../../cli/engine-client.ts";
-import { messageOf } from "../../errors.ts";
-import { readIdentity } from "../../identity/identity-file.ts";
-import type { Identity } from "../../identity/identity.ts";
-import { DOCTOR_ANSWER_MS } from "../../limits.ts";
-import type { Finding } from "../finding.ts";
+import { messageOf } from "../../../../../packages/node/src/base/errors.ts";
+import { readIdentity } from "../../../../../packages/node/src/base/identity/identity-file.ts";
+import type { Identity } from "../../../../../packages/node/src/base/identity/identity.ts";
+import { DOCTOR_ANSWER_MS } from "../../../../../packages/node/src/base/limits.ts";
+import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
 
 const versionSchema = z.looseObject({
   Version: z.string(),

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { infoSchema, nodeSchema, serviceSchema, taskSchema } from "../../../src/cli/api-types.ts";
-import { isDataDirectoryLocked } from "../../../src/data-directory/lock.ts";
+import { isDataDirectoryLocked } from "../../../../../packages/node/src/base/data-directory/lock.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";

@@ -4,7 +4,7 @@ import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { nothing, swarmSchema } from "../../../src/cli/api-types.ts";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
-import type { Finding } from "../../../src/doctor/finding.ts";
+import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
 import { createDocker } from "../docker-cli.ts";
 import { createRootlessNode } from "../rootless.ts";

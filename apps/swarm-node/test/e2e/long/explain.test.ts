@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
-import type { Finding } from "../../../src/doctor/finding.ts";
+import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
 import { waitUntil } from "../wait-until.ts";

@@ -1,0 +1,60 @@
+import type { Availability, GenericResource, Labels } from "@waggle/swarm-state";
+import type { Conditions } from "./conditions.ts";
+import type { DashboardSettings } from "../roles/dashboard/dashboard.ts";
+import type { LateEngine } from "./host/find-engine.ts";
+import type { Logger } from "./logger.ts";
+import type { Tenancy } from "../membership/predecessor/tenancy.ts";
+
+/** The parts of a node that do not depend on its swarm. */
+export interface NodeContext {
+  /** The node's name in listings. */
+  readonly hostname: string;
+  readonly dataDirectory: string;
+  /** `--listen-addr` of `run`, as `host:port` with an IP address. Port 0: any free port. */
+  readonly listenAddress: string | undefined;
+  /** `--advertise-addr` of `run`: the address at which other nodes reach this one, as typed by the user. */
+  readonly advertiseAddress?: string | undefined;
+  /** Current addresses of other nodes, as `host:port`, if the known ones may be outdated. */
+  readonly peerAddresses?: readonly string[] | undefined;
+  /** For the time in which this node is a manager. Default: no dashboard. */
+  readonly dashboard?: DashboardSettings | undefined;
+  /** The Docker Engine's Unix socket. `undefined`: there was none at the start. */
+  readonly engineSocket: string | undefined;
+  /** Without `engineSocket`. Default: the node runs no containers. */
+  readonly lateEngine?: LateEngine | undefined;
+  /** The node's own sockets. Containers that mount one of them, or the Engine's, reach the first. Default: none. */
+  readonly apiSockets?: readonly string[] | undefined;
+  /** Labels of the machine, which constraints can use as `engine.labels.…`. Default: none. */
+  readonly labels?: Labels | undefined;
+  /** What the node offers to tasks besides processors and memory, such as GPUs. Default: nothing. */
+  readonly genericResources?: readonly GenericResource[] | undefined;
+  /** What happens to this node's tasks when it was removed from the swarm. Default: `stop`. */
+  readonly tasksWhenRemoved?: "stop" | "keep" | undefined;
+  /** Whether to postpone all steps after which the earlier release could not run this node again. Default: no. */
+  readonly holdsUpgrade?: boolean | undefined;
+  /** Time without the leader after which a manager may start an election. Default: 500. */
+  readonly electionTimeoutMs?: number | undefined;
+  /** Whether the node may use overlay networks. Otherwise it works as it does without root. Default: yes. */
+  readonly usesOverlay?: boolean | undefined;
+  /** Whether the tasks are to stop with the node. Its relay then ends with its process. Default: no. */
+  readonly stopsTasks?: boolean | undefined;
+  readonly logger: Logger;
+  readonly conditions: Conditions;
+  /** Default: nothing of earlier nodes is removed. */
+  readonly tenancy?: Tenancy | undefined;
+  /** Called when the managers refuse this node because another process runs as it, at this address. */
+  readonly onCopyRefused?: (address: string) => void;
+  /** Runs `change` when no join, leave or other change of the membership is in progress. */
+  readonly inTurn: (change: () => Promise<void>) => Promise<void>;
+}
+
+/** A user's options for a new member. */
+export interface MemberOptions {
+  /** `--listen-addr` of `init` or `join`. Empty or Docker's default: that of `run`. */
+  readonly listenAddress: string;
+  /** Host or `host:port`. Empty: the listen address. */
+  readonly advertiseAddress: string;
+  /** Must be the same host. Empty or `undefined`: not given. */
+  readonly dataPathAddress?: string | undefined;
+  readonly availability: Availability;
+}

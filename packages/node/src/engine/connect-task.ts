@@ -1,0 +1,35 @@
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { Task, TaskAccess } from "@waggle/swarm-state";
+import { parseAddress } from "@waggle/transport";
+import { messageOf } from "../base/errors.ts";
+import { PROTOCOLS } from "../peer/network/protocols.ts";
+import type { NodeState } from "../membership/node-state.ts";
+import { createRemoteAccess } from "../protocols/task-access/client.ts";
+
+/** Reaches a task from this manager, on any node. @throws TaskAccessError `unavailable`, `unimplemented` */
+export function connectTask({ member }: NodeState, task: Task, signal: AbortSignal): TaskAccess {
+  const node = member?.manager?.store.view().get("node", task.nodeId);
+  if (member === undefined || node?.description === undefined || node.status.state === "down") {
+    throw new TaskAccessError(
+      "unavailable",
+      `the task's node ${task.nodeId} is down or was removed`,
+    );
+  }
+  const { hostname, address, engine } = node.description;
+  if (engine.features?.includes(PROTOCOLS.taskAccess.name) !== true) {
+    const message = `node ${hostname} has a release without exec and cp for tasks: update it`;
+    throw new TaskAccessError("unimplemented", message);
+  }
+  const options = { nodeId: node.id, signal };
+  return createRemoteAccess({
+    taskId: task.id,
+    signal,
+    dial: () =>
+      member.network
+        .dial(parseAddress(address), PROTOCOLS.taskAccess.name, options)
+        .catch((cause: unknown) => {
+          const message = `cannot reach the task's node ${hostname}, so nothing changed: ${messageOf(cause)}`;
+          throw new TaskAccessError("unavailable", message, { cause });
+        }),
+  });
+}

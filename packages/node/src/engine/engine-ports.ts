@@ -1,0 +1,122 @@
+import type { EnginePorts, LogLine, LogOptions } from "@waggle/engine-api";
+import type { Task } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state";
+import { parseAddress } from "@waggle/transport";
+import { wallClock } from "../base/clock.ts";
+import { NodeError } from "../base/errors.ts";
+import { readTaskLogs } from "../protocols/logs/client.ts";
+import { followResumed } from "../protocols/logs/resume.ts";
+import { PROTOCOLS } from "../peer/network/protocols.ts";
+import type { NodeState } from "../membership/node-state.ts";
+import type { NodeContext } from "../base/context.ts";
+import { createSwarmPort } from "./swarm-port.ts";
+import { engineSocketOf } from "../base/host/find-engine.ts";
+import { createSystemPort } from "./system.ts";
+
+const ENDED = taskStateRank("complete");
+
+/** Connects the Engine API to this node. */
+export function createEnginePorts(context: NodeContext, state: NodeState): EnginePorts {
+  const manager = () => (state.member?.isDemoted() === true ? undefined : state.member?.manager);
+  return {
+    control: () => manager()?.control,
+    events: () => manager()?.monitor.events,
+    monitoring: () => manager()?.monitor,
+    swarm: createSwarmPort(context, state),
+    logs: { taskLogs: (task, options) => taskLogs(state, task, options) },
+    tasks: {
+      access: async (task, { signal }) =>
+        (await import("./connect-task.ts")).connectTask(state, task, signal),
+    },
+    system: createSystemPort({
+      hostname: context.hostname,
+      dataDirectory: context.dataDirectory,
+      labels: context.labels ?? {},
+      tasks: () => countTasks(state),
+    }),
+    engine: () => {
+      const socketPath = engineSocketOf(context);
+      return socketPath === undefined ? undefined : { socketPath };
+    },
+    attachments: () => state.member?.attachments,
+    checkPath: async (from, to) => {
+      const { checkPath } = await import("../protocols/doctor/check-path.ts");
+      const [network, view] = [state.member?.network, manager()?.store.view()];
+      if (network === undefined || view === undefined)
+        throw new NodeError("unavailable", "this node is no longer a manager");
+      return checkPath({ name: context.hostname, view, network }, [from, to]);
+    },
+    now: wallClock.now,
+  };
+}
+
+/** Reads the output of a task from the node that runs it. */
+function taskLogs(
+  state: NodeState,
+  task: Task,
+  options: LogOptions,
+): AsyncIterable<readonly LogLine[]> {
+  if (!options.follow) return openTaskLogs(state, task, options);
+  let isResumed = false;
+  const view = () => state.member?.manager?.store.view();
+  const rank = (): number => {
+    const current = view()?.get("task", task.id);
+    return current === undefined ? ENDED : taskStateRank(current.status.state);
+  };
+  return followResumed({
+    open: (sinceMs) => {
+      const resumed = { ...options, sinceMs, tail: undefined, onBacklog: undefined };
+      const log = openTaskLogs(state, task, isResumed ? resumed : options);
+      isResumed = true;
+      return log;
+    },
+    isNew: () => rank() <= taskStateRank("assigned"),
+    hasEnded: () => rank() >= ENDED,
+    isAway: () => {
+      const { desiredState, mayStay = false } = view()?.get("task", task.id) ?? {};
+      const isDown = view()?.get("node", task.nodeId)?.status.state === "down";
+      return isDown && (mayStay || desiredState === "running");
+    },
+    signal: options.signal,
+  });
+}
+
+/** @throws NodeError `unavailable` if the node is down or not in the swarm. */
+function openTaskLogs(
+  state: NodeState,
+  task: Task,
+  options: LogOptions,
+): AsyncIterable<readonly LogLine[]> {
+  const { member } = state;
+  const node = member?.manager?.store.view().get("node", task.nodeId);
+  const address = node?.description?.address;
+  if (member === undefined || node === undefined || address === undefined) {
+    throw new NodeError("unavailable", `node ${task.nodeId} is not available`);
+  }
+  if (node.status.state === "down") {
+    throw new NodeError("unavailable", `node ${task.nodeId} is not available: it is down`);
+  }
+  return readTaskLogs(
+    (signal) =>
+      member.network.dial(parseAddress(address), PROTOCOLS.logs.name, {
+        nodeId: node.id,
+        signal,
+      }),
+    {
+      taskId: task.id,
+      stdout: options.stdout,
+      stderr: options.stderr,
+      follow: options.follow,
+      ...(options.tail === undefined ? {} : { tail: options.tail }),
+      ...(options.sinceMs === undefined ? {} : { sinceMs: options.sinceMs }),
+    },
+    options,
+  );
+}
+
+function countTasks(state: NodeState): { readonly running: number; readonly stopped: number } {
+  const statuses = state.member?.agent.taskStatuses() ?? [];
+  const running = statuses.filter(({ status }) => status.state === "running").length;
+  const stopped = statuses.filter(({ status }) => taskStateRank(status.state) >= ENDED).length;
+  return { running, stopped };
+}

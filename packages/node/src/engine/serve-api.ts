@@ -1,0 +1,59 @@
+import { createEngineApi, type EngineApi, type EnginePorts } from "@waggle/engine-api";
+import { messageOf } from "../base/errors.ts";
+import type { Logger } from "../base/logger.ts";
+import { giveToGroup, provideSharedFolder } from "../base/host/shared-socket.ts";
+import { assertSocketFree } from "../base/host/socket-path.ts";
+
+/** Where a node serves its API. */
+export interface ApiSockets {
+  readonly socketPath: string;
+  /** A second socket, which other users can reach. Default: none. */
+  readonly sharedSocketPath?: string | undefined;
+  /** Its members may use the sockets. Default: `docker` if root runs the node. */
+  readonly socketGroup?: string | undefined;
+}
+
+export interface ServedApi {
+  /** The path to tell users. */
+  readonly socketPath: string;
+  close(): Promise<void>;
+}
+
+/** @throws NodeError, or the system's error. Nothing listens then. */
+export async function serveApi(
+  ports: EnginePorts,
+  { socketPath, sharedSocketPath, socketGroup, logger }: ApiSockets & { readonly logger: Logger },
+): Promise<ServedApi> {
+  const apis: EngineApi[] = [];
+  const close = async (): Promise<void> => {
+    await Promise.all(apis.map((api) => api.close()));
+  };
+  const listen = async (path: string): Promise<string> => {
+    const api = createEngineApi(ports);
+    apis.push(api);
+    await api.listen(path);
+    return path;
+  };
+  const listenShared = async (path: string): Promise<string | undefined> => {
+    try {
+      await provideSharedFolder();
+      await assertSocketFree(path);
+      return await listen(path);
+    } catch (error) {
+      logger.warn({ reason: messageOf(error) }, "only root can use this node's API");
+      return undefined;
+    }
+  };
+  try {
+    // Clients wait for the other one, so this one is ready before.
+    const shared =
+      sharedSocketPath === undefined ? undefined : await listenShared(sharedSocketPath);
+    if (shared !== undefined) await giveToGroup(shared, socketGroup);
+    await listen(socketPath);
+    if (shared === undefined) await giveToGroup(socketPath, socketGroup);
+    return { socketPath: shared ?? socketPath, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}

@@ -1,0 +1,78 @@
+import { createHash } from "node:crypto";
+import { NodeError } from "../../base/errors.ts";
+import { BACKUP_FRAME_BYTES_MAX } from "../../base/limits.ts";
+
+/*
+ * A backup file is MAGIC, then frames, then an empty frame, then the SHA-256 of all bytes before it. A frame is its length
+ * in four bytes, big-endian, and its content. The checksum needs no key, so it tells a damaged file from a wrong key.
+ */
+const MAGIC = Buffer.from("waggle-backup 1\n");
+const LENGTH_BYTES = 4;
+const CHECKSUM_BYTES = 32;
+
+/** Returns the bytes of a file with these frames. */
+export async function* writeFrames(frames: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const hash = createHash("sha256").update(MAGIC);
+  const framed = (content: Uint8Array): Buffer => {
+    const bytes = Buffer.concat([Buffer.alloc(LENGTH_BYTES), content]);
+    bytes.writeUInt32BE(content.length);
+    hash.update(bytes);
+    return bytes;
+  };
+  yield MAGIC;
+  for await (const frame of frames) yield framed(frame);
+  yield framed(new Uint8Array());
+  yield hash.digest();
+}
+
+/**
+ * Returns the frames of a file. They can be trusted only when the iteration has ended.
+ * @throws NodeError `invalid-argument` if the file is no backup, or is damaged.
+ */
+export async function* readFrames(file: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer, void> {
+  const chunks = file[Symbol.asyncIterator]();
+  const hash = createHash("sha256");
+  let rest = Buffer.alloc(0);
+  /** Returns fewer bytes only at the end of the file. */
+  const take = async (count: number): Promise<Buffer> => {
+    const parts: Uint8Array[] = [rest];
+    for (let length = rest.length; length < count;) {
+      const next = await chunks.next();
+      if (next.done === true) break;
+      parts.push(next.value);
+      length += next.value.length;
+    }
+    const all = parts.length === 1 ? rest : Buffer.concat(parts);
+    rest = all.subarray(count);
+    return all.subarray(0, count);
+  };
+  const takeHashed = async (count: number): Promise<Buffer> => {
+    const bytes = await take(count);
+    if (bytes.length < count) throw damaged("it ends too early");
+    hash.update(bytes);
+    return bytes;
+  };
+  try {
+    if (!(await take(MAGIC.length)).equals(MAGIC))
+      throw new NodeError(
+        "invalid-argument",
+        "this file is not a backup that this release can read. Nothing changed.",
+      );
+    hash.update(MAGIC);
+    for (;;) {
+      const length = (await takeHashed(LENGTH_BYTES)).readUInt32BE();
+      if (length === 0) break;
+      if (length > BACKUP_FRAME_BYTES_MAX) throw damaged("a part has an impossible length");
+      yield await takeHashed(length);
+    }
+    if (!(await take(CHECKSUM_BYTES + 1)).equals(hash.digest()))
+      throw damaged("its checksum is wrong");
+  } finally {
+    await chunks.return?.();
+  }
+}
+
+export function damaged(reason: string, options?: { readonly cause: unknown }): NodeError {
+  const message = `the backup is damaged: ${reason}. Nothing changed. Use another copy.`;
+  return new NodeError("invalid-argument", message, options);
+}

@@ -1,0 +1,155 @@
+import { join } from "node:path";
+import type { SwarmRestore, SwarmRestoreRequest } from "@waggle/engine-api";
+import { createRaftId } from "@waggle/swarm-identity";
+import { otherManagers, restoreCluster } from "@waggle/swarm-manager";
+import { hostnameOf, isStoreError, STATE_VERSION, type View } from "@waggle/swarm-state";
+import { formatAddress, parseAddress } from "@waggle/transport";
+import * as z from "zod";
+import { NodeError } from "../../base/errors.ts";
+import { writeIdentity } from "../../base/identity/identity-file.ts";
+import { createLogKey, type Identity, identitySchema } from "../../base/identity/identity.ts";
+import { parseUnlockKey } from "../../base/identity/lock.ts";
+import { FORMER_RAFT_IDS_MAX, JOIN_TIMEOUT_MS } from "../../base/limits.ts";
+import { connectError } from "../../peer/network/connect-error.ts";
+import { thisHost } from "../../base/host/addresses.ts";
+import { openNodeNetwork } from "../../peer/network/node-network.ts";
+import { type DetachedState, createDetachedState } from "../../roles/raft/rebuild-log.ts";
+import { chooseAddresses, type MemberAddresses, memberAddresses } from "../../peer/network/member-addresses.ts";
+import type { NodeContext } from "../../base/context.ts";
+import { deleteMemberData, logFolderOf, undoOnFailure } from "../../roles/member-files.ts";
+import { type Member, startMember } from "../member.ts";
+import { openBackup } from "./backup-file.ts";
+import { damaged } from "./frames.ts";
+
+/** The first part of a backup: the manager that made it. */
+const originSchema = z.object({ index: z.number(), term: z.number(), identity: z.string() });
+
+interface LoadedBackup {
+  readonly state: DetachedState;
+  readonly last: { readonly index: number; readonly term: number };
+  readonly identity: Identity;
+  readonly createdAtMs: number;
+}
+
+/**
+ * Makes this node the only manager of the backup's swarm. It takes the id and the certificate of the manager that made the
+ * backup, so that the workers accept it. Writing the identity file is the restore: a crash before it leaves an empty node.
+ * @throws NodeError; nothing changed then.
+ */
+export async function restoreBackup(
+  context: NodeContext,
+  request: SwarmRestoreRequest,
+): Promise<{ readonly member: Member; readonly result: SwarmRestore }> {
+  const { dataDirectory, logger } = context;
+  const backup = await load(request);
+  const { state } = backup;
+  const advertiseAddress = request.advertiseAddress || (context.advertiseAddress ?? "");
+  const { listen, advertise } = await chooseAddresses(
+    { started: context.listenAddress, listenAddress: request.listenAddress, advertiseAddress },
+    thisHost,
+  );
+  if (!request.withoutNodes) await assertManagersLost(state.store.view());
+  const content = contentOf(backup);
+  const network = await openNodeNetwork(listen, logger);
+  const member = await undoOnFailure(dataDirectory, network, async () => {
+    const identity = identityAt(memberAddresses(network.address, advertise), backup);
+    const { nodeId, manager, advertiseAddress: address } = identity;
+    const self = { nodeId, raftId: manager.raftId, address };
+    await deleteMemberData(dataDirectory);
+    await state.writeLog(
+      { to: join(dataDirectory, logFolderOf(manager)), keys: manager, self, last: backup.last },
+      () => restoreCluster(state.store, self, request),
+    );
+    await writeIdentity(dataDirectory, identity);
+    return startMember(context, { network, identity, isFirst: false, availability: "active" });
+  });
+  // The restore is done. This only lets the next command find a leader.
+  await member.manager?.hasQuorum(JOIN_TIMEOUT_MS).catch(() => false);
+  logger.warn({ createdAt: new Date(backup.createdAtMs) }, "restored the swarm from a backup");
+  return { member, result: { ...content, address: member.identity.advertiseAddress } };
+}
+
+/** A dry run: checks only the file and the key, so it works on every node. @throws NodeError */
+export async function describeBackup(request: SwarmRestoreRequest): Promise<SwarmRestore> {
+  return { ...contentOf(await load(request)), address: "" };
+}
+
+async function load({ file, key }: SwarmRestoreRequest): Promise<LoadedBackup> {
+  const { header, parts } = await openBackup(file, parseUnlockKey(key));
+  const { value: first } = await parts.next();
+  try {
+    if (first === undefined) throw damaged("it is empty");
+    if (header.stateVersion > STATE_VERSION) {
+      const message =
+        "the backup was made with a later release. Nothing changed. Update this node.";
+      throw new NodeError("invalid-argument", message);
+    }
+    const { identity, ...last } = originSchema.parse(JSON.parse(first.toString()));
+    const state = createDetachedState();
+    await state.store.restore(last.index, parts);
+    const { createdAtMs } = header;
+    return { state, last, identity: identitySchema.parse(JSON.parse(identity)), createdAtMs };
+  } catch (cause) {
+    throw isStoreError(cause) ? damaged("its state cannot be read", { cause }) : cause;
+  } finally {
+    await parts.return();
+  }
+}
+
+function contentOf({ state, identity, createdAtMs }: LoadedBackup): Omit<SwarmRestore, "address"> {
+  const view = state.store.view();
+  const removed = otherManagers(view, identity.nodeId);
+  return {
+    nodeId: identity.nodeId,
+    createdAtMs,
+    removedManagers: removed.map((node) => hostnameOf(node) || node.id),
+    workers: view.count("node") - removed.length - 1,
+    services: view.count("service"),
+    secrets: view.count("secret"),
+    autolock: unlockKeyOf(view) !== undefined,
+  };
+}
+
+function unlockKeyOf(view: View): string | undefined {
+  const [cluster] = view.list("cluster");
+  return cluster?.keys?.unlock;
+}
+
+function identityAt(
+  addresses: MemberAddresses,
+  { identity, state }: LoadedBackup,
+): Identity & { readonly manager: NonNullable<Identity["manager"]> } {
+  const { nodeId, trust, manager: before } = identity;
+  const raftId = createRaftId();
+  const unlockKey = unlockKeyOf(state.store.view());
+  const former = before === undefined ? [] : [...(before.formerRaftIds ?? []), before.raftId];
+  return {
+    ...identity,
+    ...addresses,
+    trust: trust && { ...trust, unlockKey },
+    manager: {
+      ...before,
+      raftId,
+      logKey: createLogKey(),
+      unlockKey,
+      formerRaftIds: former.slice(-FORMER_RAFT_IDS_MAX),
+    },
+    managers: [{ nodeId, raftId, address: addresses.advertiseAddress }],
+  };
+}
+
+/** A restored manager contacts the old nodes. If their swarm still works, workers would get two different states. */
+async function assertManagersLost(view: View): Promise<void> {
+  const managers = [...view.list("node")].flatMap((node) =>
+    node.manager === undefined ? [] : [{ node, address: parseAddress(node.manager.address) }],
+  );
+  const errors = await Promise.all(managers.map(({ address }) => connectError(address)));
+  const found = managers[errors.indexOf(undefined)];
+  if (found === undefined) return;
+  throw new NodeError(
+    "already-member",
+    `The manager ${hostnameOf(found.node)} seems to run: ${formatAddress(found.address)} accepts connections. Nothing changed.` +
+      " If its swarm has lost the quorum, run `docker swarm init --force-new-cluster` there instead. To restore a separate" +
+      " copy of the swarm, add --without-nodes.",
+  );
+}

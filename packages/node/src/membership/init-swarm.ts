@@ -1,0 +1,53 @@
+import { WIREGUARD_PORT_DEFAULT } from "@waggle/host-network";
+import { createObjectId, createRaftId } from "@waggle/swarm-identity";
+import type { NewClusterSettings } from "@waggle/swarm-manager";
+import { NodeError } from "../base/errors.ts";
+import { writeIdentity } from "../base/identity/identity-file.ts";
+import { createLogKey, type Identity } from "../base/identity/identity.ts";
+import { thisHost } from "../base/host/addresses.ts";
+import { openNodeNetwork } from "../peer/network/node-network.ts";
+import { chooseAddresses, memberAddresses } from "../peer/network/member-addresses.ts";
+import type { MemberOptions, NodeContext } from "../base/context.ts";
+import { deleteMemberData, undoOnFailure } from "../roles/member-files.ts";
+import { type Member, startMember } from "./member.ts";
+
+/** Creates a swarm with this node as its first manager. @throws NodeError or ControlError; nothing changed then. */
+export async function initSwarm(
+  context: NodeContext,
+  options: MemberOptions & { readonly newCluster?: NewClusterSettings | undefined },
+): Promise<Member> {
+  const { newCluster = {} } = options;
+  const { validateNewCluster } = await import("@waggle/swarm-manager");
+  validateNewCluster(newCluster);
+  const { dataDirectory, logger } = context;
+  const { availability, listenAddress, dataPathAddress } = options;
+  const advertiseAddress = options.advertiseAddress || (context.advertiseAddress ?? "");
+  const { listen, advertise } = await chooseAddresses(
+    { started: context.listenAddress, listenAddress, advertiseAddress, dataPathAddress },
+    thisHost,
+  );
+  const { dataPathPort } = newCluster;
+  if (dataPathPort === listen.port || dataPathPort === WIREGUARD_PORT_DEFAULT) {
+    const user = dataPathPort === listen.port ? "gossip" : "encrypted networks";
+    throw new NodeError(
+      "invalid-argument",
+      `UDP port ${dataPathPort} is needed for ${user}. Nothing changed. Choose another --data-path-port.`,
+    );
+  }
+  const network = await openNodeNetwork(listen, logger);
+  return undoOnFailure(dataDirectory, network, async () => {
+    const addresses = memberAddresses(network.address, advertise);
+    const nodeId = createObjectId();
+    const raftId = createRaftId();
+    const identity: Identity = {
+      version: 2,
+      nodeId,
+      manager: { raftId, logKey: createLogKey() },
+      ...addresses,
+      managers: [{ nodeId, raftId, address: addresses.advertiseAddress }],
+    };
+    await deleteMemberData(dataDirectory);
+    await writeIdentity(dataDirectory, identity);
+    return startMember(context, { network, identity, isFirst: true, availability, newCluster });
+  });
+}

@@ -1,0 +1,134 @@
+import { createCertificateRequest, type JoinToken, parseJoinToken } from "@waggle/swarm-identity";
+import { STATE_VERSION } from "@waggle/swarm-state";
+import { parseAddress } from "@waggle/transport";
+import { messageOf, NodeError } from "../base/errors.ts";
+import { writeIdentity } from "../base/identity/identity-file.ts";
+import { createLogKey, fromBase64, type Identity } from "../base/identity/identity.ts";
+import { createJoinDialer } from "../protocols/join/dialer.ts";
+import { type AcceptedJoin, requestJoin } from "../protocols/join/client.ts";
+import type { JoinMessageOf } from "../protocols/join/messages.ts";
+import { JOIN_TIMEOUT_MS } from "../base/limits.ts";
+import { thisHost } from "../base/host/addresses.ts";
+import { openNodeNetwork } from "../peer/network/node-network.ts";
+import { chooseAddresses, type MemberAddresses, memberAddresses } from "../peer/network/member-addresses.ts";
+import type { MemberOptions, NodeContext } from "../base/context.ts";
+import { deleteMemberData, undoOnFailure } from "../roles/member-files.ts";
+import { assertNotItself, assertReachableFrom, resolveJoinTargets } from "./join-targets.ts";
+import { managerProblem } from "./manager-outage.ts";
+import { type Member, startMember } from "./member.ts";
+
+export interface JoinSwarmOptions extends MemberOptions {
+  readonly remoteAddresses: readonly string[];
+  readonly joinToken: string;
+}
+
+/** Makes this node a member of an existing swarm. @throws NodeError; nothing changed then. */
+export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions): Promise<Member> {
+  const { hostname, dataDirectory, logger } = context;
+  const { availability, listenAddress, dataPathAddress } = options;
+  const advertiseAddress = options.advertiseAddress || (context.advertiseAddress ?? "");
+  const token = readToken(options.joinToken);
+  const targets = await resolveJoinTargets(options.remoteAddresses, thisHost);
+  const { listen, advertise } = await chooseAddresses(
+    {
+      started: context.listenAddress,
+      listenAddress,
+      advertiseAddress,
+      dataPathAddress,
+      remote: targets[0]?.ip,
+    },
+    thisHost,
+  );
+  await assertReachableFrom(targets, advertise, thisHost);
+  const network = await openNodeNetwork(listen, logger);
+  const dialer = createJoinDialer(token);
+  const { request: certificateRequest, key } = createCertificateRequest();
+  return undoOnFailure(dataDirectory, network, async () => {
+    assertNotItself(targets, network.address, thisHost);
+    const addresses = memberAddresses(network.address, advertise);
+    const join = await requestJoin({
+      remotes: targets.map(({ address }) => address),
+      dial: dialer.dial,
+      parseAddress,
+      request: {
+        availability,
+        hostname,
+        address: addresses.advertiseAddress,
+        stateVersion: STATE_VERSION,
+        certificateRequest,
+      },
+      token,
+      signal: AbortSignal.timeout(JOIN_TIMEOUT_MS),
+    });
+    const identity = identityOf(join.answer, addresses, key, context);
+    await deleteMemberData(dataDirectory);
+    await writeIdentity(dataDirectory, identity);
+    const member = await startMember(context, { network, identity, isFirst: false, availability });
+    try {
+      if (managerProblem(context.conditions) !== "") {
+        throw new NodeError(
+          "unavailable",
+          `This node has not joined, because it cannot write a Raft log in ${dataDirectory}. Free some space, or repair the disk.`,
+        );
+      }
+      await completeJoin(context, identity, join);
+    } catch (error) {
+      // Its agent has a session already, and may have tasks.
+      await member.stop({ tasks: "stop" });
+      throw error;
+    }
+    return member;
+  }).finally(dialer.close);
+}
+
+function identityOf(
+  answer: JoinMessageOf<"accepted">,
+  addresses: MemberAddresses,
+  key: string,
+  { holdsUpgrade = false }: NodeContext,
+): Identity {
+  const { nodeId, nodeKey, manager, managers, grant } = answer;
+  return {
+    version: nodeKey === undefined ? 2 : 1,
+    nodeId,
+    nodeKey: bytes(nodeKey),
+    manager: manager && {
+      raftId: manager.raftId,
+      swarmSecret: bytes(manager.swarmSecret),
+      logKey: holdsUpgrade && grant === undefined ? undefined : createLogKey(),
+      unlockKey: grant?.trust.unlockKey,
+    },
+    credentials: grant?.certificate && { ...grant.certificate, key, isProvisional: false },
+    trust: grant?.trust,
+    ...addresses,
+    managers,
+  };
+}
+
+/** A new manager reports that it is ready, and waits until it is a member of the Raft group. */
+async function completeJoin(
+  { logger }: NodeContext,
+  { nodeId, manager }: Identity,
+  join: AcceptedJoin,
+): Promise<void> {
+  if (manager !== undefined && (await join.ready()) === "lost") {
+    logger.warn(
+      { nodeId },
+      "lost the connection before the Raft group confirmed this manager. It continues; if it finds no" +
+        " leader, leave the swarm with --force and join again",
+    );
+  }
+  await join.close();
+}
+
+function readToken(text: string): JoinToken {
+  try {
+    return parseJoinToken(text);
+  } catch (cause) {
+    throw new NodeError("bad-token", messageOf(cause), { cause });
+  }
+}
+
+function bytes(base64: string | undefined): Uint8Array | undefined {
+  return base64 === undefined ? undefined : fromBase64(base64);
+}

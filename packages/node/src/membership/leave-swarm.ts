@@ -1,0 +1,110 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ControlApi } from "@waggle/swarm-manager";
+import { messageOf, NodeError } from "../base/errors.ts";
+import { STEP_DOWN_TIMEOUT_MS } from "../base/limits.ts";
+import type { Logger } from "../base/logger.ts";
+import type { RunningManager } from "../roles/manager.ts";
+import { removeContainers } from "../roles/worker.ts";
+import type { NodeContext } from "../base/context.ts";
+import { deleteMemberData } from "../roles/member-files.ts";
+import type { Member } from "./member.ts";
+
+const STEP_DOWN_POLL_MS = 50;
+const LEAVING_AS_MANAGER =
+  "You are attempting to leave the swarm on a node that is participating as a manager. ";
+
+const WITHOUT_QUORUM =
+  "Too few of the other managers are online. If they are permanently lost, run `docker swarm init" +
+  " --force-new-cluster`: this manager then continues alone, with all services. Or use `--force` to leave anyway. Nothing" +
+  " changed.";
+
+const NOT_RUNNING =
+  "Its manager does not run now, and `docker info` says why. Nothing changed. Use `--force` to leave anyway, which deletes" +
+  " its copy of the swarm's state.";
+
+/**
+ * Removes a manager from the Raft group before it leaves the swarm, if the other managers answer in time. Does nothing
+ * for workers.
+ * @throws NodeError `last-manager` for a manager without `force`. Nothing changed then.
+ */
+export async function stepDown(
+  member: Member,
+  { force, logger }: { readonly force: boolean; readonly logger: Logger },
+): Promise<void> {
+  const { manager } = member;
+  if (manager === undefined) {
+    if (force || member.identity.manager === undefined) return;
+    throw new NodeError("last-manager", LEAVING_AS_MANAGER + NOT_RUNNING);
+  }
+  const others = manager.managers().length - 1;
+  if (!force) {
+    const reason = others > 0 && !manager.hasLeader() ? WITHOUT_QUORUM : consequence(others);
+    throw new NodeError("last-manager", LEAVING_AS_MANAGER + reason);
+  }
+  if (others > 0) await demoteUntilRemoved(member, manager, logger);
+}
+
+function consequence(others: number): string {
+  if (others === 0) {
+    return (
+      "Removing the last manager erases all current state of the swarm. Use `--force` to ignore this" +
+      " message. Nothing changed."
+    );
+  }
+  return (
+    "Nothing changed. Use `--force` to leave anyway. The other managers then remove this one from their group, and" +
+    ` ${others} ${others === 1 ? "manager remains" : "managers remain"}.`
+  );
+}
+
+/** Ends the membership: stops the tasks, and deletes their containers, keys and state. */
+export async function leaveSwarm(context: NodeContext, member: Member): Promise<void> {
+  await member.attachments?.disconnectAll();
+  await member.stop({ tasks: "stop" });
+  await removeContainers(context, member.identity.nodeId);
+  await deleteMemberData(context.dataDirectory);
+}
+
+/**
+ * The group must remove this manager before it stops. Of two managers, the remaining one has no quorum to do it alone.
+ */
+async function demoteUntilRemoved(
+  member: Member,
+  manager: RunningManager,
+  logger: Logger,
+): Promise<void> {
+  const deadline = performance.now() + STEP_DOWN_TIMEOUT_MS;
+  let reason = "the other managers did not answer in time";
+  let asking = false;
+  while (manager.isMember() && !member.isDemoted()) {
+    if (performance.now() > deadline) {
+      logger.warn(
+        { reason },
+        "left the swarm, but the other managers still count this one: demote its node",
+      );
+      return;
+    }
+    // Not awaited: there is no response if this manager is removed from the group during the call.
+    if (!asking) {
+      asking = true;
+      demote(member.identity.nodeId, manager.control)
+        .catch((error: unknown) => {
+          reason = messageOf(error);
+        })
+        .finally(() => {
+          asking = false;
+        });
+    }
+    await sleep(STEP_DOWN_POLL_MS);
+  }
+}
+
+async function demote(nodeId: string, control: ControlApi): Promise<void> {
+  const { node } = await control.getNode(nodeId);
+  if (node.spec.role === "worker") return;
+  await control.updateNode({
+    id: nodeId,
+    version: node.version,
+    spec: { ...node.spec, role: "worker" },
+  });
+}

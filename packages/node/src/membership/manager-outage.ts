@@ -1,0 +1,82 @@
+import type { Conditions } from "../base/conditions.ts";
+import { codeOf, messageOf } from "../base/errors.ts";
+import type { Identity } from "../base/identity/identity.ts";
+import { witnessOf } from "../roles/member-files.ts";
+
+/**
+ * Why the manager of a node does not run.
+ *
+ * - `lost-log`: its log is missing, incomplete or damaged. It must not vote with its Raft id, and rejoins with a new one.
+ * - `disk`: its log cannot be read or written now. It tries again.
+ * - `other`: it failed for a reason that another attempt would meet again.
+ */
+export interface Outage {
+  readonly kind: "lost-log" | "disk" | "other";
+  readonly reason: string;
+}
+
+const LOST_LOG_CODES = ["log-lost", "corrupt", "wrong-key", "invalid-initial-state"];
+const DISK_CODES = ["failed", "disk-full", "locked", "ENOSPC", "EDQUOT", "EROFS", "EIO"];
+
+/** For a manager that runs, while its writes wait. */
+export const LOG_STALLED =
+  "The manager on this node cannot write its Raft log: the disk is full or does not respond. Free some space, or repair" +
+  " the disk. The manager then continues by itself.";
+
+/** Why the manager of this node does not work, for users. Empty if it does, or if there is none. */
+export function managerProblem(conditions: Pick<Conditions, "all">): string {
+  return conditions.all().find(({ kind }) => kind === "manager")?.message ?? "";
+}
+
+/** Classifies an error of the log or of the Raft member, also by its causes. */
+export function outageOf(error: unknown): Outage {
+  for (let cause = error; cause instanceof Error; cause = cause.cause) {
+    if (LOST_LOG_CODES.includes(codeOf(cause))) {
+      return { kind: "lost-log", reason: messageOf(codeOf(error) === "damaged" ? error : cause) };
+    }
+    if (DISK_CODES.includes(codeOf(cause))) return { kind: "disk", reason: cause.message };
+  }
+  return { kind: "other", reason: messageOf(error) };
+}
+
+/** Tells users what happened, and what is safe to do. */
+export function describeOutage(
+  { kind, reason }: Outage,
+  identity: Identity,
+  dataDirectory: string,
+): string {
+  switch (kind) {
+    case "lost-log":
+      return (
+        `The manager on this node has lost its Raft log, or a part of it: ${reason}. It does not vote. Its tasks continue.` +
+        ` ${repairOf(identity, dataDirectory)}`
+      );
+    case "disk":
+      return (
+        `The manager on this node cannot use its Raft log: ${reason}. Its tasks continue. Free some space, or repair the` +
+        " disk. The manager then starts by itself."
+      );
+    case "other":
+      return `The manager stopped: ${reason}. Its tasks continue. Solve the problem, then restart the node.`;
+  }
+}
+
+/** Never names the command for a recovery: on this node, it would drop confirmed changes. */
+function repairOf(
+  { nodeId, manager, managers, credentials }: Identity,
+  dataDirectory: string,
+): string {
+  if (manager !== undefined && managers.every((other) => other.nodeId === nodeId)) {
+    return (
+      "It is the only manager. Put the complete log back, and restart the node. Or run `docker swarm leave --force`, then" +
+      " `swarm-node restore` with a backup. To continue with an older copy of the log, and lose all later changes, delete" +
+      ` ${witnessOf(dataDirectory, manager)} and restart the node.`
+    );
+  }
+  const rejoin =
+    credentials === undefined
+      ? "Demote it on another manager, run `docker swarm leave --force` here, and join again."
+      : "It rejoins by itself when the other managers have a leader, so start all of them. If the leader has an earlier" +
+        " release, demote this node and promote it again.";
+  return `${rejoin} If too few managers are left, recover the swarm on one with an intact log, or restore a backup.`;
+}

@@ -1,0 +1,289 @@
+import { createRaftId } from "@waggle/swarm-identity";
+import type { EndReason } from "@waggle/swarm-manager";
+import { STATE_VERSION } from "@waggle/swarm-state";
+import type { AskManager, AuthorityAnswer } from "../protocols/certificates/calls.ts";
+import { askAny } from "../protocols/certificates/client.ts";
+import { ownPeer } from "../protocols/certificates/own-certificate.ts";
+import type { Dashboard } from "../roles/dashboard/dashboard.ts";
+import { messageOf } from "../base/errors.ts";
+import type { IdentityStore } from "../base/identity/identity-store.ts";
+import { createLogKey, type Identity, type ManagerKeys } from "../base/identity/identity.ts";
+import { relock } from "./relock.ts";
+import { MANAGER_RETRY_MS, ROLE_RETRY_MS } from "../base/limits.ts";
+import type { RunningManager, StartManagerOptions } from "../roles/manager.ts";
+import type { NodeContext } from "../base/context.ts";
+import { deleteLogs } from "../roles/member-files.ts";
+import { describeOutage, LOG_STALLED, type Outage, outageOf } from "./manager-outage.ts";
+import { retireOwnMember } from "./retire-member.ts";
+
+type NewSwarm = Pick<StartManagerOptions, "isFirst" | "availability" | "newCluster">;
+
+const AS_MEMBER: NewSwarm = { isFirst: false, availability: "active" };
+
+export interface ManagerRoleOptions extends Pick<StartManagerOptions, "network" | "gossip"> {
+  readonly context: NodeContext;
+  readonly identity: IdentityStore;
+  readonly otherManagers: () => readonly AskManager[];
+  /** Called when the dashboard has started or stopped. */
+  readonly onDashboardChanged: () => void;
+  /** Aborted when the member stops. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Runs the manager of this node while it has that role: starts it after a promotion, and ends it after a demotion. While
+ * the manager cannot use its log, the node runs without it.
+ */
+export class ManagerRole {
+  manager: RunningManager | undefined;
+  dashboard: Dashboard | undefined;
+  readonly #options: ManagerRoleOptions;
+  #outage: Outage | undefined;
+  /** After a lost log: ends the requests to remove this node's member from the Raft group. */
+  #retiring: AbortController | undefined;
+  /** The answer to these requests. */
+  #retired: AuthorityAnswer | undefined;
+  #isRemoved = false;
+  #isQueued = false;
+  #retry: NodeJS.Timeout | undefined;
+
+  constructor(options: ManagerRoleOptions) {
+    this.#options = options;
+    options.signal.addEventListener("abort", () => clearTimeout(this.#retry), { once: true });
+  }
+
+  /** Starts the manager if the identity has one. If it cannot use its log, only a new swarm fails. */
+  async start(newSwarm: NewSwarm): Promise<void> {
+    const { context, identity, network, gossip } = this.#options;
+    if (identity.current.manager === undefined) return;
+    // Workers do not load the code of a manager, which saves memory.
+    const { encryptLog } = await import("../roles/raft/encrypt-log.ts");
+    const { startManager } = await import("../roles/manager.ts");
+    try {
+      if (context.holdsUpgrade !== true) await encryptLog(context, identity);
+      this.manager = await startManager({
+        ...context,
+        ...newSwarm,
+        network,
+        gossip,
+        identity: { ...identity.current, manager: identity.current.manager },
+        logKeys: () => identity.current.manager ?? {},
+        onManagersChanged: (managers) => void identity.update({ managers: [...managers] }),
+        onEnded: (reason) => this.ended(reason),
+        onDiskStalled: (isStalled) => this.#report(isStalled ? LOG_STALLED : ""),
+      });
+    } catch (error) {
+      const outage = outageOf(error);
+      if (newSwarm.isFirst || outage.kind === "other") throw error;
+      this.#setOutage(outage);
+      return;
+    }
+    this.#setOutage(undefined);
+    this.#followTrust(this.manager);
+    await this.#openDashboard(this.manager);
+  }
+
+  /** Stops the manager and its dashboard. */
+  async stop(): Promise<void> {
+    await this.#closeDashboard();
+    await this.manager?.stop();
+    this.#setOutage(undefined);
+  }
+
+  /** Whether this manager knows that it was removed from the Raft group. It may still be running. */
+  isDemoted(): boolean {
+    const { current } = this.#options.identity;
+    return (
+      current.manager !== undefined && (this.#isRemoved || ownPeer(current)?.role === "worker")
+    );
+  }
+
+  /** A removed manager continues as a worker. */
+  ended(reason: EndReason): void {
+    if (reason !== "removed") this.#setOutage(outageOf(reason.error));
+    else if (this.#options.identity.current.manager !== undefined) this.#isRemoved = true;
+    this.check();
+  }
+
+  /** Compares the role with the identity, after a join or leave in progress. Call it after each change. */
+  check(): void {
+    const { context, signal } = this.#options;
+    if (this.#isQueued) return;
+    this.#isQueued = true;
+    void context.inTurn(async () => {
+      this.#isQueued = false;
+      clearTimeout(this.#retry);
+      if (signal.aborted) return;
+      const isDone = await this.#adjust().catch((error: unknown) => {
+        context.logger.warn(
+          { error: messageOf(error) },
+          "cannot apply the role of this node yet; trying again",
+        );
+        return false;
+      });
+      const delayMs = this.#outage === undefined ? ROLE_RETRY_MS : MANAGER_RETRY_MS;
+      if (!isDone) this.#retry = setTimeout(() => this.check(), delayMs);
+    });
+  }
+
+  /** Returns whether nothing is left to do. */
+  async #adjust(): Promise<boolean> {
+    const { context, identity } = this.#options;
+    if (this.isDemoted()) await this.#demote();
+    if (identity.current.manager === undefined) await this.#deleteState();
+    if (this.#outage !== undefined) await this.#repair(this.#outage);
+    if (this.#outage !== undefined) return this.#outage.kind === "other";
+    if (this.#isPromoted()) await this.#promote();
+    const { manager } = this;
+    if (manager !== undefined) {
+      await relock({ ...context, identity, rotateLogKey: () => manager.rotateLogKey() });
+    }
+    return !this.#isPromoted();
+  }
+
+  #setOutage(outage: Outage | undefined): void {
+    const { context, identity } = this.#options;
+    this.#outage = outage;
+    this.#retiring?.abort();
+    this.#retiring = undefined;
+    this.#retired = undefined;
+    this.#report(outage ? describeOutage(outage, identity.current, context.dataDirectory) : "");
+  }
+
+  #report(message: string): void {
+    const { conditions } = this.#options.context;
+    conditions.set("manager", message === "" ? [] : [{ kind: "manager", message }]);
+  }
+
+  /** Takes the next step to end an outage. */
+  async #repair({ kind }: Outage): Promise<void> {
+    if (this.manager !== undefined) await this.#stopManager();
+    else if (kind === "disk") await this.start(AS_MEMBER);
+    if (this.#outage?.kind !== "lost-log") return;
+    if (this.#retired === undefined) this.#retire();
+    else await this.#renew(this.#retired);
+  }
+
+  /** Runs outside of the node's turn: without a quorum it takes long, and must not delay a stop or a leave. */
+  #retire(): void {
+    if (this.#retiring !== undefined) return;
+    const { context, otherManagers } = this.#options;
+    this.#retiring = new AbortController();
+    const { signal } = this.#retiring;
+    void retireOwnMember(otherManagers, { logger: context.logger, signal }).then((answer) => {
+      if (signal.aborted) return;
+      this.#retired = answer;
+      this.check();
+    });
+  }
+
+  /**
+   * Replaces the Raft id after the group has removed it. Until then nothing was changed, so an operator could still put the
+   * log back. After a crash before the deletion, the old log does not fit the new key, and counts as lost again.
+   */
+  async #renew({ trust, managers }: AuthorityAnswer): Promise<void> {
+    const { context, identity } = this.#options;
+    const others = managers.filter(({ nodeId }) => nodeId !== identity.current.nodeId);
+    identity.adoptTrust(trust);
+    await identity.update({ manager: newKeys(identity.current), managers: others });
+    await deleteLogs(context.dataDirectory);
+    this.#setOutage(undefined);
+    context.logger.warn({}, "this manager rejoins the Raft group with a new id and an empty log");
+  }
+
+  /** Whether this node has a manager's certificate, but the state does not list it in the Raft group yet. */
+  #isPromoted(): boolean {
+    const { current } = this.#options.identity;
+    if (current.trust?.role !== "manager" || current.trust.isRaftMember) return false;
+    return ownPeer(current)?.role === "manager";
+  }
+
+  async #openDashboard(manager: RunningManager): Promise<void> {
+    const { context, identity, onDashboardChanged } = this.#options;
+    const { dashboard: settings, logger } = context;
+    if (settings === undefined) return;
+    const { openDashboard } = await import("../roles/dashboard/dashboard.ts");
+    const { nodeId } = identity.current;
+    this.dashboard = await openDashboard({ ...settings, nodeId, manager, logger });
+    onDashboardChanged();
+  }
+
+  async #closeDashboard(): Promise<void> {
+    const closing = this.dashboard;
+    if (closing === undefined) return;
+    this.dashboard = undefined;
+    await closing.close();
+    this.#options.onDashboardChanged();
+  }
+
+  async #stopManager(): Promise<void> {
+    const ending = this.manager;
+    this.manager = undefined;
+    await this.#closeDashboard();
+    await ending?.stop();
+  }
+
+  async #demote(): Promise<void> {
+    const { context, identity } = this.#options;
+    await this.#stopManager();
+    this.#setOutage(undefined);
+    this.#isRemoved = false;
+    void identity.update({ manager: undefined });
+    context.logger.info({}, "this node is no longer a manager");
+  }
+
+  /** Deletes the logs of a former manager, also after a demotion that a crash interrupted. */
+  async #deleteState(): Promise<void> {
+    const { context, identity } = this.#options;
+    if (identity.stored.manager !== undefined) await identity.update({});
+    await deleteLogs(context.dataDirectory);
+  }
+
+  /** The Raft member starts before the group adds it, as in a join. */
+  async #promote(): Promise<void> {
+    const { identity, otherManagers } = this.#options;
+    let keys: Identity["manager"] = identity.current.manager;
+    if (keys === undefined) {
+      const { trust, managers } = await askAny(otherManagers(), { type: "refresh" });
+      identity.adoptTrust(trust);
+      if (!this.#isPromoted()) return;
+      keys = newKeys(identity.current);
+      void identity.update({ manager: keys, managers });
+    }
+    if (this.manager === undefined) {
+      // The log must not be written before its key is.
+      await identity.update({});
+      await this.start(AS_MEMBER);
+      if (this.#outage !== undefined) return;
+    }
+    const promotion = {
+      raftId: keys.raftId,
+      address: identity.current.advertiseAddress,
+      stateVersion: STATE_VERSION,
+    };
+    const answer = await askAny(otherManagers(), { type: "complete-promotion", ...promotion });
+    identity.adoptTrust(answer.trust);
+  }
+
+  /** A manager reads its trust from its own state. */
+  #followTrust({ store, certificates }: RunningManager): void {
+    const { identity } = this.#options;
+    const { nodeId } = identity.current;
+    const read = (): void => {
+      const trust = certificates.trustOf(nodeId);
+      if (trust !== undefined) identity.adoptTrust(trust);
+    };
+    store.subscribe(({ changes, restored }) => {
+      if (
+        restored ||
+        changes.some(({ object }) => object.kind === "cluster" || object.id === nodeId)
+      )
+        read();
+    });
+    read();
+  }
+}
+
+function newKeys({ trust }: Identity): ManagerKeys {
+  return { raftId: createRaftId(), logKey: createLogKey(), unlockKey: trust?.unlockKey };
+}

@@ -1,0 +1,398 @@
+import { isIP } from "node:net";
+import type { Agent, AgentStopOptions } from "@waggle/swarm-agent";
+import type { NewClusterSettings } from "@waggle/swarm-manager";
+import {
+  type Availability,
+  CERTIFICATE_NOT_ACCEPTED,
+  IDENTITY_IN_USE,
+  type ManagerPeer,
+} from "@waggle/swarm-state";
+import { type Address, formatAddress, parseAddress } from "@waggle/transport";
+import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
+import type { AskManager } from "../protocols/certificates/calls.ts";
+import { remoteManagers } from "../protocols/certificates/client.ts";
+import { CertificateKeeper } from "../protocols/certificates/keeper.ts";
+import { logUpgrade } from "../protocols/certificates/log-upgrade.ts";
+import { ownPeer } from "../protocols/certificates/own-certificate.ts";
+import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
+import type { Dashboard } from "../roles/dashboard/dashboard.ts";
+import { messageOf, NodeError } from "../base/errors.ts";
+import { type GossipNetwork, startGossip } from "../peer/gossip/gossip-network.ts";
+import { Reachability } from "../peer/gossip/reachability.ts";
+import { serveHolder } from "../protocols/holder/server.ts";
+import { writeIdentity } from "../base/identity/identity-file.ts";
+import { IdentityStore } from "../base/identity/identity-store.ts";
+import { dialsWithSharedKeys, type Identity } from "../base/identity/identity.ts";
+import { JOIN_TIMEOUT_MS } from "../base/limits.ts";
+import type { RunningManager } from "../roles/manager.ts";
+import type { NodeAddresses } from "../peer/network/dial-moved.ts";
+import { agentMetrics } from "../roles/monitoring/agent-metrics.ts";
+import type { Family } from "../base/registry.ts";
+import { relayMetrics } from "../task-networks/relay-metrics.ts";
+import type { NodeNetwork } from "../peer/network/node-network.ts";
+import { type RunningRelay, startNodeRelay } from "../task-networks/relay/start-node-relay.ts";
+import { withResolvers } from "../base/with-resolvers.ts";
+import { startAgent } from "../roles/worker.ts";
+import type { NodeContext } from "../base/context.ts";
+import { ManagerRole } from "./manager-role.ts";
+
+const LEAVE_TIMEOUT_MS = 3_000;
+
+export interface StartMemberOptions {
+  /** Open. The member closes it. */
+  readonly network: NodeNetwork;
+  readonly identity: Identity;
+  /** Whether this node creates the swarm. Only then `availability` is used. */
+  readonly isFirst: boolean;
+  readonly availability: Availability;
+  /** Settings of the swarm if this node creates it. */
+  readonly newCluster?: NewClusterSettings;
+}
+
+/** A node in a swarm: gossip, agent and, on managers, the manager. */
+export interface Member {
+  readonly identity: Identity;
+  readonly network: NodeNetwork;
+  readonly agent: Agent;
+  readonly manager: RunningManager | undefined;
+  /** `undefined` while the member starts. */
+  readonly attachments: NodeAttachments | undefined;
+  readonly dashboard?: Dashboard | undefined;
+  /** Why the managers refuse this node, for users. Empty if they do not. */
+  readonly problem: string;
+  /** The identity as it is on disk. */
+  readonly storedIdentity: Identity;
+  knownManagers(): readonly ManagerPeer[];
+  /** The metrics of all parts that run now. */
+  metrics(): Promise<readonly Family[]>;
+  /** Whether its manager was removed from the Raft group, and is about to end. */
+  isDemoted(): boolean;
+  /**
+   * `leave-running` is for a restart. `stop` is for leaving the swarm: it ends the tasks and informs the other nodes.
+   */
+  stop(options: AgentStopOptions): Promise<void>;
+}
+
+/** Starts all parts of a member. If one fails, stops the others and closes the network. */
+export async function startMember(
+  context: NodeContext,
+  options: StartMemberOptions,
+): Promise<Member> {
+  const member = new RunningMember(context, options);
+  try {
+    await member.start();
+  } catch (error) {
+    await member.stop({ tasks: "leave-running" });
+    throw error;
+  }
+  return member;
+}
+
+class RunningMember implements Member {
+  readonly network: NodeNetwork;
+  attachments: NodeAttachments | undefined;
+  readonly #context: NodeContext;
+  readonly #options: StartMemberOptions;
+  readonly #identity: IdentityStore;
+  readonly #keeper: CertificateKeeper;
+  readonly #stopped = new AbortController();
+  #keeping: Promise<void> | undefined;
+  #role: ManagerRole | undefined;
+  #agent: Agent | undefined;
+  #gossip: GossipNetwork | undefined;
+  #containerNetworks: NodeNetworks | undefined;
+  #relay: RunningRelay | undefined;
+  #agentMetrics: readonly Family[] = [];
+  #removal = "";
+  #isRestartRecorded = false;
+
+  constructor(context: NodeContext, options: StartMemberOptions) {
+    const { dataDirectory, logger } = context;
+    this.#context = context;
+    this.#options = options;
+    this.network = options.network;
+    this.#identity = new IdentityStore(
+      options.identity,
+      (identity) => writeIdentity(dataDirectory, identity),
+      logger,
+    );
+    this.#keeper = new CertificateKeeper({
+      identity: this.#identity,
+      local: () => this.#ownManager(),
+      remote: () => this.#otherManagers(),
+      isCutOff: () => this.manager?.hasLeader() === false,
+      logger,
+      signal: this.#stopped.signal,
+    });
+  }
+
+  get identity(): Identity {
+    return this.#identity.current;
+  }
+
+  get storedIdentity(): Identity {
+    return this.#identity.stored;
+  }
+
+  get manager(): RunningManager | undefined {
+    return this.#role?.manager;
+  }
+
+  get dashboard(): Dashboard | undefined {
+    return this.#role?.dashboard;
+  }
+
+  get problem(): string {
+    return this.#removal || this.#keeper.problem;
+  }
+
+  get agent(): Agent {
+    if (this.#agent === undefined) throw new TypeError("the member has not started");
+    return this.#agent;
+  }
+
+  async start(): Promise<void> {
+    const { network } = this;
+    const context = this.#context;
+    const { logger } = context;
+    const { nodeId, advertiseAddress, nodeKey, credentials } = this.identity;
+    const advertise = parseAddress(advertiseAddress);
+    network.setIdentity(this.identity);
+    this.#identity.subscribe((identity, before) => this.#identityChanged(identity, before));
+    const gossip = await startGossip({
+      nodeId,
+      advertise,
+      network,
+      seeds: () => this.#seeds(),
+      logger,
+    });
+    this.#gossip = gossip;
+    const runId = this.#serveHolder(gossip);
+    await this.#startRole(gossip);
+    const isHeld =
+      context.holdsUpgrade === true && nodeKey !== undefined && credentials === undefined;
+    if (!isHeld) this.#keeping = this.#keeper.run();
+    if (this.#options.isFirst) await this.#untilCertified();
+    await context.tenancy?.begin(nodeId, this.#stopped.signal);
+    this.#containerNetworks = await openNodeNetworks({
+      nodeId,
+      dataDirectory: context.dataDirectory,
+      address: advertise.host,
+      dataPathPort: this.identity.trust?.dataPathPort,
+      usesOverlay: context.usesOverlay,
+      conditions: context.conditions,
+      logger,
+    });
+    this.#relay = await startNodeRelay(context, this.#identity, this.#containerNetworks);
+    this.attachments = new NodeAttachments({
+      nodeId,
+      network,
+      control: () => (this.isDemoted() ? undefined : this.manager?.control),
+      managers: () => this.#otherManagerAddresses(),
+      networks: this.#containerNetworks,
+      logger,
+      signal: this.#stopped.signal,
+    });
+    this.#agent = await startAgent({
+      ...context,
+      attachments: this.attachments,
+      identity: this.#identity,
+      runId,
+      usesCertificates: !isHeld,
+      network,
+      initialManagers: () => this.knownManagers(),
+      announcedAddressOf: (id) => gossip.addressOf(id),
+      dashboardPort: () => this.dashboard?.port,
+      containerNetworks: this.#containerNetworks,
+      relay: this.#relay,
+      reachability: this.#followReachability(gossip),
+    });
+    this.#agentMetrics = agentMetrics(this.#agent);
+    this.#followGossip(gossip, this.#agent);
+    this.#followAgent(this.#agent);
+    if (this.#containerNetworks.drivers.length > 0) context.tenancy?.ownOverlay(nodeId);
+  }
+
+  knownManagers(): readonly ManagerPeer[] {
+    return this.manager?.managers() ?? this.identity.managers;
+  }
+
+  async metrics(): Promise<readonly Family[]> {
+    const ofRelay = this.#relay === undefined ? [] : await relayMetrics(this.#relay.relay);
+    return [this.#gossip, this.manager?.monitor, this.#containerNetworks]
+      .flatMap((part) => part?.metrics ?? [])
+      .concat(this.#agentMetrics, ofRelay);
+  }
+
+  isDemoted(): boolean {
+    return this.#role?.isDemoted() === true;
+  }
+
+  async stop(options: AgentStopOptions): Promise<void> {
+    const { tasks } = options;
+    this.#stopped.abort();
+    await this.attachments?.close();
+    await this.#agent?.stop(options);
+    await this.#relay?.close({ keep: tasks === "leave-running" });
+    await this.#containerNetworks?.close({ keep: tasks === "leave-running" });
+    // Other nodes take the tasks of a dead node out of load balancing, but not those of one that has left.
+    if (tasks === "stop" || this.#isRestartRecorded) {
+      await this.#gossip?.leave(AbortSignal.timeout(LEAVE_TIMEOUT_MS)).catch((error: unknown) => {
+        this.#context.logger.debug(
+          { error: messageOf(error) },
+          "other nodes may not know that this one has left",
+        );
+      });
+    }
+    await this.#role?.stop();
+    this.#gossip?.stop();
+    await this.#keeping;
+    await this.#identity.flush();
+    await this.network.close();
+  }
+
+  #serveHolder(gossip: GossipNetwork): string {
+    return serveHolder({
+      nodeId: this.identity.nodeId,
+      network: this.network,
+      gossip,
+      conditions: this.#context.conditions,
+      nodeOf: (nodeId) => this.manager?.store.view().get("node", nodeId),
+      signal: this.#stopped.signal,
+    });
+  }
+
+  async #startRole(gossip: GossipNetwork): Promise<void> {
+    const role = new ManagerRole({
+      context: this.#context,
+      identity: this.#identity,
+      network: this.network,
+      gossip,
+      otherManagers: () => this.#otherManagers(),
+      onDashboardChanged: () => this.#agent?.refreshDescription(),
+      signal: this.#stopped.signal,
+    });
+    this.#role = role;
+    this.network.onRefused((reason) => {
+      if (reason === "revoked") role.ended("removed");
+      this.#keeper.refreshTrust();
+    });
+    await role.start(this.#options);
+    role.check();
+  }
+
+  #identityChanged(identity: Identity, before: Identity): void {
+    this.network.setIdentity(identity);
+    const stage = identity.trust?.upgradeStage;
+    if (stage !== before.trust?.upgradeStage) logUpgrade(this.#context.logger, stage);
+    if (dialsWithSharedKeys(before) && !dialsWithSharedKeys(identity)) this.manager?.reconnect();
+    if (identity.trust === before.trust && identity.credentials === before.credentials) return;
+    this.#keeper.check();
+    this.#role?.check();
+    if (identity.credentials !== before.credentials) this.#agent?.retrySession();
+  }
+
+  /** Gossip detects a failed manager before the connection to it fails. */
+  #followGossip(gossip: GossipNetwork, agent: Agent): void {
+    gossip.subscribe((nodeId) => {
+      if (gossip.stateOf(nodeId) === "dead") agent.leaveManager(nodeId);
+      if (this.#hasMoved(nodeId, gossip)) agent.retrySession();
+    });
+  }
+
+  #followReachability(gossip: GossipNetwork): Reachability {
+    const reachability = new Reachability({
+      isDead: (nodeId) => gossip.stateOf(nodeId) === "dead",
+      onNode: (nodeId, isLost) => this.#relay?.routing.nodeChanged(nodeId, isLost),
+      onHost: (host, isLost) => this.#containerNetworks?.hostChanged(host, isLost),
+    });
+    gossip.subscribe((nodeId) => reachability.nodeChanged(nodeId));
+    return reachability;
+  }
+
+  #followAgent(agent: Agent): void {
+    const tasks = this.#context.tasksWhenRemoved === "keep" ? "kept" : "stopped";
+    agent.subscribe((event) => {
+      if (event.type === "session:opened") {
+        this.#removal = "";
+        this.#keeper.problem = "";
+        // The certificate may have changed while the session was opened.
+        agent.refreshDescription();
+      } else if (event.type === "session:refused" && event.reason.startsWith(IDENTITY_IN_USE)) {
+        // Without a last message: the others would think that the original has left.
+        this.#gossip?.stop();
+        this.#context.onCopyRefused?.(event.reason.slice(IDENTITY_IN_USE.length));
+      } else if (event.type === "session:refused") {
+        if (event.reason === CERTIFICATE_NOT_ACCEPTED) this.#keeper.refreshTrust();
+        if (!event.fatal) return;
+        if (this.#removal === "" && tasks === "stopped") void this.attachments?.disconnectAll();
+        this.#removal =
+          `The managers refuse this node (${event.reason}): it was removed from the swarm. Its tasks were ${tasks}.` +
+          " Run `docker swarm leave` on it, then join again.";
+      } else if (event.type === "session:lost" && !event.opened) {
+        // The swarm may have changed to certificates, or to gossip keys without which moved managers cannot be found.
+        const hasHints = (this.#context.peerAddresses ?? []).length > 0;
+        if (hasHints || dialsWithSharedKeys(this.identity)) this.#keeper.refreshTrust();
+      } else if (event.type === "restart:recorded") {
+        this.#isRestartRecorded = true;
+      } else if (event.type === "managers:changed" && this.identity.manager === undefined) {
+        void this.#identity.update({ managers: [...event.managers] });
+      }
+    });
+  }
+
+  /** The first manager creates the swarm's objects and its authority, and then its own certificate. */
+  async #untilCertified(): Promise<void> {
+    const { promise, resolve, reject } = withResolvers<undefined>();
+    const giveUp = (): void =>
+      reject(new NodeError("timeout", "the new swarm was not ready in time"));
+    const timer = setTimeout(giveUp, JOIN_TIMEOUT_MS);
+    this.#identity.subscribe(({ credentials }) => {
+      if (credentials !== undefined) resolve(undefined);
+    });
+    await promise.finally(() => clearTimeout(timer));
+  }
+
+  #ownManager(): AskManager[] {
+    const { manager } = this;
+    if (manager?.certificates.trustOf(this.identity.nodeId) === undefined) return [];
+    return [(call) => manager.askAuthority(ownPeer(this.identity) ?? "new", call)];
+  }
+
+  #otherManagers(): AskManager[] {
+    return remoteManagers(this.network, this.#otherManagerAddresses(), this.#stopped.signal);
+  }
+
+  #otherManagerAddresses(): NodeAddresses[] {
+    const others = this.knownManagers().filter(({ nodeId }) => nodeId !== this.identity.nodeId);
+    const given = (this.#context.peerAddresses ?? []).map((address) => ({ nodeId: "", address }));
+    return [...others, ...given].map(({ nodeId, address }) => ({
+      stored: parseAddress(address),
+      announced: this.#gossip?.addressOf(nodeId),
+    }));
+  }
+
+  /** Whether the node is a manager that announces another IP address than the known one. */
+  #hasMoved(nodeId: string, gossip: GossipNetwork): boolean {
+    const announced = gossip.addressOf(nodeId);
+    const known = this.knownManagers().find((manager) => manager.nodeId === nodeId);
+    if (announced === undefined || known === undefined) return false;
+    // A host name is resolved at each connection.
+    const isName = isIP(parseAddress(known.address).host) === 0;
+    return !isName && known.address !== formatAddress(announced);
+  }
+
+  /**
+   * Where to look for the gossip network. If all managers have new addresses, they find each other through a worker, or
+   * through the addresses that the user gave.
+   */
+  #seeds(): readonly Address[] {
+    const others = [
+      ...this.knownManagers().map(({ nodeId, address }) => ({ id: nodeId, address })),
+      ...(this.manager?.knownNodes() ?? []),
+    ].filter(({ id }) => id !== this.identity.nodeId);
+    const given = this.#context.peerAddresses ?? [];
+    const addresses = new Set([...given, ...others.map(({ address }) => address)]);
+    return Array.from(addresses, parseAddress);
+  }
+}

@@ -1,0 +1,49 @@
+import { NodeError } from "../base/errors.ts";
+import type { RefusedCopy } from "./refused-copy.ts";
+import type { LockedIdentity } from "../base/identity/identity-file.ts";
+import type { Member } from "./member.ts";
+
+/** The state of a running node, which may be a member of a swarm. */
+export interface NodeState {
+  member: Member | undefined;
+  /** Present instead of `member` while a manager waits for the unlock key. */
+  locked: LockedIdentity | undefined;
+  /** Present instead of `member` if another process runs with the identity in the data directory. */
+  copy?: RefusedCopy | undefined;
+  /** A problem, described for users. Empty if there is none. */
+  error: string;
+  /** Runs a change of membership that a user requested. @throws NodeError `unavailable` during another such change. */
+  exclusively<T>(change: () => Promise<T>): Promise<T>;
+  /** Runs `change` after all others. For changes that no user requested. */
+  inTurn<T>(change: () => Promise<T>): Promise<T>;
+}
+
+export function createNodeState(): NodeState {
+  let isChanging = false;
+  let last: Promise<unknown> = Promise.resolve();
+  const inTurn = <T>(change: () => Promise<T>): Promise<T> => {
+    const turn = last.then(change);
+    last = turn.catch(() => undefined);
+    return turn;
+  };
+  return {
+    member: undefined,
+    locked: undefined,
+    error: "",
+    exclusively: async (change) => {
+      if (isChanging) {
+        throw new NodeError(
+          "unavailable",
+          "this node is already joining or leaving a swarm; try again later",
+        );
+      }
+      isChanging = true;
+      try {
+        return await inTurn(change);
+      } finally {
+        isChanging = false;
+      }
+    },
+    inTurn,
+  };
+}

@@ -1,0 +1,99 @@
+import type { SwarmRecovery } from "@waggle/engine-api";
+import { type KnownManager, otherManagers } from "@waggle/swarm-manager";
+import { hostnameOf } from "@waggle/swarm-state";
+import { NodeError } from "../base/errors.ts";
+import { QUORUM_WAIT_MS } from "../base/limits.ts";
+import type { RunningManager } from "../roles/manager.ts";
+import type { LogPosition } from "../roles/raft/log-position.ts";
+import type { Member } from "./member.ts";
+
+/** The effects of a recovery from a lost quorum. */
+export interface RecoveryPlan extends Pick<
+  SwarmRecovery,
+  "removedManagers" | "nodes" | "services"
+> {
+  readonly log: LogPosition;
+}
+
+/** A member whose manager can continue alone. */
+export type Survivor = Member & { readonly manager: RunningManager };
+
+/** @throws NodeError `not-member`, `not-manager` if this node does not have the state of a swarm. */
+export function requireSurvivor(member: Member | undefined): Survivor {
+  if (member === undefined) {
+    throw new NodeError(
+      "not-member",
+      "This node is not part of a swarm, so there is nothing to recover. Nothing changed. To create a swarm, leave out" +
+        " `--force-new-cluster`.",
+    );
+  }
+  const { manager } = member;
+  if (manager === undefined && member.identity.manager !== undefined) {
+    throw new NodeError(
+      "not-manager",
+      "The manager on this node cannot use its log, so the swarm cannot be recovered here. Nothing changed. `docker info` says what to do.",
+    );
+  }
+  if (manager === undefined) {
+    throw new NodeError(
+      "not-manager",
+      "This node is a worker and does not have the swarm's state. Nothing changed. Run this command on a remaining" +
+        " manager.",
+    );
+  }
+  return member as Survivor;
+}
+
+/**
+ * Checks for up to 5 s whether a majority of the managers works, with or without this one. A manager without others may
+ * recover all the same, to get a new address. Of several managers that are left, only one with the latest log may recover,
+ * since the others then lose theirs.
+ * @throws NodeError `already-member`
+ */
+export async function assertQuorumLost(
+  { manager }: Survivor,
+  { isMoving }: { readonly isMoving: boolean },
+): Promise<void> {
+  const elsewhere = manager.findQuorum();
+  if (await manager.hasQuorum(QUORUM_WAIT_MS)) {
+    if (isMoving && manager.managers().length === 1) return;
+    throw new NodeError(
+      "already-member",
+      "A majority of this swarm's managers works, so there is nothing to recover. Nothing changed. To remove a lost" +
+        " manager, run `docker node demote` and `docker node rm`.",
+    );
+  }
+  const other = await elsewhere;
+  if (other !== undefined) throw quorumElsewhere(other);
+  const later = await manager.findLaterLog();
+  if (later === undefined) return;
+  throw new NodeError(
+    "already-member",
+    `The manager at ${later.address} is available too, and has later changes than this one. Nothing changed. Run this command` +
+      " there. If that node cannot be used, stop it first.",
+  );
+}
+
+function quorumElsewhere(other: KnownManager): NodeError {
+  return new NodeError(
+    "already-member",
+    `The swarm works without this node: the manager at ${other.address} has a majority. Nothing changed. Connect` +
+      " this node with the other managers again, or let it leave with `docker swarm leave --force` and join again.",
+  );
+}
+
+/** The plan by the state that is known to be committed. */
+export function planRecovery({ identity, manager }: Survivor): RecoveryPlan {
+  const view = manager.store.view();
+  const removed = otherManagers(view, identity.nodeId);
+  return {
+    log: manager.log(),
+    removedManagers: removed.map((node) => ({
+      nodeId: node.id,
+      hostname: hostnameOf(node),
+      address: node.manager?.address ?? node.status.address,
+    })),
+    nodes: view.count("node") - removed.length,
+    services: view.count("service"),
+  };
+}

@@ -1,0 +1,196 @@
+import { stat } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { endAbandonedContainers } from "@waggle/swarm-agent/docker";
+import {
+  createProcessExecutor,
+  endAbandonedProcesses,
+  findAbandonedNodes,
+} from "@waggle/swarm-agent/process";
+import { removeOverlayNetworks } from "../../task-networks/overlay/node-networks.ts";
+import { engineSocketOf } from "../../base/host/find-engine.ts";
+import { messageOf } from "../../base/errors.ts";
+import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
+import { endRelay } from "../../task-networks/relay/start-node-relay.ts";
+import type { NodeContext } from "../../base/context.ts";
+import { isRunning, releaseOverlay, showRunning, takeOverlay } from "./presence.ts";
+import { forgetAtEarlierPath, readTenants, type Tenant, writeTenants } from "./record.ts";
+
+type TenancyOptions = Pick<NodeContext, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">;
+
+/**
+ * Records which nodes have used the data directory, and ends what earlier ones left on this machine. A predecessor is a
+ * node that had this very path, whose identity is no longer there, and that does not run elsewhere on the machine.
+ * No method rejects.
+ */
+export class Tenancy {
+  readonly #options: TenancyOptions;
+  readonly #tenants = new Map<string, Tenant>();
+  readonly #ending = new Map<string, Promise<void>>();
+  readonly #retries = new Map<string, NodeJS.Timeout>();
+  #device: number | undefined;
+  #saved: Promise<void> = Promise.resolve();
+  #lastRecord: Promise<void> = Promise.resolve();
+  /** The call of `recordTasks` that has not listed the tasks yet. */
+  #nextRecord: Promise<void> | undefined;
+  #hasWarned = false;
+  #isClosed = false;
+
+  private constructor(options: TenancyOptions) {
+    this.#options = options;
+  }
+
+  static async open(options: TenancyOptions): Promise<Tenancy> {
+    const tenancy = new Tenancy(options);
+    const { dataDirectory } = options;
+    tenancy.#device = (await stat(dataDirectory).catch(() => undefined))?.dev;
+    for (const tenant of await readTenants(dataDirectory))
+      tenancy.#tenants.set(tenant.nodeId, tenant);
+    return tenancy;
+  }
+
+  /**
+   * For a node without an identity of its own. If the directory is now on another file system, the predecessor's disk may
+   * only not be mounted. It is then left alone until this node becomes a member.
+   */
+  async endPredecessors(): Promise<void> {
+    const { dataDirectory } = this.#options;
+    // Earlier releases wrote no record.
+    for (const nodeId of await findAbandonedNodes(join(dataDirectory, "processes")))
+      if (!this.#tenants.has(nodeId))
+        this.#tenants.set(nodeId, { nodeId, device: this.#device, taskIds: [] });
+    const certain = [...this.#tenants.values()].filter(({ device }) => device === this.#device);
+    if (certain.length > 0) await endRelay(dataDirectory).catch(() => undefined);
+    await this.#endAll(certain);
+  }
+
+  /** Call it before a member uses the machine. */
+  async begin(nodeId: string, signal: AbortSignal): Promise<void> {
+    showRunning(nodeId, signal);
+    // Its directory was restored.
+    clearTimeout(this.#retries.get(nodeId));
+    await forgetAtEarlierPath(this.#options.dataDirectory, nodeId).catch((error: unknown) =>
+      this.#warn(error),
+    );
+    const others = [...this.#tenants.values()].filter((tenant) => tenant.nodeId !== nodeId);
+    const ended = this.#endAll(others);
+    // A restart must not wait: the swarm would replace its tasks.
+    if (!this.#tenants.has(nodeId)) await ended;
+    const taskIds = await this.#heldTaskIds();
+    this.#put({ nodeId, device: this.#device, taskIds });
+  }
+
+  /** Resolves when the record has the member's process tasks. Calls during one write share the next one. */
+  recordTasks(nodeId: string): Promise<void> {
+    this.#nextRecord ??= this.#lastRecord.then(async () => {
+      this.#nextRecord = undefined;
+      const taskIds = await this.#heldTaskIds();
+      // Otherwise it has left its swarm meanwhile.
+      if (this.#tenants.has(nodeId)) this.#put({ nodeId, device: this.#device, taskIds });
+      await this.#saved;
+    });
+    this.#lastRecord = this.#nextRecord;
+    return this.#lastRecord;
+  }
+
+  /** Call it when the member has set up overlay networks. */
+  ownOverlay(nodeId: string): void {
+    takeOverlay(nodeId).catch((error: unknown) => this.#warn(error));
+  }
+
+  /** Call it when the node has left its swarm. What it could not remove itself is removed later. */
+  async left(): Promise<void> {
+    await this.#endAll([...this.#tenants.values()]);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const timer of this.#retries.values()) clearTimeout(timer);
+    await this.#saved;
+  }
+
+  /** Waits for a limited time, because the Engine may be frozen. */
+  async #endAll(tenants: readonly Tenant[]): Promise<void> {
+    const ended = Promise.all(tenants.map((tenant) => this.#end(tenant)));
+    await Promise.race([ended, sleep(PREDECESSOR_WAIT_MS, undefined, { ref: false })]);
+  }
+
+  #end(tenant: Tenant): Promise<void> {
+    const { nodeId } = tenant;
+    const ending =
+      this.#ending.get(nodeId) ?? this.#tryToEnd(tenant).finally(() => this.#ending.delete(nodeId));
+    this.#ending.set(nodeId, ending);
+    return ending;
+  }
+
+  async #tryToEnd(tenant: Tenant): Promise<void> {
+    const { nodeId } = tenant;
+    const isRetry = this.#retries.has(nodeId);
+    clearTimeout(this.#retries.get(nodeId));
+    try {
+      // Otherwise its directory was moved, or this one is a copy.
+      if (!(await isRunning(nodeId))) await removeLeftovers(this.#options, tenant);
+      this.#retries.delete(nodeId);
+      this.#tenants.delete(nodeId);
+    } catch (error) {
+      const message = "could not remove all that an earlier node left; trying again";
+      this.#options.logger[isRetry ? "debug" : "warn"](
+        { nodeId, error: messageOf(error) },
+        message,
+      );
+      const retry = (): void => void this.#end(tenant);
+      if (!this.#isClosed)
+        this.#retries.set(nodeId, setTimeout(retry, PREDECESSOR_RETRY_MS).unref());
+    }
+    this.#save();
+    await this.#saved;
+  }
+
+  async #heldTaskIds(): Promise<string[]> {
+    const directory = join(this.#options.dataDirectory, "processes");
+    const held = createProcessExecutor({ directory }).heldTaskIds?.();
+    return [...((await held?.catch((error: unknown) => this.#warn(error))) ?? [])];
+  }
+
+  #put(tenant: Tenant): void {
+    this.#tenants.delete(tenant.nodeId);
+    this.#tenants.set(tenant.nodeId, tenant);
+    this.#save();
+  }
+
+  #save(): void {
+    if (this.#isClosed) return;
+    const tenants = [...this.#tenants.values()].slice(-PREDECESSORS_MAX - 1);
+    this.#saved = this.#saved
+      .then(() => writeTenants(this.#options.dataDirectory, tenants))
+      .catch((error: unknown) => this.#warn(error));
+  }
+
+  #warn(error: unknown): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#options.logger.info(
+      { reason: messageOf(error) },
+      "cannot write beside the data directory. If it is ever removed, remove this node's containers by hand",
+    );
+  }
+}
+
+/** @throws the first error. The other parts were removed. */
+async function removeLeftovers(
+  options: TenancyOptions,
+  { nodeId, taskIds }: Tenant,
+): Promise<void> {
+  const { dataDirectory, logger } = options;
+  const socketPath = engineSocketOf(options);
+  const directory = join(dataDirectory, "processes");
+  const results = await Promise.allSettled([
+    endAbandonedProcesses({ nodeId, directory, taskIds }),
+    socketPath !== undefined && endAbandonedContainers({ nodeId, socketPath }),
+    releaseOverlay(nodeId, () => removeOverlayNetworks(logger)).then((isRemoved) => {
+      if (!isRemoved) throw new Error("its overlay networks are still there");
+    }),
+  ]);
+  for (const result of results) if (result.status === "rejected") throw result.reason;
+  logger.info({ nodeId }, "nothing is left of an earlier node of this data directory");
+}

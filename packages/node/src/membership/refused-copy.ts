@@ -1,0 +1,57 @@
+import { messageOf } from "../base/errors.ts";
+import type { Identity } from "../base/identity/identity.ts";
+import { COPY_REMINDER_MS } from "../protocols/holder/limits.ts";
+import type { NodeState } from "./node-state.ts";
+import type { NodeContext } from "../base/context.ts";
+import { resumeSwarm } from "./resume-swarm.ts";
+import { findOriginal } from "./find-original.ts";
+
+/**
+ * A node whose identity another process holds. It takes no part in the swarm until it is restarted. It does not take over
+ * when the original is away: that may be only a reboot, and the copy of a manager lacks what the original has acknowledged.
+ */
+export interface RefusedCopy {
+  /** For users. */
+  readonly problem: string;
+  stop(): void;
+}
+
+/** Continues the stored membership, unless another process runs with it. That is checked before gossip and Raft start. */
+export async function resumeUnlessCopy(
+  context: NodeContext,
+  state: NodeState,
+  identity: Identity,
+): Promise<void> {
+  const address = await findOriginal(identity, context.logger);
+  if (address === undefined) state.member = await resumeSwarm(context, identity);
+  else state.copy = refuse(context, identity, address);
+}
+
+/** Ends the member, because the managers know that another process runs as its node at `address`. Never rejects. */
+export async function endAsCopy(
+  context: NodeContext,
+  state: NodeState,
+  address: string,
+): Promise<void> {
+  const ended = state.inTurn(async () => {
+    const { member } = state;
+    if (member === undefined) return;
+    state.member = undefined;
+    state.copy = refuse(context, member.identity, address);
+    await member.stop({ tasks: "stop" });
+  });
+  await ended.catch((error: unknown) => {
+    context.logger.error({ error: messageOf(error) }, "could not stop all parts of the copy");
+  });
+}
+
+function refuse({ logger }: NodeContext, identity: Identity, address: string): RefusedCopy {
+  const problem =
+    `Node ${identity.nodeId} already runs at ${address}, so this data directory is a copy. This node runs no tasks.` +
+    " To add this machine to the swarm, run `docker swarm leave` here, then join. To move the node here, stop it there," +
+    " copy its data directory again, and restart this node.";
+  logger.error({}, problem);
+  // The original reports its copy as long as it is asked.
+  const timer = setInterval(() => void findOriginal(identity, logger), COPY_REMINDER_MS).unref();
+  return { problem, stop: () => clearInterval(timer) };
+}

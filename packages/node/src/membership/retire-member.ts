@@ -1,0 +1,26 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { AskManager, AuthorityAnswer } from "../protocols/certificates/calls.ts";
+import { askAny } from "../protocols/certificates/client.ts";
+import { codeOf } from "../base/errors.ts";
+import { ROLE_RETRY_MS } from "../base/limits.ts";
+import type { Logger } from "../base/logger.ts";
+
+/**
+ * Asks the other managers to remove this node's member from the Raft group, until they have done it. That needs a quorum
+ * without this node. Returns `undefined` if `signal` ends it first.
+ */
+export async function retireOwnMember(
+  otherManagers: () => readonly AskManager[],
+  { logger, signal }: { readonly logger: Logger; readonly signal: AbortSignal },
+): Promise<AuthorityAnswer | undefined> {
+  while (!signal.aborted) {
+    try {
+      return await askAny(otherManagers(), { type: "retire-member" });
+    } catch (error) {
+      // Only the code: the advice of a manager without a leader is wrong for this node.
+      logger.debug({ code: codeOf(error) }, "cannot rejoin the Raft group yet");
+      await sleep(ROLE_RETRY_MS, undefined, { signal }).catch(() => undefined);
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,88 @@
+import { statfs } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import { contentOf } from "../protocols/certificates/own-certificate.ts";
+import { METRICS_ANSWER_MS } from "../base/limits.ts";
+import type { NodeState } from "../membership/node-state.ts";
+import type { NodeContext } from "../base/context.ts";
+import { VERSION } from "../../../../apps/swarm-node/src/version.ts";
+import { counter, type Family, gauge } from "../base/registry.ts";
+
+type Context = Pick<NodeContext, "hostname" | "dataDirectory">;
+
+/** Returns a function that lists the metrics of the node and of all parts that it runs at that time. */
+export function nodeMetrics(context: Context, state: NodeState): () => Promise<Family[]> {
+  const disk = diskMetrics(context.dataDirectory);
+  const own = [...membershipMetrics(context, state), ...processMetrics()];
+  return async () => [...own, ...(await disk()), ...((await state.member?.metrics()) ?? [])];
+}
+
+function membershipMetrics({ hostname }: Context, state: NodeState): Family[] {
+  const certificate = () => {
+    const credentials = state.member?.identity.credentials;
+    return credentials && contentOf(credentials);
+  };
+  const role = (): string => {
+    if (state.locked !== undefined) return "manager";
+    if (state.member === undefined) return "none";
+    return state.member.identity.manager === undefined ? "worker" : "manager";
+  };
+  return [
+    gauge("node_info", "Always 1; the labels describe this node", () => {
+      const nodeId = (state.member?.identity ?? state.locked)?.nodeId ?? "";
+      return [{ labels: { node_id: nodeId, hostname, role: role(), version: VERSION }, value: 1 }];
+    }),
+    gauge("node_locked", "1 if this manager waits for the unlock key, else 0", () =>
+      Number(state.locked !== undefined),
+    ),
+    gauge("certificate_start_timestamp_seconds", "Start of this node's certificate", () =>
+      seconds(certificate()?.notBeforeMs),
+    ),
+    gauge("certificate_expiry_timestamp_seconds", "End of this node's certificate", () =>
+      seconds(certificate()?.notAfterMs),
+    ),
+  ];
+}
+
+function processMetrics(): Family[] {
+  return [
+    gauge("process_start_time_seconds", "Start of the process", () =>
+      seconds(performance.timeOrigin),
+    ),
+    gauge("process_resident_memory_bytes", "Resident memory of the process", () =>
+      process.memoryUsage.rss(),
+    ),
+    counter("process_cpu_seconds_total", "Processor time of the process", () => {
+      const { user, system } = process.cpuUsage();
+      return (user + system) / 1e6;
+    }),
+    counter("event_loop_busy_seconds_total", "Time in which the event loop was not idle", () =>
+      seconds(performance.eventLoopUtilization().active),
+    ),
+  ];
+}
+
+/** A disk that hangs has no values. It gets only one request, because each takes a thread that the Raft log needs. */
+function diskMetrics(directory: string): () => Promise<Family[]> {
+  const read = () => statfs(directory).catch(() => undefined);
+  let reading: ReturnType<typeof read> | undefined;
+  return async () => {
+    reading ??= read().finally(() => (reading = undefined));
+    const disk = await Promise.race([reading, sleep(METRICS_ANSWER_MS, undefined, { ref: false })]);
+    return [
+      gauge(
+        "disk_size_bytes",
+        "Size of the file system with the data directory",
+        () => disk && disk.blocks * disk.bsize,
+      ),
+      gauge(
+        "disk_free_bytes",
+        "Free space on that file system",
+        () => disk && disk.bavail * disk.bsize,
+      ),
+    ];
+  };
+}
+
+function seconds(timeMs: number | undefined): number | undefined {
+  return timeMs === undefined ? undefined : timeMs / 1_000;
+}

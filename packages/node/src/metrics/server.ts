@@ -1,0 +1,83 @@
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { pipeline } from "node:stream/promises";
+import { type Address, formatAddress } from "@waggle/transport";
+import { messageOf, NodeError } from "../base/errors.ts";
+import {
+  METRICS_CONNECTIONS_MAX,
+  METRICS_IDLE_TIMEOUT_MS,
+  METRICS_REQUEST_TIMEOUT_MS,
+} from "../base/limits.ts";
+import type { Logger } from "../base/logger.ts";
+import { thisHost } from "../base/host/addresses.ts";
+import { readTypedAddress, resolveTypedHost } from "../peer/network/typed-address.ts";
+import type { Family } from "../base/registry.ts";
+import { CONTENT_TYPE, writeMetrics } from "./text-format.ts";
+
+const DEFAULT_PORT = 9377;
+
+export interface MetricsServerOptions {
+  /** As typed by the user. */
+  readonly address: string;
+  readonly families: () => Promise<Iterable<Family>>;
+  readonly logger: Logger;
+}
+
+export interface MetricsServer {
+  /** With the port that the system chose for port 0. */
+  readonly url: string;
+  close(): void;
+}
+
+/** Serves `GET /metrics` and nothing else. @throws NodeError `invalid-argument` if it cannot listen. */
+export async function serveMetrics(options: MetricsServerOptions): Promise<MetricsServer> {
+  const { families, logger } = options;
+  const address = await resolveAddress(options.address);
+  const answer = async (
+    { url = "", method }: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> => {
+    response.setHeader("Content-Type", CONTENT_TYPE);
+    if (url.split("?")[0] !== "/metrics")
+      response.writeHead(404).end("The metrics are at /metrics.\n");
+    else if (method !== "GET" && method !== "HEAD")
+      response.writeHead(405, { Allow: "GET, HEAD" }).end();
+    else await pipeline(writeMetrics(await families()), response);
+  };
+  const timeouts = {
+    requestTimeout: METRICS_REQUEST_TIMEOUT_MS,
+    connectionsCheckingInterval: METRICS_REQUEST_TIMEOUT_MS,
+  };
+  const server = createServer(timeouts, (request, response) => {
+    answer(request, response).catch((error: unknown) => {
+      logger.debug({ error: messageOf(error) }, "metrics not sent");
+      response.destroy();
+    });
+  });
+  server.maxConnections = METRICS_CONNECTIONS_MAX;
+  server.timeout = METRICS_IDLE_TIMEOUT_MS;
+  try {
+    await once(server.listen(address.port, address.host), "listening");
+  } catch (cause) {
+    throw new NodeError(
+      "invalid-argument",
+      `cannot serve metrics at ${formatAddress(address)} (${messageOf(cause)}). Choose another --metrics-addr`,
+      { cause },
+    );
+  }
+  // A failed `accept` affects only that client.
+  server.on("error", () => undefined);
+  const { port } = server.address() as AddressInfo;
+  return {
+    url: `http://${formatAddress({ host: address.host, port })}/metrics`,
+    close: () => server.close().closeAllConnections(),
+  };
+}
+
+async function resolveAddress(text: string): Promise<Address> {
+  const name = "--metrics-addr";
+  const { host, port = DEFAULT_PORT } = readTypedAddress(text, name);
+  const [found] = await resolveTypedHost({ text, name, host }, thisHost);
+  return { host: found, port };
+}

@@ -1,0 +1,111 @@
+import type { LoadJson } from "@waggle/engine-api";
+import type { MemberState } from "@waggle/gossip-swim";
+import { createSwimDriver } from "@waggle/gossip-swim/driver";
+import type { GossipPort, Suspicion } from "@waggle/swarm-manager";
+import type { Address } from "@waggle/transport";
+import { wallClock } from "../../base/clock.ts";
+import { messageOf } from "../../base/errors.ts";
+import type { Logger } from "../../base/logger.ts";
+import { type Family, Registry } from "../../base/registry.ts";
+import { createLoadMeter } from "../../base/host/machine-load.ts";
+import { PROTOCOLS } from "../network/protocols.ts";
+import type { NodeNetwork } from "../network/node-network.ts";
+import { firstAddress, followName } from "./advertised-address.ts";
+import { createGossipPort, SWARM_GOSSIP } from "./gossip-port.ts";
+import { keepJoined } from "./keep-joined.ts";
+import { LoadExchange } from "./load-exchange.ts";
+import { createSilenceMeter } from "./silence-meter.ts";
+import { recordSuspicions } from "./suspicion-log.ts";
+
+/** How often the advertised host name is resolved. */
+const LOOKUP_INTERVAL_MS = 5_000;
+
+export interface GossipNetworkOptions {
+  readonly nodeId: string;
+  readonly advertise: Address;
+  readonly network: NodeNetwork;
+  /** Addresses of other nodes. */
+  readonly seeds: () => readonly Address[];
+  readonly logger: Logger;
+}
+
+/** This node as a member of the swarm's gossip network. */
+export interface GossipNetwork extends GossipPort {
+  /** The address that a living node announces. `undefined` for others. */
+  addressOf(nodeId: string): Address | undefined;
+  readonly metrics: readonly Family[];
+  /** This node's health score, and the number of members in each state. */
+  summary(): { readonly health: number; readonly members: Readonly<Record<MemberState, number>> };
+  /** The load of this node and of all others that answer. */
+  loads(): Promise<LoadJson["Nodes"]>;
+  /** Recent suspicions, newest first. */
+  suspicions(max: number): readonly Suspicion[];
+  /** Announces that this node leaves, so that the others do not consider it dead. Resolves when they know. */
+  leave(signal: AbortSignal): Promise<void>;
+  stop(): void;
+}
+
+export async function startGossip(options: GossipNetworkOptions): Promise<GossipNetwork> {
+  const { network, logger, nodeId } = options;
+  const addresses = { advertise: options.advertise, listening: network.address };
+  const first = await firstAddress(addresses, logger);
+  const metrics = new Registry();
+  const driver = createSwimDriver({
+    name: nodeId,
+    address: first,
+    config: SWARM_GOSSIP,
+    metrics,
+    datagrams: { send: (to, data) => network.sendDatagram(to, data) },
+    streams: {
+      dial: (to, { signal }) => network.dial(to, PROTOCOLS.gossip.name, { signal }),
+    },
+    onCoreEvent: (event) => {
+      if (event.type !== "name-conflict") logger.debug({ event }, "gossip");
+      // The only sign of a data directory that was copied to a second machine.
+      else
+        logger.warn({ event }, "another node uses this node's id: was the data directory copied?");
+    },
+    onListenerError: (error) =>
+      logger.error({ error: messageOf(error) }, "error in a gossip listener"),
+  });
+  const { heard, silence } = createSilenceMeter(wallClock.monotonic);
+  network.onDatagram((from, data) => {
+    heard();
+    driver.handleDatagram(from, data);
+  });
+  network.serve(PROTOCOLS.gossip.name, (connection) => driver.acceptStream(connection));
+  driver.subscribe((event) =>
+    logger.debug({ event: event.type, node: event.member.name }, "gossip"),
+  );
+  const suspicions = recordSuspicions(driver, Date.now);
+  const exchange = new LoadExchange(driver, createLoadMeter());
+  driver.start();
+  const stopRejoining = keepJoined(driver, options.seeds, { logger });
+  const stopped = new AbortController();
+  const following = { first, intervalMs: LOOKUP_INTERVAL_MS, signal: stopped.signal };
+  void followName({ ...addresses, ...following }, (address) => {
+    if (driver.status() === "running") driver.update({ address });
+  });
+  return {
+    ...createGossipPort(driver),
+    ...suspicions,
+    silence,
+    metrics: metrics.families,
+    summary: () => {
+      const members = { alive: 0, suspect: 0, dead: 0, left: 0 };
+      for (const { state } of driver.members()) members[state] += 1;
+      return { health: driver.counts().health, members };
+    },
+    loads: () => exchange.loads(),
+    addressOf: (name) => {
+      const member = driver.member(name);
+      return member?.state === "alive" ? member.address : undefined;
+    },
+    leave: (signal) => driver.leave({ signal }),
+    stop: () => {
+      stopRejoining();
+      stopped.abort();
+      driver.stop();
+    },
+  };
+}

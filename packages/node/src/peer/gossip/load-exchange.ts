@@ -1,0 +1,106 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { LoadJson } from "@waggle/engine-api";
+import type { SwimDriver } from "@waggle/gossip-swim/driver";
+import * as z from "zod";
+import {
+  LOAD_ANSWER_MS,
+  LOAD_CACHE_MS,
+  LOAD_CACHE_MS_PER_NODE,
+  LOAD_QUESTIONS_AT_ONCE,
+} from "../../base/limits.ts";
+import type { MachineLoad } from "../../base/host/machine-load.ts";
+
+type Driver = Pick<SwimDriver, "name" | "members" | "sendTo" | "subscribeMessages" | "status">;
+type Loads = LoadJson["Nodes"];
+
+/** Delay between two groups of questions. */
+const PAUSE_MS = 10;
+
+const amount = z.number().nonnegative();
+const messageSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("get-load"), from: z.string() }),
+  z.object({
+    type: z.literal("load"),
+    from: z.string(),
+    load: z.object({
+      CPU: amount.max(1),
+      Load1: amount,
+      MemoryUsedBytes: amount,
+      MemoryTotalBytes: amount,
+    }),
+  }),
+]);
+type Message = z.output<typeof messageSchema>;
+
+/** Asks all nodes for their load, with one datagram each way, and answers such questions. Sends nothing unasked. */
+export class LoadExchange {
+  readonly #driver: Driver;
+  readonly #measure: () => Promise<MachineLoad>;
+  readonly #awaited = new Set<string>();
+  #answers: Loads[number][] = [];
+  #round: Promise<Loads> | undefined;
+  #validUntilMs = 0;
+
+  constructor(driver: Driver, measure: () => Promise<MachineLoad>) {
+    this.#driver = driver;
+    this.#measure = measure;
+    driver.subscribeMessages((payload) => this.#receive(payload));
+  }
+
+  /** The loads of this node and of those that answer in time. All callers share recent answers. */
+  loads(): Promise<Loads> {
+    if (this.#round === undefined || performance.now() >= this.#validUntilMs) {
+      this.#validUntilMs = Infinity;
+      this.#round = this.#askAll();
+    }
+    return this.#round;
+  }
+
+  async #askAll(): Promise<Loads> {
+    const { name: from } = this.#driver;
+    const others = this.#driver
+      .members()
+      .filter(({ name, state }) => name !== from && state === "alive");
+    this.#answers = [{ NodeID: from, At: Date.now(), ...(await this.#measure()) }];
+    for (const [at, { name }] of others.entries()) {
+      // All answers at once would overflow the socket's buffer, and gossip would lose the answers to its probes.
+      if (at > 0 && at % LOAD_QUESTIONS_AT_ONCE === 0) await sleep(PAUSE_MS);
+      this.#awaited.add(name);
+      this.#send(name, { type: "get-load", from });
+    }
+    for (
+      let waitedMs = 0;
+      this.#awaited.size > 0 && waitedMs < LOAD_ANSWER_MS;
+      waitedMs += PAUSE_MS
+    )
+      await sleep(PAUSE_MS);
+    this.#awaited.clear();
+    this.#validUntilMs =
+      performance.now() + Math.max(LOAD_CACHE_MS, others.length * LOAD_CACHE_MS_PER_NODE);
+    return this.#answers;
+  }
+
+  #receive(payload: Uint8Array): void {
+    const message = decode(payload);
+    if (message?.type === "get-load") {
+      const from = this.#driver.name;
+      void this.#measure().then((load) => this.#send(message.from, { type: "load", from, load }));
+    } else if (message !== undefined && this.#awaited.delete(message.from)) {
+      this.#answers.push({ NodeID: message.from, At: Date.now(), ...message.load });
+    }
+  }
+
+  #send(to: string, message: Message): void {
+    if (this.#driver.status() === "running")
+      this.#driver.sendTo(to, Buffer.from(JSON.stringify(message)));
+  }
+}
+
+/** `undefined` for other messages, such as those of later releases. */
+function decode(payload: Uint8Array): Message | undefined {
+  try {
+    return messageSchema.safeParse(JSON.parse(Buffer.from(payload).toString())).data;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,53 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Address, type Connection, formatAddress } from "@waggle/transport";
+import { MOVED_DIAL_DELAY_MS } from "../../base/limits.ts";
+import type { ProtocolName } from "./protocols.ts";
+import type { DialNodeOptions, NodeNetwork } from "./node-network.ts";
+
+/** Where to find a node that may have moved. */
+export interface NodeAddresses {
+  /** The stored address. */
+  readonly stored: Address;
+  /** The address that the node announces by gossip, if it is alive. Newer than the stored one if they differ. */
+  readonly announced: Address | undefined;
+}
+
+/**
+ * Connects to a node at the address that it announces. If that fails or takes long, also at its stored address.
+ */
+export async function dialMoved(
+  network: Pick<NodeNetwork, "dial">,
+  { stored, announced }: NodeAddresses,
+  protocol: ProtocolName,
+  options: DialNodeOptions,
+): Promise<Connection> {
+  if (announced === undefined || formatAddress(announced) === formatAddress(stored))
+    return network.dial(stored, protocol, options);
+  const first = network.dial(announced, protocol, options);
+  const isFailed = first.then(
+    () => false,
+    () => true,
+  );
+  const isLate = sleep(MOVED_DIAL_DELAY_MS, true, { ref: false });
+  if (!(await Promise.race([isFailed, isLate]))) return first;
+  const second = network.dial(stored, protocol, options);
+  try {
+    const fastest = await Promise.any([first, second]);
+    destroyOthers([first, second], fastest);
+    return fastest;
+  } catch {
+    // Both failed. The user knows the stored address, so return its error.
+    return second;
+  }
+}
+
+function destroyOthers(dials: readonly Promise<Connection>[], kept: Connection): void {
+  for (const dial of dials) {
+    dial.then(
+      (connection) => {
+        if (connection !== kept) connection.destroy();
+      },
+      () => undefined,
+    );
+  }
+}

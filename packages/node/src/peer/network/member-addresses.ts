@@ -1,0 +1,215 @@
+import { isIP } from "node:net";
+import { type Address, formatAddress, parseAddress } from "@waggle/transport";
+import { NodeError } from "../../base/errors.ts";
+import type { Identity } from "../../base/identity/identity.ts";
+import { type Host, outsideAddresses } from "../../base/host/addresses.ts";
+import { isLoopback, isUnspecified } from "../../base/host/ip-address.ts";
+import {
+  DEFAULT_PORT,
+  invalidAddress,
+  readTypedAddress,
+  resolveListenAddress,
+  resolveTypedHost,
+} from "./typed-address.ts";
+
+/** An address for documentation (RFC 5737). The route to it is the default route. Nothing is sent there. */
+const FAR_AWAY = "192.0.2.1";
+/** The docker command sends this if its user gives no `--listen-addr`. */
+const DOCKER_LISTEN_DEFAULT = "0.0.0.0:2377";
+
+export type MemberAddresses = Pick<Identity, "listenAddress" | "advertiseAddress">;
+
+export interface AddressRequest {
+  /** `--listen-addr` of `run`, as `host:port`. */
+  readonly started: string | undefined;
+  /** `--listen-addr` of `init` and `join`. Empty or Docker's default if not given. */
+  readonly listenAddress: string;
+  /** `--advertise-addr`. Empty if not given. */
+  readonly advertiseAddress: string;
+  /** `--data-path-addr`. Empty if not given. */
+  readonly dataPathAddress?: string | undefined;
+  /** IP address of the manager to join. */
+  readonly remote?: string | undefined;
+}
+
+/** The addresses of a new member. */
+export interface ChosenAddresses {
+  readonly listen: Address;
+  /** Port 0: the port on which it listens. */
+  readonly advertise: Address;
+}
+
+/**
+ * Chooses the addresses of a new member. Without `--listen-addr` it listens on the advertised address, or if there is
+ * none, on all addresses of this machine.
+ * @throws NodeError `invalid-argument` if other nodes could not reach this one.
+ */
+export async function chooseAddresses(
+  request: AddressRequest,
+  host: Host,
+): Promise<ChosenAddresses> {
+  const chosen = await choose(request, host);
+  await assertDataPath(request.dataPathAddress, chosen.advertise.host, host);
+  return chosen;
+}
+
+/** Networks use the advertised address too. @throws NodeError `invalid-argument` for another one. */
+async function assertDataPath(
+  text: string | undefined,
+  advertised: string,
+  host: Host,
+): Promise<void> {
+  if (text === undefined || text === "") return;
+  const name = "--data-path-addr";
+  const found = await resolveTypedHost(
+    { text, name, host: readTypedAddress(text, name).host },
+    host,
+  );
+  if (text === advertised || found.includes(advertised)) return;
+  throw invalidAddress(
+    text,
+    name,
+    `nodes use one address for everything, and that of this node is ${advertised}. Change --advertise-addr, or omit it`,
+  );
+}
+
+async function choose(request: AddressRequest, host: Host): Promise<ChosenAddresses> {
+  const named = await namedListenAddress(request, host);
+  if (request.advertiseAddress === "") {
+    if (named !== undefined && !isUnspecified(named.host))
+      return { listen: named, advertise: { ...named, port: 0 } };
+    const outside = await outsideAddress(request.remote ?? (named ? undefined : FAR_AWAY), host);
+    const all = { host: isIP(outside) === 6 ? "::" : "0.0.0.0", port: DEFAULT_PORT };
+    return { listen: named ?? all, advertise: { host: outside, port: 0 } };
+  }
+  const text = request.advertiseAddress;
+  const name = "--advertise-addr";
+  const typed = readTypedAddress(text, name);
+  const found = await resolveTypedHost({ text, name, host: typed.host }, host);
+  if (isUnspecified(found[0]) || typed.port === 0) {
+    throw invalidAddress(
+      text,
+      name,
+      "other nodes cannot connect to it. Give one IP address and port",
+    );
+  }
+  const owns = found.filter((address) => isOwn(address, host));
+  // A host name can have several addresses. One at which this node listens is enough.
+  const ownHost = owns.find((address) => address === named?.host) ?? owns[0];
+  const own =
+    ownHost === undefined ? undefined : { host: ownHost, port: typed.port ?? DEFAULT_PORT };
+  const listen = named ?? own;
+  if (listen === undefined) {
+    throw invalidAddress(
+      text,
+      name,
+      `this machine does not have this address; it has ${ownAddresses(host)}. If a router forwards it to this machine, add` +
+        " --listen-addr",
+    );
+  }
+  const isName = isIP(typed.host) === 0 && !isInterface(typed.host, host);
+  const leadsHere =
+    isUnspecified(listen.host) ||
+    (own === undefined ? !isLoopback(listen.host) : own.host === listen.host);
+  // A host name can resolve to another address on other machines. But they never reach a node that listens on loopback.
+  if (!leadsHere && (!isName || isLoopback(listen.host))) {
+    const advised = own === undefined ? "HOST:PORT" : formatAddress(own);
+    throw invalidAddress(
+      text,
+      name,
+      `this node listens on ${listen.host} only. Start it with \`swarm-node run --listen-addr ${advised}\``,
+    );
+  }
+  return { listen, advertise: { host: isName ? typed.host : found[0], port: typed.port ?? 0 } };
+}
+
+/**
+ * The addresses of a member that gets a new `--advertise-addr`, or keeps its own. Its listen address stays the same.
+ * @throws NodeError `invalid-argument` for addresses that other nodes cannot use.
+ */
+export async function renewAddresses(
+  request: Pick<AddressRequest, "listenAddress" | "advertiseAddress" | "dataPathAddress">,
+  { listenAddress, advertiseAddress }: MemberAddresses,
+  host: Host,
+): Promise<MemberAddresses> {
+  const isListenDefault = ["", DOCKER_LISTEN_DEFAULT].includes(request.listenAddress);
+  if (isListenDefault && request.advertiseAddress === "") {
+    await assertDataPath(request.dataPathAddress, parseAddress(advertiseAddress).host, host);
+    return { listenAddress, advertiseAddress };
+  }
+  const { listen, advertise } = await chooseAddresses(
+    {
+      started: listenAddress,
+      listenAddress: request.listenAddress,
+      advertiseAddress: request.advertiseAddress || advertiseAddress,
+      dataPathAddress: request.dataPathAddress,
+    },
+    host,
+  );
+  return memberAddresses(listen, advertise);
+}
+
+/** The addresses to store, when the actual port is known. */
+export function memberAddresses(listening: Address, advertise: Address): MemberAddresses {
+  const { host, port } = advertise;
+  return {
+    listenAddress: formatAddress(listening),
+    advertiseAddress: formatAddress({ host, port: port === 0 ? listening.port : port }),
+  };
+}
+
+/** The value of `--listen-addr`. That of `run` has priority, because it is used again after a restart. */
+async function namedListenAddress(
+  { started, listenAddress }: AddressRequest,
+  host: Host,
+): Promise<Address | undefined> {
+  const atStart = started === undefined ? undefined : parseAddress(started);
+  if (listenAddress === "" || listenAddress === DOCKER_LISTEN_DEFAULT) return atStart;
+  const asked = await resolveListenAddress(listenAddress, host);
+  if (atStart === undefined) return asked;
+  const isSame = asked.host === atStart.host && (atStart.port === 0 || asked.port === atStart.port);
+  if (isSame) return asked;
+  throw invalidAddress(
+    listenAddress,
+    "--listen-addr",
+    `this node was started with \`run --listen-addr ${formatAddress(atStart)}\`. Omit one of them`,
+  );
+}
+
+/**
+ * For a node that listens on all addresses: the source address of packets to `remote`, or the only address that
+ * other machines can reach.
+ */
+async function outsideAddress(remote: string | undefined, host: Host): Promise<string> {
+  const source = remote === undefined ? undefined : await host.sourceTowards(remote);
+  if (source !== undefined) return source;
+  const found = outsideAddresses(host);
+  const ipv4 = found.filter(({ address }) => isIP(address) === 4);
+  const [first, ...others] = ipv4.length > 0 ? ipv4 : found;
+  if (first === undefined) return "127.0.0.1";
+  if (others.length === 0) return first.address;
+  const all = [first, ...others].map((one) => `${one.address} on ${one.interfaceName}`);
+  throw new NodeError(
+    "invalid-argument",
+    `this machine has several addresses: ${all.join(", ")}. Nothing changed. Choose with` +
+      " --advertise-addr the one at which other nodes reach it.",
+  );
+}
+
+/** Whether an IP address leads to this machine. */
+export function isOwn(address: string, host: Pick<Host, "addresses">): boolean {
+  // All of 127.0.0.0/8 belongs to this machine.
+  return isLoopback(address) || host.addresses().some((own) => own.address === address);
+}
+
+function isInterface(name: string, host: Host): boolean {
+  return host.addresses().some(({ interfaceName }) => interfaceName === name);
+}
+
+function ownAddresses(host: Host): string {
+  return host
+    .addresses()
+    .map(({ address }) => address)
+    .filter((address) => !/^fe80:/i.test(address))
+    .join(", ");
+}

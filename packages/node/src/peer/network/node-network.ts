@@ -1,0 +1,301 @@
+import type { Cluster, Trust } from "@waggle/swarm-state";
+import {
+  type Address,
+  type Connection,
+  formatAddress,
+  FRAME_BYTES_MAX_DEFAULT,
+  isTransportError,
+} from "@waggle/transport";
+import type { TlsConnection, TlsPeer } from "@waggle/transport/tls";
+import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
+import { forwardAbort } from "../../base/forward-abort.ts";
+import { dialsWithSharedKeys, type Identity } from "../../base/identity/identity.ts";
+import { DIAL_TIMEOUT_MS, SWITCH_SPREAD_MS_PER_NODE } from "../../base/limits.ts";
+import type { Logger } from "../../base/logger.ts";
+import { isUnspecified } from "../../base/host/ip-address.ts";
+import { exchangeGossipProofs } from "./key-proof.ts";
+import { NodePort } from "./node-port.ts";
+import { OpenConnections } from "./open-connections.ts";
+import { identifyPeer, type Peer, refuse, requireKind } from "./peer.ts";
+import { type PeerKind, type ProtocolName, PROTOCOLS, ruleOf } from "./protocols.ts";
+import { acceptsSharedKey, sealedKeysOf } from "./shared-keys.ts";
+
+/** `peer` is `undefined` for a joining machine, and for a connection with a shared key. */
+type ConnectionHandler = (connection: Connection, peer: Peer | undefined) => void;
+type DatagramHandler = (from: Address, data: Uint8Array) => void;
+type NetworkIdentity = Partial<
+  Pick<Identity, "nodeKey" | "manager" | "credentials" | "trust" | "advertiseAddress">
+>;
+
+/**
+ * The node's TCP and UDP port. It checks both sides of each connection against `PROTOCOLS`, and passes incoming ones to the
+ * handler of their protocol.
+ */
+export interface NodeNetwork {
+  /** The address on which it listens, with the actual port. */
+  readonly address: Address;
+  /** Resolves when both sides have accepted each other. */
+  dial(to: Address, protocol: ProtocolName, options?: DialNodeOptions): Promise<Connection>;
+  /** Sets the handler of a protocol. Connections without one are refused. */
+  serve(protocol: ProtocolName, handler: ConnectionHandler): void;
+  /** Removes the handler. Existing connections stay open. */
+  stopServing(protocol: ProtocolName): void;
+  onDatagram(handler: DatagramHandler): void;
+  /** Shows each datagram to `takes` first. The handler gets it only if that returns false. Returns a cancel function. */
+  interceptDatagrams(takes: (data: Uint8Array) => boolean): () => void;
+  sendDatagram(to: Address, data: Uint8Array): void;
+  /** Calls `handler` with the `Refusal` when a connection fails in a way that this node's certificate or trust may cause. */
+  onRefused(handler: (reason: string) => void): void;
+  /** Uses these keys from now on, and cuts the connections that they no longer allow. */
+  setIdentity(identity: NetworkIdentity): void;
+  /** Sets the secrets for join tokens of the old form. */
+  setJoinSecrets(secrets: Cluster["joinSecrets"] | undefined): void;
+  close(): Promise<void>;
+}
+
+export interface DialNodeOptions {
+  /** The node that must answer. Default: any that may serve the protocol. */
+  readonly nodeId?: string;
+  readonly signal?: AbortSignal;
+  /** Whether `signal` has its own timeout, which replaces the usual one. */
+  readonly hasDeadline?: boolean;
+}
+
+/**
+ * Opens the port. It accepts nothing before `setIdentity`.
+ * @throws NodeError `unavailable` if the port is in use or the address does not belong to this machine.
+ */
+export async function openNodeNetwork(listen: Address, logger: Logger): Promise<NodeNetwork> {
+  const network = new Network(listen, logger);
+  await network.open();
+  return network;
+}
+
+class Network implements NodeNetwork {
+  address: Address;
+  readonly #logger: Logger;
+  readonly #port: NodePort;
+  readonly #open = new OpenConnections();
+  readonly #handlers = new Map<string, ConnectionHandler>();
+  readonly #peers = new WeakMap<TlsPeer, Peer | undefined>();
+  readonly #interceptors = new Set<(data: Uint8Array) => boolean>();
+  #identity: NetworkIdentity = {};
+  #joinSecrets: Cluster["joinSecrets"] | undefined;
+  #datagramHandler: DatagramHandler | undefined;
+  #refusalHandler: ((reason: string) => void) | undefined;
+
+  constructor(listen: Address, logger: Logger) {
+    this.address = listen;
+    this.#logger = logger;
+    this.#port = new NodePort({
+      authorize: (peer, protocol) => this.#authorizeDialer(peer, protocol),
+      onTls: (connection) => void this.#acceptTls(connection),
+      onSealed: (connection) => this.#acceptShared(connection),
+      onDatagram: ({ from, data }) => {
+        for (const takes of this.#interceptors) if (takes(data)) return;
+        this.#datagramHandler?.(from, data);
+      },
+    });
+  }
+
+  async open(): Promise<void> {
+    this.address = await this.#port.open(this.address);
+  }
+
+  async dial(
+    to: Address,
+    protocol: ProtocolName,
+    options: DialNodeOptions = {},
+  ): Promise<Connection> {
+    const over = new AbortController();
+    const timeout = options.hasDeadline === true ? undefined : AbortSignal.timeout(DIAL_TIMEOUT_MS);
+    const releases = [options.signal, timeout].map((signal) => forwardAbort(signal, over));
+    // The stored state decides, never a failed attempt: an attacker could cause that.
+    const isShared =
+      protocol === PROTOCOLS.renew.name
+        ? this.#identity.credentials === undefined
+        : dialsWithSharedKeys(this.#identity);
+    try {
+      const address = this.#reachable(to);
+      return await (isShared
+        ? this.#dialShared(address, protocol, over.signal)
+        : this.#dialTls(address, protocol, { ...options, signal: over.signal }));
+    } finally {
+      for (const release of releases) release();
+    }
+  }
+
+  serve(protocol: ProtocolName, handler: ConnectionHandler): void {
+    this.#handlers.set(protocol, handler);
+  }
+
+  stopServing(protocol: ProtocolName): void {
+    this.#handlers.delete(protocol);
+  }
+
+  onDatagram(handler: DatagramHandler): void {
+    this.#datagramHandler = handler;
+  }
+
+  interceptDatagrams(takes: (data: Uint8Array) => boolean): () => void {
+    this.#interceptors.add(takes);
+    return () => void this.#interceptors.delete(takes);
+  }
+
+  sendDatagram(to: Address, data: Uint8Array): void {
+    try {
+      this.#port.socket.send(to, data);
+    } catch (error) {
+      // Gossip tolerates lost datagrams.
+      this.#logger.debug({ code: codeOf(error), to: formatAddress(to) }, "datagram not sent");
+    }
+  }
+
+  onRefused(handler: (reason: string) => void): void {
+    this.#refusalHandler = handler;
+  }
+
+  setIdentity(identity: NetworkIdentity): void {
+    const before = this.#identity;
+    const { credentials, trust } = identity;
+    this.#identity = identity;
+    const keys = sealedKeysOf(identity, this.#joinSecrets);
+    this.#port.sealed.setKeys(keys);
+    if (before.nodeKey !== undefined && identity.nodeKey === undefined) this.#open.cutShared();
+    if (credentials === undefined || trust === undefined) return;
+    if (credentials !== before.credentials || trust.root !== before.trust?.root) {
+      const { chain: certificate, key } = credentials;
+      this.#port.tls.setCredentials({ certificate, key, roots: [trust.root] });
+    }
+    if (before.trust !== undefined) this.#open.cutFormerManagers(before.trust, trust);
+    if (dialsWithSharedKeys(before) && trust.upgradeStage === "switching") this.#moveToTls(trust);
+    const alsoSealed = keys.acceptKeyIds.length > 0;
+    this.#port.listenWithTls(this.address, { alsoSealed }).catch((error: unknown) => {
+      this.#logger.error({ error: messageOf(error) }, "cannot accept connections of other nodes");
+    });
+  }
+
+  setJoinSecrets(secrets: Cluster["joinSecrets"] | undefined): void {
+    this.#joinSecrets = secrets;
+    this.#port.sealed.setKeys(sealedKeysOf(this.#identity, secrets));
+  }
+
+  close(): Promise<void> {
+    return this.#port.close();
+  }
+
+  /** Reopens long-lived connections before they are all cut at once: Raft first, then the workers' sessions, spread out. */
+  #moveToTls({ role, swarmSize }: Trust): void {
+    const protocol = role === "manager" ? PROTOCOLS.raft.name : PROTOCOLS.session.name;
+    const delayMs = role === "manager" ? 0 : Math.random() * swarmSize * SWITCH_SPREAD_MS_PER_NODE;
+    setTimeout(() => this.#open.cutShared(protocol), delayMs).unref();
+  }
+
+  /** A node reaches itself on loopback, because a laptop may have lost its advertised address. */
+  #reachable(to: Address): Address {
+    const { host, port } = this.address;
+    if (!isUnspecified(host) || formatAddress(to) !== this.#identity.advertiseAddress) return to;
+    return { host: host.includes(":") ? "::1" : "127.0.0.1", port };
+  }
+
+  async #dialShared(to: Address, protocol: ProtocolName, signal: AbortSignal): Promise<Connection> {
+    const keyId = ruleOf(protocol)?.sharedKeys[0] ?? "node";
+    const connection = await this.#port.sealed.dial(to, { protocol, keyId, signal });
+    this.#open.addShared(connection);
+    return connection;
+  }
+
+  async #dialTls(
+    to: Address,
+    protocol: ProtocolName,
+    { nodeId, signal }: DialNodeOptions & { readonly signal: AbortSignal },
+  ): Promise<Connection> {
+    const { credentials } = this.#identity;
+    const allowed = ruleOf(protocol)?.listeners;
+    const listener: { kind?: PeerKind } = {};
+    const authorize = (shown: TlsPeer): string => {
+      const peer = this.#identify(shown);
+      listener.kind = requireKind(peer, allowed);
+      if (nodeId === undefined || nodeId === peer?.nodeId) return listener.kind;
+      throw refuse("wrong-node", `another node than ${nodeId} answers at its address`);
+    };
+    try {
+      const connection = await this.#port.tls.dial(to, { protocol, signal, authorize });
+      await this.#establish(connection, "dialer", allowed);
+      return connection;
+    } catch (error) {
+      const reason = isTransportError(error) ? error.reason : undefined;
+      const isByManager =
+        listener.kind === "manager" && codeOf(error) === "refused" && reason !== "not-served";
+      // If this node does not accept the listener, its own root or its clock may be the cause.
+      const isDoubtful = reason === "untrusted" || reason === "expired";
+      const counts = isByManager || (isDoubtful && protocol === PROTOCOLS.session.name);
+      if (counts && reason !== undefined && credentials === this.#identity.credentials)
+        this.#refusalHandler?.(reason);
+      throw error;
+    }
+  }
+
+  #authorizeDialer(shown: TlsPeer, protocol: string): string {
+    const kind = requireKind(this.#identify(shown), ruleOf(protocol)?.dialers);
+    if (this.#handlers.has(protocol)) return kind;
+    throw refuse("not-served", `it does not serve ${protocol}`);
+  }
+
+  async #acceptTls(connection: TlsConnection): Promise<void> {
+    const peer = this.#peers.get(connection.peer);
+    // A removed worker still has a valid certificate. Gossip and sessions raise the limit after their own checks.
+    if (connection.keyId === "manager") connection.setFrameBytesMax?.(FRAME_BYTES_MAX_DEFAULT);
+    try {
+      await this.#establish(connection, "listener", ruleOf(connection.protocol)?.dialers);
+      this.#pass(connection, peer);
+    } catch (error) {
+      this.#logger.debug({ error: messageOf(error), nodeId: peer?.nodeId }, "connection closed");
+      connection.destroy();
+    }
+  }
+
+  #acceptShared(connection: Connection): void {
+    const { protocol, keyId: key, remote } = connection;
+    if (acceptsSharedKey(this.#identity, protocol, key)) {
+      this.#open.addShared(connection);
+      this.#pass(connection, undefined);
+      return;
+    }
+    this.#logger.warn(
+      { protocol, key, from: formatAddress(remote) },
+      "connection closed: its shared key is not accepted for its protocol. If the node has an earlier release, update it",
+    );
+    connection.destroy();
+  }
+
+  #pass(connection: Connection, peer: Peer | undefined): void {
+    const handler = this.#handlers.get(connection.protocol);
+    if (handler === undefined) connection.destroy();
+    else handler(connection, peer);
+  }
+
+  /** `allowed`: the kinds that the other side may have. */
+  async #establish(
+    connection: TlsConnection,
+    side: "dialer" | "listener",
+    allowed: readonly PeerKind[] = [],
+  ): Promise<void> {
+    const peer = this.#peers.get(connection.peer);
+    if (peer !== undefined && !allowed.includes("worker")) this.#open.addManager(connection, peer);
+    if (connection.protocol !== PROTOCOLS.gossip.name) return;
+    await exchangeGossipProofs(connection, side, this.#trust().gossip);
+  }
+
+  #identify(shown: TlsPeer): Peer | undefined {
+    const peer = identifyPeer(shown, this.#trust());
+    this.#peers.set(shown, peer);
+    return peer;
+  }
+
+  #trust(): Trust {
+    const { trust } = this.#identity;
+    if (trust === undefined) throw new NodeError("unavailable", "this node has no certificate yet");
+    return trust;
+  }
+}

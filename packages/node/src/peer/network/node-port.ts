@@ -1,0 +1,96 @@
+import {
+  type Address,
+  type Connection,
+  type Datagram,
+  type DatagramSocket,
+  listenAndBind,
+  type Listener,
+} from "@waggle/transport";
+import { createSharedPorts, createTcpTransport } from "@waggle/transport/node";
+import { createSealedTransport, type SealedTransport } from "@waggle/transport/sealed";
+import {
+  type AuthorizePeer,
+  createTlsTransport,
+  type TlsConnection,
+  type TlsTransport,
+} from "@waggle/transport/tls";
+import { NodeError } from "../../base/errors.ts";
+import { INCOMING_CONNECTIONS_MAX, STRANGER_FRAME_BYTES_MAX } from "../../base/limits.ts";
+import { cannotListen } from "./cannot-listen.ts";
+import { sealedKeysOf } from "./shared-keys.ts";
+
+/** Receivers of everything that arrives at the port. */
+export interface PortReceivers {
+  readonly authorize: AuthorizePeer;
+  readonly onTls: (connection: TlsConnection) => void;
+  readonly onSealed: (connection: Connection) => void;
+  readonly onDatagram: (datagram: Datagram) => void;
+}
+
+/** One port number for TLS, for sealed datagrams, and for the sealed connections of earlier releases. */
+export class NodePort {
+  readonly tls: TlsTransport;
+  readonly sealed: SealedTransport;
+  readonly #receivers: PortReceivers;
+  #socket: DatagramSocket | undefined;
+  #acceptsTls = false;
+  #sealedListener: Listener | undefined;
+  #changing: Promise<unknown> = Promise.resolve();
+
+  constructor(receivers: PortReceivers) {
+    const sharedPorts = createSharedPorts();
+    this.#receivers = receivers;
+    this.sealed = createSealedTransport(
+      createTcpTransport({ sharedPorts }),
+      sealedKeysOf({}, undefined),
+    );
+    this.tls = createTlsTransport({
+      sharedPorts,
+      credentials: { roots: [] },
+      connectionsMax: INCOMING_CONNECTIONS_MAX,
+    });
+  }
+
+  get socket(): DatagramSocket {
+    if (this.#socket === undefined) throw new NodeError("unavailable", "the network is closed");
+    return this.#socket;
+  }
+
+  /** A TLS listener needs a certificate. Until there is one, the sealed listener holds the port. */
+  async open(address: Address): Promise<Address> {
+    const { onSealed: onConnection, onDatagram } = this.#receivers;
+    try {
+      const bound = await listenAndBind(this.sealed, { address, onConnection, onDatagram });
+      this.#socket = bound.socket;
+      this.#sealedListener = bound.listener;
+      return bound.listener.address;
+    } catch (cause) {
+      await this.close();
+      throw cannotListen(address, cause);
+    }
+  }
+
+  /** Accepts TLS from now on, and sealed connections only if `alsoSealed` is set. */
+  listenWithTls(address: Address, { alsoSealed }: { readonly alsoSealed: boolean }): Promise<void> {
+    const { authorize, onTls, onSealed } = this.#receivers;
+    const changed = this.#changing.then(async () => {
+      const frameBytesMax = STRANGER_FRAME_BYTES_MAX;
+      if (!this.#acceptsTls)
+        await this.tls.listen({ address, authorize, frameBytesMax, onConnection: onTls });
+      this.#acceptsTls = true;
+      if (alsoSealed) {
+        this.#sealedListener ??= await this.sealed.listen({ address, onConnection: onSealed });
+        return;
+      }
+      await this.#sealedListener?.close();
+      this.#sealedListener = undefined;
+    });
+    this.#changing = changed.catch(() => undefined);
+    return changed;
+  }
+
+  async close(): Promise<void> {
+    await this.#changing;
+    await Promise.all([this.tls.close(), this.sealed.close()]);
+  }
+}

@@ -1,0 +1,110 @@
+import { isIP } from "node:net";
+import { type Address, formatAddress } from "@waggle/transport";
+import { NodeError } from "../../base/errors.ts";
+import type { Host } from "../../base/host/addresses.ts";
+import { isLoopback } from "../../base/host/ip-address.ts";
+
+/** The port if an address has none, as in Docker. */
+export const DEFAULT_PORT = 2377;
+
+/**
+ * An address as typed by a user: `host`, `host:port`, `ipv6`, `[ipv6]` or `[ipv6]:port`. The host can be a network
+ * interface.
+ */
+export interface TypedAddress {
+  readonly host: string;
+  readonly port: number | undefined;
+}
+
+const BRACKETED = /^\[([^\]]*)\](?::(.*))?$/;
+const PLAIN = /^([^:]*)(?::(.*))?$/;
+const HOST = /^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_.])?$/;
+
+/**
+ * @param name - The option that the address belongs to, e.g. `--listen-addr`.
+ * @throws NodeError `invalid-argument`
+ */
+export function readTypedAddress(text: string, name: string): TypedAddress {
+  const given = text.trim();
+  if (isIP(given) === 6) return { host: given, port: undefined };
+  const bracketed = BRACKETED.exec(given);
+  const [, host = "", port] = bracketed ?? PLAIN.exec(given) ?? [];
+  if (bracketed === null ? !HOST.test(host) : isIP(host) !== 6) {
+    throw invalidAddress(
+      text,
+      name,
+      "expected an address such as 10.0.0.1:2377, [fd00::1]:2377, eth0 or a host name",
+    );
+  }
+  if (port === undefined) return { host, port };
+  if (!/^\d{1,9}$/.test(port) || Number(port) > 65_535) {
+    throw invalidAddress(text, name, `the port must be a number from 1 to 65535, not "${port}"`);
+  }
+  return { host, port: Number(port) };
+}
+
+/** The error for an invalid address. */
+export function invalidAddress(text: string, name: string, reason: string): NodeError {
+  return new NodeError(
+    "invalid-argument",
+    `invalid ${name} "${text}": ${reason}. Nothing changed.`,
+  );
+}
+
+/**
+ * Returns the IP addresses of a host that a user typed: an IP address itself, the address of a network interface, or
+ * those of a host name.
+ * @throws NodeError `invalid-argument` if there are none.
+ */
+export async function resolveTypedHost(
+  typed: { readonly text: string; readonly host: string; readonly name: string },
+  host: Host,
+): Promise<readonly [string, ...string[]]> {
+  if (isIP(typed.host) !== 0) return [typed.host];
+  const ofInterface = interfaceAddress(typed, host);
+  if (ofInterface !== undefined) return [ofInterface];
+  const [first, ...others] = await host.lookUp(typed.host);
+  if (first !== undefined) return [first, ...others];
+  const names = [...new Set(host.addresses().map(({ interfaceName }) => interfaceName))];
+  throw invalidAddress(
+    typed.text,
+    typed.name,
+    `"${typed.host}" is neither a known host name nor a network interface with an address. This machine has ${names.join(", ")}`,
+  );
+}
+
+/** The interface's only IPv4 address, or otherwise its only IPv6 address, as in Docker. */
+function interfaceAddress(
+  { text, host: interfaceName, name }: { text: string; host: string; name: string },
+  host: Host,
+): string | undefined {
+  const own = host
+    .addresses()
+    .filter((found) => found.interfaceName === interfaceName)
+    .map(({ address }) => address);
+  const ipv4 = own.filter((address) => isIP(address) === 4);
+  const ipv6 = own.filter((address) => isIP(address) === 6 && !/^fe80:/i.test(address));
+  const candidates = ipv4.length > 0 ? ipv4 : ipv6;
+  if (candidates.length <= 1) return candidates[0];
+  throw invalidAddress(
+    text,
+    name,
+    `interface ${interfaceName} has several addresses. Use one of ${candidates.join(", ")}`,
+  );
+}
+
+/** Resolves the value of `--listen-addr`. @throws NodeError `invalid-argument` */
+export async function resolveListenAddress(text: string, host: Host): Promise<Address> {
+  const name = "--listen-addr";
+  const typed = readTypedAddress(text, name);
+  const found = await resolveTypedHost({ text, name, host: typed.host }, host);
+  return { host: found[0], port: typed.port ?? DEFAULT_PORT };
+}
+
+/** Suggests a `--listen-addr` that can be reached from `remote`. */
+export async function adviseListenAddress(remote: string, host: Host): Promise<string> {
+  const source = await host.sourceTowards(remote);
+  if (source === undefined || isLoopback(source)) return "HOST:PORT";
+  // The node at `remote` is on this machine too, and probably uses the default port.
+  return formatAddress({ host: source, port: source === remote ? 0 : DEFAULT_PORT });
+}

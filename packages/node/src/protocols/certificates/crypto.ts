@@ -1,0 +1,46 @@
+import { randomBytes } from "node:crypto";
+import {
+  type Authority,
+  createAuthority,
+  crossSignAuthority,
+  importAuthority,
+  isIdentityError,
+  issueCertificate,
+  readAuthority,
+  readCertificate,
+  SECRET_BYTES,
+} from "@waggle/swarm-identity";
+import { ControlError, type CryptoPort, type RootAndKey } from "@waggle/swarm-manager";
+import { toBase64 } from "../../base/identity/identity.ts";
+import { CERTIFICATE_ROLES } from "../../peer/network/peer.ts";
+
+/** The cryptography of a manager's authority. */
+export const authorityCrypto: CryptoPort = {
+  createRoot: () => rootOf(createAuthority()),
+  importRoot: (given) => explained(() => rootOf(importAuthority(given))),
+  crossSign: (present, next) => explained(() => crossSignAuthority(present, next)),
+  sign: (signer, request, { clusterId, nodeId, role, validityMs }) =>
+    explained(() => {
+      // This clock may have been set to a time before the root was created.
+      const nowMs = Math.max(Date.now(), readAuthority(signer.certificate).notBeforeMs);
+      const subject = { organization: clusterId, nodeId, role: CERTIFICATE_ROLES[role] };
+      const certificate = issueCertificate(signer, request, { ...subject, validityMs, nowMs });
+      return { certificate, ...readCertificate(certificate) };
+    }),
+  createSecret: () => toBase64(randomBytes(SECRET_BYTES)),
+};
+
+function rootOf({ certificate, key }: Authority): RootAndKey {
+  const { subject, publicKey, notAfterMs } = readAuthority(certificate);
+  const issuer = { subject: toBase64(subject), publicKey: toBase64(publicKey) };
+  return { root: { certificate, issuer, notAfterMs }, key };
+}
+
+function explained<T>(run: () => T): T {
+  try {
+    return run();
+  } catch (cause) {
+    if (!isIdentityError(cause)) throw cause;
+    throw new ControlError("invalid-argument", `${cause.message}. Nothing changed.`, { cause });
+  }
+}

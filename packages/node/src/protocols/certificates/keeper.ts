@@ -1,0 +1,195 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { createCertificateRequest } from "@waggle/swarm-identity";
+import { messageOf, NodeError } from "../../base/errors.ts";
+import type { IdentityStore } from "../../base/identity/identity-store.ts";
+import type { Credentials } from "../../base/identity/identity.ts";
+import {
+  CERTIFICATE_CHECK_MS,
+  RENEWAL_RETRY_MS_MAX,
+  RENEWAL_RETRY_MS_MIN,
+  RENEWAL_SPREAD_MS_PER_NODE,
+  WRONG_CLOCK_RENEWAL_MS_MAX,
+} from "../../base/limits.ts";
+import type { Logger } from "../../base/logger.ts";
+import type { AskManager } from "./calls.ts";
+import { askAny } from "./client.ts";
+import { explainRefusal } from "./explain-refusal.ts";
+import {
+  contentOf,
+  describeClocks,
+  isAccepted,
+  isDueByClock,
+  ownPeer,
+  renewalReason,
+} from "./own-certificate.ts";
+
+export interface KeeperOptions {
+  readonly identity: IdentityStore;
+  /** The manager on this node, if there is one that has the swarm's state. */
+  readonly local: () => readonly AskManager[];
+  /** The other managers. */
+  readonly remote: () => readonly AskManager[];
+  /** Whether this node is a manager without a leader. It may have missed changes then. */
+  readonly isCutOff: () => boolean;
+  readonly logger: Logger;
+  /** Ends `run`. */
+  readonly signal: AbortSignal;
+}
+
+/** Gets the first certificate of this node, and renews it when its time, its role or the root asks for it. */
+export class CertificateKeeper {
+  /** Why this node gets no certificate, for users. Empty if there is no lasting reason. */
+  problem = "";
+  readonly #options: KeeperOptions;
+  #woken = new AbortController();
+  #isTrustDoubted = false;
+  #isClockBehind = false;
+  /** For a wrong clock: the delay between renewals, and the time of the next one by `performance.now()`. */
+  #clockPause = { delayMs: 0, untilMs: 0 };
+
+  constructor(options: KeeperOptions) {
+    this.#options = options;
+    options.signal.addEventListener("abort", () => this.check(), { once: true });
+  }
+
+  /** Checks the certificate now. */
+  check(): void {
+    this.#woken.abort();
+  }
+
+  /** A manager refused this node: asks for changes that it has missed. */
+  refreshTrust(): void {
+    this.#isTrustDoubted = true;
+    this.check();
+  }
+
+  /** Never rejects. */
+  async run(): Promise<void> {
+    const { signal, logger, isCutOff } = this.#options;
+    let retryMs = RENEWAL_RETRY_MS_MIN;
+    while (!signal.aborted) {
+      this.#woken = new AbortController();
+      try {
+        await this.#round();
+        this.problem = "";
+        retryMs = RENEWAL_RETRY_MS_MIN;
+        const isWoken = await pause(CERTIFICATE_CHECK_MS, this.#woken.signal);
+        this.#isTrustDoubted ||= !isWoken && isCutOff();
+      } catch (error) {
+        const problem = explainRefusal(error);
+        if (problem !== "" && this.problem === "") logger.error({}, problem);
+        else logger.debug({ error: messageOf(error) }, "certificate not renewed yet");
+        this.problem = problem;
+        await pause(retryMs * (0.5 + Math.random() / 2), signal);
+        retryMs = Math.min(2 * retryMs, RENEWAL_RETRY_MS_MAX);
+      }
+    }
+  }
+
+  async #round(): Promise<void> {
+    const isDoubted = this.#isTrustDoubted;
+    this.#isTrustDoubted = false;
+    const { identity, remote, signal } = this.#options;
+    if (identity.current.credentials === undefined) {
+      const { trust, manager } = identity.current;
+      if (trust !== undefined || (isDoubted && manager === undefined)) await this.#renew("first");
+      return;
+    }
+    // First, because other managers may wait for this one to have a valid certificate.
+    await this.#getProvisional();
+    if ((isDoubted || this.problem !== "") && remote().length > 0) {
+      identity.adoptTrust((await askAny(remote(), { type: "refresh" })).trust);
+      await this.#getProvisional();
+    }
+    const { credentials, trust } = identity.current;
+    this.#warnIfBehind(credentials);
+    const reason = trust && renewalReason(credentials, trust);
+    const isPaused =
+      reason === "time" && this.#canWait() && performance.now() < this.#clockPause.untilMs;
+    if (reason !== undefined && !isPaused) await this.#renew(reason);
+    // Each failed connection doubts the trust again.
+    else if (isDoubted) await pause(10 * RENEWAL_RETRY_MS_MIN, signal);
+  }
+
+  /** A renewal needs a leader. An election needs managers with valid certificates. */
+  async #getProvisional(): Promise<void> {
+    const { identity, local, remote, logger } = this.#options;
+    const { credentials, trust, manager } = identity.current;
+    if (manager === undefined || credentials === undefined || trust === undefined) return;
+    if (ownPeer(identity.current)?.role !== "manager" || isAccepted(credentials.chain, trust))
+      return;
+    const { request, key } = createCertificateRequest(credentials.key);
+    const { certificate } = await askAny(
+      [...local(), ...remote()],
+      { type: "refresh", request },
+      (answer) => {
+        identity.adoptTrust(answer.trust);
+        return isAccepted(answer.certificate?.chain ?? "", identity.current.trust ?? trust);
+      },
+    );
+    if (certificate === undefined) return;
+    void identity.update({ credentials: { ...certificate, key, isProvisional: true } });
+    logger.info(
+      {},
+      "the certificate was outdated; using a provisional one until there is a leader",
+    );
+  }
+
+  async #renew(reason: "first" | "role" | "root" | "time"): Promise<void> {
+    const { identity, local, remote, logger, signal } = this.#options;
+    const { nodeId, nextKey, manager, trust } = identity.current;
+    const isWithAllOthers = reason === "first" || reason === "root";
+    if (isWithAllOthers && manager === undefined && nextKey === undefined && this.#canWait()) {
+      await pause(Math.random() * (trust?.swarmSize ?? 0) * RENEWAL_SPREAD_MS_PER_NODE, signal);
+    }
+    signal.throwIfAborted();
+    const { request, key } = createCertificateRequest(nextKey);
+    await identity.update({ nextKey: key });
+    // Other managers cannot know who asks for the first certificate of a manager.
+    const managers = [...local(), ...(reason === "first" && manager !== undefined ? [] : remote())];
+    const known = identity.current.trust;
+    const answer = await askAny(managers, { type: "issue", nodeId, request });
+    if (answer.certificate === undefined) throw new TypeError("the answer has no certificate");
+    const credentials = { ...answer.certificate, key, isProvisional: false };
+    if (contentOf(credentials).notAfterMs < Date.now())
+      throw new NodeError("wrong-clock", describeClocks(credentials));
+    // The session may have brought later changes meanwhile.
+    identity.adoptTrust(answer.trust, { isLatest: identity.current.trust === known });
+    await identity.update({ credentials, nextKey: undefined });
+    logger.info({ reason }, "new certificate");
+    this.#checkClock(credentials);
+  }
+
+  /** Whether the managers still accept this node as it is. */
+  #canWait(): boolean {
+    const { credentials, trust } = this.#options.identity.current;
+    if (trust === undefined) return false;
+    return credentials === undefined
+      ? trust.upgradeStage === "issuing"
+      : isAccepted(credentials.chain, trust);
+  }
+
+  /** If a new certificate is due at once, a clock is wrong. Renewing it again would not help. */
+  #checkClock(credentials: Credentials): void {
+    if (!isDueByClock(credentials)) {
+      this.#clockPause = { delayMs: 0, untilMs: 0 };
+      return;
+    }
+    const longerMs = Math.max(CERTIFICATE_CHECK_MS, 2 * this.#clockPause.delayMs);
+    const delayMs = Math.min(longerMs, WRONG_CLOCK_RENEWAL_MS_MAX);
+    this.#clockPause = { delayMs, untilMs: performance.now() + delayMs };
+    this.#options.logger.warn({}, describeClocks(credentials));
+  }
+
+  #warnIfBehind(credentials: Credentials): void {
+    const isBehind = Date.now() < contentOf(credentials).notBeforeMs;
+    if (isBehind && !this.#isClockBehind)
+      this.#options.logger.warn({}, describeClocks(credentials));
+    this.#isClockBehind = isBehind;
+  }
+}
+
+/** Returns whether the signal ended it early. */
+function pause(delayMs: number, signal: AbortSignal): Promise<boolean> {
+  return sleep(delayMs, false, { signal }).catch(() => true);
+}

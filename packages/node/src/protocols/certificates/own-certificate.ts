@@ -1,0 +1,65 @@
+import {
+  isIdentityError,
+  NODE_BACKDATING_MS,
+  type NodeCertificate,
+  readCertificate,
+  renewalTime,
+  verifyPeer,
+} from "@waggle/swarm-identity";
+import type { NodeTls, Trust } from "@waggle/swarm-state";
+import type { Credentials, Identity } from "../../base/identity/identity.ts";
+import { PROVISIONAL_MARGIN_MS } from "../../base/limits.ts";
+import { type Peer, peerOf } from "../../peer/network/peer.ts";
+
+const contents = new WeakMap<Credentials, NodeCertificate>();
+
+/** Reads the certificate once. */
+export function contentOf(credentials: Credentials): NodeCertificate {
+  const content = contents.get(credentials) ?? readCertificate(credentials.chain);
+  contents.set(credentials, content);
+  return content;
+}
+
+/** This node as its peers see it. `undefined` without a certificate. */
+export function ownPeer({ credentials, trust }: Identity): Peer | undefined {
+  return credentials && trust && peerOf(contentOf(credentials), trust);
+}
+
+/** What this node reports to the managers. */
+export function describeTls({ credentials, trust }: Identity): NodeTls {
+  if (credentials === undefined || trust === undefined) return { trustRoot: "" };
+  return { trustRoot: trust.root, issuer: credentials.issuer };
+}
+
+/** Whether peers with this trust accept the chain for some more minutes. */
+export function isAccepted(chain: string, { root }: Trust): boolean {
+  const content = verifyPeer(chain, { authorities: [root], allowExpired: true });
+  return !isIdentityError(content) && content.notAfterMs > Date.now() + PROVISIONAL_MARGIN_MS;
+}
+
+/** Whether the clock asks for a renewal. The moment follows from the key, so it is random, and the same after a restart. */
+export function isDueByClock(credentials: Credentials): boolean {
+  const content = contentOf(credentials);
+  const random = Number.parseInt(content.keyHash.slice(0, 8), 16) / 2 ** 32;
+  return Date.now() >= renewalTime(content, random);
+}
+
+/** Tells users that the leader signed a certificate at a time that does not fit this clock. */
+export function describeClocks(credentials: Credentials): string {
+  const signed = new Date(contentOf(credentials).notBeforeMs + NODE_BACKDATING_MS).toISOString();
+  return (
+    `the clocks of this machine and of the leader differ: it is ${new Date().toISOString()} here, and the leader signed a` +
+    ` certificate at ${signed}. Correct the wrong one, for example with \`timedatectl set-ntp true\``
+  );
+}
+
+/** Why the node needs a new certificate. `undefined` if it does not. */
+export function renewalReason(
+  credentials: Credentials,
+  trust: Trust,
+): "role" | "root" | "time" | undefined {
+  const { role, isRevoked } = peerOf(contentOf(credentials), trust);
+  if (isRevoked || role !== trust.role) return "role";
+  if (credentials.issuer.publicKey !== trust.issuer.publicKey) return "root";
+  return credentials.isProvisional || isDueByClock(credentials) ? "time" : undefined;
+}

@@ -1,0 +1,126 @@
+import { BlockList, isIPv4 } from "node:net";
+import { conditionsOf, type Network } from "@waggle/swarm-state";
+import type { Finding } from "../../base/finding.ts";
+import type { CheckedNode } from "./checked-node.ts";
+import { onNode, openDns, openForwarding, provide } from "./fixes.ts";
+
+type Problem = Omit<Finding, "subject">;
+
+/**
+ * Checks what a node needs for overlay networks, apart from its paths to other nodes.
+ * @param networks All networks of the swarm.
+ * @param otherHost The address of another node, if there is one.
+ */
+export async function checkNode(
+  node: CheckedNode,
+  networks: readonly Network[],
+  otherHost: string | undefined,
+): Promise<Finding[]> {
+  const { noOverlay } = node.facts;
+  const subject = node.name;
+  if (noOverlay !== undefined) {
+    const { reason, isExpected } = noOverlay;
+    const message = `has no overlay networks, so tasks use the relay. ${withoutStop(reason)}`;
+    const level = isExpected ? "warning" : "fault";
+    return [{ level, check: "overlay", subject, message, ...fixOf(provide(node, reason)) }];
+  }
+  const member = await checkAsMember(node, otherHost);
+  const problems = [
+    ...checkSoftware(node, networks),
+    ...networks.flatMap((network) => checkOverlap(node, network, otherHost)),
+    ...(member ?? []),
+  ];
+  if (problems.length > 0) return problems.map((problem) => ({ ...problem, subject }));
+  const probes = member === undefined ? "; it is in no network yet" : ", forwarding and DNS";
+  return [{ level: "ok", check: "node", subject, message: `kernel, programs, addresses${probes}` }];
+}
+
+function* checkSoftware(node: CheckedNode, networks: readonly Network[]): Generator<Problem> {
+  const { noEncryption, hasConntrack, portProblems } = node.facts;
+  if (noEncryption !== undefined && networks.some(({ spec }) => spec.encrypted === true)) {
+    const message = `cannot join encrypted networks. ${withoutStop(noEncryption)}`;
+    yield { level: "fault", check: "wireguard", message, ...fixOf(provide(node, noEncryption)) };
+  }
+  if (!hasConntrack) {
+    const message = "the program conntrack is missing, so UDP clients stay with stopped tasks";
+    const fix = onNode(node, "apt-get install conntrack");
+    yield { level: "fault", check: "conntrack", message, fix };
+  }
+  for (const { kind, subject = kind, message } of conditionsOf(node.node))
+    if (kind === "host" && subject !== "conntrack")
+      yield { level: "fault", check: subject, message };
+  for (const message of portProblems) {
+    const fix = onNode(node, "ss -lntup");
+    yield { level: "fault", check: "published-port", message, fix };
+  }
+}
+
+function checkOverlap(
+  { facts, networks }: CheckedNode,
+  { id, subnet, spec }: Network,
+  otherHost: string | undefined,
+): Problem[] {
+  const overlaps = facts.routes.filter(
+    (route) => contains(subnet, route.subnet) || contains(route.subnet, subnet),
+  );
+  // The network wins against a wider route through a gateway. That matters only for addresses that are in use.
+  const conflict = overlaps.find((route) => route.isDirect || contains(subnet, route.subnet));
+  const hidesNode =
+    otherHost !== undefined && isIPv4(otherHost) && contains(subnet, `${otherHost}/32`);
+  if (conflict === undefined && !hidesNode) return [];
+  const what =
+    conflict === undefined
+      ? `the address ${otherHost} of another node`
+      : `${conflict.subnet} on the device ${conflict.device}`;
+  const create = `docker network create --driver overlay ${spec.ingress ? "--ingress " : ""}`;
+  return [
+    {
+      level: networks.some(({ network }) => network.id === id) ? "fault" : "warning",
+      check: "address-overlap",
+      message: `the subnet ${subnet} of the network ${spec.name} overlaps ${what}`,
+      fix: `remove the services of this network, then: docker network rm ${spec.name} && ${create}--subnet FREE-SUBNET ${spec.name}`,
+    },
+  ];
+}
+
+/** `undefined` if the node is in no network. */
+async function checkAsMember(
+  node: CheckedNode,
+  otherHost: string | undefined,
+): Promise<Problem[] | undefined> {
+  const ready = node.networks.filter(({ network }) => network.id in node.facts.mtus);
+  const chosen = ready.find(({ network }) => !network.spec.internal) ?? ready[0];
+  if (chosen === undefined) return undefined;
+  const { network, address } = chosen;
+  const isOutside = otherHost !== undefined && isIPv4(otherHost) && otherHost !== node.address.host;
+  const { resolves, forwards } = await node.call("probeAsMember", {
+    network: { networkId: network.id, address },
+    outside: isOutside && !network.spec.internal ? otherHost : undefined,
+  });
+  const problems: Problem[] = [];
+  if (!resolves) {
+    const message = `tasks get no answer from the node's DNS server at ${address}, UDP port 53`;
+    problems.push({ level: "fault", check: "dns-port", message, fix: openDns(node) });
+  }
+  if (!forwards) {
+    const message = "the host does not forward the packets of tasks and published ports";
+    problems.push({ level: "fault", check: "forwarding", message, fix: openForwarding(node) });
+  }
+  return problems;
+}
+
+function contains(outer: string, inner: string): boolean {
+  const [base = "", length] = outer.split("/");
+  const [address = "", innerLength] = inner.split("/");
+  const block = new BlockList();
+  block.addSubnet(base, Number(length));
+  return Number(length) <= Number(innerLength) && block.check(address);
+}
+
+function fixOf(fix: string | undefined): Pick<Finding, "fix"> {
+  return fix === undefined ? {} : { fix };
+}
+
+function withoutStop(sentence: string): string {
+  return sentence.replace(/\.$/, "");
+}

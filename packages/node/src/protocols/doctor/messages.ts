@@ -1,0 +1,81 @@
+import * as z from "zod";
+import { DOCTOR_CHAINS_MAX, DOCTOR_NETWORKS_MAX, DOCTOR_PROBES_MAX } from "../../base/limits.ts";
+
+const text = z.string().max(1_000);
+const port = z.number().int().min(1).max(65_535);
+const address = z.object({ host: text, port });
+/** It becomes part of a printed command. */
+const name = z.string().regex(/^[\w.-]{1,64}$/);
+
+/** A chain of nftables, or of iptables, that may drop packets. */
+export const chainSchema = z.object({
+  family: z.enum(["ip", "ip6", "inet"]),
+  table: name,
+  name,
+  hook: z.enum(["input", "forward"]),
+});
+
+const firewallSchema = z.object({
+  /** The program that owns the rules, and would overwrite direct changes. */
+  manager: z.enum(["ufw", "firewalld"]).optional(),
+  chains: z.array(chainSchema).max(DOCTOR_CHAINS_MAX),
+});
+export type Firewall = z.output<typeof firewallSchema>;
+
+const factsSchema = z.object({
+  /** Present if the node has no overlay networks. `isExpected`: its user or system cannot have them, or they are off. */
+  noOverlay: z.object({ reason: text, isExpected: z.boolean() }).optional(),
+  noEncryption: text.optional(),
+  hasConntrack: z.boolean(),
+  /** Published ports that other programs use. */
+  portProblems: z.array(text).max(DOCTOR_PROBES_MAX),
+  routes: z.array(z.object({ subnet: z.cidrv4(), device: text, isDirect: z.boolean() })).max(1_000),
+  /** The device with the node's address. */
+  device: name.optional(),
+  /** The MTU of each requested network that the node has set up. */
+  mtus: z.record(z.string(), z.number().int().positive()),
+  /** Absent if the node may not read the rules. */
+  firewall: firewallSchema.optional(),
+});
+export type Facts = z.output<typeof factsSchema>;
+
+const datagramSchema = address.extend({
+  /** Size of the IP packet. */
+  bytes: z.number().int().min(0).max(65_535),
+  /** `node`: for the node's own socket. `host`: counted after the host's firewall. `tunnel`: counted before it. */
+  receiver: z.enum(["node", "host", "tunnel"]),
+});
+export type Datagram = z.output<typeof datagramSchema>;
+
+const datagrams = z.object({
+  /** Tells these probes from other traffic. */
+  token: z.number().int().min(0).max(0xffff_ffff),
+  datagrams: z.array(datagramSchema).max(DOCTOR_PROBES_MAX),
+});
+export type Datagrams = z.output<typeof datagrams>;
+
+const networkAddress = z.object({ networkId: text, address: z.ipv4() });
+
+/** The calls of a manager to a node that it checks. */
+export const CALLS = {
+  describe: {
+    params: z.object({ networks: z.array(networkAddress).max(DOCTOR_NETWORKS_MAX) }),
+    result: factsSchema,
+  },
+  /** Sends from a temporary member of a network: a DNS query, and datagrams that the host must forward. */
+  probeAsMember: {
+    params: z.object({ network: networkAddress, outside: z.ipv4().optional() }),
+    result: z.object({ resolves: z.boolean(), forwards: z.boolean() }),
+  },
+  /** Opens a TCP connection. The result is the error, or empty. */
+  connect: { params: address, result: text },
+  /** Starts to count these datagrams, until the next such call or the end of the connection. */
+  expect: { params: datagrams, result: z.null() },
+  send: { params: datagrams, result: z.null() },
+  /** Whether each expected datagram has arrived. */
+  arrived: { params: z.null(), result: z.array(z.boolean()).max(DOCTOR_PROBES_MAX) },
+} as const;
+
+export type Method = keyof typeof CALLS;
+export type Params<M extends Method> = z.output<(typeof CALLS)[M]["params"]>;
+export type Result<M extends Method> = z.output<(typeof CALLS)[M]["result"]>;

@@ -1,0 +1,16 @@
+import { execFile } from "node:child_process";
+import { DOCTOR_PROGRAM_TIMEOUT_MS } from "../../base/limits.ts";
+
+/** Resolves to the output of a program. @throws an error with the first line of its errors. */
+export function runProgram(program: string, args: readonly string[], input = ""): Promise<string> {
+  const options = { timeout: DOCTOR_PROGRAM_TIMEOUT_MS, maxBuffer: 64 * 1024 * 1024 };
+  return new Promise((resolve, reject) => {
+    const child = execFile(program, args, options, (error, output, errors) => {
+      const [reason] = (errors.trim() || (error?.message ?? "")).split("\n");
+      if (error === null) resolve(output);
+      else reject(new Error(`${program}: ${reason}`, { cause: error }));
+    });
+    // Ignore the broken pipe if the program ends early: its own error is reported above.
+    child.stdin?.on("error", () => undefined).end(input);
+  });
+}

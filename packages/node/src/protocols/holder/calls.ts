@@ -1,0 +1,96 @@
+import type { Node } from "@waggle/swarm-state";
+import { type Address, formatAddress, parseAddress } from "@waggle/transport";
+import * as z from "zod";
+import { codeOf } from "../../base/errors.ts";
+import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
+import { HOLDER_ANSWER_MS, HOLDER_ATTEMPTS_MAX } from "./limits.ts";
+import type { NodeNetwork } from "../../peer/network/node-network.ts";
+import { PROTOCOLS } from "../../peer/network/protocols.ts";
+import { createRpcClient, RpcLostError } from "../../peer/rpc/client.ts";
+
+/** To a node: which process holds its identity? The parameter is a {@link Claim}. */
+export const IDENTIFY_CALL = "identify";
+/** To a manager: where does the caller's node run already? Returns an address, or `null`. */
+export const FIND_HOLDER_CALL = "find-holder";
+
+/** A process that wants to act as a node. */
+export const claimSchema = z.object({
+  /** Empty for a process that has no membership running yet, or is of an earlier release. */
+  runId: z.string().max(64),
+  /** Where its connection comes from. Absent: it is the caller. */
+  host: z.string().max(64).optional(),
+});
+export type Claim = z.output<typeof claimSchema>;
+
+type Dialer = Pick<NodeNetwork, "dial">;
+
+/**
+ * Asks the node at this address for the id of its run. Returns an empty id for a node of an earlier release, and `undefined`
+ * if the node is not there. `signal` is the deadline.
+ */
+export async function identify(
+  network: Dialer,
+  { nodeId, address }: { readonly nodeId: string; readonly address: Address },
+  claim: Claim,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const client = createRpcClient(() =>
+    network.dial(address, PROTOCOLS.holder.name, { nodeId, signal }),
+  );
+  try {
+    return z.string().parse(await client.call(IDENTIFY_CALL, claim, { signal }));
+  } catch (error) {
+    if (!(error instanceof RpcLostError) || codeOf(error.cause) !== "refused") return undefined;
+    // An earlier release refuses the protocol, but proves its node id in any other.
+    const other = network.dial(address, PROTOCOLS.gossip.name, { nodeId, signal });
+    const connection = await other.catch(() => undefined);
+    connection?.destroy();
+    return connection && "";
+  } finally {
+    client.close();
+  }
+}
+
+/** What a manager needs to look for the holder of an identity. */
+export interface HolderSearch {
+  readonly network: Dialer;
+  readonly gossip: Pick<GossipNetwork, "addressOf" | "probeNow">;
+}
+
+/**
+ * Returns the id of the run that answers as this node at its stored address, as {@link identify} does. A holder that is
+ * only slow must not lose its identity, so it gets more time while gossip sees it alive there.
+ */
+export async function findHolder(
+  { network, gossip }: HolderSearch,
+  { id: nodeId, description, status }: Node,
+  claim: Claim,
+): Promise<string | undefined> {
+  if (description === undefined) return undefined;
+  const address = parseAddress(description.address);
+  const isAliveThere = (): boolean => {
+    const announced = gossip.addressOf(nodeId);
+    return announced !== undefined && formatAddress(announced) === description.address;
+  };
+  if (status.state === "down" && gossip.addressOf(nodeId) === undefined) return undefined;
+  for (let attempt = 1; ; attempt++) {
+    const signal = AbortSignal.timeout(HOLDER_ANSWER_MS);
+    const runId = await identify(network, { nodeId, address }, claim, signal);
+    if (runId !== undefined) return runId;
+    if (!signal.aborted || !isAliveThere() || attempt === HOLDER_ATTEMPTS_MAX) return undefined;
+    gossip.probeNow(nodeId);
+  }
+}
+
+/** Decides for a manager's dispatcher whether another process than the one of a new session holds the node's identity. */
+export async function hasOtherHolder(
+  search: HolderSearch,
+  node: Node,
+  { runId = "", address }: NonNullable<Node["description"]>,
+  host: string,
+): Promise<boolean> {
+  // A restart: the session comes from the node's own address, where only one process can listen.
+  if (address === node.description?.address && parseAddress(address).host === host) return false;
+  const found = await findHolder(search, node, { runId, host });
+  return found !== undefined && found !== runId;
+}

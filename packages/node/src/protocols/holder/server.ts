@@ -1,0 +1,63 @@
+import { createObjectId } from "@waggle/swarm-identity";
+import type { Node } from "@waggle/swarm-state";
+import type { Conditions } from "../../base/conditions.ts";
+import { NodeError } from "../../base/errors.ts";
+import { COPY_FORGOTTEN_MS, HOLDER_CHECK_MS } from "./limits.ts";
+import type { NodeNetwork } from "../../peer/network/node-network.ts";
+import type { Peer } from "../../peer/network/peer.ts";
+import { PROTOCOLS } from "../../peer/network/protocols.ts";
+import { serveRpc } from "../../peer/rpc/server.ts";
+import { claimSchema, FIND_HOLDER_CALL, findHolder, type HolderSearch } from "./calls.ts";
+
+export interface HolderServerOptions extends HolderSearch {
+  readonly nodeId: string;
+  readonly network: Pick<NodeNetwork, "dial" | "serve">;
+  readonly conditions: Pick<Conditions, "set">;
+  /** A node of the state, if this node is a manager. */
+  readonly nodeOf: (nodeId: string) => Node | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Serves `holder/1`, and reports a condition while a copy of this node asks for its identity. Returns the id of this run. */
+export function serveHolder(options: HolderServerOptions): string {
+  const { nodeId, network, conditions, signal } = options;
+  const runId = createObjectId();
+  let timer: NodeJS.Timeout | undefined;
+  const forgetCopy = (): void => {
+    clearTimeout(timer);
+    conditions.set("holder", []);
+  };
+  const reportCopy = (host: string): void => {
+    const message =
+      `A copy of this node runs on ${host} and is refused. Stop it, or run` +
+      " `docker swarm leave` there and join it as a new node.";
+    conditions.set("holder", [{ kind: "identity", message }]);
+    clearTimeout(timer);
+    timer = setTimeout(forgetCopy, COPY_FORGOTTEN_MS).unref();
+  };
+  signal.addEventListener("abort", forgetCopy, { once: true });
+  network.serve(PROTOCOLS.holder.name, (connection, peer) => {
+    const { host } = connection.remote;
+    const deadline = setTimeout(() => connection.destroy(), HOLDER_CHECK_MS).unref();
+    const served = serveRpc(connection, async (method, params) => {
+      if (method === FIND_HOLDER_CALL) return addressOfHolder(options, peer, host);
+      const claim = claimSchema.parse(params);
+      const isTrusted = peer?.role === "manager" || peer?.nodeId === nodeId;
+      if (isTrusted && claim.runId !== runId && !signal.aborted) reportCopy(claim.host ?? host);
+      return runId;
+    });
+    void served.then(() => clearTimeout(deadline));
+  });
+  return runId;
+}
+
+async function addressOfHolder(
+  options: HolderServerOptions,
+  peer: Peer | undefined,
+  host: string,
+): Promise<string | undefined> {
+  const node = peer && options.nodeOf(peer.nodeId);
+  if (node === undefined) throw new NodeError("unavailable", "this node does not know the caller");
+  const runId = await findHolder(options, node, { runId: "", host });
+  return runId === undefined ? undefined : node.description?.address;
+}

@@ -1,0 +1,251 @@
+import type { JoinToken } from "@waggle/swarm-identity";
+import { type Address, type Connection, formatAddress, isTransportError } from "@waggle/transport";
+import type { Availability } from "@waggle/swarm-state";
+import { NodeError, type NodeErrorCode, codeOf, messageOf } from "../../base/errors.ts";
+import { JOIN_REDIRECTS_MAX } from "../../base/limits.ts";
+import { withResolvers } from "../../base/with-resolvers.ts";
+import {
+  decodeJoinMessage,
+  encodeJoinMessage,
+  type JoinMessage,
+  type JoinMessageOf,
+} from "./messages.ts";
+import { checkManager, impostor } from "./check-manager.ts";
+import { isSameProof, isTls, TOKEN_ADVICE, tokenProof } from "./token-proof.ts";
+
+export interface JoinOptions {
+  readonly remotes: readonly Address[];
+  readonly dial: (to: Address, signal: AbortSignal) => Promise<Connection>;
+  readonly parseAddress: (text: string) => Address;
+  readonly request: {
+    readonly availability: Availability;
+    readonly hostname: string;
+    readonly address: string;
+    readonly stateVersion: number;
+    readonly certificateRequest?: string;
+  };
+  readonly token: JoinToken;
+  readonly signal: AbortSignal;
+}
+
+/** An accepted join. A manager calls `ready` when its Raft protocols listen. */
+export interface AcceptedJoin {
+  readonly answer: JoinMessageOf<"accepted">;
+  /**
+   * `complete`: this node is a member. `lost`: there was no answer, so it may be one, and must continue. If the others
+   * count it as a voter and it stops, the swarm can lose its quorum permanently.
+   * @throws NodeError if the join was refused. The node is then not a member.
+   */
+  ready(): Promise<"complete" | "lost">;
+  close(): Promise<void>;
+}
+
+/**
+ * Asks the given managers one after the other to add this machine. Follows redirects to the leader.
+ * @throws NodeError of the last manager. Nothing was changed on this machine.
+ */
+export async function requestJoin(options: JoinOptions): Promise<AcceptedJoin> {
+  let last: unknown = new NodeError(
+    "invalid-argument",
+    "at least 1 RemoteAddr is required to join",
+  );
+  for (const remote of options.remotes) {
+    try {
+      return await joinVia(remote, options);
+    } catch (error) {
+      if (options.signal.aborted) throw timedOut(error);
+      last = error;
+      if (error instanceof NodeError && error.code === "invalid-argument") break;
+    }
+  }
+  throw last;
+}
+
+function timedOut(cause: unknown): NodeError {
+  return new NodeError("timeout", `Timeout was reached before node joined: ${messageOf(cause)}`, {
+    cause,
+  });
+}
+
+async function joinVia(first: Address, options: JoinOptions): Promise<AcceptedJoin> {
+  let remote = first;
+  for (let hop = 0; hop <= JOIN_REDIRECTS_MAX; hop += 1) {
+    const answer = await requestFrom(remote, options);
+    if ("ready" in answer) return answer;
+    remote = answer;
+  }
+  throw new NodeError("unavailable", "the managers do not agree on who leads; try again");
+}
+
+/** Asks one manager. Returns the accepted join, or the address of the leader. */
+async function requestFrom(remote: Address, options: JoinOptions): Promise<AcceptedJoin | Address> {
+  const { connection, inbox } = await dialSwarm(remote, options);
+  try {
+    const proof = tokenProof(connection, "dialer", options.token.secret);
+    const expected = tokenProof(connection, "listener", options.token.secret);
+    await connection.send(encodeJoinMessage({ type: "join", ...options.request, proof }));
+    const answer = await receive(inbox, options.signal);
+    if (answer.type === "accepted") {
+      // A former manager has a certificate that only members know as revoked.
+      if (!isSameProof(expected, answer.proof))
+        throw impostor(connection, "it does not know the token");
+      return acceptedJoin(connection, inbox, answer, options.signal);
+    }
+    if (answer.type === "refused" && answer.code === "bad-token") {
+      throw new NodeError(
+        "bad-token",
+        `${answer.message}: ${formatAddress(remote)} did not accept it. ${TOKEN_ADVICE}`,
+      );
+    }
+    if (answer.type !== "redirect") throw refusal(answer);
+    const leader = options.parseAddress(answer.address);
+    await connection.close();
+    return leader;
+  } catch (error) {
+    connection.destroy();
+    throw toNodeError(error);
+  }
+}
+
+interface ManagerConnection {
+  readonly connection: Connection;
+  readonly inbox: AsyncIterator<Uint8Array>;
+}
+
+/**
+ * Connects to a manager, and sends nothing about this machine before the manager has named the swarm of the token. A
+ * manager of an earlier release cannot name it; its join secret is the only proof then.
+ * @throws NodeError `bad-token` if it is another swarm.
+ */
+async function dialSwarm(remote: Address, options: JoinOptions): Promise<ManagerConnection> {
+  const open = async (): Promise<ManagerConnection> => {
+    const connection = await dialWithToken(remote, options);
+    return { connection, inbox: connection.frames[Symbol.asyncIterator]() };
+  };
+  const opened = await open();
+  try {
+    await opened.connection.send(encodeJoinMessage({ type: "identify" }));
+    const answer = await receive(opened.inbox, options.signal);
+    if (answer.type === "identity") {
+      checkManager(opened.connection, answer, options.token);
+      return opened;
+    }
+    const isEarlierRelease = answer.type === "refused" && answer.code === "protocol";
+    if (!isEarlierRelease || isTls(opened.connection)) throw refusal(answer);
+  } catch (error) {
+    opened.connection.destroy();
+    throw toNodeError(error);
+  }
+  opened.connection.destroy();
+  return open();
+}
+
+/** Converts an error of the connection into an error of this node. */
+function toNodeError(error: unknown): NodeError {
+  if (error instanceof NodeError) return error;
+  const message = `the manager did not answer: ${messageOf(error)}`;
+  return new NodeError("unavailable", message, { cause: error });
+}
+
+async function dialWithToken(remote: Address, options: JoinOptions): Promise<Connection> {
+  try {
+    return await options.dial(remote, options.signal);
+  } catch (cause) {
+    const where = formatAddress(remote);
+    if (isTransportError(cause) && cause.reason === "not-served") {
+      throw new NodeError(
+        "not-manager",
+        `the node at ${where} is not a manager. Nothing changed. Use the address that "docker swarm join-token worker"` +
+          " prints on a manager.",
+        { cause },
+      );
+    }
+    if (isHandshakeRefused(cause)) {
+      throw new NodeError(
+        "bad-token",
+        `invalid join token: ${where} did not accept it. ${TOKEN_ADVICE} If ${where} is not a manager of a Waggle swarm,` +
+          " name one instead.",
+        { cause },
+      );
+    }
+    throw new NodeError(
+      "unavailable",
+      `no manager answers at ${where}: ${whyNoAnswer(remote, cause)}. Nothing changed.`,
+      { cause },
+    );
+  }
+}
+
+/** Whether something listens there, but does not accept the handshake that belongs to the token. */
+function isHandshakeRefused(error: unknown): boolean {
+  if (codeOf(error) === "refused") return messageOf(error).includes("during the handshake");
+  return ["unauthenticated", "protocol", "broken"].includes(codeOf(error));
+}
+
+function whyNoAnswer({ host, port }: Address, cause: unknown): string {
+  switch (codeOf(cause)) {
+    case "refused":
+      return (
+        `nothing listens on port ${port} there. Compare the address with the one that "docker swarm join-token worker"` +
+        " prints on the manager"
+      );
+    case "timeout":
+    case "aborted":
+      return `there was no answer in time. Check the address ${host}, and that firewalls let TCP port ${port} through`;
+    default:
+      return messageOf(cause);
+  }
+}
+
+function acceptedJoin(
+  connection: Connection,
+  inbox: AsyncIterator<Uint8Array>,
+  answer: JoinMessageOf<"accepted">,
+  signal: AbortSignal,
+): AcceptedJoin {
+  return {
+    answer,
+    ready: async () => {
+      try {
+        await connection.send(encodeJoinMessage({ type: "ready" }));
+      } catch (error) {
+        throw toNodeError(error);
+      }
+      const reply = await receive(inbox, signal).catch(() => undefined);
+      if (reply === undefined) return "lost";
+      if (reply.type !== "complete") throw refusal(reply);
+      return reply.type;
+    },
+    close: () => connection.close(),
+  };
+}
+
+async function receive(
+  inbox: AsyncIterator<Uint8Array>,
+  signal: AbortSignal,
+): Promise<JoinMessage> {
+  const aborted = withResolvers<never>();
+  const onAbort = (): void =>
+    aborted.reject(new NodeError("timeout", "the manager did not answer in time"));
+  if (signal.aborted) onAbort();
+  else signal.addEventListener("abort", onAbort, { once: true });
+  try {
+    const next = await Promise.race([inbox.next(), aborted.promise]);
+    if (next.done === true) {
+      throw new NodeError("unavailable", "the manager closed the connection; try again");
+    }
+    return decodeJoinMessage(next.value);
+  } finally {
+    signal.removeEventListener("abort", onAbort);
+  }
+}
+
+const refusalCodes: readonly NodeErrorCode[] = ["invalid-argument", "bad-token", "unavailable"];
+
+function refusal(message: JoinMessage): NodeError {
+  if (message.type !== "refused") {
+    return new NodeError("protocol", `the manager answered with ${message.type}`);
+  }
+  const code = refusalCodes.find((known) => known === message.code) ?? "unavailable";
+  return new NodeError(code, message.message);
+}

@@ -1,0 +1,72 @@
+import * as z from "zod";
+import { NodeError } from "../../base/errors.ts";
+import { grantSchema, knownManagersSchema } from "../../base/identity/identity.ts";
+import { JOIN_MESSAGE_BYTES_MAX } from "../../base/limits.ts";
+
+const address = z.string().min(3).max(300);
+const bytes = z.base64().max(1_024);
+
+const schema = z.discriminatedUnion("type", [
+  /** Joiner → manager: asks for the swarm's fingerprint. Managers of earlier releases refuse it. */
+  z.object({ type: z.literal("identify") }),
+  /** Manager → joiner: the fingerprint, as in the join tokens of the swarm. Over TLS, also its root certificate. */
+  z.object({
+    type: z.literal("identity"),
+    fingerprint: z.string().max(255),
+    root: z.string().optional(),
+    nowMs: z.number().min(0).max(8e15).optional(),
+  }),
+  /** Joiner → manager: requests to join. */
+  z.object({
+    type: z.literal("join"),
+    availability: z.enum(["active", "pause", "drain"]),
+    hostname: z.string().max(255),
+    address,
+    /** `STATE_VERSION` of the joiner's release. Earlier releases do not send it. */
+    stateVersion: z.number().int().positive().optional(),
+    /** For the node's certificate. Earlier releases do not send it. */
+    certificateRequest: z.string().optional(),
+    /** Over TLS: proves the secret of the join token. */
+    proof: bytes.optional(),
+  }),
+  /** Manager → joiner: id and certificate of the new node. Shared keys only while the swarm uses them. */
+  z.object({
+    type: z.literal("accepted"),
+    nodeId: z.string(),
+    grant: grantSchema.optional(),
+    proof: bytes.optional(),
+    nodeKey: bytes.optional(),
+    manager: z
+      .object({ raftId: z.number().int().positive(), swarmSecret: bytes.optional() })
+      .optional(),
+    managers: knownManagersSchema,
+  }),
+  /** Manager → joiner: the address of the leader, if it is another manager. */
+  z.object({ type: z.literal("redirect"), address }),
+  z.object({ type: z.literal("refused"), code: z.string(), message: z.string() }),
+  /** Joiner → manager: Raft listens at the address of the first message. Only managers send this. */
+  z.object({ type: z.literal("ready") }),
+  /** Manager → joiner: the node is a member. */
+  z.object({ type: z.literal("complete") }),
+]);
+
+/**
+ * Messages of the join protocol. `identify` → `identity` comes first.
+ * Then a worker needs `join` → `accepted`. A manager also needs `ready` → `complete`, so that it counts in the quorum only when it can answer.
+ */
+export type JoinMessage = z.output<typeof schema>;
+export type JoinMessageOf<T extends JoinMessage["type"]> = Extract<JoinMessage, { type: T }>;
+
+export function encodeJoinMessage(message: JoinMessage): Uint8Array {
+  return Buffer.from(JSON.stringify(message));
+}
+
+/** @throws NodeError `protocol` */
+export function decodeJoinMessage(frame: Uint8Array): JoinMessage {
+  try {
+    if (frame.length > JOIN_MESSAGE_BYTES_MAX) throw new RangeError("too large");
+    return schema.parse(JSON.parse(Buffer.from(frame).toString("utf8")));
+  } catch (cause) {
+    throw new NodeError("protocol", "a peer sent a join message that is none", { cause });
+  }
+}

@@ -1,0 +1,192 @@
+import { authorityFingerprint, swarmFingerprint } from "@waggle/swarm-identity";
+import type { Joiner, Manager } from "@waggle/swarm-manager";
+import type { Cluster, NodeRole } from "@waggle/swarm-state";
+import type { Connection } from "@waggle/transport";
+import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
+import { fromBase64, toBase64 } from "../../base/identity/identity.ts";
+import { JOIN_CONVERSATIONS_MAX, JOIN_TIMEOUT_MS } from "../../base/limits.ts";
+import { nodeKeyOf } from "../../peer/network/shared-keys.ts";
+import { assertReachable, type ReachabilityOptions } from "./assert-reachable.ts";
+import {
+  decodeJoinMessage,
+  encodeJoinMessage,
+  type JoinMessage,
+  type JoinMessageOf,
+} from "./messages.ts";
+import { isSameProof, isTls, tokenProof } from "./token-proof.ts";
+
+type JoinedCluster = Pick<Cluster, "joinSecrets" | "authority" | "keys">;
+
+/** What the join protocol needs from a manager. */
+export interface JoinServerOptions extends ReachabilityOptions {
+  readonly manager: Pick<Manager, "joins" | "managers" | "certificates">;
+  readonly cluster: () => JoinedCluster | undefined;
+  /** The secret of an earlier release, for the time before the state has it. */
+  readonly swarmSecret: Uint8Array | undefined;
+}
+
+/** Returns a function that serves one joining machine. Errors are sent to it and end only its connection. */
+export function createJoinServer(
+  options: JoinServerOptions,
+): (connection: Connection) => Promise<void> {
+  const all = new Set<Connection>();
+  /** Those that have not proved a token yet, the oldest first. They must not keep others out. */
+  const strangers = new Set<Connection>();
+  const forget = (connection: Connection): void => {
+    all.delete(connection);
+    strangers.delete(connection);
+  };
+  return async (connection) => {
+    all.add(connection);
+    strangers.add(connection);
+    const [oldest = connection] = strangers;
+    if (all.size > JOIN_CONVERSATIONS_MAX) {
+      forget(oldest);
+      oldest.destroy();
+    }
+    const timer = setTimeout(() => connection.destroy(), JOIN_TIMEOUT_MS);
+    try {
+      await handleJoin(connection, options, () => strangers.delete(connection));
+    } catch (error) {
+      const refused = { type: "refused", code: codeOf(error), message: messageOf(error) } as const;
+      await connection.send(encodeJoinMessage(refused)).catch(() => undefined);
+    } finally {
+      clearTimeout(timer);
+      forget(connection);
+      await connection.close();
+    }
+  };
+}
+
+async function handleJoin(
+  connection: Connection,
+  options: JoinServerOptions,
+  onProved: () => void,
+): Promise<void> {
+  const { joins } = options.manager;
+  const inbox = connection.frames[Symbol.asyncIterator]();
+  const reply = (message: JoinMessage): Promise<void> =>
+    connection.send(encodeJoinMessage(message));
+  const first = await nextMessage(inbox);
+  if (first.type === "identify") await reply(identityOf(connection, options));
+  const request = expectType(first.type === "identify" ? await nextMessage(inbox) : first, "join");
+  const { joinSecrets } = requireCluster(options);
+  const role = roleOf(connection, request, joinSecrets);
+  onProved();
+  const leader = joins.leaderElsewhere();
+  if (leader !== undefined) {
+    await reply({ type: "redirect", address: leader });
+    return;
+  }
+  await assertReachable(request.address, connection.remote.host, options);
+  const joiner = await joins.register({ ...request, role });
+  let isMember = false;
+  try {
+    const proof = tokenProof(connection, "listener", joinSecrets[role]);
+    await reply({ ...(await acceptance(joiner, request, options)), proof });
+    if (role === "manager") {
+      await expectMessage(inbox, "ready");
+      const outcome = await joins.activate(joiner);
+      isMember = true;
+      // If the joiner gets no answer, it continues as a member.
+      if (outcome === "unknown") return;
+      await reply({ type: "complete" });
+    }
+    isMember = true;
+  } finally {
+    if (!isMember) await joins.withdraw(joiner);
+  }
+  // The joiner closes the connection after it has read the answer.
+  await inbox.next();
+}
+
+/** Tells the joiner which swarm this is. */
+function identityOf(connection: Connection, options: JoinServerOptions): JoinMessageOf<"identity"> {
+  const root = requireCluster(options).authority?.root.certificate;
+  const common = { type: "identity", nowMs: Date.now() } as const;
+  if (isTls(connection) && root !== undefined) {
+    return { ...common, fingerprint: authorityFingerprint(root), root };
+  }
+  const secret = sharedSecret(options);
+  return { ...common, fingerprint: secret === undefined ? "" : swarmFingerprint(secret) };
+}
+
+/** The token decides the role. @throws NodeError `bad-token` */
+function roleOf(
+  connection: Connection,
+  { proof }: JoinMessageOf<"join">,
+  secrets: Cluster["joinSecrets"],
+): NodeRole {
+  const role = (["worker", "manager"] as const).find((each) =>
+    isTls(connection)
+      ? isSameProof(tokenProof(connection, "dialer", secrets[each]), proof)
+      : connection.keyId === `join-${each}`,
+  );
+  if (role !== undefined) return role;
+  throw new NodeError("bad-token", "invalid join token");
+}
+
+/** The id, the certificate and the keys of the new node. */
+async function acceptance(
+  { nodeId, raftId }: Joiner,
+  { certificateRequest }: JoinMessageOf<"join">,
+  options: JoinServerOptions,
+): Promise<JoinMessageOf<"accepted">> {
+  const { manager } = options;
+  const { authority } = requireCluster(options);
+  const usesSharedKeys = authority === undefined || authority.upgrade?.stage === "issuing";
+  const secret = usesSharedKeys ? sharedSecret(options) : undefined;
+  const grant =
+    authority === undefined || certificateRequest === undefined
+      ? undefined
+      : await manager.certificates.issue({ type: "new", nodeId }, certificateRequest);
+  if (secret === undefined && grant === undefined) {
+    throw new NodeError(
+      "invalid-argument",
+      "this swarm uses certificates, which the release on this machine does not support. Nothing changed. Update it, and join again.",
+    );
+  }
+  return {
+    type: "accepted",
+    nodeId,
+    grant,
+    nodeKey: secret && toBase64(nodeKeyOf(secret)),
+    manager: raftId === undefined ? undefined : { raftId, swarmSecret: secret && toBase64(secret) },
+    managers: [...manager.managers()],
+  };
+}
+
+function sharedSecret(options: JoinServerOptions): Uint8Array | undefined {
+  const { keys } = requireCluster(options);
+  if (keys === undefined) return options.swarmSecret;
+  return keys.sharedSecret === undefined ? undefined : fromBase64(keys.sharedSecret);
+}
+
+function requireCluster({ cluster }: JoinServerOptions): JoinedCluster {
+  const found = cluster();
+  if (found !== undefined) return found;
+  throw new NodeError("unavailable", "this manager does not have the swarm's state yet; try again");
+}
+
+async function expectMessage<T extends JoinMessage["type"]>(
+  inbox: AsyncIterator<Uint8Array>,
+  type: T,
+): Promise<JoinMessageOf<T>> {
+  return expectType(await nextMessage(inbox), type);
+}
+
+async function nextMessage(inbox: AsyncIterator<Uint8Array>): Promise<JoinMessage> {
+  const next = await inbox.next();
+  if (next.done === true) throw new NodeError("protocol", "the joiner closed the connection");
+  return decodeJoinMessage(next.value);
+}
+
+function expectType<T extends JoinMessage["type"]>(
+  message: JoinMessage,
+  type: T,
+): JoinMessageOf<T> {
+  if (message.type !== type) {
+    throw new NodeError("protocol", `expected ${type}, got ${message.type}`);
+  }
+  return message as JoinMessageOf<T>;
+}

@@ -1,0 +1,58 @@
+import type { Connection } from "@waggle/transport";
+import { LOG_BATCH_BYTES, LOG_FRAMES_IN_FLIGHT_MAX } from "../../base/limits.ts";
+import {
+  decodeLogMessage,
+  encodeLogRequest,
+  LOG_ACKNOWLEDGEMENT,
+  type LogRequest,
+  type StreamedLine,
+} from "./messages.ts";
+
+export interface ReadTaskLogsOptions {
+  readonly signal: AbortSignal;
+  /** Approximate number of bytes that are read ahead. Default: as few as possible. */
+  readonly readAheadBytes?: number | undefined;
+  /**
+   * Called before the first line with the number of lines that exist. Nodes up to version 0.1 do not send it, nor does a node that
+   * does not know.
+   */
+  readonly onBacklog?: ((lines: number) => void) | undefined;
+}
+
+/**
+ * Reads the output of a task from the node that runs it, several lines at a time. Ends without an error when `signal` is aborted.
+ * @throws NodeError `unavailable` if the node reports a failure; errors of `dial`.
+ */
+export async function* readTaskLogs(
+  dial: (signal: AbortSignal) => Promise<Connection>,
+  request: LogRequest,
+  { signal, readAheadBytes = 0, onBacklog }: ReadTaskLogsOptions,
+): AsyncGenerator<readonly StreamedLine[]> {
+  let connection: Connection | undefined;
+  const onAbort = (): void => connection?.destroy();
+  signal.addEventListener("abort", onAbort, { once: true });
+  try {
+    connection = await dial(signal);
+    signal.throwIfAborted();
+    const backlog = onBacklog !== undefined;
+    const frames = Math.max(1, Math.floor(readAheadBytes / LOG_BATCH_BYTES));
+    const framesInFlight = Math.min(frames, LOG_FRAMES_IN_FLIGHT_MAX);
+    await connection.send(
+      encodeLogRequest({ ...request, framesInFlight, backlog, attributes: true }),
+    );
+    for await (const frame of connection.frames) {
+      const message = decodeLogMessage(frame);
+      if ("backlog" in message) {
+        onBacklog?.(message.backlog);
+        continue;
+      }
+      yield message.lines;
+      if (message.isAcknowledged) await connection.send(LOG_ACKNOWLEDGEMENT);
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    signal.removeEventListener("abort", onAbort);
+    connection?.destroy();
+  }
+}

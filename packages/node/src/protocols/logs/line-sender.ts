@@ -1,0 +1,108 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Connection } from "@waggle/transport";
+import { LOG_BATCH_BYTES, LOG_SINGLE_LINE_BYTES_MAX } from "../../base/limits.ts";
+import { withResolvers } from "../../base/with-resolvers.ts";
+import { encodeLogLine, encodeLogLines, listedLineBytes, type StreamedLine } from "./messages.ts";
+
+/** Sends the lines of a log stream. */
+export interface LineSender {
+  /** Returns a promise to wait for if the client is slower than the log. */
+  send(line: StreamedLine): Promise<void> | undefined;
+  /** Resolves when the client has got all lines. */
+  flush(): Promise<void>;
+}
+
+/**
+ * Sends many lines in each frame. Lines that are read in the same turn of the event loop are sent together. At most
+ * `framesInFlight` frames wait for their acknowledgement, so a slow client needs little memory on both sides.
+ */
+export function createBatchSender(connection: Connection, framesInFlight: number): LineSender {
+  return new BatchSender(connection, framesInFlight);
+}
+
+class BatchSender implements LineSender {
+  readonly #connection: Connection;
+  readonly #framesInFlight: number;
+  #lines: StreamedLine[] = [];
+  #bytes = 0;
+  #inFlight = 0;
+  #acknowledged = withResolvers<undefined>();
+  #sending: Promise<void> | undefined;
+
+  constructor(connection: Connection, framesInFlight: number) {
+    this.#connection = connection;
+    this.#framesInFlight = framesInFlight;
+    void this.#readAcknowledgements();
+  }
+
+  send(line: StreamedLine): Promise<void> | undefined {
+    this.#lines.push(line);
+    this.#bytes += listedLineBytes(line);
+    if (this.#sending === undefined) {
+      this.#sending = this.#sendAll();
+      // Those who wait for it get the error too.
+      this.#sending.catch(() => undefined);
+    }
+    return this.#bytes >= LOG_BATCH_BYTES ? this.#sending : undefined;
+  }
+
+  async flush(): Promise<void> {
+    await this.#sending;
+    // If the connection were closed before, an acknowledgement could reset it, and the last lines would be lost.
+    while (this.#inFlight > 0) await this.#acknowledged.promise;
+  }
+
+  async #sendAll(): Promise<void> {
+    try {
+      while (this.#lines.length > 0) {
+        if (this.#bytes < LOG_BATCH_BYTES) await nextTurn();
+        while (this.#inFlight >= this.#inFlightMax()) await this.#acknowledged.promise;
+        const lines = this.#lines;
+        this.#lines = [];
+        this.#bytes = 0;
+        this.#inFlight += 1;
+        await this.#connection.send(encodeLogLines(lines));
+      }
+    } finally {
+      this.#sending = undefined;
+    }
+  }
+
+  /** While a frame is in flight, lines are collected for a full one, since many small frames are expensive. */
+  #inFlightMax(): number {
+    return this.#bytes < LOG_BATCH_BYTES ? 1 : this.#framesInFlight;
+  }
+
+  /** When the connection ends, `send` of the connection reports it. */
+  async #readAcknowledgements(): Promise<void> {
+    try {
+      const frames = this.#connection.frames[Symbol.asyncIterator]();
+      while ((await frames.next()).done !== true) this.#acknowledge(this.#inFlight - 1);
+    } catch {
+      // The connection is lost.
+    }
+    this.#acknowledge(0);
+  }
+
+  #acknowledge(inFlight: number): void {
+    this.#inFlight = inFlight;
+    const { resolve } = this.#acknowledged;
+    this.#acknowledged = withResolvers();
+    resolve(undefined);
+  }
+}
+
+/** Sends each line in its own frame, for managers up to version 0.1. */
+export function createSingleLineSender(connection: Connection): LineSender {
+  return {
+    send: async (line) => {
+      let start = 0;
+      do {
+        const end = start + LOG_SINGLE_LINE_BYTES_MAX;
+        await connection.send(encodeLogLine({ ...line, text: line.text.subarray(start, end) }));
+        start = end;
+      } while (start < line.text.length);
+    },
+    flush: () => Promise.resolve(),
+  };
+}

@@ -1,0 +1,81 @@
+import type { Connection } from "@waggle/transport";
+import { messageOf } from "../../base/errors.ts";
+import { LOG_REQUEST_TIMEOUT_MS, LOG_STREAMS_MAX } from "../../base/limits.ts";
+import { createBatchSender, createSingleLineSender } from "./line-sender.ts";
+import {
+  decodeLogRequest,
+  encodeLogBacklog,
+  encodeLogFailure,
+  type LogRequest,
+  type StreamedLine,
+} from "./messages.ts";
+
+/** Reads the output of a task on this node. `onBacklog` is that of the agent's `LogOptions`. */
+export type TaskLogSource = (
+  request: LogRequest,
+  options: { readonly signal: AbortSignal; readonly onBacklog?: (lines: number) => void },
+) => AsyncIterable<StreamedLine>;
+
+/** Serves log streams of this node's tasks, up to `LOG_STREAMS_MAX` at the same time. */
+export function createLogServer(source: TaskLogSource): {
+  accept(connection: Connection): Promise<void>;
+} {
+  let open = 0;
+  return {
+    async accept(connection) {
+      if (open >= LOG_STREAMS_MAX) {
+        await fail(
+          connection,
+          `this node already serves ${LOG_STREAMS_MAX} log streams; try again later`,
+        );
+        return;
+      }
+      open += 1;
+      try {
+        await stream(connection, source);
+      } finally {
+        open -= 1;
+      }
+    },
+  };
+}
+
+async function stream(connection: Connection, source: TaskLogSource): Promise<void> {
+  const abort = new AbortController();
+  void connection.closed.then(() => abort.abort());
+  // A client that sends no request must not occupy one of the limited streams forever.
+  const timer = setTimeout(() => connection.destroy(), LOG_REQUEST_TIMEOUT_MS);
+  try {
+    const first = await connection.frames[Symbol.asyncIterator]().next();
+    clearTimeout(timer);
+    if (first.done === true) return;
+    const request = decodeLogRequest(first.value);
+    const { framesInFlight, backlog } = request;
+    const isBatched = framesInFlight !== undefined;
+    const sender = isBatched
+      ? createBatchSender(connection, framesInFlight)
+      : createSingleLineSender(connection);
+    const onBacklog = (lines: number): void => {
+      connection.send(encodeLogBacklog(lines)).catch(() => undefined);
+    };
+    const wantsBacklog = isBatched && backlog === true;
+    const options = { signal: abort.signal, ...(wantsBacklog ? { onBacklog } : {}) };
+    for await (const line of source(request, options)) {
+      const isUnderstood = line.attributes === undefined || request.attributes === true;
+      const room = sender.send(isUnderstood ? line : { ...line, attributes: undefined });
+      if (room !== undefined) await room;
+    }
+    await sender.flush();
+    await connection.close();
+  } catch (error) {
+    if (!abort.signal.aborted) await fail(connection, messageOf(error));
+  } finally {
+    clearTimeout(timer);
+    abort.abort();
+  }
+}
+
+async function fail(connection: Connection, reason: string): Promise<void> {
+  await connection.send(encodeLogFailure(reason)).catch(() => undefined);
+  await connection.close();
+}

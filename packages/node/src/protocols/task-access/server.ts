@@ -1,0 +1,109 @@
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { Exec, TaskAccess, TerminalSize } from "@waggle/swarm-state";
+import type { Connection } from "@waggle/transport";
+import { messageOf } from "../../base/errors.ts";
+import { ACCESS_REQUESTS_MAX, ACCESS_TIMEOUT_MS } from "../../base/limits.ts";
+import type { Logger } from "../../base/logger.ts";
+import { Channel } from "./channel.ts";
+import { type AccessAnswer, type AccessRequest, requestSchema, sizeSchema } from "./messages.ts";
+
+export interface AccessServerOptions {
+  readonly taskAccess: (taskId: string, signal: AbortSignal) => Promise<TaskAccess>;
+  readonly logger: Logger;
+}
+
+export interface AccessServer {
+  /** Never rejects. `managerId` is for the log. */
+  accept(connection: Connection, managerId: string | undefined): Promise<void>;
+}
+
+/** Serves exec and cp for this node's tasks, up to `ACCESS_REQUESTS_MAX` at the same time. */
+export function createAccessServer({ taskAccess, logger }: AccessServerOptions): AccessServer {
+  let open = 0;
+  return {
+    async accept(connection, managerId) {
+      const channel = new Channel(connection);
+      let answer: AccessAnswer;
+      open += 1;
+      try {
+        const cancelTimeout = closeLater(channel);
+        const request = await channel.nextMessage(requestSchema).finally(cancelTimeout);
+        if (open > ACCESS_REQUESTS_MAX) {
+          const message = `the task's node already serves ${ACCESS_REQUESTS_MAX} commands and copies: try again later`;
+          throw new TaskAccessError("unavailable", message);
+        }
+        logRequest(logger, request, managerId);
+        answer = await serve(channel, request, await taskAccess(request.taskId, channel.signal));
+      } catch (error) {
+        const code = error instanceof TaskAccessError ? error.code : "failed";
+        answer = { type: "failed", code, message: messageOf(error) };
+        // A client cannot show an error in the middle of an archive.
+        if (code === "failed")
+          logger.warn({ managerId, error: answer.message }, "exec or cp in a task failed");
+      }
+      open -= 1;
+      channel.endData();
+      channel.sendMessage(answer);
+      // The manager closes the connection. If this node did while data still arrives, the answer could be lost.
+      closeLater(channel);
+    },
+  };
+}
+
+/** Returns a cancel function. */
+function closeLater(channel: Channel): () => void {
+  const timer = setTimeout(() => channel.close(), ACCESS_TIMEOUT_MS).unref();
+  const cancel = (): void => clearTimeout(timer);
+  channel.signal.addEventListener("abort", cancel, { once: true });
+  return cancel;
+}
+
+/** Arguments and variables are left out, because they may contain secrets. */
+function logRequest(logger: Logger, request: AccessRequest, managerId: string | undefined): void {
+  const { type, taskId } = request;
+  if (type === "exec") {
+    const { argv, user } = request.command;
+    logger.info({ taskId, managerId, program: argv[0], user }, "running a command in a task");
+  } else if (type !== "stat") {
+    const message = `copying files ${type === "read" ? "from" : "to"} a task`;
+    logger.info({ taskId, managerId, path: request.path }, message);
+  }
+}
+
+async function serve(
+  channel: Channel,
+  request: AccessRequest,
+  access: TaskAccess,
+): Promise<AccessAnswer> {
+  switch (request.type) {
+    case "exec": {
+      const exec = await access.exec(request.command, channel.bytes());
+      channel.sendMessage({ type: "started" } satisfies AccessAnswer);
+      followSizes(channel, exec).catch(() => channel.close());
+      for await (const { stream, data } of exec.output) await channel.sendData(data, stream);
+      channel.endData();
+      return { type: "done", exitCode: await exec.exitCode() };
+    }
+    case "stat":
+      return { type: "done", stat: await access.stat(request.path) };
+    case "read":
+      for await (const data of access.readArchive(request.path)) await channel.sendData(data);
+      return { type: "done" };
+    case "write":
+      await access.writeArchive(request.path, channel.bytes(), request);
+      return { type: "done" };
+  }
+}
+
+/** Sizes arrive fast while a window is dragged. Those that are outdated when it is their turn are skipped. */
+async function followSizes(channel: Channel, exec: Exec): Promise<never> {
+  let latest: TerminalSize | undefined;
+  let resizing: Promise<void> = Promise.resolve();
+  for (;;) {
+    const size = await channel.nextMessage(sizeSchema);
+    latest = size;
+    resizing = resizing
+      .then(() => (size === latest ? exec.resize(size) : undefined))
+      .catch(() => undefined);
+  }
+}

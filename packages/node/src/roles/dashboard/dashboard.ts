@@ -1,0 +1,149 @@
+import { once } from "node:events";
+import { createServer, type RequestListener, type Server } from "node:http";
+import type { AddressInfo, Socket } from "node:net";
+import type { MonitoringPort } from "@waggle/engine-api";
+import type { SwarmStore } from "@waggle/swarm-state";
+import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
+import type { Logger } from "../../base/logger.ts";
+import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "../../../../../apps/swarm-node/src/cli/dashboard-address.ts";
+import { BROWSER_CONNECTIONS_MAX, BROWSER_REQUEST_TIMEOUT_MS, DEFAULT_PORTS } from "./limits.ts";
+import { tokenOf } from "./token.ts";
+
+export interface DashboardSettings {
+  /** 0: any free port. `undefined`: the first free one from the default port upwards. */
+  readonly port: number | undefined;
+  /** The socket of this node's Engine API. */
+  readonly socketPath: string;
+  /** Called with the link when it is known, and when it changes. The link contains the token. */
+  readonly onLink: (link: string) => void;
+}
+
+/** What the dashboard reads from its manager. */
+export interface DashboardSource {
+  readonly store: Pick<SwarmStore, "view" | "subscribe">;
+  readonly monitor: MonitoringPort;
+  /** The node id of the leader. */
+  leaderId(): string | undefined;
+}
+
+export interface DashboardOptions extends DashboardSettings {
+  readonly nodeId: string;
+  readonly manager: DashboardSource;
+  readonly logger: Logger;
+}
+
+/** The web server of a manager. */
+export interface Dashboard {
+  /** `undefined` if it could not listen. */
+  readonly port: number | undefined;
+  /** @throws NodeError `unavailable` if it could not listen, or the manager has no state yet. */
+  link(): string;
+  close(): Promise<void>;
+}
+
+/** Listens for browsers. Never rejects, because a manager also works without a dashboard. */
+export async function openDashboard(options: DashboardOptions): Promise<Dashboard> {
+  const { manager, logger } = options;
+  const server = createServer({
+    headersTimeout: BROWSER_REQUEST_TIMEOUT_MS,
+    requestTimeout: BROWSER_REQUEST_TIMEOUT_MS,
+  });
+  let port: number;
+  try {
+    port = await listen(server, options.port);
+  } catch (error) {
+    const problem = `the dashboard cannot listen (${messageOf(error)}). Restart the node with another --dashboard-addr`;
+    logger.warn({}, problem);
+    return {
+      port: undefined,
+      link: () => {
+        throw new NodeError("unavailable", problem);
+      },
+      close: () => Promise.resolve(),
+    };
+  }
+  // A failed `accept` affects only that client.
+  server.on("error", () => undefined);
+  serve(server, port, options);
+  logger.info({ address: `${DASHBOARD_HOST}:${port}` }, "dashboard started");
+  const linkTo = (token: string): string => `http://${DASHBOARD_HOST}:${port}/#token=${token}`;
+  const unsubscribe = followToken(manager, (token) => options.onLink(linkTo(token)));
+  return {
+    port,
+    link: () => {
+      const token = tokenOf(manager.store.view());
+      if (token !== undefined) return linkTo(token);
+      throw new NodeError("unavailable", "this manager has no state yet; try again later");
+    },
+    close: async () => {
+      unsubscribe();
+      const closed = once(server.close(), "close");
+      server.closeAllConnections();
+      await closed;
+    },
+  };
+}
+
+async function listen(server: Server, wanted: number | undefined): Promise<number> {
+  const defaults = Array.from({ length: DEFAULT_PORTS }, (_, at) => DEFAULT_DASHBOARD_PORT + at);
+  const ports = wanted === undefined ? [...defaults, 0] : [wanted];
+  for (;;) {
+    try {
+      await once(server.listen(ports.shift(), DASHBOARD_HOST), "listening");
+      return (server.address() as AddressInfo).port;
+    } catch (error) {
+      if (codeOf(error) !== "EADDRINUSE" || ports.length === 0) throw error;
+    }
+  }
+}
+
+/** Loads the code for requests at the first one. */
+function serve(server: Server, port: number, options: DashboardOptions): void {
+  const onAuthorized = limitConnections(server);
+  let handler: Promise<RequestListener> | undefined;
+  server.on("request", (request, response) => {
+    handler ??= import("./handler.ts").then(({ createHandler }) =>
+      createHandler({ ...options, port, onAuthorized }),
+    );
+    handler.then(
+      (handle) => handle(request, response),
+      (error: unknown) => {
+        // The program's files were replaced, for example by an update.
+        options.logger.warn({ error: messageOf(error) }, "cannot load the dashboard");
+        response.writeHead(503).end("The dashboard cannot be loaded. Restart this node.\n");
+      },
+    );
+  });
+}
+
+/** Users without the token cannot shut out others. Returns a function to call for a connection that showed it. */
+function limitConnections(server: Server): (socket: Socket) => void {
+  const strangers = new Set<Socket>();
+  let open = 0;
+  server.on("connection", (socket) => {
+    open += 1;
+    strangers.add(socket);
+    socket.once("close", () => {
+      open -= 1;
+      strangers.delete(socket);
+    });
+    if (open <= BROWSER_CONNECTIONS_MAX) return;
+    const [oldest = socket] = strangers;
+    strangers.delete(oldest);
+    oldest.destroy();
+  });
+  return (socket) => void strangers.delete(socket);
+}
+
+function followToken({ store }: DashboardSource, onToken: (token: string) => void): () => void {
+  let known: string | undefined;
+  const read = (): void => {
+    const token = tokenOf(store.view());
+    if (token !== undefined && token !== known) onToken(token);
+    known = token;
+  };
+  read();
+  return store.subscribe(({ changes, restored }) => {
+    if (restored || changes.some(({ object }) => object.kind === "cluster")) read();
+  });
+}

@@ -1,0 +1,52 @@
+import { type IncomingMessage, request as send, type ServerResponse } from "node:http";
+import { pipeline } from "node:stream/promises";
+import { messageOf } from "../../base/errors.ts";
+import { Refusal } from "./http.ts";
+
+/** The routes of the Engine API that the page uses. No others are forwarded. */
+const ROUTES = [
+  /^GET \/(?:services|nodes|tasks|networks)\/\w+$/,
+  /^GET \/(?:services|nodes|tasks)\/\w+\/explain$/,
+  /^GET \/(?:services|tasks)\/\w+\/logs$/,
+  /^POST \/(?:services|nodes)\/\w+\/update$/,
+  /^POST \/swarm\/plan$/,
+  /^POST \/containers\/\w+\/exec$/,
+  /^POST \/exec\/\w+\/resize$/,
+  /^GET \/exec\/\w+\/json$/,
+];
+
+export interface Forwarding {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly url: URL;
+  readonly socketPath: string;
+}
+
+/** Passes a request for `/api/PATH` to this node's Engine API, without the browser's headers. @throws Refusal */
+export async function forwardToEngineApi(forwarding: Forwarding): Promise<void> {
+  const { request, response, url, socketPath } = forwarding;
+  const { method = "" } = request;
+  const path = /^\/api(\/.*)$/.exec(url.pathname)?.[1] ?? "";
+  if (!ROUTES.some((route) => route.test(`${method} ${path}`))) {
+    throw new Refusal(404, "the dashboard has no such page");
+  }
+  const sent = send({
+    socketPath,
+    method,
+    path: path + url.search,
+    headers: method === "GET" ? {} : { "Content-Type": "application/json" },
+    agent: false,
+  });
+  response.once("close", () => sent.destroy());
+  if (method === "GET") sent.end();
+  else request.pipe(sent);
+  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+    sent.on("response", resolve).on("error", (error) => {
+      reject(new Refusal(503, `the API of this node does not answer: ${messageOf(error)}`));
+    });
+  });
+  const { statusCode = 502, headers } = answer;
+  response.writeHead(statusCode, { "Content-Type": headers["content-type"] ?? "text/plain" });
+  response.flushHeaders();
+  await pipeline(answer, response);
+}

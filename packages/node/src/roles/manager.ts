@@ -1,0 +1,344 @@
+import type { FileRaftStore } from "@waggle/raft-storage/file";
+import { join } from "node:path";
+import type { LocalRaftStatus } from "@waggle/engine-api";
+import { createRaftNode, type RaftLogger, type RaftNode } from "@waggle/raft";
+import { nodeId as toRaftNodeId } from "@waggle/raft-core";
+import { createObjectId, createRaftId } from "@waggle/swarm-identity";
+import {
+  createManager,
+  createPeerDirectory,
+  type EndReason,
+  type GossipPort,
+  type KnownManager,
+  type Manager,
+  type ManagerOptions,
+  type NewClusterSettings,
+  type PeerDirectory,
+} from "@waggle/swarm-manager";
+import {
+  createSwarmStore,
+  defaultClusterSpec,
+  type Availability,
+  type ClusterSpec,
+  type SwarmStore,
+} from "@waggle/swarm-state";
+import { type Connection, parseAddress } from "@waggle/transport";
+import type { AuthorityAnswer, AuthorityCall } from "../protocols/certificates/calls.ts";
+import { authorityCrypto } from "../protocols/certificates/crypto.ts";
+import { answerAuthorityCall, type Caller } from "../protocols/certificates/server.ts";
+import { wallClock } from "../base/clock.ts";
+import { codeOf, messageOf, NodeError } from "../base/errors.ts";
+import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
+import { hasOtherHolder } from "../protocols/holder/calls.ts";
+import { type Identity, type ManagerKeys, toBase64 } from "../base/identity/identity.ts";
+import {
+  APPLY_TURN_MS,
+  GOSSIP_SEEDS_MAX,
+  LOG_TRAILING_BYTES,
+  SNAPSHOT_INTERVAL_BYTES,
+} from "../base/limits.ts";
+import type { Logger } from "../base/logger.ts";
+import type { Registry } from "../base/registry.ts";
+import { type ManagerMonitor, prepareMonitor } from "./monitoring/manager-monitor.ts";
+import { dialMoved } from "../peer/network/dial-moved.ts";
+import { type ProtocolName, PROTOCOLS } from "../peer/network/protocols.ts";
+import type { NodeNetwork } from "../peer/network/node-network.ts";
+import { logRaftEvents } from "./raft/log-events.ts";
+import { findLaterLog, type LogPosition, logPosition } from "./raft/log-position.ts";
+import { createLogRoom } from "./raft/log-room.ts";
+import { type LogKeys, openLog } from "./raft/open-log.ts";
+import { createStoreStateMachine } from "./raft/state-machine.ts";
+import { raftStatusOf } from "./raft/status.ts";
+import { createManagerChannels } from "../peer/rpc/manager-channels.ts";
+import { serveManager } from "./serve-manager.ts";
+import { hadLog, logFolderOf, witnessOf } from "./member-files.ts";
+
+export type ManagerIdentity = Identity & {
+  readonly manager: ManagerKeys;
+};
+
+export interface StartManagerOptions {
+  readonly dataDirectory: string;
+  /** As it is at the start. */
+  readonly identity: ManagerIdentity;
+  /** Returns the present keys of the log. */
+  readonly logKeys: () => LogKeys;
+  /** Whether to keep the swarm's state readable for the earlier release. */
+  readonly holdsUpgrade?: boolean | undefined;
+  readonly electionTimeoutMs?: number | undefined;
+  /** Used only for the first node of a new swarm. */
+  readonly availability: Availability;
+  /** Used only for a new swarm. */
+  readonly newCluster?: NewClusterSettings | undefined;
+  /** The node's name in listings. Used only for the first node of a new swarm. */
+  readonly hostname: string;
+  /** Creates a Raft group with only this node, unless a log exists. */
+  readonly isFirst: boolean;
+  readonly network: NodeNetwork;
+  readonly gossip: GossipPort &
+    Pick<GossipNetwork, "addressOf" | "summary" | "suspicions" | "loads">;
+  readonly logger: Logger;
+  /** Called with the managers and their addresses when they change, to store them for the next start. */
+  readonly onManagersChanged: (managers: readonly KnownManager[]) => void;
+  /** Called when this node was removed from the Raft group, or its log failed. */
+  readonly onEnded: (reason: EndReason) => void;
+  /** Called when writes of the log have waited for seconds, and when they complete. */
+  readonly onDiskStalled: (isStalled: boolean) => void;
+}
+
+/** Also the interval of heartbeats. */
+const RAFT_TICK_MS = 50;
+
+/** What a manager runs in addition to the agent. */
+export interface RunningManager extends Omit<Manager, "acceptSession" | "answer" | "joins"> {
+  readonly store: Pick<SwarmStore, "view" | "subscribe" | "snapshot">;
+  readonly monitor: ManagerMonitor;
+  /** Answers a call of this node itself, without the network. */
+  askAuthority(caller: Caller, call: AuthorityCall): Promise<AuthorityAnswer>;
+  /** Changes the log to the present `logKey`. A copy of the earlier keys does not open later entries. */
+  rotateLogKey(): Promise<void>;
+  /** Uses new connections for later calls to other managers. */
+  reconnect(): void;
+  /** Some other nodes with their addresses, as this manager last knew them. */
+  knownNodes(): readonly { readonly id: string; readonly address: string }[];
+  raftStatus(): LocalRaftStatus;
+  /** The node id of the leader, if this manager knows one. */
+  leaderId(): string | undefined;
+  log(): LogPosition;
+  /** Another manager that has a later log than this one, if one answers within 3 s. */
+  findLaterLog(): Promise<KnownManager | undefined>;
+  /**
+   * Whether a leader and a majority of the managers answer within this time.
+   * @throws NodeError `unavailable` if this manager's own part in the group has ended.
+   */
+  hasQuorum(timeoutMs: number): Promise<boolean>;
+  /** Transfers leadership if this manager is the leader. Takes at most 1 s and never rejects. */
+  transferLeadership(): Promise<void>;
+}
+
+/**
+ * Opens the Raft log, restores the state and joins the group.
+ * @throws an error of the log if it is damaged or lost, or cannot be written. Nothing is running then.
+ */
+export async function startManager(options: StartManagerOptions): Promise<RunningManager> {
+  const { identity, network, gossip, logger } = options;
+  const store = createSwarmStore({
+    proposer: { propose: async (data) => (await raft.propose(data)).index },
+    now: wallClock.now,
+  });
+  const peers = createPeerDirectory({
+    store,
+    known: identity.managers.filter(isKnownManager),
+    onChange: options.onManagersChanged,
+  });
+  const dial = (raftId: number, protocol: ProtocolName): Promise<Connection> =>
+    dialManager(options, peers, { raftId, protocol });
+  const { storage, room } = await openStorage(options, () => raft.transferLeadership());
+  const dialForCalls = (raftId: number) => dial(raftId, PROTOCOLS.managerCalls.name);
+  const { nodeId } = identity;
+  const prepared = prepareMonitor({ nodeId, store, peers, gossip, dial: dialForCalls });
+  const { raftMetrics: metrics, onPlannerRun } = prepared;
+  const raft: RaftNode = await startRaft(options, { store, storage, dial, metrics });
+  logRaftEvents(raft, logger);
+  const channels = createManagerChannels({
+    dial: dialForCalls,
+    dialAddress: (address) => network.dial(parseAddress(address), PROTOCOLS.managerCalls.name),
+  });
+  const { swarmSecret } = identity.manager;
+  const manager = createManager({
+    ...settingsOf(options),
+    store,
+    raft,
+    peers,
+    channels,
+    admitWrite: () => room.check(),
+    onPlannerRun,
+  });
+  const monitor = prepared.start(raft, manager);
+  const service = serveManager({ network, raft, store, manager, monitor, swarmSecret });
+  return {
+    ...manager,
+    store,
+    monitor,
+    askAuthority: (caller, call) => answerAuthorityCall(manager, caller, call),
+    rotateLogKey: () => storage.rotateKeys(),
+    reconnect: () => channels.reconnect(),
+    knownNodes: () => knownNodes(store),
+    raftStatus: () => raftStatusOf(raft.status()),
+    leaderId: () => peers.all().find((peer) => peer.raftId === raft.status().core.leader)?.nodeId,
+    log: () => logPosition(raft),
+    findLaterLog: () => {
+      const others = peers.all().filter((peer) => peer.nodeId !== identity.nodeId);
+      return findLaterLog(logPosition(raft), others, channels);
+    },
+    hasQuorum: (timeoutMs) => hasQuorum(raft, timeoutMs),
+    transferLeadership: () => transferLeadership(raft, logger),
+    stop: async () => {
+      service.endCalls();
+      await manager.stop();
+      monitor.close();
+      channels.close();
+      service.endRaft();
+    },
+  };
+}
+
+/** The options of the manager that need no running parts. */
+function settingsOf(
+  options: StartManagerOptions,
+): Omit<ManagerOptions, "store" | "raft" | "channels"> {
+  const { identity, gossip, logger, availability } = options;
+  const { raftId, swarmSecret } = identity.manager;
+  return {
+    self: { nodeId: identity.nodeId, raftId, address: identity.advertiseAddress },
+    gossip,
+    availability,
+    newCluster: options.newCluster,
+    hostname: options.hostname,
+    logger,
+    newId: createObjectId,
+    newRaftId: createRaftId,
+    clock: wallClock,
+    crypto: authorityCrypto,
+    sharedSecret: swarmSecret && toBase64(swarmSecret),
+    hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
+    holdStateVersion: options.holdsUpgrade,
+    onEnded: options.onEnded,
+  };
+}
+
+async function openStorage(
+  { dataDirectory, identity, logKeys, logger }: StartManagerOptions,
+  handOver: () => Promise<unknown>,
+): Promise<{ readonly storage: FileRaftStore; readonly room: ReturnType<typeof createLogRoom> }> {
+  const directory = join(dataDirectory, logFolderOf(identity.manager));
+  const room = createLogRoom(directory);
+  const onDiskFull = (): void => {
+    room.reportFull();
+    logger.warn({}, "the disk has no room for the next part of the Raft log; changes are refused");
+    // Another manager may have room.
+    handOver().catch(() => undefined);
+  };
+  const witnessFile = witnessOf(dataDirectory, identity.manager);
+  const storage = await openLog(directory, logKeys, {
+    onDiskFull,
+    witnessFile,
+    mustExist: hadLog(identity),
+  });
+  return { storage, room };
+}
+
+interface RaftParts {
+  readonly store: SwarmStore;
+  readonly storage: FileRaftStore;
+  readonly metrics: Registry;
+  readonly dial: (raftId: number, protocol: ProtocolName) => Promise<Connection>;
+}
+
+async function startRaft(
+  { electionTimeoutMs, identity, isFirst, logger, onDiskStalled }: StartManagerOptions,
+  { store, storage, dial, metrics }: RaftParts,
+): Promise<RaftNode> {
+  const { raftId, formerRaftIds = [] } = identity.manager;
+  const id = toRaftNodeId(raftId);
+  // The manager's own log is applied at once, so that nothing reads an older state than before the restart.
+  let applyTurnMs = Infinity;
+  const raft = await createRaftNode({
+    id,
+    formerIds: formerRaftIds.map(toRaftNodeId),
+    core: {
+      bootstrap: isFirst ? { voters: [id] } : undefined,
+      tickMs: RAFT_TICK_MS,
+      electionTicks: electionTimeoutMs && Math.round(electionTimeoutMs / RAFT_TICK_MS),
+    },
+    storage,
+    transport: { dial: (peer, protocol) => dial(peer, protocol as ProtocolName) },
+    stateMachine: createStoreStateMachine(store, () => applyTurnMs),
+    snapshots: {
+      intervalEntries: () => clusterSpec(store).raftSnapshotIntervalEntries,
+      trailingEntries: () => clusterSpec(store).raftTrailingEntries,
+      intervalBytes: SNAPSHOT_INTERVAL_BYTES,
+      trailingBytes: LOG_TRAILING_BYTES,
+    },
+    metrics,
+    logger: raftLogger(logger),
+  });
+  raft.subscribe((event) => {
+    if (event.type === "role" && event.leader !== undefined) applyTurnMs = APPLY_TURN_MS;
+    if (event.type === "disk-stalled") onDiskStalled(true);
+    if (event.type === "disk-recovered") onDiskStalled(false);
+  });
+  return raft;
+}
+
+async function hasQuorum(raft: RaftNode, timeoutMs: number): Promise<boolean> {
+  try {
+    await raft.read({ timeoutMs });
+    return true;
+  } catch (cause) {
+    if (codeOf(cause) === "timeout") return false;
+    throw new NodeError(
+      "unavailable",
+      `the manager on this node has stopped: ${messageOf(cause)}`,
+      {
+        cause,
+      },
+    );
+  }
+}
+
+async function transferLeadership(raft: RaftNode, logger: Logger): Promise<void> {
+  if (raft.status().core.role !== "leader") return;
+  try {
+    const leader = await raft.transferLeadership();
+    logger.info({ leader }, "leadership transferred");
+  } catch (error) {
+    logger.info({ error: messageOf(error) }, "leadership not transferred");
+  }
+}
+
+function knownNodes(store: SwarmStore): ReturnType<RunningManager["knownNodes"]> {
+  const found: { readonly id: string; readonly address: string }[] = [];
+  for (const { id, description, status } of store.view().list("node")) {
+    if (found.length === GOSSIP_SEEDS_MAX) break;
+    if (description !== undefined && status.state !== "down")
+      found.push({ id, address: description.address });
+  }
+  return found;
+}
+
+/** Workers do not know Raft ids. */
+function isKnownManager(peer: Identity["managers"][number]): peer is KnownManager {
+  return peer.raftId !== undefined;
+}
+
+/** The swarm's current settings, or the defaults in a new swarm. */
+function clusterSpec(store: SwarmStore): ClusterSpec {
+  const [cluster] = store.view().list("cluster");
+  return cluster?.spec ?? defaultClusterSpec();
+}
+
+function raftLogger(logger: Logger): RaftLogger {
+  return {
+    debug: (message, fields = {}) => logger.debug(fields, message),
+    info: (message, fields = {}) => logger.info(fields, message),
+    warn: (message, fields = {}) => logger.warn(fields, message),
+    error: (message, fields = {}) => logger.error(fields, message),
+  };
+}
+
+async function dialManager(
+  { network, gossip }: Pick<StartManagerOptions, "network" | "gossip">,
+  peers: PeerDirectory,
+  { raftId, protocol }: { readonly raftId: number; readonly protocol: ProtocolName },
+): Promise<Connection> {
+  const peer = peers.all().find((known) => known.raftId === raftId);
+  if (peer === undefined) {
+    throw new NodeError("unavailable", `the address of manager ${raftId} is unknown`);
+  }
+  const addresses = {
+    stored: parseAddress(peer.address),
+    announced: gossip.addressOf(peer.nodeId),
+  };
+  return dialMoved(network, addresses, protocol, { nodeId: peer.nodeId });
+}

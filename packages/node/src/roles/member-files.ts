@@ -1,0 +1,90 @@
+import { readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { codeOf } from "../base/errors.ts";
+import { removeIdentity } from "../base/identity/identity-file.ts";
+import type { Identity, ManagerKeys } from "../base/identity/identity.ts";
+import type { NodeNetwork } from "../peer/network/node-network.ts";
+import { endRelay } from "../task-networks/relay/start-node-relay.ts";
+
+/** The folder of the Raft log and snapshots of a new manager. */
+const FIRST_LOG_FOLDER = "raft";
+const LOG_FOLDER = /^raft(?:-[0-9]{1,16})?$/;
+
+/** The file that records how far a log goes. Its name has the folder of the log, and the Raft id. */
+const WITNESS = /^witness-(raft(?:-[0-9]+)?)\.[0-9]+$/;
+
+/** What belongs to a membership in the data directory, in addition to its identity and Raft logs. */
+const MEMBER_FILES = ["agent", "processes", "last-path", "names.json"] as const;
+
+/** The folder of a manager's Raft log and snapshots, in the data directory. */
+export function logFolderOf({ logFolder }: ManagerKeys): string {
+  return logFolder ?? FIRST_LOG_FOLDER;
+}
+
+/** The path of the file that reveals a lost log. */
+export function witnessOf(dataDirectory: string, manager: ManagerKeys): string {
+  return join(dataDirectory, `witness-${logFolderOf(manager)}.${manager.raftId}`);
+}
+
+/**
+ * Whether the identity shows that this manager has had a log. Earlier releases wrote no witness. A manager learns of its
+ * own membership only from its log, except the first one, which has no keys before its log exists.
+ */
+export function hadLog({ manager, managers, credentials, nodeKey }: Identity): boolean {
+  if (credentials === undefined && nodeKey === undefined) return false;
+  return managers.some(({ raftId }) => raftId === manager?.raftId);
+}
+
+/** Deletes Raft logs and their witnesses, those that a recovery left as a backup included. */
+export async function deleteLogs(
+  dataDirectory: string,
+  keep: readonly string[] = [],
+): Promise<void> {
+  for (const name of await namesIn(dataDirectory)) {
+    const folder = WITNESS.exec(name)?.[1] ?? name;
+    if (!LOG_FOLDER.test(folder) || keep.includes(folder)) continue;
+    await rm(join(dataDirectory, name), { recursive: true, force: true });
+  }
+}
+
+/** The folders of all Raft logs in the data directory. */
+export async function logFolders(directory: string): Promise<readonly string[]> {
+  return (await namesIn(directory)).filter((name) => LOG_FOLDER.test(name));
+}
+
+async function namesIn(directory: string): Promise<readonly string[]> {
+  try {
+    return await readdir(directory);
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return [];
+    throw error;
+  }
+}
+
+/**
+ * Deletes all data of a membership. Also called before a node becomes a member, because a crash while leaving can leave
+ * an old log behind.
+ */
+export async function deleteMemberData(dataDirectory: string): Promise<void> {
+  await removeIdentity(dataDirectory);
+  await deleteLogs(dataDirectory);
+  await endRelay(dataDirectory);
+  for (const name of MEMBER_FILES) {
+    await rm(join(dataDirectory, name), { recursive: true, force: true });
+  }
+}
+
+/** Runs `become`. If it fails, closes the network and deletes the stored data. */
+export async function undoOnFailure<T>(
+  dataDirectory: string,
+  network: NodeNetwork,
+  become: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await become();
+  } catch (error) {
+    await network.close();
+    await deleteMemberData(dataDirectory);
+    throw error;
+  }
+}

@@ -1,0 +1,101 @@
+import {
+  createEventHistory,
+  type EventsPort,
+  type ManagersJson,
+  type MonitoringPort,
+  type RaftJson,
+} from "@waggle/engine-api";
+import type { RaftNode } from "@waggle/raft";
+import type { Manager, PeerDirectory, PlannerRun } from "@waggle/swarm-manager";
+import type { SwarmStore } from "@waggle/swarm-state";
+import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
+import { PlannerMetrics } from "./planner-metrics.ts";
+import { raftGroupMetrics } from "./raft-metrics.ts";
+import { type Family, gauge, type Registry } from "../../base/registry.ts";
+import { storeMetrics, swarmMetrics } from "./state-metrics.ts";
+import type { RpcConnection } from "../../peer/rpc/client.ts";
+import { gossipReport, nodeName } from "./gossip-report.ts";
+import { RaftRecorder } from "./raft-recorder.ts";
+import { RaftReports } from "./raft-reports.ts";
+
+export interface ManagerMonitorOptions {
+  readonly nodeId: string;
+  readonly store: Pick<SwarmStore, "view" | "subscribe">;
+  readonly peers: PeerDirectory;
+  readonly gossip: Pick<GossipNetwork, "summary" | "suspicions" | "loads">;
+  /** Opens a connection for calls to another manager. */
+  readonly dial: (raftId: number) => Promise<RpcConnection>;
+}
+
+/** The events, metrics and reports of a running manager. */
+export interface ManagerMonitor extends MonitoringPort {
+  readonly events: EventsPort;
+  readonly metrics: readonly Family[];
+  /** This manager's own report, which other managers ask for. */
+  raftReport(): RaftJson;
+  close(): void;
+}
+
+/** A monitor before the start of the manager. */
+export interface PreparedMonitor {
+  /** For the Raft node. */
+  readonly raftMetrics: Registry;
+  readonly onPlannerRun: (run: PlannerRun) => void;
+  start(raft: RaftNode, manager: Pick<Manager, "sessions">): ManagerMonitor;
+}
+
+/** Call it before Raft starts: the entries that Raft applies from its log restore the history of events. */
+export function prepareMonitor(options: ManagerMonitorOptions): PreparedMonitor {
+  const { nodeId, store, peers, gossip } = options;
+  const history = createEventHistory(store);
+  const recorder = new RaftRecorder(store);
+  const planners = new PlannerMetrics();
+  const reports = new RaftReports(options.dial);
+  const nodeIdOf = (raftId: number | undefined): string =>
+    peers.all().find((peer) => peer.raftId === raftId)?.nodeId ?? "";
+  let isLeader = (): boolean => false;
+  const stateMetrics = [...storeMetrics(store), ...swarmMetrics(store, () => isLeader())];
+  const start: PreparedMonitor["start"] = (raft, manager) => {
+    isLeader = () => raft.status().state === "running" && raft.status().leader === raft.id;
+    const stopRecording = recorder.follow(raft);
+    const raftReport = (): RaftJson => recorder.report(raft, nodeIdOf);
+    const managers = async (): Promise<ManagersJson> => {
+      reports.keepOnly(peers.all().map(({ raftId }) => raftId));
+      const asked = peers.all().map(async (peer) => ({
+        NodeID: peer.nodeId,
+        Hostname: nodeName(store.view(), peer.nodeId).Hostname,
+        Addr: peer.address,
+        ...(peer.nodeId === nodeId
+          ? { Raft: raftReport(), Error: "" }
+          : await reports.ask(peer.raftId)),
+      }));
+      return {
+        Self: nodeId,
+        Leader: nodeIdOf(raft.status().leader),
+        Managers: await Promise.all(asked),
+      };
+    };
+    return {
+      events: { history, catchUp: () => raft.read() },
+      metrics: [
+        ...recorder.metrics.families,
+        ...raftGroupMetrics(raft, nodeIdOf),
+        ...stateMetrics,
+        ...planners.families,
+        gauge("dispatcher_sessions", "Agents that have their session with this manager", () =>
+          manager.sessions(),
+        ),
+      ],
+      raftReport,
+      managers,
+      gossip: () => ({ Self: nodeId, ...gossipReport(gossip, store.view()) }),
+      load: async () => ({ Nodes: await gossip.loads() }),
+      close: () => {
+        history.close();
+        stopRecording();
+        reports.keepOnly([]);
+      },
+    };
+  };
+  return { raftMetrics: recorder.metrics, onPlannerRun: (run) => planners.record(run), start };
+}

@@ -1,0 +1,91 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import type { RaftJson } from "@waggle/engine-api";
+import type { RaftNode, SnapshotDiagnostics } from "@waggle/raft";
+import type { SwarmStore } from "@waggle/swarm-state";
+import { LATENCY_STEP_MS, LEADER_HISTORY_MAX } from "../../base/limits.ts";
+import { Registry } from "../../base/registry.ts";
+import { LatencySeries, seriesStartMs } from "./latency-series.ts";
+
+const SNAPSHOT_CHANNEL = "waggle:raft:snapshot";
+
+/** Keeps the recent history of this manager's Raft node. */
+export class RaftRecorder {
+  readonly #commit = new LatencySeries();
+  readonly #apply = new LatencySeries();
+  readonly #sync = new LatencySeries();
+  readonly #leaders: { readonly term: number; readonly raftId: number; readonly atMs: number }[] =
+    [];
+  #snapshotIndex = 0;
+
+  /** For the Raft node. */
+  readonly metrics = new Registry({
+    raft_proposal_commit_seconds: (seconds) => this.#commit.add(seconds * 1_000, Date.now()),
+    raft_apply_seconds: (seconds) => this.#apply.add(seconds * 1_000, Date.now()),
+    raft_sync_seconds: (seconds) => this.#sync.add(seconds * 1_000, Date.now()),
+  });
+
+  /** Create it before the Raft node, which restores the store. */
+  constructor(store: Pick<SwarmStore, "subscribe">) {
+    store.subscribe(({ restored, index }) => {
+      if (restored) this.#snapshotIndex = index;
+    });
+  }
+
+  /** Returns a function that stops following. */
+  follow(raft: Pick<RaftNode, "id" | "status" | "subscribe">): () => void {
+    const { leader, core } = raft.status();
+    this.#sawLeader(core.term, leader);
+    raft.subscribe((event) => {
+      if (event.type === "role") this.#sawLeader(event.term, event.leader);
+    });
+    const onSnapshot = (message: unknown): void => {
+      const snapshot = message as SnapshotDiagnostics;
+      if (snapshot.node === raft.id && snapshot.type === "taken")
+        this.#snapshotIndex = snapshot.index;
+    };
+    subscribe(SNAPSHOT_CHANNEL, onSnapshot);
+    return () => void unsubscribe(SNAPSHOT_CHANNEL, onSnapshot);
+  }
+
+  report(raft: Pick<RaftNode, "status">, nodeIdOf: (raftId: number) => string): RaftJson {
+    const { id, core, applied, snapshotTransfers } = raft.status();
+    const nowMs = Date.now();
+    return {
+      Role: core.role,
+      Learner: core.confState.learners.includes(id),
+      Term: core.term,
+      LastIndex: core.lastIndex,
+      CommitIndex: core.commit,
+      AppliedIndex: applied,
+      Snapshots: {
+        Index: this.#snapshotIndex,
+        Taken: this.metrics.total("raft_snapshots_taken_total"),
+        Sent: this.metrics.total("raft_snapshots_sent_total"),
+        Received: this.metrics.total("raft_snapshots_received_total"),
+        InProgress: snapshotTransfers.map(({ direction, byteLength, doneBytes }) => ({
+          Direction: direction,
+          Bytes: byteLength,
+          DoneBytes: doneBytes,
+        })),
+      },
+      Terms: this.#leaders.map(({ term, raftId, atMs }) => ({
+        Term: term,
+        Leader: nodeIdOf(raftId),
+        At: atMs,
+      })),
+      Latency: {
+        Start: seriesStartMs(nowMs),
+        Step: LATENCY_STEP_MS,
+        Commit: this.#commit.read(nowMs),
+        Apply: this.#apply.read(nowMs),
+        Sync: this.#sync.read(nowMs),
+      },
+    };
+  }
+
+  #sawLeader(term: number, raftId: number | undefined): void {
+    if (raftId === undefined || this.#leaders.at(-1)?.term === term) return;
+    if (this.#leaders.length === LEADER_HISTORY_MAX) this.#leaders.shift();
+    this.#leaders.push({ term, raftId, atMs: Date.now() });
+  }
+}

@@ -1,0 +1,52 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { RaftJson } from "@waggle/engine-api";
+import { messageOf } from "../../base/errors.ts";
+import { RAFT_REPORT_TIMEOUT_MS } from "../../base/limits.ts";
+import { createRpcClient, RemoteError, type RpcClient, type RpcConnection } from "../../peer/rpc/client.ts";
+
+/** A call to another manager that returns its {@link RaftJson}. */
+export const RAFT_REPORT_CALL = "getRaftReport";
+
+/** The report of a manager, or why there is none. */
+export interface RaftAnswer {
+  readonly Raft: RaftJson | null;
+  readonly Error: string;
+}
+
+/** Asks other managers for their reports. It has its own connections, so it never closes one with a forwarded write. */
+export class RaftReports {
+  readonly #clients = new Map<number, RpcClient>();
+  readonly #dial: (raftId: number) => Promise<RpcConnection>;
+
+  constructor(dial: (raftId: number) => Promise<RpcConnection>) {
+    this.#dial = dial;
+  }
+
+  /** Never rejects. */
+  async ask(raftId: number): Promise<RaftAnswer> {
+    const client = this.#clients.get(raftId) ?? createRpcClient(() => this.#dial(raftId));
+    this.#clients.set(raftId, client);
+    try {
+      const timeoutMs = RAFT_REPORT_TIMEOUT_MS;
+      // The timeout of a call does not include the time to connect.
+      const timeout = sleep(timeoutMs, null, { ref: false });
+      const report = await Promise.race([client.call(RAFT_REPORT_CALL, null), timeout]);
+      return {
+        Raft: report as RaftJson | null,
+        Error: report === null ? `no answer within ${timeoutMs} ms` : "",
+      };
+    } catch (error) {
+      const hint = error instanceof RemoteError ? "; it may have an earlier release" : "";
+      return { Raft: null, Error: messageOf(error) + hint };
+    }
+  }
+
+  /** Closes the connections to all other managers. */
+  keepOnly(raftIds: readonly number[]): void {
+    for (const [raftId, client] of this.#clients) {
+      if (raftIds.includes(raftId)) continue;
+      client.close();
+      this.#clients.delete(raftId);
+    }
+  }
+}

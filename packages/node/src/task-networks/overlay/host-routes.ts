@@ -1,0 +1,120 @@
+import { closeSync, openSync, readSync } from "node:fs";
+import { endianness, networkInterfaces } from "node:os";
+import { formatIpv6, HOST_ROUTES_MAX, type HostRoute, parseIpv6 } from "@waggle/swarm-state";
+import { ROUTE_TABLE_BYTES_MAX } from "../../base/limits.ts";
+import { isOwnDevice } from "../../base/host/own-device.ts";
+
+/** Shorter prefixes replace the default route, as with VPNs. */
+const PREFIX_LENGTH_MIN = 8;
+/** Flags of IPv6 routes that lead to no other machine: `RTF_REJECT`, `RTF_ANYCAST`, `RTF_LOCAL`. */
+const NO_WAY_OUT = 0x200 | 0x10_0000 | 0x8000_0000;
+/** The IPv6 addresses that networks can have: `2000::/3` and `fc00::/7`. */
+const UNICAST = /^([23][0-9a-f]|f[cd])[0-9a-f]{2}:/;
+
+/** The IPv4 subnets and routes of this machine, without those of the swarm's networks. Only for Linux. */
+export function readHostRoutes(): readonly HostRoute[] {
+  try {
+    const subnets = Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
+      addresses.flatMap(({ family, address, netmask }) =>
+        family === "IPv4" ? [routeOf(device, bytesOf(address), bytesOf(netmask), true)] : [],
+      ),
+    );
+    return selectRoutes([...subnets, ...parseRouteTable(readRouteTable("/proc/net/route"))]);
+  } catch {
+    // A sandbox may forbid both.
+    return [];
+  }
+}
+
+/** Parses `/proc/net/route`. */
+export function parseRouteTable(text: string): HostRoute[] {
+  const fromHex = (hex: string): number[] => {
+    const bytes = [...Buffer.from(hex, "hex")];
+    return endianness() === "LE" ? bytes.reverse() : bytes;
+  };
+  // The first line has the titles, and the last one is empty or incomplete.
+  const lines = text.split("\n").slice(1, -1);
+  return lines.flatMap((line) => {
+    const [device = "", destination = "", gateway = "", , , , , mask = ""] = line.split(/\s+/);
+    // Routes that refuse or drop packets have no device.
+    if (device === "*") return [];
+    return [routeOf(device, fromHex(destination), fromHex(mask), /^0+$/.test(gateway))];
+  });
+}
+
+/** As {@link readHostRoutes}, for IPv6. */
+export function readIpv6HostRoutes(): readonly HostRoute[] {
+  try {
+    const subnets = Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
+      addresses.flatMap(({ cidr }) => {
+        const [text = "", length] = (cidr ?? "").split("/");
+        const address = parseIpv6(text);
+        if (address === undefined) return [];
+        return { subnet: ipv6SubnetOf(address, Number(length)), device, isDirect: true };
+      }),
+    );
+    const routes = [...subnets, ...parseIpv6RouteTable(readRouteTable("/proc/net/ipv6_route"))];
+    return selectRoutes(routes.filter(({ subnet }) => UNICAST.test(subnet)));
+  } catch {
+    // The kernel may have no IPv6.
+    return [];
+  }
+}
+
+/** Parses `/proc/net/ipv6_route`. */
+export function parseIpv6RouteTable(text: string): HostRoute[] {
+  // The last line is empty or incomplete.
+  const lines = text.split("\n").slice(0, -1);
+  return lines.flatMap((line) => {
+    const [first = "", length = "", , , gateway = "", , , , flags = "", device] = line
+      .trim()
+      .split(/\s+/);
+    if (device === undefined || (parseInt(flags, 16) & NO_WAY_OUT) !== 0) return [];
+    const subnet = ipv6SubnetOf(BigInt(`0x${first}`), parseInt(length, 16));
+    return [{ subnet, device, isDirect: /^0+$/.test(gateway) }];
+  });
+}
+
+/** Each subnet once, and direct ones first, because they matter most. */
+export function selectRoutes(routes: readonly HostRoute[]): readonly HostRoute[] {
+  const bySubnet = new Map<string, HostRoute>();
+  for (const route of routes.toSorted((a, b) => Number(b.isDirect) - Number(a.isDirect))) {
+    const isWanted =
+      route.device !== "lo" && !isOwnDevice(route.device) && !bySubnet.has(route.subnet);
+    if (isWanted && Number(route.subnet.split("/")[1]) >= PREFIX_LENGTH_MIN)
+      bySubnet.set(route.subnet, route);
+  }
+  return [...bySubnet.values()].slice(0, HOST_ROUTES_MAX);
+}
+
+/** Only its start, because a router may have a million routes. */
+function readRouteTable(path: string): string {
+  const buffer = Buffer.allocUnsafe(ROUTE_TABLE_BYTES_MAX);
+  const file = openSync(path, "r");
+  try {
+    let length = 0;
+    for (let read = 1; read > 0 && length < buffer.length; length += read)
+      read = readSync(file, buffer, length, buffer.length - length, null);
+    return buffer.toString("utf8", 0, length);
+  } finally {
+    closeSync(file);
+  }
+}
+
+function routeOf(device: string, address: number[], mask: number[], isDirect: boolean): HostRoute {
+  const first = address.map((byte, at) => byte & (mask[at] ?? 0)).join(".");
+  const ones = mask
+    .map((byte) => byte.toString(2))
+    .join("")
+    .replaceAll("0", "");
+  return { subnet: `${first}/${ones.length}`, device, isDirect };
+}
+
+function ipv6SubnetOf(address: bigint, prefixLength: number): string {
+  const hostBits = BigInt(128 - prefixLength);
+  return `${formatIpv6((address >> hostBits) << hostBits)}/${prefixLength}`;
+}
+
+function bytesOf(address: string): number[] {
+  return address.split(".").map(Number);
+}

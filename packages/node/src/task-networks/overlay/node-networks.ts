@@ -1,0 +1,316 @@
+import { rm } from "node:fs/promises";
+import { isIPv6 } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createHostNetwork, HostNetworkError, isHostNetworkError } from "@waggle/host-network";
+import type { HostNetwork, HostNetworkOptions } from "@waggle/host-network";
+import { ExecutorError, type NetworkUpdate } from "@waggle/swarm-agent";
+import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
+import { directNetworkOf } from "@waggle/swarm-state";
+import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@waggle/swarm-state";
+import type { Conditions } from "../../base/conditions.ts";
+import type { Facts } from "../../protocols/doctor/messages.ts";
+import { messageOf } from "../../base/errors.ts";
+import { LOOPBACK_NETWORK_MTU, NETWORK_CHANGES_WAIT_MS, TRAFFIC_DRAIN_MS } from "../../base/limits.ts";
+import type { Logger } from "../../base/logger.ts";
+import { NetworkMetrics } from "../network-metrics.ts";
+import type { Family } from "../../base/registry.ts";
+import { ChangeQueue } from "./change-queue.ts";
+import { readHostRoutes, readIpv6HostRoutes } from "./host-routes.ts";
+import { networkConditions } from "./network-conditions.ts";
+import { createNetworkTranslator } from "./network-state.ts";
+import { OverlayMarker } from "./overlay-marker.ts";
+import { standInOf } from "./stand-in.ts";
+import { toTaskNetwork } from "./task-network.ts";
+
+export interface NodeNetworksOptions {
+  readonly nodeId: string;
+  readonly dataDirectory: string;
+  /** This node's advertised address, without port. */
+  readonly address: string;
+  /** UDP port of the swarm's networks. Default 4789. */
+  readonly dataPathPort?: number | undefined;
+  /** Default: yes, if this host supports them. */
+  readonly usesOverlay?: boolean | undefined;
+  /** Gets the problems of the networks. */
+  readonly conditions?: Pick<Conditions, "set">;
+  readonly logger: Logger;
+}
+
+/** What keeps a node from having all features of networks, for `doctor network`. */
+export type NetworkDiagnosis = Pick<Facts, "noOverlay" | "noEncryption" | "portProblems">;
+
+/** The swarm's overlay networks on this node. */
+export interface NodeNetworks extends TaskNetworks {
+  /** Network drivers that this node supports, for its description. */
+  readonly drivers: readonly string[];
+  /** The node's public key, if it supports encrypted networks. */
+  readonly wireGuardKey?: string | undefined;
+  /** The networks of these addresses on this host. @throws ExecutorError `temporary` if one is not there yet. */
+  networksAt(addresses: readonly NetworkAddress[]): Promise<readonly TaskNetwork[]>;
+  /** This node's address in a network, if it has one. */
+  gatewayOf(networkId: string): string | undefined;
+  /** Call it after a running container or process was connected to the network. */
+  containerStarted(networkId: string): Promise<void>;
+  /** Sets the DNS servers of a container of `docker run` on this node, which the managers do not know. */
+  useResolvers(address: NetworkAddress, servers: readonly string[]): Promise<void>;
+  /** What the managers must know of this machine's own networks. */
+  describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes">;
+  diagnose(): NetworkDiagnosis;
+  readonly metrics?: readonly Family[];
+  /** Applies an update from the managers. */
+  update(update: NetworkUpdate): void;
+  /** Resolves when all updates so far were applied or refused. */
+  applied(): Promise<void>;
+  /** Call it when a host is lost, and when it no longer is. */
+  hostChanged(host: string, isLost: boolean): void;
+  /** `keep: true` leaves the networks working for the next process. */
+  close(options: { readonly keep: boolean }): Promise<void>;
+}
+
+/** If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
+export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
+  const marker = new OverlayMarker(options.dataDirectory, options.logger);
+  const standIn = standInOf(options.dataDirectory);
+  if (options.usesOverlay === false) {
+    await rm(standIn.file, { force: true }).catch(() => undefined);
+    if (marker.exists && (await removeOverlayNetworks(options.logger))) await marker.set(false);
+    return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
+  }
+  try {
+    const host = await createCapableHostNetwork({ ...options, standIn });
+    await marker.set(true);
+    return new HostNodeNetworks(host, marker, options);
+  } catch (error) {
+    if (!isHostNetworkError(error)) throw error;
+    const reason = error.message;
+    options.logger.info({ reason }, "this node does not support overlay networks");
+    if (process.platform !== "linux")
+      return withoutOverlay({ reason: "They need Linux.", isExpected: true });
+    return withoutOverlay({ reason, isExpected: process.getuid?.() !== 0 });
+  }
+}
+
+/**
+ * Removes the devices and rules that an earlier process left on this machine. Those of a running node stay.
+ * @returns False if it failed. The log then has the reason.
+ */
+export async function removeOverlayNetworks(logger: Logger): Promise<boolean> {
+  try {
+    // Any address of this host will do, and the advertised one may be gone.
+    const host = await createCapableHostNetwork({ address: "127.0.0.1", logger });
+    await host.close({ keep: false });
+    logger.info({}, "removed the overlay networks of an earlier run");
+    return true;
+  } catch (error) {
+    if (isHostNetworkError(error) && error.code === "in-use") return true;
+    const message = "could not remove earlier overlay networks; the next start tries again";
+    logger.warn({ error: messageOf(error) }, message);
+    return false;
+  }
+}
+
+/** @throws HostNetworkError with the reason if this host does not support overlay networks. */
+async function createCapableHostNetwork({
+  address,
+  dataPathPort,
+  standIn,
+  logger,
+}: Pick<NodeNetworksOptions, "address" | "dataPathPort" | "logger"> &
+  Pick<HostNetworkOptions, "standIn">): Promise<HostNetwork> {
+  const host = await createHostNetwork({
+    underlayAddress: address,
+    partial: true,
+    ...(standIn && { standIn }),
+    ...(dataPathPort !== undefined && { vxlanPort: dataPathPort }),
+    logger: {
+      info: (message, fields = {}) => logger.info(fields, message),
+      warn: (message, fields = {}) => logger.warn(fields, message),
+    },
+  });
+  const { overlay, reason = "" } = host.capabilities;
+  if (overlay) return host;
+  await host.close({ keep: true });
+  throw new HostNetworkError("unsupported", reason);
+}
+
+function withoutOverlay(noOverlay: NetworkDiagnosis["noOverlay"]): NodeNetworks {
+  return { ...withoutNetworks, diagnose: () => ({ noOverlay, portProblems: [] }) };
+}
+
+const withoutNetworks: Omit<NodeNetworks, "diagnose"> = {
+  drivers: [],
+  update: () => undefined,
+  applied: () => Promise.resolve(),
+  hostChanged: () => undefined,
+  networksAt: () => Promise.resolve([]),
+  gatewayOf: () => undefined,
+  containerStarted: () => Promise.resolve(),
+  useResolvers: () => Promise.resolve(),
+  describeHost: () => ({}),
+  join: (task) =>
+    task.addresses === undefined
+      ? Promise.resolve([])
+      : Promise.reject(
+          new ExecutorError("platform-unsupported", "this node does not support overlay networks"),
+        ),
+  started: () => Promise.resolve(),
+  leave: () => Promise.resolve(),
+  close: () => Promise.resolve(),
+};
+
+class HostNodeNetworks implements NodeNetworks {
+  readonly drivers: readonly string[];
+  readonly wireGuardKey: string | undefined;
+  readonly #host: HostNetwork;
+  readonly #marker: OverlayMarker;
+  readonly #logger: Logger;
+  readonly #translator;
+  readonly #changes: ChangeQueue;
+  readonly #metrics: NetworkMetrics;
+  readonly #report: (conditions: readonly NodeCondition[]) => void;
+  #conditions: readonly NodeCondition[] = [];
+
+  constructor(
+    host: HostNetwork,
+    marker: OverlayMarker,
+    { nodeId, address, conditions, logger }: NodeNetworksOptions,
+  ) {
+    this.#marker = marker;
+    this.#host = host;
+    this.#logger = logger;
+    const { ipv6 = false, encryption: { publicKey, reason } = {} } = host.capabilities;
+    this.drivers = [isIPv6(address) ? "overlay-over-ipv6" : "overlay", ...(ipv6 ? ["ipv6"] : [])];
+    this.wireGuardKey = publicKey;
+    if (reason !== undefined)
+      logger.info({ reason }, "this node does not support encrypted networks");
+    this.#translator = createNetworkTranslator({
+      ownNodeId: nodeId,
+      mtu: address.startsWith("127.") || address === "::1" ? LOOPBACK_NETWORK_MTU : undefined,
+    });
+    this.#metrics = new NetworkMetrics(host);
+    this.#changes = new ChangeQueue(host, (error) => {
+      this.#metrics.failures += 1;
+      logger.warn({ error: messageOf(error) }, "network change not applied yet; it is retried");
+    });
+    this.#report = (list) => {
+      this.#conditions = list;
+      conditions?.set("networks", list);
+    };
+    host.subscribe(() => {
+      this.#report(networkConditions(host, (id) => this.#translator.network(id)?.spec.name));
+      const waiting = host.obstacles.filter(({ kind }) => kind === "member" || kind === "service");
+      if (waiting.length > 0) logger.warn({ waiting }, "parts of networks are not in effect yet");
+    });
+  }
+
+  get metrics(): readonly Family[] {
+    return this.#metrics.families;
+  }
+
+  update(update: NetworkUpdate): void {
+    this.#metrics.update(update);
+    if (update.complete) this.#changes.replaceAll(this.#translator.toState(update.changed));
+    else this.#changes.apply(this.#translator.toChange(update));
+  }
+
+  applied(): Promise<void> {
+    return this.#changes.applied;
+  }
+
+  hostChanged(host: string, isLost: boolean): void {
+    const done = isLost ? this.#host.hostLost(host) : this.#host.hostReturned(host);
+    done.catch((error: unknown) => {
+      this.#logger.warn(
+        { host, error: messageOf(error) },
+        "the tasks of a failed or returned node may get wrong connections",
+      );
+    });
+  }
+
+  async join(task: Task): Promise<readonly TaskNetwork[]> {
+    return task.addresses === undefined ? [] : this.networksAt(task.addresses);
+  }
+
+  gatewayOf(networkId: string): string | undefined {
+    return this.#host.bridgeOf(networkId)?.gateway;
+  }
+
+  containerStarted(networkId: string): Promise<void> {
+    return this.#host.containerStarted(networkId);
+  }
+
+  async useResolvers(address: NetworkAddress, servers: readonly string[]): Promise<void> {
+    const change = this.#translator.withResolvers(address, servers);
+    if (change === undefined) return;
+    this.#changes.apply(change);
+    await this.#untilApplied();
+  }
+
+  describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes"> {
+    return {
+      overlayMtu: this.#host.capabilities.mtu,
+      hostRoutes: readHostRoutes(),
+      ipv6HostRoutes: readIpv6HostRoutes(),
+    };
+  }
+
+  diagnose(): NetworkDiagnosis {
+    const { capabilities, problems } = this.#host;
+    const portProblems = problems.map(({ message }) => message);
+    return { noEncryption: capabilities.encryption?.reason, portProblems };
+  }
+
+  async networksAt(addresses: readonly NetworkAddress[]): Promise<readonly TaskNetwork[]> {
+    await this.#untilApplied();
+    return addresses.map(({ networkId, address }) => {
+      const obstacle = this.#conditions.find(
+        ({ kind, subject = networkId }) => kind === "network" && subject === networkId,
+      );
+      if (obstacle !== undefined) throw new ExecutorError("temporary", obstacle.message);
+      const network = this.#translator.network(networkId);
+      const bridge = this.#host.bridgeOf(networkId);
+      if (network === undefined || bridge === undefined) {
+        throw new ExecutorError(
+          "temporary",
+          `network ${networkId} is not available on this node yet`,
+        );
+      }
+      return toTaskNetwork(network, bridge, address);
+    });
+  }
+
+  async configure(task: Task, namespace: string): Promise<void> {
+    const networkId = directNetworkOf(task);
+    const own = task.addresses?.find((address) => address.networkId === networkId);
+    if (own === undefined) return;
+    // After a restart of the agent, the host may not have the network yet.
+    await this.#untilApplied();
+    await this.#host.keepClientAddresses({ ...own, namespace });
+  }
+
+  async started(task: Task): Promise<void> {
+    for (const { networkId } of task.addresses ?? []) await this.#host.containerStarted(networkId);
+  }
+
+  /**
+   * The managers remove the task from load balancing on all nodes when they stop it. Waits until that has taken effect.
+   */
+  async leave(task: Task, { signal }: { readonly signal: AbortSignal }): Promise<void> {
+    if (task.addresses !== undefined) await sleep(TRAFFIC_DRAIN_MS, undefined, { signal });
+  }
+
+  async close(options: { readonly keep: boolean }): Promise<void> {
+    await this.#host.close(options).finally(() => this.#report([]));
+    if (!options.keep) await this.#marker.set(false);
+  }
+
+  /** @throws ExecutorError `temporary` if the programs of the host hang. */
+  #untilApplied(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => {
+        reject(new ExecutorError("temporary", "this node is still changing its networks"));
+      }, NETWORK_CHANGES_WAIT_MS);
+      void this.#changes.applied.then(resolve).finally(() => clearTimeout(timer));
+    });
+  }
+}

@@ -1,0 +1,13 @@
+import { join } from "node:path";
+import type { NameStandInOptions } from "@waggle/host-network";
+import { standInProgram } from "../../../../../apps/swarm-node/src/own-files.ts";
+
+/** The program that answers the DNS queries of tasks while the node is stopped or locked. */
+export function standInOf(dataDirectory: string): NameStandInOptions {
+  return { file: join(dataDirectory, "names.json"), command: standInProgram() };
+}
+
+/** In a container, no process outlives the node. The node's image and Podman set this variable. */
+export function hasLastingStandIn(): boolean {
+  return process.env["container"] === undefined;
+}

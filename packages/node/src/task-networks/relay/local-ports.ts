@@ -1,0 +1,180 @@
+import { readFile } from "node:fs/promises";
+import * as z from "zod";
+import { replaceFile } from "../../base/data-directory/replace-file.ts";
+import { codeOf, messageOf } from "../../base/errors.ts";
+import type { Logger } from "../../base/logger.ts";
+import { PortClaims } from "./port-claims.ts";
+
+/** A port of a service, as the tasks of some networks name it. The service need not exist. */
+export interface Destination {
+  readonly networkIds: readonly string[];
+  /** In lower case. */
+  readonly name: string;
+  readonly port: number;
+}
+
+/** A local port that leads to a service. Tasks with the same networks share it. */
+export interface Link extends Destination {
+  readonly localPort: number;
+}
+
+/** The local ports of one task. */
+export interface Reservation {
+  /** The ports on which it listens. */
+  readonly ports: readonly { readonly targetPort: number; readonly localPort: number }[];
+  readonly links: readonly Link[];
+}
+
+const port = z.number().int().min(1).max(65_535);
+const fileSchema = z.record(
+  z.string(),
+  z.object({
+    ports: z.array(z.object({ targetPort: port, localPort: port })),
+    links: z.array(
+      z.object({ networkIds: z.array(z.string()), name: z.string(), port, localPort: port }),
+    ),
+  }),
+);
+
+export function keyOf({ networkIds, name, port }: Destination): string {
+  return `${networkIds.join()}/${name}/${port}`;
+}
+
+/** Reads the ports that an earlier process has reserved. A damaged file counts as empty. */
+export async function openLocalPorts(file: string, logger: Logger): Promise<LocalPorts> {
+  try {
+    return new LocalPorts(file, fileSchema.parse(JSON.parse(await readFile(file, "utf8"))));
+  } catch (error) {
+    if (codeOf(error) !== "ENOENT")
+      logger.warn(
+        { file, error: messageOf(error) },
+        "the ports of running tasks are unknown, so these get no traffic: replace them with docker service update --force",
+      );
+    return new LocalPorts(file, {});
+  }
+}
+
+/** The local ports of this node's tasks. They are stored, because tasks keep them when the node restarts. */
+export class LocalPorts {
+  readonly #file: string;
+  readonly #ofTask = new Map<string, Reservation>();
+  /** By `keyOf`. */
+  readonly #links = new Map<string, Link>();
+  /** The number of tasks that use each port. */
+  readonly #users = new Map<number, number>();
+  readonly #claims = new PortClaims();
+  #choosing: Promise<unknown> = Promise.resolve();
+  #writing: Promise<unknown> = Promise.resolve();
+  #nextWrite: Promise<void> | undefined;
+
+  constructor(file: string, stored: Readonly<Record<string, Reservation>>) {
+    this.#file = file;
+    for (const [taskId, reservation] of Object.entries(stored)) this.#add(taskId, reservation);
+  }
+
+  get taskIds(): readonly string[] {
+    return [...this.#ofTask.keys()];
+  }
+
+  get links(): readonly Link[] {
+    return [...this.#links.values()];
+  }
+
+  portOf(taskId: string, targetPort: number): number | undefined {
+    return this.#ofTask.get(taskId)?.ports.find((each) => each.targetPort === targetPort)
+      ?.localPort;
+  }
+
+  /** Resolves when the ports are on disk. A task keeps the ports that it already has. */
+  async reserve(
+    taskId: string,
+    targetPorts: readonly number[],
+    destinations: readonly Destination[],
+  ): Promise<Reservation> {
+    const chosen = this.#choosing.then(() => this.#choose(taskId, targetPorts, destinations));
+    this.#choosing = chosen.catch(() => undefined);
+    const reservation = await chosen;
+    await this.#write();
+    return reservation;
+  }
+
+  /** Returns whether the task had ports. The file keeps them until its next write, which does no harm. */
+  release(taskId: string): boolean {
+    const reservation = this.#ofTask.get(taskId);
+    if (reservation === undefined) return false;
+    this.#ofTask.delete(taskId);
+    this.#drop(reservation);
+    return true;
+  }
+
+  /** The file keeps the ports for the next process. */
+  close(): void {
+    this.#claims.close();
+  }
+
+  async #choose(
+    taskId: string,
+    targetPorts: readonly number[],
+    destinations: readonly Destination[],
+  ): Promise<Reservation> {
+    const ports = [];
+    const links = [];
+    try {
+      for (const targetPort of targetPorts) {
+        const known = this.portOf(taskId, targetPort);
+        ports.push({ targetPort, localPort: known ?? (await this.#claims.claimFree()) });
+      }
+      for (const destination of destinations) {
+        const known = this.#links.get(keyOf(destination))?.localPort;
+        links.push({ ...destination, localPort: known ?? (await this.#claims.claimFree()) });
+      }
+    } catch (error) {
+      for (const { localPort } of [...ports, ...links])
+        if (!this.#users.has(localPort)) this.#claims.release(localPort);
+      throw error;
+    }
+    const before = this.#ofTask.get(taskId);
+    const reservation = { ports, links };
+    // In this order, ports that the task keeps stay claimed.
+    this.#add(taskId, reservation);
+    if (before !== undefined) this.#drop(before);
+    return reservation;
+  }
+
+  #add(taskId: string, reservation: Reservation): void {
+    this.#ofTask.set(taskId, reservation);
+    this.#count(reservation, 1);
+    for (const link of reservation.links) this.#links.set(keyOf(link), link);
+  }
+
+  #drop(reservation: Reservation): void {
+    this.#count(reservation, -1);
+    for (const link of reservation.links)
+      if (!this.#users.has(link.localPort)) this.#links.delete(keyOf(link));
+  }
+
+  #count({ ports, links }: Reservation, change: 1 | -1): void {
+    for (const { localPort } of [...ports, ...links]) {
+      const users = (this.#users.get(localPort) ?? 0) + change;
+      if (users > 0) {
+        this.#users.set(localPort, users);
+        this.#claims.keep(localPort);
+      } else {
+        this.#users.delete(localPort);
+        this.#claims.release(localPort);
+      }
+    }
+  }
+
+  /** Tasks that reserve ports during one write share the next one. */
+  #write(): Promise<void> {
+    if (this.#nextWrite !== undefined) return this.#nextWrite;
+    const written = this.#writing.then(() => {
+      this.#nextWrite = undefined;
+      return replaceFile(this.#file, JSON.stringify(Object.fromEntries(this.#ofTask)));
+    });
+    this.#nextWrite = written;
+    this.#writing = written.catch(() => undefined);
+    return written;
+  }
+}

@@ -1,0 +1,228 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Relay, RelayChange } from "@waggle/relay";
+import { ExecutorError } from "@waggle/swarm-agent";
+import type { Agent, LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@waggle/swarm-agent";
+import { STACK_LABEL, type Task, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
+import type { Conditions } from "../../base/conditions.ts";
+import { messageOf } from "../../base/errors.ts";
+import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../../base/limits.ts";
+import type { Logger } from "../../base/logger.ts";
+import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
+import { LOOPBACK } from "./port-claims.ts";
+import { PortConditions } from "./port-conditions.ts";
+import { type Overlay, PublishedPorts } from "./published-ports.ts";
+import { type LocalTask, Routes, type RoutesOptions } from "./routes.ts";
+import { type Locate, numbersOf, portVariables, serviceVariables } from "./variables.ts";
+
+export interface NodeRelayOptions extends Pick<RoutesOptions, "nodeId" | "hasOverlay" | "host"> {
+  readonly relay: Pick<Relay, "apply" | "replaceAll" | "problems" | "portOf" | "subscribe">;
+  readonly conditions: Pick<Conditions, "set">;
+  readonly ports: LocalPorts;
+  readonly overlay: Overlay;
+  readonly logger: Logger;
+}
+
+/** Carries through the relay all traffic that the overlay networks of this node cannot carry. */
+export class NodeRelay implements TaskRelay {
+  readonly #options: NodeRelayOptions;
+  readonly #published: PublishedPorts;
+  readonly #conditions: PortConditions;
+  readonly #localTasks = new Map<string, LocalTask>();
+  readonly #lost = new Set<string>();
+  /** `undefined` before the first update. Until then, the relay keeps the state of the previous process. */
+  #routes: Routes | undefined;
+  #serviceAddedAtMs = -Infinity;
+  #servesIpv6 = false;
+
+  constructor(options: NodeRelayOptions) {
+    this.#options = options;
+    this.#published = new PublishedPorts({
+      overlay: options.overlay,
+      applyToRelay: (change) => this.#apply(change),
+    });
+    this.#conditions = new PortConditions(options.relay);
+    options.relay.subscribe(() => this.#report());
+  }
+
+  /** Applies an update from the managers, and passes the rest of it on to the overlay networks. */
+  update(update: NetworkUpdate): void {
+    const { ports, relay } = this.#options;
+    const known = this.#routes?.index.services;
+    if (update.changed.some(({ kind, id }) => kind === "endpoint" && known?.has(id) !== true))
+      this.#serviceAddedAtMs = performance.now();
+    const routes = (update.complete ? undefined : this.#routes) ?? this.#newRoutes();
+    this.#routes = routes;
+    routes.update(update);
+    // A task is a member until it has ended.
+    const ids = update.complete
+      ? ports.taskIds
+      : update.removed.map((key) => key.replace("member/", ""));
+    const released = ids.filter((id) => !routes.index.members.has(id) && ports.release(id));
+    if (update.complete || released.length > 0) routes.setLinks(ports.links);
+    const { published, ...change } = routes.take();
+    if (update.complete) {
+      for (const id of this.#lost) if (!routes.index.membersOfNode.has(id)) this.#lost.delete(id);
+      const listeners = [...change.listeners.put, ...published.put];
+      const state = { listeners, targets: change.targets.put, peers: change.peers.put };
+      this.#conditions.clear();
+      void this.#follow(relay.replaceAll(state), { listeners: { put: listeners } });
+    } else if (Object.values(change).some(({ put, remove }) => put.length + remove.length > 0)) {
+      void this.#apply(change);
+    }
+    this.#published.update(update, published);
+  }
+
+  /** From now on, also serves IPv6 clients of the ports that the kernel serves only for IPv4. */
+  serveIpv6(): void {
+    this.#servesIpv6 = true;
+    if (this.#routes === undefined) return;
+    this.#routes.serveIpv6();
+    this.update({ complete: false, changed: [], removed: [] });
+  }
+
+  /** Call it when gossip detects that a node failed or returned. */
+  nodeChanged(nodeId: string, isGone: boolean): void {
+    const routes = this.#routes;
+    if (routes === undefined || isGone === this.#lost.has(nodeId)) return;
+    if (isGone && !routes.index.membersOfNode.has(nodeId)) return;
+    if (isGone) this.#lost.add(nodeId);
+    else this.#lost.delete(nodeId);
+    routes.nodeChanged(nodeId);
+    const { targets, peers } = routes.take();
+    void this.#apply({ targets, peers });
+  }
+
+  /** Keeps track of this node's tasks, whose ports must get no traffic after their end. */
+  follow(agent: Pick<Agent, "subscribe" | "taskStatuses">): void {
+    for (const { taskId, status } of agent.taskStatuses()) this.#taskChanged(taskId, status);
+    agent.subscribe((event) => {
+      if (event.type === "task:status") this.#taskChanged(event.taskId, event.status);
+      else if (event.type === "task:removed") this.#localTasks.delete(event.taskId);
+    });
+  }
+
+  #taskChanged(taskId: string, { state, container }: TaskStatus): void {
+    const hasEnded = taskStateRank(state) > taskStateRank("running");
+    const pid = container?.containerId === taskId && container.pid > 0 ? container.pid : undefined;
+    this.#localTasks.set(taskId, { hasEnded, pid });
+    if (this.#routes === undefined) return;
+    this.#routes.taskChanged(taskId);
+    const { targets } = this.#routes.take();
+    if (targets.put.length + targets.remove.length > 0) void this.#apply({ targets });
+  }
+
+  async localPorts(task: Task): Promise<readonly LocalPort[]> {
+    const { ports } = await this.#reserve(task, []);
+    return ports.flatMap(({ targetPort, localPort }) =>
+      (task.targetPorts ?? [])
+        .filter(({ port }) => port === targetPort)
+        .map(({ protocol }) => ({ protocol, targetPort, localPort })),
+    );
+  }
+
+  async variables(task: Task, { signal }: StepOptions): Promise<readonly string[]> {
+    const networkIds = (task.spec.networks ?? []).map(({ networkId }) => networkId);
+    if (networkIds.length > 0 && STACK_LABEL in task.service.labels) await this.#untilQuiet(signal);
+    const services = this.#routesWith(task).index.servicesByName(networkIds);
+    // Without networks, no name is that of a service.
+    const variablesWith = (locate: Locate): string[] =>
+      networkIds.length === 0 ? [] : serviceVariables(task, services, locate);
+    // The first pass also finds the services that need a local port.
+    const destinations = new Map<string, Destination>();
+    const inNamespace = variablesWith((name, port) => {
+      const destination = { networkIds, name, port };
+      destinations.set(keyOf(destination), destination);
+      return { host: name, port };
+    });
+    if (task.relayNetworkIds === undefined)
+      return [...inNamespace, ...portVariables(task, (port) => port)];
+
+    const { ports, links } = await this.#reserve(task, [...destinations.values()]);
+    const linkPorts = new Map(links.map((link) => [keyOf(link), link.localPort]));
+    const ownPorts = new Map(ports.map(({ targetPort, localPort }) => [targetPort, localPort]));
+    return [
+      ...variablesWith((name, port) => ({
+        host: LOOPBACK,
+        port: linkPorts.get(keyOf({ networkIds, name, port })) ?? port,
+      })),
+      ...portVariables(task, (port) => ownPorts.get(port) ?? port),
+    ];
+  }
+
+  /** The managers remove the task from load balancing on all nodes when they stop it. Waits until that has taken effect. */
+  async leave(task: Task, { signal }: StepOptions): Promise<void> {
+    if (task.targetPorts !== undefined) await sleep(TRAFFIC_DRAIN_MS, undefined, { signal });
+  }
+
+  #newRoutes(): Routes {
+    const { nodeId, hasOverlay, host, ports } = this.#options;
+    const localPortOf = (taskId: string, port: number): number | undefined =>
+      ports.portOf(taskId, port);
+    const routes = new Routes({
+      nodeId,
+      hasOverlay,
+      host,
+      localPortOf,
+      localTaskOf: (taskId) => this.#localTasks.get(taskId),
+      lost: this.#lost,
+    });
+    if (this.#servesIpv6) routes.serveIpv6();
+    return routes;
+  }
+
+  /** After a restart, the agent continues its tasks before the managers have sent their networks. */
+  #routesWith({ id }: Task): Routes {
+    if (this.#routes?.index.members.has(id) === true) return this.#routes;
+    throw new ExecutorError("temporary", "the task's networks are not available on this node yet");
+  }
+
+  /** Resolves when the relay knows the ports. */
+  async #reserve(task: Task, destinations: readonly Destination[]): Promise<Reservation> {
+    const { ports } = this.#options;
+    this.#routesWith(task);
+    const reservation = await ports
+      .reserve(task.id, numbersOf(task.targetPorts), destinations)
+      .catch((cause: unknown) => {
+        throw new ExecutorError("temporary", `could not reserve ports: ${messageOf(cause)}`, {
+          cause,
+        });
+      });
+    // The task may have ended meanwhile.
+    if (this.#routes?.index.members.has(task.id) !== true) ports.release(task.id);
+    const routes = this.#routesWith(task);
+    routes.setLinks(ports.links);
+    routes.taskChanged(task.id);
+    const { listeners, targets } = routes.take();
+    await this.#apply({ listeners, targets });
+    return reservation;
+  }
+
+  /** `docker stack deploy` creates its services one after the other. Waits until no more arrive. */
+  async #untilQuiet(signal: AbortSignal): Promise<void> {
+    const deadlineMs = performance.now() + STACK_WAIT_MS_MAX;
+    for (;;) {
+      const leftMs =
+        Math.min(this.#serviceAddedAtMs + STACK_QUIET_MS, deadlineMs) - performance.now();
+      if (leftMs <= 0) return;
+      await sleep(leftMs, undefined, { signal });
+    }
+  }
+
+  #apply(change: RelayChange): Promise<void> {
+    return this.#follow(this.#options.relay.apply(change), change);
+  }
+
+  /** Never rejects: it reports a failure. */
+  async #follow(applied: Promise<void>, { listeners }: RelayChange): Promise<void> {
+    const error = await applied.then(() => undefined, messageOf);
+    if (error !== undefined)
+      this.#options.logger.warn({ error }, "a change of the relay is not in effect");
+    if (listeners === undefined) return;
+    this.#conditions.note(listeners, error);
+    this.#report();
+  }
+
+  #report(): void {
+    this.#options.conditions.set("relay", this.#conditions.list());
+  }
+}

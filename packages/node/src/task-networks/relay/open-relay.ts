@@ -1,0 +1,49 @@
+import { join } from "node:path";
+import { createRelay, type Relay } from "@waggle/relay";
+import { parseAddress } from "@waggle/transport";
+import { messageOf } from "../../base/errors.ts";
+import type { IdentityStore } from "../../base/identity/identity-store.ts";
+import type { Identity } from "../../base/identity/identity.ts";
+import { RELAY_PORT } from "../../base/limits.ts";
+import type { Logger } from "../../base/logger.ts";
+import { relayProgram } from "../../../../../apps/swarm-node/src/own-files.ts";
+import { VERSION } from "../../../../../apps/swarm-node/src/version.ts";
+
+export interface OpenRelayOptions {
+  readonly dataDirectory: string;
+  readonly identity: IdentityStore;
+  /** Whether the relay ends with this process, also if that is killed. */
+  readonly endsWithNode?: boolean;
+  readonly logger: Logger;
+}
+
+/** Takes control of this node's relay, and keeps it supplied with the node's certificate. */
+export async function openRelay(options: OpenRelayOptions): Promise<Relay> {
+  const { dataDirectory, identity, logger } = options;
+  const relay = await createRelay({
+    directory: join(dataDirectory, "relay"),
+    peerAddress: { host: parseAddress(identity.current.listenAddress).host, port: RELAY_PORT },
+    endsWithController: options.endsWithNode,
+    version: VERSION,
+    partial: true,
+    command: relayProgram(),
+    logger: {
+      info: (message, fields = {}) => logger.info(fields, message),
+      warn: (message, fields = {}) => logger.warn(fields, message),
+    },
+  });
+  const passCredentials = ({ credentials, trust }: Identity): void => {
+    if (credentials === undefined || trust === undefined) return;
+    relay
+      .setCredentials({ certificate: credentials.chain, key: credentials.key, roots: [trust.root] })
+      .catch((error: unknown) => {
+        logger.debug({ error: messageOf(error) }, "the relay does not have the certificate yet");
+      });
+  };
+  passCredentials(identity.current);
+  identity.subscribe((now, before) => {
+    if (now.credentials !== before.credentials || now.trust?.root !== before.trust?.root)
+      passCredentials(now);
+  });
+  return relay;
+}

@@ -1,0 +1,76 @@
+import { rm } from "node:fs/promises";
+import { networkInterfaces } from "node:os";
+import { join } from "node:path";
+import type { Relay } from "@waggle/relay";
+import { parseAddress } from "@waggle/transport";
+import type { NodeNetworks } from "../overlay/node-networks.ts";
+import type { IdentityStore } from "../../base/identity/identity-store.ts";
+import type { NodeContext } from "../../base/context.ts";
+import { whenHostHasIpv6 } from "./ipv6-address.ts";
+import { openLocalPorts } from "./local-ports.ts";
+import { NodeRelay } from "./node-relay.ts";
+import { openRelay } from "./open-relay.ts";
+
+const PORTS_FILE = "local-ports.json";
+
+/** The relay of a member. */
+export interface RunningRelay {
+  readonly relay: Relay;
+  /** Decides what the relay does. */
+  readonly routing: NodeRelay;
+  /** `keep: true` leaves the relay working for the next process. */
+  close(options: { readonly keep: boolean }): Promise<void>;
+}
+
+export async function startNodeRelay(
+  { dataDirectory, logger, conditions, stopsTasks = false }: NodeContext,
+  identity: IdentityStore,
+  networks: NodeNetworks,
+): Promise<RunningRelay> {
+  const { nodeId, listenAddress } = identity.current;
+  const file = join(dataDirectory, PORTS_FILE);
+  const ports = await openLocalPorts(file, logger);
+  const relay = await openRelay({ dataDirectory, identity, logger, endsWithNode: stopsTasks });
+  const hasOverlay = networks.drivers.length > 0;
+  const host = publishedHost(parseAddress(listenAddress).host);
+  const routing = new NodeRelay({
+    nodeId,
+    hasOverlay,
+    host,
+    relay,
+    ports,
+    overlay: networks,
+    conditions,
+    logger,
+  });
+  // On most hosts, this spares the relay's process.
+  const stopWatching =
+    hasOverlay && host === "::" ? whenHostHasIpv6(() => routing.serveIpv6()) : undefined;
+  return {
+    relay,
+    routing,
+    close: async (options) => {
+      stopWatching?.();
+      await relay.close(options);
+      conditions.set("relay", []);
+      ports.close();
+      if (!options.keep) await rm(file, { force: true });
+    },
+  };
+}
+
+/** Ends the relay of a node that has not started it. A relay ends when its folder is deleted. */
+export async function endRelay(dataDirectory: string): Promise<void> {
+  for (const name of ["relay", PORTS_FILE])
+    await rm(join(dataDirectory, name), { recursive: true, force: true });
+}
+
+/**
+ * Published ports are open on all addresses, as in Docker. A node that listens on loopback keeps them there: it may
+ * share its machine with other nodes, and is not meant to be reached from outside.
+ */
+function publishedHost(listenHost: string): string {
+  if (listenHost.startsWith("127.") || listenHost === "::1") return listenHost;
+  const addresses = Object.values(networkInterfaces()).flat();
+  return addresses.some((address) => address?.family === "IPv6") ? "::" : "0.0.0.0";
+}

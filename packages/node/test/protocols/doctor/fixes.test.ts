@@ -1,0 +1,32 @@
+import { expect, it } from "vitest";
+import { openForwarding, openPort } from "../../../src/protocols/doctor/fixes.ts";
+import { chainSchema, type Firewall } from "../../../src/protocols/doctor/messages.ts";
+
+it.each<[Firewall, string]>([
+  [{ manager: "ufw", chains: [] }, "on a: ufw allow 4789/udp"],
+  [
+    { manager: "firewalld", chains: [] },
+    "on a: firewall-cmd --permanent --add-port=4789/udp && firewall-cmd --reload",
+  ],
+  [
+    { chains: [] },
+    "allow UDP port 4789 in the firewalls between the nodes, such as a security group",
+  ],
+])("opens a port with the program that owns the rules: %j", (firewall, fix) => {
+  expect(openPort({ name: "a", firewall }, "udp", 4789)).toBe(fix);
+});
+
+it("does not blame Docker's FORWARD chain if another one drops packets", () => {
+  const chains = [
+    { family: "ip", table: "filter", name: "FORWARD", hook: "forward" },
+    { family: "inet", table: "wall", name: "through", hook: "forward" },
+  ] as const;
+  expect(openForwarding({ name: "a", firewall: { chains: [...chains] } })).toMatch(
+    /^on a: nft 'insert rule inet wall through [^&]*$/,
+  );
+});
+
+it("refuses a name from another node that would change a printed command", () => {
+  const chain = { family: "inet", table: "a'; b", name: "in", hook: "input" };
+  expect(chainSchema.safeParse(chain).success).toBe(false);
+});
