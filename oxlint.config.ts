@@ -2,6 +2,7 @@ import { defineConfig, type OxlintOverride } from "oxlint";
 import {
   allowedImports,
   coreFolders,
+  nodeLayers,
   restrictedImports,
   testingImports,
 } from "./scripts/import-rules.ts";
@@ -72,6 +73,10 @@ export default defineConfig({
       },
     },
     ...Object.keys(allowedImports).flatMap(limitsOf),
+    ...nodeLayers.map((layer): OxlintOverride => ({
+      files: [`packages/node/src/${layer}/**/*.ts`],
+      rules: { "no-restricted-imports": restrictedImports("node", { core: false, layer }) },
+    })),
     {
       files: ["**/{test,benchmarks,examples}/**/*.ts", "scripts/**/*.ts"],
       rules: { "max-lines-per-function": "off", "typescript/no-non-null-assertion": "off" },

@@ -16,6 +16,9 @@ importers:
       '@waggle/engine-api':
         specifier: workspace:^
         version: link:../../packages/engine-api
+      '@waggle/node':
+        specifier: workspace:^
+        version: link:../../packages/node
       '@xterm/addon-fit':
         specifier: 0.11.0
         version: 0.11.0
@@ -46,6 +49,9 @@ importers:
       '@waggle/host-network':
         specifier: workspace:^
         version: link:../../packages/host-network
+      '@waggle/node':
+        specifier: workspace:^
+        version: link:../../packages/node
       '@waggle/raft':
         specifier: workspace:^
         version: link:../../packages/raft
@@ -85,9 +91,6 @@ importers:
       commander:
         specifier: 14.0.3
         version: 14.0.3
-      pino:
-        specifier: 10.4.0
-        version: 10.4.0
       playwright-core:
         specifier: 1.66.1
         version: 1.66.1
@@ -129,6 +132,58 @@ importers:
       '@types/dns-packet':
         specifier: 5.6.5
         version: 5.6.5
+      '@waggle/test-hosts':
+        specifier: workspace:^
+        version: link:../test-hosts
+
+  packages/node:
+    dependencies:
+      '@waggle/engine-api':
+        specifier: workspace:^
+        version: link:../engine-api
+      '@waggle/gossip-swim':
+        specifier: workspace:^
+        version: link:../gossip-swim
+      '@waggle/host-network':
+        specifier: workspace:^
+        version: link:../host-network
+      '@waggle/raft':
+        specifier: workspace:^
+        version: link:../raft
+      '@waggle/raft-core':
+        specifier: workspace:^
+        version: link:../raft-core
+      '@waggle/raft-storage':
+        specifier: workspace:^
+        version: link:../raft-storage
+      '@waggle/relay':
+        specifier: workspace:^
+        version: link:../relay
+      '@waggle/swarm-agent':
+        specifier: workspace:^
+        version: link:../swarm-agent
+      '@waggle/swarm-identity':
+        specifier: workspace:^
+        version: link:../swarm-identity
+      '@waggle/swarm-manager':
+        specifier: workspace:^
+        version: link:../swarm-manager
+      '@waggle/swarm-state':
+        specifier: workspace:^
+        version: link:../swarm-state
+      '@waggle/transport':
+        specifier: workspace:^
+        version: link:../transport
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+    devDependencies:
+      '@waggle/simkit':
+        specifier: workspace:^
+        version: link:../simkit
       '@waggle/test-hosts':
         specifier: workspace:^
         version: link:../test-hosts

@@ -4,7 +4,7 @@
 import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { abortWithNpm } from "../apps/swarm-node/src/processes/abort-with-npm.ts";
-import { messageOf } from "../packages/node/src/base/errors.ts";
+import { messageOf } from "../apps/swarm-node/src/errors.ts";
 import { HostSwarm } from "../apps/swarm-node/test/e2e/host-swarm.ts";
 import { loadShopImages, missingForShop } from "../apps/swarm-node/test/e2e/shop-images.ts";
 import { Shop } from "../apps/swarm-node/test/e2e/shop.ts";

@@ -18,6 +18,23 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
   "engine-api": { values: ["swarm-state"], types: ["swarm-manager"] },
   "host-network": { values: [], types: [] },
   relay: { values: [], types: [] },
+  node: {
+    values: [
+      "engine-api",
+      "gossip-swim",
+      "host-network",
+      "raft",
+      "raft-core",
+      "raft-storage",
+      "relay",
+      "swarm-agent",
+      "swarm-identity",
+      "swarm-manager",
+      "swarm-state",
+      "transport",
+    ],
+    types: [],
+  },
   simkit: { values: [], types: [] },
   "test-hosts": { values: [], types: [] },
 };
@@ -26,6 +43,27 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
 export const testingImports: Readonly<Record<string, readonly string[]>> = {
   raft: ["raft-storage", "simkit"],
 };
+
+/** The folders of `@waggle/node`, from the lowest. Each may import only those before it. The other files may import all. */
+export const nodeLayers: readonly string[] = [
+  "base",
+  "peer",
+  "task-networks",
+  "protocols",
+  "roles",
+  "membership",
+];
+
+const NODE_TOP = [
+  "engine",
+  "metrics",
+  "system",
+  "testing",
+  "node.ts",
+  "index.ts",
+  "host.ts",
+  "maintenance.ts",
+];
 
 /** Folders that contain only computation: no platform modules, clocks, random numbers or processes. */
 export const coreFolders: readonly string[] = [
@@ -52,10 +90,18 @@ interface Pattern {
   readonly message: string;
 }
 
+interface Place {
+  readonly core: boolean;
+  /** Further packages that it may import. */
+  readonly more?: readonly string[];
+  /** One of `nodeLayers`. */
+  readonly layer?: string;
+}
+
 /** Returns the setting of the lint rule `no-restricted-imports` for one package. */
 export function restrictedImports(
   name: string,
-  { core, more = [] }: { readonly core: boolean; readonly more?: readonly string[] },
+  { core, more = [], layer }: Place,
 ): ["error", { patterns: Pattern[] }] {
   const { values: always, types } = allowedImports[name] ?? { values: [], types: [] };
   const values = [...always, ...more];
@@ -71,6 +117,13 @@ export function restrictedImports(
       : `${name} may not import ${other}: see docs/ARCHITECTURE.md.`,
   }));
   patterns.push({ group: ["@waggle/swarm-node"], message: "Packages may not import the app." });
+  if (layer !== undefined) {
+    const above = [...nodeLayers.slice(nodeLayers.indexOf(layer) + 1), ...NODE_TOP];
+    patterns.push({
+      group: above.map((path) => `../**/${path}${path.endsWith(".ts") ? "" : "/**"}`),
+      message: `${layer}/ may import only the folders below it: see docs/ARCHITECTURE.md.`,
+    });
+  }
   if (core) {
     patterns.push({
       group: ["node:*"],

@@ -1,7 +1,4 @@
-import {
-  runSwarmSeed,
-  traceSwarmSeed,
-} from "../packages/node/test/simulation/swarm-simulation.ts";
+import { runSwarmSeed, traceSwarmSeed } from "../packages/node/test/simulation/swarm-simulation.ts";
 import {
   runSwimSeed,
   traceSwimSeed,

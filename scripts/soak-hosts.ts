@@ -1,7 +1,7 @@
 // `npm run soak -- --only hosts`: faults on a real swarm of five hosts, while users change it. See docs/TESTING.md.
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
-import { messageOf } from "../packages/node/src/base/errors.ts";
+import { messageOf } from "../apps/swarm-node/src/errors.ts";
 import { abortWithNpm } from "../apps/swarm-node/src/processes/abort-with-npm.ts";
 import { missingForHosts } from "../packages/test-hosts/src/index.ts";
 import { type CampaignOptions, runCampaign } from "./soak-hosts/campaign.ts";

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { messageOf } from "../../packages/node/src/base/errors.ts";
+import { messageOf } from "../../apps/swarm-node/src/errors.ts";
 import { removeWireGuardSockets } from "../../apps/swarm-node/test/e2e/wireguard-sockets.ts";
 import { createRandom, type Random } from "../../packages/simkit/src/index.ts";
 import { createHosts, type Hosts } from "../../packages/test-hosts/src/index.ts";

@@ -1,6 +1,6 @@
 import { nothing, serviceSchema } from "../../apps/swarm-node/src/cli/api-types.ts";
 import type { EngineClient } from "../../apps/swarm-node/src/cli/engine-client.ts";
-import { messageOf } from "../../packages/node/src/base/errors.ts";
+import { messageOf } from "../../apps/swarm-node/src/errors.ts";
 import type { Random } from "../../packages/simkit/src/index.ts";
 import { type Kind, KINDS, Ledger, type Revision } from "./ledger.ts";
 import { FIXED_SERVICES, NETWORKS, type Service, specOf, TARGET_PORT } from "./services.ts";

@@ -21,8 +21,8 @@ const { metafile } = await build({
   absWorkingDir: app,
   entryPoints: {
     main: "src/main.ts",
-    relay: "src/relay/main.ts",
-    names: "src/containers/stand-in-main.ts",
+    relay: "src/relay-main.ts",
+    names: "src/stand-in-main.ts",
   },
   outdir,
   bundle: true,

@@ -2,7 +2,7 @@ import { CommanderError, InvalidArgumentError } from "commander";
 import { EngineClientError } from "./cli/engine-client.ts";
 import { useCliTerms } from "./cli/cli-terms.ts";
 import { createProgram } from "./cli/program.ts";
-import { messageOf } from "../../../packages/node/src/base/errors.ts";
+import { messageOf } from "./errors.ts";
 
 const interrupted = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"] as const) {

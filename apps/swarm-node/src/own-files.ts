@@ -1,4 +1,7 @@
+import { readdir, readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
+import type { NodeProgram } from "@waggle/node";
+import { VERSION } from "./version.ts";
 
 const isSource = import.meta.url.endsWith(".ts");
 
@@ -10,18 +13,17 @@ export function swarmNodeProgram(): readonly [string, ...string[]] {
     : [process.execPath, built];
 }
 
-/** The command that starts a process of the relay. */
-export function relayProgram(): readonly [string, ...string[]] {
-  return isSource
-    ? [process.execPath, "--conditions=@waggle/source", fileOf("./relay-main.ts")]
-    : [process.execPath, fileOf("./relay.js")];
-}
-
-/** The command that starts the stand-in for the node's DNS server. */
-export function standInProgram(): readonly [string, ...string[]] {
-  return isSource
-    ? [process.execPath, "--conditions=@waggle/source", fileOf("./stand-in-main.ts")]
-    : [process.execPath, fileOf("./names.js")];
+/** What a node must know of this program. */
+export function nodeProgram(): NodeProgram {
+  const command = (source: string, built: string): [string, ...string[]] =>
+    isSource
+      ? [process.execPath, "--conditions=@waggle/source", fileOf(source)]
+      : [process.execPath, fileOf(built)];
+  return {
+    version: VERSION,
+    relay: command("./relay-main.ts", "./relay.js"),
+    nameStandIn: command("./stand-in-main.ts", "./names.js"),
+  };
 }
 
 /** The path of `swarm-node`, for instructions to users. */
@@ -34,11 +36,17 @@ export function sampleServer(): string {
   return fileOf(isSource ? "./demo/sample-server.mjs" : "./sample-server.mjs");
 }
 
-/** The built files of the dashboard. The sources have only a module that builds them. */
-export function dashboardFiles(): { readonly folder: string } | { readonly builder: URL } {
-  return isSource
-    ? { builder: new URL("../../dashboard/build.mjs", import.meta.url) }
-    : { folder: fileOf("./dashboard") };
+/** Reads the built files of the dashboard. The sources have only a module that builds them. */
+export async function loadDashboardPage(): Promise<ReadonlyMap<string, Uint8Array>> {
+  if (isSource) {
+    const builder = new URL("../../dashboard/build.mjs", import.meta.url).href;
+    const built = (await import(builder)) as { buildInMemory: typeof loadDashboardPage };
+    return built.buildInMemory();
+  }
+  const files = new Map<string, Uint8Array>();
+  for (const name of await readdir(fileOf("./dashboard")))
+    files.set(name, await readFile(fileOf(`./dashboard/${name}`)));
+  return files;
 }
 
 function fileOf(path: string): string {

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { expect, it } from "vitest";
 
-/** The packages that a file of `src` loads at its start, also through other files. Without Node's own modules. */
+/** The packages that a file loads at its start, also through other files. Without Node's own modules. */
 function packagesOf(entry: string): string[] {
-  const files = new Set([resolve(import.meta.dirname, "../src", entry)]);
+  const files = new Set([resolve(import.meta.dirname, "../../..", entry)]);
   const packages = new Set<string>();
   for (const file of files) {
     const imports = readFileSync(file, "utf8").matchAll(
@@ -13,18 +13,26 @@ function packagesOf(entry: string): string[] {
     );
     for (const [, name = ""] of imports) {
       if (name.startsWith(".")) files.add(resolve(dirname(file), name));
-      else if (!name.startsWith("node:")) packages.add(/^(@[^/]+\/)?[^/]+/.exec(name)![0]);
+      else if (!name.startsWith("node:")) packages.add(name);
     }
   }
   return [...packages].sort();
 }
 
 it("a client command loads no code of a node", () => {
-  expect(packagesOf("main.ts")).toEqual(["commander", "string-width", "zod"]);
+  expect(packagesOf("apps/swarm-node/src/main.ts")).toEqual([
+    "@waggle/node/host",
+    "commander",
+    "string-width",
+    "zod",
+  ]);
+  expect(packagesOf("packages/node/src/host.ts")).toEqual(["zod"]);
 });
 
 it("a worker loads no code of a manager", () => {
   const ofManagers = (name: string): boolean => /^@waggle\/(raft|swarm-manager)/.test(name);
-  expect(packagesOf("manager.ts").filter(ofManagers)).toContain("@waggle/swarm-manager");
-  expect(packagesOf("node.ts").filter(ofManagers)).toEqual([]);
+  expect(packagesOf("packages/node/src/roles/manager.ts").filter(ofManagers)).toContain(
+    "@waggle/swarm-manager",
+  );
+  expect(packagesOf("packages/node/src/index.ts").filter(ofManagers)).toEqual([]);
 });

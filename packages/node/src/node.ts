@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { startNameStandIn } from "@waggle/host-network";
 import { formatAddress } from "@waggle/transport";
+import { installedProgram, type NodeProgram } from "./base/program.ts";
 import { createConditions } from "./base/conditions.ts";
 import { standInOf } from "./task-networks/overlay/stand-in.ts";
 import { createEnginePorts } from "./engine/engine-ports.ts";
@@ -11,19 +12,25 @@ import { LOCKED } from "./base/identity/lock.ts";
 import type { MetricsServer } from "./metrics/server.ts";
 import { thisHost } from "./base/host/addresses.ts";
 import { assertCanListen } from "./peer/network/cannot-listen.ts";
-import { DEFAULT_PORT, readTypedAddress, resolveListenAddress } from "./peer/network/typed-address.ts";
+import {
+  DEFAULT_PORT,
+  readTypedAddress,
+  resolveListenAddress,
+} from "./peer/network/typed-address.ts";
 import { createNodeState, type NodeState } from "./membership/node-state.ts";
-import { Tenancy } from "./membership/predecessor/tenancy.ts";
+import { MachineTenancy } from "./membership/predecessor/tenancy.ts";
 import type { NodeContext } from "./base/context.ts";
 import { isMachineStopping } from "./base/host/machine-state.ts";
 import { stopLockedTasks } from "./roles/worker.ts";
 
 export interface NodeOptions
-  extends Omit<NodeContext, "conditions" | "inTurn" | "apiSockets">, ApiSockets {
+  extends Omit<NodeContext, "conditions" | "inTurn" | "apiSockets" | "program">, ApiSockets {
   /** For TCP and UDP, as typed by the user. Port 0: that of the stored membership, otherwise any free port. */
   readonly listenAddress: string | undefined;
   /** Current addresses of other nodes, if the stored ones are outdated. As typed by the user. Default: none. */
   readonly peerAddresses?: readonly string[] | undefined;
+  /** Needed in a bundle. Default: this package as it is installed. */
+  readonly program?: NodeProgram | undefined;
   /** Where to serve metrics, as typed by the user. Default: nowhere. */
   readonly metricsAddress?: string | undefined;
 }
@@ -48,15 +55,16 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const state = createNodeState();
   const context: NodeContext = {
     ...options,
+    program: options.program ?? installedProgram(),
     listenAddress: listen && formatAddress(listen),
     peerAddresses: options.peerAddresses?.map(readPeerAddress),
     apiSockets: socketsForTasks(options),
     conditions: createConditions(logger),
-    tenancy: await Tenancy.open(options),
+    tenancy: await MachineTenancy.open(options),
     inTurn: (change) => state.inTurn(change),
     onCopyRefused: (address) => void endAsCopy(context, state, address),
   };
-  const metrics = await startMetrics(options, state);
+  const metrics = await startMetrics({ ...options, ...context }, state);
   const stop = async (tasks: "stop" | "leave-running", announcesRestart = false): Promise<void> => {
     metrics?.close();
     state.copy?.stop();
@@ -72,7 +80,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     } else if ("locked" in identity) {
       state.locked = identity;
       logger.warn({}, LOCKED);
-      startNameStandIn(standInOf(dataDirectory));
+      startNameStandIn(standInOf(context));
     } else {
       await state.inTurn(() => resumeUnlessCopy(context, state, identity));
     }
@@ -103,7 +111,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
 }
 
 async function startMetrics(
-  options: NodeOptions,
+  options: NodeContext & Pick<NodeOptions, "metricsAddress">,
   state: NodeState,
 ): Promise<MetricsServer | undefined> {
   const { metricsAddress: address, logger } = options;

@@ -6,3 +6,4 @@ export { loadTestImage, type ImageConfig, type TestImageOptions } from "./image.
 export { type Registry, type RegistryOptions, startRegistry } from "./registry.ts";
 export { type HostsNeeds, missingForHosts } from "./requirements.ts";
 export { type Capture, startCapture } from "./capture.ts";
+export { filesWith } from "./files-with.ts";

@@ -7,7 +7,7 @@ import type {
 } from "../data/engine-types.ts";
 import { getJson, post } from "../data/request.ts";
 import { count } from "../format.ts";
-import type { NodeRow, ServiceRow } from "../protocol.ts";
+import type { NodeRow, ServiceRow } from "@waggle/node/dashboard";
 import { type Difference, differences } from "./differences.tsx";
 
 /** Something that a user can do. */

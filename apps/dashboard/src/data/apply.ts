@@ -1,7 +1,7 @@
 // Applies the messages of the manager to the state in `swarm.ts`.
 import { FADE_MS } from "../limits.ts";
 import { animateMove } from "../parts/animate-move.ts";
-import type { NodeRow, Rows, ServiceRow, TaskRow } from "../protocol.ts";
+import type { NodeRow, Rows, ServiceRow, TaskRow } from "@waggle/node/dashboard";
 import { announcement, report } from "./activity.ts";
 import { assignColour, forgetColour } from "./colours.ts";
 import {

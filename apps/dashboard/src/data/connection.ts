@@ -1,6 +1,6 @@
 import { batch, signal } from "@preact/signals";
 import { LEADERLESS_MS_MAX, RECONNECT_DELAY_MS, SILENCE_MS_MAX } from "../limits.ts";
-import type { LiveMessage } from "../protocol.ts";
+import type { LiveMessage } from "@waggle/node/dashboard";
 import { token } from "../router.ts";
 import { applyRows, beginState, completeState, setLeader } from "./apply.ts";
 import { askForProof, moveToAnotherManager } from "./failover.ts";

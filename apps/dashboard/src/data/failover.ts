@@ -1,5 +1,5 @@
 import { PROOF_TIMEOUT_MS } from "../limits.ts";
-import type { Proof, Server } from "../protocol.ts";
+import type { Proof, Server } from "@waggle/node/dashboard";
 import { linkAt, token } from "../router.ts";
 import { otherManagers } from "./other-managers.ts";
 import { nodes, server } from "./swarm.ts";

@@ -1,4 +1,4 @@
-import type { NodeRow, Server } from "../protocol.ts";
+import type { NodeRow, Server } from "@waggle/node/dashboard";
 
 /**
  * The dashboards at which the page may continue. None has the port of the present manager: if that has stopped, any user may

@@ -2,7 +2,7 @@
 import { computed, signal } from "@preact/signals";
 import { compareNames } from "../format.ts";
 import { ENDED_TASKS_MAX } from "../limits.ts";
-import type { NodeRow, Server, ServiceRow, TaskRow } from "../protocol.ts";
+import type { NodeRow, Server, ServiceRow, TaskRow } from "@waggle/node/dashboard";
 import { TaskGroups } from "./task-groups.ts";
 
 export const server = signal<Server | undefined>(undefined);

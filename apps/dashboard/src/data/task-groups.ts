@@ -1,5 +1,5 @@
 import { type Signal, signal } from "@preact/signals";
-import type { TaskRow } from "../protocol.ts";
+import type { TaskRow } from "@waggle/node/dashboard";
 
 interface Group {
   readonly tasks: Map<string, TaskRow>;

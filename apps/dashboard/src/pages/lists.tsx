@@ -11,7 +11,7 @@ import {
 import { formatNumber } from "../format.ts";
 import { Badge, Bar, NodeLink, PageHead, ServiceLink } from "../parts/basics.tsx";
 import { Table } from "../parts/table.tsx";
-import type { ServiceRow } from "../protocol.ts";
+import type { ServiceRow } from "@waggle/node/dashboard";
 import { LoadMeters } from "./node-column.tsx";
 
 export function ServicesPage() {

@@ -4,7 +4,7 @@ import { conditionOf, isRunning, roleOf, tasksByNode } from "../data/swarm.ts";
 import { count } from "../format.ts";
 import { Badge, Bar, Meter } from "../parts/basics.tsx";
 import { NamedTiles, Squares } from "../parts/tiles.tsx";
-import type { NodeRow } from "../protocol.ts";
+import type { NodeRow } from "@waggle/node/dashboard";
 
 interface NodeProps {
   readonly node: NodeRow;

@@ -8,7 +8,7 @@ import { formatBytes } from "../format.ts";
 import { Badge, Facts, Gone, PageHead, Panel } from "../parts/basics.tsx";
 import { Explanation } from "../parts/explanation.tsx";
 import { TaskTable } from "../parts/task-table.tsx";
-import type { NodeRow } from "../protocol.ts";
+import type { NodeRow } from "@waggle/node/dashboard";
 import { LoadMeters } from "./node-column.tsx";
 
 export function NodePage({ id }: { readonly id: string }) {

@@ -16,7 +16,7 @@ import { count, formatNumber, formatTime } from "../format.ts";
 import { LEGEND_SERVICES_MAX, NAMED_NODES_MAX, NAMED_TASKS_MAX } from "../limits.ts";
 import { PageHead, Panel, ServiceLink, Stat } from "../parts/basics.tsx";
 import { NamedTiles, Squares } from "../parts/tiles.tsx";
-import type { NodeRow } from "../protocol.ts";
+import type { NodeRow } from "@waggle/node/dashboard";
 import { NodeCell, NodeColumn } from "./node-column.tsx";
 
 const totals = computed(() =>

@@ -26,7 +26,7 @@ import {
 } from "../parts/basics.tsx";
 import { Explanation } from "../parts/explanation.tsx";
 import { TaskTable } from "../parts/task-table.tsx";
-import type { History, ServiceRow } from "../protocol.ts";
+import type { History, ServiceRow } from "@waggle/node/dashboard";
 import { Versions } from "./versions.tsx";
 
 const TABS = { "": "Tasks", logs: "Logs", spec: "Spec", versions: "Versions" };

@@ -5,7 +5,7 @@ import type { ServiceJson, ServiceSpec, TaskJson } from "../data/engine-types.ts
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
 import { ErrorText, Panel } from "../parts/basics.tsx";
-import type { History, ServiceRow, TaskRow } from "../protocol.ts";
+import type { History, ServiceRow, TaskRow } from "@waggle/node/dashboard";
 
 /** The earlier task specs of a service. The swarm knows each as long as it keeps one of its tasks. */
 export function Versions({ service }: { readonly service: ServiceRow }) {

@@ -1,7 +1,7 @@
 import { colourOf } from "../data/colours.ts";
 import { stateOf, taskName } from "../data/swarm.ts";
 import { formatTime } from "../format.ts";
-import type { TaskRow } from "../protocol.ts";
+import type { TaskRow } from "@waggle/node/dashboard";
 import { Badge, NodeLink } from "./basics.tsx";
 import { Table } from "./table.tsx";
 

@@ -4,10 +4,9 @@ import { open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { CliIo } from "../cli/context.ts";
 import type { EngineClient } from "../cli/engine-client.ts";
-import { codeOf, messageOf, NodeError } from "../../../../packages/node/src/base/errors.ts";
-import { syncDirectory } from "../../../../packages/node/src/base/data-directory/replace-file.ts";
-import { formatUnlockKey, parseUnlockKey } from "../../../../packages/node/src/base/identity/lock.ts";
-import { checkBackup } from "../../../../packages/node/src/membership/backup/backup-file.ts";
+import { codeOf, messageOf, NodeError } from "../errors.ts";
+import { syncDirectory } from "@waggle/node/host";
+import { checkBackup, formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
 
 const KEY_BYTES = 32;
 

@@ -4,9 +4,13 @@ import type { CliIo } from "../cli/context.ts";
 import { readKey } from "../cli/commands/autolock.ts";
 import type { EngineClient } from "../cli/engine-client.ts";
 import { type Format, formatAge, renderJson } from "../cli/output.ts";
-import { codeOf, NodeError } from "../../../../packages/node/src/base/errors.ts";
-import { formatUnlockKey, parseUnlockKey } from "../../../../packages/node/src/base/identity/lock.ts";
-import { type BackupHeader, checkBackup } from "../../../../packages/node/src/membership/backup/backup-file.ts";
+import { codeOf, NodeError } from "../errors.ts";
+import {
+  type BackupHeader,
+  checkBackup,
+  formatUnlockKey,
+  parseUnlockKey,
+} from "@waggle/node/maintenance";
 import { readKeyFile } from "./save-backup.ts";
 
 /** The options of `swarm-node restore`. */

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isDataDirectoryLocked } from "../../../../packages/node/src/base/data-directory/lock.ts";
-import { connectFailure } from "../../../../packages/node/src/base/host/socket-path.ts";
-import { START_GRACE_MS_MAX, START_WAIT_TIMEOUT_MS } from "../../../../packages/node/src/base/limits.ts";
+import { connectFailure, isDataDirectoryLocked } from "@waggle/node/host";
+import { START_GRACE_MS_MAX, START_WAIT_TIMEOUT_MS } from "../limits.ts";
 import type { CliIo } from "./context.ts";
 
 const POLL_MS = 50;

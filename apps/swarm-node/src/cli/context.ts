@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { InvalidArgumentError } from "commander";
-import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "../../../../packages/node/src/base/host/shared-socket.ts";
+import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { awaitStartingNode } from "./await-starting-node.ts";
 import { createEngineClient, type EngineClient } from "./engine-client.ts";
 

@@ -1,8 +1,5 @@
 import { InvalidArgumentError } from "commander";
-
-/** The dashboard has no TLS, and its token controls the swarm. So it listens only here. */
-export const DASHBOARD_HOST = "127.0.0.1";
-export const DEFAULT_DASHBOARD_PORT = 7377;
+import { DASHBOARD_HOST } from "@waggle/node/host";
 
 /** Reads `--dashboard-addr`. Returns the port, or `none`. @throws InvalidArgumentError */
 export function readDashboardAddress(given: string): string {

@@ -1,4 +1,4 @@
-import { CLIENT_FRAME_BYTES_MAX } from "../../../../packages/node/src/base/limits.ts";
+import { CLIENT_FRAME_BYTES_MAX } from "../limits.ts";
 import { EngineClientError } from "./engine-client.ts";
 
 const HEADER_BYTES = 8;

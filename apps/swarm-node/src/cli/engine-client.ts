@@ -2,7 +2,7 @@ import { Agent, type ClientRequest, type IncomingMessage, request } from "node:h
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import * as z from "zod";
-import { codeOf, messageOf } from "../../../../packages/node/src/base/errors.ts";
+import { codeOf, messageOf } from "../errors.ts";
 import { describeNoAnswer } from "./no-answer.ts";
 
 /**

@@ -1,9 +1,14 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { InvalidArgumentError } from "commander";
-import { behindNode, MOVED_ENGINE_SOCKET } from "../../../../packages/node/src/base/host/docker-socket.ts";
-import { awaitEngine, type EngineSearch, findEngine } from "../../../../packages/node/src/base/host/find-engine.ts";
-import type { NodeContext } from "../../../../packages/node/src/base/context.ts";
+import {
+  awaitEngine,
+  behindNode,
+  type EngineSearch,
+  findEngine,
+  MOVED_ENGINE_SOCKET,
+} from "@waggle/node/host";
+import type { NodeContext } from "@waggle/node";
 import type { CliIo } from "./context.ts";
 
 /** Reads the option `--engine`. Without it, looks for an Engine. @throws InvalidArgumentError */

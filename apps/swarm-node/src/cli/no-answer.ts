@@ -1,4 +1,4 @@
-import { codeOf, messageOf } from "../../../../packages/node/src/base/errors.ts";
+import { codeOf, messageOf } from "../errors.ts";
 
 /** Explains why no node answers at a socket, and what to do. */
 export function describeNoAnswer(socketPath: string, cause: unknown): string {

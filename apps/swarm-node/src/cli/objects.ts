@@ -1,4 +1,4 @@
-import { messageOf } from "../../../../packages/node/src/base/errors.ts";
+import { messageOf } from "../errors.ts";
 import {
   type ApiNode,
   type ApiService,

@@ -7,11 +7,10 @@ import { promisify } from "node:util";
 import type { Executor } from "@waggle/swarm-agent";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
-import { removeOverlayNetworks } from "../../../../packages/node/src/task-networks/overlay/node-networks.ts";
-import { findEngine } from "../../../../packages/node/src/base/host/find-engine.ts";
-import { messageOf, NodeError } from "../../../../packages/node/src/base/errors.ts";
-import { readIdentity } from "../../../../packages/node/src/base/identity/identity-file.ts";
-import { createLogger } from "../../../../packages/node/src/base/logger.ts";
+import { readIdentity, removeOverlayNetworks } from "@waggle/node/maintenance";
+import { findEngine } from "@waggle/node/host";
+import { messageOf, NodeError } from "../errors.ts";
+import { createLogger } from "@waggle/node";
 import { isRunning, listProcesses } from "../processes/list-processes.ts";
 
 const NODE_STOP_TIMEOUT_MS = 20_000;

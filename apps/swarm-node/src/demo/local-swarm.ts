@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { infoSchema, nodeSchema, nothing, swarmSchema } from "../cli/api-types.ts";
 import { createEngineClient, type EngineClient } from "../cli/engine-client.ts";
-import { messageOf, NodeError } from "../../../../packages/node/src/base/errors.ts";
+import { messageOf, NodeError } from "../errors.ts";
 import { swarmNodeProgram } from "../own-files.ts";
 
 const START_TIMEOUT_MS = 60_000;

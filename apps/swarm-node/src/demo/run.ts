@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { lstat, mkdir, mkdtemp, readdir, readlink, rename, rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
-import { isServed } from "../../../../packages/node/src/base/host/socket-path.ts";
-import { NodeError } from "../../../../packages/node/src/base/errors.ts";
+import { isServed } from "@waggle/node/host";
+import { NodeError } from "../errors.ts";
 import { cleanUpRun, runWhenKilled } from "./clean-up.ts";
 import { swarmNodeProgram } from "../own-files.ts";
 import { type ManagerProxy, openManagerProxy } from "./manager-proxy.ts";

@@ -1,5 +1,5 @@
-import { NodeError } from "../../../../packages/node/src/base/errors.ts";
-import { isFreeForTcp, LOOPBACK, PortClaims } from "../../../../packages/node/src/task-networks/relay/port-claims.ts";
+import { NodeError } from "../errors.ts";
+import { isFreeForTcp, LOOPBACK, PortClaims } from "@waggle/node/host";
 
 const DEFAULT_PORT = 8_080;
 const ANSWER_TIMEOUT_MS = 2_000;

@@ -2,8 +2,8 @@ import * as z from "zod";
 import { nodeSchema } from "../cli/api-types.ts";
 import type { EngineClient } from "../cli/engine-client.ts";
 import { findNode } from "../cli/objects.ts";
-import { DOCTOR_PATHS_AT_ONCE } from "../../../../packages/node/src/base/limits.ts";
-import type { Finding } from "../../../../packages/node/src/base/finding.ts";
+import { DOCTOR_PATHS_AT_ONCE } from "../limits.ts";
+import type { Finding } from "@waggle/node/host";
 
 const findingsSchema = z.array(
   z.object({

@@ -1,6 +1,6 @@
 import type { CliIo } from "../cli/context.ts";
 import { type Format, renderJson } from "../cli/output.ts";
-import type { Finding } from "../../../../packages/node/src/base/finding.ts";
+import type { Finding } from "@waggle/node/host";
 
 const LABELS = { ok: "ok", warning: "WARNING", fault: "FAULT" } as const;
 

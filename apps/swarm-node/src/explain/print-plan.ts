@@ -2,7 +2,7 @@ import * as z from "zod";
 import type { CliIo } from "../cli/context.ts";
 import type { EngineClient } from "../cli/engine-client.ts";
 import { type Format, renderJson, renderTable } from "../cli/output.ts";
-import { PLAN_ROWS_MAX } from "../../../../packages/node/src/base/limits.ts";
+import { PLAN_ROWS_MAX } from "../limits.ts";
 import { findingSchema, renderFindings } from "./findings.ts";
 
 const tasks = z.array(

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { codeOf, messageOf, NodeError } from "../../../../packages/node/src/base/errors.ts";
+import { codeOf, messageOf, NodeError } from "../errors.ts";
 import { TASKS_UNIT, UNIT_MARK } from "./unit.ts";
 
 export const UNIT = "swarm-node.service";

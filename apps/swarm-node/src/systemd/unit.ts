@@ -1,4 +1,4 @@
-import { NodeError } from "../../../../packages/node/src/base/errors.ts";
+import { NodeError } from "../errors.ts";
 
 /** The unit in which the executor for processes creates the control groups of tasks. */
 export const TASKS_UNIT = "waggle-tasks.service";

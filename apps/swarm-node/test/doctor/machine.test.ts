@@ -10,12 +10,20 @@ import { checkCertificates } from "../../src/doctor/machine/certificates.ts";
 import { checkClock } from "../../src/doctor/machine/clock.ts";
 import { checkDisk, judgeLatency, judgeSpace } from "../../src/doctor/machine/disk.ts";
 import { checkFreePort, checkManagerPort, checkPort } from "../../src/doctor/machine/ports.ts";
-import { type ManagerProbe, probeManager } from "../../../../packages/node/src/protocols/join/probe-manager.ts";
+import {
+  type ManagerProbe,
+  probeManager,
+} from "../../../../packages/node/src/protocols/join/probe-manager.ts";
 import { checkPrograms } from "../../src/doctor/machine/programs.ts";
 import { checkEngine, checkVersions } from "../../src/doctor/machine/software.ts";
 import { askSocket, readSubject, type SocketAnswer } from "../../src/doctor/machine/subject.ts";
 import { createFakeHost } from "../../../../packages/node/test/support/fake-host.ts";
-import { credentialsOf, DAY_MS, FOREIGN_ROOT, ROOT } from "../../../../packages/node/test/support/test-authority.ts";
+import {
+  credentialsOf,
+  DAY_MS,
+  FOREIGN_ROOT,
+  ROOT,
+} from "../../../../packages/node/test/support/test-authority.ts";
 
 async function temporaryDirectory(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "waggle-doctor-"));

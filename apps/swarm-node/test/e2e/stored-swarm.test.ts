@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
 import { createdSchema, nodeSchema, serviceSchema, taskSchema } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
-import { filesWith } from "../../../../packages/test-hosts/src/files-with.ts";
+import { filesWith } from "@waggle/test-hosts";
 import { openStoredSwarm, type StoredSwarm } from "./open-stored-swarm.ts";
 import { isRunning } from "./processes.ts";
 import { waitUntil } from "./wait-until.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { taskSchema } from "../../src/cli/api-types.ts";
 import { formSwarm } from "../../src/demo/local-swarm.ts";
-import { filesWith } from "../../../../packages/test-hosts/src/files-with.ts";
+import { filesWith } from "@waggle/test-hosts";
 import { isRunning } from "../e2e/processes.ts";
 import {
   docker,

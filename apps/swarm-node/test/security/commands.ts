@@ -2,7 +2,10 @@ import { dirname } from "node:path";
 import { expect } from "vitest";
 import { infoSchema } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
-import { readIdentity, unlockIdentity } from "../../../../packages/node/src/base/identity/identity-file.ts";
+import {
+  readIdentity,
+  unlockIdentity,
+} from "../../../../packages/node/src/base/identity/identity-file.ts";
 import type { Identity } from "../../../../packages/node/src/base/identity/identity.ts";
 import { swarmNodeProgram } from "../../src/own-files.ts";
 import { createDocker, lines } from "../e2e/docker-cli.ts";

@@ -1,9 +1,9 @@
 import type { Availability, GenericResource, Labels } from "@waggle/swarm-state";
 import type { Conditions } from "./conditions.ts";
-import type { DashboardSettings } from "../roles/dashboard/dashboard.ts";
+import type { DashboardSettings } from "./dashboard-settings.ts";
 import type { LateEngine } from "./host/find-engine.ts";
 import type { Logger } from "./logger.ts";
-import type { Tenancy } from "../membership/predecessor/tenancy.ts";
+import type { NodeProgram } from "./program.ts";
 
 /** The parts of a node that do not depend on its swarm. */
 export interface NodeContext {
@@ -38,6 +38,7 @@ export interface NodeContext {
   readonly usesOverlay?: boolean | undefined;
   /** Whether the tasks are to stop with the node. Its relay then ends with its process. Default: no. */
   readonly stopsTasks?: boolean | undefined;
+  readonly program: NodeProgram;
   readonly logger: Logger;
   readonly conditions: Conditions;
   /** Default: nothing of earlier nodes is removed. */
@@ -57,4 +58,21 @@ export interface MemberOptions {
   /** Must be the same host. Empty or `undefined`: not given. */
   readonly dataPathAddress?: string | undefined;
   readonly availability: Availability;
+}
+
+/**
+ * Records which nodes have used the data directory, and ends what earlier ones left on this machine. No method rejects.
+ */
+export interface Tenancy {
+  /** For a node without an identity of its own. */
+  endPredecessors(): Promise<void>;
+  /** Call it before a member uses the machine. */
+  begin(nodeId: string, signal: AbortSignal): Promise<void>;
+  /** Resolves when the record has the member's process tasks. */
+  recordTasks(nodeId: string): Promise<void>;
+  /** Call it when the member has set up overlay networks. */
+  ownOverlay(nodeId: string): void;
+  /** Call it when the node has left its swarm. What it could not remove itself is removed later. */
+  left(): Promise<void>;
+  close(): Promise<void>;
 }

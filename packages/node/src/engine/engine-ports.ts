@@ -29,6 +29,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
         (await import("./connect-task.ts")).connectTask(state, task, signal),
     },
     system: createSystemPort({
+      version: context.program.version,
       hostname: context.hostname,
       dataDirectory: context.dataDirectory,
       labels: context.labels ?? {},

@@ -54,7 +54,8 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
     dashboardLink: () => dashboardLink(state),
     unlockKey: () => unlockKey(state),
     unlock: (key) => state.exclusively(() => unlock(context, state, key)),
-    backup: async (key) => (await import("../membership/backup/make-backup.ts")).makeBackup(state.member, key),
+    backup: async (key) =>
+      (await import("../membership/backup/make-backup.ts")).makeBackup(state.member, key),
     restore: (request) => whenUnlocked(() => restore(context, state, request)),
   };
 }

@@ -1,12 +1,7 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism, machine, platform, release, totalmem, type } from "node:os";
 import type { SystemInfo, SystemPort } from "@waggle/engine-api";
-import { CLIENT_ADDRESS_LABEL } from "@waggle/swarm-state";
-import type { GenericResource, Labels, NodeDescription } from "@waggle/swarm-state";
-import { PROTOCOLS } from "../peer/network/protocols.ts";
-import { VERSION } from "../../../../apps/swarm-node/src/version.ts";
-
-const NANO_CPUS_PER_CPU = 1e9;
+import type { Labels } from "@waggle/swarm-state";
 
 /** The name of the distribution if known, otherwise that of the operating system. */
 function operatingSystemName(): string {
@@ -19,6 +14,7 @@ function operatingSystemName(): string {
 }
 
 export interface SystemPortOptions {
+  readonly version: string;
   readonly hostname: string;
   readonly dataDirectory: string;
   readonly labels: Labels;
@@ -40,7 +36,7 @@ export function createSystemPort(options: SystemPortOptions): SystemPort {
     info: () => ({
       ...machineFacts,
       hostname: options.hostname,
-      version: VERSION,
+      version: options.version,
       rootDirectory: options.dataDirectory,
       labels: options.labels,
       tasks: options.tasks(),
@@ -48,53 +44,5 @@ export function createSystemPort(options: SystemPortOptions): SystemPort {
       buildTime: "",
       gitCommit: "",
     }),
-  };
-}
-
-export interface NodeFacts {
-  readonly hostname: string;
-  /** The node's advertised address, as `host:port`. */
-  readonly address: string;
-  /** Network drivers that the node supports. */
-  readonly networks: readonly string[];
-  readonly wireGuardKey?: string | undefined;
-  /** The port of the node's relay; 0 while it does not run. Absent: the node cannot relay. */
-  readonly relayPort?: number | undefined;
-  readonly genericResources: readonly GenericResource[];
-  /** For constraints such as `engine.labels.disk==ssd`. */
-  readonly labels: Labels;
-}
-
-/** The description that this node sends to the managers. The agent adds that of its executors. */
-export function describeNode({
-  hostname,
-  address,
-  networks,
-  wireGuardKey,
-  relayPort,
-  genericResources: generic,
-  labels,
-}: NodeFacts): NodeDescription {
-  return {
-    hostname,
-    platform: { os: platform(), architecture: machine() },
-    resources: {
-      nanoCpus: availableParallelism() * NANO_CPUS_PER_CPU,
-      memoryBytes: totalmem(),
-      ...(generic.length === 0 ? {} : { generic }),
-    },
-    engine: {
-      version: VERSION,
-      labels,
-      executors: ["process"],
-      networks,
-      wireGuardKey,
-      features: [
-        PROTOCOLS.taskAccess.name,
-        ...(networks.some((name) => name.startsWith("overlay")) ? [CLIENT_ADDRESS_LABEL] : []),
-      ],
-      ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),
-    },
-    address,
   };
 }

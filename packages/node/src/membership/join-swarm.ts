@@ -7,10 +7,14 @@ import { createLogKey, fromBase64, type Identity } from "../base/identity/identi
 import { createJoinDialer } from "../protocols/join/dialer.ts";
 import { type AcceptedJoin, requestJoin } from "../protocols/join/client.ts";
 import type { JoinMessageOf } from "../protocols/join/messages.ts";
-import { JOIN_TIMEOUT_MS } from "../base/limits.ts";
+import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
 import { thisHost } from "../base/host/addresses.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
-import { chooseAddresses, type MemberAddresses, memberAddresses } from "../peer/network/member-addresses.ts";
+import {
+  chooseAddresses,
+  type MemberAddresses,
+  memberAddresses,
+} from "../peer/network/member-addresses.ts";
 import type { MemberOptions, NodeContext } from "../base/context.ts";
 import { deleteMemberData, undoOnFailure } from "../roles/member-files.ts";
 import { assertNotItself, assertReachableFrom, resolveJoinTargets } from "./join-targets.ts";

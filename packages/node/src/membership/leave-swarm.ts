@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ControlApi } from "@waggle/swarm-manager";
 import { messageOf, NodeError } from "../base/errors.ts";
-import { STEP_DOWN_TIMEOUT_MS } from "../base/limits.ts";
+import { STEP_DOWN_TIMEOUT_MS } from "./limits.ts";
 import type { Logger } from "../base/logger.ts";
 import type { RunningManager } from "../roles/manager.ts";
 import { removeContainers } from "../roles/worker.ts";

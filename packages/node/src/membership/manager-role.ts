@@ -9,7 +9,7 @@ import { messageOf } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import { createLogKey, type Identity, type ManagerKeys } from "../base/identity/identity.ts";
 import { relock } from "./relock.ts";
-import { MANAGER_RETRY_MS, ROLE_RETRY_MS } from "../base/limits.ts";
+import { MANAGER_RETRY_MS, ROLE_RETRY_MS } from "./limits.ts";
 import type { RunningManager, StartManagerOptions } from "../roles/manager.ts";
 import type { NodeContext } from "../base/context.ts";
 import { deleteLogs } from "../roles/member-files.ts";

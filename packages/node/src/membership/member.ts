@@ -23,7 +23,7 @@ import { serveHolder } from "../protocols/holder/server.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { IdentityStore } from "../base/identity/identity-store.ts";
 import { dialsWithSharedKeys, type Identity } from "../base/identity/identity.ts";
-import { JOIN_TIMEOUT_MS } from "../base/limits.ts";
+import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
 import type { RunningManager } from "../roles/manager.ts";
 import type { NodeAddresses } from "../peer/network/dial-moved.ts";
 import { agentMetrics } from "../roles/monitoring/agent-metrics.ts";
@@ -177,6 +177,7 @@ class RunningMember implements Member {
     this.#containerNetworks = await openNodeNetworks({
       nodeId,
       dataDirectory: context.dataDirectory,
+      program: context.program,
       address: advertise.host,
       dataPathPort: this.identity.trust?.dataPathPort,
       usesOverlay: context.usesOverlay,

@@ -2,7 +2,7 @@ import type { SwarmRecovery } from "@waggle/engine-api";
 import { type KnownManager, otherManagers } from "@waggle/swarm-manager";
 import { hostnameOf } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
-import { QUORUM_WAIT_MS } from "../base/limits.ts";
+import { QUORUM_WAIT_MS } from "./limits.ts";
 import type { RunningManager } from "../roles/manager.ts";
 import type { LogPosition } from "../roles/raft/log-position.ts";
 import type { Member } from "./member.ts";

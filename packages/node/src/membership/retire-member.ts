@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AskManager, AuthorityAnswer } from "../protocols/certificates/calls.ts";
 import { askAny } from "../protocols/certificates/client.ts";
 import { codeOf } from "../base/errors.ts";
-import { ROLE_RETRY_MS } from "../base/limits.ts";
+import { ROLE_RETRY_MS } from "./limits.ts";
 import type { Logger } from "../base/logger.ts";
 
 /**

@@ -1,13 +1,12 @@
 import { statfs } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { contentOf } from "../protocols/certificates/own-certificate.ts";
-import { METRICS_ANSWER_MS } from "../base/limits.ts";
+import { METRICS_ANSWER_MS } from "../task-networks/limits.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
-import { VERSION } from "../../../../apps/swarm-node/src/version.ts";
 import { counter, type Family, gauge } from "../base/registry.ts";
 
-type Context = Pick<NodeContext, "hostname" | "dataDirectory">;
+type Context = Pick<NodeContext, "hostname" | "program" | "dataDirectory">;
 
 /** Returns a function that lists the metrics of the node and of all parts that it runs at that time. */
 export function nodeMetrics(context: Context, state: NodeState): () => Promise<Family[]> {
@@ -16,7 +15,7 @@ export function nodeMetrics(context: Context, state: NodeState): () => Promise<F
   return async () => [...own, ...(await disk()), ...((await state.member?.metrics()) ?? [])];
 }
 
-function membershipMetrics({ hostname }: Context, state: NodeState): Family[] {
+function membershipMetrics({ hostname, program }: Context, state: NodeState): Family[] {
   const certificate = () => {
     const credentials = state.member?.identity.credentials;
     return credentials && contentOf(credentials);
@@ -29,7 +28,9 @@ function membershipMetrics({ hostname }: Context, state: NodeState): Family[] {
   return [
     gauge("node_info", "Always 1; the labels describe this node", () => {
       const nodeId = (state.member?.identity ?? state.locked)?.nodeId ?? "";
-      return [{ labels: { node_id: nodeId, hostname, role: role(), version: VERSION }, value: 1 }];
+      return [
+        { labels: { node_id: nodeId, hostname, role: role(), version: program.version }, value: 1 },
+      ];
     }),
     gauge("node_locked", "1 if this manager waits for the unlock key, else 0", () =>
       Number(state.locked !== undefined),

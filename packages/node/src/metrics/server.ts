@@ -8,7 +8,7 @@ import {
   METRICS_CONNECTIONS_MAX,
   METRICS_IDLE_TIMEOUT_MS,
   METRICS_REQUEST_TIMEOUT_MS,
-} from "../base/limits.ts";
+} from "./limits.ts";
 import type { Logger } from "../base/logger.ts";
 import { thisHost } from "../base/host/addresses.ts";
 import { readTypedAddress, resolveTypedHost } from "../peer/network/typed-address.ts";

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { METRICS_TURN_MS } from "../base/limits.ts";
+import { METRICS_TURN_MS } from "./limits.ts";
 import type { Family, Sample } from "../base/registry.ts";
 
 export const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";

@@ -36,7 +36,7 @@ import {
   GOSSIP_SEEDS_MAX,
   LOG_TRAILING_BYTES,
   SNAPSHOT_INTERVAL_BYTES,
-} from "../base/limits.ts";
+} from "./limits.ts";
 import type { Logger } from "../base/logger.ts";
 import type { Registry } from "../base/registry.ts";
 import { type ManagerMonitor, prepareMonitor } from "./monitoring/manager-monitor.ts";

@@ -15,7 +15,7 @@ import { describeTls } from "../protocols/certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
 import { engineSocketOf } from "../base/host/find-engine.ts";
 import { lateExecutor } from "./late-executor.ts";
-import { describeNode } from "../engine/system.ts";
+import { describeNode } from "./describe-node.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { Reachability } from "../peer/gossip/reachability.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
@@ -192,6 +192,7 @@ function localOptions(
     ],
     describe: () =>
       describeNode({
+        version: context.program.version,
         hostname,
         address,
         networks: networks.drivers,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Relay } from "@waggle/relay";
-import { METRICS_ANSWER_MS } from "../base/limits.ts";
+import { METRICS_ANSWER_MS } from "./limits.ts";
 import { counter, type Family, gauge } from "../base/registry.ts";
 
 /** Asks the relay's processes for their numbers. While there are none, counters have no value: 0 would look like a reset. */

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { createSwarmSecret, parseJoinToken, swarmFingerprint } from "@waggle/swarm-identity";
 import { describe, expect, it } from "vitest";
 import { createConditions } from "../../src/base/conditions.ts";
+import { installedProgram } from "../../src/base/program.ts";
 import { createSwarmPort } from "../../src/engine/swarm-port.ts";
 import { createNodeState } from "../../src/membership/node-state.ts";
 import type { NodeContext } from "../../src/base/context.ts";
@@ -15,6 +16,7 @@ const context: NodeContext = {
   dataDirectory: "/nonexistent",
   listenAddress: "127.0.0.1:0",
   engineSocket: undefined,
+  program: installedProgram(),
   logger: createSilentLogger(),
   conditions: createConditions(createSilentLogger()),
   inTurn: (change) => change(),

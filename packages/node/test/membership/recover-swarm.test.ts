@@ -6,9 +6,13 @@ import { createSwarmSecret } from "@waggle/swarm-identity";
 import { initialiseCluster } from "@waggle/swarm-manager";
 import { createSwarmStore, type Secret, type SwarmStore } from "@waggle/swarm-state";
 import { expect, onTestFinished, test } from "vitest";
-import { readIdentity, unlockIdentity, writeIdentity } from "../../src/base/identity/identity-file.ts";
+import {
+  readIdentity,
+  unlockIdentity,
+  writeIdentity,
+} from "../../src/base/identity/identity-file.ts";
 import type { Identity } from "../../src/base/identity/identity.ts";
-import { RECOVERY_INDEX_GAP } from "../../src/base/limits.ts";
+import { RECOVERY_INDEX_GAP } from "../../src/roles/limits.ts";
 import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
 import { openLog } from "../../src/roles/raft/open-log.ts";
 import { storeRecovered } from "../../src/membership/recover-swarm.ts";

@@ -2,12 +2,16 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { readIdentity, unlockIdentity, writeIdentity } from "../../src/base/identity/identity-file.ts";
+import {
+  readIdentity,
+  unlockIdentity,
+  writeIdentity,
+} from "../../src/base/identity/identity-file.ts";
 import { IdentityStore } from "../../src/base/identity/identity-store.ts";
 import { createLogKey, type Identity, toBase64 } from "../../src/base/identity/identity.ts";
 import { relock } from "../../src/membership/relock.ts";
 import { openLog } from "../../src/roles/raft/open-log.ts";
-import { filesWith } from "../../../test-hosts/src/files-with.ts";
+import { filesWith } from "@waggle/test-hosts";
 import { nodeId } from "../support/local-store.ts";
 import { createSilentLogger } from "../support/silent-logger.ts";
 import { TRUST } from "../support/test-authority.ts";

@@ -6,11 +6,11 @@ import { createObjectId } from "@waggle/swarm-identity";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { isRunning } from "../../src/membership/predecessor/presence.ts";
 import { readTenants, writeTenants } from "../../src/membership/predecessor/record.ts";
-import { Tenancy } from "../../src/membership/predecessor/tenancy.ts";
+import { MachineTenancy } from "../../src/membership/predecessor/tenancy.ts";
 import { createSilentLogger } from "../support/silent-logger.ts";
 
-function open(dataDirectory: string, engineSocket?: string): Promise<Tenancy> {
-  return Tenancy.open({ dataDirectory, engineSocket, logger: createSilentLogger() });
+function open(dataDirectory: string, engineSocket?: string) {
+  return MachineTenancy.open({ dataDirectory, engineSocket, logger: createSilentLogger() });
 }
 
 /** Runs a member in the directory. Returns a function that stops it. */

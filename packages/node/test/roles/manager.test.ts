@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { type RunningManager, startManager } from "../../src/roles/manager.ts";
 import type { NodeNetwork } from "../../src/peer/network/node-network.ts";
 import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
-import { filesWith } from "../../../test-hosts/src/files-with.ts";
+import { filesWith } from "@waggle/test-hosts";
 import { nodeId } from "../support/local-store.ts";
 import { createSilentLogger } from "../support/silent-logger.ts";
 

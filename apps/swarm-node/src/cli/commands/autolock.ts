@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { Argument, type Command } from "commander";
 import * as z from "zod";
-import { NodeError } from "../../../../../packages/node/src/base/errors.ts";
+import { NodeError } from "../../errors.ts";
 import { infoSchema, nothing } from "../api-types.ts";
 import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
 import type { EngineClient } from "../engine-client.ts";

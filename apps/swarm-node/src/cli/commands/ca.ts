@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, InvalidArgumentError } from "commander";
-import { messageOf, NodeError } from "../../../../../packages/node/src/base/errors.ts";
+import { messageOf, NodeError } from "../../errors.ts";
 import { type ApiNode, type ApiSwarm, nodeSchema, nothing, swarmSchema } from "../api-types.ts";
 import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
 import type { EngineClient } from "../engine-client.ts";

@@ -1,12 +1,10 @@
 import { write } from "node:fs";
 import { isatty } from "node:tty";
 import { type Command, Option } from "commander";
-import {
-  DASHBOARD_HOST,
-  DEFAULT_DASHBOARD_PORT,
-  readDashboardAddress,
-} from "../dashboard-address.ts";
-import type { DashboardSettings } from "../../../../../packages/node/src/roles/dashboard/dashboard.ts";
+import type { DashboardSettings } from "@waggle/node";
+import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/host";
+import { loadDashboardPage } from "../../own-files.ts";
+import { readDashboardAddress } from "../dashboard-address.ts";
 import { dashboardSchema } from "../api-types.ts";
 import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
 
@@ -42,7 +40,12 @@ export function dashboardSettings(
   socketPath: string,
 ): DashboardSettings | undefined {
   if (port === "none") return undefined;
-  return { port: port === undefined ? undefined : Number(port), socketPath, onLink: printLink };
+  return {
+    port: port === undefined ? undefined : Number(port),
+    socketPath,
+    onLink: printLink,
+    loadPage: loadDashboardPage,
+  };
 }
 
 /** Only a terminal gets the token: other users may be able to read a log. */

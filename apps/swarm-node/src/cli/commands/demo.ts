@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import { forwardAbort } from "../../../../../packages/node/src/base/forward-abort.ts";
+import { forwardAbort } from "@waggle/node/host";
 import type { CliIo } from "../context.ts";
 import { readPort } from "./service-ports.ts";
 

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { type Command, InvalidArgumentError } from "commander";
 import * as z from "zod";
-import { messageOf } from "../../../../../packages/node/src/base/errors.ts";
+import { messageOf } from "../../errors.ts";
 import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
 import type { EngineClient } from "../engine-client.ts";
 import { findService, NODE_NAME, resolveSelf, SERVICE_NAME } from "../objects.ts";

@@ -1,11 +1,16 @@
 import { hostname } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { openDataDirectory } from "../../../../../packages/node/src/base/data-directory/open.ts";
-import { restoreDockerSocket, takeDockerSocket } from "../../../../../packages/node/src/base/host/docker-socket.ts";
-import { isRoot, sharedSocketOf } from "../../../../../packages/node/src/base/host/shared-socket.ts";
-import { forwardAbort } from "../../../../../packages/node/src/base/forward-abort.ts";
-import { START_ABORT_TIMEOUT_MS } from "../../../../../packages/node/src/base/limits.ts";
-import type { LogLevel } from "../../../../../packages/node/src/base/logger.ts";
+import {
+  forwardAbort,
+  isRoot,
+  openDataDirectory,
+  restoreDockerSocket,
+  sharedSocketOf,
+  takeDockerSocket,
+} from "@waggle/node/host";
+import { START_ABORT_TIMEOUT_MS } from "../../limits.ts";
+import type { LogLevel } from "@waggle/node";
+import { nodeProgram } from "../../own-files.ts";
 import { notifyReady } from "../../systemd/notify.ts";
 import { readDurationMs } from "../arguments.ts";
 import { engineOfNode } from "../engine-option.ts";
@@ -179,8 +184,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
   let giveBack: (() => Promise<void>) | undefined;
   try {
     // Loaded only here, because they would double the start time of other commands.
-    const { createLogger } = await import("../../../../../packages/node/src/base/logger.ts");
-    const { startNode } = await import("../../../../../packages/node/src/node.ts");
+    const { createLogger, startNode } = await import("@waggle/node");
     const logger = createLogger(options.logLevel);
     if (options.takeDockerSocket)
       giveBack = await takeDockerSocket({ ...files, socketGroup, logger });
@@ -189,6 +193,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       isRoot() && process.platform === "linux" && namedSocket(options, io) === undefined;
     const node = await startNode({
       ...files,
+      program: nodeProgram(),
       sharedSocketPath: isShared ? sharedSocketOf(files.dataDirectory) : undefined,
       socketGroup,
       hostname: options.hostname,

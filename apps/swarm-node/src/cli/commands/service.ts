@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import * as z from "zod";
-import { OPTION_SECONDS_MAX } from "../../../../../packages/node/src/base/limits.ts";
+import { OPTION_SECONDS_MAX } from "../../limits.ts";
 import {
   type ApiService,
   createdSchema,

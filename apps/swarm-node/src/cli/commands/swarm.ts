@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
 import * as z from "zod";
 import { infoSchema, nothing, swarmSchema } from "../api-types.ts";
-import { isLoopback } from "../../../../../packages/node/src/base/host/ip-address.ts";
+import { isLoopback } from "@waggle/node/host";
 import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
 import { counted, type Format, formatOption, renderJson } from "../output.ts";
 import { useCliTerms } from "../cli-terms.ts";

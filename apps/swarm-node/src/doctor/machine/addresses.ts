@@ -1,10 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { parseAddress } from "@waggle/transport";
-import { DOCTOR_LOOKUP_WARNING_MS, DOCTOR_MTU_MIN } from "../../../../../packages/node/src/base/limits.ts";
-import { type Host, outsideAddresses } from "../../../../../packages/node/src/base/host/addresses.ts";
-import { isLoopback } from "../../../../../packages/node/src/base/host/ip-address.ts";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
+import { DOCTOR_LOOKUP_WARNING_MS, DOCTOR_MTU_MIN } from "../../limits.ts";
+import { type Finding, type Host, isLoopback, outsideAddresses } from "@waggle/node/host";
 
 /** The addresses that this node must resolve and reach, as `host:port`. */
 interface KnownAddresses {

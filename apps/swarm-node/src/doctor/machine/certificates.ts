@@ -1,9 +1,9 @@
 import { readAuthority, readCertificate, renewalTime } from "@waggle/swarm-identity";
 import { formatAge } from "../../cli/output.ts";
-import { messageOf } from "../../../../../packages/node/src/base/errors.ts";
-import { DOCTOR_ROOT_WARNING_MS } from "../../../../../packages/node/src/base/limits.ts";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
-import type { ManagerProbe } from "../../../../../packages/node/src/protocols/join/probe-manager.ts";
+import { messageOf } from "../../errors.ts";
+import { DOCTOR_ROOT_WARNING_MS } from "../../limits.ts";
+import type { Finding } from "@waggle/node/host";
+import type { ManagerProbe } from "@waggle/node/maintenance";
 
 /** This node's certificate and the root that it trusts, as PEM. */
 export interface OwnCertificates {

@@ -1,15 +1,17 @@
 import { formatAddress } from "@waggle/transport";
-import { isRoot } from "../../../../../packages/node/src/base/host/shared-socket.ts";
-import { DOCTOR_MANAGERS_MAX } from "../../../../../packages/node/src/base/limits.ts";
-import { thisHost } from "../../../../../packages/node/src/base/host/addresses.ts";
-import { DEFAULT_PORT, readTypedAddress } from "../../../../../packages/node/src/peer/network/typed-address.ts";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
+import { type Finding, isRoot, thisHost } from "@waggle/node/host";
+import { DOCTOR_MANAGERS_MAX } from "../../limits.ts";
+import {
+  DEFAULT_PORT,
+  type ManagerProbe,
+  probeManager,
+  readTypedAddress,
+} from "@waggle/node/maintenance";
 import { checkMtu, checkNames } from "./addresses.ts";
 import { checkCertificates } from "./certificates.ts";
 import { checkClock } from "./clock.ts";
 import { checkDisk } from "./disk.ts";
 import { checkManagerPort, checkPort } from "./ports.ts";
-import { type ManagerProbe, probeManager } from "../../../../../packages/node/src/protocols/join/probe-manager.ts";
 import { checkPrograms } from "./programs.ts";
 import { checkEngine, checkVersions, type EngineChoice } from "./software.ts";
 import { readSubject, type Subject } from "./subject.ts";

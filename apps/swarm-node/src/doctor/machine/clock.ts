@@ -1,6 +1,6 @@
-import { CLOCK_DIFFERENCE_MS_MAX, DOCTOR_CLOCK_WARNING_MS } from "../../../../../packages/node/src/base/limits.ts";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
-import type { ManagerProbe } from "../../../../../packages/node/src/protocols/join/probe-manager.ts";
+import { CLOCK_DIFFERENCE_MS_MAX, type ManagerProbe } from "@waggle/node/maintenance";
+import { DOCTOR_CLOCK_WARNING_MS } from "../../limits.ts";
+import type { Finding } from "@waggle/node/host";
 
 /** Compares this machine's clock with that of the manager that differs most. */
 export function checkClock(probes: readonly ManagerProbe[]): Finding {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { codeOf, messageOf } from "../../../../../packages/node/src/base/errors.ts";
+import { codeOf, messageOf } from "../../errors.ts";
 import {
   DOCTOR_DISK_FAULT_BYTES,
   DOCTOR_DISK_WARNING_BYTES,
@@ -9,8 +9,8 @@ import {
   DOCTOR_SYNC_WARNING_MS,
   DOCTOR_SYNCS_MAX,
   DOCTOR_SYNCS_MS_MAX,
-} from "../../../../../packages/node/src/base/limits.ts";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
+} from "../../limits.ts";
+import type { Finding } from "@waggle/node/host";
 
 const BLOCK_BYTES = 4_096;
 const MOVE = "move the data directory to a local SSD: swarm-node run --data-dir PATH";

@@ -1,11 +1,13 @@
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
-import { messageOf } from "../../../../../packages/node/src/base/errors.ts";
-import { assertCanListen } from "../../../../../packages/node/src/peer/network/cannot-listen.ts";
-import { connectError } from "../../../../../packages/node/src/peer/network/connect-error.ts";
-import { thisHost } from "../../../../../packages/node/src/base/host/addresses.ts";
-import { DEFAULT_PORT, resolveListenAddress } from "../../../../../packages/node/src/peer/network/typed-address.ts";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
-import type { ManagerProbe } from "../../../../../packages/node/src/protocols/join/probe-manager.ts";
+import { messageOf } from "../../errors.ts";
+import {
+  assertCanListen,
+  connectError,
+  DEFAULT_PORT,
+  type ManagerProbe,
+  resolveListenAddress,
+} from "@waggle/node/maintenance";
+import { type Finding, thisHost } from "@waggle/node/host";
 import type { Subject } from "./subject.ts";
 
 /** Checks the port of this machine's node. `given` is the listen address as typed by the user. */

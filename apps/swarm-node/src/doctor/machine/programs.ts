@@ -1,5 +1,5 @@
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
-import { runProgram } from "../../../../../packages/node/src/protocols/doctor/run-program.ts";
+import type { Finding } from "@waggle/node/host";
+import { runProgram } from "@waggle/node/maintenance";
 
 /** The programs of overlay networks, and the Debian package of each. */
 const PACKAGES = {

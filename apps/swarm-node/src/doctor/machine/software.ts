@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { VERSION } from "../../version.ts";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
+import type { Finding } from "@waggle/node/host";
 import { askSocket, type SocketAnswer } from "./subject.ts";
 
 /** Docker Engine 20.10. */

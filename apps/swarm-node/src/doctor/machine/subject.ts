@@ -1,11 +1,9 @@
 import * as z from "zod";
 import { infoSchema } from "../../cli/api-types.ts";
 import { createEngineClient } from "../../cli/engine-client.ts";
-import { messageOf } from "../../../../../packages/node/src/base/errors.ts";
-import { readIdentity } from "../../../../../packages/node/src/base/identity/identity-file.ts";
-import type { Identity } from "../../../../../packages/node/src/base/identity/identity.ts";
-import { DOCTOR_ANSWER_MS } from "../../../../../packages/node/src/base/limits.ts";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
+import { messageOf } from "../../errors.ts";
+import { DOCTOR_ANSWER_MS, type Identity, readIdentity } from "@waggle/node/maintenance";
+import type { Finding } from "@waggle/node/host";
 
 const versionSchema = z.looseObject({
   Version: z.string(),

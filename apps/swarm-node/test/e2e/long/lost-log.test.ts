@@ -4,7 +4,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { infoSchema, nothing } from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
-import { readIdentity, unlockIdentity } from "../../../../../packages/node/src/base/identity/identity-file.ts";
+import {
+  readIdentity,
+  unlockIdentity,
+} from "../../../../../packages/node/src/base/identity/identity-file.ts";
 import { isWorkingManager, startSwarm, type TestSwarm } from "../harness.ts";
 import { isRunning } from "../processes.ts";
 import { waitUntil } from "../wait-until.ts";

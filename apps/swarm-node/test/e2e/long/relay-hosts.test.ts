@@ -3,7 +3,7 @@ import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { infoSchema, serviceSchema, taskSchema } from "../../../src/cli/api-types.ts";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
-import { TRAFFIC_DRAIN_MS } from "../../../../../packages/node/src/base/limits.ts";
+import { TRAFFIC_DRAIN_MS } from "../../../../../packages/node/src/task-networks/limits.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "../rootless.ts";
 import { startCommand } from "../run-command.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { NodeError } from "../../base/errors.ts";
-import { BACKUP_FRAME_BYTES_MAX } from "../../base/limits.ts";
+import { BACKUP_FRAME_BYTES_MAX } from "../limits.ts";
 
 /*
  * A backup file is MAGIC, then frames, then an empty frame, then the SHA-256 of all bytes before it. A frame is its length

@@ -9,12 +9,17 @@ import { NodeError } from "../../base/errors.ts";
 import { writeIdentity } from "../../base/identity/identity-file.ts";
 import { createLogKey, type Identity, identitySchema } from "../../base/identity/identity.ts";
 import { parseUnlockKey } from "../../base/identity/lock.ts";
-import { FORMER_RAFT_IDS_MAX, JOIN_TIMEOUT_MS } from "../../base/limits.ts";
+import { FORMER_RAFT_IDS_MAX } from "../../base/limits.ts";
+import { JOIN_TIMEOUT_MS } from "../../protocols/limits.ts";
 import { connectError } from "../../peer/network/connect-error.ts";
 import { thisHost } from "../../base/host/addresses.ts";
 import { openNodeNetwork } from "../../peer/network/node-network.ts";
 import { type DetachedState, createDetachedState } from "../../roles/raft/rebuild-log.ts";
-import { chooseAddresses, type MemberAddresses, memberAddresses } from "../../peer/network/member-addresses.ts";
+import {
+  chooseAddresses,
+  type MemberAddresses,
+  memberAddresses,
+} from "../../peer/network/member-addresses.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { deleteMemberData, logFolderOf, undoOnFailure } from "../../roles/member-files.ts";
 import { type Member, startMember } from "../member.ts";

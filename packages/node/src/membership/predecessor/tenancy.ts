@@ -12,18 +12,17 @@ import { engineSocketOf } from "../../base/host/find-engine.ts";
 import { messageOf } from "../../base/errors.ts";
 import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
 import { endRelay } from "../../task-networks/relay/start-node-relay.ts";
-import type { NodeContext } from "../../base/context.ts";
+import type { NodeContext, Tenancy } from "../../base/context.ts";
 import { isRunning, releaseOverlay, showRunning, takeOverlay } from "./presence.ts";
 import { forgetAtEarlierPath, readTenants, type Tenant, writeTenants } from "./record.ts";
 
 type TenancyOptions = Pick<NodeContext, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">;
 
 /**
- * Records which nodes have used the data directory, and ends what earlier ones left on this machine. A predecessor is a
- * node that had this very path, whose identity is no longer there, and that does not run elsewhere on the machine.
- * No method rejects.
+ * A predecessor is a node that had this very path, whose identity is no longer there, and that does not run elsewhere on
+ * the machine.
  */
-export class Tenancy {
+export class MachineTenancy implements Tenancy {
   readonly #options: TenancyOptions;
   readonly #tenants = new Map<string, Tenant>();
   readonly #ending = new Map<string, Promise<void>>();
@@ -41,7 +40,7 @@ export class Tenancy {
   }
 
   static async open(options: TenancyOptions): Promise<Tenancy> {
-    const tenancy = new Tenancy(options);
+    const tenancy = new MachineTenancy(options);
     const { dataDirectory } = options;
     tenancy.#device = (await stat(dataDirectory).catch(() => undefined))?.dev;
     for (const tenant of await readTenants(dataDirectory))
@@ -50,7 +49,7 @@ export class Tenancy {
   }
 
   /**
-   * For a node without an identity of its own. If the directory is now on another file system, the predecessor's disk may
+   * If the directory is now on another file system, the predecessor's disk may
    * only not be mounted. It is then left alone until this node becomes a member.
    */
   async endPredecessors(): Promise<void> {
@@ -64,7 +63,6 @@ export class Tenancy {
     await this.#endAll(certain);
   }
 
-  /** Call it before a member uses the machine. */
   async begin(nodeId: string, signal: AbortSignal): Promise<void> {
     showRunning(nodeId, signal);
     // Its directory was restored.
@@ -80,7 +78,7 @@ export class Tenancy {
     this.#put({ nodeId, device: this.#device, taskIds });
   }
 
-  /** Resolves when the record has the member's process tasks. Calls during one write share the next one. */
+  /** Calls during one write share the next one. */
   recordTasks(nodeId: string): Promise<void> {
     this.#nextRecord ??= this.#lastRecord.then(async () => {
       this.#nextRecord = undefined;
@@ -93,12 +91,10 @@ export class Tenancy {
     return this.#lastRecord;
   }
 
-  /** Call it when the member has set up overlay networks. */
   ownOverlay(nodeId: string): void {
     takeOverlay(nodeId).catch((error: unknown) => this.#warn(error));
   }
 
-  /** Call it when the node has left its swarm. What it could not remove itself is removed later. */
   async left(): Promise<void> {
     await this.#endAll([...this.#tenants.values()]);
   }

@@ -7,7 +7,7 @@ import {
   LOAD_CACHE_MS,
   LOAD_CACHE_MS_PER_NODE,
   LOAD_QUESTIONS_AT_ONCE,
-} from "../../base/limits.ts";
+} from "../limits.ts";
 import type { MachineLoad } from "../../base/host/machine-load.ts";
 
 type Driver = Pick<SwimDriver, "name" | "members" | "sendTo" | "subscribeMessages" | "status">;

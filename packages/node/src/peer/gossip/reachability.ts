@@ -1,6 +1,6 @@
 import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
-import { Groups } from "../../task-networks/relay/network-index.ts";
+import { Groups } from "../../base/groups.ts";
 
 export interface ReachabilityOptions {
   /** Whether gossip considers the node dead now. */

@@ -1,7 +1,7 @@
 import type { MemberEvent } from "@waggle/gossip-swim";
 import type { SwimDriver } from "@waggle/gossip-swim/driver";
 import type { Suspicion } from "@waggle/swarm-manager";
-import { SUSPICIONS_MAX } from "../../base/limits.ts";
+import { SUSPICIONS_MAX } from "../limits.ts";
 
 /** The recent suspicions of the gossip network, as this node saw them. */
 export interface SuspicionLog {

@@ -1,7 +1,7 @@
 import { createConnection } from "node:net";
 import type { Address } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
-import { DIAL_TIMEOUT_MS } from "../../base/limits.ts";
+import { DIAL_TIMEOUT_MS } from "../limits.ts";
 
 /** Connects and disconnects. @throws an error with the reason if the address cannot be reached. */
 export function assertListening({ host, port }: Address): Promise<void> {

@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 import type { Address } from "@waggle/transport";
-import { DIAL_TIMEOUT_MS } from "../../base/limits.ts";
+import { DIAL_TIMEOUT_MS } from "../limits.ts";
 
 /** Opens a TCP connection and closes it. Returns why that failed, such as `ECONNREFUSED`, or `undefined`. */
 export function connectError({ host, port }: Address): Promise<string | undefined> {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Address, type Connection, formatAddress } from "@waggle/transport";
-import { MOVED_DIAL_DELAY_MS } from "../../base/limits.ts";
+import { MOVED_DIAL_DELAY_MS } from "../limits.ts";
 import type { ProtocolName } from "./protocols.ts";
 import type { DialNodeOptions, NodeNetwork } from "./node-network.ts";
 

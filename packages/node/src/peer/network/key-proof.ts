@@ -5,7 +5,7 @@ import { FRAME_BYTES_MAX_DEFAULT } from "@waggle/transport";
 import type { TlsConnection } from "@waggle/transport/tls";
 import { NodeError } from "../../base/errors.ts";
 import { fromBase64 } from "../../base/identity/identity.ts";
-import { DIAL_TIMEOUT_MS } from "../../base/limits.ts";
+import { DIAL_TIMEOUT_MS } from "../limits.ts";
 
 type Side = "dialer" | "listener";
 

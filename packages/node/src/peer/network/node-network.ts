@@ -10,7 +10,7 @@ import type { TlsConnection, TlsPeer } from "@waggle/transport/tls";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { forwardAbort } from "../../base/forward-abort.ts";
 import { dialsWithSharedKeys, type Identity } from "../../base/identity/identity.ts";
-import { DIAL_TIMEOUT_MS, SWITCH_SPREAD_MS_PER_NODE } from "../../base/limits.ts";
+import { DIAL_TIMEOUT_MS, SWITCH_SPREAD_MS_PER_NODE } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { isUnspecified } from "../../base/host/ip-address.ts";
 import { exchangeGossipProofs } from "./key-proof.ts";

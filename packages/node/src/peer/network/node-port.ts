@@ -15,7 +15,7 @@ import {
   type TlsTransport,
 } from "@waggle/transport/tls";
 import { NodeError } from "../../base/errors.ts";
-import { INCOMING_CONNECTIONS_MAX, STRANGER_FRAME_BYTES_MAX } from "../../base/limits.ts";
+import { INCOMING_CONNECTIONS_MAX, STRANGER_FRAME_BYTES_MAX } from "../limits.ts";
 import { cannotListen } from "./cannot-listen.ts";
 import { sealedKeysOf } from "./shared-keys.ts";
 

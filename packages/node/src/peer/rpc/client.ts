@@ -1,7 +1,7 @@
 import { type Connection, isTransportError } from "@waggle/transport";
 import { type Clock, systemClock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
-import { RPC_CALL_TIMEOUT_MS, RPC_CALLS_IN_FLIGHT_MAX } from "../../base/limits.ts";
+import { RPC_CALL_TIMEOUT_MS, RPC_CALLS_IN_FLIGHT_MAX } from "../limits.ts";
 import { decodeRpcResponse, encodeRpc, type RpcFailure, type RpcResponse } from "./messages.ts";
 
 /** An error response. The code tells whether the call had an effect. */

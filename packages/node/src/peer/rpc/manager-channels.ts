@@ -1,7 +1,7 @@
 import { ControlError, type ManagerChannels } from "@waggle/swarm-manager";
 import type { Clock } from "../../base/clock.ts";
 import { isNodeTimeout, messageOf } from "../../base/errors.ts";
-import { PAST_LEADERS_MAX } from "../../base/limits.ts";
+import { PAST_LEADERS_MAX } from "../limits.ts";
 import {
   createRpcClient,
   RemoteError,

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
-import { RPC_MESSAGE_BYTES_MAX } from "../../base/limits.ts";
+import { RPC_MESSAGE_BYTES_MAX } from "../limits.ts";
 
 /** A call between managers. */
 export interface RpcRequest {

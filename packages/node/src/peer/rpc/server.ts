@@ -1,5 +1,5 @@
 import { codeOf, messageOf } from "../../base/errors.ts";
-import { RPC_CALLS_IN_FLIGHT_MAX } from "../../base/limits.ts";
+import { RPC_CALLS_IN_FLIGHT_MAX } from "../limits.ts";
 import type { RpcConnection } from "./client.ts";
 import { decodeRpcRequest, encodeRpc, type RpcRequest, type RpcResponse } from "./messages.ts";
 

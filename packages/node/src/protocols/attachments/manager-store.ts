@@ -3,7 +3,7 @@ import type { AttachmentStore } from "@waggle/swarm-agent/docker";
 import { type FullControlApi, ControlError } from "@waggle/swarm-manager";
 import { attachmentSchema, list } from "@waggle/swarm-state/schema";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
-import { ATTACH_CALL_TIMEOUT_MS } from "../../base/limits.ts";
+import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
 import { dialMoved, type NodeAddresses } from "../../peer/network/dial-moved.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";

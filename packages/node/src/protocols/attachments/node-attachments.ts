@@ -11,7 +11,7 @@ import {
   ATTACH_NETWORK_TIMEOUT_MS,
   DETACH_TIMEOUT_MS,
   FORMER_NETWORKS_MAX,
-} from "../../base/limits.ts";
+} from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { ManagerStoreOptions } from "./manager-store.ts";
 

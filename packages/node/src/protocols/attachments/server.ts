@@ -1,7 +1,7 @@
 import { type FullControlApi, ControlError, isKeyOfNode } from "@waggle/swarm-manager";
 import type { SwarmStore } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
-import { ATTACH_CALL_TIMEOUT_MS } from "../../base/limits.ts";
+import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
 import type { Peer } from "../../peer/network/peer.ts";
 import { serveRpc } from "../../peer/rpc/server.ts";
 import { answerAttachmentCall } from "./calls.ts";

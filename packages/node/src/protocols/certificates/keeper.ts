@@ -9,7 +9,7 @@ import {
   RENEWAL_RETRY_MS_MIN,
   RENEWAL_SPREAD_MS_PER_NODE,
   WRONG_CLOCK_RENEWAL_MS_MAX,
-} from "../../base/limits.ts";
+} from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { AskManager } from "./calls.ts";
 import { askAny } from "./client.ts";

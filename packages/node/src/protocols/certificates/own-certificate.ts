@@ -8,7 +8,7 @@ import {
 } from "@waggle/swarm-identity";
 import type { NodeTls, Trust } from "@waggle/swarm-state";
 import type { Credentials, Identity } from "../../base/identity/identity.ts";
-import { PROVISIONAL_MARGIN_MS } from "../../base/limits.ts";
+import { PROVISIONAL_MARGIN_MS } from "../limits.ts";
 import { type Peer, peerOf } from "../../peer/network/peer.ts";
 
 const contents = new WeakMap<Credentials, NodeCertificate>();

@@ -1,7 +1,7 @@
 import type { CertificateService, Grant, Manager } from "@waggle/swarm-manager";
 import type { Connection } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
-import { JOIN_TIMEOUT_MS } from "../../base/limits.ts";
+import { JOIN_TIMEOUT_MS } from "../limits.ts";
 import type { Peer } from "../../peer/network/peer.ts";
 import { serveRpc } from "../../peer/rpc/server.ts";
 import { type AuthorityAnswer, type AuthorityCall, authorityCallSchema } from "./calls.ts";

@@ -1,7 +1,7 @@
 import { hostnameOf, type Network, type Node, type View } from "@waggle/swarm-state";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { codeOf, messageOf } from "../../base/errors.ts";
-import { DOCTOR_NETWORKS_MAX, DOCTOR_PROGRAM_TIMEOUT_MS } from "../../base/limits.ts";
+import { DOCTOR_NETWORKS_MAX, DOCTOR_PROGRAM_TIMEOUT_MS } from "../limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { createRpcClient } from "../../peer/rpc/client.ts";

@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { DOCTOR_PROBE_TIMEOUT_MS } from "../../base/limits.ts";
+import { DOCTOR_PROBE_TIMEOUT_MS } from "../limits.ts";
 import type { Result } from "./messages.ts";
 import { countPackets } from "./packet-counters.ts";
 import { runProgram } from "./run-program.ts";

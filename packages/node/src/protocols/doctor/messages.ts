@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { DOCTOR_CHAINS_MAX, DOCTOR_NETWORKS_MAX, DOCTOR_PROBES_MAX } from "../../base/limits.ts";
+import { DOCTOR_CHAINS_MAX, DOCTOR_NETWORKS_MAX, DOCTOR_PROBES_MAX } from "../limits.ts";
 
 const text = z.string().max(1_000);
 const port = z.number().int().min(1).max(65_535);

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import * as z from "zod";
-import { DOCTOR_CHAINS_MAX } from "../../base/limits.ts";
+import { DOCTOR_CHAINS_MAX } from "../limits.ts";
 import { chainSchema, type Firewall } from "./messages.ts";
 import { runProgram } from "./run-program.ts";
 

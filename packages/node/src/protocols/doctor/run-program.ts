@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { DOCTOR_PROGRAM_TIMEOUT_MS } from "../../base/limits.ts";
+import { DOCTOR_PROGRAM_TIMEOUT_MS } from "../limits.ts";
 
 /** Resolves to the output of a program. @throws an error with the first line of its errors. */
 export function runProgram(program: string, args: readonly string[], input = ""): Promise<string> {

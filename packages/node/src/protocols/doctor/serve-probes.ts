@@ -3,7 +3,7 @@ import type { Connection } from "@waggle/transport";
 import { readHostRoutes } from "../../task-networks/overlay/host-routes.ts";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
 import { NodeError } from "../../base/errors.ts";
-import { DOCTOR_PROBES_MAX } from "../../base/limits.ts";
+import { DOCTOR_PROBES_MAX } from "../limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { serveRpc } from "../../peer/rpc/server.ts";
 import { expectDatagrams, sendDatagrams } from "./datagram-probes.ts";

@@ -1,6 +1,6 @@
 import { createConnection } from "node:net";
 import type { Address } from "@waggle/transport";
-import { DOCTOR_PROBE_TIMEOUT_MS } from "../../base/limits.ts";
+import { DOCTOR_PROBE_TIMEOUT_MS } from "../limits.ts";
 
 /** Opens a TCP connection and closes it. Resolves to the reason of a failure, or to "". */
 export function tryConnect({ host, port }: Address): Promise<string> {

@@ -6,7 +6,7 @@ import {
 } from "@waggle/swarm-identity";
 import { type Connection, formatAddress } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
-import { CLOCK_DIFFERENCE_MS_MAX } from "../../base/limits.ts";
+import { CLOCK_DIFFERENCE_MS_MAX } from "../limits.ts";
 import { CERTIFICATE_ROLES } from "../../peer/network/peer.ts";
 import type { JoinMessageOf } from "./messages.ts";
 import { isTls, TOKEN_ADVICE } from "./token-proof.ts";

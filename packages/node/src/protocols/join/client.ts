@@ -2,7 +2,7 @@ import type { JoinToken } from "@waggle/swarm-identity";
 import { type Address, type Connection, formatAddress, isTransportError } from "@waggle/transport";
 import type { Availability } from "@waggle/swarm-state";
 import { NodeError, type NodeErrorCode, codeOf, messageOf } from "../../base/errors.ts";
-import { JOIN_REDIRECTS_MAX } from "../../base/limits.ts";
+import { JOIN_REDIRECTS_MAX } from "../limits.ts";
 import { withResolvers } from "../../base/with-resolvers.ts";
 import {
   decodeJoinMessage,

@@ -4,7 +4,8 @@ import { createTcpTransport } from "@waggle/transport/node";
 import { createSealedTransport } from "@waggle/transport/sealed";
 import { createTlsTransport } from "@waggle/transport/tls";
 import { codeOf } from "../../base/errors.ts";
-import { DIAL_TIMEOUT_MS, JOIN_TIMEOUT_MS } from "../../base/limits.ts";
+import { DIAL_TIMEOUT_MS } from "../../peer/limits.ts";
+import { JOIN_TIMEOUT_MS } from "../limits.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 
 /** Connects a machine that is not a member yet to managers. */

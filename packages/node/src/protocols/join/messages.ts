@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
 import { grantSchema, knownManagersSchema } from "../../base/identity/identity.ts";
-import { JOIN_MESSAGE_BYTES_MAX } from "../../base/limits.ts";
+import { JOIN_MESSAGE_BYTES_MAX } from "../limits.ts";
 
 const address = z.string().min(3).max(300);
 const bytes = z.base64().max(1_024);

@@ -3,7 +3,7 @@ import { messageOf } from "../../base/errors.ts";
 import { tlsDialer } from "./dialer.ts";
 import { decodeJoinMessage, encodeJoinMessage } from "./messages.ts";
 import { isTls } from "./token-proof.ts";
-import { DOCTOR_ANSWER_MS } from "../../base/limits.ts";
+import { DOCTOR_ANSWER_MS } from "../limits.ts";
 import { connectError } from "../../peer/network/connect-error.ts";
 
 /** The result of asking a manager which swarm it belongs to. */

@@ -4,7 +4,7 @@ import type { Cluster, NodeRole } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { fromBase64, toBase64 } from "../../base/identity/identity.ts";
-import { JOIN_CONVERSATIONS_MAX, JOIN_TIMEOUT_MS } from "../../base/limits.ts";
+import { JOIN_CONVERSATIONS_MAX, JOIN_TIMEOUT_MS } from "../limits.ts";
 import { nodeKeyOf } from "../../peer/network/shared-keys.ts";
 import { assertReachable, type ReachabilityOptions } from "./assert-reachable.ts";
 import {

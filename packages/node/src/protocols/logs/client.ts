@@ -1,5 +1,5 @@
 import type { Connection } from "@waggle/transport";
-import { LOG_BATCH_BYTES, LOG_FRAMES_IN_FLIGHT_MAX } from "../../base/limits.ts";
+import { LOG_BATCH_BYTES, LOG_FRAMES_IN_FLIGHT_MAX } from "../limits.ts";
 import {
   decodeLogMessage,
   encodeLogRequest,

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Connection } from "@waggle/transport";
-import { LOG_BATCH_BYTES, LOG_SINGLE_LINE_BYTES_MAX } from "../../base/limits.ts";
+import { LOG_BATCH_BYTES, LOG_SINGLE_LINE_BYTES_MAX } from "../limits.ts";
 import { withResolvers } from "../../base/with-resolvers.ts";
 import { encodeLogLine, encodeLogLines, listedLineBytes, type StreamedLine } from "./messages.ts";
 

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
-import { LOG_FRAME_BYTES_MAX, LOG_FRAMES_IN_FLIGHT_MAX } from "../../base/limits.ts";
+import { LOG_FRAME_BYTES_MAX, LOG_FRAMES_IN_FLIGHT_MAX } from "../limits.ts";
 
 const requestSchema = z.object({
   taskId: z.string().regex(/^[0-9a-z]{25}$/),

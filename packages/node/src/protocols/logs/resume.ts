@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { LOG_RESUME_DELAY_MS } from "../../base/limits.ts";
+import { LOG_RESUME_DELAY_MS } from "../limits.ts";
 import type { StreamedLine } from "./messages.ts";
 
 type Lines = readonly StreamedLine[];

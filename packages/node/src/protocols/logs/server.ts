@@ -1,6 +1,6 @@
 import type { Connection } from "@waggle/transport";
 import { messageOf } from "../../base/errors.ts";
-import { LOG_REQUEST_TIMEOUT_MS, LOG_STREAMS_MAX } from "../../base/limits.ts";
+import { LOG_REQUEST_TIMEOUT_MS, LOG_STREAMS_MAX } from "../limits.ts";
 import { createBatchSender, createSingleLineSender } from "./line-sender.ts";
 import {
   decodeLogRequest,

@@ -2,7 +2,7 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { ExecOutput } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import type * as z from "zod";
-import { ACCESS_FRAME_BYTES, ACCESS_FRAMES_IN_FLIGHT, ACCESS_MESSAGES_MAX } from "../../base/limits.ts";
+import { ACCESS_FRAME_BYTES, ACCESS_FRAMES_IN_FLIGHT, ACCESS_MESSAGES_MAX } from "../limits.ts";
 import { withResolvers } from "../../base/with-resolvers.ts";
 import { invalidMessage } from "./messages.ts";
 

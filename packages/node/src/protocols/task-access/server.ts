@@ -2,7 +2,7 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { Exec, TaskAccess, TerminalSize } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { messageOf } from "../../base/errors.ts";
-import { ACCESS_REQUESTS_MAX, ACCESS_TIMEOUT_MS } from "../../base/limits.ts";
+import { ACCESS_REQUESTS_MAX, ACCESS_TIMEOUT_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { Channel } from "./channel.ts";
 import { type AccessAnswer, type AccessRequest, requestSchema, sizeSchema } from "./messages.ts";

@@ -5,18 +5,13 @@ import type { MonitoringPort } from "@waggle/engine-api";
 import type { SwarmStore } from "@waggle/swarm-state";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
-import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "../../../../../apps/swarm-node/src/cli/dashboard-address.ts";
+import {
+  DASHBOARD_HOST,
+  type DashboardSettings,
+  DEFAULT_DASHBOARD_PORT,
+} from "../../base/dashboard-settings.ts";
 import { BROWSER_CONNECTIONS_MAX, BROWSER_REQUEST_TIMEOUT_MS, DEFAULT_PORTS } from "./limits.ts";
 import { tokenOf } from "./token.ts";
-
-export interface DashboardSettings {
-  /** 0: any free port. `undefined`: the first free one from the default port upwards. */
-  readonly port: number | undefined;
-  /** The socket of this node's Engine API. */
-  readonly socketPath: string;
-  /** Called with the link when it is known, and when it changes. The link contains the token. */
-  readonly onLink: (link: string) => void;
-}
 
 /** What the dashboard reads from its manager. */
 export interface DashboardSource {

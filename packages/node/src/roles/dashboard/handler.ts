@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import type { Proof } from "@waggle/dashboard/protocol";
+import type { Proof } from "./protocol.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { DashboardOptions } from "./dashboard.ts";
 import { forwardToEngineApi } from "./forward.ts";
@@ -15,7 +15,7 @@ import {
 } from "./http.ts";
 import { LIVE_STREAMS_MAX } from "./limits.ts";
 import { streamLive } from "./live-stream.ts";
-import { loadPageFiles, type PageFiles } from "./page-files.ts";
+import { type PageFiles, pageFilesOf } from "./page-files.ts";
 import { Terminals } from "./terminals.ts";
 import { isSameToken, proofOf, tokenOf } from "./token.ts";
 
@@ -32,7 +32,7 @@ interface Exchange {
 
 /** Answers browsers. The files of the page and the proof need no token, because they say nothing about the swarm. */
 export async function createHandler(options: HandlerOptions): Promise<RequestListener> {
-  const handler = new Handler(options, await loadPageFiles());
+  const handler = new Handler(options, pageFilesOf(await options.loadPage()));
   return (request, response) => {
     handler.answer(request, response).catch((error: unknown) => {
       const status = error instanceof Refusal ? error.status : 500;

@@ -1,4 +1,4 @@
-import type { History } from "@waggle/dashboard/protocol";
+import type { History } from "./protocol.ts";
 import type { SwarmStore, Task } from "@waggle/swarm-state";
 import { inBatches } from "./in-batches.ts";
 import { HISTORY_TASKS_MAX, HISTORY_VERSIONS_MAX } from "./limits.ts";

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import type { LiveMessage, Server } from "@waggle/dashboard/protocol";
+import type { LiveMessage, Server } from "./protocol.ts";
 import type { ChangeEvent } from "@waggle/swarm-state";
 import type { DashboardSource } from "./dashboard.ts";
 import { inBatches } from "./in-batches.ts";

@@ -1,4 +1,4 @@
-import type { NodeRow, Rows, ServiceRow, TaskRow } from "@waggle/dashboard/protocol";
+import type { NodeRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
 import {
   conditionsOf,
   executorFor,

@@ -1,5 +1,5 @@
 import { createHash, createHmac, timingSafeEqual } from "node:crypto";
-import type { Server } from "@waggle/dashboard/protocol";
+import type { Server } from "./protocol.ts";
 import type { View } from "@waggle/swarm-state";
 
 /**

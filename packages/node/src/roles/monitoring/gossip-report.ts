@@ -2,7 +2,7 @@ import type { GossipJson, NodeNameJson } from "@waggle/engine-api";
 import type { Suspicion } from "@waggle/swarm-manager";
 import { hostnameOf, type View } from "@waggle/swarm-state";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
-import { SUSPICIONS_SHOWN_MAX } from "../../base/limits.ts";
+import { SUSPICIONS_SHOWN_MAX } from "../limits.ts";
 
 /** The gossip network as this node sees it, with the names of the nodes. */
 export function gossipReport(

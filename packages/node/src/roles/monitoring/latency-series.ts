@@ -1,5 +1,5 @@
 import type { SeriesJson } from "@waggle/engine-api";
-import { LATENCY_POINTS, LATENCY_STEP_MS } from "../../base/limits.ts";
+import { LATENCY_POINTS, LATENCY_STEP_MS } from "../limits.ts";
 
 interface Point {
   /** Unix time divided by the length of a step. */

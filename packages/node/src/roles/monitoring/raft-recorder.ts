@@ -2,7 +2,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { RaftJson } from "@waggle/engine-api";
 import type { RaftNode, SnapshotDiagnostics } from "@waggle/raft";
 import type { SwarmStore } from "@waggle/swarm-state";
-import { LATENCY_STEP_MS, LEADER_HISTORY_MAX } from "../../base/limits.ts";
+import { LATENCY_STEP_MS, LEADER_HISTORY_MAX } from "../limits.ts";
 import { Registry } from "../../base/registry.ts";
 import { LatencySeries, seriesStartMs } from "./latency-series.ts";
 

@@ -1,8 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { RaftJson } from "@waggle/engine-api";
 import { messageOf } from "../../base/errors.ts";
-import { RAFT_REPORT_TIMEOUT_MS } from "../../base/limits.ts";
-import { createRpcClient, RemoteError, type RpcClient, type RpcConnection } from "../../peer/rpc/client.ts";
+import { RAFT_REPORT_TIMEOUT_MS } from "../limits.ts";
+import {
+  createRpcClient,
+  RemoteError,
+  type RpcClient,
+  type RpcConnection,
+} from "../../peer/rpc/client.ts";
 
 /** A call to another manager that returns its {@link RaftJson}. */
 export const RAFT_REPORT_CALL = "getRaftReport";

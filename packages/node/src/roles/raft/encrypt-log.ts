@@ -5,7 +5,7 @@ import type { RaftStore } from "@waggle/raft-storage";
 import { syncDirectory } from "../../base/data-directory/replace-file.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import { createLogKey } from "../../base/identity/identity.ts";
-import { LOG_COPY_BYTES, LOG_COPY_SEGMENT_BYTES } from "../../base/limits.ts";
+import { LOG_COPY_BYTES, LOG_COPY_SEGMENT_BYTES } from "../limits.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { deleteLogs, hadLog, logFolderOf, witnessOf } from "../member-files.ts";
 import { openLog } from "./open-log.ts";

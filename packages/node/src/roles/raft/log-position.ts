@@ -1,7 +1,7 @@
 import type { RaftNode } from "@waggle/raft";
 import type { KnownManager, ManagerChannels } from "@waggle/swarm-manager";
 import * as z from "zod";
-import { LOG_POSITION_ANSWER_MS } from "../../base/limits.ts";
+import { LOG_POSITION_ANSWER_MS } from "../limits.ts";
 
 /** How far a manager's Raft log goes. */
 export interface LogPosition {

@@ -1,6 +1,6 @@
 import { statfs } from "node:fs/promises";
 import { ControlError } from "@waggle/swarm-manager";
-import { LOG_SEGMENT_BYTES } from "../../base/limits.ts";
+import { LOG_SEGMENT_BYTES } from "../limits.ts";
 
 /** Whether the disk has room for the Raft log. */
 export interface LogRoom {

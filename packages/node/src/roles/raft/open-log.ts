@@ -7,7 +7,7 @@ import {
 } from "@waggle/raft-storage/file";
 import { codeOf, NodeError } from "../../base/errors.ts";
 import type { ManagerKeys } from "../../base/identity/identity.ts";
-import { LOG_SEGMENT_BYTES } from "../../base/limits.ts";
+import { LOG_SEGMENT_BYTES } from "../limits.ts";
 
 /** Id of the encryption key in the files of the Raft log. */
 const LOG_KEY_ID = "log";

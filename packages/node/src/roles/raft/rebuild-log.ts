@@ -4,7 +4,7 @@ import type { RaftStore } from "@waggle/raft-storage";
 import { type KnownManager, recoverCluster } from "@waggle/swarm-manager";
 import { createSwarmStore, type SwarmStore } from "@waggle/swarm-state";
 import { wallClock } from "../../base/clock.ts";
-import { RECOVERY_INDEX_GAP, REPLAY_TURN_MS } from "../../base/limits.ts";
+import { RECOVERY_INDEX_GAP, REPLAY_TURN_MS } from "../limits.ts";
 import { type LogKeys, openLog } from "./open-log.ts";
 
 export interface RebuildLogOptions {

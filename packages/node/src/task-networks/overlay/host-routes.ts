@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { endianness, networkInterfaces } from "node:os";
 import { formatIpv6, HOST_ROUTES_MAX, type HostRoute, parseIpv6 } from "@waggle/swarm-state";
-import { ROUTE_TABLE_BYTES_MAX } from "../../base/limits.ts";
+import { ROUTE_TABLE_BYTES_MAX } from "../limits.ts";
 import { isOwnDevice } from "../../base/host/own-device.ts";
 
 /** Shorter prefixes replace the default route, as with VPNs. */

@@ -8,9 +8,9 @@ import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
 import { directNetworkOf } from "@waggle/swarm-state";
 import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@waggle/swarm-state";
 import type { Conditions } from "../../base/conditions.ts";
-import type { Facts } from "../../protocols/doctor/messages.ts";
+import type { NodeProgram } from "../../base/program.ts";
 import { messageOf } from "../../base/errors.ts";
-import { LOOPBACK_NETWORK_MTU, NETWORK_CHANGES_WAIT_MS, TRAFFIC_DRAIN_MS } from "../../base/limits.ts";
+import { LOOPBACK_NETWORK_MTU, NETWORK_CHANGES_WAIT_MS, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { NetworkMetrics } from "../network-metrics.ts";
 import type { Family } from "../../base/registry.ts";
@@ -25,6 +25,7 @@ import { toTaskNetwork } from "./task-network.ts";
 export interface NodeNetworksOptions {
   readonly nodeId: string;
   readonly dataDirectory: string;
+  readonly program: NodeProgram;
   /** This node's advertised address, without port. */
   readonly address: string;
   /** UDP port of the swarm's networks. Default 4789. */
@@ -37,7 +38,13 @@ export interface NodeNetworksOptions {
 }
 
 /** What keeps a node from having all features of networks, for `doctor network`. */
-export type NetworkDiagnosis = Pick<Facts, "noOverlay" | "noEncryption" | "portProblems">;
+export interface NetworkDiagnosis {
+  /** Present if the node has no overlay networks. `isExpected`: its user or system cannot have them, or they are off. */
+  readonly noOverlay?: { readonly reason: string; readonly isExpected: boolean } | undefined;
+  readonly noEncryption?: string | undefined;
+  /** Published ports that other programs use. */
+  readonly portProblems: string[];
+}
 
 /** The swarm's overlay networks on this node. */
 export interface NodeNetworks extends TaskNetworks {
@@ -70,7 +77,7 @@ export interface NodeNetworks extends TaskNetworks {
 /** If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
   const marker = new OverlayMarker(options.dataDirectory, options.logger);
-  const standIn = standInOf(options.dataDirectory);
+  const standIn = standInOf(options);
   if (options.usesOverlay === false) {
     await rm(standIn.file, { force: true }).catch(() => undefined);
     if (marker.exists && (await removeOverlayNetworks(options.logger))) await marker.set(false);

@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { IPV6_ADDRESS_CHECK_MS } from "../../base/limits.ts";
+import { IPV6_ADDRESS_CHECK_MS } from "../limits.ts";
 import { isOwnDevice } from "../../base/host/own-device.ts";
 
 /**

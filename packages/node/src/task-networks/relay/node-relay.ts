@@ -5,7 +5,7 @@ import type { Agent, LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@w
 import { STACK_LABEL, type Task, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
-import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../../base/limits.ts";
+import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
 import { LOOPBACK } from "./port-claims.ts";

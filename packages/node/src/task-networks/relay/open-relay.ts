@@ -4,13 +4,13 @@ import { parseAddress } from "@waggle/transport";
 import { messageOf } from "../../base/errors.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { Identity } from "../../base/identity/identity.ts";
-import { RELAY_PORT } from "../../base/limits.ts";
+import { RELAY_PORT } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
-import { relayProgram } from "../../../../../apps/swarm-node/src/own-files.ts";
-import { VERSION } from "../../../../../apps/swarm-node/src/version.ts";
+import type { NodeProgram } from "../../base/program.ts";
 
 export interface OpenRelayOptions {
   readonly dataDirectory: string;
+  readonly program: NodeProgram;
   readonly identity: IdentityStore;
   /** Whether the relay ends with this process, also if that is killed. */
   readonly endsWithNode?: boolean;
@@ -24,9 +24,9 @@ export async function openRelay(options: OpenRelayOptions): Promise<Relay> {
     directory: join(dataDirectory, "relay"),
     peerAddress: { host: parseAddress(identity.current.listenAddress).host, port: RELAY_PORT },
     endsWithController: options.endsWithNode,
-    version: VERSION,
+    version: options.program.version,
     partial: true,
-    command: relayProgram(),
+    command: options.program.relay,
     logger: {
       info: (message, fields = {}) => logger.info(fields, message),
       warn: (message, fields = {}) => logger.warn(fields, message),

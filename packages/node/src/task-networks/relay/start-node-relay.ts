@@ -23,14 +23,20 @@ export interface RunningRelay {
 }
 
 export async function startNodeRelay(
-  { dataDirectory, logger, conditions, stopsTasks = false }: NodeContext,
+  { dataDirectory, program, logger, conditions, stopsTasks = false }: NodeContext,
   identity: IdentityStore,
   networks: NodeNetworks,
 ): Promise<RunningRelay> {
   const { nodeId, listenAddress } = identity.current;
   const file = join(dataDirectory, PORTS_FILE);
   const ports = await openLocalPorts(file, logger);
-  const relay = await openRelay({ dataDirectory, identity, logger, endsWithNode: stopsTasks });
+  const relay = await openRelay({
+    dataDirectory,
+    program,
+    identity,
+    logger,
+    endsWithNode: stopsTasks,
+  });
   const hasOverlay = networks.drivers.length > 0;
   const host = publishedHost(parseAddress(listenAddress).host);
   const routing = new NodeRelay({

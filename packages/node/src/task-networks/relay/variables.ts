@@ -1,6 +1,6 @@
 import type { Address } from "@waggle/relay";
 import type { NetworkService, TargetPort, Task } from "@waggle/swarm-state";
-import { SERVICE_ADDRESSES_MAX } from "../../base/limits.ts";
+import { SERVICE_ADDRESSES_MAX } from "../limits.ts";
 import { LOOPBACK } from "./port-claims.ts";
 
 type Services = ReadonlyMap<string, Pick<NetworkService, "id" | "targetPorts">>;

@@ -3,7 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
 import { expect, onTestFinished, test } from "vitest";
-import { addChecksum, encodeIdentity, readIdentity } from "../../../src/base/identity/identity-file.ts";
+import {
+  addChecksum,
+  encodeIdentity,
+  readIdentity,
+} from "../../../src/base/identity/identity-file.ts";
 import { createLogKey, type Identity } from "../../../src/base/identity/identity.ts";
 import { nodeId } from "../../support/local-store.ts";
 import { credentialsOf, ROOT, TRUST } from "../../support/test-authority.ts";

@@ -1,7 +1,7 @@
 import type { Member, MemberEvent } from "@waggle/gossip-swim";
 import { expect, test } from "vitest";
 import { recordSuspicions } from "../../../src/peer/gossip/suspicion-log.ts";
-import { SUSPICIONS_MAX } from "../../../src/base/limits.ts";
+import { SUSPICIONS_MAX } from "../../../src/peer/limits.ts";
 
 function setup() {
   const listeners: ((event: MemberEvent) => void)[] = [];

@@ -4,7 +4,7 @@ import { connect, createServer } from "node:net";
 import { readCertificate } from "@waggle/swarm-identity";
 import type { Connection } from "@waggle/transport";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { STRANGER_FRAME_BYTES_MAX } from "../../../src/base/limits.ts";
+import { STRANGER_FRAME_BYTES_MAX } from "../../../src/peer/limits.ts";
 import { createJoinDialer } from "../../../src/protocols/join/dialer.ts";
 import { PROTOCOLS } from "../../../src/peer/network/protocols.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";

@@ -1,7 +1,7 @@
 import type { Connection } from "@waggle/transport";
 import { afterEach, describe, expect, it } from "vitest";
 import { NodeError } from "../../../src/base/errors.ts";
-import { RPC_CALLS_IN_FLIGHT_MAX, RPC_MESSAGE_BYTES_MAX } from "../../../src/base/limits.ts";
+import { RPC_CALLS_IN_FLIGHT_MAX, RPC_MESSAGE_BYTES_MAX } from "../../../src/peer/limits.ts";
 import { createRpcClient, type RpcClient } from "../../../src/peer/rpc/client.ts";
 import { encodeRpc } from "../../../src/peer/rpc/messages.ts";
 import { serveRpc } from "../../../src/peer/rpc/server.ts";

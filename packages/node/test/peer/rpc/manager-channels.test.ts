@@ -2,7 +2,7 @@ import { ControlError } from "@waggle/swarm-manager";
 import type { Connection } from "@waggle/transport";
 import { afterEach, describe, expect, it } from "vitest";
 import { NodeError } from "../../../src/base/errors.ts";
-import { PAST_LEADERS_MAX } from "../../../src/base/limits.ts";
+import { PAST_LEADERS_MAX } from "../../../src/peer/limits.ts";
 import {
   type ClosableManagerChannels,
   createManagerChannels,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RPC_MESSAGE_BYTES_MAX } from "../../../src/base/limits.ts";
+import { RPC_MESSAGE_BYTES_MAX } from "../../../src/peer/limits.ts";
 import { decodeRpcRequest, decodeRpcResponse, encodeRpc } from "../../../src/peer/rpc/messages.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);

@@ -21,7 +21,7 @@ import {
 } from "@waggle/swarm-state";
 import { onTestFinished } from "vitest";
 import { authorityCrypto } from "../../../src/protocols/certificates/crypto.ts";
-import { describeNode } from "../../../src/engine/system.ts";
+import { describeNode } from "../../../src/roles/describe-node.ts";
 import type { Credentials } from "../../../src/base/identity/identity.ts";
 import { nodeId } from "../../support/local-store.ts";
 import { createMemoryPair, settle } from "../../support/memory-pair.ts";
@@ -32,6 +32,7 @@ export const MANAGER_ID = nodeId(1);
 export type Holder = SessionPeer & { readonly type: "member"; readonly credentials: Credentials };
 
 const described = describeNode({
+  version: "0.0.0",
   hostname: "n",
   address: "127.0.0.1:1",
   networks: [],

@@ -2,7 +2,11 @@ import { type Connection, parseAddress, TransportError } from "@waggle/transport
 import { createMemoryNetwork } from "@waggle/transport/memory";
 import { describe, expect, it } from "vitest";
 import { type JoinOptions, requestJoin } from "../../../src/protocols/join/client.ts";
-import { decodeJoinMessage, encodeJoinMessage, type JoinMessage } from "../../../src/protocols/join/messages.ts";
+import {
+  decodeJoinMessage,
+  encodeJoinMessage,
+  type JoinMessage,
+} from "../../../src/protocols/join/messages.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";
 import { frameReader } from "../../support/memory-pair.ts";
 import { ACCEPTED_MANAGER, ACCEPTED_WORKER, JOIN } from "./messages.ts";

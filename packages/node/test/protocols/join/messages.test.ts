@@ -1,7 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { decodeJoinMessage, encodeJoinMessage, type JoinMessage } from "../../../src/protocols/join/messages.ts";
-import { JOIN_MESSAGE_BYTES_MAX } from "../../../src/base/limits.ts";
+import {
+  decodeJoinMessage,
+  encodeJoinMessage,
+  type JoinMessage,
+} from "../../../src/protocols/join/messages.ts";
+import { JOIN_MESSAGE_BYTES_MAX } from "../../../src/protocols/limits.ts";
 import { ACCEPTED_MANAGER, ACCEPTED_WORKER, JOIN } from "./messages.ts";
 
 const messages: readonly JoinMessage[] = [

@@ -4,13 +4,22 @@ import { expect, it, onTestFinished } from "vitest";
 import type { Credentials } from "../../../src/base/identity/identity.ts";
 import { requestJoin } from "../../../src/protocols/join/client.ts";
 import { createJoinDialer } from "../../../src/protocols/join/dialer.ts";
-import { decodeJoinMessage, encodeJoinMessage, type JoinMessage } from "../../../src/protocols/join/messages.ts";
+import {
+  decodeJoinMessage,
+  encodeJoinMessage,
+  type JoinMessage,
+} from "../../../src/protocols/join/messages.ts";
 import { createJoinServer } from "../../../src/protocols/join/server.ts";
-import { JOIN_CONVERSATIONS_MAX } from "../../../src/base/limits.ts";
+import { JOIN_CONVERSATIONS_MAX } from "../../../src/protocols/limits.ts";
 import { PROTOCOLS } from "../../../src/peer/network/protocols.ts";
 import { LocalSwarm, MANAGER_ID } from "../certificates/local-swarm.ts";
 import { frameReader } from "../../support/memory-pair.ts";
-import { credentialsOf, FOREIGN_ROOT, openTestNetwork, TRUST } from "../../support/test-authority.ts";
+import {
+  credentialsOf,
+  FOREIGN_ROOT,
+  openTestNetwork,
+  TRUST,
+} from "../../support/test-authority.ts";
 import { ACCEPTED_WORKER, JOIN } from "./messages.ts";
 
 const { signal } = new AbortController();

@@ -2,9 +2,13 @@ import { swarmFingerprint } from "@waggle/swarm-identity";
 import type { Joiner, JoinService } from "@waggle/swarm-manager";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { NodeError } from "../../../src/base/errors.ts";
-import { decodeJoinMessage, encodeJoinMessage, type JoinMessage } from "../../../src/protocols/join/messages.ts";
+import {
+  decodeJoinMessage,
+  encodeJoinMessage,
+  type JoinMessage,
+} from "../../../src/protocols/join/messages.ts";
 import { createJoinServer } from "../../../src/protocols/join/server.ts";
-import { JOIN_TIMEOUT_MS } from "../../../src/base/limits.ts";
+import { JOIN_TIMEOUT_MS } from "../../../src/protocols/limits.ts";
 import { nodeKeyOf } from "../../../src/peer/network/shared-keys.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";
 import { createMemoryPair, frameReader } from "../../support/memory-pair.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { LOG_FRAME_BYTES_MAX } from "../../../src/base/limits.ts";
+import { LOG_FRAME_BYTES_MAX } from "../../../src/protocols/limits.ts";
 import {
   decodeLogMessage,
   decodeLogRequest,

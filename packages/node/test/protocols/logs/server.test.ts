@@ -4,7 +4,7 @@ import {
   LOG_REQUEST_TIMEOUT_MS,
   LOG_SINGLE_LINE_BYTES_MAX,
   LOG_STREAMS_MAX,
-} from "../../../src/base/limits.ts";
+} from "../../../src/protocols/limits.ts";
 import {
   decodeLogMessage,
   encodeLogRequest,

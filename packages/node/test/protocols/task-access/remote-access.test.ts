@@ -7,7 +7,7 @@ import {
   ACCESS_FRAME_BYTES,
   ACCESS_FRAMES_IN_FLIGHT,
   ACCESS_REQUESTS_MAX,
-} from "../../../src/base/limits.ts";
+} from "../../../src/protocols/limits.ts";
 import { Channel } from "../../../src/protocols/task-access/channel.ts";
 import { createRemoteAccess } from "../../../src/protocols/task-access/client.ts";
 import { createAccessServer } from "../../../src/protocols/task-access/server.ts";

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
-import type { LiveMessage } from "@waggle/dashboard/protocol";
+import type { LiveMessage } from "@waggle/node/dashboard";
 import type { MonitoringPort } from "@waggle/engine-api";
 import { type Cluster, defaultClusterSpec, type SwarmStore } from "@waggle/swarm-state";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -63,6 +63,7 @@ async function serve(monitor = MONITOR): Promise<Served> {
   const links: string[] = [];
   const options: DashboardOptions = {
     port: 0,
+    loadPage: () => Promise.resolve(new Map([["index.html", Buffer.from("<!doctype html>")]])),
     socketPath,
     nodeId: nodeId(1),
     manager: { store, monitor, leaderId: () => nodeId(1) },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { LATENCY_POINTS, LATENCY_STEP_MS } from "../../../src/base/limits.ts";
+import { LATENCY_POINTS, LATENCY_STEP_MS } from "../../../src/roles/limits.ts";
 import { LatencySeries, seriesStartMs } from "../../../src/roles/monitoring/latency-series.ts";
 
 const START = 1_000 * LATENCY_STEP_MS;

@@ -7,7 +7,7 @@ import { IdentityStore } from "../../../src/base/identity/identity-store.ts";
 import type { Identity } from "../../../src/base/identity/identity.ts";
 import { encryptLog } from "../../../src/roles/raft/encrypt-log.ts";
 import { openLog } from "../../../src/roles/raft/open-log.ts";
-import { filesWith } from "../../../../test-hosts/src/files-with.ts";
+import { filesWith } from "@waggle/test-hosts";
 import { createSilentLogger } from "../../support/silent-logger.ts";
 
 it("an unencrypted log is replaced whole, also if the first attempt is interrupted", async () => {

@@ -1,6 +1,6 @@
 import type { Address } from "@waggle/relay";
 import { expect, test } from "vitest";
-import { SERVICE_ADDRESSES_MAX } from "../../../src/base/limits.ts";
+import { SERVICE_ADDRESSES_MAX } from "../../../src/task-networks/limits.ts";
 import { portVariables, serviceVariables } from "../../../src/task-networks/relay/variables.ts";
 import { service, task, TCP_3000 } from "./samples.ts";
 

@@ -1,0 +1,1 @@
+export { codeOf, messageOf, NodeError } from "@waggle/node/host";

@@ -1,0 +1,53 @@
+/** Time for a node that was stopped during its start to stop properly. After it its process is killed. */
+export const START_ABORT_TIMEOUT_MS = 5_000;
+
+/** How long a client command waits for a node that is starting. */
+export const START_WAIT_TIMEOUT_MS = 20_000;
+
+/** Started, stopped and pending tasks in the table of `plan`, each. `--format json` has more. */
+export const PLAN_ROWS_MAX = 50;
+
+/** Managers that `doctor` connects to. */
+export const DOCTOR_MANAGERS_MAX = 15;
+
+/** Difference from a manager's clock from which `doctor` warns. */
+export const DOCTOR_CLOCK_WARNING_MS = 1_000;
+
+/** Syncs with which `doctor` measures the disk. */
+export const DOCTOR_SYNCS_MAX = 50;
+
+/** Time after which `doctor` stops measuring the disk. */
+export const DOCTOR_SYNCS_MS_MAX = 2_000;
+
+/** Median time of a sync from which `doctor` warns on a manager. */
+export const DOCTOR_SYNC_WARNING_MS = 25;
+
+/** Median time of a sync that `doctor` reports as a fault on a manager. */
+export const DOCTOR_SYNC_FAULT_MS = 500;
+
+/** Free disk space below which `doctor` warns. */
+export const DOCTOR_DISK_WARNING_BYTES = 1_000_000_000;
+
+/** Free disk space that `doctor` reports as a fault: four segments of the Raft log. */
+export const DOCTOR_DISK_FAULT_BYTES = 67_108_864;
+
+/** Time to resolve a name from which `doctor` warns. */
+export const DOCTOR_LOOKUP_WARNING_MS = 1_000;
+
+/** MTU below which `doctor` warns: a gossip packet of 1,400 bytes with the headers of UDP and IPv4. */
+export const DOCTOR_MTU_MIN = 1_428;
+
+/** Remaining validity of the root certificate from which `doctor` warns: 30 days. */
+export const DOCTOR_ROOT_WARNING_MS = 2_592_000_000;
+
+/** Pairs of nodes that it checks at the same time. */
+export const DOCTOR_PATHS_AT_ONCE = 4;
+
+/** Durations in options of `swarm-node service` must be shorter: about 11 days. Others are refused. */
+export const OPTION_SECONDS_MAX = 1_000_000;
+
+/** Longest time for which a client command waits for a node that has not yet locked its data directory. */
+export const START_GRACE_MS_MAX = 2_000;
+
+/** Bytes of a frame that a client command reads: more than the longest line of a log. A larger one ends the command. */
+export const CLIENT_FRAME_BYTES_MAX = 2 * 1024 * 1024;

@@ -1,0 +1,15 @@
+/** The dashboard has no TLS, and its token controls the swarm. So it listens only here. */
+export const DASHBOARD_HOST = "127.0.0.1";
+export const DEFAULT_DASHBOARD_PORT = 7377;
+
+/** How a manager serves a web page with live data. */
+export interface DashboardSettings {
+  /** 0: any free port. `undefined`: the first free one from the default port upwards. */
+  readonly port: number | undefined;
+  /** The socket of this node's Engine API. */
+  readonly socketPath: string;
+  /** Called with the link when it is known, and when it changes. The link contains the token. */
+  readonly onLink: (link: string) => void;
+  /** Returns the files of the page by name, with `index.html`. Called at the first request. */
+  readonly loadPage: () => Promise<ReadonlyMap<string, Uint8Array>>;
+}

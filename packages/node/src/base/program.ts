@@ -1,0 +1,32 @@
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { NodeError } from "./errors.ts";
+
+/** The program that contains the node. A bundled program must describe itself, because this package's files are not in it. */
+export interface NodeProgram {
+  /** Shown in `docker version` and `docker node ls`. A running relay of another version is replaced. */
+  readonly version: string;
+  /** A command that calls `runRelay` of `@waggle/relay/server`. Default: that package's own. */
+  readonly relay?: readonly [string, ...string[]] | undefined;
+  /** A command that calls `runNameStandIn` of `@waggle/host-network`. */
+  readonly nameStandIn: readonly [string, ...string[]];
+}
+
+/** This package as it is installed. @throws NodeError `invalid-argument` in a bundle. */
+export function installedProgram(): NodeProgram {
+  try {
+    const manifest = readFileSync(new URL("../../package.json", import.meta.url), "utf8");
+    const { name, version } = JSON.parse(manifest) as { name: string; version: string };
+    if (name !== "@waggle/node") throw new Error(`found the package ${name}`);
+    const isSource = import.meta.url.endsWith(".ts");
+    const file = fileURLToPath(new URL(`stand-in-main.${isSource ? "ts" : "js"}`, import.meta.url));
+    const options = isSource ? ["--conditions=@waggle/source"] : [];
+    return { version, nameStandIn: [process.execPath, ...options, file] };
+  } catch (cause) {
+    throw new NodeError(
+      "invalid-argument",
+      "@waggle/node cannot find its own files, as in a bundle. The node was not started. Pass the option `program`.",
+      { cause },
+    );
+  }
+}

@@ -1,0 +1,3 @@
+import { runNameStandIn } from "@waggle/host-network";
+
+await runNameStandIn(process.argv.slice(2));

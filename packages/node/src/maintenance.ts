@@ -1,0 +1,16 @@
+// For tools that examine a machine, a data directory or a backup without a running node.
+export { readIdentity } from "./base/identity/identity-file.ts";
+export { type Identity } from "./base/identity/identity.ts";
+export { formatUnlockKey, parseUnlockKey } from "./base/identity/lock.ts";
+export { checkBackup, type BackupHeader } from "./membership/backup/backup-file.ts";
+export { assertCanListen } from "./peer/network/cannot-listen.ts";
+export { connectError } from "./peer/network/connect-error.ts";
+export {
+  DEFAULT_PORT,
+  readTypedAddress,
+  resolveListenAddress,
+} from "./peer/network/typed-address.ts";
+export { runProgram } from "./protocols/doctor/run-program.ts";
+export { probeManager, type ManagerProbe } from "./protocols/join/probe-manager.ts";
+export { CLOCK_DIFFERENCE_MS_MAX, DOCTOR_ANSWER_MS } from "./protocols/limits.ts";
+export { removeOverlayNetworks } from "./task-networks/overlay/node-networks.ts";

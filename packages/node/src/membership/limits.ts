@@ -1,0 +1,17 @@
+/**
+ * Time for the other managers to remove one that leaves. After it the node leaves anyway, and they still count it as a
+ * manager.
+ */
+export const STEP_DOWN_TIMEOUT_MS = 5_000;
+
+/** Time in which a leader and a majority of the managers have to answer, or the quorum counts as lost. */
+export const QUORUM_WAIT_MS = 5_000;
+
+/** Delay before a node tries again to complete its promotion, or to change its unlock key. */
+export const ROLE_RETRY_MS = 1_000;
+
+/** Delay before a manager whose disk failed tries to start again. */
+export const MANAGER_RETRY_MS = 5_000;
+
+/** One encrypted part of a backup. A part has one chunk of a snapshot. */
+export const BACKUP_FRAME_BYTES_MAX = 16_777_216;

@@ -1,0 +1,46 @@
+/**
+ * Time after which a node that announces another address than the stored one is tried at the stored address too.
+ */
+export const MOVED_DIAL_DELAY_MS = 250;
+
+/** Unanswered calls on one connection. More are refused as `unavailable`. */
+export const RPC_CALLS_IN_FLIGHT_MAX = 1_024;
+
+/** Default timeout of a call to another manager. */
+export const RPC_CALL_TIMEOUT_MS = 10_000;
+
+/** Bytes of one request or response. Larger ones are refused. The transport's frame limit is higher. */
+export const RPC_MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
+
+/** Time to connect to another node, including the handshake. */
+export const DIAL_TIMEOUT_MS = 3_000;
+
+/**
+ * Connections to earlier leaders that are kept, because calls may wait on them. If there are more, the oldest is closed
+ * and its calls fail.
+ */
+export const PAST_LEADERS_MAX = 8;
+
+/** Bytes of one frame from a peer that has not proved yet that it is a member. */
+export const STRANGER_FRAME_BYTES_MAX = 32 * 1024;
+
+/** Connections that other nodes have opened to this one: the sessions of 20,000 agents, and some others. */
+export const INCOMING_CONNECTIONS_MAX = 24_000;
+
+/** Time per node of the swarm over which workers move their sessions to TLS during the upgrade. */
+export const SWITCH_SPREAD_MS_PER_NODE = 4;
+
+/** Suspicions of gossip that a node remembers. The oldest is forgotten. */
+export const SUSPICIONS_MAX = 1_000;
+
+/** Time for which a manager uses the loads of all nodes before it asks them again. */
+export const LOAD_CACHE_MS = 2_000;
+
+/** The same per node, if that is longer: a manager asks at most 250 nodes a second on average. */
+export const LOAD_CACHE_MS_PER_NODE = 4;
+
+/** Nodes that are asked for their load at the same moment. */
+export const LOAD_QUESTIONS_AT_ONCE = 32;
+
+/** Time for the nodes to answer. Later ones are left out. */
+export const LOAD_ANSWER_MS = 500;

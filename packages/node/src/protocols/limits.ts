@@ -1,0 +1,99 @@
+/** Time for a complete join, as in Docker. */
+export const JOIN_TIMEOUT_MS = 20_000;
+
+/** Nodes that join through one manager at the same time. Then the oldest one without a valid token is closed, or else the new one. */
+export const JOIN_CONVERSATIONS_MAX = 128;
+
+/** Bytes of one message of the join protocol. */
+export const JOIN_MESSAGE_BYTES_MAX = 1024 * 1024;
+
+/** Log streams that a node serves at the same time: one for each task and reader. More are refused. */
+export const LOG_STREAMS_MAX = 2_048;
+
+/** Time for the client of a log stream to send its request. After it the connection is closed. */
+export const LOG_REQUEST_TIMEOUT_MS = 10_000;
+
+/** Bytes of one frame of a log stream: many lines, or a single long one. Larger ones close the stream. */
+export const LOG_FRAME_BYTES_MAX = 2 * 1024 * 1024;
+
+/** Bytes of lines from which a frame is sent without waiting for more lines. */
+export const LOG_BATCH_BYTES = 32 * 1024;
+
+/** Frames of a log stream that the reader has not processed yet. After these, the node with the task waits. */
+export const LOG_FRAMES_IN_FLIGHT_MAX = 128;
+
+/** Delay before a log that is followed is opened again, after a restart of its node or a lost connection. */
+export const LOG_RESUME_DELAY_MS = 500;
+
+/** Bytes of a line for managers that read one line per frame. Longer lines are split for them. */
+export const LOG_SINGLE_LINE_BYTES_MAX = 64 * 1024;
+
+/** Difference between the clocks of a joining node and its manager. Certificates begin one hour in the past. */
+export const CLOCK_DIFFERENCE_MS_MAX = 3_000_000;
+
+/** How often a node compares its certificate with the clock. One long timer would be wrong after the clock was set. */
+export const CERTIFICATE_CHECK_MS = 10_000;
+
+/** Time before the end of its certificate at which a manager without a leader gets a provisional one. */
+export const PROVISIONAL_MARGIN_MS = 300_000;
+
+/** Time per node of the swarm over which workers spread their renewals after a root rotation: 50 a second. */
+export const RENEWAL_SPREAD_MS_PER_NODE = 20;
+
+/** First delay after a failed renewal. It doubles with each failure. */
+export const RENEWAL_RETRY_MS_MIN = 100;
+
+/** Longest delay after a failed renewal. */
+export const RENEWAL_RETRY_MS_MAX = 8_000;
+
+/** Longest delay between renewals of a node whose clock is so wrong that each new certificate is due at once. */
+export const WRONG_CLOCK_RENEWAL_MS_MAX = 1_800_000;
+
+/** Time for one manager to answer a call about an attached container. Then the next manager is asked. */
+export const ATTACH_CALL_TIMEOUT_MS = 10_000;
+
+/** How long `docker run --network` waits until the network is set up on its node, and how often it looks. */
+export const ATTACH_NETWORK_TIMEOUT_MS = 30_000;
+export const ATTACH_NETWORK_POLL_MS = 20;
+
+/** How long a node that leaves the swarm waits for the managers to free the addresses of its attached containers. */
+export const DETACH_TIMEOUT_MS = 3_000;
+
+/** Networks that a node has left, whose names it still shows in containers and events. The oldest ones are forgotten. */
+export const FORMER_NETWORKS_MAX = 1_000;
+
+/** Commands of `docker exec` and copies of `docker cp` that one node serves at the same time. More are refused. */
+export const ACCESS_REQUESTS_MAX = 256;
+
+/** Bytes of data in one frame of such a request. */
+export const ACCESS_FRAME_BYTES = 64 * 1024;
+
+/** Such frames that the receiver has not used yet. After these, the sender waits. */
+export const ACCESS_FRAMES_IN_FLIGHT = 16;
+
+/** Other messages of such a request that were not read yet. More close its connection. */
+export const ACCESS_MESSAGES_MAX = 256;
+
+/** Time for a manager to send such a request, and to close the connection after the answer. */
+export const ACCESS_TIMEOUT_MS = 30_000;
+
+/** Time that `doctor` waits for the answer of a node, a manager or a Docker Engine. */
+export const DOCTOR_ANSWER_MS = 5_000;
+
+/** Time for which `doctor network` waits for a TCP connection or a DNS response. */
+export const DOCTOR_PROBE_TIMEOUT_MS = 3_000;
+
+/** Time for a program that such a probe runs. */
+export const DOCTOR_PROGRAM_TIMEOUT_MS = 20_000;
+
+/** Overlay networks of a node whose tunnels `doctor network` probes. */
+export const DOCTOR_NETWORKS_MAX = 16;
+
+/** Datagrams that it sends from one node to another at a time. */
+export const DOCTOR_PROBES_MAX = 64;
+
+/** Firewall chains of a node for which it prints commands. */
+export const DOCTOR_CHAINS_MAX = 8;
+
+/** Redirects to the leader that a joining node follows. After more, the join through this manager fails. */
+export const JOIN_REDIRECTS_MAX = 5;

@@ -1,0 +1,47 @@
+/** Nodes of the state at which a manager looks for the gossip network if it reaches no other manager. */
+export const GOSSIP_SEEDS_MAX = 16;
+
+/**
+ * Log indexes that a recovery from a lost quorum leaves out: the lost managers may have used them as versions of objects that
+ * this manager has not seen. At a thousand writes a second, enough for a quarter of an hour that it was cut off.
+ */
+export const RECOVERY_INDEX_GAP = 1_000_000;
+
+/** Time for which a stored log is applied before the event loop gets a turn. */
+export const REPLAY_TURN_MS = 10;
+
+/** The same for the entries that a running manager applies. */
+export const APPLY_TURN_MS = 5;
+
+/** Time for the other managers to say how far their logs go, before a recovery from a lost quorum. */
+export const LOG_POSITION_ANSWER_MS = 3_000;
+
+/** Bytes of a segment of the Raft log. A manager needs this much free space to start. */
+export const LOG_SEGMENT_BYTES = 4 * 1024 * 1024;
+
+/** Bytes of entries after which a manager takes a snapshot. A larger state waits for its own size. */
+export const SNAPSHOT_INTERVAL_BYTES = 8 * 1024 * 1024;
+
+/** Bytes of entries that a manager keeps before its snapshot, for managers that are slightly behind. */
+export const LOG_TRAILING_BYTES = 2 * 1024 * 1024;
+
+/** Bytes of entries that are copied at a time when the log of an earlier release is encrypted. */
+export const LOG_COPY_BYTES = 4 * 1024 * 1024;
+
+/** Bytes of a segment while the log of an earlier release is copied. Larger ones take longer to prepare. */
+export const LOG_COPY_SEGMENT_BYTES = 1024 * 1024;
+
+/** Suspicions in the answer to `GET /swarm/gossip`. */
+export const SUSPICIONS_SHOWN_MAX = 200;
+
+/** Length of one point in the plots of Raft's latencies. */
+export const LATENCY_STEP_MS = 30_000;
+
+/** Points of each of these plots: one hour. */
+export const LATENCY_POINTS = 120;
+
+/** Changes of leader that a manager remembers. The oldest is forgotten. */
+export const LEADER_HISTORY_MAX = 20;
+
+/** Time for another manager to report on its Raft node. After it, it is listed without a report. */
+export const RAFT_REPORT_TIMEOUT_MS = 1_500;
