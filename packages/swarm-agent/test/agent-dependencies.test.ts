@@ -7,7 +7,7 @@ import { createScriptedController } from "./support/controllers.ts";
 import { member, network, secret } from "./support/dependencies.ts";
 import { id, testTask } from "./support/tasks.ts";
 
-test("networks are told before tasks start, and secrets are there for them", async () => {
+test("networks and secrets are ready before tasks start", async () => {
   const events: string[] = [];
   const executor: Executor = {
     name: "process",
@@ -81,7 +81,7 @@ test("a network outlives the removal of the task that uses it", async () => {
   await expect.poll(() => removals, { interval: 1 }).toEqual([`network/${id("front")}`]);
 });
 
-test("managers learn what executors can do, and at once when that changes", async () => {
+test("the features of executors are reported, and again at once when they change", async () => {
   const engine: { state?: ExecutorDescription } = {};
   let change: () => void = () => undefined;
   const cleared: string[] = [];

@@ -45,7 +45,7 @@ test("on a full disk, the agent has a condition, reports and stops tasks, and wr
   await expect.poll(read("task.json")).toContain('"desiredState":"shutdown"');
 });
 
-test("a disk that hangs is a condition, and holds no status back for ever", async () => {
+test("a disk that hangs is a condition, and does not block statuses forever", async () => {
   const hang = (): Promise<never> => new Promise(() => undefined);
   const recordFiles = { ...nodeRecordFiles, replace: hang, problemOf: hang };
   const { agent, clock, session } = await setup({ recordFiles });
@@ -76,7 +76,7 @@ test.each([
   expect(await diskProblemOf(await testFolder(), fail, false)).toBe(problem);
 });
 
-test("leftovers are looked for again and again, and one that stays does not keep the others", async () => {
+test("leftovers are searched for repeatedly, and one that stays does not block the others", async () => {
   const held = new Set<string>();
   const executor: Executor = {
     name: "process",

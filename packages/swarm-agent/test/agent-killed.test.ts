@@ -69,7 +69,7 @@ const goesOnUntil = (file: string, exitCode: number): Task =>
     },
   );
 
-test("kill -9 of the agent: the task goes on, is adopted with its pid, and its exit code is learnt", async () => {
+test("after kill -9 of the agent, a task keeps running, is adopted, and reports its exit code", async () => {
   const directory = await testFolder();
   const go = join(directory, "go");
   const pid = await runAndKill(directory, goesOnUntil(go, 6));
@@ -89,7 +89,7 @@ test("kill -9 of the agent: the task goes on, is adopted with its pid, and its e
   expect(lines.map(describeLine)).toEqual(["stdout before", "stdout after"]);
 });
 
-test("what ended while no agent was there is reported with its exit code, not started again", async () => {
+test("a task that ended without an agent is reported with its exit code, and not started again", async () => {
   const directory = await testFolder();
   const go = join(directory, "go");
   const pid = await runAndKill(directory, goesOnUntil(go, 0));

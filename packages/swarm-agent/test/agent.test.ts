@@ -11,7 +11,7 @@ import { description } from "./support/managers.ts";
 import { peer } from "./support/peers.ts";
 import { id, testTask } from "./support/tasks.ts";
 
-test("hello, accepted, assignments, and the statuses that come of it", async () => {
+test("an agent opens a session, gets assignments and reports statuses", async () => {
   const { agent, clock, events, session } = await setup();
   const first = await session(0);
   expect(first.received).toEqual([{ type: "hello", nodeId: id("node1"), description }]);
@@ -26,7 +26,7 @@ test("hello, accepted, assignments, and the statuses that come of it", async () 
   ]);
 });
 
-test("a complete set in several messages counts once the last is there", async () => {
+test("a complete set in several messages is applied after the last one", async () => {
   const { agent, session } = await setup();
   const [a, b] = [testTask({ id: id("a") }), testTask({ id: id("b") })];
   const first = await session(0);
@@ -90,7 +90,7 @@ test("incremental sets add, change and remove", async () => {
   expect(agent.taskStatuses().map(({ taskId }) => taskId)).toEqual([id("a"), id("c")]);
 });
 
-test("reports go again to the next manager until they are acknowledged", async () => {
+test("unacknowledged reports are sent again to the next manager", async () => {
   const { agent, clock, session } = await setup();
   const first = await session(0);
   first.accept([testTask()]);
@@ -126,7 +126,7 @@ test("a status that the managers have lost is reported again", async () => {
   expect(reports(second.received)).toEqual(["1: task1 running"]);
 });
 
-test("stop with tasks: bye, and every task is stopped", async () => {
+test("a stop with tasks sends bye and stops every task", async () => {
   const { agent, controllers, session } = await setup();
   const first = await session(0);
   first.accept([testTask()]);
@@ -137,7 +137,7 @@ test("stop with tasks: bye, and every task is stopped", async () => {
   expect(controllers.get(id("task1"))!.calls.slice(-2)).toEqual(["shutdown", "release"]);
 });
 
-test("stop that leaves tasks running says nothing; the next agent goes on with them", async () => {
+test("a stop that leaves tasks running sends no bye, and the next agent adopts them", async () => {
   const { agent, controllers, directory, session } = await setup();
   const first = await session(0);
   first.accept([testTask()]);
@@ -166,7 +166,7 @@ test("tasks beyond the limit are rejected", async () => {
   expect(reports(first.received)).toEqual(["1: b rejected", "2: a running"]);
 });
 
-test("logs of a task, and of none", async () => {
+test("reads the logs of a known task and of an unknown one", async () => {
   const { agent, session } = await setup();
   (await session(0)).accept([testTask()]);
   await untilState(agent, id("task1"), "running");
@@ -192,7 +192,7 @@ test("a task that no executor takes has an empty log", async () => {
   expect(await collectAll(agent.taskLogs(id("task1"), options))).toEqual([]);
 });
 
-test("what executors hold and nobody knows of is cleared, but only after a complete set", async () => {
+test("unknown tasks of executors are removed, but only after a complete set", async () => {
   const discarded: string[] = [];
   const executor: Executor = {
     name: "process",
@@ -215,7 +215,7 @@ test("what executors hold and nobody knows of is cleared, but only after a compl
   await expect.poll(() => discarded, { interval: 1 }).toEqual(["ghost", "unused"]);
 });
 
-test("a leftover that cannot be cleared is tried again, and does not hold up the others", async () => {
+test("a leftover that cannot be removed is retried, and does not block the others", async () => {
   const tries: string[] = [];
   const executor: Executor = {
     name: "process",
@@ -243,7 +243,7 @@ test("options are checked, and an agent starts once", async () => {
   await expect(setup({ tasksMax: 0 })).rejects.toMatchObject({ code: "options-invalid" });
 });
 
-test("a listener that throws harms nobody", async () => {
+test("a listener that throws does not affect the agent", async () => {
   const { agent, session } = await setup();
   agent.subscribe(() => {
     throw new Error("listener");

@@ -43,7 +43,7 @@ test("every change has its own time, which does not depend on the clock of a fol
   ]);
 });
 
-test("times go on after a snapshot, also with a leader whose clock is behind", async () => {
+test("times keep increasing after a snapshot, also with a leader whose clock is behind", async () => {
   const next = open(10);
   await next.store.restore(3, (await written()).store.snapshot());
   await next.store.update((tx) => tx.create(nodeDraft("n3")));

@@ -40,7 +40,7 @@ test("what a transaction wrote is in the committed state when its promise resolv
   expect(store.view().index).toBe(1);
 });
 
-test("transactions in flight build upon each other without waiting", async () => {
+test("transactions in flight build on each other without waiting", async () => {
   const own = setup();
   const { store } = own;
   const first = store.update((tx) => tx.create(taskDraft("t1")));
@@ -75,7 +75,7 @@ test("a writer that read the committed state is refused while a newer version is
   await expect(stale).rejects.toMatchObject({ code: "out-of-sequence" });
 });
 
-test("an object tells by which entry its spec came to be, whatever else was changed since", async () => {
+test("an object records the entry that last changed its spec, also after other changes", async () => {
   const { store } = setup();
   const id = idOf("n1");
   const touch = (tx: Transaction): void =>
@@ -149,7 +149,7 @@ test("a name is free again once its object is deleted or renamed, in the same tr
   expect(store.view().byName("service", "web")?.id).toBe(idOf("s2"));
 });
 
-test("two stores fed the same entries hold the same, and a snapshot carries it over", async () => {
+test("two stores with the same entries have the same state, and a snapshot transfers it", async () => {
   const { store, entries } = setup();
   await store.update((tx) => {
     tx.create(clusterDraft());
@@ -193,7 +193,7 @@ test("times never go back, though the next leader's clock lags behind", async ()
   }
 });
 
-test("subscribers hear of each entry after it is applied", async () => {
+test("subscribers are called after each entry is applied", async () => {
   const { store } = setup();
   const events: ChangeEvent[] = [];
   const off = store.subscribe((event) => {

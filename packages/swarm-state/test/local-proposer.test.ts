@@ -15,7 +15,7 @@ test("applies in order, asynchronously, from the index it is given", async () =>
   expect(proposer.index).toBe(9);
 });
 
-test("refuses before it is bound, and passes on what apply throws", async () => {
+test("refuses before it is bound, and forwards errors of apply", async () => {
   const proposer = createLocalProposer();
   await expect(proposer.propose(Uint8Array.of(1))).rejects.toMatchObject({ outcome: "refused" });
   proposer.bind(() => {

@@ -167,7 +167,7 @@ class World {
   }
 }
 
-test("pipelined transactions behave as if run one by one, whatever is refused, lost or taken over", async () => {
+test("pipelined transactions behave as if run one by one, despite refusals, losses and new leaders", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 60, size: "max" }), async (steps) => {
       const world = new World();

@@ -45,7 +45,7 @@ test("only a leader writes", async () => {
   expect([ran, log.pending]).toEqual([false, 0]);
 });
 
-test("a refused entry takes with it all that was built upon it, even what is in the log", async () => {
+test("a refused entry fails all entries built on it, even those in the log", async () => {
   const { store, log } = setup();
   const all = ["n1", "n2", "n3"].map((word) => outcome(store.update(node(word))));
   const reader = outcome(store.update((tx) => tx.count("node")));
@@ -73,7 +73,7 @@ test("the head is rebuilt after a refusal: a name taken by the lost one is free"
   expect(store.view().byName("service", "a")?.id).toBe(idOf("s1"));
 });
 
-test("losing leadership rejects what is in flight; what is in the log all the same is applied", async () => {
+test("losing leadership rejects transactions in flight; those in the log are still applied", async () => {
   const { store, log } = setup();
   const first = outcome(store.update(node("n1")));
   const second = outcome(store.update(node("n2")));
@@ -87,7 +87,7 @@ test("losing leadership rejects what is in flight; what is in the log all the sa
   expect(await third).toEqual([idOf("n1")]);
 });
 
-test("an unknown outcome stays in the head until it shows", async () => {
+test("an entry with an unknown outcome stays in the head until the outcome is known", async () => {
   const { store, log } = setup();
   const first = outcome(store.update(node("n1")));
   log.forget(0, false);
@@ -100,7 +100,7 @@ test("an unknown outcome stays in the head until it shows", async () => {
   expect(store.view().count("node")).toBe(2);
 });
 
-test("what was built upon a lost entry is superseded, and the next one goes through", async () => {
+test("entries built on a lost entry are superseded, and the next one succeeds", async () => {
   const { store, log } = setup();
   void outcome(store.update(node("n1")));
   log.forget(0, true);
@@ -116,7 +116,7 @@ test("what was built upon a lost entry is superseded, and the next one goes thro
   expect(store.view().count("node")).toBe(1);
 });
 
-test("an entry of another leader voids what had not seen it", async () => {
+test("an entry of another leader invalidates entries that were not built on it", async () => {
   const other = setup();
   const { store, log } = setup();
   void other.store.update(node("n7"));
@@ -128,7 +128,7 @@ test("an entry of another leader voids what had not seen it", async () => {
   expect([...store.view().list("node")].map(({ id }) => id)).toEqual([idOf("n7")]);
 });
 
-test("a proposer that throws, or rejects without saying how it went, leaves the outcome unknown", async () => {
+test("a proposer that throws, or rejects without an outcome, leaves the outcome unknown", async () => {
   const broken = { propose: (): Promise<number> => Promise.reject(new RangeError("x")) };
   expect(await outcome(setup({ proposer: broken }).store.update(node("n1")))).toBe(
     "unknown-outcome",
@@ -143,7 +143,7 @@ test("a proposer that throws, or rejects without saying how it went, leaves the 
   );
 });
 
-test("a restored state rejects what is in flight and goes on leading", async () => {
+test("a restore rejects transactions in flight and keeps leadership", async () => {
   const { store, log } = setup();
   const empty = store.snapshot();
   void store.update(node("n1"));
@@ -200,7 +200,7 @@ test("misuse is refused: an asynchronous, a nested, a late write, a limit out of
   expect(() => setup({ transactionBytesMax: 0 })).toThrow("transactionBytesMax");
 });
 
-test("a transaction may be begun by one who hears of another", async () => {
+test("a subscriber may start a transaction", async () => {
   const { store, log } = setup();
   let second: Promise<unknown> | undefined;
   store.subscribe(() => {
@@ -213,7 +213,7 @@ test("a transaction may be begun by one who hears of another", async () => {
   expect(store.view().get("node", idOf("n1"))?.version).toBe(2);
 });
 
-test("an object given to the store is frozen with all that is in it", async () => {
+test("an object given to the store is deeply frozen", async () => {
   const { store } = setup();
   const draft = serviceDraft("s1", "a");
   await outcome(

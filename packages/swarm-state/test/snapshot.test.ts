@@ -51,7 +51,7 @@ function inChunks(data: Uint8Array, size: number): AsyncIterable<Uint8Array> {
   })();
 }
 
-test("a snapshot is the state of the moment it was taken, in bounded pieces", async () => {
+test("a snapshot has the state from when it was taken, in chunks of limited size", async () => {
   const store = await filled(300);
   const before = all(store);
   const snapshot = store.snapshot();
@@ -148,14 +148,14 @@ test.each([
   await expect(restore(positions, counts)).rejects.toMatchObject({ code: "damaged" });
 });
 
-test("restoring tells readers to read anew", async () => {
+test("a restore tells readers to read the view again", async () => {
   const store = empty();
   const reader = store.watch();
   await store.restore(5, (await filled(1)).snapshot());
   expect((await reader.next()).value).toMatchObject({ index: 5, changes: [], restored: true });
 });
 
-test("pieces may be cut anywhere", async () => {
+test("chunks may be split anywhere", async () => {
   const store = await filled(2);
   const data = await bytesOf(store.snapshot());
   for (const size of [1, 3, 1_000, 1e6]) {
@@ -192,7 +192,7 @@ test("any damage is found, and leaves the state as it was", async () => {
   );
 });
 
-test("a snapshot newer than it is said to be is refused; a source that fails passes its error on", async () => {
+test("a snapshot newer than its given index is refused, and errors of the source are forwarded", async () => {
   const store = await filled(1);
   await expect(empty().restore(1, store.snapshot())).rejects.toMatchObject({ code: "damaged" });
   const failing = (async function* (): AsyncGenerator<Uint8Array> {

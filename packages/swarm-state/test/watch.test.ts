@@ -25,7 +25,7 @@ test("a reader gets the events from the call on, in order", async () => {
   expect(await waiting).toEqual({ done: false, value: event(4) });
 });
 
-test("a slow reader finds one restored event of the newest index, then goes on", async () => {
+test("a slow reader gets one restored event with the newest index, then continues", async () => {
   const { watchers } = setup();
   const reader = watchers.watch();
   for (let index = 1; index <= 6; index++) watchers.publish(event(index));
@@ -34,7 +34,7 @@ test("a slow reader finds one restored event of the newest index, then goes on",
   expect((await reader.next()).value).toEqual(event(7));
 });
 
-test("a restored state makes what waits before it needless", async () => {
+test("a restore drops the events that wait before it", async () => {
   const { watchers } = setup();
   const reader = watchers.watch();
   watchers.publish(event(1));
@@ -42,7 +42,7 @@ test("a restored state makes what waits before it needless", async () => {
   expect((await reader.next()).value).toEqual(event(9, true));
 });
 
-test("return ends the reading, also of those who wait", async () => {
+test("return ends the iteration, also for pending reads", async () => {
   const { watchers } = setup();
   const reader = watchers.watch();
   const waiting = reader.next();
@@ -63,7 +63,7 @@ test("for await stops cleanly", async () => {
   expect((await reader.next()).done).toBe(true);
 });
 
-test("a listener that throws is reported, and the others hear all the same", () => {
+test("a listener that throws is reported, and the others are still called", () => {
   const { watchers, errors } = setup();
   const heard: number[] = [];
   watchers.subscribe(() => {

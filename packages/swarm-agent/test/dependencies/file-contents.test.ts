@@ -7,7 +7,7 @@ import { id } from "../support/tasks.ts";
 
 const { signal } = new AbortController();
 
-test("a content that is not there yet is waited for, but not for long", async () => {
+test("waits a limited time for content that has not arrived", async () => {
   const clock = createManualClock();
   const files = createFileContentStore(clock);
   const early = files.get("secret", id("a"), { signal });
@@ -25,7 +25,7 @@ test("a content that is not there yet is waited for, but not for long", async ()
   expect(clock.pending()).toBe(0);
 });
 
-test("what was removed is not given, and who gives up waiting is let go at once", async () => {
+test("removed content is not returned, and an aborted wait ends at once", async () => {
   const clock = createManualClock();
   const files = createFileContentStore(clock);
   files.put(secret("a", "x"));

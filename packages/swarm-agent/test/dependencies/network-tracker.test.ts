@@ -46,7 +46,7 @@ test("a network stays until its last task is gone from the node", () => {
   expect(updates.slice(3)).toEqual([` -${front}`]);
 });
 
-test("a network that is wanted again is not removed with the task that held it", () => {
+test("a network that is assigned again is not removed with its last task", () => {
   const { tracker, used, updates } = setup();
   used.add(id("front"));
   tracker.apply({ complete: false, changed: [], removed: [front] });

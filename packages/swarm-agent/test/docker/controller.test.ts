@@ -64,7 +64,7 @@ test("a creation whose answer was lost is found by the next attempt", async () =
   expect(engine.containers.all).toHaveLength(1);
 });
 
-test("the container of somebody else is not taken, nor removed", async () => {
+test("a container of another owner is neither adopted nor removed", async () => {
   const { container, controller, engine } = await setupDocker();
   await (await controller()).prepare(step);
   Object.assign(container().body.Labels, { "com.docker.swarm.task.id": "other" });
@@ -74,7 +74,7 @@ test("the container of somebody else is not taken, nor removed", async () => {
   expect(engine.containers.all).toHaveLength(1);
 });
 
-test("an abandoned creation comes to its end, and the container is removed", async () => {
+test("an aborted creation finishes, and the container is removed", async () => {
   const { controller, engine } = await setupDocker();
   const created = withResolvers<undefined>();
   engine.routes.set("POST /containers/create", (call, response) => {
@@ -152,7 +152,7 @@ test.each([
   expect(await starting).toBe(error);
 });
 
-test("a task that ran out of memory says so, with its limit", async () => {
+test("a task that ran out of memory reports that, with its limit", async () => {
   const { container, controller, engine } = await setupDocker();
   const task = await controller();
   await task.prepare(step);

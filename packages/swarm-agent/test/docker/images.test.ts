@@ -81,7 +81,7 @@ test("all tasks of an image share one pull, with the credentials of the spec", a
   expect(pulls).toHaveLength(1);
 });
 
-test("a pull goes on when its task gives up, and the next attempt joins it", async () => {
+test("a pull continues after its task aborts, and the next attempt joins it", async () => {
   const { controller, pulls } = await setup();
   const task = await controller({ image });
   const abort = new AbortController();
@@ -113,7 +113,7 @@ test.each([
   });
 });
 
-test("an image that is here serves when it cannot be pulled again", async () => {
+test("a local image is used if it cannot be pulled again", async () => {
   const { controller, engine, hasImage, pulls, warnings } = await setup();
   engine.routes.set("POST /images/create", (_, response) => refuse(response, 500, "no registry"));
   hasImage();
@@ -122,7 +122,7 @@ test("an image that is here serves when it cannot be pulled again", async () => 
   expect(warnings).toContain("could not pull an image again; using the existing one");
 });
 
-test("a digest is pulled only when it is not here", async () => {
+test("a digest is pulled only if it is missing locally", async () => {
   const { controller, engine, pulls } = await setup();
   const pinned = `nginx:1.27@sha256:${"ab".repeat(32)}`;
   const prepared = (await controller({ image: pinned })).prepare(step);
@@ -136,7 +136,7 @@ test("a digest is pulled only when it is not here", async () => {
   expect(pulls).toHaveLength(1);
 });
 
-test("a registry that falls silent is given up, and the next attempt pulls again", async () => {
+test("a pull from a silent registry times out, and the next attempt pulls again", async () => {
   const { clock, controller, pulls } = await setup();
   const task = await controller({ image });
   for (const attempt of [1, 2]) {

@@ -19,7 +19,7 @@ test("an agent without records finds its containers by their labels, and no othe
   expect(engine.containers.networks.size).toBe(0);
 });
 
-test("a task takes its networks with it, also if its container was removed before", async () => {
+test("a task's networks are removed with it, also if its container was removed before", async () => {
   const { controller, engine } = await setupDocker({ networks: networksOf(front) });
   const addresses = [{ networkId: front.networkId, address: front.address }];
   await (await controller({}, { addresses })).prepare(step);
@@ -54,7 +54,7 @@ test("networks without containers are removed, but not those of another node", a
   expect(names()).toEqual([`waggle-${id("back")}`]);
 });
 
-test("every image but process is for the Engine", async () => {
+test("the Engine runs every image except process", async () => {
   const { executor } = await setupDocker();
   const supports = (image: string): boolean => executor.supports(testTask({}, { image }));
   expect(["process", "process:latest", "nginx"].map(supports)).toEqual([false, false, true]);

@@ -98,7 +98,7 @@ test.each([false, true])("pieces of a long line are joined; terminal: %s", async
   expect(await texts(lines())).toEqual([`stdout ${long}yy`, "stdout z"]);
 });
 
-test("a line without end comes in parts", async () => {
+test("an endless line is returned in parts", async () => {
   const piece = frame("stdout", `${stamp(1)} ${"x".repeat(16_384)}`);
   const { lines } = await setup([{ data: Buffer.concat(Array<Buffer>(65).fill(piece)) }]);
   const lengths = (await collectAll(lines())).map(({ text }) => text.length);
@@ -132,7 +132,7 @@ test("existing lines that take much memory are read twice", async () => {
   expect(calls).toHaveLength(2);
 });
 
-test("a log that is followed goes on where its connection was cut", async () => {
+test("a followed log resumes where its connection was cut", async () => {
   const [a, b, c] = [1, 2, 2].map((at, index) => frame("stdout", `${stamp(at)} line ${index}\n`));
   const half = frame("stdout", `${stamp(3)} half`).subarray(0, 20);
   const { calls, clock, lines } = await setup([
@@ -150,7 +150,7 @@ test("a log that is followed goes on where its connection was cut", async () => 
   expect(calls[1]!.query.get("tail")).toBeNull();
 });
 
-test("who follows a task that has not started waits for it; others find nothing", async () => {
+test("a follower waits for a task that has not started; other readers get nothing", async () => {
   const { controller, engine } = await setupDocker();
   engine.routes.set(`GET /containers/${name}/logs`, (_, response) => {
     response.end(frame("stdout", `${stamp(1)} first\n`));
@@ -164,7 +164,7 @@ test("who follows a task that has not started waits for it; others find nothing"
   expect(await followed).toEqual(["stdout first"]);
 });
 
-test("who waits for the output of a task that never starts is let go with the task", async () => {
+test("a wait for the output of a task that never starts ends with the task", async () => {
   const { controller } = await setupDocker();
   const task = await controller();
   const followed = texts(task.logs({ ...options, follow: true }));
@@ -173,7 +173,7 @@ test("who waits for the output of a task that never starts is let go with the ta
   expect(await followed).toEqual([]);
 });
 
-test("the end of a reader's patience is no error; a log that cannot be read is", async () => {
+test("an aborted read is no error, but an unreadable log is", async () => {
   const { controller, engine, lines } = await setup([]);
   const abort = new AbortController();
   engine.routes.set(`GET /containers/${name}/logs`, () => abort.abort());

@@ -35,7 +35,7 @@ async function running(liveRestore: boolean): Promise<DockerSetup & { waiting: P
   return { ...setup, waiting };
 }
 
-test("with live-restore, a task goes on without its Engine, and its end is learnt afterwards", async () => {
+test("with live-restore, a task survives its Engine, and its end is reported later", async () => {
   const setup = await running(true);
   const { container, engine, waiting } = setup;
   await engine.stop();
@@ -46,7 +46,7 @@ test("with live-restore, a task goes on without its Engine, and its end is learn
   expect(await waiting).toEqual({ exitCode: 0 });
 });
 
-test("a container that ended with its Engine did not end well, whatever its exit code", async () => {
+test("a container that ended with its Engine has failed, whatever its exit code", async () => {
   const setup = await running(false);
   const { container, engine, waiting } = setup;
   await engine.stop();
@@ -74,7 +74,7 @@ test.each([
   expect(await waiting).toMatchObject(outcome);
 });
 
-test("an Engine that does not say how a container is, is asked again", async () => {
+test("a failed inspection of a container is retried", async () => {
   const setup = await running(true);
   const { clock, container, engine, waiting } = setup;
   const inspection = `GET /containers/${container().name}/json`;
@@ -88,7 +88,7 @@ test("an Engine that does not say how a container is, is asked again", async () 
   expect(await waiting).toEqual({ exitCode: 5 });
 });
 
-test("a lost event is made up for by a list of all containers", async () => {
+test("a list of all containers compensates for a lost event", async () => {
   const { clock, container, waiting } = await running(true);
   Object.assign(container(), { status: "exited", exitCode: 5 });
   await clock.advance(LIST_INTERVAL_MS);
@@ -104,7 +104,7 @@ test("a container that ended before the machine was started did not end by itsel
   await expect((await controller()).wait(step)).rejects.toThrow("this machine was stopped");
 });
 
-test("managers learn that an Engine is gone, and what the next one is", async () => {
+test("the loss of an Engine is reported, and so is the next Engine", async () => {
   const setup = await setupDocker();
   const { engine, executor, warnings } = setup;
   const versions: unknown[] = [];
@@ -204,7 +204,7 @@ test("the wait for a health check shows progress, and fails when the Engine is a
   expect(await starting).toMatchObject({ code: "temporary" });
 });
 
-test("a full disk is waited for, and cleared only if that is wanted", async () => {
+test("on a full disk a task waits, and space is freed only if that is enabled", async () => {
   const message = "write /var/lib/docker/tmp: no space left on device";
   for (const pruneImages of [false, true]) {
     const { changes, controller, engine } = await setupDocker({ pruneImages });
@@ -217,7 +217,7 @@ test("a full disk is waited for, and cleared only if that is wanted", async () =
   }
 });
 
-test("an Engine that is too old is named, as is one whose socket is closed to the agent", async () => {
+test("errors name an Engine that is too old, or whose socket the agent may not open", async () => {
   const { controller, engine } = await setupDocker();
   engine.apiVersion = "1.40";
   await expect((await controller()).prepare(step)).rejects.toMatchObject({

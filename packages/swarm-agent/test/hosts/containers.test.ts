@@ -66,7 +66,7 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     await expect(misplaced).rejects.toMatchObject({ code: "not-found" });
   });
 
-  test("gives a container all that its spec asks for", async () => {
+  test("applies all settings of the spec to the container", async () => {
     const memoryFolder = `/dev/shm/waggle-test-${randomUUID()}`;
     const executor = await openExecutor(host, { memoryFolder });
     const script = `
@@ -148,7 +148,7 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     expect(task.status()).toMatchObject({ exitCode: 0 });
   });
 
-  test("a task that takes more memory than it may says so", async () => {
+  test("a task that exceeds its memory limit reports that", async () => {
     const executor = await openExecutor(host);
     // The Engine can miss a lack of memory right after a container's start, or right before its end.
     const container = shell(
@@ -169,7 +169,7 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     });
   });
 
-  test("what cannot be started says why", async () => {
+  test("a task that cannot start reports why", async () => {
     const executor = await openExecutor(host);
     const start = async (container: Partial<ContainerSpec>): Promise<unknown> =>
       startTask(executor, { container: { image, ...container } }).catch((error: unknown) => error);
@@ -184,7 +184,7 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     });
   });
 
-  test("a killed Engine interrupts neither a task nor who follows its log", async () => {
+  test("a killed Engine interrupts neither a task nor a follower of its log", async () => {
     const executor = await openExecutor(host);
     // It is silent during the kill, because a killed Engine loses the line that it has just read.
     const script = `trap 'echo 3; echo 4' USR1; trap 'echo bye; exit 5' TERM
@@ -255,7 +255,7 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     await host.docker(["volume", "rm", "kept"]);
   });
 
-  test("an agent goes on with the containers of the one before", async () => {
+  test("an agent adopts the containers of the previous agent", async () => {
     const options = { executors: [await openExecutor(host)] };
     const first = await setup(options);
     const container = shell("trap 'exit 4' TERM; echo up; sleep 100 & wait");
@@ -276,7 +276,7 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     await expect.poll(() => host.docker(["ps", "-aq"])).toBe("");
   });
 
-  test("a task takes part in several networks, which go with it", async () => {
+  test("a task joins several networks, which are removed with it", async () => {
     const bridge = async (name: string): Promise<string> => {
       await host.run(["ip", "link", "add", name, "type", "bridge"]);
       await host.run(["ip", "link", "set", name, "up"]);

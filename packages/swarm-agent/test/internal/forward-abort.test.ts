@@ -2,7 +2,7 @@ import { getEventListeners } from "node:events";
 import { expect, test } from "vitest";
 import { forwardAbort } from "../../src/internal/forward-abort.ts";
 
-test("an abort is passed on with its reason, before and after the call", () => {
+test("an abort is forwarded with its reason, before and after the call", () => {
   const signal = AbortSignal.abort("over");
   const later = new AbortController();
   const controllers = [new AbortController(), new AbortController()] as const;
@@ -13,7 +13,7 @@ test("an abort is passed on with its reason, before and after the call", () => {
   expect(controllers.map((each): unknown => each.signal.reason)).toEqual(["over", "later"]);
 });
 
-test("a released controller is left alone, and nothing stays with the signal", () => {
+test("a released controller is not aborted, and no listener stays on the signal", () => {
   const from = new AbortController();
   const to = new AbortController();
   const release = forwardAbort(from.signal, to);

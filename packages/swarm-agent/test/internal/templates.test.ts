@@ -19,7 +19,7 @@ test.each([
   expect(expanderOf(task, node)(text)).toBe(expanded);
 });
 
-test("what a placeholder stands for is not expanded again", () => {
+test("the value of a placeholder is not expanded again", () => {
   const task = testTask({ service: { name: "{{.Task.ID}}", labels: {} } });
   expect(expanderOf(task, node)("{{.Service.Name}}")).toBe("{{.Task.ID}}");
 });

@@ -51,7 +51,7 @@ async function setup(
 
 const launched = { launch: "boot\n", shim: "1000000001\n", pid: "1000000002\n" };
 
-test("when the system cannot say, the step is tried again: nothing is concluded", async () => {
+test("a step is retried if the state of the process is unknown", async () => {
   let broken = false;
   const controller = await setup(
     {
@@ -78,7 +78,7 @@ test("a task that this executor killed has the exit code of SIGKILL", async () =
   expect(await controller.wait({ signal: never })).toEqual({ exitCode: 137 });
 });
 
-test("the shell was killed alone: the task still runs", async () => {
+test("a task still runs if only its shell was killed", async () => {
   const controller = await setup(
     { isAlive: ({ pid }) => Promise.resolve(pid === 1_000_000_002) },
     launched,
@@ -123,7 +123,7 @@ test("a command that was just launched gets its stop signal", async () => {
 });
 
 test.each(["shutdown", "terminate"] as const)(
-  "after %s, a shell that comes up far too late starts nothing",
+  "after %s, a shell that starts too late does not run the command",
   async (step) => {
     const clock = createManualClock();
     const folder = join(await testFolder(), "task");

@@ -8,7 +8,7 @@ function environment(env: readonly string[], own: Record<string, string> = {}): 
   return environmentOf(testTask({}, { env }), node, own);
 }
 
-test("the spec's own entries win; a name alone removes", () => {
+test("the spec's entries win, and a name without a value removes the variable", () => {
   const own = { HOME: "/home/a", LANG: "C", OTHER: "x" };
   const seen = environment(["HOME=/b", "LANG", "WAGGLE_TASK_SLOT=mine"], own);
   expect(seen).toMatchObject({ HOME: "/b", WAGGLE_TASK_SLOT: "mine" });

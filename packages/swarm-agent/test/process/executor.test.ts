@@ -17,7 +17,7 @@ import {
 } from "../support/processes.ts";
 import { id, testTask } from "../support/tasks.ts";
 
-test("a command runs, its output is kept and its exit code learnt", async () => {
+test("a command runs, and its output and exit code are recorded", async () => {
   const executor = await testExecutor();
   const controller = await startTask(executor, {
     command: ["sh", "-c", "echo out; echo err >&2; printf unfinished; exit 7"],
@@ -31,7 +31,7 @@ test("a command runs, its output is kept and its exit code learnt", async () => 
   expect(controller.status()).toMatchObject({ containerId: id("task1"), exitCode: 7 });
 });
 
-test("arguments reach the command unmangled", async () => {
+test("arguments reach the command unchanged", async () => {
   const executor = await testExecutor();
   const args = ["a b", "$HOME", "`id`", '"', "'", "*", "", "a\\nb", "-n", "é"];
   const controller = await startTask(executor, {
@@ -103,7 +103,7 @@ test.each([
   [{ command: ["true"], tty: true }, /TTY/],
   [{ command: ["true"], user: "somebody-else" }, /no user "somebody-else"/],
   [{ command: ["true"], readOnly: true }, /ReadOnly/],
-])("what a process cannot be given is refused: %o", async (container, message) => {
+])("a setting that processes do not support is refused: %o", async (container, message) => {
   const executor = await testExecutor();
   await expect(startTask(executor, container)).rejects.toMatchObject({
     code: "spec-unsupported",
@@ -269,7 +269,7 @@ test("when the command ends, what it left in its group is killed", async () => {
   await expect.poll(() => isAlive(child)).toBe(false);
 });
 
-test("killed from outside: the exit code tells the signal", async () => {
+test("the exit code of a killed process shows the signal", async () => {
   const executor = await testExecutor();
   const controller = await startTask(executor, { command: ["sleep", "1000"] });
   process.kill(controller.status()!.pid, "SIGKILL");
@@ -293,7 +293,7 @@ test("the whole group killed from outside: the exit code is unknown", async () =
   await expect(controller.wait({ signal: never })).rejects.toMatchObject({ code: "exit-unknown" });
 });
 
-test("start is idempotent, and so is a stop of what never ran", async () => {
+test("start is idempotent, and so is stopping a task that never ran", async () => {
   const executor = await testExecutor();
   const controller = await startTask(executor, { command: ["sleep", "1000"] });
   const { pid } = controller.status()!;
@@ -338,7 +338,7 @@ test("a second controller adopts the process and learns its exit code", async ()
   await second.release();
 });
 
-test("a process number that was given to another process is never signalled", async () => {
+test("a pid that another process reuses is never signalled", async () => {
   const executor = await testExecutor();
   const bystander = await startTask(executor, { command: ["sleep", "1000"] });
   const { pid } = bystander.status()!;
@@ -360,7 +360,7 @@ test("a process number that was given to another process is never signalled", as
   expect(isAlive(pid)).toBe(true);
 });
 
-test("an abandoned wait leaves the process alone", async () => {
+test("an aborted wait does not affect the process", async () => {
   const executor = await testExecutor();
   const controller = await startTask(executor, { command: ["sleep", "1000"] });
   const abort = new AbortController();
@@ -381,7 +381,7 @@ test("a task of which only the folder is known is killed and cleared", async () 
   expect(await executor.heldTaskIds!()).toEqual([]);
 });
 
-test("a task of a former boot of the machine is not looked for among today's processes", async () => {
+test("a task from an earlier boot is not searched for among the present processes", async () => {
   const executor = await testExecutor();
   const first = await startTask(executor, { command: ["sleep", "1000"] });
   const { pid } = first.status()!;

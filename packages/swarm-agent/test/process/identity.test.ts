@@ -37,7 +37,7 @@ test(
   },
 );
 
-test("a name with blanks and brackets does not shift the fields", () => {
+test("a name with spaces and brackets does not shift the fields", () => {
   const rest = Array.from({ length: 30 }, (_, index) => String(index + 4)).join(" ");
   const identity = createProcessTable("proc").parseIdentity(`7 7 (a) b) (c) S ${rest}`);
   expect(identity).toEqual({ pid: 7, startedAt: "22" });

@@ -15,7 +15,7 @@ const withAddress = testTask(
   { command: ["true"] },
 );
 
-test("each network has a virtual cable, both ends with the MTU of the network", () => {
+test("each network has a veth pair, with the network's MTU at both ends", () => {
   expect(cableCommands("0123456789abcdefghijklmno", "ns", [front, inner])).toBe(
     `link add wpefghijklmno0 mtu 1450 master wgl-4097 type veth peer name eth0 netns ns
 link set wpefghijklmno0 up
@@ -36,11 +36,11 @@ route add default via 10.20.0.251 dev eth0
   );
 });
 
-test("a task in internal networks only has no way out", () => {
+test("a task with only internal networks has no route to the outside", () => {
   expect(addressCommands([inner])).not.toContain("default");
 });
 
-test("names are asked of the network, with the search domains of the node", () => {
+test("names are resolved by the network, with the search domains of the node", () => {
   expect(resolverFile([front], "# made\nnameserver 192.0.2.1\nsearch example.org\n")).toBe(
     "nameserver 10.20.0.251\nnameserver 10.20.0.252\nsearch example.org\noptions ndots:0\n",
   );

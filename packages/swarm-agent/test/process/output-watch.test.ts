@@ -28,7 +28,7 @@ async function setup(more: () => boolean = () => false): Promise<Setup> {
   return { clock, folder, looks: () => looks };
 }
 
-test("output is looked at soon after a notice, once for many", async () => {
+test("output is read soon after a notification, once for several", async () => {
   const { clock, folder, looks } = await setup();
   await clock.advance(50);
   const before = looks();
@@ -44,7 +44,7 @@ test("output is looked at soon after a notice, once for many", async () => {
     .toBeGreaterThan(before);
 });
 
-test("without a notice there is a slow look", async () => {
+test("without a notification, output is polled slowly", async () => {
   const { clock, looks } = await setup();
   await clock.advance(50);
   const before = looks();
@@ -52,13 +52,13 @@ test("without a notice there is a slow look", async () => {
   expect(looks()).toBe(before + 2);
 });
 
-test("as long as there is more, looks follow each other", async () => {
+test("reads repeat while there is more output", async () => {
   const { clock, looks } = await setup(() => true);
   await clock.advance(500);
   expect(looks()).toBe(10);
 });
 
-test("closed, it does nothing any more", async () => {
+test("nothing is read after close", async () => {
   const clock = createManualClock();
   const watch = watchOutput({
     directory: await testFolder(),

@@ -25,6 +25,6 @@ test.each([
   "RTMAX+1",
   "SIGRTMIN-1",
   "15 ",
-])("%s is none", (name) => {
+])("%s is not a signal", (name) => {
   expect(() => signalNumber(name)).toThrow(`invalid stop signal: ${name}`);
 });

@@ -4,7 +4,7 @@ import { peer } from "../support/peers.ts";
 
 const first = (): number => 0;
 
-test("those that failed are passed over until all have", () => {
+test("managers that failed are skipped until all have failed", () => {
   const list = createManagerList(() => [peer("a"), peer("b")]);
   expect(list.pick(first)).toEqual(peer("a"));
   list.failed(peer("a"));
@@ -14,14 +14,14 @@ test("those that failed are passed over until all have", () => {
   expect(list.pick(() => 0.999)).toEqual(peer("b"));
 });
 
-test("a success forgets the failures", () => {
+test("a success resets the failures", () => {
   const list = createManagerList(() => [peer("a"), peer("b")]);
   list.failed(peer("a"));
   list.succeeded();
   expect(list.pick(first)).toEqual(peer("a"));
 });
 
-test("the managers' own list replaces the initial one, which counts again when all of it failed", () => {
+test("the list from the managers replaces the initial one, until all of its managers have failed", () => {
   const list = createManagerList(() => [peer("a")]);
   expect(list.replace([peer("b")])).toBe(true);
   expect(list.replace([peer("b")])).toBe(false);

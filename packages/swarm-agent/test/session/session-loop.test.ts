@@ -5,7 +5,7 @@ import { description } from "../support/managers.ts";
 import { peer } from "../support/peers.ts";
 import { id, testTask } from "../support/tasks.ts";
 
-test("changes in the midst of a complete set end the session, and what came of it counts for nothing", async () => {
+test("changes in the middle of a complete set end the session, and the partial set is dropped", async () => {
   const { agent, session } = await setup();
   const first = await session(0);
   const [a, b] = [testTask({ id: id("a") }), testTask({ id: id("b") })];
@@ -19,7 +19,7 @@ test("changes in the midst of a complete set end the session, and what came of i
   expect(agent.taskStatuses().map(({ taskId }) => taskId)).toEqual([a.id]);
 });
 
-test("when its manager dies, the agent is with another one without any pause", async () => {
+test("when its manager dies, the agent connects to another one without a delay", async () => {
   const { clock, fake, events, session } = await setup();
   (await session(0)).accept();
   await settle();
@@ -35,7 +35,7 @@ test("when its manager dies, the agent is with another one without any pause", a
   ]);
 });
 
-test("attempts that fail: one at once, then with growing pauses", async () => {
+test("the first retry is immediate, and later ones have growing delays", async () => {
   const { clock, fake } = await setup();
   fake.broken.set(id("m0"), "refuse").set(id("m1"), "refuse");
   fake.sessions[0]?.close();
@@ -60,7 +60,7 @@ test("after a long outage, a lost manager delays the attempt with the next one b
   }
 });
 
-test("a manager that hangs is given up after five seconds", async () => {
+test("the agent leaves a manager that hangs for five seconds", async () => {
   const { clock, fake, session } = await setup();
   const first = await session(0);
   await clock.advance(5_000);
@@ -94,7 +94,7 @@ test.each([
     { type: "assignments", mode: "incremental", tasks: [], removedTaskIds: [id("a")] },
   ],
   ["complete", { type: "assignments", mode: "complete", tasks: [] }],
-] as const)("an %s set in the wrong place ends the session, not the tasks", async (mode, set) => {
+] as const)("an %s set in the wrong order ends the session, not the tasks", async (mode, set) => {
   const { agent, clock, controllers, session } = await setup();
   const first = await session(0);
   first.accept([testTask({ id: id("a") })]);
@@ -109,7 +109,7 @@ test.each([
   expect(controllers.get(id("a"))!.calls).toEqual(["prepare", "start", "wait"]);
 });
 
-test("what a manager sends that is no message ends the session only", async () => {
+test("an invalid message from a manager ends only the session", async () => {
   const { agent, session } = await setup();
   const first = await session(0);
   first.accept([testTask()]);
@@ -136,7 +136,7 @@ test("the description is sent when it has changed", async () => {
   expect(first.received.at(-1)).toEqual({ type: "description", description: describe() });
 });
 
-test("a manager known to be dead is left before the connection notices", async () => {
+test("the agent leaves a manager that is known to be dead before the connection fails", async () => {
   const { agent, fake, session } = await setup();
   (await session(0)).accept();
   await settle();
@@ -148,7 +148,7 @@ test("a manager known to be dead is left before the connection notices", async (
   expect(fake.dialled).toEqual([id("m0"), id("m1")]);
 });
 
-test("a manager that accepts and hangs up does not keep the agent spinning", async () => {
+test("a manager that accepts and disconnects does not cause a busy loop", async () => {
   const { clock, fake, session } = await setup();
   for (let attempt = 0; attempt < 2; attempt += 1) {
     const next = await session(attempt);
@@ -162,7 +162,7 @@ test("a manager that accepts and hangs up does not keep the agent spinning", asy
   expect(fake.sessions).toHaveLength(3);
 });
 
-test("functions of the owner that throw do not end the search for a manager", async () => {
+test("callbacks that throw do not end the search for a manager", async () => {
   let broken = true;
   const { clock, session } = await setup({
     describe: () => {

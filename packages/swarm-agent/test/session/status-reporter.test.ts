@@ -40,7 +40,7 @@ function setup(): Setup {
   };
 }
 
-test("statuses gather for 50 ms; the newest of each task counts", async () => {
+test("statuses are batched for 50 ms, with the newest of each task", async () => {
   const { reporter, clock, texts, attach } = setup();
   attach();
   reporter.report("a", status("accepted"));
@@ -52,7 +52,7 @@ test("statuses gather for 50 ms; the newest of each task counts", async () => {
   expect(texts()).toEqual(["1: a preparing, b accepted"]);
 });
 
-test("the end of a task is reported at once, with all that waits", async () => {
+test("the end of a task is reported at once, with all pending statuses", async () => {
   const { reporter, clock, texts, attach } = setup();
   attach();
   reporter.report("a", status("running"));
@@ -65,7 +65,7 @@ test("the end of a task is reported at once, with all that waits", async () => {
   expect(texts()).toHaveLength(1);
 });
 
-test("what was not acknowledged is sent again on the next session, what was is not", async () => {
+test("only unacknowledged statuses are sent again in the next session", async () => {
   const { reporter, clock, texts, attach } = setup();
   attach();
   reporter.report("a", status("running"));
@@ -94,7 +94,7 @@ test("an acknowledgement of an older status does not cover a newer one", async (
   expect(reporter.pending()).toBe(0);
 });
 
-test("an acknowledgement of a former session means nothing", async () => {
+test("an acknowledgement from an earlier session is ignored", async () => {
   const { reporter, clock, attach } = setup();
   attach();
   reporter.report("a", status("running"));
@@ -104,7 +104,7 @@ test("an acknowledgement of a former session means nothing", async () => {
   expect(reporter.pending()).toBe(1);
 });
 
-test("few reports are in flight; the rest waits and leaves with the next acknowledgement", async () => {
+test("reports in flight are limited, and the rest is sent after the next acknowledgement", async () => {
   const { reporter, clock, sent, attach } = setup();
   attach();
   for (let task = 0; task < 3000; task += 1) reporter.report(`t${task}`, status("running"));
@@ -116,7 +116,7 @@ test("few reports are in flight; the rest waits and leaves with the next acknowl
   expect(reporter.pending()).toBe(0);
 });
 
-test("a manager that does not acknowledge is given up after 30 s", async () => {
+test("the agent leaves a manager that does not acknowledge within 30 s", async () => {
   const { reporter, clock, stalls, attach } = setup();
   attach();
   reporter.report("a", status("running"));

@@ -45,7 +45,7 @@ function setup(
 test.each([
   ["prepare", "preparing: not now", "rejected: not prepared within 63 s: not now"],
   ["start", "starting: not now", "failed: not started within 63 s: not now"],
-])("%s is not retried for ever", async (step, waiting, ended) => {
+])("%s is not retried forever", async (step, waiting, ended) => {
   const { after } = setup({ [step]: notNow });
   expect(await after(60_000)).toBe(waiting);
   expect(await after(3_000)).toBe(ended);
@@ -81,7 +81,7 @@ test("a step that hangs is aborted, and the task ends even if the step does not"
   expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
 });
 
-test("a step that makes progress is not cut, also with a condition", async () => {
+test("a step that makes progress is not aborted, also with a condition", async () => {
   let report: ((message: string) => void) | undefined;
   const { after } = setup({ prepare: ({ onProgress }) => ((report = onProgress), hang()) }, [
     { kind: "disk", message: "full" },
@@ -93,7 +93,7 @@ test("a step that makes progress is not cut, also with a condition", async () =>
   expect(await after(15_000)).toBe("rejected: not prepared within 15 s: full");
 });
 
-test("the start period of a health check and the grace period are not cut", async () => {
+test("the start period of a health check and the grace period are not shortened", async () => {
   const hourMs = 3_600_000;
   const times = { intervalMs: 1, timeoutMs: 1, startIntervalMs: 0, startPeriodMs: hourMs };
   const healthCheck = { ...times, test: ["CMD", "true"], retries: 1 };
@@ -107,7 +107,7 @@ test("the start period of a health check and the grace period are not cut", asyn
   expect(await stopping.after(hourMs)).toMatch(/not stopped/);
 });
 
-test.each([notNow, hang])("a task that cannot be stopped ends all the same", async (shutdown) => {
+test.each([notNow, hang])("a task that cannot be stopped still ends", async (shutdown) => {
   const conditions = [{ kind: "engine", message: "frozen" } as const];
   const { after, runner } = setup({ shutdown, terminate: hang }, conditions);
   expect(await after(0)).toBe("running");

@@ -73,7 +73,7 @@ test("a non-zero exit code fails the task and keeps the last message", async () 
   expect(seen.at(-1)).toBe("failed | started | task: non-zero exit (3) | 42");
 });
 
-test("the reason of an exit stands beside its code; without a failure, nobody asks for it", async () => {
+test("the reason of an exit is reported with its code, and is read only after a failure", async () => {
   for (const [exitCode, last] of [
     [137, "failed | started | task: non-zero exit (137): out of memory"],
     [0, "complete | finished"],
@@ -85,7 +85,7 @@ test("the reason of an exit stands beside its code; without a failure, nobody as
   }
 });
 
-test("progress is the message for as long as its step lasts, and ports are part of the status", async () => {
+test("progress is the status message during its step, and ports are part of the status", async () => {
   const fetched = withResolvers<undefined>();
   const reports: ((message: string) => void)[] = [];
   const port = { name: "", protocol: "tcp", targetPort: 80, publishMode: "host" } as const;
@@ -113,7 +113,7 @@ test("progress is the message for as long as its step lasts, and ports are part 
   expect(persisted).toEqual(["starting", "running"]);
 });
 
-test("no executor: rejected", async () => {
+test("a task without an executor is rejected", async () => {
   const { seen } = setup(new ExecutorError("spec-unsupported", "no engine here"));
   await settle();
   expect(seen).toEqual(["rejected | scheduler assigned task to node | no engine here"]);
@@ -165,7 +165,7 @@ test("desired ready holds the task until it is to run", async () => {
   expect(controller.calls).toEqual(["prepare", "start", "wait"]);
 });
 
-test("shutdown interrupts the step under way", async () => {
+test("shutdown interrupts the running step", async () => {
   const controller = createScriptedController({
     prepare: ({ signal }) =>
       new Promise((_, reject) => {
@@ -197,7 +197,7 @@ test("a shutdown is not interrupted by remove", async () => {
   expect(seen.at(-1)).toBe("running | started | 42");
 });
 
-test("remove stops, removes, and tells nobody", async () => {
+test("remove stops and removes the task without a report", async () => {
   const controller = createScriptedController();
   const { runner, seen } = setup(controller);
   await settle();
@@ -215,7 +215,7 @@ test("a controller is released if its removal fails, so that it keeps no stream 
   expect(controller.calls.slice(-2)).toEqual(["shutdown", "release"]);
 });
 
-test("release leaves what runs alone", async () => {
+test("release does not stop a running task", async () => {
   const controller = createScriptedController();
   const { runner, seen } = setup(controller);
   await settle();
@@ -224,7 +224,7 @@ test("release leaves what runs alone", async () => {
   expect(seen.at(-1)).toBe("running | started | 42");
 });
 
-test("a restored running task goes on waiting; its own status counts, not the assignment's", async () => {
+test("a restored running task keeps waiting, with its own status instead of the assignment's", async () => {
   const controller = createScriptedController();
   const task = testTask();
   const { seen } = setup(controller, task, {

@@ -7,7 +7,7 @@ import { openTaskStore } from "../../src/worker/task-store.ts";
 import { testFolder } from "../support/folder.ts";
 import { id, testTask } from "../support/tasks.ts";
 
-test("what was put is loaded: the assignment, and its own status once there is one", async () => {
+test("loads the stored assignment, and the task's own status if there is one", async () => {
   const folder = await testFolder();
   const store = await openTaskStore(folder);
   const a = testTask({ id: id("a") });
@@ -31,7 +31,7 @@ test("what was put is loaded: the assignment, and its own status once there is o
   });
 });
 
-test("damaged records are named and harm nothing else", async () => {
+test("damaged records are reported and do not affect the others", async () => {
   const folder = await testFolder();
   const store = await openTaskStore(folder);
   for (const taskId of ["a", "b", "c", "d", "e", "f"]) {
@@ -56,7 +56,7 @@ test("damaged records are named and harm nothing else", async () => {
   ]);
 });
 
-test("of writes that were asked for at once the last one counts", async () => {
+test("the last of several concurrent writes wins", async () => {
   const folder = await testFolder();
   const store = await openTaskStore(folder);
   const named = (length: number) =>
@@ -97,7 +97,7 @@ function openFilesIn(folder: string): number {
   }).length;
 }
 
-test("nothing half-written is left beside", async () => {
+test("no partly written file remains", async () => {
   const folder = await testFolder();
   const store = await openTaskStore(folder);
   await store.putTask(testTask());

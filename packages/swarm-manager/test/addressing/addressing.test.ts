@@ -46,7 +46,7 @@ describe("subnets", () => {
     expect(parseSubnet(text)).toBeUndefined();
   });
 
-  test("a new subnet overlaps none of those taken, and the pool is used up", () => {
+  test("a new subnet overlaps no used one, until the pool is exhausted", () => {
     const pool = { subnets: ["10.9.0.0/22", "10.7.0.0/23"], networkBits: 24 };
     const foreign = fc
       .tuple(fc.integer({ min: 20, max: 30 }), fc.nat(1023))
@@ -89,7 +89,7 @@ describe("addresses", () => {
       isRecent: (address) => recent.has(address),
     });
 
-  test("each is given once, and the reserved ones never", () => {
+  test("each is assigned once, and reserved ones never", () => {
     const taken = new Set<string>();
     const net = network("10.1.2.0/28", "10.1.2.8/29");
     for (let n = 0; n < 6; n++) taken.add(choose(net, taken, `holder${n}`)!);
@@ -97,7 +97,7 @@ describe("addresses", () => {
     expect(choose(net, taken)).toBeUndefined();
   });
 
-  test("those in use until recently are taken last", () => {
+  test("recently used ones are assigned last", () => {
     const net = network("10.1.2.0/28", "10.1.2.8/29");
     const recent = new Set([2, 3, 4, 5, 6].map((n) => `10.1.2.${n}`));
     expect(choose(net, new Set(), "a", recent)).toBe("10.1.2.7");

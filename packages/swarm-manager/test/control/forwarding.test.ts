@@ -66,7 +66,7 @@ test("optional methods that a user's API lacks are neither offered nor run", asy
 });
 
 describe("a follower", () => {
-  test("has the leader carry writes out, and fails as the leader does", async () => {
+  test("forwards writes to the leader, and returns the leader's errors", async () => {
     const leader = openApi();
     const { api, calls } = forward(leader);
     const service = await api.createService({ spec: serviceSpec() });
@@ -80,7 +80,7 @@ describe("a follower", () => {
     expect(calls).toEqual(["createService", "createService", "removeService"]);
   });
 
-  test("tries again as soon as it is known who leads", async () => {
+  test("retries as soon as the leader is known", async () => {
     const leader = openApi();
     const listeners = new Set<() => void>();
     let isKnown = false;
@@ -103,7 +103,7 @@ describe("a follower", () => {
     expect(listeners.size).toBe(0);
   });
 
-  test("does not try again what fails because it is no manager any more", async () => {
+  test("does not retry once it is no longer a manager", async () => {
     const gone = new ControlError("unavailable", "this manager has stopped");
     let isOver = false;
     const { api, clock } = forward(openApi(), {
@@ -125,7 +125,7 @@ describe("a follower", () => {
     expect(calls).toEqual([]);
   });
 
-  test("tries again while leadership moves and nothing was done", async () => {
+  test("retries calls that changed nothing while leadership moves", async () => {
     let attempts = 0;
     const { api, clock } = forward(openApi(), {
       call: () => {
@@ -167,7 +167,7 @@ describe("a follower", () => {
     expect(aborted).toBe(true);
   });
 
-  test("never repeats what may have happened", async () => {
+  test("never retries a call with an unknown outcome", async () => {
     let attempts = 0;
     const { api } = forward(openApi(), {
       call: () => {
@@ -179,7 +179,7 @@ describe("a follower", () => {
     expect(attempts).toBe(1);
   });
 
-  test("carries writes out itself once it leads", async () => {
+  test("runs writes itself once it is the leader", async () => {
     const local = openApi();
     let leads = false;
     const { api, clock } = forward(openApi(), {
@@ -196,7 +196,7 @@ describe("a follower", () => {
 });
 
 describe("the leader's side of a forwarded call", () => {
-  test("refuses names that are none", async () => {
+  test("refuses unknown methods", async () => {
     for (const method of ["listNodes", "constructor", "__proto__", "x".repeat(1e5)]) {
       await expect(dispatchControlCall(openApi(), method, {})).rejects.toMatchObject({
         code: "unimplemented",
@@ -204,7 +204,7 @@ describe("the leader's side of a forwarded call", () => {
     }
   });
 
-  test("refuses parameters that are none, whatever the method", async () => {
+  test("refuses invalid parameters for every method", async () => {
     for (const method of CONTROL_WRITES) {
       for (const params of [undefined, null, 1, "x", [], {}, { id: 1 }, { spec: null }]) {
         await expect(dispatchControlCall(openApi(), method, params)).rejects.toMatchObject({
@@ -214,7 +214,7 @@ describe("the leader's side of a forwarded call", () => {
     }
   });
 
-  test("bounds what it takes and drops what it does not know", async () => {
+  test("limits sizes and drops unknown fields", async () => {
     const leader = openApi();
     const spec = { ...serviceSpec(), more: 1 };
     await dispatchControlCall(leader, "createService", { spec, extra: true });

@@ -24,7 +24,7 @@ test("the complete set has all that was ever assigned to the node, ended tasks t
   expect(tasksOf(new ModelAgent(source, idOf("n1")).read())).toEqual([[idOf("b"), idOf("c")]]);
 });
 
-test("an agent hears of what it is to do, not of what it said itself", async () => {
+test("an agent gets changes of the desired state, not its own statuses", async () => {
   const agent = new ModelAgent(source, idOf("n1"));
   agent.read();
   await create(store, task("a", "n1", "pending"));
@@ -46,7 +46,7 @@ test("an agent hears of what it is to do, not of what it said itself", async () 
   ]);
 });
 
-test("a task that came and went before it was told is not mentioned", async () => {
+test("a task that is added and removed between two messages is not sent", async () => {
   const agent = new ModelAgent(source, idOf("n1"));
   agent.read();
   await create(store, task("a", "n1"));

@@ -238,7 +238,7 @@ function check(model: ModelAgent, nodeId: string, store: SwarmStore): void {
   expect(missing).toEqual([]);
 }
 
-test("an agent has what follows from the state, whatever changed, was restored or broke off", async () => {
+test("an agent's assignments match the state after any changes, restores and lost sessions", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 40, size: "max" }), async (steps) => {
       const { leader, follower, fallBehind, restore } = openManagers();

@@ -184,7 +184,7 @@ async function carryOut(
   }
 }
 
-test("in the end the agent knows its tasks and the state what the agent saw, whatever broke", async () => {
+test("after any faults, the agent has its tasks and the state has the agent's statuses", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
       const manager = openManager();

@@ -153,7 +153,7 @@ describe("networks", () => {
     await create(store, networkNode("n1", 1, "ingress", "front"), networkNode("n2", 2, "ingress"));
   });
 
-  test("come with all nodes and tasks that have an address there, each with what it has there", async () => {
+  test("include all nodes and tasks that have an address there, with those addresses", async () => {
     await create(
       store,
       networkTask("a", "n1", { last: 11, networks: ["ingress", "front"] }),
@@ -189,7 +189,7 @@ describe("networks", () => {
     });
   });
 
-  test("say of a task that it is ready while it runs and is to run, on a node that is not down", async () => {
+  test("mark a task as ready while it runs and should run, on a node that is not down", async () => {
     const agent = connect("n2");
     const isReady = () => {
       agent.read();
@@ -215,7 +215,7 @@ describe("networks", () => {
     expect(isReady()).toBe("gone");
   });
 
-  test("come and go with the node's own address", async () => {
+  test("are added and removed with the node's own address", async () => {
     const agent = connect("n2");
     const join = (...names: Parameters<typeof addresses>[1][]) =>
       change(store, ["node", idOf("n2")], (n) => ({ ...n, addresses: addresses(2, ...names) }));
@@ -240,7 +240,7 @@ describe("networks", () => {
     expect(known(agent)).toContain("n1 on fd00::7: 10.0.0.1");
   });
 
-  test("come with their services: names and ports only where they count", async () => {
+  test("include their services, with names and ports only where needed", async () => {
     const ports = [port(8080, "ingress"), port(9090, "host")];
     const web = service("web", { last: 100, networks: { front: ["www"], back: [] }, ports });
     await create(store, web, service("hidden", { last: 101, networks: { back: [] } }));
@@ -257,7 +257,7 @@ describe("networks", () => {
     expect(known(n1).filter((line) => line.startsWith("service"))).toEqual([]);
   });
 
-  test("that a node is not in do not concern it, nor do changes that say nothing new", async () => {
+  test("are not sent to nodes outside them, nor after changes without effect", async () => {
     await create(store, networkTask("a", "n1", { last: 11, networks: ["front"], state: "ready" }));
     const agents = [connect("n1"), connect("n2")];
     await setState("a", "starting");
@@ -266,7 +266,7 @@ describe("networks", () => {
     expect(agents.map(({ notified }) => notified)).toEqual([1, 0]);
   });
 
-  test("give an address to its new owner in the message that takes it from the old one", async () => {
+  test("move an address from its old owner to the new one in one message", async () => {
     await create(store, networkTask("b", "n1", { last: 11, networks: ["ingress"] }));
     const agent = connect("n2");
     await setState("b", "failed");
@@ -282,7 +282,7 @@ describe("networks", () => {
     const setAddresses = (...names: Parameters<typeof addresses>[1][]) =>
       change(store, ["node", idOf("n2")], (n) => ({ ...n, addresses: addresses(2, ...names) }));
 
-    test("come before it: it waits until its node is in all of them", async () => {
+    test("are sent first: the task waits until its node is in all of them", async () => {
       const agent = connect("n2");
       await create(store, assigned("a", "n2", 11));
       agent.read();
@@ -302,7 +302,7 @@ describe("networks", () => {
       expect([...connect("n2").tasks.keys()]).toEqual([idOf("a"), idOf("b")]);
     });
 
-    test("do not take it back from the agent when the node leaves them", async () => {
+    test("do not remove the task from the agent when the node leaves them", async () => {
       await setAddresses("ingress", "back");
       await create(store, assigned("a", "n2", 11));
       const agent = connect("n2");

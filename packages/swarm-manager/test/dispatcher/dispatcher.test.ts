@@ -146,7 +146,7 @@ describe("a session", () => {
     expect(channel.state).toBe("open");
   });
 
-  test("begins with everything, and makes the node ready", async () => {
+  test("begins with a complete set, and makes the node ready", async () => {
     await create(store, task("a", "n1"), task("b", "n2"), task("c", "n1", "failed"));
     const channel = await connect();
     const [accepted, ...rest] = channel.take();
@@ -158,7 +158,7 @@ describe("a session", () => {
     });
   });
 
-  test("is refused for good to a stranger, and for now without contact to the leader", async () => {
+  test("is refused permanently for an unknown node, and temporarily without the leader", async () => {
     const stranger = await connect(idOf("x"));
     expect(stranger.take()).toEqual([{ type: "refused", fatal: true, reason: "node not found" }]);
     expect(stranger.state).toBe("closed");
@@ -181,7 +181,7 @@ describe("a session", () => {
     expect(summary(channel.take())).toEqual(["accepted", ["complete", "a running"]]);
   });
 
-  test("replaces the node's older one, without the node being missed", async () => {
+  test("replaces the node's older session, and the node stays ready", async () => {
     const first = await connected();
     const second = await connected();
     expect(first.state).toBe("destroyed");
@@ -206,7 +206,7 @@ describe("a session", () => {
     });
   });
 
-  test("must begin with a hello, soon, and only one", async () => {
+  test("must begin with exactly one hello, in time", async () => {
     const silent = createMemoryChannel();
     dispatcher.accept(silent.manager);
     const rude = createMemoryChannel();
@@ -222,7 +222,7 @@ describe("a session", () => {
     expect(twice.state).toBe("destroyed");
   });
 
-  test("is cut when it sends what is no message", async () => {
+  test("is closed after an invalid message", async () => {
     const channel = await connected();
     channel.sayBytes(new Uint8Array([1, 2, 3]));
     await settle();
@@ -230,7 +230,7 @@ describe("a session", () => {
     expect(closings).toHaveLength(1);
   });
 
-  test("is cut when the agent takes nothing in for long", async () => {
+  test("is closed when the agent reads nothing for a long time", async () => {
     const channel = await connected();
     channel.stuck = true;
     await create(store, task("a", "n1"));
@@ -240,14 +240,14 @@ describe("a session", () => {
     expect(channel.state).toBe("destroyed");
   });
 
-  test("too many is cut at once", async () => {
+  test("beyond the limit is closed at once", async () => {
     const channels = [1, 2, 3, 4].map(() => createMemoryChannel());
     for (const { manager } of channels) dispatcher.accept(manager);
     expect(channels.map(({ state }) => state)).toEqual(["open", "open", "open", "destroyed"]);
     await Promise.resolve();
   });
 
-  test("ends when the node is removed, or found down by others", async () => {
+  test("ends when the node is removed or marked as down", async () => {
     const removed = await connected(idOf("n2"));
     await store.update((tx) => tx.delete("node", idOf("n2")));
     await settle();
@@ -263,7 +263,7 @@ describe("a session", () => {
 });
 
 describe("an agent is told", () => {
-  test("of changed tasks: at once after a quiet time, then gathered", async () => {
+  test("of changed tasks: at once after a quiet time, then in batches", async () => {
     const channel = await connected();
     await clock.advance(1_000);
     await create(store, task("a", "n1"), task("b", "n1"), task("x", "n2"));
@@ -279,7 +279,7 @@ describe("an agent is told", () => {
     expect(clock.timers).toBe(0);
   });
 
-  test("within 20 ms that an address of a network takes no connections any more", async () => {
+  test("within 20 ms that an address of a network no longer accepts connections", async () => {
     const networks = ["front"] as const;
     await create(store, network("front"), networkTask("a", "m1", { last: 11, networks }));
     await change(store, ["node", idOf("n2")], (n) => ({ ...n, addresses: addresses(2, "front") }));
@@ -317,7 +317,7 @@ describe("an agent is told", () => {
     expect(channel.take()).toEqual([{ type: "managers", managers }]);
   });
 
-  test("everything anew when the state came from a snapshot", async () => {
+  test("everything again after a snapshot was restored", async () => {
     const channel = await connected();
     const other = openStore();
     await create(other, node("n1"), task("a", "n1"));
@@ -369,7 +369,7 @@ describe("statuses", () => {
     expect(channel.take()).toEqual([{ type: "status-acknowledged", sequence: 1 }]);
   });
 
-  test("wait while nobody leads, and are acknowledged only then", async () => {
+  test("wait while there is no leader, and are acknowledged afterwards", async () => {
     const channel = await connected();
     gate = () => Promise.reject(new ControlError("no-leader", "x"));
     report(channel, 1, ["a", "running"]);
@@ -393,7 +393,7 @@ describe("statuses", () => {
     expect(channel.take()).toEqual([{ type: "status-acknowledged", sequence: 1 }]);
   });
 
-  test("that the leader will never take do not hold up the others", async () => {
+  test("that the leader refuses permanently do not block the others", async () => {
     const channel = await connected();
     gate = () => Promise.reject(new ControlError("invalid-argument", "x"));
     report(channel, 1, ["a", "running"]);
@@ -406,7 +406,7 @@ describe("statuses", () => {
 });
 
 describe("a leader", () => {
-  test("that cannot be reached hears of a session later, and never of one that is over", async () => {
+  test("that is unreachable gets an open session later, and never a closed one", async () => {
     gate = () => Promise.reject(new ControlError("no-leader", "x"));
     const short = await connected(idOf("n2"));
     await connected();
@@ -421,7 +421,7 @@ describe("a leader", () => {
     expect(clock.timers).toBe(0);
   });
 
-  test("that is new is told all sessions, until it knows", async () => {
+  test("that is new gets all sessions, until it confirms them", async () => {
     await connected();
     await connected(idOf("n2"));
     await change(store, ["node", N1], (n) => ({ ...n, status: { ...n.status, state: "unknown" } }));
@@ -435,7 +435,7 @@ describe("a leader", () => {
     expect(store.view().get("node", N1)!.status.state).toBe("ready");
   });
 
-  test("that could not be told for long that a session is over is told which ones are left", async () => {
+  test("that missed the end of a session for long gets the remaining sessions", async () => {
     const channels = [await connected(), await connected(idOf("n2"))];
     gate = () => Promise.reject(new ControlError("unavailable", "x"));
     for (const channel of channels) channel.cut();
@@ -452,7 +452,7 @@ describe("a leader", () => {
     });
   });
 
-  test("that took this manager for dead is told its sessions again: their nodes stay", async () => {
+  test("that considered this manager dead gets its sessions again, and their nodes stay ready", async () => {
     await connected();
     await connected(M1);
     await clock.advance(1_000);
@@ -492,7 +492,7 @@ describe("a leader", () => {
     expect(calls).toHaveLength(before);
   });
 
-  test("hears of a changed description", async () => {
+  test("gets a changed description", async () => {
     const channel = await connected();
     channel.say({ type: "description", description: description("renamed") });
     await settle();
@@ -500,7 +500,7 @@ describe("a leader", () => {
   });
 });
 
-test("a stopped dispatcher has cut everything and leaves no timer", async () => {
+test("a stopped dispatcher has closed all sessions and leaves no timer", async () => {
   const channel = await connected();
   const waiting = createMemoryChannel();
   dispatcher.accept(waiting.manager);

@@ -52,7 +52,7 @@ describe("assignments", () => {
     expect(idsOf(all)).toEqual(set.map(({ id }) => id));
   });
 
-  test("that are changes name what is removed once", () => {
+  test("that are incremental name each removal once", () => {
     const set = tasks(90, 100_000);
     const removedTaskIds = [idOf("gone")];
     const all = parts({ type: "assignments", mode: "incremental", tasks: set, removedTaskIds });

@@ -22,7 +22,7 @@ function recordingService() {
   return { leaderService, heard };
 }
 
-test("every call arrives as it was made, through JSON", async () => {
+test("every call arrives unchanged through JSON", async () => {
   const { leaderService, heard } = recordingService();
   const remote = createRemoteLeader(async (method, params) => {
     await dispatchLeaderCall(leaderService, method, JSON.parse(JSON.stringify(params)));
@@ -60,7 +60,7 @@ test("calls take effect in the turn in which they arrive, so that their order is
   expect(heard).toHaveLength(2);
 });
 
-test("what is no call is refused before it reaches the leader service", async () => {
+test("an invalid call is refused before it reaches the leader service", async () => {
   const { leaderService, heard } = recordingService();
   await expect(dispatchLeaderCall(leaderService, "toString", {})).rejects.toMatchObject({
     code: "unimplemented",

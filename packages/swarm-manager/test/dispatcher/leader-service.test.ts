@@ -23,7 +23,7 @@ async function openService(nowMs = 9_000) {
 }
 
 describe("a status", () => {
-  test("never goes back, whatever is reported in whatever order", async () => {
+  test("never goes back, for any reports in any order", async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.constantFrom(...TASK_STATES), { maxLength: 8 }),
@@ -38,7 +38,7 @@ describe("a status", () => {
     );
   });
 
-  test("is stamped by the leader, and not written when it says nothing new", async () => {
+  test("gets the leader's timestamp, and is not written if nothing changed", async () => {
     const { store, say, status } = await openService();
     await say("running");
     expect(status()).toMatchObject({ state: "running", timestampMs: 1, appliedAtMs: 9_000 });
@@ -73,7 +73,7 @@ test("statuses of large tasks are written although they do not fit one log entry
   );
 });
 
-test("a status that cannot be written for its size does not hold up the others", async () => {
+test("a status that is too large does not block the others", async () => {
   const { store, leaderService } = await openService();
   const labels = Object.fromEntries(
     Array.from({ length: 13 }, (_, at) => [`l${at}`, "x".repeat(100_000)]),
@@ -90,7 +90,7 @@ test("a status that cannot be written for its size does not hold up the others",
   expect([state("a"), state("b")]).toEqual(["running", "assigned"]);
 });
 
-test("a session of a node that is ready and the same as before writes nothing", async () => {
+test("a session of a ready, unchanged node writes nothing", async () => {
   const { store, leaderService } = await openService();
   const { index } = store.view();
   const session = { managerId: idOf("m1"), nodeId: idOf("n1"), sessionId: "s" };
@@ -102,7 +102,7 @@ test("a session of a node that is ready and the same as before writes nothing", 
   expect(store.view().get("node", idOf("n1"))!.status.address).toBe("10.0.0.2:4000");
 });
 
-test("a session of no node is refused", async () => {
+test("a session of an unknown node is refused", async () => {
   const { leaderService } = await openService();
   const stranger = {
     managerId: idOf("m1"),
@@ -114,7 +114,7 @@ test("a session of no node is refused", async () => {
   await expect(leaderService.sessionOpened(stranger)).rejects.toMatchObject({ code: "not-found" });
 });
 
-test("a leader service on a manager that does not lead refuses", async () => {
+test("the leader service of a follower refuses calls", async () => {
   const { store, say } = await openService();
   store.stopLeading();
   await expect(say("running")).rejects.toMatchObject({ name: "ControlError", code: "no-leader" });

@@ -5,7 +5,7 @@ import { NodeNetworks } from "../../src/dispatcher/networks/node-networks.ts";
 import { openStore } from "../support/open-store.ts";
 import { idOf } from "../support/samples.ts";
 
-test("a node that is too far behind has to begin anew; one that reads in time has not", () => {
+test("a node that is too far behind gets a complete set; one that reads in time does not", () => {
   const store = openStore();
   const directory = new NetworkDirectory(() => store.view());
   const follower = { networkChanged: () => undefined };

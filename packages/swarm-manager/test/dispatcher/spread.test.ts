@@ -12,7 +12,7 @@ function setup(count: number) {
   return { clock, done, items, work };
 }
 
-test("many items are done evenly over the time, in order", async () => {
+test("many items are spread evenly over the time, in order", async () => {
   const { clock, done, items } = setup(995);
   expect(done).toHaveLength(100);
   await clock.advance(DURATION_MS / 2);
@@ -22,7 +22,7 @@ test("many items are done evenly over the time, in order", async () => {
   expect(clock.timers).toBe(0);
 });
 
-test("few items are done one by one, and none without a timer left", async () => {
+test("few items run one by one, and no timer remains", async () => {
   const { clock, done } = setup(2);
   expect(done).toEqual([0]);
   await clock.advance(DURATION_MS);
@@ -30,7 +30,7 @@ test("few items are done one by one, and none without a timer left", async () =>
   expect(setup(0).clock.timers).toBe(0);
 });
 
-test("what is not done yet can be dropped", async () => {
+test("pending items can be dropped", async () => {
   const { clock, done, work } = setup(100);
   work.stop();
   await clock.advance(DURATION_MS);

@@ -39,7 +39,7 @@ describe("a pending task", () => {
     expect(await swarm.explain("service")).toBe("Running: 2 of 2 tasks.");
   });
 
-  it("is turned away by another filter on each node, and the advice names all that a node needs", async () => {
+  it("is rejected by another filter on each node, and the advice names all that a node needs", async () => {
     const swarm = await StagedSwarm.start(["a", "b", "c", "d"]);
     await swarm.deploy(
       spec(1, { ...memory(800), ...placed({ constraints: ["node.hostname==d"] }) }, { name: "db" }),

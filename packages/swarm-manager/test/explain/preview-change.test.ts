@@ -59,7 +59,7 @@ async function update(before: ServiceSpec, after: ServiceSpec): Promise<ChangePr
   return previewAndCompare(swarm, { type: "update", serviceId, spec: after });
 }
 
-describe("a preview is what happens afterwards", () => {
+describe("a preview matches the real change", () => {
   it("for a new service that does not fit in full", async () => {
     const preview = await previewAndCompare(await StagedSwarm.start(), {
       type: "create",

@@ -3,7 +3,7 @@ import { writeHalved } from "../../src/internal/write-halved.ts";
 
 const tooLarge = (): Error => Object.assign(new RangeError("too large"), { code: "too-large" });
 
-test("what is too large goes in halves, in order", async () => {
+test("a write that is too large is split in halves, in order", async () => {
   const tried: string[] = [];
   const results = await writeHalved([1, 2, 3, 4, 5], (part) => {
     tried.push(part.join(""));
@@ -13,7 +13,7 @@ test("what is too large goes in halves, in order", async () => {
   expect(results).toEqual([2, 1, 2]);
 });
 
-test("one item that is too large, and any other failure, is told", async () => {
+test("a single item that is too large, and any other failure, is reported", async () => {
   await expect(writeHalved([1, 2], () => Promise.reject(tooLarge()))).rejects.toMatchObject({
     code: "too-large",
   });

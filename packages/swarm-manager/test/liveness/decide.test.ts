@@ -31,7 +31,7 @@ describe("a node with a session", () => {
     expect(at({ gossip: "dead", gossipSinceMs: START + 5_000 }, 5_000).type).toBe("down");
   });
 
-  test("is kept when gossip had it dead before the session was opened", () => {
+  test("is kept if gossip considered it dead before the session was opened", () => {
     expect(at({ gossip: "dead", gossipSinceMs: START - 1 }, 1e9).type).toBe("keep");
   });
 });
@@ -54,7 +54,7 @@ describe("a node whose session was lost", () => {
     expect(at({ ...lost, gossip: "dead", gossipSinceMs: START + 10 }, 10).type).toBe("down");
   });
 
-  test("has longer when gossip sees it alive", () => {
+  test("gets more time if gossip sees it alive", () => {
     expect(at(lost, 14_999)).toEqual({ type: "keep", wakeAtMs: START + 15_000 });
     expect(at(lost, 15_000).type).toBe("down");
   });
@@ -73,7 +73,7 @@ describe("under a new leader", () => {
     leadingSinceMs: START,
   } as const;
 
-  test("a node alive in gossip is left alone", () => {
+  test("a node that is alive in gossip is kept", () => {
     expect(at(unheard, 1e9)).toEqual({ type: "keep", wakeAtMs: undefined });
   });
 
@@ -92,7 +92,7 @@ describe("under a new leader", () => {
   });
 });
 
-describe("whatever else is true", () => {
+describe("in every case", () => {
   const anyFacts: fc.Arbitrary<NodeFacts> = fc.record({
     state: fc.constantFrom("unknown", "down", "ready", "disconnected"),
     described: fc.boolean(),
@@ -105,7 +105,7 @@ describe("whatever else is true", () => {
     leadingSinceMs: fc.nat(20_000),
   });
 
-  test("a node that is down, or was never here, is not touched", () => {
+  test("a node that is down, or has never connected, is not changed", () => {
     fc.assert(
       fc.property(anyFacts, fc.nat(40_000), (any, nowMs) => {
         const still = { ...any, state: "down" } as const;
@@ -125,7 +125,7 @@ describe("whatever else is true", () => {
     );
   });
 
-  test("a wake lies ahead, and by then the node is down", () => {
+  test("the wake time is in the future, and by then the node is down", () => {
     fc.assert(
       fc.property(anyFacts, fc.nat(40_000), (any, nowMs) => {
         const verdict = decideNodeLiveness(any, nowMs, LIVENESS_DEFAULTS);

@@ -54,7 +54,7 @@ describe("a worker that is killed", () => {
     expect(clock.timers).toBe(0);
   });
 
-  test("is down as soon as gossip has found out, if that took longer than the grace", async () => {
+  test("is down as soon as gossip detects it, if that took longer than the grace", async () => {
     await settled();
     close();
     await clock.advance(4_000);
@@ -64,7 +64,7 @@ describe("a worker that is killed", () => {
     expect(statusOf(N1)).toMatch(/^down/);
   });
 
-  test("is down when gossip finds it dead although its session still stands", async () => {
+  test("is down when gossip finds it dead although its session is still open", async () => {
     await settled();
     gossip.say(N1, "dead");
     await settle();
@@ -72,8 +72,8 @@ describe("a worker that is killed", () => {
   });
 });
 
-describe("a node that is only troubled", () => {
-  test("frozen for a moment, it stays: its session stands and gossip takes the suspicion back", async () => {
+describe("a node with a temporary problem", () => {
+  test("stays if it freezes briefly: its session is open and gossip withdraws the suspicion", async () => {
     await settled();
     gossip.say(N1, "suspect");
     await clock.advance(2_000);
@@ -82,7 +82,7 @@ describe("a node that is only troubled", () => {
     expect(statusOf(N1)).toBe("ready");
   });
 
-  test("changing its manager, it stays, in whatever order the managers report", async () => {
+  test("stays if it changes its manager, in whatever order the managers report", async () => {
     await settled();
     open("s2", N1, M2);
     close("lost", "s1", M1);
@@ -95,7 +95,7 @@ describe("a node that is only troubled", () => {
     expect(statusOf(N1)).toBe("ready");
   });
 
-  test("without a session but alive in gossip, it stays for the absence time only", async () => {
+  test("stays only for the absence time if it has no session but is alive in gossip", async () => {
     await settled();
     close();
     await clock.advance(14_999);
@@ -104,7 +104,7 @@ describe("a node that is only troubled", () => {
     expect(statusOf(N1)).toBe("down: heartbeat failure: no session, although alive in gossip");
   });
 
-  test("that cannot be reached by gossip stays once it has come back over a session", async () => {
+  test("stays after it opens a session again, even if gossip cannot reach it", async () => {
     await settled();
     gossip.say(N1, "dead");
     await settle();
@@ -119,7 +119,7 @@ describe("a node that is only troubled", () => {
   });
 });
 
-test("a goodbye counts at once, also for a session that this leader never heard of", async () => {
+test("a goodbye counts at once, also for a session that this leader does not know", async () => {
   monitor.start();
   close("bye", "unheard");
   await settle();
@@ -134,7 +134,7 @@ test("a goodbye to an old session does not count while a newer one is open", asy
   expect(statusOf(N1)).toBe("ready");
 });
 
-test("a dead manager's sessions are lost, and their nodes have time to go elsewhere", async () => {
+test("a dead manager's sessions are lost, and their nodes get time to reconnect", async () => {
   await settled();
   gossip.say(M1, "dead");
   await settle();
@@ -145,7 +145,7 @@ test("a dead manager's sessions are lost, and their nodes have time to go elsewh
   expect(statusOf(N1)).toMatch(/^down/);
 });
 
-describe("a manager that could not tell of the end of its sessions", () => {
+describe("a manager that could not report the end of its sessions", () => {
   const demote = () =>
     change(store, ["node", M1], (found) => ({
       ...found,
@@ -153,7 +153,7 @@ describe("a manager that could not tell of the end of its sessions", () => {
       manager: undefined,
     }));
 
-  test("has none any more once it is demoted: a node that moved on can be missed", async () => {
+  test("loses them when it is demoted, so that a node that moved can be found down", async () => {
     await settled();
     await demote();
     await clock.advance(1_000);
@@ -166,7 +166,7 @@ describe("a manager that could not tell of the end of its sessions", () => {
     expect(statusOf(N1)).toBe("down: heartbeat failure: session lost, and not alive in gossip");
   });
 
-  test("is demoted: a node that moved on before stays, and its goodbye counts at once", async () => {
+  test("is demoted: a node that moved before stays, and its goodbye counts at once", async () => {
     await settled();
     open("s2", N1, M2);
     gossip.say(N1, "suspect");
@@ -178,7 +178,7 @@ describe("a manager that could not tell of the end of its sessions", () => {
     expect(statusOf(N1)).toBe("down: node shut down");
   });
 
-  test("keeps them until it is out of the group, not only until somebody wants it out", async () => {
+  test("keeps them until it has left the group, not only until its demotion is requested", async () => {
     await settled();
     gossip.say(N1, "suspect");
     await change(store, ["node", M1], (found) => ({
@@ -189,7 +189,7 @@ describe("a manager that could not tell of the end of its sessions", () => {
     expect(statusOf(N1)).toBe("ready");
   });
 
-  test("has none any more once its node is removed, or missing in a snapshot", async () => {
+  test("loses them when its node is removed, or is missing in a snapshot", async () => {
     await settled();
     open("s2", N1, M2);
     gossip.say(N1, "suspect");
@@ -203,7 +203,7 @@ describe("a manager that could not tell of the end of its sessions", () => {
     expect(clock.timers).toBe(1);
   });
 
-  test("opens none with what comes late, and is told to say it again in case it is early", async () => {
+  test("opens none with a late report, and is asked to repeat it in case it was early", async () => {
     await settled();
     open("s2", N1, M2);
     await demote();
@@ -217,7 +217,7 @@ describe("a manager that could not tell of the end of its sessions", () => {
     expect(statusOf(N1)).toBe("down: node shut down");
   });
 
-  test("opens some as soon as it joins, before it is written down as a member", async () => {
+  test("can open sessions as soon as it joins, before it is stored as a member", async () => {
     await create(store, { ...managerNode("m3", 3), manager: undefined });
     await settled();
     open("s2", N1, idOf("m3"));
@@ -226,7 +226,7 @@ describe("a manager that could not tell of the end of its sessions", () => {
     expect(statusOf(N1)).toBe("ready");
   });
 
-  test("was started anew: its announcement ends those of the process before", async () => {
+  test("was restarted: its announcement ends the sessions of the earlier process", async () => {
     await settled();
     open("s2", N1, M2);
     monitor.sessionsAnnounced({ managerId: M1, sessions: [] });
@@ -239,13 +239,13 @@ describe("a manager that could not tell of the end of its sessions", () => {
 });
 
 describe("a new leader", () => {
-  test("leaves nodes alone that gossip sees, session or not", async () => {
+  test("keeps nodes that gossip sees, with or without a session", async () => {
     monitor.start();
     await clock.advance(1e6);
     expect(statusOf(N1)).toBe("ready");
   });
 
-  test("gives the unseen their time, and adopts those that are announced", async () => {
+  test("gives unseen nodes their grace time, and adopts announced ones", async () => {
     gossip = createFakeGossip("suspect");
     monitor = createNodeMonitor({ store, clock, gossip });
     monitor.start();
@@ -299,7 +299,7 @@ test("a verdict that could not be written is written later, if it still holds", 
   expect(clock.timers).toBe(0);
 });
 
-test("many deaths at once are few transactions", async () => {
+test("many failed nodes are written in few transactions", async () => {
   const ids = Array.from({ length: 200 }, (_, at) => `w${at}x`);
   await create(store, ...ids.map((id) => node(id)));
   await settled();
@@ -322,7 +322,7 @@ test("a removed node is forgotten", async () => {
   expect(store.view().get("node", N1)).toBeUndefined();
 });
 
-test("times that make no sense are refused", () => {
+test("invalid times are refused", () => {
   const make = (options: object) => () => createNodeMonitor({ store, clock, gossip, options });
   expect(make({ sessionLossGraceMs: -1 })).toThrow(/sessionLossGraceMs/);
   expect(make({ sessionLossGraceMs: 5_000, sessionAbsenceMs: 4_000 })).toThrow(

@@ -47,7 +47,7 @@ test("a group is dropped whose condition no longer holds", async () => {
   expect(seen).toEqual([2, 2]);
 });
 
-test("a group that the store refuses keeps no other from being written; its error is thrown", async () => {
+test("a group that the store refuses does not block the others, and its error is thrown", async () => {
   const invalid = update("a", { slot: -1 });
   const writing = writePlan(store, [invalid, update("b", { desiredState: "shutdown" })]);
   await expect(writing).rejects.toMatchObject({ code: "invalid-object" });

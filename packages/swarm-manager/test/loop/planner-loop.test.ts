@@ -32,7 +32,7 @@ function setup(...planners: Planner[]) {
 }
 
 describe("planner loop", () => {
-  it("brings a service up, explains it, and then sleeps without a timer", async () => {
+  it("starts a service, logs the reasons, and then sleeps without a timer", async () => {
     const { clock, store, loop } = setup(
       createOrchestrator({ newId: createIds() }),
       createScheduler(),
@@ -51,7 +51,7 @@ describe("planner loop", () => {
     await loop.stop();
   });
 
-  it("asks first about everything, then about what changed, gathered for 10 ms", async () => {
+  it("plans everything first, then only changes, batched for 10 ms", async () => {
     const { planner, asked } = createProbe();
     const { clock, store, loop } = setup(planner);
     loop.start();
@@ -74,7 +74,7 @@ describe("planner loop", () => {
     await loop.stop();
   });
 
-  it("wakes when a planner asks for it, and then asks about everything", async () => {
+  it("wakes when a planner requests it, and then plans everything", async () => {
     const { planner, asked } = createProbe((times, nowMs) =>
       times === 1 ? { ...nothing, wakeAtMs: nowMs + 5_000 } : nothing,
     );
@@ -92,7 +92,7 @@ describe("planner loop", () => {
     await loop.stop();
   });
 
-  it("reaches a far wake in steps that a timer can count", async () => {
+  it("waits for a distant wake time in steps that fit a timer", async () => {
     const { planner, asked } = createProbe((_, nowMs) => ({ ...nothing, wakeAtMs: nowMs + 1e10 }));
     const { clock, loop } = setup(planner);
     loop.start();
@@ -165,7 +165,7 @@ describe("planner loop", () => {
     await loop.stop();
   });
 
-  it("writes the others although one group is too large, and asks again after a pause", async () => {
+  it("writes the others although one group is too large, and plans again after a pause", async () => {
     const groups = Array.from({ length: 900 }, (_, at) => (at < 3 ? "large" : `${at}`));
     const changes: PlannedChange[] = groups.map((group, at) => ({
       type: "create",
@@ -186,7 +186,7 @@ describe("planner loop", () => {
     await loop.stop();
   });
 
-  it("looks at the service again if a task without a predecessor was not created", async () => {
+  it("plans the service again if a task without a predecessor was not created", async () => {
     const { planner, asked } = createProbe((times) => {
       const change = { type: "create", group: "web/1", object: makeTask("a", 1) } as const;
       return times > 1 ? nothing : { ...nothing, changes: [change] };
@@ -203,7 +203,7 @@ describe("planner loop", () => {
     await loop.stop();
   });
 
-  it("drops a whole group whose object was overtaken, writes the others, and looks again", async () => {
+  it("drops a group whose object has changed, writes the others, and plans again", async () => {
     const { planner, asked } = createProbe((times) => {
       if (times > 1) return nothing;
       const stale = { ...makeTask("a", 1), version: 1 };
@@ -254,7 +254,7 @@ describe("planner loop", () => {
     await loop.stop();
   });
 
-  it("asks a planner that throws again after growing pauses, and the others meanwhile", async () => {
+  it("retries a planner that throws with growing delays, and runs the others meanwhile", async () => {
     const healthy = createProbe();
     const sick = createProbe((times) => {
       if (times < 4) throw new RangeError("sick");
@@ -292,7 +292,7 @@ describe("planner loop", () => {
     await loop.stop();
   });
 
-  it("stops after the writes under way, is deaf then, and begins anew when started", async () => {
+  it("stops after the running writes, ignores changes then, and can be started again", async () => {
     const { planner, asked } = createProbe((times) =>
       times === 1
         ? { ...nothing, changes: [{ type: "create", group: "a", object: makeTask("a", 1) }] }

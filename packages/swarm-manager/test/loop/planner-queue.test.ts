@@ -28,10 +28,10 @@ function takeAll(planner: Planner, state: FakeState, between: (round: number) =>
   return taken;
 }
 
-describe("the first look at a large state", () => {
+describe("the first plan for a large state", () => {
   const probe = { name: "probe", plan: () => empty };
 
-  it("is one, unless the planner takes it in portions", () => {
+  it("is a single one, unless the planner reads it in parts", () => {
     const state = largeState(2_400);
     expect(takeAll(probe, state, () => undefined)).toEqual([undefined]);
     const portioned = { ...probe, portionsOf: ["node", "task"] as const };
@@ -50,7 +50,7 @@ describe("the first look at a large state", () => {
     expect(taken.flatMap((changed) => [...changed!.nodes])).toHaveLength(10);
   });
 
-  it("finds in portions what there is to do in the whole", () => {
+  it("finds the same work in parts as in the whole", () => {
     const state = largeState(6_000);
     for (let at = 1; at <= 10; at++)
       state.setState(`old${String(at * 500).padStart(6, "0")}`, "failed");

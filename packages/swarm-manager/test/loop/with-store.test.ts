@@ -94,7 +94,7 @@ function draft<T extends Service | Node>(object: T): ObjectDraft<T> {
 describe("planner loop over the real store", () => {
   const serviceId = id("web", 1);
 
-  it("brings up 500 replicas, and a new leader changes nothing", async () => {
+  it("starts 500 replicas, and a new leader changes nothing", async () => {
     const { store, newLoop, rest, warnings } = setup();
     await seed(store, makeService(serviceId, 500), 10);
     const first = newLoop();

@@ -35,7 +35,7 @@ const members = (changes: { type: string; node: number }[]): RaftPortEvent => ({
   change: { changes, context: encodeMemberContext({ nodeId: idOf("m3"), address: "c:1" }) },
 });
 
-describe("what follows Raft", () => {
+describe("following Raft", () => {
   it("leads only once it may write, and announces its sessions then", () => {
     const { emit, done } = setup();
     emit({ type: "role", role: "leader", leader: 1 });
@@ -52,7 +52,7 @@ describe("what follows Raft", () => {
     expect(done).toEqual(["end", "end", "announce"]);
   });
 
-  it("keeps the directory by changes of the group", () => {
+  it("updates the directory when the group changes", () => {
     const { emit, ids } = setup();
     emit(members([{ type: "add-voter", node: 3 }]));
     expect(ids()).toEqual([1, 2, 3]);

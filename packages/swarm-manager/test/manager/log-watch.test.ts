@@ -67,7 +67,7 @@ test("a manager whose log fails closes its sessions at once and refuses new ones
 test.each([
   ["is cut off from the other managers", undefined],
   ["hears the leader but does not apply its entries", 2],
-])("a manager that %s sheds its sessions until it has caught up", async (_, leader) => {
+])("a manager that %s closes its sessions until it has caught up", async (_, leader) => {
   const { clock, agent, connect, stall } = await setup();
   const pass = stall(leader);
   await clock.advance(6_000);

@@ -169,7 +169,7 @@ describe("a manager", () => {
     expect(called).toContain("7 removeService");
   });
 
-  it("knows that the group removed it, and retries nothing then", async () => {
+  it("notices that the group removed it, and then retries nothing", async () => {
     const { manager, raft, ended, follow } = setup();
     expect([manager.isMember(), manager.isRemoved()]).toEqual([true, false]);
     follow(undefined);
@@ -209,7 +209,7 @@ describe("a manager among managers of an earlier release", () => {
     return parts;
   }
 
-  it("names what is not possible yet, and who has to be updated", async () => {
+  it("names the unsupported content and the managers to update", async () => {
     const { manager } = await setupMixed();
     await expect(manager.control.createSecret({ spec: file })).rejects.toMatchObject({
       code: "failed-precondition",
@@ -227,7 +227,7 @@ describe("a manager among managers of an earlier release", () => {
     );
   });
 
-  it("sends nothing to their leader that this would ignore or not know", async () => {
+  it("sends nothing to an older leader that it would ignore or not know", async () => {
     const { manager, called, follow, other, store } = await setupMixed();
     await create(store, { ...managerNode("m3", 3), description: description("manager-3") });
     follow(2);
@@ -275,11 +275,11 @@ describe("the calls of other managers", () => {
     });
   });
 
-  it("have an answer for what this manager understands", async () => {
+  it("return this manager's state version", async () => {
     expect(await setup().manager.answer("getStateVersion", null)).toBe(STATE_VERSION);
   });
 
-  it("are refused with parameters that are none", async () => {
+  it("are refused with invalid parameters", async () => {
     const { manager } = setup();
     for (const method of [...CONTROL_WRITES, ...LEADER_CALLS]) {
       await expect(manager.answer(method, { garbage: method }), method).rejects.toMatchObject({

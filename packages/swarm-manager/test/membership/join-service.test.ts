@@ -75,7 +75,7 @@ describe("the service for machines that join", () => {
     expect(raft.calls).toEqual([]);
   });
 
-  it("takes a manager out of the group if its node was removed meanwhile", async () => {
+  it("removes a manager from the group if its node was removed meanwhile", async () => {
     const { joins, store, raft } = setup();
     const joiner = await joins.register(request("manager"));
     await store.update((tx) => tx.delete("node", joiner.nodeId));
@@ -96,14 +96,14 @@ describe("the service for machines that join", () => {
     expect(joined).toEqual([2, 2]);
   });
 
-  it("takes a manager that does not say its state version for one of the first release", async () => {
+  it("treats a manager without a state version as one of the first release", async () => {
     const { joins, joined } = setup();
     await joins.activate(await joins.register(request("manager")));
     await joins.register(request("worker"));
     expect(joined).toEqual([1, 1]);
   });
 
-  it("lets a manager in that is not caught up: the leader promotes it later", async () => {
+  it("admits a manager that has not caught up; the leader promotes it later", async () => {
     const { joins, store, raft } = setup({
       raft: { promoteMember: failure({ code: "not-caught-up" }) },
     });
@@ -123,14 +123,14 @@ describe("the service for machines that join", () => {
     expect(raft.calls).toEqual([]);
   });
 
-  it("does not refuse a member because that could not be written to the state", async () => {
+  it("does not refuse a member if its membership could not be written to the state", async () => {
     const { joins, store } = setup();
     const joiner = await joins.register(request("manager"));
     store.stopLeading();
     expect(await joins.activate(joiner)).toBe("member");
   });
 
-  it("tells a refusal of the group from an unknown outcome", async () => {
+  it("distinguishes a refusal of the group from an unknown outcome", async () => {
     const lost = setup({ raft: { addLearner: failure({ outcome: "unknown" }) } });
     const joiner = await lost.joins.register(request("manager"));
     expect(await lost.joins.activate(joiner)).toBe("unknown");

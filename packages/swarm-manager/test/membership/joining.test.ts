@@ -5,7 +5,7 @@ import { rejection } from "../support/control.ts";
 import { create, openStore } from "../support/open-store.ts";
 import { createIds, description, idOf, node } from "../support/samples.ts";
 
-test("nodes join, become managers, and are withdrawn if that comes to nothing", async () => {
+test("nodes join, become managers, and are withdrawn if the join fails", async () => {
   const store = openStore();
   const newId = createIds();
   const request = {

@@ -43,7 +43,7 @@ describe("the directory of managers", () => {
     expect(changes()).toBe(0);
   });
 
-  it("takes newer addresses from the store, and tells only of changes", async () => {
+  it("takes newer addresses from the store, and reports only changes", async () => {
     const { directory, changes, add, change } = setup([peer(1, "10.9.9.9:1")]);
     await add(1);
     expect(directory.addressOf(1)).toBe("10.0.0.1:1");
@@ -72,7 +72,7 @@ describe("the directory of managers", () => {
     ["no JSON", "{"],
     ["no address", '{"nodeId":"x"}'],
     ["an endless address", JSON.stringify({ nodeId: "x", address: "a".repeat(301) })],
-  ])("bears a change of the group that carries %s", (_what, text) => {
+  ])("tolerates a change of the group that carries %s", (_what, text) => {
     const { directory, changes } = setup();
     directory.memberAdded(7, Buffer.from(text));
     expect(directory.all()).toEqual([]);
@@ -112,7 +112,7 @@ describe("the directory of managers", () => {
     expect(directory.all()).toEqual([peer(3), peer(1)]);
   });
 
-  it("forgets who is gone from a state that came as a snapshot, and keeps who is newer than that", async () => {
+  it("after a snapshot, forgets managers that are missing in it, and keeps newer ones", async () => {
     const { store, directory, add, changes } = setup([peer(9)]);
     await add(1);
     await add(2);

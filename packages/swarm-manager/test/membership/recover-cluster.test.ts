@@ -6,7 +6,7 @@ import { createIds, idOf, managerNode, node, task } from "../support/samples.ts"
 
 const self = { nodeId: idOf("m1"), raftId: 71, address: "10.0.0.7:2377" };
 
-test("one manager takes over: the others and those that become one are removed, all else stays", async () => {
+test("one manager takes over: other present and future managers are removed, and all else stays", async () => {
   const store = openStore();
   const first = { id: self.nodeId, raftId: 1, address: "10.0.0.1:2377" } as const;
   await initialiseCluster(store, {

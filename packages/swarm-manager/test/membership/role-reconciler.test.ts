@@ -40,7 +40,7 @@ function setUp() {
   return { store, clock, removed, promoted, warnings, group, reconciler, demote };
 }
 
-test("takes demoted managers out of the group and writes it down", async () => {
+test("removes demoted managers from the group and stores that", async () => {
   const { store, removed, reconciler, demote } = setUp();
   await create(store, member("m1", 1), member("m2", 2), member("m3", 3));
   await demote("m3");
@@ -84,7 +84,7 @@ test("does nothing after it was stopped", async () => {
   expect(clock.timers).toBe(0);
 });
 
-test("makes the learners among the managers voters, those that it finds and those that come", async () => {
+test("promotes existing and new learners to voters", async () => {
   const { store, clock, promoted, group, reconciler } = setUp();
   group.learners = new Set([2, 3]);
   await create(store, member("m1", 1), member("m2", 2));
@@ -98,7 +98,7 @@ test("makes the learners among the managers voters, those that it finds and thos
   reconciler.stop();
 });
 
-test("tries a promotion again that failed, tells of it, and goes on demoting meanwhile", async () => {
+test("reports and retries a failed promotion, and continues demotions meanwhile", async () => {
   const { store, clock, promoted, removed, warnings, group, reconciler, demote } = setUp();
   group.learners = new Set([2]);
   group.fails = true;
@@ -118,7 +118,7 @@ test("tries a promotion again that failed, tells of it, and goes on demoting mea
   reconciler.stop();
 });
 
-test("promotes nobody who is to be a worker, and nobody twice at a time", async () => {
+test("promotes no demoted manager, and runs one promotion per manager at a time", async () => {
   const { store, promoted, removed, group, reconciler, demote } = setUp();
   group.learners = new Set([2, 3]);
   await create(store, member("m1", 1), member("m2", 2), member("m3", 3));

@@ -97,7 +97,7 @@ describe("the state version of a swarm", () => {
     expect([versionOf("m4"), swarmVersion()]).toEqual([2, 2]);
   });
 
-  it("is written later when it cannot be now, and not at all without leadership", async () => {
+  it("is written later if the write fails, and never without leadership", async () => {
     failures = 1;
     await announce(2, ...MANAGERS);
     expect(versionOf("m1")).toBeUndefined();
@@ -112,7 +112,7 @@ describe("the state version of a swarm", () => {
 });
 
 describe("the join of a manager", () => {
-  it("holds the version back that the joiner does not understand", async () => {
+  it("keeps the version from rising beyond what the joiner understands", async () => {
     const joined = withResolvers<string>();
     const joining = versions.whileJoining(1, () => joined.promise);
     await announce(2, ...MANAGERS);

@@ -89,7 +89,7 @@ describe("addresses", () => {
     expect(nodeAddresses()).toEqual([0, 0, 0]);
   });
 
-  it("that are used up leave tasks waiting, which says why and ends when there is room", async () => {
+  it("that are exhausted leave tasks pending with a reason, until one is free", async () => {
     const { swarm, tasks } = await setup(1);
     const { id: networkId } = await swarm.api.createNetwork({
       spec: smallNetwork("front", "10.0.1.0/28"),
@@ -107,7 +107,7 @@ describe("addresses", () => {
     expect(running.length).toBe(3);
   });
 
-  it("rest, too, after their task was deleted because its node is down", async () => {
+  it("are not reused at once after their task was deleted because its node is down", async () => {
     const { swarm, tasks } = await setup(2);
     const spec = smallNetwork("front", "10.0.1.0/24");
     const { id: networkId } = await swarm.api.createNetwork({ spec });
@@ -130,7 +130,7 @@ describe("addresses", () => {
     expect(used.size).toBe(100);
   });
 
-  it("rest for a while after their task has ended", async () => {
+  it("are not reused for a while after their task has ended", async () => {
     const { swarm, tasks } = await setup(1);
     const { id: networkId } = await swarm.api.createNetwork({
       spec: smallNetwork("front", "10.0.1.0/24"),
@@ -203,7 +203,7 @@ function checkAddresses(swarm: AddressSwarm): void {
 }
 
 describe("whatever happens to services, nodes and leaders", () => {
-  it("no address is given twice, no task is without one, and none is left over", async () => {
+  it("no address is assigned twice, no task lacks one, and none leaks", async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 0, max: 2 ** 31 }), async (seed) => {
         const { swarm } = await setup(4, seed);

@@ -63,7 +63,7 @@ describe("constraints", () => {
     );
   });
 
-  it("are read or refused, never a crash", () => {
+  it("are parsed or refused, and never crash", () => {
     expect(parseConstraint(" node.id  !=  a b ")).toEqual({
       key: "node.id",
       operator: "!=",

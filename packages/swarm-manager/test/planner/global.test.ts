@@ -108,7 +108,7 @@ describe("a node that changes", () => {
     expect(see(withEngines("process"))).toEqual(["a 0 shutdown failed n1"]);
   });
 
-  it("takes its tasks with it when it is removed", () => {
+  it("loses its tasks when it is removed", () => {
     const { state, orchestrator } = setup();
     state.put(makeTask("old", 0, { state: "failed", desiredState: "shutdown" }));
     state.remove("n1");
@@ -133,7 +133,7 @@ describe("tasks of a global service", () => {
     expect(state.summary()).toEqual(["a 0 shutdown failed n1", "t000001 0 shutdown failed n1"]);
   });
 
-  it("wait until their node has room, and say so in Docker's words", () => {
+  it("wait until their node has room, and report that with Docker's text", () => {
     const reservations = { nanoCpus: 3e9, memoryBytes: 0 };
     const state = new FakeState(makeNode("n1"), globalService());
     state.put(makeTask("other", 1, { serviceId: "db", spec: { ...taskSpec, reservations } }));

@@ -199,7 +199,7 @@ describe("a replicated job", () => {
     expect(state.run(createOrchestrator({ newId: createIds() })).changes).toEqual([]);
   });
 
-  it("plans as much as has changed, not as many tasks as the job has", () => {
+  it("plans in proportion to the changes, not to the size of the job", () => {
     const total = 20_000;
     const state = swarm(1, makeJob(replicated(total, 2)));
     const done = { jobIteration: 0, spec: jobTask, desiredState: "shutdown" } as const;

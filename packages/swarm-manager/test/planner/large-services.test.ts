@@ -131,7 +131,7 @@ test("a pending task of a global service is checked again only when its node cha
   expect([...state.tasksOfNode("n7")]).toMatchObject([{ status: { state: "assigned" } }]);
 });
 
-test("the scheduler comes to rest when more tasks wait for one node than a plan checks", () => {
+test("the scheduler settles when more tasks wait for one node than a plan checks", () => {
   const { state, settle } = openSwarm(1);
   const services = SINGLE_TASKS_PER_PLAN_MAX + 10;
   const task = { ...taskSpec, reservations: { nanoCpus: 0, memoryBytes: 5e9 } };

@@ -48,8 +48,8 @@ function expectAtRest(simulation: Simulation, { id }: Service): void {
   expect(simulation.plan()).toBe(0);
 }
 
-describe("a swarm left alone", () => {
-  it("reaches its replicas, spread within one, and rests", () => {
+describe("a swarm without user changes", () => {
+  it("reaches its replicas, spread within one, and settles", () => {
     fc.assert(
       fc.property(seed, fc.nat(40), fc.integer({ min: 1, max: 9 }), (start, replicas, nodes) => {
         const service = makeService("web", replicas);

@@ -77,7 +77,7 @@ describe("history", () => {
     return state;
   }
 
-  it("keeps so many tasks per slot, the live one included, the oldest going first", () => {
+  it("keeps the configured number of tasks per slot, including the live one, and deletes the oldest first", () => {
     expect(reaped(withHistory(3, ["failed", "failed", "complete", "failed"]))).toEqual([
       "a0",
       "a1",
@@ -87,7 +87,7 @@ describe("history", () => {
     expect(reaped(withHistory(-1, ["failed", "failed", "failed", "failed", "failed"]))).toEqual([]);
   });
 
-  it("keeps the last task of a slot that is done, and what may still run", () => {
+  it("keeps the last task of a finished slot, and tasks that may still run", () => {
     expect(reaped(withHistory(0, ["failed", "complete"], false))).toEqual(["a0"]);
     expect(reaped(withHistory(1, ["running", "failed"]))).toEqual(["a1"]);
   });

@@ -114,7 +114,7 @@ it("needs the fewest moves, and leaves nothing to move afterwards", () => {
   );
 });
 
-it("is carried out like an update, and the swarm then needs no other one", () => {
+it("runs like an update, and the swarm then needs no other one", () => {
   const seed = fc.integer({ min: 0, max: 2 ** 31 });
   const orders = fc.constantFrom("stop-first" as const, "start-first" as const);
   fc.assert(

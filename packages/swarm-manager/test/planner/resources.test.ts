@@ -207,7 +207,7 @@ it("never assigns more than a node has, and lets a task wait only if no node has
   );
 });
 
-it("tasks move when a node has fewer resources, and the swarm comes to rest", () => {
+it("tasks move when a node has fewer resources, and the swarm settles", () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (start) => {
       const task = reserving(1, { kind: "GPU", count: 1 });

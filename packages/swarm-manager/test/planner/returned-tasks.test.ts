@@ -51,7 +51,7 @@ test("a task stays if its replacement has no node yet", () => {
   expect(state.task("a")).toMatchObject({ mayStay: undefined, stopCause: undefined });
 });
 
-test("a replacement that is under way is removed after the agent had time to report", () => {
+test("a starting replacement is removed after the agent had time to report", () => {
   const { comeBack, placeReplacement, planLater } = setup();
   placeReplacement("starting");
   expect(comeBack()).toEqual(["a 1 shutdown running n1", "t000001 1 running starting n2"]);

@@ -137,7 +137,7 @@ test("the log has only what the managers do not have yet, once all of them under
   expect(tasks[1]!.spec).toBe(follower.view().get("service", idOf("s1"))!.spec.task);
 });
 
-test("an entry that was not built upon the state is void: the index moves, nothing else", () => {
+test("an entry that was not built on the present state changes only the index", () => {
   const store = empty();
   const seen: number[] = [];
   store.subscribe((event) => seen.push(event.changes.length));
@@ -147,7 +147,7 @@ test("an entry that was not built upon the state is void: the index moves, nothi
   expect(store.view().get("node", node.id)?.version).toBe(2);
 });
 
-test("decoding is total: random and mutated bytes give an entry or `damaged`", () => {
+test("random and mutated bytes decode to an entry or fail with `damaged`", () => {
   const data = encode(9, 4, changes);
   const mutated = fc
     .array(fc.tuple(fc.nat(data.length - 1), fc.nat(255)), { minLength: 1, maxLength: 6 })

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { main } from "../../examples/single-node.ts";
 
-test("the example of the README says what it is to say", async () => {
+test("the example of the README prints the expected output", async () => {
   expect(await main()).toEqual([
     "1: create service",
     "2: update service",

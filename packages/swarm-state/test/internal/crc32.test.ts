@@ -9,7 +9,7 @@ test("gives the check value of CRC-32/ISO-HDLC", () => {
   expect(crc.value).toBe(0xcbf43926);
 });
 
-test("agrees with zlib, however the bytes are cut", () => {
+test("agrees with zlib for any split of the bytes", () => {
   fc.assert(
     fc.property(fc.uint8Array(), fc.nat(), (bytes, cut) => {
       const crc = new Crc32();

@@ -4,7 +4,7 @@ import { decodeUtf8, encodeUtf8, utf8Length } from "../../src/internal/utf8.ts";
 
 const anyText = fc.string({ unit: "binary", maxLength: 300 });
 
-test("encodes as the platform does, after the room that was asked for", () => {
+test("encodes as the platform does, after the reserved bytes", () => {
   fc.assert(
     fc.property(anyText, fc.nat(5), (text, offset) => {
       const expected = new TextEncoder().encode(text);

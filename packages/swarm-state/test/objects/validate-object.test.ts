@@ -68,7 +68,7 @@ const examples = [
   },
 ];
 
-test("whole objects pass, and a value of the wrong type in any field does not", () => {
+test("valid objects pass, and a value of the wrong type in any field does not", () => {
   for (const example of examples) {
     validateObject(structuredClone(example));
     for (const path of paths(example))
@@ -79,7 +79,7 @@ test("whole objects pass, and a value of the wrong type in any field does not", 
   }
 });
 
-test("out of range is refused", () => {
+test("a value out of range is refused", () => {
   const wrong: [number, readonly string[], unknown][] = [
     [0, ["id"], "C".repeat(25)],
     [0, ["spec", "name"], ""],
@@ -98,7 +98,7 @@ test("out of range is refused", () => {
     );
 });
 
-test("ids are 25 characters of digits and small letters", () => {
+test("ids are 25 digits and lowercase letters", () => {
   expect([idOf("a1"), "a1", `${idOf("a1")}0`, "A".repeat(25)].map(isObjectId)).toEqual([
     true,
     false,

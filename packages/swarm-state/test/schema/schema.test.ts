@@ -46,7 +46,7 @@ const drawing: Schema<Drawing> = record<Drawing>({
 const circle = { shape: "circle", radius: 1 } as const;
 const square = { shape: "square", side: 1 } as const;
 
-test("what is read is in normal form: without unknown fields, and without what is empty", () => {
+test("read returns the normal form, without unknown or empty fields", () => {
   const value = { title: "a", shapes: [circle], notes: [], labels: {}, framed: null, extra: 1 };
   expect(drawing.read(value, "")).toStrictEqual({ title: "a", shapes: [circle] });
   expect(drawing.read({ title: "a", shapes: [], framed: false }, "")).toStrictEqual({
@@ -56,7 +56,7 @@ test("what is read is in normal form: without unknown fields, and without what i
   });
 });
 
-test("a check lets the fields of later releases pass", () => {
+test("check accepts the fields of later releases", () => {
   expect(() => drawing.check({ title: "a", shapes: [], extra: 1 }, "")).not.toThrow();
 });
 

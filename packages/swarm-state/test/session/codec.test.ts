@@ -66,14 +66,14 @@ const dispatcherMessages: DispatcherMessage[] = [
   { type: "managers", managers: [] },
 ];
 
-test("every message comes back as it was sent", () => {
+test("every message survives encoding and decoding", () => {
   for (const message of agentMessages)
     expect(decodeAgentMessage(encodeAgentMessage(message))).toEqual(message);
   for (const message of dispatcherMessages)
     expect(decodeDispatcherMessage(encodeDispatcherMessage(message))).toEqual(message);
 });
 
-test("a dependency is sent as it is now, unless it is frozen and cannot have changed", () => {
+test("a dependency is encoded again each time, unless it is frozen", () => {
   const sent = (dependency: Dependency): unknown => {
     const message = { type: "assignments", mode: "complete", tasks: [] } as const;
     const bytes = encodeDispatcherMessage({ ...message, dependencies: [dependency] });
@@ -92,7 +92,7 @@ test("a dependency is sent as it is now, unless it is frozen and cannot have cha
   expect(sent(frozen)).toEqual(sent(frozen));
 });
 
-test("a malformed dependency is refused by its place, too many or too large ones as well", () => {
+test("malformed, too many or too large dependencies are refused with their path", () => {
   const encode = (list: readonly unknown[]) => () =>
     encodeDispatcherMessage({
       type: "assignments",
@@ -144,7 +144,7 @@ test("messages of the other side, of another format, too long or without a field
   expect(code(() => decodeAgentMessage(deep))).toBe("malformed");
 });
 
-test("decoding is total: random and mutated bytes give a message or a SessionCodecError", () => {
+test("random and mutated bytes decode to a message or fail with a SessionCodecError", () => {
   const valid = [
     ...agentMessages.map((message) => encodeAgentMessage(message)),
     ...dispatcherMessages.map((message) => encodeDispatcherMessage(message)),

@@ -108,7 +108,7 @@ function answersOf(view: View): unknown {
   };
 }
 
-test("tables and overlays of overlays answer as a plain list does", () => {
+test("tables and nested overlays give the same results as a plain list", () => {
   fc.assert(
     fc.property(fc.array(command, { maxLength: 80, size: "max" }), (commands) => {
       const tables = createTables();
@@ -133,7 +133,7 @@ test("tables and overlays of overlays answer as a plain list does", () => {
   );
 });
 
-test("clearing an overlay lets the table show through", () => {
+test("a cleared overlay shows the table again", () => {
   const tables = createTables();
   const head = overlayTables(tables);
   const below: Node = { ...nodeDraft("n1", "below"), ...META };
@@ -146,7 +146,7 @@ test("clearing an overlay lets the table show through", () => {
   expect(head.node.count()).toBe(1);
 });
 
-test("objects may be written while a list of them is walked: each is seen once", () => {
+test("objects may be written during an iteration, and each is seen once", () => {
   const tables = createTables();
   for (let n = 0; n < 50; n++) tables.task.put({ ...taskDraft(`t${n}`), ...META });
   const top = overlayTables(tables);
@@ -174,7 +174,7 @@ test("a service is found by the name of its tasks until the last one is removed"
   expect(found("")).toEqual([]);
 });
 
-test("a list can be walked twice", () => {
+test("a list can be iterated twice", () => {
   const tables = createTables();
   tables.task.put({ ...taskDraft("t1"), ...META });
   const list = new TablesView(tables, () => 0).list("task");

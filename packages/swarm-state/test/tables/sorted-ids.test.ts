@@ -33,7 +33,7 @@ test("holds the same as a sorted set", () => {
   );
 });
 
-test("a cursor neither skips nor repeats while ids come and go", () => {
+test("a cursor neither skips nor repeats while ids are added and removed", () => {
   const ids = new SortedIds();
   const initial = Array.from({ length: 5_000 }, (_, i) => `i${String(i).padStart(5, "0")}`);
   for (const id of initial.toReversed()) ids.add(id);

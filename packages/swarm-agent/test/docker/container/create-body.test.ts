@@ -22,7 +22,7 @@ function planOf(
   };
 }
 
-test("what a spec does not say is left to the image and the Engine", () => {
+test("fields that a spec omits are left to the image and the Engine", () => {
   const body = createBodyOf(planOf({ stopSignal: "SIGTERM" }));
   expect(body).toMatchObject({ Image: "web", HostConfig: { NetworkMode: "default" } });
   for (const name of ["Entrypoint", "Cmd", "StopSignal", "Healthcheck", "NetworkingConfig"]) {
@@ -216,7 +216,7 @@ test("the options of a network go to its endpoint", () => {
   });
 });
 
-test("networks, by what the Engine's version knows", () => {
+test("networks are set as the Engine's version supports", () => {
   const inner = { ...front, networkId: id("inner"), internal: true, address: "10.21.0.4" };
   const [frontName, innerName] = [`waggle-${id("front")}`, `waggle-${id("inner")}`];
   const networks = [inner, front];
@@ -244,7 +244,7 @@ test("networks, by what the Engine's version knows", () => {
   });
 });
 
-test("what the Engine would ignore is refused", () => {
+test("settings that the Engine would ignore are refused", () => {
   const mount = { type: "volume", source: "data", target: "/data", readOnly: false } as const;
   const { task } = planOf({ mounts: [{ ...mount, volume: { subpath: "a" } }] });
   expect(() => checkEngineVersion(task, 44)).toThrow(

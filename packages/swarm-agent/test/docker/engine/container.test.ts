@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { readContainer } from "../../../src/docker/engine/container.ts";
 
-test("a container is read whatever an engine leaves out", () => {
+test("a container is read even if the Engine omits fields", () => {
   expect(readContainer({ Id: "c", State: { Status: "created" } })).toMatchObject({
     id: "c",
     isRunning: false,

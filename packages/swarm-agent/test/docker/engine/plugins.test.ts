@@ -9,7 +9,7 @@ const plugin = (Name: string, type: string, Enabled = true): object => ({
   Config: { Interface: { Types: [`docker.${type}/1.0`] } },
 });
 
-test("managers learn of installed plugins and new labels while the Engine runs", async () => {
+test("new plugins and labels are reported while the Engine runs", async () => {
   const { engine, executor, clock } = await setupDocker();
   let reported: unknown;
   await executor.open!({ onChange: () => (reported = executor.describe!()) });

@@ -14,6 +14,6 @@ test.each([
   expect(parseImageName(name)).toEqual({ repository, tag, isPinned });
 });
 
-test("the id of an image is nothing to pull", () => {
+test("an image id is not pulled", () => {
   expect([digest, "ab".repeat(32)].map(parseImageName)).toEqual([undefined, undefined]);
 });

@@ -73,7 +73,7 @@ test("lines with stream and time; tail, times and streams are filters", async ()
   await expect(texts(collector, { tail: -1 })).rejects.toMatchObject({ code: "logs-invalid" });
 });
 
-test("bytes that are no text survive", async () => {
+test("bytes that are not text are kept", async () => {
   const { collector, folder } = await setup();
   const bytes = Buffer.from([0xff, 0x00, 0xfe]);
   await writeFile(join(folder, "stdout"), Buffer.concat([bytes, Buffer.from("\n\u{feff}é\n")]));
@@ -82,7 +82,7 @@ test("bytes that are no text survive", async () => {
   expect(Buffer.from(text!.text).toString()).toBe("\u{feff}é");
 });
 
-test("what a failed attempt left in the log is no part of it", async () => {
+test("the log omits what a failed attempt wrote", async () => {
   const { collector, folder, write } = await setup();
   await write("one\n");
   await collector.collect();
@@ -91,7 +91,7 @@ test("what a failed attempt left in the log is no part of it", async () => {
   expect(await texts(collector)).toEqual(["stdout one", "stdout two"]);
 });
 
-test("a collector that ends right after a rotation doubles no line", async () => {
+test("a collector that ends right after a rotation duplicates no line", async () => {
   const first = await setup({ fileBytesMax: 100 });
   await first.write("one\n");
   await first.collector.collect();
@@ -127,7 +127,7 @@ test("raw output is cut once it was collected, and nothing is lost", async () =>
   expect(await texts(collector)).toHaveLength(10);
 });
 
-test("more output than may wait is dropped, and the log says so", async () => {
+test("output beyond the limit is dropped, and the log says so", async () => {
   const { collector, write } = await setup({ rawBytesMax: 100 });
   await write("x".repeat(101));
   expect(await texts(collector)).toEqual([
@@ -146,7 +146,7 @@ test("a task that empties its own output file is read from its new beginning", a
   expect(await texts(collector)).toEqual(["stdout one", "stdout 2"]);
 });
 
-test("a restart goes on where the last one stopped", async () => {
+test("a restarted collector resumes where the last one stopped", async () => {
   const first = await setup();
   await first.write("one\ntw");
   await first.collector.collect();
@@ -158,7 +158,7 @@ test("a restart goes on where the last one stopped", async () => {
   expect(await texts(second.collector)).toEqual(["stdout one", "stdout two", "stdout three"]);
 });
 
-test("lines that were written but not recorded before a crash are not doubled", async () => {
+test("lines that were written but not recorded before a crash are not duplicated", async () => {
   const first = await setup();
   await first.write("one\n");
   await first.collector.collect();
@@ -184,7 +184,7 @@ test("a crash in the middle of a rotation loses nothing", async () => {
   expect(await texts(second.collector)).toEqual(["stdout one", "stdout two"]);
 });
 
-test("damaged records are passed over", async () => {
+test("damaged records are skipped", async () => {
   const { collector, write, folder } = await setup();
   await write("one\n");
   await collector.collect();
@@ -194,7 +194,7 @@ test("damaged records are passed over", async () => {
   expect(await texts(collector)).toEqual(["stdout one", "stdout two"]);
 });
 
-test("following gives what comes, over rotations, until the end", async () => {
+test("a follower gets new lines across rotations, until the end", async () => {
   const { collector, write } = await setup({ fileBytesMax: 300 });
   await write("line 0\nline 1\n");
   let ended = false;
@@ -230,7 +230,7 @@ test("a follower ends with its signal", async () => {
   expect(seen).toEqual(["stdout one"]);
 });
 
-test("one look takes a bounded number of lines, the last look takes all", async () => {
+test("each read takes a limited number of lines, and the last read takes all", async () => {
   const { collector, write } = await setup({ linesPerLookMax: 1 });
   await write("x\n".repeat(100_000));
   expect(await collector.collect()).toBe(true);

@@ -13,7 +13,7 @@ test("complete lines are taken, the rest stays", () => {
   expect(split("a\r\n")).toEqual([["a\r"], 3]);
 });
 
-test("at the end of the output the rest counts", () => {
+test("an incomplete line is returned at the end of the output", () => {
   expect(split("a\nbc", true)).toEqual([["a", "bc"], 4]);
   expect(split("a\n", true)).toEqual([["a"], 2]);
   expect(split("", true)).toEqual([[], 0]);
@@ -25,7 +25,7 @@ test("a long line is cut into pieces", () => {
   expect(split("abcde")).toEqual([["abcd"], 4]);
 });
 
-test("however the output arrives, the lines are the same", () => {
+test("the lines are the same for any split of the output", () => {
   fc.assert(
     fc.property(
       fc.array(fc.constantFrom(10, 97, 98)),

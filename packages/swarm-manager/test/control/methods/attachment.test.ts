@@ -60,7 +60,7 @@ test("a repeated request returns the same attachment", async () => {
   expect(stored().attachments).toHaveLength(1);
 });
 
-test("finds no unknown network", async () => {
+test("does not find an unknown network", async () => {
   expect(await attach("a1", { network: "nowhere" })).toBeNull();
 });
 

@@ -23,7 +23,7 @@ describe("the cluster", () => {
       newId: createIds(),
     });
 
-  test("is founded once, with its first manager", async () => {
+  test("is created once, with its first manager", async () => {
     expect((await rejection(api.getCluster())).code).toBe("not-found");
     const cluster = await found();
     expect(cluster.joinSecrets.worker).not.toBe(cluster.joinSecrets.manager);

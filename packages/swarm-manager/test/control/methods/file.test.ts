@@ -67,7 +67,7 @@ test.each([
   [content("a", { data: "" }), "secret data must be larger than 0 and less than 512000 bytes"],
   [content("a", { data: "A".repeat(682_668) }), "secret data must be larger than 0 and less"],
   [content("a", { data: "ä" }), "secret data must be base64"],
-])("what cannot be a secret is refused", async (spec, message) => {
+])("an invalid secret is refused", async (spec, message) => {
   expect(await refused(api.createSecret({ spec }))).toMatch(message);
 });
 

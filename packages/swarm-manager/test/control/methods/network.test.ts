@@ -39,7 +39,7 @@ const published = (name: string, ...ports: PortConfig[]): ServiceSpec =>
   serviceSpec(name, { endpoint: { mode: "vip", ports } });
 
 describe("networks", () => {
-  test("get a subnet and a VXLAN id of their own", async () => {
+  test("get their own subnet and VXLAN id", async () => {
     const front = await api.createNetwork({ spec: networkSpec("front") });
     const back = await api.createNetwork({ spec: networkSpec("back") });
     expect([front, back]).toMatchObject([
@@ -105,7 +105,7 @@ describe("networks", () => {
 });
 
 describe("published ports", () => {
-  test("make the ingress network, and a port is chosen where none was named", async () => {
+  test("create the ingress network, and get a chosen port if they name none", async () => {
     const first = await api.createService({ spec: published("a", port({ publishedPort: 0 })) });
     const second = await api.createService({ spec: published("b", port({ publishedPort: 0 })) });
     expect([first, second].map((service) => service.endpoint?.ports[0]?.publishedPort)).toEqual([

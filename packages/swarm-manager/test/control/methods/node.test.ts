@@ -25,7 +25,7 @@ describe("nodes", () => {
     );
   };
 
-  test("are demoted only if the group can do without them", async () => {
+  test("are demoted only if the group keeps its quorum", async () => {
     await create(store, managerNode("m1", 1));
     expect(await demote("m1")).toBe("attempting to demote the last manager of the swarm");
     await create(store, managerNode("m2", 2), { ...managerNode("m3", 3), manager: undefined });
@@ -39,7 +39,7 @@ describe("nodes", () => {
     expect((await api.getNode(idOf("m2"))).node.spec.role).toBe("worker");
   });
 
-  test("are not promoted without certificates, but a demotion that is not carried out yet can be taken back", async () => {
+  test("are not promoted without certificates, but a pending demotion can be undone", async () => {
     await create(store, managerNode("m1", 1), managerNode("m2", 2), node("n1"));
     const promote = async (id: string): Promise<unknown> => {
       const { node: found } = await api.getNode(idOf(id));
@@ -54,7 +54,7 @@ describe("nodes", () => {
     expect((await api.getNode(idOf("m2"))).node.spec.role).toBe("manager");
   });
 
-  test("are updated by who has seen the present spec, whatever their agents have reported since", async () => {
+  test("can be updated with the version of the present spec, even after reports of their agents", async () => {
     await create(store, node("n1"));
     const { node: seen } = await api.getNode(idOf("n1"));
     await change(store, ["node", seen.id], (n) => ({ ...n, description: description("renamed") }));

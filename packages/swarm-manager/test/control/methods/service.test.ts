@@ -15,7 +15,7 @@ beforeEach(() => {
 describe("services", () => {
   const replicas = (count: number) => ({ type: "replicated", replicas: count }) as const;
 
-  test("may have a spec that all that is made of it can hold, and no larger one", async () => {
+  test("have a size limit at which all derived objects still fit", async () => {
     const large = (bytes: number) => serviceSpec("web", { labels: labelsOf(bytes) });
     const labelsOf = (bytes: number) =>
       Object.fromEntries(
@@ -71,7 +71,7 @@ describe("services", () => {
     expect((await rejection(api.removeService({ id: service.id }))).code).toBe("not-found");
   });
 
-  test("may be global: then they want a task on each node that they have one on", async () => {
+  test("may be global, and then count one desired task per node that has one", async () => {
     const spec = serviceSpec("web", { mode: { type: "global" } });
     const service = await api.createService({ spec });
     await create(store, node("n1"), node("n2"));
@@ -106,7 +106,7 @@ describe("services", () => {
     expect(none.specVersion).toBe(3);
   });
 
-  test("keep what they were before, and count changes of their tasks only", async () => {
+  test("keep their previous spec, and count only changes of their tasks", async () => {
     const first = await api.createService({ spec: serviceSpec() });
     const scaled = serviceSpec("web", { mode: { type: "replicated", replicas: 5 } });
     const second = await api.updateService({ id: first.id, version: first.version, spec: scaled });
@@ -186,7 +186,7 @@ describe("services", () => {
     expect(again.jobStatus?.iteration).toBe(1);
   });
 
-  test("are updated by who has seen the present spec, whatever managers have written besides", async () => {
+  test("can be updated with the version of the present spec, even after writes of managers", async () => {
     const { id, version } = await api.createService({ spec: serviceSpec() });
     const progress = (state: "updating" | "completed") =>
       change(store, ["service", id], (service) => ({
@@ -212,7 +212,7 @@ describe("services", () => {
     expect(await refused(update(updated.version))).toBe("out-of-sequence: update out of sequence");
   });
 
-  test("conflict in Docker's words", async () => {
+  test("report conflicts with Docker's text", async () => {
     const { id, version } = await api.createService({ spec: serviceSpec("web") });
     expect(await refused(api.createService({ spec: serviceSpec("WEB") }))).toBe(
       "already-exists: name conflicts with an existing object: service WEB already exists",

@@ -18,7 +18,7 @@ async function listed(selection?: TaskSelection): Promise<string[]> {
   return (await api.listTasks(selection)).map(({ id }) => id).sort();
 }
 
-test("tasks are listed by service, and by whether their service still wants them so", async () => {
+test("tasks are listed by service, and by whether they match the service's spec", async () => {
   const web = await api.createService({ spec: serviceSpec("web") });
   const db = await api.createService({ spec: serviceSpec("db") });
   const old = { ...web.spec.task, forceUpdate: 7 };
@@ -39,7 +39,7 @@ test("tasks are listed by service, and by whether their service still wants them
   expect(await listed({ serviceIds: [web.id], upToDate: true })).toEqual(ids("w1"));
 });
 
-test("a task on a node that meets the new placement is as wanted", async () => {
+test("a task on a node that meets the new placement is up to date", async () => {
   const spec = serviceSpec("web");
   const { placement } = spec.task;
   const onN1 = { ...placement, constraints: [`node.id==${idOf("n1")}`] };
@@ -58,7 +58,7 @@ test("a task on a node that meets the new placement is as wanted", async () => {
   expect(await listed({ upToDate: true })).toEqual([idOf("ta")]);
 });
 
-test("a long list lets other work go on, and still shows one state", async () => {
+test("a long list yields to other work, and still shows one state", async () => {
   const ids = Array.from({ length: TASKS_PER_LIST_TURN_MAX + 1 }, (_, n) => `t${10_000 + n}`);
   const setTimer = (_delayMs: number, call: () => void): (() => void) => {
     void store.update((tx) => tx.delete("task", idOf(ids.at(-1)!))).then(call);

@@ -28,7 +28,7 @@ test.each([
   expect(isImageReference(text)).toBe(valid);
 });
 
-test("answers soon, whatever it is asked", () => {
+test("is fast for any input", () => {
   const part = fc.constantFrom("a", "A", "-", "_", ".", "/", ":", "@", "a-", "a.a/", "!");
   fc.assert(
     fc.property(fc.array(part, { maxLength: 6 }), fc.nat(500), (parts, times) => {

@@ -49,7 +49,7 @@ test.each(["createSecret", "createConfig"] as const)(
   },
 );
 
-test("no template is stored or forwarded while a manager would take it for text", async () => {
+test("no template is stored or forwarded while a manager would treat it as text", async () => {
   const { api, store } = openControl();
   await store.update((tx) =>
     tx.create({

@@ -48,7 +48,7 @@ describe("replicas", () => {
     ]);
   });
 
-  it("marks the tasks of a removed service, and the history of a slot scaled away", () => {
+  it("marks the tasks of a removed service, and the history of a removed slot", () => {
     const gone = new FakeState(
       makeNode("n1"),
       makeTask("a", 1),
@@ -66,7 +66,7 @@ describe("replicas", () => {
     expect(scaled.summary()).toEqual(["a 1 running running n1", "b 2 remove failed n1"]);
   });
 
-  it("plans nothing for a swarm at rest, whatever a new leader does not know of the nodes yet", () => {
+  it("plans nothing for a settled swarm, even if a new leader does not know the nodes yet", () => {
     for (const nodeState of ["ready", "unknown", "disconnected"] as const) {
       const status = { state: nodeState, message: "", address: "" };
       const state = new FakeState(
@@ -98,7 +98,7 @@ describe("replicas", () => {
 });
 
 describe("restart", () => {
-  it("follows a failed task in its slot after the delay", () => {
+  it("replaces a failed task in its slot after the delay", () => {
     const state = new FakeState(
       makeNode("n1"),
       makeService("web", 1),
@@ -116,7 +116,7 @@ describe("restart", () => {
     expect(state.task("t000001").startAfterMs).toBeUndefined();
   });
 
-  it("follows a task that is refused while it waits when its delay is over, not at once", () => {
+  it("replaces a task that is rejected while it waits only after its delay", () => {
     const state = new FakeState(
       makeNode("n1"),
       makeService("web", 1),
@@ -250,7 +250,7 @@ describe("restart", () => {
   });
 });
 
-it("lets what is removed be written in any parts", () => {
+it("allows removals to be written in any parts", () => {
   const state = new FakeState(makeNode("n1"), makeService("web", 0), makeTask("live", 1));
   for (let at = 0; at < 5; at++)
     state.put(makeTask(`old${at}`, 1, { state: "failed", desiredState: "shutdown" }));
@@ -287,7 +287,7 @@ describe("a node whose labels no longer meet the constraints", () => {
     expect(setup(nodeIn("b", "pause")).run(orchestrator()).changes).toEqual([]);
   });
 
-  it("loses a task, too, that was given to it when the label had just gone", () => {
+  it("also loses a task that was assigned just after the label was removed", () => {
     const state = setup(nodeIn("b"));
     state.run(orchestrator(), { ...nothing, tasks: new Set(["a"]) });
     expect(state.task("a").desiredState).toBe("shutdown");

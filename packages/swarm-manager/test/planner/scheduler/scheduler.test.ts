@@ -33,7 +33,7 @@ function schedule(
 }
 
 describe("assignment", () => {
-  it("writes node, state and Docker's message, and ends an older error", () => {
+  it("writes node, state and Docker's message, and clears an older error", () => {
     const state = new FakeState(makeNode("n1"), makeService("web", 2), makeTask("a", 1, fresh));
     state.put(makeTask("b", 2, { nodeId: "", state: "pending", desiredState: "ready" }));
     state.put({
@@ -74,7 +74,7 @@ describe("assignment", () => {
     ]);
   });
 
-  it("puts nodes on which this version failed five times of late last", () => {
+  it("chooses nodes last on which this version recently failed five times", () => {
     const state = new FakeState(makeNode("n1"), makeNode("n2"), makeService("web", 9));
     const fail = (count: number, rest: Partial<Task>) => {
       for (let at = 1; at <= count; at++) {
@@ -101,7 +101,7 @@ describe("assignment", () => {
     expect(choice()).toBe("n1");
   });
 
-  it("gives a node that was drained tasks again, first of all: what the drain stopped was no failure", () => {
+  it("prefers a node that was drained, since tasks stopped by a drain are not failures", () => {
     const spec: TaskSpec = { ...taskSpec, reservations: { nanoCpus: 3e9, memoryBytes: 1 } };
     const [drained, roomy] = [makeNode("n1"), makeNode("n2")];
     const plenty = { nanoCpus: 16e9, memoryBytes: 16e9 };
@@ -125,7 +125,7 @@ describe("assignment", () => {
     expect(place("b")).toBe("n1");
   });
 
-  it("closes tasks that are not wanted any more before they had a node", () => {
+  it("ends tasks that are no longer wanted before they have a node", () => {
     const state = new FakeState(
       makeTask("a", 1, { nodeId: "", state: "pending", desiredState: "shutdown" }),
     );
@@ -133,7 +133,7 @@ describe("assignment", () => {
     expect(state.task("a").status.state).toBe("shutdown");
   });
 
-  it("is asked for nothing when only placed tasks got on", () => {
+  it("does not run when only the status of placed tasks changes", () => {
     const state = new FakeState(
       makeNode("n1"),
       makeService("web", 2),
@@ -275,7 +275,7 @@ describe("filters", () => {
     });
   });
 
-  it("lets through what fits", () => {
+  it("accepts nodes that fit", () => {
     const platforms = [{ os: "linux", architecture: "amd64" }];
     expect(schedule([makeNode("n1")], placed({ platforms }), 1).places).toEqual(["n1"]);
     expect(
@@ -379,7 +379,7 @@ describe("filters", () => {
     expect(limited.errors[1]).toBe("no suitable node (max replicas per node limit exceed)");
   });
 
-  it("holds reservations until a task is seen to have ended, whatever is desired of it", () => {
+  it("holds reservations until a task has ended, whatever its desired state", () => {
     const spec = reserved(4e9, 0);
     const state = new FakeState(makeNode("n1"), makeService("web", 1, { task: spec }));
     state.put(makeTask("old", 1, { spec, desiredState: "shutdown" }));
@@ -404,7 +404,7 @@ describe("filters", () => {
 });
 
 describe("spread", () => {
-  it("levels the branches first, whatever the number of nodes in each, unlabelled nodes being one", () => {
+  it("balances the branches first, whatever their number of nodes; unlabelled nodes are one branch", () => {
     const nodes = [
       labelled("n1", { zone: "a" }),
       labelled("n2", { zone: "a" }),
@@ -416,7 +416,7 @@ describe("spread", () => {
     expect(schedule(nodes, spec, 6).places.sort()).toEqual(["n1", "n2", "n4", "n4", "n5", "n5"]);
   });
 
-  it("uses what room there is when a branch is full, and ignores other keys", () => {
+  it("uses other branches when one is full, and ignores other keys", () => {
     const nodes = [
       labelled("n1", { zone: "a" }),
       labelled("n2", { zone: "b" }),
@@ -426,7 +426,7 @@ describe("spread", () => {
     expect(schedule(nodes, spec, 7).places).toEqual(["n1", "n2", "n3", "n1", "n2", "n3", "-"]);
   });
 
-  it("levels nested labels", () => {
+  it("balances nested labels", () => {
     const nodes = ["a", "b"].flatMap((zone) =>
       [1, 2].flatMap((rack) =>
         [1, 2].map((at) => labelled(`${zone}${rack}${at}`, { zone, rack: `${rack}` })),

@@ -98,7 +98,7 @@ describe("what makes a task dirty", () => {
 });
 
 describe("rolling update", () => {
-  it("goes slot by slot, stop-first, and completes after the watch", () => {
+  it("updates slot by slot, stop-first, and completes after the monitoring time", () => {
     const { state, run, reach, live, status } = setup(2);
     run();
     expect(status()).toMatchObject({
@@ -202,7 +202,7 @@ describe("rolling update", () => {
     });
   });
 
-  it("also replaces slots that had given up", () => {
+  it("also replaces slots that have used up their restarts", () => {
     const { state, run, live } = setup(1);
     const once = { ...taskSpec, restart: { ...taskSpec.restart, condition: "none" as const } };
     state.put({ ...state.task("a1"), spec: once, desiredState: "shutdown" });
@@ -221,7 +221,7 @@ describe("rolling update", () => {
     expect([state.task("a1").specVersion, state.task("a2").specVersion]).toEqual([2, 2]);
   });
 
-  it("leaves tasks of an earlier update and of removed slots out of account", () => {
+  it("ignores tasks of an earlier update and of removed slots", () => {
     const { state, run, status } = setup(1);
     state.put(
       makeTask("old", 1, { spec: next, specVersion: 2, desiredState: "shutdown", state: "failed" }),
@@ -316,7 +316,7 @@ describe("an update that is disturbed", () => {
     expect(live()).toContain("t000002 2 ready");
   });
 
-  it("leaves slots that had given up alone while it is paused", () => {
+  it("does not touch slots without restarts left while it is paused", () => {
     const updateStatus = {
       state: "paused",
       startedAtMs: 1,
@@ -335,7 +335,7 @@ describe("a failed update", () => {
   const text = "due to failure or early termination of task t000001";
 
   it.each(["failed", "rejected"] as const)(
-    "pauses when a new task is %s, and rests",
+    "pauses when a new task is %s, and settles",
     (taskState) => {
       const { run, reach, status } = setup(3);
       run();
@@ -350,7 +350,7 @@ describe("a failed update", () => {
     },
   );
 
-  it("goes on with `continue`, and below the ratio", () => {
+  it("continues with `continue`, and below the failure ratio", () => {
     for (const config of [{ failureAction: "continue" }, { maxFailureRatio: 0.5 }] as const) {
       const { run, reach, live, status } = setup(2, config);
       run();
