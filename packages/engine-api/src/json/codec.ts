@@ -7,8 +7,8 @@ export interface WriteStyle {
   readonly insertDefaults: boolean;
 }
 
-/** Converts between a type of swarm-state and Docker's JSON. */
-export interface Codec<T> {
+/** Converts between `T`, a type of swarm-state, and `J`, Docker's JSON. */
+export interface Codec<T, J = unknown> {
   /**
    * As in Go, an absent value or `null` means the zero value of the type.
    * @param ignored - Receives the paths of fields that Docker's API does not define.
@@ -16,14 +16,14 @@ export interface Codec<T> {
    */
   readonly read: (json: unknown, path: string, ignored?: string[]) => T;
   /** Returns `undefined` to omit the value. */
-  readonly write: (value: T, style: WriteStyle) => unknown;
+  readonly write: (value: T, style: WriteStyle) => J;
 }
 
 /** Creates a codec for another type with the same information. */
-export function convert<A, B>(
-  codec: Codec<A>,
+export function convert<A, B, J = unknown>(
+  codec: Codec<A, J>,
   by: { readonly read: (value: A) => B; readonly write: (value: B) => A },
-): Codec<B> {
+): Codec<B, J> {
   return {
     read: (json, path, ignored) => by.read(codec.read(json, path, ignored)),
     write: (value, style) => codec.write(by.write(value), style),

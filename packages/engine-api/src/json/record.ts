@@ -39,7 +39,7 @@ export interface Table<T> {
 }
 
 /** The codec of one of Docker's objects. */
-export interface RecordCodec<T> extends Codec<T> {
+export interface RecordCodec<T, J = unknown> extends Codec<T, J> {
   /** Docker's name of the type. */
   readonly name: string;
   /** What becomes of each of Docker's fields: `done`, or which values are refused and why. */
@@ -51,7 +51,10 @@ export interface RecordCodec<T> extends Codec<T> {
  * Creates the codec of an object. Each field that Docker defines is carried out or refused. As in Go, other fields are
  * ignored, and so is the case of names.
  */
-export function record<T extends object>(name: string, table: Table<T>): RecordCodec<T> {
+export function record<T extends object, J = unknown>(
+  name: string,
+  table: Table<T>,
+): RecordCodec<T, J> {
   const { refused = {}, settled = {}, isStrict = false } = table;
   const fields = Object.entries(table.fields) as [string, Field<unknown>][];
   const outcomes = new Map([
@@ -89,7 +92,7 @@ export function record<T extends object>(name: string, table: Table<T>): RecordC
     },
     write: (value, style) => {
       const written = writeFields(fields, value as Readonly<Record<string, unknown>>, style);
-      return Object.assign(written, constants);
+      return Object.assign(written, constants) as J;
     },
   };
 }

@@ -2,6 +2,8 @@ import { DEFAULT_ADDRESS_POOL, signingRoot } from "@waggle/swarm-state";
 import type { Cluster, NodeTls } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { ROOT_WARNING_MS } from "../limits.ts";
+import type { TlsInfoJson } from "../types/common.ts";
+import type { ClusterJson } from "../types/swarm.ts";
 import { writeMeta } from "./meta.ts";
 import { writeSwarmSpec } from "./swarm-spec.ts";
 
@@ -9,7 +11,7 @@ import { writeSwarmSpec } from "./swarm-spec.ts";
 export const DATA_PATH_PORT = 4_789;
 
 /** Docker's TLSInfo. Empty without a certificate. */
-export function writeTlsInfo(tls: NodeTls | undefined): object {
+export function writeTlsInfo(tls: NodeTls | undefined): TlsInfoJson {
   if (tls?.issuer === undefined) return {};
   const { trustRoot, issuer } = tls;
   return {
@@ -20,7 +22,7 @@ export function writeTlsInfo(tls: NodeTls | undefined): object {
 }
 
 /** Docker's ClusterInfo. During a rotation, the trusted root is the old one and the issuer the new one. */
-export function writeCluster(cluster: Cluster): object {
+export function writeCluster(cluster: Cluster): ClusterJson {
   const { addressPool = DEFAULT_ADDRESS_POOL, authority } = cluster;
   return {
     ...writeMeta(cluster),

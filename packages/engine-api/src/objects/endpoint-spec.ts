@@ -1,8 +1,9 @@
 import type { EndpointSpec, PortConfig } from "@waggle/swarm-state";
 import { field, record, type RecordCodec } from "../json/record.ts";
 import { count, list, text, word } from "../json/values.ts";
+import type { EndpointSpecJson, PortJson } from "../types/service-spec.ts";
 
-export const portConfig: RecordCodec<PortConfig> = record<PortConfig>("PortConfig", {
+export const portConfig: RecordCodec<PortConfig, PortJson> = record("PortConfig", {
   fields: {
     name: field("Name", text),
     protocol: field(
@@ -24,7 +25,7 @@ export const portConfig: RecordCodec<PortConfig> = record<PortConfig>("PortConfi
   },
 });
 
-export const endpointSpec: RecordCodec<EndpointSpec> = record<EndpointSpec>("EndpointSpec", {
+export const endpointSpec: RecordCodec<EndpointSpec, EndpointSpecJson> = record("EndpointSpec", {
   fields: {
     mode: field(
       "Mode",

@@ -7,9 +7,15 @@ import type {
 } from "@waggle/swarm-manager";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
+import type {
+  ExplanationJson,
+  FindingJson,
+  NamedJson,
+  PlanJson,
+  PlannedTaskJson,
+} from "../types/diagnosis.ts";
 
-/** The answer of `GET /services/:id/explain`, and of the same route for tasks and nodes. */
-export function writeExplanation({ summary, findings, ...object }: Explanation): object {
+export function writeExplanation({ summary, findings, ...object }: Explanation): ExplanationJson {
   return {
     ...writeNamed(object),
     Summary: visibleText(summary),
@@ -17,8 +23,7 @@ export function writeExplanation({ summary, findings, ...object }: Explanation):
   };
 }
 
-/** The answer of `POST /swarm/plan`. */
-export function writePreview(preview: ChangePreview): object {
+export function writePreview(preview: ChangePreview): PlanJson {
   const { started, stopped, pending } = preview;
   return {
     Summary: preview.summary,
@@ -32,11 +37,11 @@ export function writePreview(preview: ChangePreview): object {
   };
 }
 
-function writeNamed({ kind, id, name }: NamedObject): object {
+function writeNamed({ kind, id, name }: NamedObject): NamedJson {
   return { Kind: kind, ID: id, Name: visibleText(name) };
 }
 
-function writeFinding(finding: Finding): object {
+function writeFinding(finding: Finding): FindingJson {
   return {
     Cause: finding.cause,
     Severity: finding.severity,
@@ -48,7 +53,7 @@ function writeFinding(finding: Finding): object {
   };
 }
 
-function writePreviewed({ service, name, taskId, node, reason }: PreviewedTask): object {
+function writePreviewed({ service, name, taskId, node, reason }: PreviewedTask): PlannedTaskJson {
   return {
     Service: { ID: service.id, Name: service.name },
     Name: visibleText(name),

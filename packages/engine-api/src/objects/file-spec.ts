@@ -2,6 +2,7 @@ import type { FileContent } from "@waggle/swarm-state";
 import { convert } from "../json/codec.ts";
 import { field, record, type RecordCodec, shown } from "../json/record.ts";
 import { optional, text, textMap, word } from "../json/values.ts";
+import type { FileSpecJson } from "../types/objects.ts";
 
 interface Templating {
   readonly name: "golang";
@@ -27,9 +28,15 @@ const fields = {
   ),
 } as const;
 
-export const secretSpec: RecordCodec<FileContent> = record<FileContent>("SecretSpec", {
-  fields,
-  refused: { Driver: "secrets are kept by the managers, not by a plugin" },
-});
+export const secretSpec: RecordCodec<FileContent, FileSpecJson> = record<FileContent, FileSpecJson>(
+  "SecretSpec",
+  {
+    fields,
+    refused: { Driver: "secrets are kept by the managers, not by a plugin" },
+  },
+);
 
-export const configSpec: RecordCodec<FileContent> = record<FileContent>("ConfigSpec", { fields });
+export const configSpec: RecordCodec<FileContent, FileSpecJson> = record<FileContent, FileSpecJson>(
+  "ConfigSpec",
+  { fields },
+);

@@ -2,6 +2,7 @@ import type { GenericResource } from "@waggle/swarm-state";
 import { type Codec, convert } from "../json/codec.ts";
 import { field, record, type RecordCodec } from "../json/record.ts";
 import { count, list, text } from "../json/values.ts";
+import type { GenericResourceJson } from "../types/common.ts";
 
 interface DiscreteResource {
   readonly kind: string;
@@ -36,9 +37,9 @@ export const reservedResources: Codec<readonly GenericResource[]> = list(
 /** The units that a node has or a task uses. Docker lists each named unit on its own. */
 export function writeGenericResources(
   resources: readonly GenericResource[] = [],
-): readonly object[] | undefined {
+): readonly GenericResourceJson[] | undefined {
   if (resources.length === 0) return undefined;
-  return resources.flatMap(({ kind, count: value, names }): object[] =>
+  return resources.flatMap(({ kind, count: value, names }): GenericResourceJson[] =>
     names === undefined
       ? [{ DiscreteResourceSpec: { Kind: kind, Value: value } }]
       : names.map((name) => ({ NamedResourceSpec: { Kind: kind, Value: name } })),

@@ -1,8 +1,9 @@
 import type { ObjectMeta } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
+import type { MetaJson } from "../types/common.ts";
 
 /** The common fields of all objects. */
-export function writeMeta(object: ObjectMeta): object {
+export function writeMeta(object: ObjectMeta): MetaJson {
   return {
     ID: object.id,
     Version: { Index: object.version },

@@ -1,5 +1,6 @@
 import type { NodeView, ServiceView } from "@waggle/swarm-manager";
 import { macOf, type Network, type Task, taskName } from "@waggle/swarm-state";
+import type { NetworkJson, NetworkMemberJson } from "../types/objects.ts";
 import { writeAddress, writeIpv6Address } from "./network.ts";
 import { hostOf } from "./node.ts";
 
@@ -14,7 +15,10 @@ export interface NetworkMembers {
 }
 
 /** The fields `Containers` and `Peers` of a network. */
-export function writeNetworkMembers(network: Network, members: NetworkMembers): object {
+export function writeNetworkMembers(
+  network: Network,
+  members: NetworkMembers,
+): Pick<NetworkJson, "Containers" | "Peers"> {
   const peers = members.nodes
     .filter(({ node }) => node.addresses?.some(({ networkId }) => networkId === network.id))
     .map(({ node }) => ({ Name: node.id.slice(0, 12), IP: hostOf(node.status.address) }));
@@ -60,7 +64,7 @@ function attachedTo(
     );
 }
 
-function writeMember({ id, name, address }: Member, network: Network): object {
+function writeMember({ id, name, address }: Member, network: Network): NetworkMemberJson {
   return {
     Name: name,
     EndpointID: id,
@@ -75,7 +79,7 @@ function writeMember({ id, name, address }: Member, network: Network): object {
 export function writeNetworkServices(
   network: Network,
   { services, tasks, nodes }: NetworkMembers,
-): object {
+): Pick<NetworkJson, "Services"> {
   const shown = services.flatMap(({ service }) => {
     const own = tasks.filter((task) => task.serviceId === service.id);
     const virtual = service.endpoint?.virtualAddresses.find(

@@ -1,6 +1,8 @@
 import { ipv6AddressOf } from "@waggle/swarm-state";
 import type { Network, NetworkAddress } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
+import type { TextMap } from "../types/common.ts";
+import type { NetworkJson, SubnetJson, TaskNetworkJson } from "../types/objects.ts";
 import { writeMeta } from "./meta.ts";
 
 export type NetworksById = ReadonlyMap<string, Network>;
@@ -34,7 +36,7 @@ export function writeAddresses(address: NetworkAddress, networks: NetworksById):
 }
 
 /** A network of the swarm in the format of `docker network inspect`. */
-export function writeNetwork(network: Network): object {
+export function writeNetwork(network: Network): NetworkJson {
   const { spec } = network;
   return {
     Name: spec.name,
@@ -57,7 +59,7 @@ export function writeNetwork(network: Network): object {
 }
 
 /** A predefined network of every Docker Engine. Services refer to it by name, so the name is also the id. */
-export function writeEngineNetwork(name: "host" | "bridge" | "none"): object {
+export function writeEngineNetwork(name: "host" | "bridge" | "none"): NetworkJson {
   return {
     Name: name,
     Id: name,
@@ -79,7 +81,7 @@ export function writeEngineNetwork(name: "host" | "bridge" | "none"): object {
 }
 
 /** A network in the different format that tasks contain. */
-export function writeNetworkObject(network: Network): object {
+export function writeNetworkObject(network: Network): TaskNetworkJson {
   const { spec } = network;
   const Configs = writeSubnets(network).map(({ IPRange, ...rest }) => ({
     ...rest,
@@ -104,7 +106,7 @@ export function writeNetworkObject(network: Network): object {
   };
 }
 
-function writeSubnets(network: Network): Record<string, string | undefined>[] {
+function writeSubnets(network: Network): SubnetJson[] {
   const { subnet, ipv6Subnet, spec } = network;
   const gateway = spec.addressing?.gateway ?? firstAddress(subnet);
   const ipv4 = { Subnet: subnet, IPRange: spec.addressing?.range, Gateway: gateway };
@@ -119,7 +121,7 @@ function firstAddress(subnet: string): string {
   return [...bytes.slice(0, 3), (bytes[3] ?? 0) + 1].join(".");
 }
 
-function writeOptions({ spec, vxlanId }: Network): object {
+function writeOptions({ spec, vxlanId }: Network): TextMap {
   return {
     "com.docker.network.driver.overlay.vxlanid_list": String(vxlanId),
     ...(spec.encrypted === true && { encrypted: "" }),

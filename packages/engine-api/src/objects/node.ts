@@ -5,6 +5,7 @@ import type { Codec } from "../json/codec.ts";
 import { field, record, type RecordCodec, shown } from "../json/record.ts";
 import { text, textMap, word } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
+import type { NodeJson, NodeSpecJson } from "../types/objects.ts";
 import { writeTlsInfo } from "./cluster.ts";
 import { writeGenericResources } from "./generic-resource.ts";
 import { writeMeta } from "./meta.ts";
@@ -13,7 +14,7 @@ export const availability: Codec<Availability> = word(["active", "pause", "drain
   unknown: (given) => `invalid Availability: ${JSON.stringify(given)}`,
 });
 
-export const nodeSpec: RecordCodec<NodeSpec> = record<NodeSpec>("NodeSpec", {
+export const nodeSpec: RecordCodec<NodeSpec, NodeSpecJson> = record("NodeSpec", {
   fields: {
     name: field("Name", text),
     labels: shown("Labels", textMap),
@@ -25,7 +26,7 @@ export const nodeSpec: RecordCodec<NodeSpec> = record<NodeSpec>("NodeSpec", {
   },
 });
 
-export function writeNode({ node, manager }: NodeView): object {
+export function writeNode({ node, manager }: NodeView): NodeJson {
   const { status, description } = node;
   const conditions = conditionsOf(node).map(({ kind, subject, message }) => ({
     Kind: visibleText(kind),
@@ -62,7 +63,7 @@ export function hostOf(address: string): string {
   return at < 0 ? address : address.slice(0, at).replace(/^\[(.*)\]$/, "$1");
 }
 
-function writeDescription(description: NodeDescription): object {
+function writeDescription(description: NodeDescription): NodeJson["Description"] {
   return {
     Hostname: visibleText(description.hostname),
     Platform: {

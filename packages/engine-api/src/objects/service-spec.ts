@@ -10,6 +10,7 @@ import type {
 import { type Codec, convert } from "../json/codec.ts";
 import { field, record, type RecordCodec, shown } from "../json/record.ts";
 import { list, nullable, optional, text, textMap } from "../json/values.ts";
+import type { StoredServiceSpecJson } from "../types/objects.ts";
 import { endpointSpec } from "./endpoint-spec.ts";
 import { isJob, serviceMode } from "./service-mode.ts";
 import { networkAttachment, taskSpec } from "./task-spec.ts";
@@ -28,20 +29,23 @@ interface ServiceFields {
   readonly endpoint: EndpointSpec | undefined;
 }
 
-export const serviceFields: RecordCodec<ServiceFields> = record<ServiceFields>("ServiceSpec", {
-  fields: {
-    name: field("Name", text),
-    labels: shown("Labels", textMap),
-    task: shown("TaskTemplate", taskSpec),
-    mode: shown("Mode", serviceMode),
-    update: field("UpdateConfig", serviceUpdateConfig),
-    rollback: field("RollbackConfig", serviceUpdateConfig),
-    networks: field("Networks", optional(list(networkAttachment))),
-    endpoint: field("EndpointSpec", nullable(endpointSpec)),
+export const serviceFields: RecordCodec<ServiceFields, StoredServiceSpecJson> = record(
+  "ServiceSpec",
+  {
+    fields: {
+      name: field("Name", text),
+      labels: shown("Labels", textMap),
+      task: shown("TaskTemplate", taskSpec),
+      mode: shown("Mode", serviceMode),
+      update: field("UpdateConfig", serviceUpdateConfig),
+      rollback: field("RollbackConfig", serviceUpdateConfig),
+      networks: field("Networks", optional(list(networkAttachment))),
+      endpoint: field("EndpointSpec", nullable(endpointSpec)),
+    },
   },
-});
+);
 
-const specOfFields = convert<ServiceFields, ServiceSpec>(serviceFields, {
+const specOfFields = convert<ServiceFields, ServiceSpec, StoredServiceSpecJson>(serviceFields, {
   read: ({ networks, task, ...rest }) => {
     const all = task.networks ?? networks ?? [];
     const restart = isJob(rest.mode) ? restartOfJob(task.restart) : task.restart;
@@ -54,10 +58,10 @@ const specOfFields = convert<ServiceFields, ServiceSpec>(serviceFields, {
 });
 
 /** The networks of a parsed spec may be names; `network-targets.ts` replaces them by ids. */
-export const serviceSpec: Codec<ServiceSpec> = {
+export const serviceSpec: Codec<ServiceSpec, StoredServiceSpecJson> = {
   read: specOfFields.read,
   write: (spec, style) => {
-    const written = specOfFields.write(spec, style) as object;
+    const written = specOfFields.write(spec, style);
     // Jobs have no update settings, not even by default.
     return isJob(spec.mode)
       ? { ...written, UpdateConfig: undefined, RollbackConfig: undefined }

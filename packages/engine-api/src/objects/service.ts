@@ -4,6 +4,7 @@ import type { Service, UpdateStatus } from "@waggle/swarm-state";
 import type { WriteStyle } from "../json/codec.ts";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
+import type { ServiceJson, UpdateStatusJson } from "../types/objects.ts";
 import { endpointSpec, portConfig } from "./endpoint-spec.ts";
 import { writeMeta } from "./meta.ts";
 import { type NetworksById, writeAddresses } from "./network.ts";
@@ -19,7 +20,7 @@ export function writeService(
   view: ServiceView,
   networks: NetworksById,
   style: ServiceStyle,
-): object {
+): ServiceJson {
   const { service } = view;
   const { previousSpec, isSpecRepeated = false, updateStatus, jobStatus } = service;
   const spec = serviceSpec.write(service.spec, style);
@@ -49,7 +50,10 @@ export function writeService(
 }
 
 /** Docker returns an empty endpoint for services without addresses and ports, whatever their spec says. */
-function writeEndpoint({ spec, endpoint }: Service, networks: NetworksById): object {
+function writeEndpoint(
+  { spec, endpoint }: Service,
+  networks: NetworksById,
+): ServiceJson["Endpoint"] {
   if (endpoint === undefined) return { Spec: {} };
   const style = { insertDefaults: false };
   const { ports, virtualAddresses } = endpoint;
@@ -69,7 +73,10 @@ function writeEndpoint({ spec, endpoint }: Service, networks: NetworksById): obj
 }
 
 /** The docker command line waits for a job for ever, unless it reads this. Docker has no state for failed jobs. */
-function writeJobFailure({ completedTasks = 0, failedTask }: ServiceView): object | undefined {
+function writeJobFailure({
+  completedTasks = 0,
+  failedTask,
+}: ServiceView): UpdateStatusJson | undefined {
   return (
     failedTask && {
       State: "paused",
@@ -80,9 +87,9 @@ function writeJobFailure({ completedTasks = 0, failedTask }: ServiceView): objec
   );
 }
 
-function writeUpdateStatus(status: UpdateStatus): object {
+function writeUpdateStatus(status: UpdateStatus): UpdateStatusJson {
   return {
-    State: status.state.replace("-", "_"),
+    State: status.state.replace("-", "_") as UpdateStatusJson["State"],
     StartedAt: toTime(status.startedAtMs),
     CompletedAt: status.completedAtMs === undefined ? undefined : toTime(status.completedAtMs),
     Message: visibleText(status.message),

@@ -17,6 +17,7 @@ import {
   text,
   textMap,
 } from "../json/values.ts";
+import type { SwarmSpecJson } from "../types/swarm.ts";
 
 /** There are no heartbeats. A node is down after half a period, so that Docker's default of 5 s means the default here. */
 const DOWN_AFTER_HEARTBEATS = 0.5;
@@ -108,7 +109,7 @@ interface SwarmFields {
   readonly encryption: Encryption;
 }
 
-export const swarmFields: RecordCodec<SwarmFields> = record<SwarmFields>("SwarmSpec", {
+export const swarmFields: RecordCodec<SwarmFields, SwarmSpecJson> = record("SwarmSpec", {
   fields: {
     name: field("Name", text),
     labels: shown("Labels", textMap),
@@ -165,7 +166,7 @@ export function readOwnRoot(json: unknown): CertificateAndKey | undefined {
   );
 }
 
-export function writeSwarmSpec(spec: ClusterSpec): unknown {
+export function writeSwarmSpec(spec: ClusterSpec): SwarmSpecJson {
   return swarmFields.write(
     {
       name: spec.name,

@@ -5,12 +5,13 @@ import {
   commonApiVersionMin,
 } from "../http/api-version.ts";
 import type { SystemInfo } from "../ports.ts";
+import type { InfoJson, VersionJson } from "../types/swarm.ts";
 
 /** Go's names of architectures, which clients expect here. */
 const goArchitectures: Readonly<Record<string, string>> = { x86_64: "amd64", aarch64: "arm64" };
 
 /** The response of `/version` for a node without a Docker Engine. */
-export function writeVersion(system: SystemInfo): object {
+export function writeVersion(system: SystemInfo): VersionJson {
   const common = {
     ApiVersion: API_VERSION,
     MinAPIVersion: API_VERSION_MIN,
@@ -39,11 +40,11 @@ export function writeVersion(system: SystemInfo): object {
 export interface EngineVersion {
   readonly ApiVersion?: string;
   readonly MinAPIVersion?: string;
-  readonly Components?: readonly { readonly Name: string; readonly Details?: object }[] | null;
+  readonly Components?: VersionJson["Components"] | null;
 }
 
 /** The Docker Engine's version, with Waggle as an additional component. */
-export function writeVersionWithEngine(engine: EngineVersion, system: SystemInfo): object {
+export function writeVersionWithEngine(engine: EngineVersion, system: SystemInfo): VersionJson {
   const versions = {
     ApiVersion: commonApiVersion(engine.ApiVersion ?? API_VERSION),
     MinAPIVersion: commonApiVersionMin(engine.MinAPIVersion ?? API_VERSION_MIN),
@@ -63,8 +64,11 @@ export function writeVersionWithEngine(engine: EngineVersion, system: SystemInfo
   };
 }
 
-/** The response of `/info`, without the swarm's part, for a node without a Docker Engine. */
-export function writeInfo(system: SystemInfo, nowMs: number): object {
+/** The response of `/info` without the swarm's part. */
+export type EngineInfo = Pick<InfoJson, "Name" | "ServerVersion"> & Partial<InfoJson>;
+
+/** For a node without a Docker Engine. */
+export function writeInfo(system: SystemInfo, nowMs: number): EngineInfo {
   return {
     // As in `docker ps`, which does not list plain processes.
     Containers: 0,

@@ -9,6 +9,7 @@ import { EngineApiError } from "../errors.ts";
 import { type Codec, convert, isAbsent } from "../json/codec.ts";
 import { field, record, type RecordCodec, shown } from "../json/record.ts";
 import { count, list, optional, text, textMap, texts } from "../json/values.ts";
+import type { TaskSpecJson } from "../types/service-spec.ts";
 import { containerSpec, type PlainContainerSpec } from "./container-spec.ts";
 import { placement } from "./placement.ts";
 import { type Resources, resources } from "./resources.ts";
@@ -48,7 +49,7 @@ interface TaskTemplate {
   readonly forceUpdate: number;
 }
 
-export const taskTemplate: RecordCodec<TaskTemplate> = record<TaskTemplate>("TaskSpec", {
+export const taskTemplate: RecordCodec<TaskTemplate, TaskSpecJson> = record("TaskSpec", {
   fields: {
     container: shown("ContainerSpec", requiredContainerSpec),
     resources: shown("Resources", resources),
@@ -66,7 +67,11 @@ export const taskTemplate: RecordCodec<TaskTemplate> = record<TaskTemplate>("Tas
 });
 
 /** The networks of a parsed spec may be names; `network-targets.ts` replaces them by ids. */
-export const taskSpec: Codec<TaskSpec> = convert<TaskTemplate, TaskSpec>(taskTemplate, {
+export const taskSpec: Codec<TaskSpec, TaskSpecJson> = convert<
+  TaskTemplate,
+  TaskSpec,
+  TaskSpecJson
+>(taskTemplate, {
   read: ({ resources: { limits, reservations }, ...rest }) => ({ ...rest, limits, reservations }),
   write: ({ limits, reservations, ...rest }) => ({
     ...rest,

@@ -2,13 +2,15 @@ import type { Network, NetworkAddress, Task, TaskSpec, TaskStatus } from "@waggl
 import { replicaNumber, shownDesiredState } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
+import type { TaskJson } from "../types/objects.ts";
+import type { TaskSpecJson } from "../types/service-spec.ts";
 import { portConfig } from "./endpoint-spec.ts";
 import { writeGenericResources } from "./generic-resource.ts";
 import { writeMeta } from "./meta.ts";
 import { type NetworksById, writeAddresses, writeNetworkObject } from "./network.ts";
 import { taskSpec } from "./task-spec.ts";
 
-export function writeTask(task: Task, networks: NetworksById): object {
+export function writeTask(task: Task, networks: NetworksById): TaskJson {
   const number = replicaNumber(task);
   return {
     ...writeMeta(task),
@@ -27,12 +29,12 @@ export function writeTask(task: Task, networks: NetworksById): object {
 }
 
 /** In Docker's API, the specs of tasks have no field `Runtime`. */
-function writeSpec(spec: TaskSpec): object {
-  return { ...(taskSpec.write(spec, { insertDefaults: false }) as object), Runtime: undefined };
+function writeSpec(spec: TaskSpec): TaskSpecJson {
+  return { ...taskSpec.write(spec, { insertDefaults: false }), Runtime: undefined };
 }
 
 /** The ingress network comes first, as in Docker. Omits networks that were removed while their last tasks stop. */
-function writeAttachments(task: Task, networks: NetworksById): readonly object[] | undefined {
+function writeAttachments(task: Task, networks: NetworksById): TaskJson["NetworksAttachments"] {
   const rank = ({ networkId }: NetworkAddress): number =>
     networks.get(networkId)?.spec.ingress === true ? 0 : 1;
   const addresses = (task.addresses ?? []).toSorted((a, b) => rank(a) - rank(b));
@@ -45,7 +47,7 @@ function writeAttachments(task: Task, networks: NetworksById): readonly object[]
   return attachments.length === 0 ? undefined : attachments;
 }
 
-function writeTaskStatus(status: TaskStatus): object {
+function writeTaskStatus(status: TaskStatus): TaskJson["Status"] {
   const { container, ports = [] } = status;
   const style = { insertDefaults: false };
   return {

@@ -8,6 +8,7 @@ import { toTime } from "../json/times.ts";
 import { text } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import type { RestoreJson } from "../types/swarm.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 
@@ -65,5 +66,5 @@ async function restore({ ports, request, query }: Exchange): Promise<Reply> {
     Services: restored.services,
     Secrets: restored.secrets,
     Autolock: restored.autolock,
-  });
+  } satisfies RestoreJson);
 }

@@ -8,6 +8,7 @@ import { empty, type Exchange, json, type Reply, type Route } from "../http/exch
 import { findNetworksOf } from "../lookup.ts";
 import { readExecCommand, readExecStart, readTerminalSize } from "../objects/exec.ts";
 import { writeTask } from "../objects/task.ts";
+import type { ExecJson } from "../types/objects.ts";
 import { requireControl } from "./control.ts";
 import { passOnRoute } from "./pass-on-route.ts";
 import type { Router } from "./router.ts";
@@ -50,10 +51,7 @@ export function addExecRoutes(router: Router): void {
  */
 async function inspectTask({ ports }: Exchange, task: Task): Promise<Reply> {
   const networks = await findNetworksOf(requireControl(ports), [task], (one) => one.addresses);
-  const written = writeTask(task, networks) as {
-    readonly Slot?: number;
-    readonly Status: { readonly Err?: string };
-  };
+  const written = writeTask(task, networks);
   const { image, tty, labels } = task.spec.container;
   return json({
     ...written,
@@ -89,7 +87,7 @@ async function resize({ query }: Exchange, instance: ExecInstance): Promise<Repl
   return empty();
 }
 
-function writeExec({ id, task, command, state, exitCode }: ExecInstance): object {
+function writeExec({ id, task, command, state, exitCode }: ExecInstance): ExecJson {
   const { argv, tty, user, privileged } = command;
   return {
     ID: id,

@@ -8,6 +8,7 @@ import type { RecordCodec } from "../json/record.ts";
 import { findId } from "../lookup.ts";
 import { configSpec, secretSpec } from "../objects/file-spec.ts";
 import { writeMeta } from "../objects/meta.ts";
+import type { FileJson, FileSpecJson } from "../types/objects.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 
@@ -22,7 +23,7 @@ interface FileUpdate {
 /** The differences between secrets and configs. */
 interface FileKind {
   readonly kind: "secret" | "config";
-  readonly spec: RecordCodec<FileContent>;
+  readonly spec: RecordCodec<FileContent, FileSpecJson>;
   readonly list: (
     control: FullControlApi,
     selection: ObjectSelection,
@@ -71,7 +72,7 @@ export function addFileRoutes(router: Router): void {
   }
 }
 
-function write({ spec }: FileKind, file: Secret | Config): object {
+function write({ spec }: FileKind, file: Secret | Config): FileJson {
   return { ...writeMeta(file), Spec: spec.write(file.spec, { insertDefaults: false }) };
 }
 

@@ -9,6 +9,7 @@ import { writeEngineNetwork, writeNetwork } from "../objects/network.ts";
 import { writeNetworkMembers, writeNetworkServices } from "../objects/network-members.ts";
 import { networkSpec } from "../objects/network-spec.ts";
 import type { EnginePorts } from "../ports.ts";
+import type { NetworkJson } from "../types/objects.ts";
 import { controlOf, requireControl } from "./control.ts";
 import { matchesNetwork, networkSelection, parseNetworkFilters } from "./network-filters.ts";
 import { pruneNetworks, usedNetworks } from "./network-prune.ts";
@@ -83,7 +84,7 @@ async function remove(exchange: Exchange): Promise<Reply> {
 async function describe(
   network: Network,
   { ports, query }: Pick<Exchange, "ports" | "query">,
-): Promise<object> {
+): Promise<NetworkJson> {
   const control = controlOf(ports);
   if (control === undefined) {
     const ofNode = await findNodeNetwork(ports, ENGINE_NETWORK_PREFIX + network.id);

@@ -1,5 +1,6 @@
 import { askEngine } from "../engine/ask-engine.ts";
 import type { EnginePorts } from "../ports.ts";
+import type { NetworkJson } from "../types/objects.ts";
 
 /**
  * Label of the networks that agents create in the Docker Engine for networks of the swarm. The API lists those as
@@ -18,7 +19,7 @@ export interface NodeNetwork {
   readonly Id: string;
   readonly Created: string;
   readonly Labels?: Readonly<Record<string, string>> | null;
-  readonly Containers?: object | null;
+  readonly Containers?: NetworkJson["Containers"];
 }
 
 /**

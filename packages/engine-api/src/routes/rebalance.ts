@@ -4,6 +4,7 @@ import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { field, record, type RecordCodec } from "../json/record.ts";
 import { flag, texts } from "../json/values.ts";
 import { findId } from "../lookup.ts";
+import type { RebalanceJson } from "../types/diagnosis.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 
@@ -34,8 +35,8 @@ async function rebalance({ ports, request }: Exchange): Promise<Reply> {
   const [services, nodes] = await Promise.all([control.listServices(), control.listNodes()]);
   const serviceNames = new Map(services.map(({ service }) => [service.id, service.spec.name]));
   const hostnames = new Map(nodes.map(({ node }) => [node.id, hostnameOf(node)]));
-  const serviceOf = (id: string): object => ({ ID: id, Name: serviceNames.get(id) ?? "" });
-  const nodeOf = (id: string): object => ({ ID: id, Hostname: hostnames.get(id) ?? "" });
+  const serviceOf = (id: string) => ({ ID: id, Name: serviceNames.get(id) ?? "" });
+  const nodeOf = (id: string) => ({ ID: id, Hostname: hostnames.get(id) ?? "" });
   return json({
     Moves: moves.map((move) => ({
       Service: serviceOf(move.serviceId),
@@ -50,5 +51,5 @@ async function rebalance({ ports, request }: Exchange): Promise<Reply> {
       Reason: reason,
     })),
     Complete: isComplete,
-  });
+  } satisfies RebalanceJson);
 }

@@ -10,6 +10,7 @@ import {
   unlockRequest,
 } from "../objects/swarm-requests.ts";
 import { readOwnRoot, readSwarmSpec } from "../objects/swarm-spec.ts";
+import type { RecoveryJson, SwarmJson } from "../types/swarm.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 
@@ -50,7 +51,7 @@ async function recover({ ports, request }: Exchange): Promise<Reply> {
     Nodes: recovery.nodes,
     Services: recovery.services,
     Backup: recovery.backup,
-  });
+  } satisfies RecoveryJson);
 }
 
 /** Not part of Docker's API. */
@@ -80,7 +81,7 @@ async function inspect({ ports }: Exchange): Promise<Reply> {
   return json({
     ...writeCluster(cluster),
     JoinTokens: { Worker: tokens.worker, Manager: tokens.manager },
-  });
+  } satisfies SwarmJson);
 }
 
 async function update({ ports, request, query }: Exchange): Promise<Reply> {

@@ -5,12 +5,14 @@ import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { rootWarnings, writeCluster } from "../objects/cluster.ts";
 import { ENGINE_PING_TIMEOUT_MS } from "../limits.ts";
 import {
+  type EngineInfo,
   type EngineVersion,
   writeInfo,
   writeVersion,
   writeVersionWithEngine,
 } from "../objects/system.ts";
 import type { EnginePorts, LocalRaftStatus } from "../ports.ts";
+import type { InfoJson, SwarmInfoJson } from "../types/swarm.ts";
 import { controlOf } from "./control.ts";
 import type { Router } from "./router.ts";
 
@@ -61,11 +63,6 @@ async function version({ ports }: Exchange): Promise<Reply> {
   );
 }
 
-/** The used part of the Engine's response of `/info`. */
-interface EngineInfo {
-  readonly Warnings?: readonly string[] | null;
-}
-
 async function info({ ports }: Exchange): Promise<Reply> {
   const swarm = ports.swarm.status();
   const system = ports.system.info();
@@ -101,11 +98,11 @@ async function info({ ports }: Exchange): Promise<Reply> {
       ...(facts.warnings === null ? {} : { Warnings: facts.warnings }),
     },
     Warnings: warnings.length === 0 ? null : warnings,
-  });
+  } satisfies InfoJson);
 }
 
 /** Not part of Docker's API. The docker command ignores it. */
-function writeRaftStatus(raft: LocalRaftStatus): object {
+function writeRaftStatus(raft: LocalRaftStatus): NonNullable<SwarmInfoJson["Raft"]> {
   return {
     Role: raft.role,
     Term: raft.term,
@@ -119,7 +116,7 @@ function writeRaftStatus(raft: LocalRaftStatus): object {
 }
 
 interface SwarmFacts {
-  readonly counts: object;
+  readonly counts: Pick<SwarmInfoJson, "Nodes" | "Managers" | "Cluster">;
   readonly warnings: readonly string[] | null;
   readonly error?: string;
 }

@@ -1,0 +1,129 @@
+import type { Availability } from "@waggle/swarm-state";
+import type { MetaJson, Optional, TextMap, TlsInfoJson } from "./common.ts";
+
+/** The settings of a swarm. */
+export type SwarmSpecJson = Optional<{
+  Name: string;
+  Labels: TextMap;
+  Orchestration: Optional<{ TaskHistoryRetentionLimit: number }>;
+  Raft: Optional<{ SnapshotInterval: number; LogEntriesForSlowFollowers: number }>;
+  Dispatcher: Optional<{ HeartbeatPeriod: number; RestartPeriod: number }>;
+  CAConfig: Optional<{
+    NodeCertExpiry: number;
+    ForceRotate: number;
+    SigningCACert: string;
+    SigningCAKey: string;
+  }>;
+  EncryptionConfig: Optional<{ AutoLockManagers: boolean }>;
+}>;
+
+/** A swarm without its join tokens. */
+export interface ClusterJson extends MetaJson {
+  readonly Spec: SwarmSpecJson;
+  readonly TLSInfo: TlsInfoJson;
+  readonly RootRotationInProgress: boolean;
+  /** The stage of the change to certificates, in a swarm that began without them. */
+  readonly CertificateUpgrade?: string | undefined;
+  readonly DefaultAddrPool: readonly string[];
+  readonly SubnetSize: number;
+  readonly DataPathPort: number;
+}
+
+/** The response of `GET /swarm`. */
+export interface SwarmJson extends ClusterJson {
+  readonly JoinTokens: Readonly<{ Worker: string; Manager: string }>;
+}
+
+/** How a node enters a swarm. */
+export type MembershipJson = Optional<{
+  ListenAddr: string;
+  AdvertiseAddr: string;
+  DataPathAddr: string;
+  Availability: Availability;
+}>;
+
+/** The request of `POST /swarm/init`. */
+export type InitRequestJson = MembershipJson &
+  Optional<{
+    Spec: SwarmSpecJson;
+    ForceNewCluster: boolean;
+    AutoLockManagers: boolean;
+    DefaultAddrPool: readonly string[];
+    SubnetSize: number;
+    DataPathPort: number;
+  }>;
+
+/** The request of `POST /swarm/join`. */
+export type JoinRequestJson = MembershipJson &
+  Readonly<{ RemoteAddrs: readonly string[]; JoinToken: string }>;
+
+/** The request of `POST /swarm/recover`. */
+export type RecoveryRequestJson = Optional<{
+  ListenAddr: string;
+  AdvertiseAddr: string;
+  DryRun: boolean;
+}>;
+
+/** The response of `POST /swarm/recover`. */
+export interface RecoveryJson {
+  readonly NodeID: string;
+  readonly LastEntry: Readonly<{ Term: number; Index: number }>;
+  readonly UnconfirmedEntries: number;
+  readonly RemovedManagers: readonly Readonly<{ NodeID: string; Hostname: string; Addr: string }>[];
+  readonly Nodes: number;
+  readonly Services: number;
+  /** The folder with the state from before the recovery. */
+  readonly Backup: string;
+}
+
+/** The response of `POST /swarm/restore`. */
+export interface RestoreJson {
+  readonly NodeID: string;
+  readonly Addr: string;
+  /** When the backup was made. */
+  readonly CreatedAt: string;
+  readonly RemovedManagers: readonly string[];
+  readonly Workers: number;
+  readonly Services: number;
+  readonly Secrets: number;
+  readonly Autolock: boolean;
+}
+
+/** The response of `GET /info`. It also has Docker's other fields. */
+export interface InfoJson {
+  readonly Name: string;
+  readonly ServerVersion: string;
+  readonly Swarm: SwarmInfoJson;
+  readonly Warnings: readonly string[] | null;
+  readonly [field: string]: unknown;
+}
+
+/** What a node knows about its swarm. Only a manager with a leader has the counts and `Cluster`. */
+export interface SwarmInfoJson {
+  readonly NodeID: string;
+  readonly NodeAddr: string;
+  readonly LocalNodeState: "inactive" | "pending" | "active" | "error" | "locked";
+  /** Whether the node is a manager. If it has no leader, `Error` says so. */
+  readonly ControlAvailable: boolean;
+  readonly Error: string;
+  readonly RemoteManagers: readonly Readonly<{ NodeID: string; Addr: string }>[] | null;
+  readonly Raft?: Readonly<
+    { Role: string; PreVote: boolean; CheckQuorum: boolean } & Record<
+      "Term" | "Voters" | "Learners" | "ElectionTimeoutMs" | "HeartbeatMs",
+      number
+    >
+  >;
+  readonly LocalTasks: Readonly<{ Running: number; Stopped: number }>;
+  readonly Nodes?: number;
+  readonly Managers?: number;
+  readonly Cluster?: ClusterJson;
+  readonly Warnings?: readonly string[];
+}
+
+/** The response of `GET /version`. It also has Docker's other fields. */
+export interface VersionJson {
+  readonly ApiVersion: string;
+  readonly MinAPIVersion: string;
+  readonly Components: readonly Readonly<{ Name: string; Version: string; Details?: TextMap }>[];
+  readonly [field: string]: unknown;
+}
