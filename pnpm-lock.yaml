@@ -37,6 +37,9 @@ importers:
 
   apps/swarm-node:
     devDependencies:
+      '@waggle/client':
+        specifier: workspace:^
+        version: link:../../packages/client
       '@waggle/dashboard':
         specifier: workspace:^
         version: link:../dashboard
@@ -100,6 +103,12 @@ importers:
       zod:
         specifier: 4.6.7
         version: 4.6.7
+
+  packages/client:
+    dependencies:
+      '@waggle/engine-api':
+        specifier: workspace:^
+        version: link:../engine-api
 
   packages/engine-api:
     dependencies:

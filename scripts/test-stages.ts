@@ -57,6 +57,7 @@ const PLATFORM = [
   "gossip-swim",
   "swarm-agent",
   "engine-api",
+  "client",
   "host-network",
   "relay",
 ];

@@ -1,0 +1,73 @@
+import type {
+  ExecConfigJson,
+  InfoJson,
+  PlanJson,
+  PlanRequestJson,
+  VersionJson,
+} from "@waggle/engine-api";
+import { Connection } from "./connection.ts";
+import { type Exec, exec, execDetached } from "./exec.ts";
+import {
+  createFiles,
+  createNetworks,
+  createNodes,
+  createTasks,
+  type Files,
+  type Networks,
+  type Nodes,
+  type Tasks,
+} from "./objects.ts";
+import type { CallOptions, ClientOptions, Method, RequestOptions } from "./options.ts";
+import { createServices, type Services } from "./services.ts";
+import { type EventMessage, type EventOptions, readEvents } from "./streams.ts";
+import { createSwarm, type Swarm } from "./swarm.ts";
+
+/** The API of one node. Most calls need a manager. All of them fail with a {@link ClientError}. */
+export interface Client {
+  readonly swarm: Swarm;
+  readonly nodes: Nodes;
+  readonly services: Services;
+  readonly tasks: Tasks;
+  readonly secrets: Files;
+  readonly configs: Files;
+  readonly networks: Networks;
+  info(options?: CallOptions): Promise<InfoJson>;
+  version(options?: CallOptions): Promise<VersionJson>;
+  /** The request starts when the first event is read. */
+  events(options?: EventOptions): AsyncIterable<EventMessage>;
+  /** Starts a command in a task on any node. `task` is an id, or a replica such as `web.1`. */
+  exec(task: string, config: ExecConfigJson, options?: CallOptions): Promise<Exec>;
+  /** Starts a command in a task, without its streams. */
+  execDetached(task: string, config: ExecConfigJson, options?: CallOptions): Promise<void>;
+  /** Says what a change would do, without making it. */
+  plan(change: PlanRequestJson, options?: CallOptions): Promise<PlanJson>;
+  /** Calls any route. Resolves to the JSON of the response, or to `undefined` if it has no body. */
+  request(method: Method, path: string, options?: RequestOptions): Promise<unknown>;
+  /** Calls any route, and returns the bytes of the response as they arrive. */
+  stream(method: Method, path: string, options?: RequestOptions): AsyncIterable<Uint8Array>;
+  /** Closes the connections. Open requests fail; later calls connect again. Idle connections do not keep a process alive. */
+  close(): void;
+}
+
+/** Creates a client. It connects with its first call. */
+export function createClient(clientOptions: ClientOptions): Client {
+  const http = new Connection(clientOptions);
+  return {
+    swarm: createSwarm(http),
+    nodes: createNodes(http),
+    services: createServices(http),
+    tasks: createTasks(http),
+    secrets: createFiles(http, "/secrets"),
+    configs: createFiles(http, "/configs"),
+    networks: createNetworks(http),
+    info: (options) => http.json("GET", "/info", options),
+    version: (options) => http.json("GET", "/version", options),
+    events: (options) => readEvents(http, options),
+    exec: (task, config, options) => exec(http, task, config, options),
+    execDetached: (task, config, options) => execDetached(http, task, config, options),
+    plan: (body, options) => http.json("POST", "/swarm/plan", { ...options, body }),
+    request: (method, path, options) => http.request(method, path, options),
+    stream: (method, path, options) => http.stream(method, path, options),
+    close: () => http.close(),
+  };
+}

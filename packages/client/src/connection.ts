@@ -1,0 +1,236 @@
+import { Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
+import { type Duplex, Readable } from "node:stream";
+import { type Clock, systemClock } from "./clock.ts";
+import { ClientError, invalidAnswer, messageOf, parseJson } from "./errors.ts";
+import type { ClientOptions, Filters, Method, RequestOptions } from "./options.ts";
+
+const TIMEOUT_MS = 60_000;
+
+/** Otherwise Node derives a name for TLS from the host, which takes a tenth of the time of a short command. */
+const WITHOUT_SERVER_NAME = { servername: "" };
+
+/** A response whose body arrives in chunks. Its connection closes when the reader stops. */
+export interface Streamed {
+  readonly response: IncomingMessage;
+  readonly chunks: AsyncIterable<Buffer>;
+}
+
+/** HTTP to one node. All methods reject with a ClientError, or with the reason of the signal. */
+export class Connection {
+  readonly clock: Clock;
+  readonly #options: ClientOptions;
+  /** For messages. */
+  readonly #at: string;
+  #agent: Agent | undefined;
+  /** Each open request has one. Its reason is the error of the call. */
+  readonly #open = new Set<AbortController>();
+
+  constructor(options: ClientOptions) {
+    this.#options = options;
+    this.#at = "socketPath" in options ? ` at ${options.socketPath}` : "";
+    this.clock = options.clock ?? systemClock;
+  }
+
+  /** Resolves to the JSON of the response, or to `undefined` if it has no body. */
+  async request(method: Method, path: string, options: RequestOptions = {}): Promise<unknown> {
+    const text = await this.#call(method, path, options, ({ chunks }) => readText(chunks));
+    return text === "" ? undefined : parseJson(text);
+  }
+
+  /** For routes that answer with JSON. */
+  async json<T>(method: Method, path: string, options?: RequestOptions): Promise<T> {
+    const json = await this.request(method, path, options);
+    if (json === undefined || json === null) throw invalidAnswer("it is empty");
+    return json as T;
+  }
+
+  /** For routes that answer without a body. */
+  async send(method: Method, path: string, options?: RequestOptions): Promise<void> {
+    await this.request(method, path, options);
+  }
+
+  /** Resolves when the response begins. After an upgrade, `response.socket` takes input. */
+  open(method: Method, path: string, options: RequestOptions = {}): Promise<Streamed> {
+    return this.#call(method, path, options, (streamed) => streamed);
+  }
+
+  async *stream(method: Method, path: string, options?: RequestOptions): AsyncGenerator<Buffer> {
+    yield* (await this.open(method, path, options)).chunks;
+  }
+
+  close(): void {
+    const error = new ClientError(
+      "interrupted",
+      "the client was closed before the answer was complete",
+    );
+    for (const call of this.#open) call.abort(error);
+    this.#agent?.destroy();
+  }
+
+  /** The deadline includes `read`. */
+  async #call<T>(
+    method: Method,
+    path: string,
+    options: RequestOptions,
+    read: (streamed: Streamed) => T | Promise<T>,
+  ): Promise<T> {
+    const { signal, timeoutMs = this.#options.timeoutMs ?? TIMEOUT_MS } = options;
+    signal?.throwIfAborted();
+    const call = new AbortController();
+    const abort = (): void => call.abort(signal?.reason);
+    const release = (): void => {
+      this.#open.delete(call);
+      signal?.removeEventListener("abort", abort);
+    };
+    this.#open.add(call);
+    signal?.addEventListener("abort", abort);
+    const outcome = method === "GET" ? "" : " It may still carry out the request.";
+    const cancel = this.clock.setTimer(timeoutMs, () => {
+      const message = `the node${this.#at} did not answer within ${timeoutMs / 1_000} s.${outcome}`;
+      call.abort(new ClientError("timeout", message));
+    });
+    const failure = (cause: unknown): unknown =>
+      call.signal.aborted ? call.signal.reason : this.#errorOf(cause, outcome);
+    try {
+      const { response, body } = await this.#send(
+        method,
+        withQuery(path, options),
+        options,
+        call.signal,
+      );
+      body.once("close", release);
+      const chunks = chunksOf(body, failure);
+      const { statusCode: status = 0 } = response;
+      if (status >= 400) throw refusal(status, await readText(chunks));
+      return await read({ response, chunks });
+    } catch (error) {
+      release();
+      throw failure(error);
+    } finally {
+      cancel();
+    }
+  }
+
+  async #send(
+    method: Method,
+    path: string,
+    options: RequestOptions,
+    signal: AbortSignal,
+  ): Promise<{ response: IncomingMessage; body: Readable }> {
+    const { body, content } = options;
+    const json = body === undefined ? undefined : JSON.stringify(body);
+    const headers = {
+      ...(json !== undefined && { "content-type": "application/json" }),
+      ...options.headers,
+    };
+    const sent = request({ ...this.#route(), ...WITHOUT_SERVER_NAME, method, path, headers });
+    try {
+      return await new Promise((resolve, reject: (error: unknown) => void) => {
+        const endWith = (stream: { destroy(error: Error): unknown }): void =>
+          signal.addEventListener("abort", () => stream.destroy(new Error("aborted")));
+        endWith(sent);
+        // A request that has no connection yet does not emit an error.
+        signal.addEventListener("abort", reject);
+        sent.on("error", reject);
+        sent.on("response", (response) => resolve({ response, body: response }));
+        sent.on("upgrade", (response, socket, head) => {
+          socket.on("error", reject).unshift(head);
+          endWith(socket);
+          resolve({ response, body: socket });
+        });
+        if (content === undefined) sent.end(json);
+        else upload(content, sent);
+      });
+    } catch (error) {
+      if (signal.aborted || content !== undefined || !canRepeat(sent, error)) throw error;
+      return this.#send(method, path, options, signal);
+    }
+  }
+
+  #route(): object {
+    const options = this.#options;
+    if ("socketPath" in options) {
+      this.#agent ??= new Agent({ keepAlive: true });
+      return { agent: this.#agent, socketPath: options.socketPath };
+    }
+    const createConnection = (
+      _: unknown,
+      done: (error: Error | null, stream?: Duplex) => void,
+    ): void => {
+      new Promise<Duplex>((resolve) => resolve(options.connect())).then(
+        (stream) => done(null, stream),
+        (cause: unknown) => done(this.#unreachable(cause)),
+      );
+    };
+    return { createConnection };
+  }
+
+  #unreachable(cause: unknown): ClientError {
+    const message = `no node answers${this.#at} (${messageOf(cause)}). Nothing changed.`;
+    return new ClientError("unreachable", message, { cause });
+  }
+
+  #errorOf(cause: unknown, outcome: string): ClientError {
+    if (cause instanceof ClientError) return cause;
+    if ((cause as NodeJS.ErrnoException).syscall === "connect") return this.#unreachable(cause);
+    const message = `the connection to the node${this.#at} ended before the answer was complete (${messageOf(cause)}).${outcome}`;
+    return new ClientError("interrupted", message, { cause });
+  }
+}
+
+/** The path of an object. */
+export function pathOf(collection: string, name: string): string {
+  return `${collection}/${encodeURIComponent(name)}`;
+}
+
+export function encodeFilters(filters: Filters | undefined): string | undefined {
+  const lists = Object.entries(filters ?? {}).map(([key, values]) => [key, [values].flat()]);
+  return filters && JSON.stringify(Object.fromEntries(lists));
+}
+
+function withQuery(path: string, { query = {} }: RequestOptions): string {
+  const given = Object.entries(query).filter(([, value]) => value !== undefined);
+  const parameters = given.map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);
+  return given.length === 0 ? path : `${path}?${parameters.join("&")}`;
+}
+
+function upload(content: AsyncIterable<Uint8Array>, sent: ClientRequest): void {
+  const source = Readable.from(content).on("error", (error) => sent.destroy(error));
+  source.pipe(sent).on("close", () => source.destroy());
+}
+
+/** Whether the node had closed a reused connection, and the request either did not arrive or changes nothing. */
+function canRepeat({ reusedSocket, method }: ClientRequest, error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return reusedSocket && (code === "EPIPE" || (code === "ECONNRESET" && method === "GET"));
+}
+
+async function* chunksOf(
+  body: Readable,
+  failure: (cause: unknown) => unknown,
+): AsyncGenerator<Buffer> {
+  try {
+    yield* body as AsyncIterable<Buffer>;
+  } catch (error) {
+    throw failure(error);
+  }
+}
+
+async function readText(chunks: AsyncIterable<Buffer>): Promise<string> {
+  const all: Buffer[] = [];
+  for await (const chunk of chunks) all.push(chunk);
+  return Buffer.concat(all).toString();
+}
+
+function refusal(status: number, body: string): ClientError {
+  let message = body.trim() || "the node gave no reason";
+  try {
+    const json = JSON.parse(body) as { readonly message?: unknown };
+    if (typeof json.message === "string") message = json.message;
+  } catch {
+    // Some errors are plain text.
+  }
+  // Docker has no status for this.
+  const code = message.endsWith("update out of sequence") ? "conflict" : "refused";
+  return new ClientError(code, message, { status });
+}

@@ -1,0 +1,71 @@
+/**
+ * Why a call failed.
+ *
+ * | code | meaning | did the swarm change? |
+ * | --- | --- | --- |
+ * | `refused` | the node answered with an error; see `status` | no, unless `status` is 500 |
+ * | `conflict` | others changed the object during each attempt to update it | no |
+ * | `unreachable` | no connection to the node; see `cause` | no |
+ * | `interrupted` | the connection ended before the answer was complete | maybe |
+ * | `timeout` | the deadline passed | maybe |
+ * | `invalid-answer` | the answer is not in the format of the API | maybe |
+ * | `stuck` | `services.wait`: tasks cannot run without a change | no |
+ * | `paused` | `services.wait`: the update is paused, or the job has failed | no |
+ * | `rolled-back` | `services.wait`: the update failed and was rolled back | no |
+ */
+export type ClientErrorCode =
+  | "refused"
+  | "conflict"
+  | "unreachable"
+  | "interrupted"
+  | "timeout"
+  | "invalid-answer"
+  | "stuck"
+  | "paused"
+  | "rolled-back";
+
+const brand = Symbol.for("@waggle/client.ClientError");
+
+/** The error of all calls. An aborted call rejects with the reason of its signal instead. */
+export class ClientError extends Error {
+  override readonly name = "ClientError";
+  readonly code: ClientErrorCode;
+  /** HTTP status of the node's answer, such as 404. 0 without an answer. */
+  readonly status: number;
+
+  constructor(
+    code: ClientErrorCode,
+    message: string,
+    options: { status?: number; cause?: unknown } = {},
+  ) {
+    super(message, options);
+    this.code = code;
+    this.status = options.status ?? 0;
+    Object.defineProperty(this, brand, { value: true });
+  }
+}
+
+/** Whether `value` is a {@link ClientError}. Works across several copies of this package. */
+export function isClientError(value: unknown): value is ClientError {
+  return typeof value === "object" && value !== null && Reflect.get(value, brand) === true;
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+export function invalidAnswer(reason: string): ClientError {
+  return new ClientError(
+    "invalid-answer",
+    `the node sent an invalid answer: ${reason}. Check that this is the socket of a node.`,
+  );
+}
+
+/** @throws ClientError `invalid-answer` */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (cause) {
+    throw invalidAnswer(messageOf(cause));
+  }
+}

@@ -1,0 +1,88 @@
+import type { Writable } from "node:stream";
+import type { ExecConfigJson, ExecJson } from "@waggle/engine-api";
+import { type Connection, pathOf } from "./connection.ts";
+import { ClientError } from "./errors.ts";
+import { type Output, readFrames } from "./frames.ts";
+import type { CallOptions } from "./options.ts";
+
+/** A command that runs in a task. */
+export interface Exec {
+  /** The command reads it only with `AttachStdin`. */
+  readonly stdin: Writable;
+  /** Ends when the command ends. With `Tty`, all of it is `stdout`. */
+  readonly output: AsyncIterable<Output>;
+  /** Sets the size of the terminal. Sizes arrive in the order of the calls. */
+  resize(rows: number, columns: number): Promise<void>;
+  /** Discards the unread output, and resolves when the command has ended. */
+  exitCode(): Promise<number>;
+}
+
+export async function exec(
+  http: Connection,
+  task: string,
+  config: ExecConfigJson,
+  options?: CallOptions,
+): Promise<Exec> {
+  const path = await create(
+    http,
+    task,
+    { AttachStdout: true, AttachStderr: true, ...config },
+    options,
+  );
+  const { response, chunks } = await http.open("POST", `${path}/start`, {
+    ...options,
+    headers: { connection: "Upgrade", upgrade: "tcp" },
+    body: { Tty: config.Tty },
+  });
+  const output = config.Tty === true ? unframed(chunks) : readFrames(chunks);
+  let resizing: Promise<unknown> = Promise.resolve();
+  return {
+    stdin: response.socket,
+    output,
+    resize: (h, w) => {
+      const resized = resizing.then(() =>
+        http.send("POST", `${path}/resize`, { ...options, query: { h, w } }),
+      );
+      resizing = resized.catch(() => undefined);
+      return resized;
+    },
+    exitCode: async () => {
+      try {
+        while ((await output.next()).done !== true);
+      } catch {
+        // A command that ends with unread input resets the connection. Its exit code still counts.
+      }
+      const { ExitCode: code } = await http.json<ExecJson>("GET", `${path}/json`, options);
+      if (code !== null) return code;
+      throw new ClientError("interrupted", "the connection ended while the command still runs");
+    },
+  };
+}
+
+export async function execDetached(
+  http: Connection,
+  task: string,
+  config: ExecConfigJson,
+  options?: CallOptions,
+): Promise<void> {
+  const body = { Detach: true, Tty: config.Tty };
+  await http.send("POST", `${await create(http, task, config, options)}/start`, {
+    ...options,
+    body,
+  });
+}
+
+/** Resolves to the path of the command. */
+async function create(
+  http: Connection,
+  task: string,
+  body: ExecConfigJson,
+  options?: CallOptions,
+): Promise<string> {
+  const path = `${pathOf("/containers", task)}/exec`;
+  return `/exec/${(await http.json<{ Id: string }>("POST", path, { ...options, body })).Id}`;
+}
+
+async function* unframed(chunks: AsyncIterable<Buffer>): AsyncGenerator<Output> {
+  for await (const data of chunks) yield { stream: "stdout", data };
+}

@@ -1,0 +1,60 @@
+/**
+ * A typed client for the API of a Waggle node.
+ * @packageDocumentation
+ */
+export { createClient } from "./client.ts";
+export { ClientError, isClientError } from "./errors.ts";
+export type { Client } from "./client.ts";
+export type { Clock } from "./clock.ts";
+export type { ClientErrorCode } from "./errors.ts";
+export type { Exec } from "./exec.ts";
+export type { Output } from "./frames.ts";
+export type { Collection, Files, Networks, Nodes, Tasks } from "./objects.ts";
+export type {
+  CallOptions,
+  ClientOptions,
+  Filters,
+  ListOptions,
+  Method,
+  RequestOptions,
+} from "./options.ts";
+export type { ServiceResult, Services, SpecOptions } from "./services.ts";
+export type { EventMessage, EventOptions, LogLine, LogOptions, Time } from "./streams.ts";
+export type { RestoreOptions, RotateOptions, Swarm } from "./swarm.ts";
+export type { Change } from "./update.ts";
+export type { WaitOptions } from "./wait.ts";
+export type {
+  CheckJson,
+  ContainerSpecJson,
+  EndpointSpecJson,
+  ExecConfigJson,
+  ExplanationJson,
+  FileJson,
+  FileSpecJson,
+  FindingJson,
+  GossipJson,
+  InfoJson,
+  InitRequestJson,
+  JoinRequestJson,
+  LoadJson,
+  ManagersJson,
+  MountJson,
+  NetworkJson,
+  NetworkSpecJson,
+  NodeJson,
+  NodeSpecJson,
+  PlanJson,
+  PlanRequestJson,
+  PortJson,
+  RebalanceJson,
+  RecoveryJson,
+  RestoreJson,
+  ServiceJson,
+  ServiceModeJson,
+  ServiceSpecJson,
+  SwarmJson,
+  SwarmSpecJson,
+  TaskJson,
+  TaskSpecJson,
+  UpdateConfigJson,
+} from "@waggle/engine-api";

@@ -1,0 +1,131 @@
+import type {
+  CheckJson,
+  ExplanationJson,
+  FileJson,
+  FileSpecJson,
+  NetworkJson,
+  NetworkSpecJson,
+  NodeJson,
+  TaskJson,
+} from "@waggle/engine-api";
+import { type Connection, encodeFilters, pathOf } from "./connection.ts";
+import type { CallOptions, ListOptions, RequestOptions } from "./options.ts";
+import { type LogLine, type LogOptions, readLogs } from "./streams.ts";
+import { type Change, update } from "./update.ts";
+
+/** Objects of one kind. `name` is a name, an id, or a unique start of an id. */
+export interface Collection<T> {
+  list(options?: ListOptions): Promise<T[]>;
+  inspect(name: string, options?: CallOptions): Promise<T>;
+}
+
+/** The nodes of the swarm. The name of a node is its hostname. */
+export interface Nodes extends Collection<NodeJson> {
+  /** Changes role, availability or labels. */
+  update(name: string, change: Change<NodeJson>, options?: CallOptions): Promise<void>;
+  /** Without `force`, the node must be down. */
+  remove(
+    name: string,
+    options?: CallOptions & { readonly force?: boolean | undefined },
+  ): Promise<void>;
+  /** Says why the node is down, or gets no tasks. */
+  explain(name: string, options?: CallOptions): Promise<ExplanationJson>;
+  /** Probes the network between two nodes. */
+  checkPath(from: string, to: string, options?: CallOptions): Promise<CheckJson[]>;
+}
+
+/** The tasks of all services, including ended ones. */
+export interface Tasks extends Collection<TaskJson> {
+  logs(name: string, options?: LogOptions): AsyncIterable<LogLine>;
+  /** Says why the task is in its state. `name` may also be a replica, such as `web.1`. */
+  explain(name: string, options?: CallOptions): Promise<ExplanationJson>;
+}
+
+/** Secrets or configs. */
+export interface Files extends Collection<FileJson> {
+  create(spec: FileSpecJson, options?: CallOptions): Promise<{ readonly ID: string }>;
+  /** Only the labels can change. */
+  update(name: string, change: Change<FileJson>, options?: CallOptions): Promise<void>;
+  remove(name: string, options?: CallOptions): Promise<void>;
+}
+
+/** The networks of the swarm, and of the node's Docker Engine. */
+export interface Networks extends Collection<NetworkJson> {
+  /** The default driver is `overlay`. */
+  create(
+    spec: NetworkSpecJson,
+    options?: CallOptions,
+  ): Promise<{ readonly Id: string; readonly Warning: string }>;
+  remove(name: string, options?: CallOptions): Promise<void>;
+}
+
+/** The calls that have the same form for all kinds. */
+export interface CommonCalls<T> extends Collection<T> {
+  readonly list: (options?: ListOptions & RequestOptions) => Promise<T[]>;
+  readonly inspect: (name: string, options?: RequestOptions) => Promise<T>;
+  readonly remove: (name: string, options?: RequestOptions) => Promise<void>;
+  readonly explain: (name: string, options?: CallOptions) => Promise<ExplanationJson>;
+}
+
+export function commonCalls<T>(http: Connection, path: string): CommonCalls<T> {
+  return {
+    list: (options) => {
+      const query = { ...options?.query, filters: encodeFilters(options?.filters) };
+      return http.json("GET", path, { ...options, query });
+    },
+    inspect: (name, options) => http.json("GET", pathOf(path, name), options),
+    remove: (name, options) => http.send("DELETE", pathOf(path, name), options),
+    explain: (name, options) => http.json("GET", `${pathOf(path, name)}/explain`, options),
+  };
+}
+
+export function createNodes(http: Connection): Nodes {
+  const common = commonCalls<NodeJson>(http, "/nodes");
+  return {
+    ...common,
+    update: async (name, change, options) => {
+      await update(http, (id = name) => pathOf("/nodes", id), change, options);
+    },
+    remove: (name, options) =>
+      common.remove(name, { ...options, query: { force: options?.force } }),
+    checkPath: (from, to, options) =>
+      http.json("POST", `${pathOf("/nodes", from)}/check-path`, { ...options, query: { to } }),
+  };
+}
+
+export function createTasks(http: Connection): Tasks {
+  const { list, inspect, explain } = commonCalls<TaskJson>(http, "/tasks");
+  return {
+    list,
+    inspect,
+    explain,
+    logs: (name, options) => readLogs(http, pathOf("/tasks", name), options),
+  };
+}
+
+export function createFiles(http: Connection, path: "/secrets" | "/configs"): Files {
+  const { list, inspect, remove } = commonCalls<FileJson>(http, path);
+  return {
+    list,
+    inspect,
+    remove,
+    create: (body, options) => http.json("POST", `${path}/create`, { ...options, body }),
+    update: async (name, change, options) => {
+      await update(http, (id = name) => pathOf(path, id), change, options);
+    },
+  };
+}
+
+export function createNetworks(http: Connection): Networks {
+  const { list, inspect, remove } = commonCalls<NetworkJson>(http, "/networks");
+  return {
+    list,
+    inspect,
+    remove,
+    create: (spec, options) =>
+      http.json("POST", "/networks/create", {
+        ...options,
+        body: { ...spec, Driver: spec.Driver ?? "overlay" },
+      }),
+  };
+}

@@ -1,0 +1,104 @@
+import type {
+  GossipJson,
+  InitRequestJson,
+  JoinRequestJson,
+  LoadJson,
+  ManagersJson,
+  NodeSpecJson,
+  RecoveryJson,
+  RecoveryRequestJson,
+  RestoreJson,
+  SwarmJson,
+} from "@waggle/engine-api";
+import type { Connection } from "./connection.ts";
+import type { CallOptions } from "./options.ts";
+import { type Change, update } from "./update.ts";
+
+/** Which keys an update of the swarm replaces. */
+export interface RotateOptions extends CallOptions {
+  readonly rotateWorkerToken?: boolean | undefined;
+  readonly rotateManagerToken?: boolean | undefined;
+  readonly rotateManagerUnlockKey?: boolean | undefined;
+  /** Replaces a root certificate whose key was stolen. */
+  readonly rotateCompromisedRoot?: boolean | undefined;
+}
+
+/** How to restore a backup. The deadline includes the upload. */
+export interface RestoreOptions extends CallOptions {
+  /** The key of the backup. */
+  readonly key: string;
+  readonly listenAddr?: string | undefined;
+  readonly advertiseAddr?: string | undefined;
+  /** Of this node. Default: as in the backup. */
+  readonly availability?: NodeSpecJson["Availability"] | undefined;
+  /** Removes the workers too, and contacts no former node. */
+  readonly withoutNodes?: boolean | undefined;
+  readonly dryRun?: boolean | undefined;
+}
+
+/** The node's membership, and the swarm as a whole. */
+export interface Swarm {
+  /** Creates a swarm with this node as its manager. Resolves to the node's id. */
+  init(request?: InitRequestJson, options?: CallOptions): Promise<string>;
+  join(request: JoinRequestJson, options?: CallOptions): Promise<void>;
+  /** A manager needs `force`. */
+  leave(options?: CallOptions & { readonly force?: boolean | undefined }): Promise<void>;
+  inspect(options?: CallOptions): Promise<SwarmJson>;
+  /** Changes settings, replaces keys, or both. */
+  update(change: Change<SwarmJson>, options?: RotateOptions): Promise<void>;
+  /** Starts a locked manager. */
+  unlock(key: string, options?: CallOptions): Promise<void>;
+  /** Empty if autolock is off. */
+  unlockKey(options?: CallOptions): Promise<string>;
+  /** Makes this manager the only one, after the majority was lost. */
+  recover(request?: RecoveryRequestJson, options?: CallOptions): Promise<RecoveryJson>;
+  /** The bytes of an encrypted backup. The default key is the unlock key. */
+  backup(options?: CallOptions & { readonly key?: string | undefined }): AsyncIterable<Uint8Array>;
+  /** Makes this node, which is in no swarm, the only manager of the swarm in a backup. */
+  restore(backup: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<RestoreJson>;
+  /** Ends the change to certificates of a swarm that began without them. With `force`, also if nodes have none yet. */
+  finishUpgrade(options?: CallOptions & { readonly force?: boolean | undefined }): Promise<void>;
+  /** The link to this manager's dashboard. Its token controls the swarm. */
+  dashboardLink(options?: CallOptions): Promise<string>;
+  /** The Raft state of each manager. */
+  managers(options?: CallOptions): Promise<ManagersJson>;
+  /** The members and suspicions that this manager knows from gossip. */
+  gossip(options?: CallOptions): Promise<GossipJson>;
+  /** The use of processors and memory on each node. */
+  load(options?: CallOptions): Promise<LoadJson>;
+}
+
+export function createSwarm(http: Connection): Swarm {
+  return {
+    init: (body = {}, options) => http.json("POST", "/swarm/init", { ...options, body }),
+    join: (body, options) => http.send("POST", "/swarm/join", { ...options, body }),
+    leave: (options) =>
+      http.send("POST", "/swarm/leave", { ...options, query: { force: options?.force } }),
+    inspect: (options) => http.json("GET", "/swarm", options),
+    update: async (change, { signal, timeoutMs, ...query } = {}) => {
+      await update(http, () => "/swarm", change, { signal, timeoutMs, query });
+    },
+    unlock: (key, options) =>
+      http.send("POST", "/swarm/unlock", { ...options, body: { UnlockKey: key } }),
+    unlockKey: async (options) =>
+      (await http.json<{ UnlockKey: string }>("GET", "/swarm/unlockkey", options)).UnlockKey,
+    recover: (body = {}, options) => http.json("POST", "/swarm/recover", { ...options, body }),
+    backup: (options) =>
+      http.stream("POST", "/swarm/backup", { ...options, body: { Key: options?.key } }),
+    restore: (content, { key, signal, timeoutMs, ...query }) =>
+      http.json("POST", "/swarm/restore", {
+        signal,
+        timeoutMs,
+        query,
+        content,
+        headers: { "x-backup-key": key },
+      }),
+    finishUpgrade: (options) =>
+      http.send("POST", "/swarm/finish-upgrade", { ...options, query: { force: options?.force } }),
+    dashboardLink: async (options) =>
+      (await http.json<{ URL: string }>("GET", "/swarm/dashboard", options)).URL,
+    managers: (options) => http.json("GET", "/swarm/managers", options),
+    gossip: (options) => http.json("GET", "/swarm/gossip", options),
+    load: (options) => http.json("GET", "/swarm/load", options),
+  };
+}
