@@ -78,6 +78,16 @@ export class ControlError extends Error {
   }
 }
 
+/** The error for a request that is malformed or breaks a rule. */
+export function invalid(message: string, options?: { readonly cause?: unknown }): ControlError {
+  return new ControlError("invalid-argument", message, options);
+}
+
+/** The error for a request that the state of the swarm does not allow. */
+export function precondition(message: string): ControlError {
+  return new ControlError("failed-precondition", message);
+}
+
 /** The error of calls that need a leader while there is none. Begins with Docker's text. */
 export function noLeader(options?: { readonly cause?: unknown }): ControlError {
   return new ControlError(
@@ -97,6 +107,11 @@ export function isControlError(value: unknown): value is ControlError {
 export function controlErrorOf(error: unknown): unknown {
   if (!isStoreError(error)) return error;
   return new ControlError(codeOfStore(error.code), error.message, { cause: error });
+}
+
+/** For `.catch` after a write to the store; see {@link controlErrorOf}. */
+export function throwAsControlError(error: unknown): never {
+  throw controlErrorOf(error);
 }
 
 function codeOfStore(code: string): ControlErrorCode {

@@ -1,6 +1,6 @@
 import { type CallTable, type Client, createClient } from "@waggle/swarm-state/calls";
 import { ShapeError, text, type Schema } from "@waggle/swarm-state/schema";
-import { ControlError } from "./errors.ts";
+import { ControlError, invalid } from "./errors.ts";
 import { ID_LENGTH_MAX } from "./limits.ts";
 
 /** An id in a request. */
@@ -21,7 +21,7 @@ function checked<T>(run: () => T): T {
     return run();
   } catch (error) {
     if (!(error instanceof ShapeError)) throw error;
-    throw new ControlError("invalid-argument", error.message, { cause: error });
+    throw invalid(error.message, { cause: error });
   }
 }
 

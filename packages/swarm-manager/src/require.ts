@@ -1,9 +1,9 @@
 import type { ObjectKind, ObjectMeta, ObjectOf, View } from "@waggle/swarm-state";
-import { ControlError } from "./errors.ts";
+import { ControlError, invalid } from "./errors.ts";
 
 /** Returns an object by id. @throws ControlError `not-found`; `invalid-argument` if the id is empty. */
 export function requireObject<K extends ObjectKind>(view: View, kind: K, id: string): ObjectOf<K> {
-  if (id === "") throw new ControlError("invalid-argument", `a ${kind} id is required`);
+  if (id === "") throw invalid(`a ${kind} id is required`);
   const object = view.get(kind, id);
   if (object === undefined) throw new ControlError("not-found", `${kind} ${id} not found`);
   return object;

@@ -2,6 +2,7 @@ import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { taskSchema, taskStatusSchema } from "@waggle/swarm-state/schema";
 import type { Schema } from "@waggle/swarm-state/schema";
 import { AgentError } from "../errors.ts";
+import { textOf } from "../internal/text.ts";
 
 const VERSION = 1;
 
@@ -51,7 +52,7 @@ function readValue<T>(schema: Schema<T>, value: unknown): T {
   try {
     schema.check(value, "");
   } catch (cause) {
-    throw damaged(cause instanceof Error ? cause.message : String(cause), cause);
+    throw damaged(textOf(cause), cause);
   }
   return value as T;
 }

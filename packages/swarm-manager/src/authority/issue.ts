@@ -1,6 +1,6 @@
 import { DEFAULT_NODE_CERTIFICATE_MS, hostnameOf, signingRoot } from "@waggle/swarm-state";
 import type { IssuedCertificate, Issuer, Node, Transaction, View } from "@waggle/swarm-state";
-import { ControlError } from "../errors.ts";
+import { ControlError, precondition } from "../errors.ts";
 import type { CryptoPort, SignedCertificate } from "../ports/crypto.ts";
 import { NODE_CERTIFICATE_MS_MIN, REVOKED_KEYS_MAX } from "./limits.ts";
 import { isKeyOfNode, type ProvenKey } from "./node-key.ts";
@@ -78,8 +78,7 @@ export function requireMember(view: View, nodeId: string): Node {
 
 /** The error for a key that is not the node's. */
 export function keyNotAccepted(node: Node): ControlError {
-  return new ControlError(
-    "failed-precondition",
+  return precondition(
     `the swarm knows node ${hostnameOf(node) || node.id} by another key. Either this data directory is an old copy, or` +
       ` another machine has taken the node's identity. Run \`docker node rm --force ${node.id}\` on a manager`,
   );

@@ -5,7 +5,7 @@ import {
   type SwarmKeys,
   type View,
 } from "@waggle/swarm-state";
-import { ControlError } from "../errors.ts";
+import { precondition } from "../errors.ts";
 
 /** A swarm with a certificate authority. */
 export interface SecuredCluster extends Cluster {
@@ -31,8 +31,7 @@ export function usesOnlyCertificates({ authority: { upgrade } }: SecuredCluster)
 export function requireCertificates(view: View, operation: string): SecuredCluster {
   const cluster = securedCluster(view);
   if (cluster !== undefined && usesOnlyCertificates(cluster)) return cluster;
-  throw new ControlError(
-    "failed-precondition",
+  throw precondition(
     `${operation} needs certificates, but this swarm still uses a shared secret. Nothing changed. It changes to` +
       " certificates when all nodes are updated: `swarm-node ca status` shows what it waits for.",
   );

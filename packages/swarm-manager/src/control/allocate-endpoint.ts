@@ -8,7 +8,7 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { chooseAddress } from "../addressing/choose-address.ts";
-import { ControlError } from "../errors.ts";
+import { precondition } from "../errors.ts";
 import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "./limits.ts";
 import { proxyProtocolOf } from "./proxy-protocol.ts";
 import { requireObject } from "../require.ts";
@@ -63,8 +63,7 @@ function virtualAddress(
     isRecent: () => false,
   });
   if (address !== undefined) return { networkId, address };
-  throw new ControlError(
-    "failed-precondition",
+  throw precondition(
     `network ${network.spec.name} (${network.subnet}) has no free address for the service`,
   );
 }
@@ -109,8 +108,7 @@ function freePort(view: View, port: PortConfig, chosen: ReadonlySet<string>): Po
     const [user] = view.listBy("service", "port", key);
     if (user === undefined && !chosen.has(key)) return candidate;
   }
-  throw new ControlError(
-    "failed-precondition",
+  throw precondition(
     `no port from ${CHOSEN_PORT_MIN} to ${CHOSEN_PORT_MAX} is free: name the port to publish`,
   );
 }

@@ -2,7 +2,8 @@ import { hostnameOf, STATE_VERSION, understoodVersion } from "@waggle/swarm-stat
 import type { ObjectKind, ServiceSpec, StoreErrorOptions, View } from "@waggle/swarm-state";
 import { checkParameters } from "../requests.ts";
 import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";
-import { ControlError } from "../errors.ts";
+import type { ControlError } from "../errors.ts";
+import { precondition } from "../errors.ts";
 import { withValidTemplates } from "./validate/templates.ts";
 
 type NewContent = NonNullable<StoreErrorOptions["newContent"]>;
@@ -34,10 +35,7 @@ export function managersTooOld(
     names.length === 0
       ? "The last one was updated just now. Nothing was changed. Try again in a few seconds."
       : `Not updated yet: ${names.join(", ")}. Nothing was changed. Update them and try again.`;
-  return new ControlError(
-    "failed-precondition",
-    `${nameOf(content)} need a newer release on every manager. ${pending}`,
-  );
+  return precondition(`${nameOf(content)} need a newer release on every manager. ${pending}`);
 }
 
 /** A plural, e.g. `networks` or `services with health check`. */

@@ -1,6 +1,6 @@
 import { hostnameOf } from "@waggle/swarm-state";
 import type { ServiceSpec, View } from "@waggle/swarm-state";
-import { ControlError } from "../errors.ts";
+import { invalid, precondition } from "../errors.ts";
 
 const LABEL = "waggle.proxy-protocol";
 
@@ -11,18 +11,15 @@ const LABEL = "waggle.proxy-protocol";
 export function proxyProtocolOf(view: View, { labels, endpoint }: ServiceSpec): 1 | 2 | undefined {
   const value = labels[LABEL];
   if (value === undefined) return undefined;
-  if (value !== "1" && value !== "2")
-    throw new ControlError("invalid-argument", `the label ${LABEL} must be 1 or 2`);
+  if (value !== "1" && value !== "2") throw invalid(`the label ${LABEL} must be 1 or 2`);
   const ports = endpoint?.ports ?? [];
   if (!ports.some(({ protocol, publishMode }) => protocol === "tcp" && publishMode === "ingress"))
-    throw new ControlError(
-      "invalid-argument",
+    throw invalid(
       `the label ${LABEL} needs a TCP port that is published in mode ingress: publish one, or remove the label`,
     );
   for (const node of view.listBy("node", "mode", "overlay"))
     if (node.description?.engine.relay === undefined)
-      throw new ControlError(
-        "failed-precondition",
+      throw precondition(
         `node ${hostnameOf(node)} cannot send the PROXY protocol: update or remove the node, or remove the label ${LABEL}`,
       );
   return value === "1" ? 1 : 2;

@@ -1,6 +1,6 @@
 import { taskStateRank } from "@waggle/swarm-state";
 import type { NodeStatus, SwarmStore, Transaction } from "@waggle/swarm-state";
-import { ControlError, controlErrorOf } from "../errors.ts";
+import { ControlError, throwAsControlError } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
 import { RESTARTING_MESSAGE } from "../liveness/restart.ts";
@@ -38,21 +38,15 @@ export interface LeaderServiceOptions {
 export function createLeaderService(options: LeaderServiceOptions): LeaderPort {
   const { store, sessions, now, onAnnounced } = options;
   const write = async (change: (tx: Transaction) => void): Promise<void> => {
-    try {
-      await store.update(change);
-    } catch (error) {
-      throw controlErrorOf(error);
-    }
+    await store.update(change).catch(throwAsControlError);
   };
   const writeReported = async <T>(
     items: readonly T[],
     change: (tx: Transaction, part: readonly T[]) => void,
   ): Promise<void> => {
-    try {
-      await writeHalved(items, (part) => writeUnlessTooLarge(store, part, change));
-    } catch (error) {
-      throw controlErrorOf(error);
-    }
+    await writeHalved(items, (part) => writeUnlessTooLarge(store, part, change)).catch(
+      throwAsControlError,
+    );
   };
   return {
     reportStatuses: ({ statuses }) =>

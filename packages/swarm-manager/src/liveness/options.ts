@@ -1,6 +1,6 @@
 import { clusterOf, DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { View } from "@waggle/swarm-state";
-import { ControlError } from "../errors.ts";
+import { invalid } from "../errors.ts";
 
 /** After which time the leader marks silent nodes as down. All in milliseconds. Settings of the swarm come first. */
 export interface LivenessOptions {
@@ -31,17 +31,11 @@ export function resolveLivenessOptions(options: Partial<LivenessOptions> = {}): 
   const resolved = { ...LIVENESS_DEFAULTS, ...options };
   for (const [name, value] of Object.entries(resolved)) {
     if (!Number.isSafeInteger(value) || value < 0) {
-      throw new ControlError(
-        "invalid-argument",
-        `${name} must be a non-negative integer of milliseconds`,
-      );
+      throw invalid(`${name} must be a non-negative integer of milliseconds`);
     }
   }
   if (resolved.sessionAbsenceMs < resolved.sessionLossGraceMs) {
-    throw new ControlError(
-      "invalid-argument",
-      "sessionAbsenceMs must not be shorter than sessionLossGraceMs",
-    );
+    throw invalid("sessionAbsenceMs must not be shorter than sessionLossGraceMs");
   }
   return resolved;
 }

@@ -1,6 +1,12 @@
 import type { SwarmStore, Trust } from "@waggle/swarm-state";
 import type { Client, Handlers, RequestOf } from "@waggle/swarm-state/calls";
-import { ControlError, controlErrorOf, isControlError } from "../errors.ts";
+import {
+  ControlError,
+  controlErrorOf,
+  invalid,
+  isControlError,
+  throwAsControlError,
+} from "../errors.ts";
 import type { CertificateCalls, Grant, Promotion } from "./certificate-calls.ts";
 import { setManagerMembership } from "./joining.ts";
 import type { Logger } from "../logger.ts";
@@ -117,7 +123,7 @@ export class Certificates implements CertificateService {
     const { spec, manager } = requireMember(store.view(), nodeId);
     if (manager !== undefined || this.#promoting.has(nodeId)) return;
     if (spec.role !== "manager") {
-      throw new ControlError("invalid-argument", `node ${nodeId} was not promoted`);
+      throw invalid(`node ${nodeId} was not promoted`);
     }
     this.#promoting.add(nodeId);
     // An earlier attempt may have added the member without recording it.
@@ -128,9 +134,7 @@ export class Certificates implements CertificateService {
   }
 
   async #retireHere(nodeId: string): Promise<Grant> {
-    await this.#options.retireMember(nodeId).catch((error: unknown) => {
-      throw controlErrorOf(error);
-    });
+    await this.#options.retireMember(nodeId).catch(throwAsControlError);
     this.#options.logger.warn({ nodeId }, "a manager has lost its log; it rejoins as a new member");
     return this.#grant(nodeId, undefined);
   }

@@ -1,6 +1,6 @@
 import { defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
 import type { Annotations, Availability, Cluster, Node, SwarmStore } from "@waggle/swarm-state";
-import { ControlError, controlErrorOf } from "../errors.ts";
+import { ControlError, precondition, throwAsControlError } from "../errors.ts";
 import { type NewClusterSettings, validateNewCluster } from "../control/validate/cluster.ts";
 
 /** Options of {@link initialiseCluster}. */
@@ -31,10 +31,10 @@ export async function initialiseCluster(
   const id = newId();
   const joinSecrets = { worker: newId(), manager: newId() };
   const annotations: Annotations = { name: "", labels: {} };
-  try {
-    await store.update((tx) => {
+  await store
+    .update((tx) => {
       if (tx.count("cluster") > 0) {
-        throw new ControlError("failed-precondition", "the swarm is already initialised");
+        throw precondition("the swarm is already initialised");
       }
       tx.create<Cluster>({
         kind: "cluster",
@@ -54,10 +54,8 @@ export async function initialiseCluster(
         status: { state: "unknown", message: "", address: node.address },
         manager: { raftId: node.raftId, address: node.address, stateVersion: STATE_VERSION },
       });
-    });
-  } catch (error) {
-    throw controlErrorOf(error);
-  }
+    })
+    .catch(throwAsControlError);
   const cluster = store.view().get("cluster", id);
   if (cluster === undefined)
     throw new ControlError("unknown-outcome", "the cluster object was deleted again");

@@ -1,7 +1,7 @@
 import type { ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import type { JoinRequest } from "../control/control-api.ts";
-import { ControlError, isControlError } from "../errors.ts";
+import { ControlError, invalid, isControlError } from "../errors.ts";
 import { addNode, setManagerMembership, withdrawNode } from "./joining.ts";
 import type { Logger } from "../logger.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
@@ -79,7 +79,7 @@ export function createJoinService(options: JoinServiceOptions): JoinService {
 
     activate: async ({ nodeId, raftId, address, stateVersion }) => {
       if (raftId === undefined) {
-        throw new ControlError("invalid-argument", "a worker cannot be a member of the Raft group");
+        throw invalid("a worker cannot be a member of the Raft group");
       }
       await assertReachable(channels, address);
       const outcome = await versions.whileJoining(stateVersion, async () => {
@@ -159,8 +159,7 @@ async function assertReachable(
     await channels.probe(address);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new ControlError(
-      "invalid-argument",
+    throw invalid(
       `the managers cannot reach the joining node at ${address}: ${reason}. Choose its --advertise-addr so that they can.`,
       { cause },
     );

@@ -1,7 +1,7 @@
 import { clusterOf, type ManagerMembership, type Node, type SwarmStore } from "@waggle/swarm-state";
 import { deleteNode, revokeManagerKeys } from "../authority/revoke.ts";
 import type { JoinRequest } from "../control/control-api.ts";
-import { ControlError, controlErrorOf } from "../errors.ts";
+import { precondition, throwAsControlError } from "../errors.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { requireObject } from "../require.ts";
 
@@ -17,14 +17,13 @@ export async function addNode(
 ): Promise<Node> {
   const cluster = clusterOf(store.view());
   if (cluster?.dataPathPort !== undefined && (request.stateVersion ?? 1) < 5) {
-    throw new ControlError(
-      "failed-precondition",
+    throw precondition(
       `this swarm uses the data path port ${cluster.dataPathPort}, which the machine's release cannot use. Nothing changed. Update it and join again.`,
     );
   }
   const id = options.newId();
-  await write(() =>
-    store.update((tx) =>
+  await store
+    .update((tx) =>
       tx.create<Node>({
         kind: "node",
         id,
@@ -35,8 +34,8 @@ export async function addNode(
         status: { state: "unknown", message: "", address: request.address },
         manager: undefined,
       }),
-    ),
-  );
+    )
+    .catch(throwAsControlError);
   return requireObject(store.view(), "node", id);
 }
 
@@ -50,12 +49,12 @@ export async function setManagerMembership(
   nodeId: string,
   membership: ManagerMembership | undefined,
 ): Promise<void> {
-  await write(() =>
-    store.update((tx) => {
+  await store
+    .update((tx) => {
       const node = { ...requireObject(tx, "node", nodeId), manager: membership };
       tx.update(membership === undefined ? revokeManagerKeys(tx, node) : node);
-    }),
-  );
+    })
+    .catch(throwAsControlError);
 }
 
 /**
@@ -64,22 +63,14 @@ export async function setManagerMembership(
  * @throws ControlError `failed-precondition`, `no-leader`, `unavailable`, `unknown-outcome`
  */
 export async function withdrawNode(store: SwarmStore, nodeId: string): Promise<void> {
-  await write(() =>
-    store.update((tx) => {
+  await store
+    .update((tx) => {
       const node = tx.get("node", nodeId);
       if (node === undefined) return;
       if (node.manager !== undefined || node.description !== undefined) {
-        throw new ControlError("failed-precondition", `node ${nodeId} is part of the swarm`);
+        throw precondition(`node ${nodeId} is part of the swarm`);
       }
       deleteNode(tx, node);
-    }),
-  );
-}
-
-async function write(run: () => Promise<void>): Promise<void> {
-  try {
-    await run();
-  } catch (error) {
-    throw controlErrorOf(error);
-  }
+    })
+    .catch(throwAsControlError);
 }

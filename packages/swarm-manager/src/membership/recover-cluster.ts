@@ -2,7 +2,7 @@ import type { Node, SwarmStore, View } from "@waggle/swarm-state";
 import { deleteNode } from "../authority/revoke.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { KnownManager } from "./peer-directory.ts";
-import { ControlError, controlErrorOf } from "../errors.ts";
+import { precondition, throwAsControlError } from "../errors.ts";
 import { requireObject } from "../require.ts";
 
 /**
@@ -27,10 +27,10 @@ export async function recoverCluster(
   self: KnownManager,
 ): Promise<readonly Node[]> {
   const { nodeId, raftId, address } = self;
-  try {
-    return await store.update((tx) => {
+  return await store
+    .update((tx) => {
       if (tx.count("cluster") === 0) {
-        throw new ControlError("failed-precondition", "this manager has no state of its swarm yet");
+        throw precondition("this manager has no state of its swarm yet");
       }
       const node = requireObject(tx, "node", nodeId);
       const removed = otherManagers(tx, nodeId);
@@ -42,8 +42,6 @@ export async function recoverCluster(
         manager: { raftId, address, stateVersion: stateVersionOf(tx) },
       });
       return removed;
-    });
-  } catch (error) {
-    throw controlErrorOf(error);
-  }
+    })
+    .catch(throwAsControlError);
 }

@@ -6,7 +6,8 @@ import {
   type Transaction,
 } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
-import { ControlError } from "../errors.ts";
+import type { ControlError } from "../errors.ts";
+import { invalid } from "../errors.ts";
 import type { Logger } from "../logger.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { STATE_VERSION_RETRY_MS } from "./limits.ts";
@@ -178,8 +179,7 @@ function writeVersion(tx: Transaction, nodeId: string, stateVersion: number): vo
 }
 
 function joinerTooOld(): ControlError {
-  return new ControlError(
-    "invalid-argument",
+  return invalid(
     "the release on this machine is too old for a manager of this swarm. Update it to the release of the managers and join" +
       " again.",
   );

@@ -9,7 +9,7 @@ import { networkNeeds } from "../../planner/network-needs.ts";
 import { hasOverlay, isInNetwork } from "../../planner/task-networks.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import type { AttachmentRequest, ControlWrites } from "../control-api.ts";
-import { ControlError } from "../../errors.ts";
+import { ControlError, invalid, precondition } from "../../errors.ts";
 import { ALIASES_LENGTH_MAX, ATTACHMENTS_PER_NODE_MAX, CONTAINER_ALIASES_MAX } from "../limits.ts";
 import type { WriteMethods } from "../method.ts";
 import { requireObject } from "../../require.ts";
@@ -176,12 +176,4 @@ function checkAddress(view: View, network: Network, text: string): string {
         );
       }
   return address;
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
-}
-
-function precondition(message: string): ControlError {
-  return new ControlError("failed-precondition", message);
 }

@@ -17,7 +17,7 @@ import {
   lacksCertificate,
 } from "../../authority/upgrade.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";
-import { ControlError } from "../../errors.ts";
+import { ControlError, precondition } from "../../errors.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { requireSpecSeen } from "../../require.ts";
 import { validateCluster } from "../validate/cluster.ts";
@@ -127,8 +127,4 @@ function assertAllHaveCertificates(view: View): void {
         " them. Start them with this release, or use --force.",
     );
   }
-}
-
-function precondition(message: string): ControlError {
-  return new ControlError("failed-precondition", message);
 }

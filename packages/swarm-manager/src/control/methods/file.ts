@@ -3,7 +3,7 @@ import { fileContentSchema, integer, record } from "@waggle/swarm-state/schema";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";
-import { ControlError } from "../../errors.ts";
+import { ControlError, invalid } from "../../errors.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
 import { selectObjects } from "./select-objects.ts";
@@ -97,8 +97,7 @@ async function update<K extends FileKind>(
     requireSpecSeen(stored, version);
     const wanted = { ...stored.spec, labels: spec.labels };
     const given = { ...spec, data: spec.data === "" ? stored.spec.data : spec.data };
-    if (!deepEqual(wanted, given))
-      throw new ControlError("invalid-argument", "only updates to Labels are allowed");
+    if (!deepEqual(wanted, given)) throw invalid("only updates to Labels are allowed");
     tx.update({ ...stored, spec: wanted });
   });
   return requireObject(store.view(), kind, id);
@@ -110,8 +109,7 @@ async function remove({ store }: ControlContext, kind: FileKind, id: string): Pr
     const users = [...tx.listBy("service", kind, id)].map((service) => service.spec.name);
     if (users.length > 0) {
       const noun = users.length === 1 ? "service" : "services";
-      throw new ControlError(
-        "invalid-argument",
+      throw invalid(
         `${kind} '${spec.name}' is in use by the following ${noun}: ${users.join(", ")}`,
       );
     }

@@ -8,7 +8,7 @@ import {
   isUnicast,
   parseIpv6Subnet,
 } from "../../addressing/ipv6.ts";
-import { ControlError } from "../../errors.ts";
+import { invalid, precondition } from "../../errors.ts";
 import { IPV6_MTU_MIN, IPV6_PREFIX_MIN } from "../limits.ts";
 import { isFree, refuseOverlap } from "./network-subnet.ts";
 
@@ -41,8 +41,7 @@ export function ipv6Fields(
 function freeSubnet(view: View, networkId: string): string {
   const chosen = chooseIpv6Subnet(networkId, (subnet) => isFree(view, subnet));
   if (chosen !== undefined) return chosen;
-  throw new ControlError(
-    "failed-precondition",
+  throw precondition(
     "no free IPv6 subnet was found in fd00::/8, because nodes or networks use it. Nothing changed. Give an IPv6 subnet with --subnet",
   );
 }
@@ -67,8 +66,4 @@ function areNodesIpv6(view: View): boolean {
     managers.every(({ manager }) => manager?.address.startsWith("[") === true) &&
     view.countBy("node", "mode", "overlay-over-ipv4") === 0
   );
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

@@ -11,7 +11,7 @@ import { chooseSubnet } from "../../addressing/choose-subnet.ts";
 import { formatSubnet, parseSubnet } from "../../addressing/ipv4.ts";
 import type { Subnet } from "../../addressing/ipv4.ts";
 import { requireCluster } from "./cluster.ts";
-import { ControlError } from "../../errors.ts";
+import { invalid, precondition } from "../../errors.ts";
 
 type Overlap = NonNullable<ReturnType<typeof findHostRoute>>;
 
@@ -34,15 +34,11 @@ export function refuseOverlap(view: View, subnet: string): void {
   const clash = findNetworkIn(view, subnet);
   if (clash !== undefined) {
     const other = subnet.includes(":") ? clash.ipv6Subnet : clash.subnet;
-    throw new ControlError(
-      "invalid-argument",
-      `subnet ${subnet} overlaps network ${clash.spec.name} (${other})`,
-    );
+    throw invalid(`subnet ${subnet} overlaps network ${clash.spec.name} (${other})`);
   }
   const conflict = findConflict(view, subnet);
   if (conflict === undefined) return;
-  throw new ControlError(
-    "invalid-argument",
+  throw invalid(
     `subnet ${subnet} overlaps ${describe(conflict)}. Nothing changed. Choose another subnet, or leave out --subnet`,
   );
 }
@@ -81,8 +77,7 @@ function fromPool(view: View): Subnet {
     if (chosen !== undefined) return chosen;
   }
   const cause = last === undefined ? "" : `, which overlaps ${describe(last)}`;
-  throw new ControlError(
-    "failed-precondition",
+  throw precondition(
     `no free subnet is left in the swarm's address pool (${pool.subnets.join(", ")})${cause}: remove a network, or give a subnet`,
   );
 }

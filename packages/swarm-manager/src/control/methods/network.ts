@@ -6,7 +6,7 @@ import { isLive } from "../../planner/task-facts.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import { refuseAttached } from "./attachment.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";
-import { ControlError } from "../../errors.ts";
+import { ControlError, precondition } from "../../errors.ts";
 import { ENGINE_RANGE_BITS, VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { ipv6Fields } from "./network-ipv6.ts";
@@ -139,15 +139,13 @@ function refuseSecondIngress(view: View): void {
  */
 function refuseInUse(view: View, { id, spec }: Network): void {
   for (const service of view.listBy("service", "network", id))
-    throw new ControlError(
-      "failed-precondition",
+    throw precondition(
       spec.ingress
         ? `ingress network cannot be removed because service ${service.id} depends on it`
         : `network ${id} is in use by service ${service.id}`,
     );
   for (const task of view.listBy("task", "network", id))
-    if (isUsing(view, task))
-      throw new ControlError("failed-precondition", `network ${id} is in use by task ${task.id}`);
+    if (isUsing(view, task)) throw precondition(`network ${id} is in use by task ${task.id}`);
 }
 
 /** Tasks of a removed service do not count: the orchestrator stops them soon. */

@@ -7,7 +7,7 @@ import { isLive } from "../../planner/task-facts.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { requestId } from "../../requests.ts";
 import type { ControlWrites, Rebalance } from "../control-api.ts";
-import { ControlError } from "../../errors.ts";
+import { invalid, precondition } from "../../errors.ts";
 import { MOVES_AT_ONCE_MAX, PREVIEWED_MOVES_MAX, REBALANCED_SERVICES_MAX } from "../limits.ts";
 import type { ControlContext, WriteMethods } from "../method.ts";
 import { readUsage } from "./read-usage.ts";
@@ -29,8 +29,7 @@ export const rebalanceWrites: WriteMethods<Pick<ControlWrites, "rebalanceService
       if (dryRun) return toRebalance(await plan(context, serviceIds, PREVIEWED_MOVES_MAX));
       const [id = "", ...others] = serviceIds;
       if (others.length > 0) {
-        throw new ControlError(
-          "invalid-argument",
+        throw invalid(
           "services are rebalanced one after the other: name a single one. Nothing was changed.",
         );
       }
@@ -97,10 +96,7 @@ function markTasks(tx: Transaction, serviceId: string, moves: readonly TaskMove[
   const service = requireObject(tx, "service", serviceId);
   const reason = whyNot(tx, service);
   if (reason !== undefined) {
-    throw new ControlError(
-      "failed-precondition",
-      `service ${serviceId} was not changed: ${reason}`,
-    );
+    throw precondition(`service ${serviceId} was not changed: ${reason}`);
   }
   for (const { task, from } of moves) {
     const current = tx.get("task", task.id);

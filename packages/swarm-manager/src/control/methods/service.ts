@@ -12,7 +12,7 @@ import { hostPortsOf } from "../../planner/host-ports.ts";
 import { hasSameSpec } from "../../planner/task-dirt.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";
-import { ControlError } from "../../errors.ts";
+import { ControlError, precondition } from "../../errors.ts";
 import { hostnameWarnings } from "./hostname-warnings.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { networkWarnings } from "./network-warnings.ts";
@@ -221,7 +221,7 @@ function previousOf(
 /** The spec for a rollback. As in Docker, the current spec then becomes the previous one. */
 function requirePreviousSpec({ id, previousSpec }: Service): ServiceSpec {
   if (previousSpec !== undefined) return previousSpec;
-  throw new ControlError("failed-precondition", `service ${id} does not have a previous spec`);
+  throw precondition(`service ${id} does not have a previous spec`);
 }
 
 /** With this status, the updater uses the settings for rollbacks. */

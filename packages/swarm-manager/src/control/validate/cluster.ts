@@ -5,7 +5,7 @@ import type { Subnet } from "../../addressing/ipv4.ts";
 import { NODE_CERTIFICATE_MS_MIN } from "../../authority/limits.ts";
 import { reservedRangeIn } from "../../addressing/reserved-ranges.ts";
 import { NODE_WAIT_MS_MAX, NODE_WAIT_MS_MIN } from "../../liveness/limits.ts";
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 import {
   DATA_PATH_PORT_MAX,
   DATA_PATH_PORT_MIN,
@@ -93,8 +93,4 @@ export function validateCluster(spec: ClusterSpec): void {
 
 function isNodeWait(ms: number | undefined): boolean {
   return ms === undefined || (ms >= NODE_WAIT_MS_MIN && ms <= NODE_WAIT_MS_MAX);
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

@@ -1,5 +1,5 @@
 import { parseConstraint } from "../../planner/constraints.ts";
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 
 const key = /^[a-z_][a-z0-9\-_.]+$/i;
 
@@ -7,7 +7,7 @@ const key = /^[a-z_][a-z0-9\-_.]+$/i;
 export function validateConstraints(constraints: readonly string[]): void {
   for (const text of constraints) {
     if (parseConstraint(text) === undefined) {
-      throw new ControlError("invalid-argument", explain(text));
+      throw invalid(explain(text));
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { ContainerSpec, HealthCheck, Mount } from "@waggle/swarm-state";
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 import { isImageReference } from "./image-reference.ts";
 import { validateDuration } from "./duration.ts";
 
@@ -54,8 +54,4 @@ function validateHealthCheck(check: HealthCheck): void {
   if (check.retries < 0) {
     throw invalid("ContainerSpec: Retries in HealthConfig cannot be negative");
   }
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

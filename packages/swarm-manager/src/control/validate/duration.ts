@@ -1,4 +1,4 @@
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 import { DURATION_MS_MAX, STOP_GRACE_PERIOD_MS_MAX } from "../limits.ts";
 
 /** @throws ControlError `invalid-argument` if the duration is negative or longer than a hundred years. */
@@ -13,8 +13,4 @@ export function validateGracePeriod(durationMs: number): void {
     throw invalid(
       "TaskSpec: stop-grace-period is longer than the limit of one day: use at most 24h",
     );
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

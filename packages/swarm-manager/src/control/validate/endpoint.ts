@@ -1,6 +1,6 @@
 import { portKey } from "@waggle/swarm-state";
 import type { EndpointSpec, PortConfig, Service, View } from "@waggle/swarm-state";
-import { ControlError } from "../../errors.ts";
+import { ControlError, invalid } from "../../errors.ts";
 
 const PORT_MAX = 65_535;
 
@@ -76,8 +76,4 @@ function refuseOverlap(wanted: PortConfig, other: Service): void {
   throw invalid(
     `port '${wanted.publishedPort}' is already in use by service '${other.spec.name}' (${other.id}) as ${use}`,
   );
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

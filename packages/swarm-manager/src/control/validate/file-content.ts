@@ -1,5 +1,5 @@
 import type { FileContent } from "@waggle/swarm-state";
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 import { CONFIG_BYTES_END, FILE_NAME_LENGTH_MAX, SECRET_BYTES_END } from "../limits.ts";
 import { validateFileTemplate } from "./templates.ts";
 
@@ -22,8 +22,4 @@ export function validateFileContent(kind: "secret" | "config", spec: FileContent
     throw invalid(`${kind} data must be larger than 0 and less than ${end} bytes`);
   }
   validateFileTemplate(kind, spec);
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

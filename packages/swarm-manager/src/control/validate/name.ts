@@ -1,5 +1,5 @@
 import { isDnsName } from "../../addressing/dns-name.ts";
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 import { NAME_LENGTH_MAX } from "../limits.ts";
 
 const dnsName = /^[a-zA-Z0-9](?:[a-zA-Z0-9_-]*[a-zA-Z0-9])?$/;
@@ -20,16 +20,9 @@ export function validateName(name: string): void {
   }
 }
 
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
-}
-
 /** Checks further DNS names of a service or container. @throws ControlError `invalid-argument` */
 export function validateAliases(aliases: readonly string[]): void {
   const wrong = aliases.find((alias) => !isDnsName(alias));
   if (wrong === undefined) return;
-  throw new ControlError(
-    "invalid-argument",
-    `alias ${JSON.stringify(wrong)} is not a valid DNS name`,
-  );
+  throw invalid(`alias ${JSON.stringify(wrong)} is not a valid DNS name`);
 }

@@ -1,7 +1,7 @@
 import { type NetworkSpec, parseIpv4 } from "@waggle/swarm-state";
 import { contains, parseSubnet } from "../../addressing/ipv4.ts";
 import { reservedRangeIn } from "../../addressing/reserved-ranges.ts";
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 import {
   NETWORK_MTU_MAX,
   NETWORK_MTU_MIN,
@@ -56,8 +56,4 @@ function validateAddressing({
   if (gateway === undefined || !contains(subnet, { first: gateway, size: 1 })) {
     throw invalid(`ipam configuration: gateway ${gatewayText} is not in subnet ${text}`);
   }
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

@@ -1,7 +1,7 @@
 import type { Node, NodeSpec, View } from "@waggle/swarm-state";
 import { requireCertificates } from "../../authority/secured-cluster.ts";
 import { lacksCertificate } from "../../authority/upgrade.ts";
-import { ControlError } from "../../errors.ts";
+import { ControlError, invalid, precondition } from "../../errors.ts";
 import { NODE_LABEL_NAME_LENGTH_MAX } from "../limits.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
 
@@ -9,10 +9,7 @@ import type { MembershipPort } from "../../ports/membership.ts";
 export function validateNode(spec: NodeSpec): void {
   for (const key of Object.keys(spec.labels)) {
     if (key === "" || key.length > NODE_LABEL_NAME_LENGTH_MAX) {
-      throw new ControlError(
-        "invalid-argument",
-        `a label's name has 1 to ${NODE_LABEL_NAME_LENGTH_MAX} characters`,
-      );
+      throw invalid(`a label's name has 1 to ${NODE_LABEL_NAME_LENGTH_MAX} characters`);
     }
   }
 }
@@ -76,8 +73,4 @@ export function validateNodeRemoval(
   if (!force && node.status.state !== "down" && node.status.state !== "disconnected") {
     throw precondition(`node ${node.id} is not down and can't be removed`);
   }
-}
-
-function precondition(message: string): ControlError {
-  return new ControlError("failed-precondition", message);
 }

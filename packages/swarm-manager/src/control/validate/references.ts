@@ -1,5 +1,5 @@
 import type { FileReference, TaskSpec, View } from "@waggle/swarm-state";
-import { ControlError } from "../../errors.ts";
+import { ControlError, invalid } from "../../errors.ts";
 
 /**
  * Checks that the networks, secrets and configs of a service exist. Call it in the transaction that writes the service.
@@ -50,8 +50,4 @@ function validateFiles(
       );
     targets.set(file.name, name);
   }
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

@@ -1,5 +1,5 @@
 import type { ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 import { REPLICAS_MAX, SERVICE_SPEC_BYTES_MAX } from "../limits.ts";
 import { validateClientAddress } from "./client-address.ts";
 import { validateEndpoint } from "./endpoint.ts";
@@ -59,8 +59,4 @@ function validateUpdate(update: UpdateConfig | undefined): void {
   if (!(update.maxFailureRatio >= 0 && update.maxFailureRatio <= 1)) {
     throw invalid("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1");
   }
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

@@ -1,4 +1,4 @@
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 
 /** The names that Linux, macOS or a Docker Engine know. */
 const NAMES: ReadonlySet<string> = new Set(
@@ -12,8 +12,7 @@ const REALTIME_LAST = 64;
 /** Refuses a stop signal that no node can send. Empty means the default. @throws ControlError `invalid-argument` */
 export function validateStopSignal(signal: string): void {
   if (signal === "" || isSignal(signal)) return;
-  throw new ControlError(
-    "invalid-argument",
+  throw invalid(
     `ContainerSpec: ${JSON.stringify(signal)} is not a stop signal: use a name such as SIGTERM, TERM or SIGRTMIN+3,` +
       ` or a number from 1 to ${REALTIME_LAST}`,
   );

@@ -4,7 +4,7 @@ import type {
   RestartPolicy,
   TaskSpec,
 } from "@waggle/swarm-state";
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 import { MEMORY_BYTES_MIN, NANO_CPUS_MIN, SERVICE_ALIASES_MAX } from "../limits.ts";
 import { validateConstraints } from "./constraints.ts";
 import { validateContainer } from "./container.ts";
@@ -58,8 +58,4 @@ function validateRestart(restart: RestartPolicy): void {
   validateDuration("restart-delay", restart.delayMs);
   validateDuration("restart-window", restart.windowMs);
   if (restart.maxAttempts < 0) throw invalid("TaskSpec: restart-max-attempts cannot be negative");
-}
-
-function invalid(message: string): ControlError {
-  return new ControlError("invalid-argument", message);
 }

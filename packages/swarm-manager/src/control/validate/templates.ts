@@ -1,6 +1,6 @@
 import { checkFileTemplate, TemplateError, withTemplates } from "@waggle/swarm-state";
 import type { FileContent, ServiceSpec } from "@waggle/swarm-state";
-import { ControlError } from "../../errors.ts";
+import { invalid } from "../../errors.ts";
 
 /**
  * Checks the new templates of a spec, and lists them in the result. Texts of `before` keep their meaning.
@@ -27,6 +27,6 @@ function refusing<T>(subject: string, check: () => T): T {
     const advice =
       error.code === "invalid" ? ' To keep double braces as text, write {{"{{"}}.' : "";
     const message = `${subject}: ${error.message}. Nothing was changed.${advice}`;
-    throw new ControlError("invalid-argument", message);
+    throw invalid(message);
   }
 }
