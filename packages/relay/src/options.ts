@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkInteger } from "./check-values.ts";
+import { RelayError } from "./errors.ts";
 import { PROCESSES_MAX_DEFAULT } from "./limits.ts";
 import type { Address } from "./types.ts";
 
@@ -74,6 +75,13 @@ export function resolveOptions(options: RelayOptions): RelaySettings {
 }
 
 function ownCommand(): [string, string] {
-  const extension = import.meta.url.endsWith(".ts") ? "ts" : "js";
+  // In a bundle, the address is that of the bundle, or undefined.
+  const extension = /\/(?:src|dist)\/options\.([jt]s)$/.exec(import.meta.url)?.[1];
+  if (extension === undefined) {
+    throw new RelayError(
+      "invalid-argument",
+      "a bundle does not contain the relay's program, so nothing was started: set the option `command` to a program that calls `runRelay()` of `@waggle/relay/server`, or leave the package out of the bundle",
+    );
+  }
   return [process.execPath, fileURLToPath(new URL(`server/main.${extension}`, import.meta.url))];
 }

@@ -23,4 +23,5 @@ export function findCrc32(
   }
 }
 
-export const crc32: Crc32 = findCrc32(createRequire(import.meta.url));
+// `createRequire` throws in a CommonJS bundle, which has no `import.meta`. That must count as a missing package.
+export const crc32: Crc32 = findCrc32((name) => createRequire(import.meta.url)(name));
