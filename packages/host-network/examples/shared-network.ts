@@ -2,7 +2,7 @@
 //   node --conditions=@waggle/source examples/shared-network.ts N ADDRESS-OF-HOST-1 ADDRESS-OF-HOST-2 …
 // Ctrl-C stops it and removes the network.
 import { once } from "node:events";
-import { createHostNetwork } from "../src/index.ts";
+import { createHostNetwork } from "@waggle/host-network";
 
 const [self = "", ...hosts] = process.argv.slice(2);
 const number = Number(self);
