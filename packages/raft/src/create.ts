@@ -15,6 +15,8 @@ import { registerGauges } from "./telemetry/gauges.ts";
  * @throws RaftNodeError `invalid-argument`, `log-lost`, `state-machine`; RaftOptionsError if the stored data is
  * inconsistent; errors of the store and of the transport's `listen`. In each case, the store is closed.
  */
+export function createRaftNode<R>(options: RaftNodeOptions<R>): Promise<RaftNode<R>>;
+export function createRaftNode(options: RaftNodeOptions): Promise<RaftNode>;
 export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode> {
   const { storage: store, stateMachine, transport } = options;
   try {

@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { createRaftNode } from "./create.ts";
+export { recoverGroup, restoreGroup } from "./recovery.ts";
 export { systemClock } from "./clock.ts";
 export { RaftNodeError, isRaftNodeError } from "./errors.ts";
 export { createPeerTransport } from "./network/peer-transport.ts";
@@ -45,6 +46,13 @@ export type {
   RaftNodeOptions,
   SnapshotSettings,
 } from "./options.ts";
+export type {
+  LogPosition,
+  NewGroupOptions,
+  RecoverGroupOptions,
+  RecoveryReport,
+  RestoreGroupOptions,
+} from "./recovery.ts";
 export type { Dial, RaftTransport } from "./transport.ts";
 export type { PeerTransport, PeerTransportOptions } from "./network/peer-transport.ts";
 export type { PeerConnection } from "./network/connection.ts";

@@ -165,3 +165,12 @@ export const SNAPSHOT_INTERVAL_BYTES_DEFAULT = 67_108_864;
 
 /** Default for the maximum size of the entries that are kept before a snapshot, 16 MiB. */
 export const TRAILING_BYTES_DEFAULT = 16_777_216;
+
+/**
+ * Default for the indexes and terms that a recovery skips, because the lost members may have used them. At a thousand
+ * writes a second, enough for a survivor that was cut off for a quarter of an hour.
+ */
+export const RECOVERY_GAP_DEFAULT = 1_000_000;
+
+/** Milliseconds for which a recovery applies entries before the event loop gets a turn. */
+export const RECOVERY_TURN_MS = 10;

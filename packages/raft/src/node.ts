@@ -89,8 +89,8 @@ export interface StaleRead {
   readonly leaderHeardMs: number | undefined;
 }
 
-/** A running member of a Raft group. All methods reject with RaftNodeError. */
-export interface RaftNode extends AsyncDisposable {
+/** A running member of a Raft group. `R` is the result of its state machine. All methods reject with RaftNodeError. */
+export interface RaftNode<R = unknown> extends AsyncDisposable {
   readonly id: NodeId;
   /**
    * Replicates data (at least one byte). Resolves after it was applied on this node. Only on the leader. Proposals of
@@ -99,7 +99,7 @@ export interface RaftNode extends AsyncDisposable {
    * `stopped-in-flight`, `aborted`, `not-a-member`, `invalid-argument`; `outcome` tells whether the entry may still
    * take effect.
    */
-  propose(data: Uint8Array, options?: CallOptions): Promise<Applied>;
+  propose(data: Uint8Array, options?: CallOptions): Promise<Applied<R>>;
   /**
    * A linearizable read, on any member: resolves when this member has applied everything that was committed in the
    * group before the call. Returns the index of that state. Retried when the leader changes.

@@ -97,7 +97,7 @@ export interface SnapshotSettings {
 }
 
 /** Options of a Raft member. */
-export interface RaftNodeOptions {
+export interface RaftNodeOptions<R = unknown> {
   /** The member's id. Must never have been used by another member of the group. */
   readonly id: NodeId;
   /**
@@ -111,7 +111,7 @@ export interface RaftNodeOptions {
   readonly storage: RaftStore;
   readonly transport: RaftTransport;
   /** The application's state machine, in its initial state. The node restores it from the snapshot and the log. */
-  readonly stateMachine: StateMachine;
+  readonly stateMachine: StateMachine<R>;
   /** Default: the system clock. */
   readonly clock?: Clock | undefined;
   readonly snapshots?: SnapshotSettings | undefined;
@@ -207,15 +207,15 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
       snapshotBytesMax: limits?.snapshotBytesMax ?? SNAPSHOT_BYTES_MAX_DEFAULT,
     },
   };
-  check("id", resolved.id, 1);
-  check("snapshots.intervalBytes", resolved.snapshotIntervalBytes, 1);
-  check("snapshots.trailingBytes", resolved.trailingBytes, 0);
-  check("diskStallMs", resolved.diskStallMs, 1);
-  check("core.tickMs", resolved.tickMs, 1);
-  check("core.heartbeatTicks", resolved.heartbeatTicks, 1);
-  check("core.electionTicks", resolved.electionTicks, resolved.heartbeatTicks + 1);
+  checkInteger("id", resolved.id, 1);
+  checkInteger("snapshots.intervalBytes", resolved.snapshotIntervalBytes, 1);
+  checkInteger("snapshots.trailingBytes", resolved.trailingBytes, 0);
+  checkInteger("diskStallMs", resolved.diskStallMs, 1);
+  checkInteger("core.tickMs", resolved.tickMs, 1);
+  checkInteger("core.heartbeatTicks", resolved.heartbeatTicks, 1);
+  checkInteger("core.electionTicks", resolved.electionTicks, resolved.heartbeatTicks + 1);
   for (const [name, value] of Object.entries(resolved.limits) as [keyof RaftNodeLimits, number][]) {
-    check(`limits.${name}`, value, 1, limitsMax[name]);
+    checkInteger(`limits.${name}`, value, 1, limitsMax[name]);
   }
   const voters = resolved.bootstrap?.voters;
   if (resolved.formerIds.includes(resolved.id)) {
@@ -237,12 +237,13 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
 /** Validates a number. The result of a function is clamped to the range at each call. */
 function asked(name: string, option: number | (() => number), minimum: number): () => number {
   if (typeof option === "function") return () => Math.max(minimum, Math.trunc(option()));
-  check(name, option, minimum);
+  checkInteger(name, option, minimum);
   return () => option;
 }
 
-function check(name: string, value: number, minimum: number, maximum = Infinity): void {
-  if (Number.isSafeInteger(value) && value >= minimum && value <= maximum) return;
-  const range = maximum === Infinity ? `at least ${minimum}` : `${minimum} to ${maximum}`;
+/** @throws RaftNodeError `invalid-argument`. */
+export function checkInteger(name: string, value: number, minimum: number, maximum?: number): void {
+  if (Number.isSafeInteger(value) && value >= minimum && value <= (maximum ?? Infinity)) return;
+  const range = maximum === undefined ? `at least ${minimum}` : `${minimum} to ${maximum}`;
   throw new RaftNodeError("invalid-argument", `${name} must be an integer: ${range}`);
 }

@@ -4,13 +4,13 @@ export interface AppliedEntry {
   readonly data: Uint8Array;
 }
 
-/** The replicated application state. All members apply the same entries in the same order. */
-export interface StateMachine {
+/** The replicated application state. All members apply the same entries in the same order. `R` is the result of one. */
+export interface StateMachine<R = unknown> {
   /**
    * Applies entries in order and returns one result per entry. Only the proposer on this node gets the result. Must be
    * deterministic. If it throws, the node stops, because its state would differ from the other members.
    */
-  apply(entries: readonly AppliedEntry[]): readonly unknown[] | Promise<readonly unknown[]>;
+  apply(entries: readonly AppliedEntry[]): readonly R[] | Promise<readonly R[]>;
   /**
    * Returns the current state as bytes. Called between two `apply` calls, but read while later entries are being
    * applied, which it must not include. So capture the state in the call itself: the body of a generator function runs

@@ -1,7 +1,7 @@
 import type { AppliedEntry, StateMachine } from "../src/index.ts";
 
 /** A state machine that remembers every text that was applied. */
-export class Register implements StateMachine {
+export class Register implements StateMachine<string> {
   lines: string[] = [];
   readonly restoredAt: number[] = [];
   /** Awaited before each batch. */

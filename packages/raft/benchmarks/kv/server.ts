@@ -18,7 +18,7 @@ export interface KeyValueServer {
 
 /** Serves clients from a member: changes on the leader, reads that see every earlier change on any member. */
 export async function serveClients(
-  node: RaftNode,
+  node: RaftNode<ChangeResult>,
   stateMachine: KeyValueStateMachine,
 ): Promise<KeyValueServer> {
   const sockets = new Set<Socket>();
@@ -44,7 +44,7 @@ async function closeServer(server: Server, sockets: ReadonlySet<Socket>): Promis
 }
 
 interface Served {
-  readonly node: RaftNode;
+  readonly node: RaftNode<ChangeResult>;
   readonly stateMachine: KeyValueStateMachine;
 }
 
@@ -99,7 +99,7 @@ class ClientConnection {
       return;
     }
     this.#served.node.propose(change).then(
-      ({ result }) => this.#answerChange(id, result as ChangeResult),
+      ({ result }) => this.#answerChange(id, result),
       (error: unknown) => this.#refuse(id, error),
     );
   }

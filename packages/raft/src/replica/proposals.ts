@@ -10,10 +10,10 @@ export interface Place extends ProposalPlace {
 }
 
 /** The result of a proposal. */
-export interface Applied {
+export interface Applied<R = unknown> {
   readonly index: LogIndex;
   /** The value that the state machine's `apply` returned for it. */
-  readonly result: unknown;
+  readonly result: R;
 }
 
 interface Pending {

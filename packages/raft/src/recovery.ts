@@ -1,0 +1,197 @@
+import type { NodeId } from "@waggle/raft-core";
+import type { RaftStore, StoredState } from "@waggle/raft-storage";
+import type { Clock } from "./clock.ts";
+import type { Applied } from "./replica/proposals.ts";
+import type { AppliedEntry, StateMachine } from "./state-machine.ts";
+import { logIndex, NO_NODE, term } from "@waggle/raft-core";
+import { confChangeOf } from "@waggle/raft-core/codec";
+import { systemClock } from "./clock.ts";
+import { RaftNodeError } from "./errors.ts";
+import { RECOVERY_GAP_DEFAULT, RECOVERY_TURN_MS } from "./limits.ts";
+import { checkInteger } from "./options.ts";
+import { restoreNewest } from "./replica/applier.ts";
+import { membersOf } from "./replica/members.ts";
+
+/** The index of a log entry, and its term. */
+export interface LogPosition {
+  readonly index: number;
+  readonly term: number;
+}
+
+/** Options of both {@link recoverGroup} and {@link restoreGroup}. */
+export interface NewGroupOptions<R = unknown> {
+  /** The only member of the new group. No member of the old group ever had this id. */
+  readonly id: NodeId;
+  /** Opens the empty store of the new member. It is closed at the end. Not called in a dry run. */
+  readonly to: () => RaftStore | Promise<RaftStore>;
+  /** Does everything but open and write the new store. Default false. */
+  readonly dryRun?: boolean | undefined;
+  /**
+   * Changes the state before it is saved, for example to delete what belongs to the lost members. `apply` passes a
+   * command to the state machine as the next entry; await each call. Default: no changes.
+   */
+  readonly amend?:
+    | ((apply: (data: Uint8Array) => Promise<Applied<R>>) => Promise<unknown>)
+    | undefined;
+  /**
+   * Number of indexes and terms to skip, at least 1: the lost members may have used them, for example as versions or
+   * fencing tokens. Default 1 000 000.
+   */
+  readonly gap?: number | undefined;
+}
+
+/** Options of {@link recoverGroup}. */
+export interface RecoverGroupOptions<R = unknown> extends NewGroupOptions<R> {
+  /** The store of a surviving member that is stopped. Nothing is appended to it. It is closed at the end. */
+  readonly from: RaftStore;
+  /** In its initial state. Afterwards it has the recovered state, also in a dry run. */
+  readonly stateMachine: StateMachine<R>;
+  /** Gives the event loop a turn every 10 ms. Default: the system clock. */
+  readonly clock?: Clock | undefined;
+}
+
+/** Options of {@link restoreGroup}. */
+export interface RestoreGroupOptions<R = unknown> extends NewGroupOptions<R> {
+  /** Already has the state of the backup. */
+  readonly stateMachine: StateMachine<R>;
+  /** The applied index and the term of the member that made the backup. */
+  readonly last: LogPosition;
+}
+
+/** What {@link recoverGroup} found and wrote. */
+export interface RecoveryReport {
+  /** The last entry of the old log. Recover from the survivor with the highest term here, then the highest index. */
+  readonly last: LogPosition;
+  /** Entries at the end that were applied although this member did not know them to be committed. */
+  readonly uncommittedEntries: number;
+  /** Committed entries that the store is known to have lost. Later ones may be missing too. */
+  readonly missingEntries: number;
+  /** Everyone that the old log names as a member. None of them may run again with its store. */
+  readonly formerMembers: readonly NodeId[];
+  /** The position of the new group's first snapshot. */
+  readonly start: LogPosition;
+}
+
+/**
+ * Makes the store of a new group with one member from the log of a group that has lost its majority. Applies all entries,
+ * also those that are not known to be committed: the lost members may have committed them. Commands that only the lost
+ * members had are gone. Start the new member with the survivor's old id in `formerIds`.
+ * @throws RaftNodeError `invalid-argument`, `state-machine`; errors of the stores and of `amend`. The old log is unchanged;
+ * delete the new one before you try again.
+ */
+export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<RecoveryReport> {
+  const { from, id } = options;
+  const { highestTerm, ...found } = await closing(from, async () => {
+    const stored = from.initial();
+    const log = describeLog(stored);
+    checkOptions(options);
+    if (log.formerMembers.includes(id)) {
+      throw invalid(`${id} is an id of the old group; choose one that no member ever had`);
+    }
+    await replay(stored, options);
+    return log;
+  });
+  const last = { index: found.last.index, term: highestTerm };
+  return { ...found, start: await restoreGroup({ ...options, last }) };
+}
+
+/**
+ * Makes the store of a new group with one member from the state in a state machine, such as a backup. Resolves to the
+ * position of the group's first snapshot.
+ * @throws like {@link recoverGroup}.
+ */
+export async function restoreGroup<R>(options: RestoreGroupOptions<R>): Promise<LogPosition> {
+  const { id, stateMachine, last } = options;
+  const gap = checkOptions(options);
+  let index = logIndex(last.index + gap);
+  await options.amend?.(async (data) => {
+    const entry = { index: (index = logIndex(index + 1)), data };
+    return { index: entry.index, result: await applyOne(stateMachine, entry) };
+  });
+  const start = { index, term: term(last.term + gap) };
+  if (options.dryRun === true) return start;
+  const store = await options.to();
+  await closing(store, async () => {
+    const { hardState, snapshot, entries } = store.initial();
+    if ((hardState ?? snapshot ?? entries[0]) !== undefined) {
+      throw invalid("the store for the new group already has a log; pass an empty one");
+    }
+    const others = { learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+    const metadata = { ...start, confState: { voters: [id], ...others } };
+    await store.saveSnapshot(metadata, stateMachine.snapshot(), { truncateLog: true });
+    const first = { term: start.term, vote: NO_NODE, commit: start.index };
+    await store.append({ hardState: first, entries: [], sync: true });
+  });
+  return start;
+}
+
+/** Returns the gap. */
+function checkOptions(options: Pick<NewGroupOptions, "id" | "gap">): number {
+  const { id, gap = RECOVERY_GAP_DEFAULT } = options;
+  checkInteger("id", id, 1);
+  checkInteger("gap", gap, 1);
+  return gap;
+}
+
+function describeLog(
+  stored: StoredState,
+): Omit<RecoveryReport, "start"> & { readonly highestTerm: number } {
+  const { hardState, snapshot, entries } = stored;
+  // Every member gets its first state as a snapshot.
+  if (snapshot === undefined) {
+    throw invalid("the old store has no log; check its directory, or use another survivor");
+  }
+  const last = entries.findLast(({ index }) => index > snapshot.index) ?? snapshot;
+  const commit = Math.max(hardState?.commit ?? 0, snapshot.index);
+  const changed = entries.flatMap((entry) => confChangeOf(entry)?.changes ?? []);
+  const members = new Set([...membersOf(snapshot.confState), ...changed.map(({ node }) => node)]);
+  members.delete(NO_NODE);
+  return {
+    last: { index: last.index, term: last.term },
+    uncommittedEntries: Math.max(0, last.index - commit),
+    missingEntries: Math.max(0, commit - last.index),
+    formerMembers: [...members],
+    highestTerm: Math.max(hardState?.term ?? 0, last.term),
+  };
+}
+
+async function replay<R>(
+  { snapshot, entries }: StoredState,
+  { from: store, stateMachine, clock = systemClock }: RecoverGroupOptions<R>,
+): Promise<void> {
+  const restored = snapshot && (await restoreNewest({ store, stateMachine }, snapshot));
+  let turnEndMs = clock.now() + RECOVERY_TURN_MS;
+  for (const { index, kind, data } of entries) {
+    if (index <= (restored?.index ?? 0) || kind !== "normal" || data.byteLength === 0) continue;
+    await applyOne(stateMachine, { index, data });
+    if (clock.now() < turnEndMs) continue;
+    await new Promise<void>((resolve) => {
+      if (clock.soon === undefined) clock.setTimer(0, resolve);
+      else clock.soon(resolve);
+    });
+    turnEndMs = clock.now() + RECOVERY_TURN_MS;
+  }
+}
+
+async function applyOne<R>(stateMachine: StateMachine<R>, entry: AppliedEntry): Promise<R> {
+  try {
+    return (await stateMachine.apply([entry]))[0] as R;
+  } catch (cause) {
+    const message = `the state machine failed at entry ${entry.index}, and nothing was written: ${String(cause)}`;
+    throw new RaftNodeError("state-machine", message, { cause });
+  }
+}
+
+async function closing<T>(store: RaftStore, use: () => Promise<T>): Promise<T> {
+  const result = await use().catch(async (error: unknown) => {
+    // The caller must see the first error.
+    await store.close().catch(() => undefined);
+    throw error;
+  });
+  await store.close();
+  return result;
+}
+
+function invalid(reason: string): RaftNodeError {
+  return new RaftNodeError("invalid-argument", `nothing was written: ${reason}`);
+}
