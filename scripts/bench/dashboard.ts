@@ -2,8 +2,6 @@
 // README.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { nodeSchema, nothing } from "../../apps/swarm-node/src/cli/api-types.ts";
-import { newSpec } from "../../apps/swarm-node/src/cli/commands/service-spec.ts";
 import {
   type Browser,
   findBrowser,
@@ -15,7 +13,7 @@ import {
   dashboardLink,
   startDashboardSwarm,
 } from "../../apps/swarm-node/test/e2e/dashboard-swarm.ts";
-import type { TestSwarm } from "../../apps/swarm-node/test/e2e/harness.ts";
+import { processSpec, type TestSwarm } from "../../apps/swarm-node/test/e2e/harness.ts";
 import { type PartOptions, type Report, row, summary } from "./figures.ts";
 import { type Fleet, startFleet } from "./orchestration/fleet-figures.ts";
 
@@ -92,14 +90,7 @@ export async function measureDashboard({ rounds, isQuick, say }: PartOptions): P
 async function createServices(swarm: TestSwarm): Promise<void> {
   const api = await swarm.api();
   for (const [name, replicas] of Object.entries(SERVICES)) {
-    const flags = {
-      name,
-      replicas,
-      env: [],
-      label: [],
-      constraint: [],
-    };
-    await api.post("/services/create", newSpec("process", ["sleep", "3600"], flags), nothing);
+    await api.services.create(processSpec(name, ["sleep", "3600"], { replicas }));
   }
 }
 
@@ -133,15 +124,13 @@ async function measure(stage: Stage, size: Size, rounds: number): Promise<Figure
   const shownMs: number[] = [];
   for (let round = 0; round < 2 * rounds; round++) {
     const availability = round % 2 === 0 ? "pause" : "active";
-    const { Version: version, Spec: spec } = await leader.client.get(`/nodes/${id}`, nodeSchema);
     const isShown = `document.getElementById("${id}").matches(".pause") === ${availability === "pause"}`;
     await page.evaluate(`void (window.shown = ${whenDrawn(isShown, "Date.now()")})`);
-    const sentAtMs = Date.now();
-    await leader.client.post(
-      `/nodes/${id}/update?version=${version.Index}`,
-      { ...spec, Availability: availability },
-      nothing,
-    );
+    let sentAtMs = 0;
+    await leader.client.nodes.update(id, (spec) => {
+      sentAtMs = Date.now();
+      return { ...spec, Availability: availability };
+    });
     shownMs.push((await page.evaluate<number>("shown")) - sentAtMs);
   }
   await page.close();

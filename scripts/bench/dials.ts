@@ -1,5 +1,4 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { infoSchema, swarmSchema } from "../../apps/swarm-node/src/cli/api-types.ts";
 import type { LocalNode } from "../../apps/swarm-node/src/demo/local-swarm.ts";
 import {
   decodeDispatcherMessage,
@@ -51,8 +50,8 @@ export async function measureDials({ isQuick, say }: PartOptions): Promise<Repor
 }
 
 async function joinNodes({ client }: LocalNode, count: number) {
-  const token = (await client.get("/swarm", swarmSchema)).JoinTokens.Worker;
-  const { Swarm: info } = await client.get("/info", infoSchema);
+  const token = (await client.swarm.inspect()).JoinTokens.Worker;
+  const { Swarm: info } = await client.info();
   const address = info.RemoteManagers!.find((peer) => peer.NodeID === info.NodeID)!.Addr;
   const nodes: FleetNode[] = [];
   let begun = 0;

@@ -1,4 +1,3 @@
-import { nothing, serviceSchema } from "../../apps/swarm-node/src/cli/api-types.ts";
 import type { LocalNode } from "../../apps/swarm-node/src/demo/local-swarm.ts";
 import { startSwarm, type TestSwarm } from "../../apps/swarm-node/test/e2e/harness.ts";
 import { waitUntil } from "../../apps/swarm-node/test/e2e/wait-until.ts";
@@ -84,14 +83,8 @@ async function leaderStopped(swarm: TestSwarm, service: string): Promise<number>
   return longestMs;
 }
 
-/** Reads the version first, because an earlier write that failed may have been stored. */
 async function write(manager: LocalNode, service: string, mark: string): Promise<true> {
-  const { Version: version, Spec: spec } = await manager.client.get(
-    `/services/${service}`,
-    serviceSchema,
-  );
-  const path = `/services/${service}/update?version=${version.Index}`;
-  await manager.client.post(path, { ...spec, Labels: { mark } }, nothing);
+  await manager.client.services.update(service, (spec) => ({ ...spec, Labels: { mark } }));
   return true;
 }
 
@@ -135,7 +128,7 @@ async function bringBack(swarm: TestSwarm, node: LocalNode, service: string): Pr
   // same.
   await swarm.updateService(service, (spec) => ({
     ...spec,
-    TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: spec.TaskTemplate.ForceUpdate + 1 },
+    TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: (spec.TaskTemplate.ForceUpdate ?? 0) + 1 },
     UpdateConfig: { Parallelism: 0 },
   }));
   await waitUntil("the replicas to be distributed again", async () =>

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { serviceSchema } from "../../apps/swarm-node/src/cli/api-types.ts";
 import type { Host } from "../../packages/test-hosts/src/index.ts";
 import { type PartOptions, type Report, row, seconds, summary } from "./figures.ts";
 import { type ContainerSwarm, containersOf, removeService, runningTasks } from "./swarms.ts";
@@ -73,7 +72,7 @@ async function scaleUp(swarm: ContainerSwarm, service: string): Promise<ScaleTim
     swarm.docker("service", "scale", "--detach", `${service}=${REPLICAS}`),
     timeOfAllRunning(swarm, service),
   ]);
-  const { UpdatedAt: updatedAt = "" } = await swarm.api.get(`/services/${service}`, serviceSchema);
+  const { UpdatedAt: updatedAt } = await swarm.api.services.inspect(service);
   const hosts = [swarm.manager, swarm.worker];
   const created = await Promise.all(hosts.map((host) => creationTimes(host, service)));
   const started = await Promise.all(

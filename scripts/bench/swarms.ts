@@ -1,10 +1,6 @@
 import { spawn } from "node:child_process";
 import { join, resolve } from "node:path";
-import { type ApiTask, infoSchema, taskSchema } from "../../apps/swarm-node/src/cli/api-types.ts";
-import {
-  createEngineClient,
-  type EngineClient,
-} from "../../apps/swarm-node/src/cli/engine-client.ts";
+import { type Client, createClient, type TaskJson } from "../../packages/client/src/index.ts";
 import { waitUntil } from "../../apps/swarm-node/test/e2e/wait-until.ts";
 import { createHosts, type Host, loadTestImage } from "../../packages/test-hosts/src/index.ts";
 
@@ -23,7 +19,7 @@ export interface ContainerSwarm {
   /** Id of the test image. If an image is named by its id, neither orchestrator asks a registry. */
   readonly image: string;
   /** The manager's API. */
-  readonly api: EngineClient;
+  readonly api: Client;
   /** Runs the docker command line against the manager's API. */
   docker(...args: string[]): Promise<string>;
   /** Removes the swarm and its hosts. */
@@ -41,12 +37,12 @@ export function startWaggle(): Promise<ContainerSwarm> {
     ]);
     spawn(file, args, { stdio: ["ignore", "ignore", "inherit"] });
     const socket = join(data, "docker.sock");
-    const api = createEngineClient(socket);
+    const api = createClient({ socketPath: socket });
     try {
-      const answer = () => api.get("/info", infoSchema);
+      const answer = () => api.info();
       await waitUntil(`the node on ${host.name} to answer`, answer, { timeoutMs: TIMEOUT_MS });
     } finally {
-      await api.close();
+      api.close();
     }
     return socket;
   });
@@ -76,9 +72,9 @@ async function startOnHosts(
     const token = (await docker("swarm", "join-token", "--quiet", "worker")).trim();
     const join = ["swarm", "join", "--token", token, `${manager.address}:2377`];
     await run(worker, workerSocket, join);
-    const api = createEngineClient(socket);
+    const api = createClient({ socketPath: socket });
     const stop = async (): Promise<void> => {
-      await api.close();
+      api.close();
       await hosts.close();
     };
     return { name, manager, worker, client, image, api, docker, stop };
@@ -89,10 +85,8 @@ async function startOnHosts(
 }
 
 /** Returns the service's running tasks that should continue to run. */
-export async function runningTasks(swarm: ContainerSwarm, service: string): Promise<ApiTask[]> {
-  const filters = JSON.stringify({ service: [service], "desired-state": ["running"] });
-  const path = `/tasks?filters=${encodeURIComponent(filters)}`;
-  const tasks = await swarm.api.get(path, taskSchema.array());
+export async function runningTasks(swarm: ContainerSwarm, service: string): Promise<TaskJson[]> {
+  const tasks = await swarm.api.tasks.list({ filters: { service, "desired-state": "running" } });
   return tasks.filter((task) => task.Status.State === "running");
 }
 

@@ -1,11 +1,4 @@
-import {
-  type ApiService,
-  type ApiTask,
-  nothing,
-  serviceSchema,
-  swarmSchema,
-  taskSchema,
-} from "../../apps/swarm-node/src/cli/api-types.ts";
+import type { ServiceJson, TaskJson } from "../../packages/client/src/index.ts";
 import { type Kind, KINDS } from "./ledger.ts";
 import { type Machine, RELAY_HOST } from "./machine.ts";
 import { findReplicas } from "./replicas.ts";
@@ -37,18 +30,16 @@ async function checkNodes(swarm: Swarm): Promise<void> {
     const { Reachability: reachability = "no member", Learner: isLearner } =
       node?.ManagerStatus ?? {};
     const seen = [
-      `${info.LocalNodeState} ${info.ControlAvailable ? "manager" : "worker"} ${info.Error ?? ""}`.trim(),
+      `${info.LocalNodeState} ${info.ControlAvailable ? "manager" : "worker"} ${info.Error}`.trim(),
       `listed as ${node?.Status.State} ${node?.Spec.Role}`,
       isLearner === true ? "learner" : reachability,
     ].join(", ");
     const wanted = `active ${role}, listed as ready ${role}, ${role === "manager" ? "reachable" : "no member"}`;
     if (seen !== wanted) problems.push(`${name} should be a ${role}, and is: ${seen}`);
   }
-  const cluster = await swarm.ask((client) => client.get("/swarm", swarmSchema));
+  const cluster = await swarm.ask((client) => client.swarm.inspect());
   refuse(
-    cluster.RootRotationInProgress === true
-      ? [...problems, "the root rotation has not ended"]
-      : problems,
+    cluster.RootRotationInProgress ? [...problems, "the root rotation has not ended"] : problems,
   );
 }
 
@@ -67,27 +58,27 @@ export async function checkWrites(swarm: Swarm, { ledger }: Users): Promise<void
 }
 
 interface Labelled {
-  readonly Name: string;
-  readonly Labels?: { readonly revision?: string } | null;
+  readonly Name?: string;
+  readonly Labels?: { readonly revision?: string } | undefined;
   /** Networks have none. */
   readonly Spec?: Labelled;
 }
 
 async function listRevisions({ node }: Machine, kind: Kind): Promise<Map<string, number>> {
-  const objects = (await node.client.get(`/${kind}`, nothing)) as Labelled[];
+  const objects: Labelled[] = await node.client[kind].list();
   const specs = objects
     .map((object) => object.Spec ?? object)
     .filter((spec) => spec.Labels?.revision !== undefined);
-  return new Map(specs.map((spec) => [spec.Name, Number(spec.Labels?.revision)]));
+  return new Map(specs.map((spec) => [spec.Name!, Number(spec.Labels?.revision)]));
 }
 
 /** Compares the specs with the tasks, and the tasks with the servers on the hosts. */
 async function checkReplicas(swarm: Swarm, users: Users): Promise<void> {
-  const services = await swarm.ask((client) => client.get("/services", serviceSchema.array()));
-  const allTasks = await swarm.ask((client) => client.get("/tasks", taskSchema.array()));
+  const services = await swarm.ask((client) => client.services.list());
+  const allTasks = await swarm.ask((client) => client.tasks.list());
   for (const { ID: id } of allTasks) swarm.taskIds.add(id);
   const tasks = allTasks.filter((task) => task.DesiredState === "running");
-  const hostOf = ({ NodeID: id }: ApiTask): string =>
+  const hostOf = ({ NodeID: id = "" }: TaskJson): string =>
     swarm.machines.find(({ nodeIds }) => nodeIds.has(id))?.name ?? "no node";
   const problems = services.flatMap((service) => {
     const own = tasks.filter((task) => task.ServiceID === service.ID);
@@ -114,15 +105,15 @@ async function checkReplicas(swarm: Swarm, users: Users): Promise<void> {
 }
 
 function compareTasks(
-  { Spec: spec }: ApiService,
-  tasks: readonly ApiTask[],
+  { Spec: spec }: ServiceJson,
+  tasks: readonly TaskJson[],
   hosts: number,
 ): string[] {
   const wanted = spec.Mode.Replicated?.Replicas ?? hosts;
-  const places = new Set(tasks.map((task) => task.Slot || task.NodeID));
+  const places = new Set(tasks.map((task) => task.Slot ?? task.NodeID));
   const problems = tasks.flatMap(({ ID: id, Spec: template, Status: status }) => {
     if (status.State !== "running") return [`task ${id} is ${status.State} ${status.Err ?? ""}`];
-    return (template["ForceUpdate"] ?? 0) === spec.TaskTemplate.ForceUpdate
+    return template.ForceUpdate === spec.TaskTemplate.ForceUpdate
       ? []
       : [`task ${id} is not updated`];
   });

@@ -1,7 +1,6 @@
 import { cp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { nothing } from "../../apps/swarm-node/src/cli/api-types.ts";
 import type { Machine } from "./machine.ts";
 import type { Swarm } from "./swarm.ts";
 
@@ -24,7 +23,7 @@ function save({ name, host, node }: Machine, folder: string): Promise<unknown>[]
     host.run(["sh", "-c", HOST_STATE]).then((text) => writeFile(path("-network.txt"), text)),
     host.docker(["ps", "--all"]).then((text) => writeFile(path("-containers.txt"), text)),
     ...LISTS.map(async (list) => {
-      const answer = await node.client.get(`/${list}`, nothing);
+      const answer = await node.client.request("GET", `/${list}`);
       await writeFile(path(`-${list}.json`), JSON.stringify(answer, undefined, 2));
     }),
   ];

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { infoSchema, nothing } from "../../apps/swarm-node/src/cli/api-types.ts";
+import type { Client } from "../../packages/client/src/index.ts";
 import { createLocalNode, type LocalNode } from "../../apps/swarm-node/src/demo/local-swarm.ts";
 import type { Disk, Host } from "../../packages/test-hosts/src/index.ts";
 import type { Run } from "./run.ts";
@@ -67,13 +67,14 @@ export class Machine {
   }
 
   async info() {
-    const { Swarm: swarm } = await this.#parts.run.limit(this.node.client.get("/info", infoSchema));
+    const { Swarm: swarm } = await this.ask((client) => client.info());
     if (swarm.NodeID !== "") this.nodeIds.add(swarm.NodeID);
     return swarm;
   }
 
-  post(path: string, body?: object): Promise<unknown> {
-    return this.#parts.run.limit(this.node.client.post(path, body, nothing));
+  /** Calls the node, within the time limit of the run. */
+  ask<T>(call: (client: Client) => Promise<T>): Promise<T> {
+    return this.#parts.run.limit(call(this.node.client));
   }
 
   /** Starts the node, and unlocks it if it asks for that. */
@@ -89,7 +90,7 @@ export class Machine {
       // A manager that was down while the key changed needs a former key.
       for (const key of [...unlockKeys].reverse()) {
         if ((await this.info()).LocalNodeState !== "locked") return;
-        await this.post("/swarm/unlock", { UnlockKey: key }).catch(() => undefined);
+        await this.ask((client) => client.swarm.unlock(key)).catch(() => undefined);
       }
       if ((await this.info()).LocalNodeState === "locked") throw new Error("no key opens it");
     });

@@ -1,6 +1,5 @@
 // The steps of docs/OPERATING.md. Other faults may be in progress, so each step is repeated until it is confirmed.
-import { nodeSchema, nothing, swarmSchema } from "../../apps/swarm-node/src/cli/api-types.ts";
-import { updateSwarm } from "../../apps/swarm-node/src/cli/update-swarm.ts";
+import type { SwarmSpecJson } from "../../packages/client/src/index.ts";
 import type { Machine } from "./machine.ts";
 import { refuse } from "./run.ts";
 import type { Swarm } from "./swarm.ts";
@@ -9,10 +8,9 @@ import type { Swarm } from "./swarm.ts";
 export async function setRole(swarm: Swarm, id: string, role: Machine["role"]): Promise<void> {
   await swarm.run.until(`node ${id} to be a ${role}`, () =>
     swarm.ask(async (client) => {
-      const read = () => client.get(`/nodes/${id}`, nodeSchema);
-      const { Spec: spec, Version: version } = await read();
-      const path = `/nodes/${id}/update?version=${version.Index}`;
-      if (spec.Role !== role) await client.post(path, { ...spec, Role: role }, nothing);
+      const read = () => client.nodes.inspect(id);
+      if ((await read()).Spec.Role !== role)
+        await client.nodes.update(id, (spec) => ({ ...spec, Role: role }));
       const isManager = (await read()).ManagerStatus !== undefined;
       if (isManager !== (role === "manager")) throw new Error("it still has its former role");
     }),
@@ -22,14 +20,14 @@ export async function setRole(swarm: Swarm, id: string, role: Machine["role"]): 
 export async function removeNode(swarm: Swarm, id: string): Promise<void> {
   await swarm.run.until(`node ${id} to be removed`, async () => {
     if (!(await swarm.nodes()).some((node) => node.ID === id)) return;
-    await swarm.ask((client) => client.delete(`/nodes/${id}?force=1`));
+    await swarm.ask((client) => client.nodes.remove(id, { force: true }));
   });
 }
 
 export async function leave(swarm: Swarm, machine: Machine, force: boolean): Promise<void> {
   await swarm.run.until(`${machine.name} to leave`, async () => {
     if ((await machine.info()).LocalNodeState === "inactive") return;
-    await machine.post(`/swarm/leave${force ? "?force=1" : ""}`);
+    await machine.ask((client) => client.swarm.leave({ force }));
   });
 }
 
@@ -37,33 +35,36 @@ export async function leave(swarm: Swarm, machine: Machine, force: boolean): Pro
 export async function join(swarm: Swarm, machine: Machine, role: Machine["role"]): Promise<void> {
   const id = await swarm.run.until(`${machine.name} to join`, async () => {
     if ((await machine.info()).LocalNodeState === "inactive") {
-      const { JoinTokens: tokens } = await swarm.ask((client) => client.get("/swarm", swarmSchema));
-      await machine.post("/swarm/join", {
-        ListenAddr: "0.0.0.0:2377",
-        RemoteAddrs: swarm.managers.map(({ host }) => `${host.address}:2377`),
-        JoinToken: role === "manager" ? tokens.Manager : tokens.Worker,
-      });
+      const { JoinTokens: tokens } = await swarm.ask((client) => client.swarm.inspect());
+      await machine.ask((client) =>
+        client.swarm.join({
+          ListenAddr: "0.0.0.0:2377",
+          RemoteAddrs: swarm.managers.map(({ host }) => `${host.address}:2377`),
+          JoinToken: role === "manager" ? tokens.Manager : tokens.Worker,
+        }),
+      );
     }
-    const { LocalNodeState: state, NodeID: nodeId, Error: error = "" } = await machine.info();
+    const { LocalNodeState: state, NodeID: nodeId, Error: error } = await machine.info();
     refuse(state === "active" ? [] : [`it is ${state} ${error}`]);
     return nodeId;
   });
   machine.role = role;
   for (const node of await swarm.run.until("the list of nodes", () => swarm.nodes())) {
-    if (node.ID === id || node.Description?.Hostname !== machine.name) continue;
+    if (node.ID === id || node.Description.Hostname !== machine.name) continue;
     await setRole(swarm, node.ID, "worker");
     await removeNode(swarm, node.ID);
   }
 }
 
 export async function rotateRoot(swarm: Swarm): Promise<void> {
-  const change = (spec: { CAConfig?: { ForceRotate?: number | undefined } | undefined }) => ({
+  const change = (spec: SwarmSpecJson): SwarmSpecJson => ({
+    ...spec,
     CAConfig: { ...spec.CAConfig, ForceRotate: (spec.CAConfig?.ForceRotate ?? 0) + 1 },
   });
   await swarm.run.until("a root rotation to begin", () =>
     swarm.ask(async (client) => {
-      const { RootRotationInProgress: hasBegun } = await client.get("/swarm", swarmSchema);
-      if (hasBegun !== true) await updateSwarm(client, { change });
+      const { RootRotationInProgress: hasBegun } = await client.swarm.inspect();
+      if (!hasBegun) await client.swarm.update(change);
     }),
   );
 }
@@ -72,12 +73,11 @@ export async function rotateRoot(swarm: Swarm): Promise<void> {
 export async function setAutolock(swarm: Swarm, isOn: boolean): Promise<void> {
   await swarm.run.until("autolock to change", () =>
     swarm.ask(async (client) => {
-      await updateSwarm(client, {
-        change: () => ({ EncryptionConfig: { AutoLockManagers: isOn } }),
-        flag: isOn ? "rotateManagerUnlockKey" : undefined,
-      });
-      const answer = (await client.get("/swarm/unlockkey", nothing)) as { UnlockKey: string };
-      if (isOn) swarm.unlockKeys.add(answer.UnlockKey);
+      await client.swarm.update(
+        (spec) => ({ ...spec, EncryptionConfig: { AutoLockManagers: isOn } }),
+        { rotateManagerUnlockKey: isOn },
+      );
+      if (isOn) swarm.unlockKeys.add(await client.swarm.unlockKey());
     }),
   );
 }

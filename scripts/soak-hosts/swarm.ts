@@ -1,8 +1,7 @@
 import { execFile } from "node:child_process";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { type ApiNode, nodeSchema } from "../../apps/swarm-node/src/cli/api-types.ts";
-import type { EngineClient } from "../../apps/swarm-node/src/cli/engine-client.ts";
+import type { Client, NodeJson } from "../../packages/client/src/index.ts";
 import { formSwarm } from "../../apps/swarm-node/src/demo/local-swarm.ts";
 import { type Hosts, loadTestImage, mountDisk } from "../../packages/test-hosts/src/index.ts";
 import { Machine } from "./machine.ts";
@@ -48,21 +47,21 @@ export class Swarm {
   }
 
   /** Each call uses the next manager whose node has a process. That one may be frozen or cut off. */
-  ask<T>(request: (client: EngineClient) => Promise<T>): Promise<T> {
+  ask<T>(request: (client: Client) => Promise<T>): Promise<T> {
     const running = this.managers.filter(({ node }) => node.pid !== undefined);
     const manager = running[this.#requests++ % running.length];
     if (manager === undefined) return Promise.reject(new Error("no manager runs"));
     return this.run.limit(request(manager.node.client));
   }
 
-  nodes(): Promise<ApiNode[]> {
-    return this.ask((client) => client.get("/nodes", nodeSchema.array()));
+  nodes(): Promise<NodeJson[]> {
+    return this.ask((client) => client.nodes.list());
   }
 
   leader(): Promise<Machine> {
     return this.run.until("a leader", async () => {
       const leader = (await this.nodes()).find((node) => node.ManagerStatus?.Leader === true);
-      const machine = this.machines.find(({ name }) => name === leader?.Description?.Hostname);
+      const machine = this.machines.find(({ name }) => name === leader?.Description.Hostname);
       if (machine === undefined) throw new Error("no node is listed as the leader");
       return machine;
     });

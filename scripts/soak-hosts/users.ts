@@ -1,5 +1,4 @@
-import { nothing, serviceSchema } from "../../apps/swarm-node/src/cli/api-types.ts";
-import type { EngineClient } from "../../apps/swarm-node/src/cli/engine-client.ts";
+import type { Client, FileJson, ServiceJson } from "../../packages/client/src/index.ts";
 import { messageOf } from "../../apps/swarm-node/src/errors.ts";
 import type { Random } from "../../packages/simkit/src/index.ts";
 import { type Kind, KINDS, Ledger, type Revision } from "./ledger.ts";
@@ -125,33 +124,35 @@ export class Users {
     const revision = ++this.#revision;
     const body = { Name: name, Labels: { revision: String(revision) }, ...spec(revision) };
     return this.#write(kind, name, revision, (client) =>
-      client.post(`/${kind}/create`, body, nothing),
+      client.request("POST", `/${kind}/create`, { body }),
     );
   }
 
+  /** One attempt only: the ledger records each write. */
   async #update(
-    kind: Kind,
+    kind: "services" | "configs",
     name: string,
     change: (spec: Record<string, unknown>, revision: number) => object,
   ): Promise<unknown> {
-    const schema = serviceSchema.pick({ Version: true });
-    const found = await this.#swarm.ask((client) => client.get(`/${kind}/${name}`, schema));
-    const spec = found["Spec"] as Record<string, unknown>;
+    const found = await this.#swarm.ask<ServiceJson | FileJson>((client) =>
+      client[kind].inspect(name),
+    );
+    const spec = found.Spec;
     const revision = ++this.#revision;
     const body = { ...spec, ...change(spec, revision), Labels: { revision: String(revision) } };
     const path = `/${kind}/${name}/update?version=${found.Version.Index}`;
-    return this.#write(kind, name, revision, (client) => client.post(path, body, nothing));
+    return this.#write(kind, name, revision, (client) => client.request("POST", path, { body }));
   }
 
   #remove(kind: Kind, name: string): Promise<unknown> {
-    return this.#write(kind, name, "absent", (client) => client.delete(`/${kind}/${name}`));
+    return this.#write(kind, name, "absent", (client) => client[kind].remove(name));
   }
 
   async #write(
     kind: Kind,
     name: string,
     revision: Revision,
-    send: (client: EngineClient) => Promise<unknown>,
+    send: (client: Client) => Promise<unknown>,
   ): Promise<unknown> {
     this.#swarm.run.note(`write: ${kind}/${name} becomes ${revision}`);
     return this.ledger.write(kind, name, revision, () => this.#swarm.ask(send));

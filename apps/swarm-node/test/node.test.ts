@@ -1,24 +1,15 @@
 import { mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join as path } from "node:path";
+import { type Client, createClient } from "@waggle/client";
 import { describe, expect, it, vi } from "vitest";
-import { z } from "zod";
-import {
-  createdSchema,
-  infoSchema,
-  nothing,
-  swarmSchema,
-  taskSchema,
-} from "../src/cli/api-types.ts";
-import { newSpec } from "../src/cli/commands/service-spec.ts";
-import { createEngineClient, type EngineClient } from "../src/cli/engine-client.ts";
 import { openDataDirectory } from "../../../packages/node/src/base/data-directory/open.ts";
 import { startNode } from "../../../packages/node/src/node.ts";
 import { createSilentLogger } from "../../../packages/node/test/support/silent-logger.ts";
 import { HOST } from "../../../packages/node/test/support/test-authority.ts";
 
 interface TestNode {
-  readonly client: EngineClient;
+  readonly client: Client;
   stop(options: { readonly stopTasks: boolean }): Promise<void>;
 }
 
@@ -50,13 +41,13 @@ async function setup(onTestFinished: OnFinished) {
       await release();
       throw error;
     });
-    const client = createEngineClient(socketPath);
+    const client = createClient({ socketPath });
     let stopping: Promise<void> | undefined;
     const started: TestNode = {
       client,
       stop: (options) => {
         const stop = async (): Promise<void> => {
-          await client.close();
+          client.close();
           await node.runUntil(AbortSignal.abort(), options);
           await release();
         };
@@ -72,13 +63,13 @@ async function setup(onTestFinished: OnFinished) {
 
 // Most of the time is spent waiting for elections.
 describe.concurrent("a node in this process", () => {
-  const infoOf = async ({ client }: TestNode) => (await client.get("/info", infoSchema)).Swarm;
+  const infoOf = async ({ client }: TestNode) => (await client.info()).Swarm;
 
   /** Returns the only running task. Its id and process show whether it is still the same. */
   const runningTask = ({ client }: TestNode) =>
     vi.waitFor(
       async () => {
-        const tasks = await client.get("/tasks", z.array(taskSchema));
+        const tasks = await client.tasks.list();
         const live = tasks.filter((task) => task.DesiredState === "running");
         expect(live.map((task) => task.Status.State)).toEqual(["running"]);
         return { id: live[0]!.ID, pid: live[0]!.Status.ContainerStatus?.PID ?? 0 };
@@ -87,16 +78,15 @@ describe.concurrent("a node in this process", () => {
     );
 
   const createSleeper = ({ client }: TestNode, first = "") =>
-    client.post(
-      "/services/create",
-      newSpec("process", [process.execPath, "-e", `${first};setInterval(() => undefined, 1000)`], {
-        name: "sleeper",
-        env: [],
-        label: [],
-        constraint: [],
-      }),
-      createdSchema,
-    );
+    client.services.create({
+      Name: "sleeper",
+      TaskTemplate: {
+        ContainerSpec: {
+          Image: "process",
+          Args: [process.execPath, "-e", `${first};setInterval(() => undefined, 1000)`],
+        },
+      },
+    });
 
   it("creates a swarm, runs a service, and finds its task after a restart", async ({
     onTestFinished,
@@ -104,7 +94,7 @@ describe.concurrent("a node in this process", () => {
     const { start } = await setup(onTestFinished);
     const first = await start("one", KEPT_PORT);
     expect(await infoOf(first)).toMatchObject({ LocalNodeState: "inactive" });
-    const nodeId = await first.client.post("/swarm/init", INIT, z.string());
+    const nodeId = await first.client.swarm.init(INIT);
     await createSleeper(first);
     const before = await runningTask(first);
     await first.stop({ stopTasks: false });
@@ -124,7 +114,7 @@ describe.concurrent("a node in this process", () => {
   }) => {
     const { directory, start } = await setup(onTestFinished);
     const node = await start("one");
-    await node.client.post("/swarm/init", INIT, z.string());
+    await node.client.swarm.init(INIT);
     const [record, copy] = [path(directory, ".one.nodes"), path(directory, "copy")];
     await createSleeper(node, `fs.copyFileSync(...${JSON.stringify([record, copy])})`);
     const { id } = await runningTask(node);
@@ -136,7 +126,7 @@ describe.concurrent("a node in this process", () => {
   }) => {
     const { start } = await setup(onTestFinished);
     const node = await start("one", KEPT_PORT);
-    await node.client.post("/swarm/init", INIT, z.string());
+    await node.client.swarm.init(INIT);
     const { RemoteManagers: managers } = await infoOf(node);
     await node.stop({ stopTasks: true });
     await expect(start("one", "127.0.0.2:2377")).rejects.toMatchObject({
@@ -153,15 +143,15 @@ describe.concurrent("a node in this process", () => {
     const { directory, start } = await setup(onTestFinished);
     const manager = await start("one");
     const worker = await start("two");
-    await manager.client.post("/swarm/init", INIT, z.string());
-    const { JoinTokens: tokens } = await manager.client.get("/swarm", swarmSchema);
+    await manager.client.swarm.init(INIT);
+    const { JoinTokens: tokens } = await manager.client.swarm.inspect();
     const { RemoteManagers: managers } = await infoOf(manager);
     const join = (token: string) =>
-      worker.client.post(
-        "/swarm/join",
-        { ...INIT, RemoteAddrs: managers?.map(({ Addr }) => Addr), JoinToken: token },
-        nothing,
-      );
+      worker.client.swarm.join({
+        ...INIT,
+        RemoteAddrs: managers!.map(({ Addr }) => Addr),
+        JoinToken: token,
+      });
     await expect(join(`${tokens.Worker.slice(0, -1)}!`)).rejects.toMatchObject({ code: "refused" });
     expect(await infoOf(worker)).toMatchObject({ LocalNodeState: "inactive" });
     await join(tokens.Worker);
@@ -173,7 +163,7 @@ describe.concurrent("a node in this process", () => {
     expect((await stat(identity)).mode & 0o777).toBe(0o600);
     await expect(join(tokens.Worker)).rejects.toMatchObject({ code: "refused", status: 503 });
 
-    await worker.client.post("/swarm/leave", undefined, nothing);
+    await worker.client.swarm.leave();
     expect(await infoOf(worker)).toMatchObject({ LocalNodeState: "inactive", NodeID: "" });
     expect(await readdir(path(directory, "two"))).toEqual(["docker.sock"]);
   });
@@ -182,20 +172,20 @@ describe.concurrent("a node in this process", () => {
     const { directory, start } = await setup(onTestFinished);
     const first = await start("one");
     const second = await start("two");
-    await first.client.post("/swarm/init", INIT, z.string());
-    const { JoinTokens: tokens } = await first.client.get("/swarm", swarmSchema);
+    await first.client.swarm.init(INIT);
+    const { JoinTokens: tokens } = await first.client.swarm.inspect();
     const { RemoteManagers: managers } = await infoOf(first);
-    await second.client.post(
-      "/swarm/join",
-      { ...INIT, RemoteAddrs: managers?.map(({ Addr }) => Addr), JoinToken: tokens.Manager },
-      nothing,
-    );
+    await second.client.swarm.join({
+      ...INIT,
+      RemoteAddrs: managers!.map(({ Addr }) => Addr),
+      JoinToken: tokens.Manager,
+    });
     expect(await infoOf(second)).toMatchObject({
       LocalNodeState: "active",
       ControlAvailable: true,
       Managers: 2,
     });
-    await second.client.post("/swarm/leave?force=1", undefined, nothing);
+    await second.client.swarm.leave({ force: true });
     expect(await infoOf(second)).toMatchObject({ LocalNodeState: "inactive" });
     expect(await readdir(path(directory, "two"))).toEqual(["docker.sock"]);
     await vi.waitFor(async () => expect((await infoOf(first)).RemoteManagers).toHaveLength(1), {
@@ -210,15 +200,15 @@ describe.concurrent("a node in this process", () => {
     const { start } = await setup(onTestFinished);
     const node = await start("one");
     await expect(
-      node.client.post("/swarm/init", { ...INIT, AdvertiseAddr: "no such:address" }, z.string()),
+      node.client.swarm.init({ ...INIT, AdvertiseAddr: "no such:address" }),
     ).rejects.toMatchObject({ code: "refused", status: 400 });
     expect(await infoOf(node)).toMatchObject({ LocalNodeState: "inactive" });
-    await node.client.post("/swarm/init", INIT, z.string());
-    await expect(node.client.post("/swarm/leave", undefined, nothing)).rejects.toMatchObject({
+    await node.client.swarm.init(INIT);
+    await expect(node.client.swarm.leave()).rejects.toMatchObject({
       message: expect.stringContaining("last manager") as string,
     });
-    await node.client.post("/swarm/leave?force=1", undefined, nothing);
-    await node.client.post("/swarm/init", INIT, z.string());
+    await node.client.swarm.leave({ force: true });
+    await node.client.swarm.init(INIT);
     expect(await infoOf(node)).toMatchObject({ LocalNodeState: "active", ControlAvailable: true });
   });
 

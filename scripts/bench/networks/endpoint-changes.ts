@@ -3,7 +3,6 @@ import { on } from "node:events";
 import { join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import * as api from "../../../apps/swarm-node/src/cli/api-types.ts";
 import type { Host } from "../../../packages/test-hosts/src/index.ts";
 import { median, p99, type PartOptions, type Report, seconds } from "../figures.ts";
 import type { Swarm } from "./swarm.ts";
@@ -37,8 +36,8 @@ export async function measureFleetChanges(swarm: Swarm, options: PartOptions): P
   // The default subnet has too few addresses.
   await swarm.docker("network create --driver overlay --ingress --subnet 10.99.0.0/20 ingress");
   const { client } = swarm.nodes[0];
-  const { JoinTokens: tokens } = await client.get("/swarm", api.swarmSchema);
-  const { Swarm: info } = await client.get("/info", api.infoSchema);
+  const { JoinTokens: tokens } = await client.swarm.inspect();
+  const { Swarm: info } = await client.info();
   const fleet = outputOf(swarm.hosts.get("h1"), [
     ...[process.execPath, "--conditions=@waggle/source"],
     ...[join(import.meta.dirname, "endpoint-fleet.ts"), tokens.Worker],
@@ -61,12 +60,13 @@ async function measureChanges(
     `service create -d --name many --replicas 0 -p ${PORT}:80 --constraint node.role==worker process sleep 3600`,
   );
   const scale = async (tasks: number): Promise<number> => {
-    const { Spec: spec, Version: version } = await client.get("/services/many", api.serviceSchema);
+    const { Spec: spec, Version: version } = await client.services.inspect("many");
     const body = { ...spec, Mode: { Replicated: { Replicas: tasks } } };
     const startedMs = performance.now();
     const [endedMs] = await Promise.all([
       inForce(tasks).then(() => performance.now()),
-      client.post(`/services/many/update?version=${version.Index}`, body, api.nothing),
+      // Not `services.scale`, whose read would be part of the time.
+      client.request("POST", "/services/many/update", { query: { version: version.Index }, body }),
     ]);
     await sleep(PAUSE_MS);
     return endedMs - startedMs;

@@ -1,4 +1,4 @@
-import { newSpec } from "../../../apps/swarm-node/src/cli/commands/service-spec.ts";
+import { processSpec } from "../../../apps/swarm-node/test/e2e/harness.ts";
 import type { LocalNode } from "../../../apps/swarm-node/src/demo/local-swarm.ts";
 import { type Fleet, startFleet } from "./fleet-figures.ts";
 import { longestPause, startManagers, termOf } from "./managers.ts";
@@ -70,8 +70,7 @@ async function createServices(socketPath: string, count: number, ids: string[]):
       const connection = openConnection(socketPath);
       while (next < count) {
         const at = next++;
-        const options = { replicas: 0, env: [], label: [], constraint: [] };
-        const spec = newSpec("process", ["sleep", "1"], { name: nameOf(at), ...options });
+        const spec = processSpec(nameOf(at), ["sleep", "1"], { replicas: 0 });
         ids[at] = (await connection.send<{ ID: string }>("POST", "/services/create", spec)).ID;
       }
       connection.close();

@@ -2,8 +2,7 @@ import { spawn } from "node:child_process";
 import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { newSpec } from "../../../apps/swarm-node/src/cli/commands/service-spec.ts";
-import type { TestSwarm } from "../../../apps/swarm-node/test/e2e/harness.ts";
+import { processSpec, type TestSwarm } from "../../../apps/swarm-node/test/e2e/harness.ts";
 import { seconds } from "../figures.ts";
 import { longestPause, startManagers, termOf } from "./managers.ts";
 import { openConnection } from "./requests.ts";
@@ -141,8 +140,8 @@ async function createTasks(socketPath: string, tasks: number): Promise<void> {
   const constraint = ["node.role == worker"];
   for (let made = 0; made < tasks; made += TASKS_PER_SERVICE) {
     const replicas = Math.min(TASKS_PER_SERVICE, tasks - made);
-    const options = { name: `s${made}`, replicas, env: [], label: [], constraint };
-    await connection.send("POST", "/services/create", newSpec("process", ["sleep"], options));
+    const spec = processSpec(`s${made}`, ["sleep"], { replicas, constraint });
+    await connection.send("POST", "/services/create", spec);
   }
   connection.close();
 }

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { type ApiTask, taskSchema } from "../../../apps/swarm-node/src/cli/api-types.ts";
+import type { TaskJson } from "../../../packages/client/src/index.ts";
 import {
   createLocalNode,
   formSwarm,
@@ -83,11 +83,14 @@ export class Site {
   }
 
   /** Waits until exactly this number of tasks run, all of them are wanted, and all others have ended. */
-  settled(replicas: number, isWanted: (task: ApiTask) => boolean = () => true): Promise<ApiTask[]> {
-    const look = async (): Promise<ApiTask[] | undefined> => {
-      const tasks = await this.#manager.client.get("/tasks", taskSchema.array());
+  settled(
+    replicas: number,
+    isWanted: (task: TaskJson) => boolean = () => true,
+  ): Promise<TaskJson[]> {
+    const look = async (): Promise<TaskJson[] | undefined> => {
+      const tasks = await this.#manager.client.tasks.list();
       const alive = tasks.filter((task) => !ENDED.includes(task.Status.State));
-      const isUp = (task: ApiTask): boolean =>
+      const isUp = (task: TaskJson): boolean =>
         task.Status.State === "running" && task.DesiredState === "running";
       return alive.length === replicas && alive.every(isUp) && alive.every(isWanted)
         ? alive

@@ -1,5 +1,4 @@
 import { fstatSync } from "node:fs";
-import { dashboardSchema } from "../cli/api-types.ts";
 import type { LocalNode } from "./local-swarm.ts";
 
 const STDOUT = 1;
@@ -12,8 +11,5 @@ const READABLE_BY_OTHERS = 0o044;
 export async function dashboardLink([manager]: readonly LocalNode[]): Promise<string | undefined> {
   const output = fstatSync(STDOUT);
   if (output.isFile() && (output.mode & READABLE_BY_OTHERS) !== 0) return undefined;
-  const answer = await manager?.client
-    .get("/swarm/dashboard", dashboardSchema)
-    .catch(() => undefined);
-  return answer?.URL;
+  return manager?.client.swarm.dashboardLink().catch(() => undefined);
 }

@@ -1,9 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createdSchema } from "../cli/api-types.ts";
 import { useCliTerms } from "../cli/cli-terms.ts";
-import { newSpec } from "../cli/commands/service-spec.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { USUAL_ENGINE_SOCKET } from "@waggle/node/host";
 import { cleanUpRun } from "./clean-up.ts";
@@ -115,15 +113,12 @@ async function startSwarm(
     step(`${node.name} joined the swarm (process ${node.pid ?? 0})`),
   );
   signal.throwIfAborted();
-  const spec = newSpec("process", [process.execPath, sampleServer()], {
-    name: "hello",
-    replicas: REPLICAS,
-    env: [],
-    label: [],
-    constraint: [],
-    publish: [{ protocol: "tcp", publishedPort: port, targetPort: TARGET_PORT }],
+  await managers[0]?.client.services.create({
+    Name: "hello",
+    TaskTemplate: { ContainerSpec: { Image: "process", Args: [process.execPath, sampleServer()] } },
+    Mode: { Replicated: { Replicas: REPLICAS } },
+    EndpointSpec: { Ports: [{ PublishedPort: port, TargetPort: TARGET_PORT }] },
   });
-  await managers[0]?.client.post("/services/create", spec, createdSchema);
   step(`service hello created with ${REPLICAS} replicas`);
 }
 

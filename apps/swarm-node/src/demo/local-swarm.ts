@@ -3,8 +3,7 @@ import { openSync, closeSync, readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { infoSchema, nodeSchema, nothing, swarmSchema } from "../cli/api-types.ts";
-import { createEngineClient, type EngineClient } from "../cli/engine-client.ts";
+import { type Client, createClient } from "@waggle/client";
 import { messageOf, NodeError } from "../errors.ts";
 import { swarmNodeProgram } from "../own-files.ts";
 
@@ -19,7 +18,7 @@ export interface LocalNode {
   readonly dataDirectory: string;
   readonly socketPath: string;
   readonly logFile: string;
-  readonly client: EngineClient;
+  readonly client: Client;
   /** `undefined` while it is not running. */
   readonly pid: number | undefined;
   /** Starts or restarts the process. Resolves when its API answers. @throws NodeError with the end of its log. */
@@ -59,7 +58,7 @@ class NodeProcess implements LocalNode {
   readonly dataDirectory: string;
   readonly socketPath: string;
   readonly logFile: string;
-  readonly client: EngineClient;
+  readonly client: Client;
   readonly #options: LocalNodeOptions;
   #process: ChildProcess | undefined;
 
@@ -69,7 +68,7 @@ class NodeProcess implements LocalNode {
     this.socketPath = join(this.dataDirectory, "docker.sock");
     this.logFile = join(options.directory, `${options.name}.log`);
     this.#options = options;
-    this.client = createEngineClient(this.socketPath);
+    this.client = createClient({ socketPath: this.socketPath });
   }
 
   get pid(): number | undefined {
@@ -145,7 +144,7 @@ class NodeProcess implements LocalNode {
         );
       }
       try {
-        await this.client.get("/info", infoSchema);
+        await this.client.info();
         return;
       } catch (cause) {
         if (performance.now() > deadline) {
@@ -177,14 +176,14 @@ export async function formSwarm(
 ): Promise<void> {
   const [first, ...otherManagers] = managers;
   if (first === undefined) throw new NodeError("invalid-argument", "a swarm needs a manager");
-  await first.client.post("/swarm/init", { ListenAddr: "0.0.0.0:2377", Spec: {} }, nothing);
+  await first.client.swarm.init({ ListenAddr: "0.0.0.0:2377", Spec: {} });
   onJoined(first);
-  const { JoinTokens: tokens } = await first.client.get("/swarm", swarmSchema);
-  const { Swarm: swarm } = await first.client.get("/info", infoSchema);
+  const { JoinTokens: tokens } = await first.client.swarm.inspect();
+  const { Swarm: swarm } = await first.client.info();
   const remotes = (swarm.RemoteManagers ?? []).map((peer) => peer.Addr);
   const joinWith = async (node: LocalNode, token: string): Promise<void> => {
     const body = { ListenAddr: "0.0.0.0:2377", RemoteAddrs: remotes, JoinToken: token };
-    await node.client.post("/swarm/join", body, nothing);
+    await node.client.swarm.join(body);
     onJoined(node);
   };
   for (const node of otherManagers) await joinWith(node, tokens.Manager);
@@ -192,10 +191,10 @@ export async function formSwarm(
   await untilReady(first.client, managers.length + workers.length);
 }
 
-async function untilReady(client: EngineClient, count: number): Promise<void> {
+async function untilReady(client: Client, count: number): Promise<void> {
   const deadline = performance.now() + START_TIMEOUT_MS;
   for (;;) {
-    const nodes = await client.get("/nodes", nodeSchema.array());
+    const nodes = await client.nodes.list();
     const ready = nodes.filter((node) => node.Status.State === "ready").length;
     if (ready === count) return;
     if (performance.now() > deadline) {

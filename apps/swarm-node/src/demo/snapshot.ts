@@ -1,6 +1,4 @@
-import { nodeSchema, serviceSchema, taskSchema } from "../cli/api-types.ts";
-import { managerColumn } from "../cli/commands/node.ts";
-import type { EngineClient } from "../cli/engine-client.ts";
+import type { Client, NodeJson } from "@waggle/client";
 
 export interface NodeRow {
   readonly id: string;
@@ -29,32 +27,37 @@ export interface SwarmSnapshot {
 
 /** @param pids - The process ids of the nodes, by name. */
 export async function readSnapshot(
-  client: EngineClient,
+  client: Client,
   pids: ReadonlyMap<string, number | undefined>,
 ): Promise<SwarmSnapshot> {
-  const nodes = await client.get("/nodes", nodeSchema.array());
-  const services = await client.get("/services", serviceSchema.array());
-  const tasks = await client.get("/tasks", taskSchema.array());
+  const nodes = await client.nodes.list();
+  const services = await client.services.list();
+  const tasks = await client.tasks.list();
   const names = new Map(services.map((service) => [service.ID, service.Spec.Name]));
-  const hosts = new Map(nodes.map((node) => [node.ID, node.Description?.Hostname ?? node.ID]));
+  const hosts = new Map(nodes.map((node) => [node.ID, node.Description.Hostname ?? node.ID]));
   const live = tasks
     .filter((task) => task.DesiredState === "running" || task.DesiredState === "ready")
-    .sort((a, b) => a.ServiceID.localeCompare(b.ServiceID) || a.Slot - b.Slot);
+    .sort((a, b) => a.ServiceID.localeCompare(b.ServiceID) || (a.Slot ?? 0) - (b.Slot ?? 0));
   return {
     nodes: nodes.map((node) => ({
       id: node.ID,
-      name: node.Description?.Hostname ?? "",
+      name: node.Description.Hostname ?? "",
       address: node.ManagerStatus?.Addr ?? node.Status.Addr ?? "",
-      role: managerColumn(node) === "" ? "worker" : `manager ${managerColumn(node)}`,
+      role: roleOf(node),
       state: node.Status.State,
-      pid: pids.get(node.Description?.Hostname ?? ""),
+      pid: pids.get(node.Description.Hostname ?? ""),
     })),
     tasks: live.map((task) => ({
       id: task.ID,
-      name: `${names.get(task.ServiceID) ?? task.ServiceID}.${task.Slot}`,
-      node: hosts.get(task.NodeID) ?? task.NodeID,
+      name: `${names.get(task.ServiceID) ?? task.ServiceID}.${task.Slot ?? 0}`,
+      node: hosts.get(task.NodeID ?? "") ?? task.NodeID ?? "",
       state: task.Status.State,
       pid: task.Status.ContainerStatus?.PID,
     })),
   };
+}
+
+function roleOf({ ManagerStatus: manager }: NodeJson): string {
+  if (manager === undefined) return "worker";
+  return `manager ${manager.Leader === true ? "leader" : manager.Reachability}`;
 }

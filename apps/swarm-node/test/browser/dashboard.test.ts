@@ -6,7 +6,6 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import axe from "axe-core";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
-import { createdSchema, nothing, swarmSchema } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
 import { type Browser, type Page, startBrowser } from "../e2e/browser.ts";
 import { dashboardLink, startDashboardSwarm } from "../e2e/dashboard-swarm.ts";
@@ -68,7 +67,7 @@ async function createService(
       ...template,
     },
   };
-  return (await (await swarm.api()).post("/services/create", spec, createdSchema)).ID;
+  return (await (await swarm.api()).services.create(spec)).ID;
 }
 
 async function open(path: string, heading: string): Promise<void> {
@@ -171,11 +170,7 @@ test("logs follow, can be searched, paused and copied, and markup stays text", a
 
 test("a service shows what it uses, its failed tasks, and why tasks wait", async () => {
   const api = await swarm.api();
-  const secret = await api.post(
-    "/secrets/create",
-    { Name: "password", Data: btoa("x") },
-    createdSchema,
-  );
+  const secret = await api.secrets.create({ Name: "password", Data: btoa("x") });
   const reference = {
     SecretID: secret.ID,
     SecretName: "password",
@@ -198,7 +193,7 @@ test("a service shows what it uses, its failed tasks, and why tasks wait", async
     .getByRole("group", { name: "Ended tasks" })
     .getByRole("cell", { name: "42", exact: true })
     .waitFor();
-  await Promise.all([waiting, failing].map((id) => api.delete(`/services/${id}`)));
+  await Promise.all([waiting, failing].map((id) => api.services.remove(id)));
   await see("No such service");
 });
 
@@ -217,7 +212,7 @@ test("the search box keeps the focus when the shown service is removed", async (
   await open(`services/${removed}`, "removed");
   await page.keyboard.press("/");
   await page.keyboard.type("we");
-  await (await swarm.api()).delete(`/services/${removed}`);
+  await (await swarm.api()).services.remove(removed);
   await expect.poll(() => page.title()).toContain("No such service");
   expect(await page.evaluate("document.activeElement.tagName")).toBe("INPUT");
   await page.keyboard.type("b\n");
@@ -304,7 +299,7 @@ test("a drain has a preview, and its undo activates the node", async () => {
   await button("Undo").click();
   await confirm("Activate", "Running tasks do not move");
   await swarm.running(pinned, 1);
-  await (await swarm.api()).delete(`/services/${pinned}`);
+  await (await swarm.api()).services.remove(pinned);
   await button("Close").click();
 });
 
@@ -328,7 +323,7 @@ test("a terminal runs a command in a task on another node, and is hung up when t
   await page.getByLabel("Command").and(page.locator(":focus")).waitFor();
   await open("", "Overview");
   await expect.poll(() => existsSync(`/proc/${pid}`)).toBe(false);
-  await (await swarm.api()).delete(`/services/${remote}`);
+  await (await swarm.api()).services.remove(remote);
 });
 
 test("all pages pass the checks for accessibility, in dark and light, and fit a phone", async () => {
@@ -434,7 +429,6 @@ test("when its manager is killed, the page continues at another one, and can cha
 
 test("a new join token for managers ends the access", async () => {
   const api = await swarm.api();
-  const { Version: version, Spec: spec } = await api.get("/swarm", swarmSchema);
-  await api.post(`/swarm/update?version=${version.Index}&rotateManagerToken=true`, spec, nothing);
+  await api.swarm.update((spec) => spec, { rotateManagerToken: true });
   await see("This page needs its link");
 });

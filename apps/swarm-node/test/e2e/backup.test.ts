@@ -1,9 +1,7 @@
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
-import { serviceSchema } from "../../src/cli/api-types.ts";
 import { startSwarm, type TestSwarm } from "./harness.ts";
 import { isRunning } from "./processes.ts";
 import { waitUntil } from "./wait-until.ts";
@@ -45,7 +43,7 @@ test("a lost manager is restored from a copy of its data directory", async () =>
 
   // The restored state does not have the later service.
   await waitUntil("the task of the later service to end", () => !isRunning(late.pid) || undefined);
-  const services = await manager.client.get("/services", z.array(serviceSchema));
+  const services = await manager.client.services.list();
   expect(services.map(({ ID: id }) => id)).toEqual([early.id]);
   const [task] = await swarm.running(early.id, 1);
   expect(task!.Status.ContainerStatus!.PID).toBe(early.pid);

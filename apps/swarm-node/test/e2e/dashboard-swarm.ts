@@ -1,4 +1,3 @@
-import { dashboardSchema } from "../../src/cli/api-types.ts";
 import { formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
 import { startSwarm, type TestSwarm } from "./harness.ts";
 
@@ -36,6 +35,6 @@ export async function startDashboardSwarm(
   }
 }
 
-export async function dashboardLink(manager: LocalNode): Promise<string> {
-  return (await manager.client.get("/swarm/dashboard", dashboardSchema)).URL;
+export function dashboardLink(manager: LocalNode): Promise<string> {
+  return manager.client.swarm.dashboardLink();
 }

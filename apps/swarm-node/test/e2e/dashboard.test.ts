@@ -1,6 +1,5 @@
 import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { nodeSchema, nothing } from "../../src/cli/api-types.ts";
 import { formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
 import { swarmNodeProgram } from "../../src/own-files.ts";
 import { dashboardLink } from "./dashboard-swarm.ts";
@@ -22,14 +21,8 @@ beforeAll(async () => {
 });
 afterAll(() => swarm.stop());
 
-async function setRole(node: LocalNode, role: string): Promise<void> {
-  const path = `/nodes/${await swarm.nodeIdOf(node)}`;
-  const { Version: version, Spec: spec } = await manager.client.get(path, nodeSchema);
-  await manager.client.post(
-    `${path}/update?version=${version.Index}`,
-    { ...spec, Role: role },
-    nothing,
-  );
+async function setRole(node: LocalNode, Role: "manager" | "worker"): Promise<void> {
+  await manager.client.nodes.update(await swarm.nodeIdOf(node), (spec) => ({ ...spec, Role }));
 }
 
 test("`--dashboard-addr none` turns the dashboard off", async () => {

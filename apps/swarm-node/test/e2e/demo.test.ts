@@ -2,11 +2,9 @@ import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { mkdtemp, readdir, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { z } from "zod";
+import { createClient } from "@waggle/client";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { isOnPath } from "../../src/demo/instructions.ts";
-import { serviceSchema } from "../../src/cli/api-types.ts";
-import { createEngineClient } from "../../src/cli/engine-client.ts";
 import { untilAnswers } from "./rootless.ts";
 import { type RunningCommand, startCommand } from "./run-command.ts";
 import { waitUntil } from "./wait-until.ts";
@@ -139,11 +137,9 @@ test("the demo survives the loss of its leader and a worker, and leaves no proce
   expect(demo.output()).toMatch(/^ {4}kill -9 \d+$/m);
   killNode(leader!);
   killNode(worker!);
-  const client = createEngineClient(socket);
-  const services = await waitUntil("another manager to answer", () =>
-    client.get("/services", z.array(serviceSchema)),
-  );
-  await client.close();
+  const client = createClient({ socketPath: socket });
+  const services = await waitUntil("another manager to answer", () => client.services.list());
+  client.close();
   expect(services.map((service) => service.Spec.Name)).toEqual(["hello"]);
 
   demo.process.kill("SIGINT");

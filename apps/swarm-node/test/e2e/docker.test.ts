@@ -1,7 +1,7 @@
 // @module-tag docker
+import type { TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import type { ApiTask } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
 import { createDocker, type Docker, lines } from "./docker-cli.ts";
 import { SLEEPER, startSwarm, type TestSwarm } from "./harness.ts";
@@ -33,7 +33,7 @@ function dockerOf(node: LocalNode, apiVersion = "newest"): Docker {
   return createDocker({ directory: swarm.directory, socketPath: node.socketPath, apiVersion });
 }
 
-function pids(tasks: readonly ApiTask[]): (number | undefined)[] {
+function pids(tasks: readonly TaskJson[]): (number | undefined)[] {
   return tasks.map((task) => task.Status.ContainerStatus?.PID);
 }
 
@@ -88,7 +88,7 @@ describe.each(API_VERSIONS)("docker, API %s", (apiVersion) => {
     const listed = await docker.run("service", "ps", "web", "--format", "{{.Name}} {{.Node}}");
     const nodes = lines(listed).map((line) => line.split(" ")[1]);
     expect(new Set(nodes)).toEqual(
-      new Set((await swarm.listNodes()).map((n) => n.Description?.Hostname)),
+      new Set((await swarm.listNodes()).map((n) => n.Description.Hostname)),
     );
     const shown = await docker.run("service", "ps", "--no-trunc", "-q", "web");
     expect(lines(shown).sort()).toEqual(tasks.map((task) => task.ID).sort());

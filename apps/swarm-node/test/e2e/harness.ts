@@ -2,20 +2,15 @@ import { readFileSync, readlinkSync, readdirSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { z } from "zod";
-import {
-  type ApiNode,
-  type ApiService,
-  type ApiTask,
-  createdSchema,
-  infoSchema,
-  nodeSchema,
-  nothing,
-  serviceSchema,
-  taskSchema,
-} from "../../src/cli/api-types.ts";
-import { newSpec, type ServiceFlags } from "../../src/cli/commands/service-spec.ts";
-import type { EngineClient } from "../../src/cli/engine-client.ts";
+import type {
+  Change,
+  Client,
+  InfoJson,
+  NodeJson,
+  ServiceJson,
+  ServiceSpecJson,
+  TaskJson,
+} from "@waggle/client";
 import { createLocalNode, formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
 import { createNetworkLab, labHost, type NetworkLab } from "./network-lab.ts";
 import { waitUntil } from "./wait-until.ts";
@@ -33,23 +28,27 @@ export interface TestSwarm {
    */
   startNode(name: string, ...flags: string[]): Promise<LocalNode>;
   /** Returns the API of a running manager that answers. */
-  api(): Promise<EngineClient>;
+  api(): Promise<Client>;
   leader(): Promise<LocalNode>;
   nodeIdOf(node: LocalNode): Promise<string>;
-  createService(name: string, replicas: number, flags?: Partial<ServiceFlags>): Promise<string>;
-  updateService(id: string, change: (spec: ApiService["Spec"]) => unknown): Promise<void>;
-  service(id: string): Promise<ApiService>;
-  listNodes(): Promise<ApiNode[]>;
+  createService(
+    name: string,
+    replicas: number,
+    options?: Pick<ProcessOptions, "constraint">,
+  ): Promise<string>;
+  updateService(id: string, change: Change<ServiceJson, ServiceSpecJson>): Promise<void>;
+  service(id: string): Promise<ServiceJson>;
+  listNodes(): Promise<NodeJson[]>;
   /** Returns all tasks of a service, including ended ones. */
-  tasks(serviceId: string): Promise<ApiTask[]>;
+  tasks(serviceId: string): Promise<TaskJson[]>;
   /** Waits until exactly `replicas` tasks should run and do run. Returns them by slot. */
-  running(serviceId: string, replicas: number): Promise<ApiTask[]>;
+  running(serviceId: string, replicas: number): Promise<TaskJson[]>;
   /** The same, until none of them is on these nodes. The tasks of a lost node count as running until they are replaced. */
   runningOutside(
     nodeIds: readonly string[],
     serviceId: string,
     replicas: number,
-  ): Promise<ApiTask[]>;
+  ): Promise<TaskJson[]>;
   kill(node: LocalNode): Promise<void>;
   freeze(node: LocalNode): void;
   thaw(node: LocalNode): void;
@@ -73,6 +72,28 @@ export interface TestSwarmOptions {
 
 /** A process that sleeps until it gets a signal. */
 export const SLEEPER = [process.execPath, "-e", "setInterval(() => {}, 1e6)"] as const;
+
+export interface ProcessOptions {
+  /** Default: 1. */
+  readonly replicas?: number;
+  readonly constraint?: readonly string[];
+}
+
+/** The spec of a service of plain processes. */
+export function processSpec(
+  name: string,
+  args: readonly string[],
+  { replicas = 1, constraint }: ProcessOptions = {},
+): ServiceSpecJson {
+  return {
+    Name: name,
+    TaskTemplate: {
+      ContainerSpec: { Image: "process", Args: args },
+      Placement: { Constraints: constraint },
+    },
+    Mode: { Replicated: { Replicas: replicas } },
+  };
+}
 
 /** A node needs its port again after a restart. Tests that run at the same time have other addresses, so they cannot take it. */
 export const LISTEN_ADDRESS = `${process.env["TEST_HOST"] ?? "127.0.0.1"}:0`;
@@ -146,7 +167,7 @@ class ProcessSwarm implements TestSwarm {
     return node;
   }
 
-  async api(): Promise<EngineClient> {
+  async api(): Promise<Client> {
     return (await this.#answeringManager()).client;
   }
 
@@ -164,48 +185,37 @@ class ProcessSwarm implements TestSwarm {
   async nodeIdOf(node: LocalNode): Promise<string> {
     const known = this.#ids.get(node);
     if (known !== undefined) return known;
-    const { Swarm: swarm } = await node.client.get("/info", infoSchema);
+    const { Swarm: swarm } = await node.client.info();
     // An additional node can leave and join again with another id.
     if (!this.#further.includes(node)) this.#ids.set(node, swarm.NodeID);
     return swarm.NodeID;
   }
 
-  async createService(
-    name: string,
-    replicas: number,
-    flags: Partial<ServiceFlags> = {},
-  ): Promise<string> {
-    const spec = newSpec("process", SLEEPER, {
-      name,
-      replicas,
-      env: [],
-      label: [],
-      constraint: [],
-      ...flags,
-    });
-    return (await (await this.api()).post("/services/create", spec, createdSchema)).ID;
+  async createService(name: string, replicas: number, options?: ProcessOptions): Promise<string> {
+    const spec = processSpec(name, SLEEPER, { ...options, replicas });
+    return (await (await this.api()).services.create(spec)).ID;
   }
 
-  async updateService(id: string, change: (spec: ApiService["Spec"]) => unknown): Promise<void> {
-    const service = await this.service(id);
-    const path = `/services/${id}/update?version=${service.Version.Index}`;
-    await (await this.api()).post(path, change(service.Spec), nothing);
+  async updateService(id: string, change: Change<ServiceJson, ServiceSpecJson>): Promise<void> {
+    await (await this.api()).services.update(id, change);
   }
 
-  async service(id: string): Promise<ApiService> {
-    return (await this.api()).get(`/services/${id}`, serviceSchema);
+  async service(id: string): Promise<ServiceJson> {
+    return (await this.api()).services.inspect(id);
   }
 
-  async listNodes(): Promise<ApiNode[]> {
-    return (await this.api()).get("/nodes", z.array(nodeSchema));
+  async listNodes(): Promise<NodeJson[]> {
+    return (await this.api()).nodes.list();
   }
 
-  async tasks(serviceId: string): Promise<ApiTask[]> {
-    const all = await (await this.api()).get("/tasks", z.array(taskSchema));
-    return all.filter((task) => task.ServiceID === serviceId).sort((a, b) => a.Slot - b.Slot);
+  async tasks(serviceId: string): Promise<TaskJson[]> {
+    const all = await (await this.api()).tasks.list();
+    return all
+      .filter((task) => task.ServiceID === serviceId)
+      .sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0));
   }
 
-  async running(serviceId: string, replicas: number): Promise<ApiTask[]> {
+  async running(serviceId: string, replicas: number): Promise<TaskJson[]> {
     return this.runningOutside([], serviceId, replicas);
   }
 
@@ -213,7 +223,7 @@ class ProcessSwarm implements TestSwarm {
     nodeIds: readonly string[],
     serviceId: string,
     replicas: number,
-  ): Promise<ApiTask[]> {
+  ): Promise<TaskJson[]> {
     return waitUntil(
       `${replicas} running tasks${nodeIds.length > 0 ? ` outside of ${nodeIds.join(", ")}` : ""}`,
       async () => {
@@ -221,7 +231,7 @@ class ProcessSwarm implements TestSwarm {
           (task) => task.DesiredState === "running",
         );
         const up = live.filter(
-          (task) => task.Status.State === "running" && !nodeIds.includes(task.NodeID),
+          (task) => task.Status.State === "running" && !nodeIds.includes(task.NodeID ?? ""),
         );
         return live.length === replicas && up.length === replicas ? up : undefined;
       },
@@ -270,7 +280,7 @@ class ProcessSwarm implements TestSwarm {
     return waitUntil("a manager that answers", async () => {
       for (const manager of [...this.managers, ...this.#further]) {
         if (manager.pid === undefined) continue;
-        const info = await manager.client.get("/info", infoSchema).catch(() => undefined);
+        const info = await manager.client.info().catch(() => undefined);
         if (info !== undefined && isWorkingManager(info)) return manager;
       }
       return undefined;
@@ -284,8 +294,8 @@ class ProcessSwarm implements TestSwarm {
 }
 
 /** Whether the node is a manager and knows the leader. */
-export function isWorkingManager({ Swarm: swarm }: z.output<typeof infoSchema>): boolean {
-  return swarm.ControlAvailable && (swarm.Error ?? "") === "";
+export function isWorkingManager({ Swarm: swarm }: InfoJson): boolean {
+  return swarm.ControlAvailable && swarm.Error === "";
 }
 
 /** Stops the task processes of killed nodes. Their environment or the path of their output has the swarm's directory. */

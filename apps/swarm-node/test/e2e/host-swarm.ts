@@ -1,7 +1,6 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type CommandOptions, createHosts, type Host, type Hosts } from "@waggle/test-hosts";
-import { infoSchema, nodeSchema } from "../../src/cli/api-types.ts";
 import { createLocalNode, formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
 import { waitUntil } from "./wait-until.ts";
 
@@ -70,7 +69,7 @@ export class HostSwarm {
       this.machines.filter((machine) => machine.isManager === isManager).map(({ node }) => node);
     await formSwarm(nodesOf(true), nodesOf(false));
     for (const machine of this.machines) {
-      const { Swarm: swarm } = await machine.node.client.get("/info", infoSchema);
+      const { Swarm: swarm } = await machine.node.client.info();
       this.#nodeIds.set(machine, swarm.NodeID);
     }
   }
@@ -96,7 +95,7 @@ export class HostSwarm {
     await host.reconnect();
     await host.startEngine();
     await node.start();
-    if (isManager) await waitUntil("a leader", () => node.client.get("/nodes", nodeSchema.array()));
+    if (isManager) await waitUntil("a leader", () => node.client.nodes.list());
   }
 
   /** Stops everything at once, and removes the hosts. */

@@ -1,7 +1,5 @@
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { z } from "zod";
-import { infoSchema, nothing, swarmSchema } from "../../src/cli/api-types.ts";
 import { createLocalNode, type LocalNode } from "../../src/demo/local-swarm.ts";
 
 describe("joining across hosts", { tags: ["hosts"] }, () => {
@@ -24,14 +22,14 @@ describe("joining across hosts", { tags: ["hosts"] }, () => {
   };
   const join = (node: LocalNode, fields: object = {}): Promise<unknown> => {
     const RemoteAddrs = [hosts.get("h1").address];
-    return node.client.post("/swarm/join", { RemoteAddrs, JoinToken: token, ...fields }, nothing);
+    return node.client.swarm.join({ RemoteAddrs, JoinToken: token, ...fields });
   };
 
   beforeAll(async () => {
     hosts = await createHosts({ count: 2, engines: false });
     manager = await startNode(hosts.get("h1"), "eth0");
-    await manager.client.post("/swarm/init", { Spec: {} }, z.string());
-    token = (await manager.client.get("/swarm", swarmSchema)).JoinTokens.Worker;
+    await manager.client.swarm.init({ Spec: {} });
+    token = (await manager.client.swarm.inspect()).JoinTokens.Worker;
   });
 
   afterAll(async () => {
@@ -44,22 +42,22 @@ describe("joining across hosts", { tags: ["hosts"] }, () => {
     const local = await startNode(host, "127.0.0.1:2377");
     const advice = `swarm-node run --listen-addr ${host.address}:2377`;
     await expect(join(local)).rejects.toThrow(advice);
-    expect((await local.client.get("/info", infoSchema)).Swarm.LocalNodeState).toBe("inactive");
+    expect((await local.client.info()).Swarm.LocalNodeState).toBe("inactive");
     await local.stop();
 
     const reachable = await startNode(host, advice.split(" ").at(-1)!);
     await join(reachable);
-    const { Swarm: swarm } = await manager.client.get("/info", infoSchema);
+    const { Swarm: swarm } = await manager.client.info();
     expect(swarm).toMatchObject({ Nodes: 2, NodeAddr: hosts.get("h1").address });
   });
 
   test("a node with a wrong address is refused", async () => {
     const { address } = hosts.get("h2");
     const node = await startNode(hosts.get("h2"), `${address}:2390`);
-    const before = (await manager.client.get("/info", infoSchema)).Swarm.Nodes;
+    const before = (await manager.client.info()).Swarm.Nodes;
     await expect(join(node, { AdvertiseAddr: `${address}:2391` })).rejects.toThrow(
       `the manager cannot reach this node at ${address}:2391`,
     );
-    expect((await manager.client.get("/info", infoSchema)).Swarm.Nodes).toBe(before);
+    expect((await manager.client.info()).Swarm.Nodes).toBe(before);
   });
 });

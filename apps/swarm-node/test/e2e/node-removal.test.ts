@@ -1,11 +1,5 @@
+import type { TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import {
-  type ApiTask,
-  infoSchema,
-  nodeSchema,
-  nothing,
-  swarmSchema,
-} from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
 import { startSwarm, type TestSwarm } from "./harness.ts";
 import { isRunning } from "./processes.ts";
@@ -26,21 +20,17 @@ afterAll(() => swarm.stop());
 
 async function joinWorker(name: string): Promise<LocalNode> {
   const worker = await swarm.startNode(name);
-  const { JoinTokens: tokens } = await manager.client.get("/swarm", swarmSchema);
-  const { Swarm: info } = await manager.client.get("/info", infoSchema);
+  const { JoinTokens: tokens } = await manager.client.swarm.inspect();
+  const { Swarm: info } = await manager.client.info();
   const remotes = (info.RemoteManagers ?? []).map((peer) => peer.Addr);
-  await worker.client.post(
-    "/swarm/join",
-    { RemoteAddrs: remotes, JoinToken: tokens.Worker },
-    nothing,
-  );
+  await worker.client.swarm.join({ RemoteAddrs: remotes, JoinToken: tokens.Worker });
   return worker;
 }
 
 /** A node gets tasks only once it has a session, which it opens after `join` has returned. */
 async function untilReady(nodeId: string): Promise<void> {
   await waitUntil("the node to be ready", async () => {
-    const { Status: status } = await manager.client.get(`/nodes/${nodeId}`, nodeSchema);
+    const { Status: status } = await manager.client.nodes.inspect(nodeId);
     return status.State === "ready" ? true : undefined;
   });
 }
@@ -54,7 +44,7 @@ async function processesOn(nodeId: string): Promise<readonly number[]> {
   });
 }
 
-function pidOf({ Status: status }: ApiTask): number {
+function pidOf({ Status: status }: TaskJson): number {
   return status.ContainerStatus?.PID ?? 0;
 }
 
@@ -67,13 +57,13 @@ async function untilGone(pids: readonly number[]): Promise<void> {
 }
 
 test("a node has its host name from the moment at which `init` or `join` returns", async () => {
-  await manager.client.post("/swarm/init", { Spec: {} }, nothing);
-  const first = await manager.client.get("/nodes/manager", nodeSchema);
+  await manager.client.swarm.init({ Spec: {} });
+  const first = await manager.client.nodes.inspect("manager");
   expect(first.ID).toBe(await swarm.nodeIdOf(manager));
   const worker = await joinWorker("early");
-  const joined = await manager.client.get("/nodes/early", nodeSchema);
+  const joined = await manager.client.nodes.inspect("early");
   expect(joined.ID).toBe(await swarm.nodeIdOf(worker));
-  expect(joined.Description?.Hostname).toBe("early");
+  expect(joined.Description.Hostname).toBe("early");
 });
 
 test("a node that is removed by force stops its tasks, while others run their replacements", async () => {
@@ -87,11 +77,11 @@ test("a node that is removed by force stops its tasks, while others run their re
     UpdateConfig: { Parallelism: 0 },
   }));
   const pids = await processesOn(nodeId);
-  await manager.client.delete(`/nodes/${nodeId}?force=1`);
+  await manager.client.nodes.remove(nodeId, { force: true });
   await untilGone(pids);
   await swarm.running(service, REPLICAS);
   await expect
-    .poll(async () => (await node.client.get("/info", infoSchema)).Swarm.Error)
+    .poll(async () => (await node.client.info()).Swarm.Error)
     .toMatch(/removed from the swarm\. Its tasks were stopped/);
 });
 
@@ -99,15 +89,10 @@ test("a node that was unreachable when it was removed stops its tasks when it re
   const node = await joinWorker("absent");
   const nodeId = await swarm.nodeIdOf(node);
   await untilReady(nodeId);
-  const early = await manager.client.get("/nodes/early", nodeSchema);
-  await manager.client.post(
-    `/nodes/${early.ID}/update?version=${early.Version.Index}`,
-    { ...early.Spec, Availability: "drain" },
-    nothing,
-  );
+  await manager.client.nodes.update("early", (spec) => ({ ...spec, Availability: "drain" }));
   const pids = await processesOn(nodeId);
   swarm.freeze(node);
-  await manager.client.delete(`/nodes/${nodeId}?force=1`);
+  await manager.client.nodes.remove(nodeId, { force: true });
   await swarm.running(service, REPLICAS);
   expect(pids.every(isRunning)).toBe(true);
   swarm.thaw(node);

@@ -2,7 +2,6 @@ import { execFileSync } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { serviceSchema, taskSchema } from "../../src/cli/api-types.ts";
 import { createLocalNode, type LocalNode } from "../../src/demo/local-swarm.ts";
 import { killLeftTasks } from "./harness.ts";
 import { createLoopbackNetwork } from "./loopback-network.ts";
@@ -49,8 +48,8 @@ export async function openStoredSwarm(
     runningAgain: async (service, replicas) => {
       const { client } = nodes[0]!;
       await waitUntil(`${replicas} new tasks of ${service}`, async () => {
-        const { ID: id } = await client.get(`/services/${service}`, serviceSchema);
-        const started = (await client.get("/tasks", taskSchema.array())).filter(
+        const { ID: id } = await client.services.inspect(service);
+        const started = (await client.tasks.list()).filter(
           ({ ServiceID, Status }) =>
             ServiceID === id &&
             Status.State === "running" &&

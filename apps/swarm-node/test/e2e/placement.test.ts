@@ -1,6 +1,5 @@
 // @module-tag docker
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { nothing } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
 import { createDocker, type Docker, lines } from "./docker-cli.ts";
 import { startSwarm, type TestSwarm } from "./harness.ts";
@@ -20,7 +19,7 @@ beforeAll(async () => {
   swarm = await startSwarm({ managers: 0, workers: 0 });
   node = await swarm.startNode("gpu-node", ...MACHINE);
   docker = createDocker({ directory: swarm.directory, socketPath: node.socketPath });
-  await node.client.post("/swarm/init", { Spec: {} }, nothing);
+  await node.client.swarm.init({ Spec: {} });
 });
 
 afterAll(() => swarm.stop());

@@ -1,7 +1,5 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { z } from "zod";
-import { serviceSchema } from "../../src/cli/api-types.ts";
 import { startSwarm } from "./harness.ts";
 import { trySwarmNode } from "./swarm-node-command.ts";
 
@@ -15,11 +13,11 @@ test("a stored backup is restored, and its service runs", async () => {
   const restored = await trySwarmNode(node, ["restore", FILE, "--without-nodes"], KEY);
   expect(restored).toMatchObject({ code: 0, stderr: "" });
 
-  expect(await node.client.get("/configs/settings", z.unknown())).toMatchObject({
+  expect(await node.client.configs.inspect("settings")).toMatchObject({
     Spec: { Data: btoa("a=1") },
   });
   // The backup says that two tasks run. A third shows that this node can start one, with its secret.
-  const { ID: id } = await node.client.get("/services/web", serviceSchema);
+  const { ID: id } = await node.client.services.inspect("web");
   await swarm.updateService(id, (spec) => ({ ...spec, Mode: { Replicated: { Replicas: 3 } } }));
   expect(await swarm.running(id, 3)).toHaveLength(3);
 });

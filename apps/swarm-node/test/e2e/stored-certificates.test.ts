@@ -1,6 +1,5 @@
 // @module-tag hosts
 import { expect, onTestFinished, test } from "vitest";
-import { nodeSchema, nothing } from "../../src/cli/api-types.ts";
 import { openStoredSwarm } from "./open-stored-swarm.ts";
 
 const UNLOCK_KEY = "SWMKEY-1-m5KFjkEklvwWcnjM7p13RwotmR7c55vMgdSenoJ7aBE";
@@ -9,10 +8,10 @@ test("a stored swarm with certificates and autolock continues when it is unlocke
   const swarm = await openStoredSwarm("state-4", ["m1", "w1"]);
   onTestFinished(() => swarm.close());
   const { client } = swarm.nodes[0]!;
-  await expect(client.get("/nodes", nothing)).rejects.toThrow("needs to be unlocked");
-  await client.post("/swarm/unlock", { UnlockKey: UNLOCK_KEY }, nothing);
+  await expect(client.nodes.list()).rejects.toThrow("needs to be unlocked");
+  await client.swarm.unlock(UNLOCK_KEY);
 
   const ready = { Status: { State: "ready" } };
-  await expect.poll(() => client.get("/nodes", nodeSchema.array())).toMatchObject([ready, ready]);
+  await expect.poll(() => client.nodes.list()).toMatchObject([ready, ready]);
   await swarm.runningAgain("web", 2);
 });

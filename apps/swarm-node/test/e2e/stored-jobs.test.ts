@@ -1,7 +1,5 @@
 // @module-tag hosts
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
-import { serviceSchema, taskSchema } from "../../src/cli/api-types.ts";
 import { openStoredSwarm, type StoredSwarm } from "./open-stored-swarm.ts";
 
 let swarm: StoredSwarm;
@@ -12,7 +10,7 @@ afterAll(() => swarm.close());
 
 test("a stored swarm does not repeat its jobs, and remembers which resources tasks need", async () => {
   const { client } = swarm.nodes[0]!;
-  const listServices = () => client.get("/services?status=true", z.array(serviceSchema));
+  const listServices = () => client.services.list({ status: true });
   const counts = async () => {
     const services = await listServices();
     return Object.fromEntries(services.map((one) => [one.Spec.Name, one.ServiceStatus]));
@@ -25,7 +23,7 @@ test("a stored swarm does not repeat its jobs, and remembers which resources tas
   // The node offers its GPU only with an option of `run`, which this start does not have.
   const compute = (await listServices()).find(({ Spec }) => Spec.Name === "compute");
   const whyWaiting = async () =>
-    (await client.get("/tasks", z.array(taskSchema))).find(
+    (await client.tasks.list()).find(
       ({ ServiceID, Status }) => ServiceID === compute?.ID && Status.State === "pending",
     )?.Status.Err;
   await expect.poll(whyWaiting).toMatch(/GPU/);

@@ -1,11 +1,7 @@
 // @module-tag hosts
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
-import { nodeSchema, serviceSchema, taskSchema } from "../../src/cli/api-types.ts";
 import { openStoredSwarm, type StoredSwarm } from "./open-stored-swarm.ts";
 import { waitUntil } from "./wait-until.ts";
-
-const named = z.array(z.object({ Spec: z.object({ Name: z.string() }) }));
 
 let swarm: StoredSwarm;
 beforeAll(async () => {
@@ -15,7 +11,7 @@ afterAll(() => swarm.close());
 
 test("a swarm that release 0.1.0 stored continues with all kinds of objects", async () => {
   const { client } = swarm.nodes[0]!;
-  const listServices = () => client.get("/services?status=true", z.array(serviceSchema));
+  const listServices = () => client.services.list({ status: true });
   await swarm.runningAgain("web", 2);
   await waitUntil(
     "all tasks to run that can",
@@ -36,13 +32,13 @@ test("a swarm that release 0.1.0 stored continues with all kinds of objects", as
     },
     Placement: { Constraints: ["node.labels.zone==a"] },
   });
-  const tasks = await client.get("/tasks", z.array(taskSchema));
+  const tasks = await client.tasks.list();
   expect(tasks.find(({ ServiceID }) => ServiceID === store?.ID)?.Status.State).toBe("pending");
 
-  expect(await client.get("/secrets", named)).toEqual([{ Spec: { Name: "key" } }]);
-  expect(await client.get("/configs", named)).toEqual([{ Spec: { Name: "settings" } }]);
-  const networks = await client.get("/networks", z.array(z.object({ Name: z.string() })));
-  expect(networks).toContainEqual({ Name: "back" });
-  const nodes = await client.get("/nodes", z.array(nodeSchema));
+  expect(await client.secrets.list()).toMatchObject([{ Spec: { Name: "key" } }]);
+  expect(await client.configs.list()).toMatchObject([{ Spec: { Name: "settings" } }]);
+  const networks = await client.networks.list();
+  expect(networks.map(({ Name }) => Name)).toContain("back");
+  const nodes = await client.nodes.list();
   expect(nodes.find(({ Spec }) => Spec.Role === "worker")?.Spec.Labels).toEqual({ zone: "b" });
 });

@@ -1,6 +1,5 @@
 // @module-tag hosts
 import { expect, onTestFinished, test } from "vitest";
-import { z } from "zod";
 import { openStoredSwarm } from "./open-stored-swarm.ts";
 
 test("a swarm that was stored while its nodes restarted continues with its settings", async () => {
@@ -9,8 +8,8 @@ test("a swarm that was stored while its nodes restarted continues with its setti
   const { client } = swarm.nodes[0]!;
   await swarm.runningAgain("web", 2);
   const ready = { Status: { State: "ready" } };
-  await expect.poll(() => client.get("/nodes", z.unknown())).toMatchObject([ready, ready]);
-  expect(await client.get("/swarm", z.unknown())).toMatchObject({
+  await expect.poll(() => client.nodes.list()).toMatchObject([ready, ready]);
+  expect(await client.swarm.inspect()).toMatchObject({
     Spec: { Dispatcher: { HeartbeatPeriod: 8e9, RestartPeriod: 300e9 } },
   });
 });

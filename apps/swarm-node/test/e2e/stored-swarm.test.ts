@@ -1,7 +1,5 @@
 // @module-tag hosts
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
-import { createdSchema, nodeSchema, serviceSchema, taskSchema } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
 import { filesWith } from "@waggle/test-hosts";
 import { openStoredSwarm, type StoredSwarm } from "./open-stored-swarm.ts";
@@ -20,10 +18,10 @@ afterAll(() => swarm.close());
 
 test("a swarm that release 59845c1 stored continues with its nodes and services", async () => {
   const { client } = nodes[0]!;
-  const listServices = () => client.get("/services?status=true", z.array(serviceSchema));
+  const listServices = () => client.services.list({ status: true });
   /** In the stored state, the old processes are still running. */
   const isEveryProcessAlive = async (): Promise<boolean> => {
-    const tasks = await client.get("/tasks", z.array(taskSchema));
+    const tasks = await client.tasks.list();
     return tasks
       .filter((task) => task.Status.State === "running")
       .every((task) => isRunning(task.Status.ContainerStatus?.PID));
@@ -54,8 +52,8 @@ test("a swarm that release 59845c1 stored continues with its nodes and services"
   });
   expect(byName.get("solo")).toMatchObject({ ServiceStatus: { RunningTasks: 1 } });
 
-  const found = await client.get("/nodes", z.array(nodeSchema));
-  const byHost = new Map(found.map((node) => [node.Description?.Hostname, node]));
+  const found = await client.nodes.list();
+  const byHost = new Map(found.map((node) => [node.Description.Hostname, node]));
   expect([...byHost.keys()].sort()).toEqual(NAMES);
   expect(byHost.get("n3")?.Spec.Availability).toBe("pause");
   expect(byHost.get("n4")?.Spec).toMatchObject({ Role: "worker", Labels: { zone: "b" } });
@@ -65,7 +63,7 @@ test("a swarm that release 59845c1 stored continues with its nodes and services"
 test("its managers accept secrets, and encrypt both old and new data", async () => {
   const data = Buffer.from("do not write this down").toString("base64");
   await waitUntil("every manager to announce its release", () =>
-    nodes[1]!.client.post("/secrets/create", { Name: "key", Data: data }, createdSchema),
+    nodes[1]!.client.secrets.create({ Name: "key", Data: data }),
   );
   // Agents do not encrypt their tasks. This shows that the search finds unencrypted text.
   const inClearText = await filesWith(swarm.directory, '"B=2"');

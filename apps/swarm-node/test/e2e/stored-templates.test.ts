@@ -1,6 +1,5 @@
 // @module-tag hosts
 import { expect, onTestFinished, test } from "vitest";
-import { z } from "zod";
 import { openStoredSwarm } from "./open-stored-swarm.ts";
 import { swarmNode } from "./swarm-node-command.ts";
 
@@ -11,7 +10,7 @@ test("a stored swarm keeps its templates, and the spec before a repeated update"
   await swarm.runningAgain("web", 2);
   // One line of the stored task, and one of the new task.
   await expect.poll(() => swarmNode(node, "service", "logs", "web")).toMatch(/primary.*primary/s);
-  expect(await node.client.get("/services/web", z.unknown())).toMatchObject({
+  expect(await node.client.services.inspect("web")).toMatchObject({
     PreviousSpec: { Labels: { tier: "front" } },
   });
 });

@@ -3,7 +3,6 @@
 import { mkdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { taskSchema } from "../../src/cli/api-types.ts";
 import { formSwarm } from "../../src/demo/local-swarm.ts";
 import { filesWith } from "@waggle/test-hosts";
 import { isRunning } from "../e2e/processes.ts";
@@ -80,7 +79,7 @@ test("a promoted worker is locked; without the key it can only leave, which stop
   await docker(a, "node promote d");
   await untilVoters(d, 4);
   const nodeId = await info(d, "NodeID");
-  const tasks = await a.client.get("/tasks", taskSchema.array());
+  const tasks = await a.client.tasks.list();
   const pids = tasks
     .filter((task) => task.NodeID === nodeId)
     .map((task) => task.Status.ContainerStatus?.PID);

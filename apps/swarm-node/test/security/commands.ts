@@ -1,6 +1,5 @@
 import { dirname } from "node:path";
 import { expect } from "vitest";
-import { infoSchema } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
 import {
   readIdentity,
@@ -50,9 +49,7 @@ export async function joinCommand(manager: LocalNode, role: string): Promise<str
 
 /** Waits until the Raft group has this number of voters. */
 export async function untilVoters(manager: LocalNode, count: number): Promise<void> {
-  await eventually(
-    async () => (await manager.client.get("/info", infoSchema)).Swarm.Raft?.Voters,
-  ).toBe(count);
+  await eventually(async () => (await manager.client.info()).Swarm.Raft?.Voters).toBe(count);
 }
 
 /** Waits until all replicas of a new global service run, which proves a session of each of these nodes. */

@@ -2,7 +2,6 @@
 // @module-tag docker
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { swarmSchema } from "../../src/cli/api-types.ts";
 import type { LocalNode } from "../../src/demo/local-swarm.ts";
 import { openStoredSwarm, type StoredSwarm } from "../e2e/open-stored-swarm.ts";
 import {
@@ -28,7 +27,7 @@ beforeAll(async () => {
 });
 afterAll(() => swarm.close());
 
-const stage = async () => (await nodes[0]!.client.get("/swarm", swarmSchema)).CertificateUpgrade;
+const stage = async () => (await nodes[0]!.client.swarm.inspect()).CertificateUpgrade;
 
 async function restartWithoutHold(at: number): Promise<void> {
   await kill(nodes[at]!);

@@ -1,8 +1,8 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { NodeJson, TaskJson } from "@waggle/client";
 import { z } from "zod";
-import { infoSchema, nodeSchema, serviceSchema, taskSchema } from "../../../src/cli/api-types.ts";
 import { isDataDirectoryLocked } from "../../../../../packages/node/src/base/data-directory/lock.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
@@ -62,7 +62,7 @@ async function jsonOn<T>(node: LocalNode, schema: z.ZodType<T>, ...args: string[
 }
 
 async function stateOf(node: LocalNode): Promise<string> {
-  return (await node.client.get("/info", infoSchema)).Swarm.LocalNodeState;
+  return (await node.client.info()).Swarm.LocalNodeState;
 }
 
 describe("usage", () => {
@@ -109,10 +109,10 @@ describe("node", () => {
     expect(table).toMatch(/^ID\s+HOSTNAME\s+STATUS\s+AVAILABILITY\s+MANAGER\s+ADDRESS\n/);
     expect(table).toMatch(new RegExp(`${managerId} \\*\\s+.*ready\\s+active\\s+leader`));
     expect(table).toMatch(new RegExp(`${workerId}\\s+.*ready\\s+active\\s`));
-    const nodes = await jsonOn(manager, z.array(nodeSchema), "node", "ls");
+    const nodes = await jsonOn(manager, z.array(z.custom<NodeJson>()), "node", "ls");
     expect(nodes.map((node) => node.ID).sort()).toEqual([managerId, workerId].sort());
     const [self] = z
-      .array(nodeSchema)
+      .array(z.custom<NodeJson>())
       .parse(JSON.parse(await on(manager, "node", "inspect", "self")));
     expect(self!.ID).toBe(managerId);
     expect(await on(manager, "node", "ps")).toMatch(/^ID\s+NAME/);
@@ -120,7 +120,7 @@ describe("node", () => {
     await on(manager, "node", "update", workerId, "--label-add", "zone=a", "--label-add", "x=y=z");
     await on(manager, "node", "update", workerId, "--label-rm", "zone", "--availability", "pause");
     const [changed] = z
-      .array(nodeSchema)
+      .array(z.custom<NodeJson>())
       .parse(JSON.parse(await on(manager, "node", "inspect", workerId)));
     expect(changed!.Spec).toMatchObject({ Labels: { x: "y=z" }, Availability: "pause" });
     await on(manager, "node", "update", workerId, "--label-rm", "x", "--availability", "active");
@@ -162,12 +162,12 @@ describe("service", () => {
 
   test("ls, ps and inspect", async () => {
     expect(await on(manager, "service", "ls")).toMatch(/ web\s+replicated\s+2\/2\s+process/);
-    const [listed] = await jsonOn(manager, z.array(serviceSchema), "service", "ls");
+    const [listed] = await jsonOn(manager, z.array(z.unknown()), "service", "ls");
     expect(listed).toMatchObject({ ID: web, Spec: { Name: "web" } });
     expect(await on(manager, "service", "ps", "web")).toMatch(
       /web\.1\s.*\srunning\s+running \d+ seconds? ago\n[^]*web\.2\s/,
     );
-    const tasks = await jsonOn(manager, z.array(taskSchema), "service", "ps", "web");
+    const tasks = await jsonOn(manager, z.array(z.custom<TaskJson>()), "service", "ps", "web");
     expect(tasks.map((task) => task.Status.State)).toEqual(["running", "running"]);
     expect(await on(manager, "service", "inspect", web.slice(0, 8))).toContain(`"ID": "${web}"`);
     expect(await refusedOn(manager, "service", "inspect", "bew")).toContain("bew not found");
@@ -246,14 +246,14 @@ describe("service", () => {
 
   test("rm removes services, and fails for unknown ones", async () => {
     expect(await on(manager, "service", "rm", "web", "nowhere")).toBe("web\nnowhere\n");
-    expect(await jsonOn(manager, z.array(serviceSchema), "service", "ls")).toEqual([]);
+    expect(await jsonOn(manager, z.array(z.unknown()), "service", "ls")).toEqual([]);
     expect(await refusedOn(manager, "service", "rm", "web")).toContain("web not found");
   });
 });
 
 describe("membership", () => {
   const address = async (): Promise<string> =>
-    (await manager.client.get("/info", infoSchema)).Swarm.RemoteManagers![0]!.Addr;
+    (await manager.client.info()).Swarm.RemoteManagers![0]!.Addr;
 
   test("join as a worker, leave, and node rm", async () => {
     const shown = await on(manager, "join-token", "worker");
@@ -314,7 +314,7 @@ describe("membership", () => {
       token: made.tokens.worker,
       managers: [made.address],
     });
-    const [self] = await jsonOn(newcomer, z.array(nodeSchema), "node", "ls");
+    const [self] = await jsonOn(newcomer, z.array(z.custom<NodeJson>()), "node", "ls");
     expect(self).toMatchObject({ ID: made.nodeId, Spec: { Availability: "drain" } });
     expect(await refusedOn(newcomer, "init")).toMatch(/already part of a swarm/);
     expect(await refusedOn(newcomer, "leave")).toMatch(/erases all current state.*--force/);
@@ -346,7 +346,7 @@ describe("run", () => {
       );
       expect({ code, stdout }).toEqual({ code: REFUSED, stdout: "" });
       expect(stderr).toMatch(/data directory .* is in use by another node/);
-      await node.client.get("/info", infoSchema);
+      await node.client.info();
     }
   });
 
@@ -356,7 +356,7 @@ describe("run", () => {
   });
 
   test("if the port is in use, the error says what to do", async () => {
-    const { RemoteManagers: peers } = (await manager.client.get("/info", infoSchema)).Swarm;
+    const { RemoteManagers: peers } = (await manager.client.info()).Swarm;
     const directory = join(swarm.directory, "third");
     const run = await cli("run", "--data-dir", directory, "--listen-addr", peers![0]!.Addr);
     expect(run).toMatchObject({ code: REFUSED, stdout: "" });

@@ -1,7 +1,6 @@
 import { cp, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { infoSchema, nothing } from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { isRunning } from "../processes.ts";
@@ -17,7 +16,7 @@ beforeAll(async () => {
 
 afterAll(() => swarm.stop());
 
-const infoOf = async (node: LocalNode) => (await node.client.get("/info", infoSchema)).Swarm;
+const infoOf = async (node: LocalNode) => (await node.client.info()).Swarm;
 
 test.each(["workers", "managers"] as const)(
   "a copy of one of the %s is refused and reported, and leaves without harm",
@@ -34,7 +33,7 @@ test.each(["workers", "managers"] as const)(
     const described = async () =>
       JSON.stringify((await swarm.listNodes()).find(({ ID }) => ID === id));
     await expect.poll(described).toContain("A copy of this node runs on");
-    await copy.client.post("/swarm/leave", {}, nothing);
+    await copy.client.swarm.leave();
     expect((await infoOf(copy)).LocalNodeState).toBe("inactive");
     const after = await swarm.running(service, 2);
     expect(after.map(({ ID }) => ID)).toEqual(tasks.map(({ ID }) => ID));

@@ -2,7 +2,6 @@ import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { nothing, swarmSchema } from "../../../src/cli/api-types.ts";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
 import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
@@ -176,9 +175,9 @@ describe("doctor network", { tags }, () => {
     await nodes[2]!.stop();
     const rootless = await createRootlessNode(hosts.get("h3"), { name: "n3" });
     await rootless.start();
-    const { JoinTokens: tokens } = await nodes[0]!.client.get("/swarm", swarmSchema);
+    const { JoinTokens: tokens } = await nodes[0]!.client.swarm.inspect();
     const request = { RemoteAddrs: [`${hosts.get("h1").address}:2377`], JoinToken: tokens.Worker };
-    await rootless.client.post("/swarm/join", { ListenAddr: "0.0.0.0:2377", ...request }, nothing);
+    await rootless.client.swarm.join({ ListenAddr: "0.0.0.0:2377", ...request });
     await setFirewall("h3", "tcp dport 4789 reject with tcp reset;");
     const [overlay, relay] = await untilProblems(
       ["h1", "n3"],

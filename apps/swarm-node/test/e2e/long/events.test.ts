@@ -1,7 +1,5 @@
 // @module-tag docker
-import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
@@ -22,10 +20,6 @@ afterAll(() => swarm.stop());
 
 function docker({ socketPath }: LocalNode): Docker {
   return createDocker({ directory: swarm.directory, socketPath, input: "content" });
-}
-
-function report<T>(node: LocalNode, name: string): Promise<T> {
-  return node.client.get(`/swarm/${name}`, z.custom<T>());
 }
 
 /** Nanoseconds as `--since` and `--until` take them. */
@@ -73,7 +67,7 @@ test("docker events and swarm-node events show secrets, configs and networks", a
 
 test("each manager reports on all managers, and on the load of all nodes", async () => {
   const { Leader, Managers } = await waitUntil("three reports", async () => {
-    const found = await report<ManagersJson>(swarm.managers[2]!, "managers");
+    const found = await swarm.managers[2]!.client.swarm.managers();
     return found.Managers.filter(({ Raft }) => Raft?.Terms.at(-1)?.Leader === found.Leader)
       .length === 3
       ? found
@@ -88,7 +82,7 @@ test("each manager reports on all managers, and on the load of all nodes", async
   for (const { Raft } of Managers)
     expect(Raft!.Latency.Apply.Max.some((ms) => ms !== null)).toBe(true);
   const loads = await waitUntil("three loads", async () => {
-    const { Nodes } = await report<LoadJson>(swarm.managers[2]!, "load");
+    const { Nodes } = await swarm.managers[2]!.client.swarm.load();
     return Nodes.length === 3 ? Nodes : undefined;
   });
   for (const load of loads) expect(load.MemoryUsedBytes).toBeLessThan(load.MemoryTotalBytes);
@@ -138,10 +132,10 @@ test("a client of a killed leader resumes on another manager without a gap or du
   expect(seen).toContainEqual(expect.stringMatching(/node update .*"state.new":"down"/));
   expect(seen).not.toContainEqual(expect.stringContaining("swarm gap"));
 
-  const { Managers } = await report<ManagersJson>(second, "managers");
+  const { Managers } = await second.client.swarm.managers();
   expect(Managers.find(({ Hostname }) => Hostname === leader.name)).toMatchObject({ Raft: null });
   const death = await waitUntil("a death", async () =>
-    (await report<GossipJson>(second, "gossip")).Suspicions.find(
+    (await second.client.swarm.gossip()).Suspicions.find(
       ({ Node, Outcome }) => Node.Hostname === leader.name && Outcome === "failed",
     ),
   );

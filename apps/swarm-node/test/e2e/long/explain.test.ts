@@ -1,14 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
 import { waitUntil } from "../wait-until.ts";
-
-const explanation = z.object({
-  Findings: z.array(z.object({ Cause: z.string(), Details: z.array(z.string()) })),
-});
 
 let swarm: TestSwarm;
 let manager: LocalNode;
@@ -25,14 +20,10 @@ beforeAll(async () => {
 afterAll(() => swarm.stop());
 
 /** Waits until an explanation has this cause with a matching detail. */
-function explained(path: string, cause: string, detail = /./) {
-  return waitUntil(`${cause} in ${path}`, async () => {
-    const answer = await (
-      await swarm.api()
-    )
-      .get(`${path}/explain`, explanation)
-      .catch(() => undefined);
-    return answer?.Findings.find(
+function explained(kind: "services" | "nodes", name: string, cause: string, detail = /./) {
+  return waitUntil(`${cause} in ${name}`, async () => {
+    const answer = await (await swarm.api())[kind].explain(name);
+    return answer.Findings.find(
       (found) => found.Cause === cause && found.Details.some((line) => detail.test(line)),
     );
   });
@@ -96,15 +87,15 @@ test("a new leader still knows why a task moved and why an update paused", async
     },
     UpdateConfig: { Parallelism: 1, Monitor: 600e9 },
   }));
-  await explained("/services/broken", "update-paused", /exit \(3\)/);
-  const outage = await explained("/nodes/worker-1", "node-down", /^declared dead by manager-\d/);
+  await explained("services", "broken", "update-paused", /exit \(3\)/);
+  const outage = await explained("nodes", "worker-1", "node-down", /^declared dead by manager-\d/);
   expect(outage.Details).toContainEqual(expect.stringMatching(/^suspected by manager-\d/));
   await swarm.running(web, 4);
 
   const leader = await swarm.leader();
   await swarm.kill(leader);
-  expect(await explained("/nodes/worker-1", "node-down")).toEqual(outage);
-  await explained("/services/broken", "update-paused", /exit \(3\)/);
+  expect(await explained("nodes", "worker-1", "node-down")).toEqual(outage);
+  await explained("services", "broken", "update-paused", /exit \(3\)/);
   const workerId = await swarm.nodeIdOf(worker);
   const moved = (await swarm.tasks(web)).find(({ NodeID: id }) => id === workerId)!;
   const survivor = swarm.managers.find((node) => node !== leader)!;

@@ -1,6 +1,5 @@
+import type { TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ApiTask } from "../../../src/cli/api-types.ts";
-import { infoSchema, nothing } from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { isRunning } from "../processes.ts";
@@ -20,7 +19,7 @@ beforeAll(async () => {
 afterAll(() => swarm.stop());
 
 /** The process of each task. If it is the same before and after a fault, no task was restarted or moved. */
-function processes(tasks: readonly ApiTask[]): Record<string, number | undefined> {
+function processes(tasks: readonly TaskJson[]): Record<string, number | undefined> {
   return Object.fromEntries(tasks.map((task) => [task.ID, task.Status.ContainerStatus?.PID]));
 }
 
@@ -47,7 +46,7 @@ describe("a swarm under faults", () => {
       return now === leader ? undefined : now;
     });
     for (const manager of swarm.managers.filter((candidate) => candidate.pid !== undefined)) {
-      const info = await manager.client.get("/info", infoSchema);
+      const info = await manager.client.info();
       expect(info.Swarm.ControlAvailable).toBe(true);
     }
     await swarm.updateService(service, (spec) => ({ ...spec, Labels: { after: "failover" } }));
@@ -77,7 +76,7 @@ describe("a swarm under faults", () => {
     }
     await follower.start();
     await waitUntil("the returned manager to know the newest write", async () => {
-      const found = await follower.client.get(`/services/${service}`, nothing);
+      const found = await follower.client.services.inspect(service);
       return JSON.stringify(found).includes('"round":"5"') ? true : undefined;
     });
     await untilState(follower, "ready");
@@ -126,7 +125,7 @@ describe("a swarm under faults", () => {
     for (const node of others) swarm.thaw(node);
     await untilState(worker, "ready");
     await waitUntil("the session of the restarted agent", async () => {
-      const info = await worker.client.get("/info", infoSchema);
+      const info = await worker.client.info();
       return info.Swarm.LocalNodeState === "active" ? true : undefined;
     });
     const after = await swarm.running(service, REPLICAS + 4);

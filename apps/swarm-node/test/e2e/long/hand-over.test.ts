@@ -1,12 +1,5 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import {
-  infoSchema,
-  nodeSchema,
-  nothing,
-  serviceSchema,
-  swarmSchema,
-} from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { isWorkingManager, startSwarm, type TestSwarm } from "../harness.ts";
 import { waitUntil } from "../wait-until.ts";
@@ -26,7 +19,7 @@ function logOf(node: LocalNode): string {
 }
 
 async function raftOf(manager: LocalNode) {
-  return (await manager.client.get("/info", infoSchema)).Swarm.Raft;
+  return (await manager.client.info()).Swarm.Raft;
 }
 
 async function isManager(node: LocalNode): Promise<boolean> {
@@ -45,10 +38,7 @@ async function untilVoters(manager: LocalNode, count: number): Promise<void> {
 }
 
 async function write(manager: LocalNode, mark: string): Promise<void> {
-  const path = `/services/${service}`;
-  const { Version: version, Spec: spec } = await manager.client.get(path, serviceSchema);
-  const body = { ...spec, Labels: { mark } };
-  await manager.client.post(`${path}/update?version=${version.Index}`, body, nothing);
+  await manager.client.services.update(service, (spec) => ({ ...spec, Labels: { mark } }));
 }
 
 /** Lets the leader go away, then writes through the next one. simulation/hiccups.test.ts has the timing of this. */
@@ -75,7 +65,7 @@ test("a leader that is stopped transfers leadership first", async () => {
   await untilVoters(stopped, 3);
   await waitUntil(
     "the restarted manager to know the leader",
-    async () => isWorkingManager(await stopped.client.get("/info", infoSchema)) || undefined,
+    async () => isWorkingManager(await stopped.client.info()) || undefined,
   );
 });
 
@@ -84,9 +74,7 @@ test("a leader that is demoted becomes a worker, and another manager leads", asy
     const id = await swarm.nodeIdOf(leader);
     // Refused until the restarted manager is connected.
     await waitUntil("the demotion to be accepted", async () => {
-      const node = await leader.client.get(`/nodes/${id}`, nodeSchema);
-      const path = `/nodes/${id}/update?version=${node.Version.Index}`;
-      await leader.client.post(path, { ...node.Spec, Role: "worker" }, nothing);
+      await leader.client.nodes.update(id, (spec) => ({ ...spec, Role: "worker" }));
       return true;
     });
     await waitUntil("the leader to be a worker", async () =>
@@ -98,20 +86,20 @@ test("a leader that is demoted becomes a worker, and another manager leads", asy
 });
 
 test("after a leader has left, the last manager leads alone", async () => {
-  await writeAfter((leader) => leader.client.post("/swarm/leave?force=1", undefined, nothing));
+  await writeAfter((leader) => leader.client.swarm.leave({ force: true }));
   await untilVoters(await swarm.leader(), 1);
 });
 
 test("two managers can join at the same time, each as a learner first", async () => {
   const leader = await swarm.leader();
-  const { JoinTokens: tokens } = await leader.client.get("/swarm", swarmSchema);
-  const { Swarm: info } = await leader.client.get("/info", infoSchema);
+  const { JoinTokens: tokens } = await leader.client.swarm.inspect();
+  const { Swarm: info } = await leader.client.info();
   const body = {
     RemoteAddrs: info.RemoteManagers!.map((peer) => peer.Addr),
     JoinToken: tokens.Manager,
   };
   const joiners = await Promise.all(["fourth", "fifth"].map((name) => swarm.startNode(name)));
-  await Promise.all(joiners.map((node) => node.client.post("/swarm/join", body, nothing)));
+  await Promise.all(joiners.map((node) => node.client.swarm.join(body)));
   await untilVoters(leader, 3);
   const managers = (await swarm.listNodes()).filter((node) => node.ManagerStatus !== undefined);
   expect(managers.map((node) => node.ManagerStatus?.Learner)).toEqual([

@@ -1,6 +1,6 @@
 // @module-tag docker
+import type { TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ApiTask } from "../../../src/cli/api-types.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { SLEEPER, startSwarm, type TestSwarm } from "../harness.ts";
 import { waitUntil } from "../wait-until.ts";
@@ -21,9 +21,9 @@ async function replicas(name: string): Promise<string> {
 }
 
 /** Largest number of completed tasks that ran at the same time. Both times are from the leader's clock. */
-function concurrency(tasks: readonly ApiTask[]): number {
-  const beginOf = (task: ApiTask): number => Date.parse(String(task["CreatedAt"]));
-  const endOf = (task: ApiTask): number => Date.parse(String(task["UpdatedAt"]));
+function concurrency(tasks: readonly TaskJson[]): number {
+  const beginOf = (task: TaskJson): number => Date.parse(task.CreatedAt);
+  const endOf = (task: TaskJson): number => Date.parse(task.UpdatedAt);
   const begins = tasks.map(beginOf);
   return Math.max(
     ...begins.map((at) => tasks.filter((task) => beginOf(task) <= at && endOf(task) > at).length),
@@ -99,7 +99,7 @@ describe("a rollback", () => {
     expect(await status()).toMatch(/^rollback_(started|completed): /);
     await expect.poll(status).toBe("rollback_completed: rollback completed\n");
     const all = await swarm.tasks(id);
-    const timesOf = (tasks: readonly ApiTask[]): number[] =>
+    const timesOf = (tasks: readonly TaskJson[]): number[] =>
       tasks.map((task) => Date.parse(task.Status.Timestamp)).sort((a, b) => a - b);
     const stops = timesOf(replaced.map((old) => all.find((task) => task.ID === old.ID)!));
     const starts = timesOf(await swarm.running(id, 3));

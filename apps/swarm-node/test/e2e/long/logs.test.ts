@@ -1,6 +1,5 @@
 // @module-tag docker
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { streamServiceLogs } from "../../../src/cli/commands/service-logs.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { waitUntil } from "../wait-until.ts";
@@ -53,12 +52,15 @@ test("a log that is followed continues after a restart of the task's node", asyn
     ...["process", "sh", "-c", COUNT, "100000"],
   );
   const abort = new AbortController();
-  /** `TASK | SLOT NUMBER` */
+  /** `TASK SLOT NUMBER` */
   const seen: string[] = [];
-  const add = (line: string): void => void seen.push(line.trim());
-  const options = { service: "followed", follow: true, tail: "all", timestamps: false };
-  const io = { out: add, err: add, env: {}, signal: abort.signal };
-  const following = streamServiceLogs(swarm.managers[0]!.client, options, io);
+  const log = swarm.managers[0]!.client.services.logs("followed", {
+    follow: true,
+    signal: abort.signal,
+  });
+  const following = (async () => {
+    for await (const { taskId, text } of log) seen.push(`${taskId} ${text}`);
+  })();
   const untilLine = (count: number): Promise<true> =>
     waitUntil(`line ${count}`, async () => Promise.resolve(seen.length >= count || undefined));
   await untilLine(10);

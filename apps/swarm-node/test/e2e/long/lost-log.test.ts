@@ -1,8 +1,6 @@
 import { cp, mkdir, readdir, rename, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { z } from "zod";
-import { infoSchema, nothing } from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import {
   readIdentity,
@@ -17,7 +15,7 @@ const LOST = /has lost its Raft log.*It does not vote/;
 const logOf = (node: LocalNode): string => join(node.dataDirectory, "raft");
 
 async function errorOf(node: LocalNode): Promise<string> {
-  return (await node.client.get("/info", infoSchema)).Swarm.Error ?? "";
+  return (await node.client.info()).Swarm.Error;
 }
 
 async function raftIdOf(node: LocalNode): Promise<number | undefined> {
@@ -27,9 +25,9 @@ async function raftIdOf(node: LocalNode): Promise<number | undefined> {
 /** Repeats the request until a leader has confirmed it. */
 function createSecret(node: LocalNode, name: string): Promise<true> {
   return waitUntil(`the secret ${name}`, async () => {
-    await node.client
-      .get(`/secrets/${name}`, nothing)
-      .catch(() => node.client.post("/secrets/create", { Name: name, Data: "a2V5" }, nothing));
+    await node.client.secrets
+      .inspect(name)
+      .catch(() => node.client.secrets.create({ Name: name, Data: "a2V5" }));
     return true as const;
   });
 }
@@ -38,14 +36,14 @@ function createSecret(node: LocalNode, name: string): Promise<true> {
 async function createConfigs(node: LocalNode, prefix: string, count: number): Promise<string[]> {
   const names = Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
   const Data = Buffer.alloc(500_000).toString("base64");
-  for (const Name of names) await node.client.post("/configs/create", { Name, Data }, nothing);
+  for (const Name of names) await node.client.configs.create({ Name, Data });
   return names;
 }
 
 function untilWorking(node: LocalNode): Promise<true> {
   return waitUntil(
     `${node.name} to work as a manager`,
-    async () => isWorkingManager(await node.client.get("/info", infoSchema)) || undefined,
+    async () => isWorkingManager(await node.client.info()) || undefined,
     { describe: () => errorOf(node) },
   );
 }
@@ -53,10 +51,10 @@ function untilWorking(node: LocalNode): Promise<true> {
 async function untilRejoined(node: LocalNode, formerId: number | undefined): Promise<void> {
   await waitUntil("a new Raft id", async () => (await raftIdOf(node)) !== formerId || undefined);
   await untilWorking(node);
-  const members = z.object({
-    Swarm: z.object({ Raft: z.object({ Voters: z.literal(3), Learners: z.literal(0) }) }),
+  await waitUntil("three voters", async () => {
+    const { Raft: raft } = (await node.client.info()).Swarm;
+    return (raft?.Voters === 3 && raft.Learners === 0) || undefined;
   });
-  await waitUntil("three voters", () => node.client.get("/info", members));
 }
 
 describe("one of three managers", () => {
@@ -86,16 +84,14 @@ describe("one of three managers", () => {
     await Promise.all([damaged.start(), third.start()]);
     expect(await errorOf(damaged)).toMatch(LOST);
     expect(await errorOf(damaged)).not.toContain("force-new-cluster");
-    await expect(damaged.client.get("/secrets", nothing)).rejects.toThrow(LOST);
-    await expect(damaged.client.post("/swarm/recover", {}, nothing)).rejects.toThrow(
-      /cannot be recovered here/,
-    );
-    await expect(third.client.get("/secrets", nothing)).rejects.toThrow(/does not have a leader/);
+    await expect(damaged.client.secrets.list()).rejects.toThrow(LOST);
+    await expect(damaged.client.swarm.recover()).rejects.toThrow(/cannot be recovered here/);
+    await expect(third.client.secrets.list()).rejects.toThrow(/does not have a leader/);
     expect(isRunning(task!.Status.ContainerStatus!.PID)).toBe(true);
 
     await first.start();
     await untilRejoined(damaged, formerId);
-    for (const node of swarm.managers) await node.client.get("/secrets/confirmed", nothing);
+    for (const node of swarm.managers) await node.client.secrets.inspect("confirmed");
   });
 
   test("rejoins after its log was deleted, also without a witness", async () => {
@@ -130,12 +126,12 @@ describe("the only manager", () => {
     await truncate(join(logOf(node), segment), 10);
     await node.start();
     expect(await errorOf(node)).toMatch(/has lost its Raft log.*only manager.*swarm-node restore/);
-    await expect(node.client.post("/swarm/leave", undefined, nothing)).rejects.toThrow(/--force/);
+    await expect(node.client.swarm.leave()).rejects.toThrow(/--force/);
     await swarm.kill(node);
     await rm(logOf(node), { recursive: true });
     await rename(copy, logOf(node));
     await node.start();
-    await node.client.get("/secrets/kept", nothing);
+    await node.client.secrets.inspect("kept");
   });
 
   test("starts without its manager while the log cannot be written, which follows by itself", async () => {
@@ -146,7 +142,7 @@ describe("the only manager", () => {
     expect(await errorOf(node)).toMatch(/cannot use its Raft log.*starts by itself/);
     await rm(obstacle, { recursive: true });
     await untilWorking(node);
-    await node.client.get("/secrets/kept", nothing);
+    await node.client.secrets.inspect("kept");
   });
 
   test("starts its manager again after a write of the log has failed", async () => {
@@ -158,14 +154,14 @@ describe("the only manager", () => {
     expect(await errorOf(node)).toMatch(/cannot use its Raft log.*EISDIR/);
     await rm(obstacle, { recursive: true });
     await untilWorking(node);
-    const configs = await node.client.get("/configs", z.array(z.object({ ID: z.string() })));
+    const configs = await node.client.configs.list();
     expect(configs).not.toEqual([]);
-    for (const { ID } of configs) await node.client.delete(`/configs/${ID}`);
+    for (const { ID } of configs) await node.client.configs.remove(ID);
   });
 
   test("frees the disk after large configs were deleted", async () => {
     const names = await createConfigs(node, "large", 60);
-    for (const name of names) await node.client.delete(`/configs/${name}`);
+    for (const name of names) await node.client.configs.remove(name);
     await waitUntil("a log below 20 MB", async () => {
       const files = (await readdir(logOf(node))).map((name) => stat(join(logOf(node), name)));
       const bytes = (await Promise.all(files)).reduce((sum, { size }) => sum + size, 0);

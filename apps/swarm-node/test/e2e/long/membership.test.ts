@@ -1,15 +1,6 @@
 import { readFile } from "node:fs/promises";
+import type { NodeJson, TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
-import {
-  type ApiNode,
-  type ApiTask,
-  infoSchema,
-  nodeSchema,
-  nothing,
-  serviceSchema,
-  swarmSchema,
-} from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { waitUntil } from "../wait-until.ts";
@@ -33,7 +24,7 @@ beforeAll(async () => {
     swarm.startNode("third"),
     swarm.startNode("worker"),
   ]);
-  await first.client.post("/swarm/init", { Spec: {} }, nothing);
+  await first.client.swarm.init({ Spec: {} });
   await join(worker, "Worker");
   // A new node is ready a moment after it joined. Before that, all tasks would go to the other node and stay there.
   await untilReady(first, worker);
@@ -45,43 +36,39 @@ afterAll(() => swarm.stop());
 
 async function join(node: LocalNode, role: "Manager" | "Worker"): Promise<string> {
   const api = await swarm.api();
-  const { JoinTokens: tokens } = await api.get("/swarm", swarmSchema);
-  const { Swarm: info } = await api.get("/info", infoSchema);
+  const { JoinTokens: tokens } = await api.swarm.inspect();
+  const { Swarm: info } = await api.info();
   const remotes = (info.RemoteManagers ?? []).map((peer) => peer.Addr);
   const body = { RemoteAddrs: remotes, JoinToken: tokens[role] };
-  await node.client.post("/swarm/join", body, nothing);
+  await node.client.swarm.join(body);
   return swarm.nodeIdOf(node);
 }
 
-function nodesAsSeenBy(node: LocalNode): Promise<ApiNode[]> {
-  return node.client.get("/nodes", z.array(nodeSchema));
+function nodesAsSeenBy(node: LocalNode): Promise<NodeJson[]> {
+  return node.client.nodes.list();
 }
 
-async function nodeById(id: string): Promise<ApiNode | undefined> {
+async function nodeById(id: string): Promise<NodeJson | undefined> {
   return (await swarm.listNodes()).find((node) => node.ID === id);
 }
 
-async function changeNode(id: string, change: Partial<ApiNode["Spec"]>): Promise<void> {
+async function changeNode(id: string, change: Partial<NodeJson["Spec"]>): Promise<void> {
   const api = await swarm.api();
-  const found = await api.get(`/nodes/${id}`, nodeSchema);
-  const path = `/nodes/${id}/update?version=${found.Version.Index}`;
-  await api.post(path, { ...found.Spec, ...change }, nothing);
+  await api.nodes.update(id, (spec) => ({ ...spec, ...change }));
 }
 
 /** Writes through one node and reads through others. */
 async function expectWritable(through: LocalNode, ...readers: LocalNode[]): Promise<void> {
   const mark = String(performance.now());
-  const found = await through.client.get(`/services/${service}`, serviceSchema);
-  const path = `/services/${service}/update?version=${found.Version.Index}`;
-  await through.client.post(path, { ...found.Spec, Labels: { mark } }, nothing);
+  await through.client.services.update(service, (spec) => ({ ...spec, Labels: { mark } }));
   for (const reader of readers) {
-    const seen = await reader.client.get(`/services/${service}`, serviceSchema);
+    const seen = await reader.client.services.inspect(service);
     expect(seen.Spec.Labels).toEqual({ mark });
   }
 }
 
 async function untilManagers(seenBy: LocalNode, ids: readonly string[]): Promise<void> {
-  const managers = async (): Promise<ApiNode[]> =>
+  const managers = async (): Promise<NodeJson[]> =>
     (await nodesAsSeenBy(seenBy)).filter((node) => node.ManagerStatus !== undefined);
   await waitUntil(
     `${ids.length} reachable managers, one of them leading`,
@@ -117,7 +104,7 @@ async function followerOf(...managers: LocalNode[]): Promise<LocalNode> {
 }
 
 /** Returns the process of each slot on the given node. */
-function processesOn(tasks: readonly ApiTask[], nodeId: string): (number | undefined)[] {
+function processesOn(tasks: readonly TaskJson[], nodeId: string): (number | undefined)[] {
   return tasks
     .filter((task) => task.NodeID === nodeId)
     .map((task) => task.Status.ContainerStatus?.PID);
@@ -149,9 +136,8 @@ test("a third manager joins, also through a follower", async () => {
 
 test("a manager whose missing entries were compacted catches up with a snapshot", async () => {
   const api = await swarm.api();
-  const { Version: version, Spec: spec } = await api.get("/swarm", swarmSchema);
   const raft = { SnapshotInterval: 30, LogEntriesForSlowFollowers: 5 };
-  await api.post(`/swarm/update?version=${version.Index}`, { ...spec, Raft: raft }, nothing);
+  await api.swarm.update((spec) => ({ ...spec, Raft: raft }));
   const behind = await followerOf(first, second, third);
   const behindId = await swarm.nodeIdOf(behind);
   await swarm.kill(behind);
@@ -187,12 +173,12 @@ test("the leader leaves with --force: the others continue, and its node can be r
   const workerId = await swarm.nodeIdOf(worker);
   const before = processesOn(await swarm.running(service, REPLICAS), workerId);
   expect(before).not.toEqual([]);
-  await leader.client.post("/swarm/leave?force=1", undefined, nothing);
+  await leader.client.swarm.leave({ force: true });
   const others = [first, second, third].filter((node) => node !== leader);
   // The Raft group has removed it by now. Its node loses the manager status with a later write.
   for (const node of others) {
-    expect((await node.client.get(`/nodes/${id}`, nodeSchema)).Spec.Role).toBe("worker");
-    expect((await node.client.get("/info", infoSchema)).Swarm.Raft?.Voters).toBe(2);
+    expect((await node.client.nodes.inspect(id)).Spec.Role).toBe("worker");
+    expect((await node.client.info()).Swarm.Raft?.Voters).toBe(2);
   }
   const otherIds = await Promise.all(others.map((node) => swarm.nodeIdOf(node)));
   for (const node of others) await untilManagers(node, otherIds);
@@ -200,24 +186,22 @@ test("the leader leaves with --force: the others continue, and its node can be r
   const after = await swarm.runningOutside([id], service, REPLICAS);
   expect(processesOn(after, workerId)).toEqual(expect.arrayContaining(before));
   await waitUntil("the node that left to be removed", async () => {
-    await (await swarm.api()).delete(`/nodes/${id}`);
+    await (await swarm.api()).nodes.remove(id);
     return true;
   });
   expect(await nodeById(id)).toBeUndefined();
-  const info = await leader.client.get("/info", infoSchema);
+  const info = await leader.client.info();
   expect(info.Swarm).toMatchObject({ LocalNodeState: "inactive", NodeID: "" });
 });
 
 test("one of two managers leaves: the other continues alone", async () => {
   const managers = [first, second, third].filter((node) => node.pid !== undefined);
-  const states = await Promise.all(
-    managers.map(async (node) => (await node.client.get("/info", infoSchema)).Swarm),
-  );
+  const states = await Promise.all(managers.map(async (node) => (await node.client.info()).Swarm));
   const active = managers.filter((_, at) => states[at]!.ControlAvailable);
   expect(active).toHaveLength(2);
   const leader = await swarm.leader();
   const left = active.find((node) => node !== leader)!;
-  await leader.client.post("/swarm/leave?force=1", undefined, nothing);
+  await leader.client.swarm.leave({ force: true });
   await untilManagers(left, [await swarm.nodeIdOf(left)]);
   await expectWritable(left, left);
   await swarm.running(service, REPLICAS);
@@ -237,7 +221,7 @@ test("a demoted manager continues as a worker", async () => {
     await waitUntil(
       `${pick} to be a worker`,
       async () => {
-        const info = await demoted.client.get("/info", infoSchema);
+        const info = await demoted.client.info();
         const node = await nodeById(id);
         return !info.Swarm.ControlAvailable && node?.ManagerStatus === undefined ? true : undefined;
       },
@@ -250,7 +234,7 @@ test("a demoted manager continues as a worker", async () => {
     });
     const [task] = await swarm.running(there, 1);
     expect(task!.NodeID).toBe(id);
-    await (await swarm.api()).delete(`/services/${there}`);
+    await (await swarm.api()).services.remove(there);
   }
   expect(await managersNow()).toHaveLength(1);
   // It is still a manager after a restart.
@@ -258,7 +242,7 @@ test("a demoted manager continues as a worker", async () => {
   const restarted = [first, second, third].find((node) => node !== manager)!;
   await swarm.kill(restarted);
   await restarted.start();
-  const { Swarm: info } = await restarted.client.get("/info", infoSchema);
+  const { Swarm: info } = await restarted.client.info();
   expect(info).toMatchObject({ LocalNodeState: "active", ControlAvailable: false });
   await untilReady(first, second, third, worker);
 });
@@ -266,7 +250,7 @@ test("a demoted manager continues as a worker", async () => {
 async function managersNow(): Promise<LocalNode[]> {
   const found: LocalNode[] = [];
   for (const node of [first, second, third]) {
-    if ((await node.client.get("/info", infoSchema)).Swarm.ControlAvailable) found.push(node);
+    if ((await node.client.info()).Swarm.ControlAvailable) found.push(node);
   }
   return found;
 }
@@ -296,11 +280,11 @@ test("drain moves the tasks of a node, and active allows new ones", async () => 
 
 test("a worker leaves: its tasks run on other nodes, and node rm removes it", async () => {
   const id = await swarm.nodeIdOf(worker);
-  await worker.client.post("/swarm/leave", undefined, nothing);
+  await worker.client.swarm.leave();
   const after = await swarm.runningOutside([id], service, GROWN);
   expect(after).toHaveLength(GROWN);
   expect((await nodeById(id))?.Status.State).toBe("down");
-  await (await swarm.api()).delete(`/nodes/${id}`);
+  await (await swarm.api()).nodes.remove(id);
   expect(await nodeById(id)).toBeUndefined();
 });
 
@@ -309,11 +293,11 @@ test("a manager without a quorum can leave with --force", async () => {
   await join(worker, "Manager");
   await untilManagers(alone!, await Promise.all([alone!, worker].map((n) => swarm.nodeIdOf(n))));
   await swarm.kill(worker);
-  await expect(alone!.client.post("/swarm/leave", undefined, nothing)).rejects.toThrow(/--force/);
-  await alone!.client.post("/swarm/leave?force=1", undefined, nothing);
-  const { Swarm: info } = await alone!.client.get("/info", infoSchema);
+  await expect(alone!.client.swarm.leave()).rejects.toThrow(/--force/);
+  await alone!.client.swarm.leave({ force: true });
+  const { Swarm: info } = await alone!.client.info();
   expect(info).toMatchObject({ LocalNodeState: "inactive", NodeID: "" });
-  await alone!.client.post("/swarm/init", { Spec: {} }, nothing);
+  await alone!.client.swarm.init({ Spec: {} });
   await waitUntil("the new swarm to have one node", async () =>
     (await nodesAsSeenBy(alone!)).length === 1 ? true : undefined,
   );

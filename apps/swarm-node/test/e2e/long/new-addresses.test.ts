@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { infoSchema } from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { waitUntil } from "../wait-until.ts";
@@ -23,7 +22,7 @@ afterAll(() => swarm.stop());
 
 /** The port stays the same. */
 async function addressOf(node: LocalNode): Promise<string> {
-  const { Swarm: info } = await node.client.get("/info", infoSchema);
+  const { Swarm: info } = await node.client.info();
   const own = info.RemoteManagers?.find(({ NodeID: id }) => id === info.NodeID);
   return own?.Addr ?? "";
 }
@@ -44,7 +43,7 @@ async function untilReadyAt(hosts: readonly string[]): Promise<void> {
     `managers at ${hosts.join(", ")}`,
     async () => {
       const nodes = await swarm.listNodes();
-      const found = nodes.flatMap(({ ManagerStatus: status }) => status?.Addr?.split(":")[0] ?? []);
+      const found = nodes.flatMap(({ ManagerStatus: status }) => status?.Addr.split(":")[0] ?? []);
       const isReady = nodes.every(({ Status: status }) => status.State === "ready");
       return isReady && found.sort().join() === hosts.join() ? true : undefined;
     },

@@ -1,7 +1,5 @@
 // @module-tag hosts
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
-import { infoSchema, nodeSchema, nothing, serviceSchema } from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { isWorkingManager, startSwarm, type TestSwarm } from "../harness.ts";
 import { isRunning } from "../processes.ts";
@@ -16,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => swarm.stop());
 
 async function raftOf(manager: LocalNode) {
-  return (await manager.client.get("/info", infoSchema)).Swarm.Raft!;
+  return (await manager.client.info()).Swarm.Raft!;
 }
 
 test("a disconnected leader is replaced, refuses requests, and later follows the new one", async () => {
@@ -26,16 +24,16 @@ test("a disconnected leader is replaced, refuses requests, and later follows the
   const majority = swarm.managers.find((manager) => manager !== old)!;
   swarm.cut(old);
   await waitUntil("the majority to choose another leader", async () => {
-    const nodes = await majority.client.get("/nodes", z.array(nodeSchema));
+    const nodes = await majority.client.nodes.list();
     const leader = nodes.find((node) => node.ManagerStatus?.Leader === true)?.ID;
     return leader === undefined || leader === oldId ? undefined : leader;
   });
-  await expect(old.client.get(`/services/${service}`, serviceSchema)).rejects.toThrow();
+  await expect(old.client.services.inspect(service)).rejects.toThrow();
 
   swarm.heal(old);
   await waitUntil("the healed manager to answer with the swarm's state again", async () => {
-    await old.client.get(`/services/${service}`, serviceSchema);
-    const info = await old.client.get("/info", infoSchema);
+    await old.client.services.inspect(service);
+    const info = await old.client.info();
     return isWorkingManager(info) ? true : undefined;
   });
 });
@@ -54,7 +52,7 @@ test("a disconnected manager sends pre-votes, and follows again when it reconnec
   );
   swarm.heal(other);
   await waitUntil("the healed manager to follow again", async () => {
-    await other.client.get("/nodes", z.array(nodeSchema));
+    await other.client.nodes.list();
     return (await raftOf(other)).Role === "follower" ? true : undefined;
   });
 });
@@ -90,9 +88,7 @@ test("a manager that is demoted while disconnected becomes a worker when it reco
   const other = swarm.managers.find((manager) => manager !== leader)!;
   const id = await swarm.nodeIdOf(other);
   swarm.cut(other);
-  const { Spec, Version } = await leader.client.get(`/nodes/${id}`, nodeSchema);
-  const path = `/nodes/${id}/update?version=${Version.Index}`;
-  await leader.client.post(path, { ...Spec, Role: "worker" }, nothing);
+  await leader.client.nodes.update(id, (spec) => ({ ...spec, Role: "worker" }));
   await waitUntil(
     "the group to go on without it",
     async () => ((await raftOf(leader)).Voters === 2 ? true : undefined),
@@ -101,7 +97,7 @@ test("a manager that is demoted while disconnected becomes a worker when it reco
   expect(await raftOf(other)).toMatchObject({ Voters: 3 });
 
   swarm.heal(other);
-  const infoOf = async () => (await other.client.get("/info", infoSchema)).Swarm;
+  const infoOf = async () => (await other.client.info()).Swarm;
   await waitUntil(
     "the demoted manager to be a worker",
     async () => ((await infoOf()).Raft === undefined ? true : undefined),

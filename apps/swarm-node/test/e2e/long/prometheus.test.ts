@@ -159,8 +159,7 @@ test("a follower that is left behind and a lost quorum fire their alerts", async
   await swarm.kill(follower);
   // A write fails if the leader changes.
   let count = 0;
-  const write = () =>
-    leader.client.post("/configs/create", { Name: `config-${count++}`, Data: "eA==" }, z.unknown());
+  const write = () => leader.client.configs.create({ Name: `config-${count++}`, Data: "eA==" });
   for (let written = 0; written < 110; written++) await waitUntil("a write", write, WAIT);
   await untilFires("FollowerLags", `node_id="${id}"`);
   await swarm.kill(other);

@@ -1,13 +1,7 @@
 import { rmSync, watch } from "node:fs";
 import { join } from "node:path";
+import type { TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import {
-  type ApiTask,
-  infoSchema,
-  nothing,
-  recoverySchema,
-  swarmSchema,
-} from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { isWorkingManager, startSwarm, type TestSwarm } from "../harness.ts";
 import { isRunning } from "../processes.ts";
@@ -44,7 +38,7 @@ let lost: readonly LocalNode[];
 /** A service whose only task runs on the worker, and one on all nodes. */
 let pinned: string;
 let spread: string;
-let before: ApiTask;
+let before: TaskJson;
 
 beforeAll(async () => {
   swarm = await startSwarm({ managers: 3, workers: 1 });
@@ -56,20 +50,20 @@ beforeAll(async () => {
   const constraint = [`node.id==${await swarm.nodeIdOf(worker)}`];
   pinned = await swarm.createService("pinned", 1, { constraint });
   spread = await swarm.createService("spread", REPLICAS);
-  await leader.client.post("/secrets/create", { Name: "key", Data: "a2V5" }, nothing);
-  [before] = (await swarm.running(pinned, 1)) as [ApiTask];
+  await leader.client.secrets.create({ Name: "key", Data: "a2V5" });
+  [before] = (await swarm.running(pinned, 1)) as [TaskJson];
   await swarm.running(spread, REPLICAS);
 });
 
 afterAll(() => swarm.stop());
 
-function pidOf(task: ApiTask): number {
-  return task.Status.ContainerStatus!.PID!;
+function pidOf(task: TaskJson): number {
+  return task.Status.ContainerStatus!.PID;
 }
 
 async function leaderless(): Promise<void> {
   await waitUntil("the survivor to be without a leader", async () =>
-    isWorkingManager(await survivor.client.get("/info", infoSchema)) ? undefined : true,
+    isWorkingManager(await survivor.client.info()) ? undefined : true,
   );
 }
 
@@ -81,10 +75,10 @@ test("a recovery is refused if it is not necessary or not possible", async () =>
     [newcomer, /not part of a swarm.*Nothing changed/],
   ];
   for (const [node, reason] of refusals) {
-    await expect(node.client.post("/swarm/init", FORCE_NEW_CLUSTER, nothing)).rejects.toThrow(
-      reason,
-    );
-    await expect(node.client.post("/swarm/recover", DRY_RUN, nothing)).rejects.toThrow(reason);
+    await expect(
+      node.client.request("POST", "/swarm/init", { body: FORCE_NEW_CLUSTER }),
+    ).rejects.toThrow(reason);
+    await expect(node.client.swarm.recover(DRY_RUN)).rejects.toThrow(reason);
   }
   await newcomer.stop();
 });
@@ -92,18 +86,18 @@ test("a recovery is refused if it is not necessary or not possible", async () =>
 test("without a quorum, errors explain the recovery, and a dry run shows its effect", async () => {
   for (const node of lost) await swarm.kill(node);
   await leaderless();
-  const { Swarm: info } = await survivor.client.get("/info", infoSchema);
+  const { Swarm: info } = await survivor.client.info();
   expect(info.Error).toContain("docker swarm init --force-new-cluster");
   const calls = [
-    survivor.client.get("/services", nothing),
-    survivor.client.post("/secrets/create", { Name: "new", Data: "" }, nothing),
-    survivor.client.post("/swarm/leave", undefined, nothing),
+    survivor.client.services.list(),
+    survivor.client.secrets.create({ Name: "new", Data: "" }),
+    survivor.client.swarm.leave(),
   ];
   await Promise.all(
     calls.map((call) => expect(call).rejects.toThrow(/docker swarm init --force-new-cluster/)),
   );
 
-  const plan = await survivor.client.post("/swarm/recover", DRY_RUN, recoverySchema);
+  const plan = await survivor.client.swarm.recover(DRY_RUN);
   expect(plan).toMatchObject({
     NodeID: await swarm.nodeIdOf(survivor),
     Nodes: 2,
@@ -113,7 +107,7 @@ test("without a quorum, errors explain the recovery, and a dry run shows its eff
   expect(plan.RemovedManagers.map(({ Hostname: name }) => name).sort()).toEqual(
     lost.map(({ name }) => name).sort(),
   );
-  expect((await survivor.client.get("/info", infoSchema)).Swarm).toMatchObject({
+  expect((await survivor.client.info()).Swarm).toMatchObject({
     ControlAvailable: true,
     Error: expect.stringContaining("does not have a leader") as string,
   });
@@ -127,12 +121,14 @@ test("a node that is killed during the recovery can be recovered again", async (
   const watcher = watch(survivor.dataDirectory, (_, name) => {
     if (name?.startsWith("raft-") === true) survivor.signal("SIGKILL");
   });
-  await expect(survivor.client.post("/swarm/init", FORCE_NEW_CLUSTER, nothing)).rejects.toThrow();
+  await expect(
+    survivor.client.request("POST", "/swarm/init", { body: FORCE_NEW_CLUSTER }),
+  ).rejects.toThrow();
   await exited;
   watcher.close();
   rmSync(pipe);
   await survivor.start();
-  await survivor.client.post("/swarm/init", FORCE_NEW_CLUSTER, nothing);
+  await survivor.client.request("POST", "/swarm/init", { body: FORCE_NEW_CLUSTER });
 });
 
 test("the remaining manager keeps all services, and no task on a running worker restarts", async () => {
@@ -140,7 +136,7 @@ test("the remaining manager keeps all services, and no task on a running worker 
   expect((await swarm.listNodes()).map(({ ID: id }) => id).sort()).toEqual(ids.sort());
   const lostIds = await Promise.all(lost.map((node) => swarm.nodeIdOf(node)));
   const moved = await swarm.runningOutside(lostIds, spread, REPLICAS);
-  expect(moved.filter(({ NodeID: id }) => !ids.includes(id))).toEqual([]);
+  expect(moved.filter(({ NodeID: id = "" }) => !ids.includes(id))).toEqual([]);
   await waitUntil("the worker to be ready", async () =>
     (await swarm.listNodes()).every((node) => node.Status.State === "ready") ? true : undefined,
   );
@@ -148,10 +144,10 @@ test("the remaining manager keeps all services, and no task on a running worker 
   expect(task).toMatchObject({ ID: before.ID });
   expect(pidOf(task!)).toBe(pidOf(before));
   expect(isRunning(pidOf(before))).toBe(true);
-  expect(JSON.stringify(await survivor.client.get("/secrets", nothing))).toContain('"Name":"key"');
+  expect(JSON.stringify(await survivor.client.secrets.list())).toContain('"Name":"key"');
   const added = await swarm.createService("added", 1);
   await swarm.running(added, 1);
-  expect((await survivor.client.get("/info", infoSchema)).Swarm).toMatchObject({
+  expect((await survivor.client.info()).Swarm).toMatchObject({
     Managers: 1,
     Error: "",
   });
@@ -163,24 +159,22 @@ test("lost managers that return together do not continue the old swarm, and can 
     await waitUntil(
       `${node.name} to be told what to do`,
       async () => {
-        const { Swarm: info } = await node.client.get("/info", infoSchema);
-        return !info.ControlAvailable && info.Error?.includes("join again") === true
-          ? true
-          : undefined;
+        const { Swarm: info } = await node.client.info();
+        return !info.ControlAvailable && info.Error.includes("join again") ? true : undefined;
       },
       {
-        describe: async () => JSON.stringify((await node.client.get("/info", infoSchema)).Swarm),
+        describe: async () => JSON.stringify((await node.client.info()).Swarm),
       },
     );
   }
   expect(await swarm.listNodes()).toHaveLength(2);
-  const { JoinTokens: tokens } = await survivor.client.get("/swarm", swarmSchema);
-  const { Swarm: info } = await survivor.client.get("/info", infoSchema);
+  const { JoinTokens: tokens } = await survivor.client.swarm.inspect();
+  const { Swarm: info } = await survivor.client.info();
   const RemoteAddrs = (info.RemoteManagers ?? []).map((peer) => peer.Addr);
   expect(RemoteAddrs).toHaveLength(1);
   for (const node of lost) {
-    await node.client.post("/swarm/leave?force=1", undefined, nothing);
-    await node.client.post("/swarm/join", { RemoteAddrs, JoinToken: tokens.Manager }, nothing);
+    await node.client.swarm.leave({ force: true });
+    await node.client.swarm.join({ RemoteAddrs, JoinToken: tokens.Manager });
   }
   await waitUntil(
     "three managers",

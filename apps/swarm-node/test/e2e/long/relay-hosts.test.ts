@@ -1,7 +1,6 @@
 import { join, resolve } from "node:path";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { infoSchema, serviceSchema, taskSchema } from "../../../src/cli/api-types.ts";
 import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
 import { TRAFFIC_DRAIN_MS } from "../../../../../packages/node/src/task-networks/limits.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
@@ -212,9 +211,9 @@ describe("a swarm with and without overlay networks", { tags }, () => {
     const drainedAtMs = Date.now();
     await docker.run("node", "update", "--availability", "drain", "h3");
     await expect.poll(runningOnH3).not.toContain("Running");
-    const tasks = await nodes[0].client.get("/tasks", taskSchema.array());
-    const { Swarm: ofH3 } = await nodes[2].client.get("/info", infoSchema);
-    const { ID: web } = await nodes[0].client.get("/services/web", serviceSchema);
+    const tasks = await nodes[0].client.tasks.list();
+    const { Swarm: ofH3 } = await nodes[2].client.info();
+    const { ID: web } = await nodes[0].client.services.inspect("web");
     const { Status } = tasks.findLast(
       (one) => one.NodeID === ofH3.NodeID && one.ServiceID === web,
     )!;

@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { infoSchema, nothing, swarmSchema } from "../../../src/cli/api-types.ts";
 import { createLocalNode } from "../../../src/demo/local-swarm.ts";
 import { LISTEN_ADDRESS, startSwarm } from "../harness.ts";
 import { isRunning } from "../processes.ts";
@@ -14,7 +13,7 @@ test("a worker that gets SIGTERM announces its restart, leaves gossip, and keeps
   const worker = createLocalNode({ ...options, name: "worker" });
   onTestFinished(async () => {
     if (worker.pid === undefined) await worker.start();
-    await worker.client.post("/swarm/leave?force=1", undefined, nothing);
+    await worker.client.swarm.leave({ force: true });
     await worker.stop();
     await swarm.stop();
   });
@@ -25,10 +24,10 @@ test("a worker that gets SIGTERM announces its restart, leaves gossip, and keeps
       ),
     );
   await worker.start();
-  const { JoinTokens: tokens } = await manager!.client.get("/swarm", swarmSchema);
-  const { Swarm: info } = await manager!.client.get("/info", infoSchema);
+  const { JoinTokens: tokens } = await manager!.client.swarm.inspect();
+  const { Swarm: info } = await manager!.client.info();
   const body = { RemoteAddrs: [info.RemoteManagers![0]!.Addr], JoinToken: tokens.Worker };
-  await worker.client.post("/swarm/join", body, nothing);
+  await worker.client.swarm.join(body);
   const { ID: workerId } = await untilState("ready");
   const service = await swarm.createService("sleepers", 2);
   const before = await swarm.running(service, 2);

@@ -1,8 +1,6 @@
 import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
-import { infoSchema, nodeSchema, nothing } from "../../../src/cli/api-types.ts";
 import { createLocalNode, type LocalNode } from "../../../src/demo/local-swarm.ts";
 import { LISTEN_ADDRESS, startSwarm, type TestSwarm } from "../harness.ts";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
@@ -24,7 +22,7 @@ beforeAll(async () => {
   fresh = await swarm.startNode("fresh");
   file = join(swarm.directory, "swarm.backup");
   keyOption = `--key-file=${join(swarm.directory, "backup.key")}`;
-  await leader.client.post("/secrets/create", { Name: "password", Data: SECRET }, nothing);
+  await leader.client.secrets.create({ Name: "password", Data: SECRET });
   web = await swarm.createService("web", 3);
   await swarm.running(web, 3);
 });
@@ -37,16 +35,13 @@ async function refusal(node: LocalNode, args: readonly string[], input?: string)
   return stderr;
 }
 
-async function names(node: LocalNode, path: string): Promise<string[]> {
-  const found = await node.client.get(
-    path,
-    z.array(z.object({ Spec: z.object({ Name: z.string() }) })),
-  );
+async function names(node: LocalNode, kind: "services" | "secrets" | "configs"): Promise<string[]> {
+  const found = await node.client[kind].list();
   return found.map(({ Spec: { Name: name } }) => name).sort();
 }
 
 async function addressOf(node: LocalNode): Promise<string> {
-  return (await node.client.get("/info", infoSchema)).Swarm.RemoteManagers![0]!.Addr;
+  return (await node.client.info()).Swarm.RemoteManagers![0]!.Addr;
 }
 
 let acknowledged: string[];
@@ -57,7 +52,7 @@ test("a follower writes an encrypted backup while the swarm is changed", async (
   const written: string[] = [];
   const write = async (): Promise<void> => {
     const name = `c${String(written.length).padStart(4, "0")}`;
-    await client.post("/configs/create", { Name: name, Data: "eA==" }, nothing);
+    await client.configs.create({ Name: name, Data: "eA==" });
     written.push(name);
   };
   await write();
@@ -91,8 +86,8 @@ test("a dry run checks a backup on any node, while its swarm runs", async () => 
       "services: 1, secrets: 1, workers: 1",
     );
   }
-  expect((await fresh.client.get("/info", infoSchema)).Swarm.LocalNodeState).toBe("inactive");
-  expect(await names(follower, "/secrets")).toEqual(["password"]);
+  expect((await fresh.client.info()).Swarm.LocalNodeState).toBe("inactive");
+  expect(await names(follower, "secrets")).toEqual(["password"]);
 });
 
 test("errors name the file that the user gave, and the key that is needed", async () => {
@@ -112,9 +107,9 @@ test("after all managers are lost, an empty node continues at another address, a
   for (const node of swarm.managers) await swarm.kill(node);
   await worker.stop();
   expect(await swarmNode(fresh, "restore", file, keyOption)).toContain("Swarm restored");
-  expect(await names(fresh, "/secrets")).toEqual(["password"]);
+  expect(await names(fresh, "secrets")).toEqual(["password"]);
   // One state: all that was acknowledged before the backup, and later writes without a gap.
-  const configs = await names(fresh, "/configs");
+  const configs = await names(fresh, "configs");
   expect(configs).toEqual(expect.arrayContaining(acknowledged));
   expect(configs.map((name) => Number(name.slice(1)))).toEqual([...configs.keys()]);
 
@@ -159,8 +154,8 @@ test("with autolock, the unlock key opens the backup, and the swarm continues on
     secondId,
   ]);
   const hostnames = await waitUntil("two nodes", async () => {
-    const nodes = await second.client.get("/nodes", z.array(nodeSchema));
-    const found = nodes.map((node) => node.Description?.Hostname).sort();
+    const nodes = await second.client.nodes.list();
+    const found = nodes.map((node) => node.Description.Hostname).sort();
     return found.includes("first") ? found : undefined;
   });
   expect(hostnames).toEqual(["first", "second"]);

@@ -1,8 +1,8 @@
 // @module-tag docker
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ApiTask } from "../../../src/cli/api-types.ts";
 import { createDocker, type Docker, lines } from "../docker-cli.ts";
 import { startSwarm, type TestSwarm } from "../harness.ts";
 import { waitUntil } from "../wait-until.ts";
@@ -35,7 +35,7 @@ async function names(kind: string): Promise<string[]> {
   return lines(await docker.run(kind, "ls", ...format)).sort();
 }
 
-function ids(tasks: readonly ApiTask[]): string[] {
+function ids(tasks: readonly TaskJson[]): string[] {
   return tasks.map((task) => task.ID).sort();
 }
 
@@ -136,7 +136,7 @@ describe("a Compose file of version 3 with all features", () => {
 });
 
 describe("a Compose file without a version", () => {
-  let workers: ApiTask[];
+  let workers: TaskJson[];
   const serviceId = async (name: string): Promise<string> =>
     (await docker.run("service", "inspect", "-f", "{{.ID}}", name)).trim();
 

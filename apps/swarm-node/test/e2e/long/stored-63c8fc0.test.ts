@@ -2,8 +2,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
-import { taskSchema } from "../../../src/cli/api-types.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
 import { openStoredSwarm, type StoredSwarm } from "../open-stored-swarm.ts";
 import { swarmNode } from "../swarm-node-command.ts";
@@ -23,21 +21,20 @@ afterAll(() => swarm.close());
 async function expectObjects({ client }: LocalNode): Promise<void> {
   for (const kind of ["services", "secrets", "configs", "networks"] as const)
     for (const [name, value] of Object.entries(VALUES[kind]))
-      await expect.poll(() => client.get(`/${kind}/${name}`, z.unknown())).toMatchObject(value);
+      await expect.poll(() => client[kind].inspect(name)).toMatchObject(value);
 }
 
 test("a swarm of 63c8fc0 has all its objects, and runs its services but not its completed job", async () => {
   const manager = swarm.nodes[0]!;
   const { client } = manager;
   await expectObjects(manager);
-  expect(await client.get("/swarm", z.unknown())).toMatchObject(VALUES.swarm);
+  expect(await client.swarm.inspect()).toMatchObject(VALUES.swarm);
   for (const [name, value] of Object.entries(VALUES.nodes))
-    expect(await client.get(`/nodes/${name}`, z.unknown())).toMatchObject(value);
+    expect(await client.nodes.inspect(name)).toMatchObject(value);
 
   for (const [name, replicas] of Object.entries({ web: 3, each: 4, api: 2 }))
     await swarm.runningAgain(name, replicas);
-  const filters = encodeURIComponent(JSON.stringify({ service: ["once"] }));
-  const job = await client.get(`/tasks?filters=${filters}`, taskSchema.array());
+  const job = await client.tasks.list({ filters: { service: "once" } });
   expect(job.map(({ ID }) => ID).sort()).toEqual(Object.keys(VALUES.job));
 
   await swarmNode(manager, "service", "rollback", "--detach", "api");

@@ -1,10 +1,7 @@
+import { createClient } from "@waggle/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { z } from "zod";
-import { createdSchema, serviceSchema } from "../../../src/cli/api-types.ts";
-import { newSpec } from "../../../src/cli/commands/service-spec.ts";
-import { createEngineClient } from "../../../src/cli/engine-client.ts";
 import type { LocalNode } from "../../../src/demo/local-swarm.ts";
-import { SLEEPER, startSwarm, type TestSwarm } from "../harness.ts";
+import { processSpec, SLEEPER, startSwarm, type TestSwarm } from "../harness.ts";
 import { waitUntil } from "../wait-until.ts";
 
 const WRITERS = 64;
@@ -28,18 +25,17 @@ afterAll(() => swarm.stop());
 /** Creates services with unique names, one after the other, until its manager is gone. */
 async function write(manager: LocalNode, writer: number, written: Written): Promise<void> {
   // Each connection handles one request at a time.
-  const client = createEngineClient(manager.socketPath);
-  const flags = { replicas: 0, env: [], label: [], constraint: [] };
+  const client = createClient({ socketPath: manager.socketPath });
   for (let number = 1; manager.pid !== undefined; number += 1) {
     const name = `writer-${writer}-${number}`;
     written.tried.add(name);
-    const spec = newSpec("process", SLEEPER, { name, ...flags });
-    await client.post("/services/create", spec, createdSchema).then(
+    const spec = processSpec(name, SLEEPER, { replicas: 0 });
+    await client.services.create(spec).then(
       () => written.acknowledged.add(name),
       () => undefined,
     );
   }
-  await client.close();
+  client.close();
 }
 
 test("kill -9 of all managers with 64 active writers loses no acknowledged write", async () => {
@@ -61,7 +57,7 @@ test("kill -9 of all managers with 64 active writers loses no acknowledged write
   await Promise.all(swarm.managers.map((manager) => manager.start()));
   await swarm.leader();
   for (const manager of swarm.managers) {
-    const services = await manager.client.get("/services", z.array(serviceSchema));
+    const services = await manager.client.services.list();
     const names = new Set(services.map((service) => service.Spec.Name));
     expect([...acknowledged].filter((name) => !names.has(name))).toEqual([]);
     expect([...names].filter((name) => !tried.has(name))).toEqual([]);
