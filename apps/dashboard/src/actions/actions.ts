@@ -2,9 +2,9 @@ import type {
   NodeJson,
   PlanJson,
   ServiceJson,
-  ServiceSpec,
-  TaskTemplate,
-} from "../data/engine-types.ts";
+  ServiceSpecJson,
+  TaskSpecJson,
+} from "@waggle/engine-api";
 import { getJson, post } from "../data/request.ts";
 import { count } from "../format.ts";
 import type { NodeRow, ServiceRow } from "@waggle/node/dashboard";
@@ -90,7 +90,7 @@ export function rollBack(service: ServiceRow): Action {
 export function restoreTemplate(
   service: ServiceRow,
   version: number,
-  template: TaskTemplate,
+  template: TaskSpecJson,
 ): Action {
   return {
     title: `Take ${service.name} back to version ${version}`,
@@ -107,12 +107,12 @@ export function restoreTemplate(
 }
 
 /** Keeps the counter of restarts, and the field `Runtime`, which the spec of a task lacks. */
-export function withTemplate(spec: ServiceSpec, template: TaskTemplate): ServiceSpec {
+export function withTemplate(spec: ServiceSpecJson, template: TaskSpecJson): ServiceSpecJson {
   const { ForceUpdate = 0, Runtime } = spec.TaskTemplate;
   return { ...spec, TaskTemplate: { ...template, ForceUpdate, Runtime } };
 }
 
-function restoreSpec(service: ServiceRow, spec: ServiceSpec): Action {
+function restoreSpec(service: ServiceRow, spec: ServiceSpecJson): Action {
   return {
     title: `Restore the spec of ${service.name}`,
     verb: "Restore",
@@ -167,7 +167,7 @@ function read({ id }: ServiceRow): Promise<ServiceJson> {
 
 async function previewSpec(
   current: ServiceJson,
-  spec: ServiceSpec,
+  spec: ServiceSpecJson,
 ): Promise<Omit<Preview, "done">> {
   return {
     plan: await plan({ Action: "update", Service: current.ID, Spec: spec }),

@@ -1,7 +1,7 @@
+import type { PlanJson } from "@waggle/engine-api";
 import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { PlanJson } from "../data/engine-types.ts";
 import { connection, RequestError } from "../data/request.ts";
 import { messageOf } from "../format.ts";
 import { ErrorText } from "../parts/basics.tsx";
@@ -155,7 +155,7 @@ function Plan({ plan }: { readonly plan: PlanJson }) {
       name,
       step: "starts",
       tone: "good",
-      node: Node.Hostname,
+      node: Node?.Hostname,
     })),
   ].map((step, index) => ({ ...step, key: String(index) }));
   return (

@@ -1,7 +1,9 @@
 // What the manager measures and sends every few seconds. `connection.ts` writes it.
 import { signal } from "@preact/signals";
-import type { GossipJson } from "@waggle/engine-api";
-import type { ManagerJson, NodeLoad } from "./engine-types.ts";
+import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
+
+export type NodeLoad = LoadJson["Nodes"][number];
+export type ManagerJson = ManagersJson["Managers"][number];
 
 /** By node id. Nodes that do not answer are missing. */
 export const loads = signal<ReadonlyMap<string, NodeLoad>>(new Map());

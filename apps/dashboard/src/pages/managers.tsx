@@ -1,6 +1,5 @@
 import type { RaftJson } from "@waggle/engine-api";
-import type { ManagerJson } from "../data/engine-types.ts";
-import { managerReports } from "../data/measurements.ts";
+import { managerReports, type ManagerJson } from "../data/measurements.ts";
 import { compareNames, formatBytes, formatNumber, formatTime } from "../format.ts";
 import { Badge, NodeLink, PageHead, Panel } from "../parts/basics.tsx";
 import { OnDemand } from "../parts/on-demand.tsx";

@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import type { NodeLoad } from "../data/engine-types.ts";
+import type { NodeLoad } from "../data/measurements.ts";
 import { conditionOf, isRunning, roleOf, tasksByNode } from "../data/swarm.ts";
 import { count } from "../format.ts";
 import { Badge, Bar, Meter } from "../parts/basics.tsx";

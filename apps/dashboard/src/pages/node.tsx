@@ -1,6 +1,6 @@
+import type { NodeJson } from "@waggle/engine-api";
 import { setAvailability } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
-import type { NodeJson } from "../data/engine-types.ts";
 import { loads } from "../data/measurements.ts";
 import { compareTasks, conditionOf, isWanted, nodes, roleOf, tasksByNode } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
@@ -47,7 +47,7 @@ function Details({ node }: { readonly node: NodeRow }) {
   const tasks = tasksByNode.list(node.id).filter(isWanted);
   const reserved = (field: "nanoCpus" | "memoryBytes"): number =>
     tasks.reduce((sum, task) => sum + (task[field] ?? 0), 0);
-  const platform = data?.Description?.Platform;
+  const platform = data?.Description.Platform;
   const labels = Object.entries(data?.Spec.Labels ?? {}).map((pair) => pair.join("="));
   return (
     <Panel title="Details">

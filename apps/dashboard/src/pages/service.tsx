@@ -1,6 +1,6 @@
+import type { ServiceJson } from "@waggle/engine-api";
 import { restart, rollBack, scale } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
-import type { ServiceJson } from "../data/engine-types.ts";
 import {
   compareTasks,
   endedByService,
@@ -125,7 +125,7 @@ function Details({ service }: ServiceProps) {
     Networks: networks,
     Placement: placement,
   } = data?.Spec.TaskTemplate ?? {};
-  const ports = data?.Endpoint?.Ports?.map(
+  const ports = data?.Endpoint.Ports?.map(
     (port) => `${port.PublishedPort ?? "any"} → ${port.TargetPort}/${port.Protocol}`,
   );
   return (

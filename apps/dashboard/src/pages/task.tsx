@@ -1,5 +1,5 @@
+import type { TaskJson } from "@waggle/engine-api";
 import { useRef } from "preact/hooks";
-import type { TaskJson } from "../data/engine-types.ts";
 import { taskName, tasksByService } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";

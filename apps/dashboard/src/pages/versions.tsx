@@ -1,7 +1,7 @@
+import type { ServiceJson, ServiceSpecJson, TaskJson } from "@waggle/engine-api";
 import { restoreTemplate, withTemplate } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { Differences, differences } from "../actions/differences.tsx";
-import type { ServiceJson, ServiceSpec, TaskJson } from "../data/engine-types.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
 import { ErrorText, Panel } from "../parts/basics.tsx";
@@ -32,7 +32,7 @@ export function Versions({ service }: { readonly service: ServiceRow }) {
 
 function Version(props: {
   readonly service: ServiceRow;
-  readonly spec: ServiceSpec;
+  readonly spec: ServiceSpecJson;
   readonly task: TaskRow;
 }) {
   const { service, spec, task } = props;

@@ -1,4 +1,4 @@
-import type { ExplanationJson, Finding } from "../data/engine-types.ts";
+import type { ExplanationJson, FindingJson } from "@waggle/engine-api";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
 import { ErrorText, Panel } from "./basics.tsx";
@@ -15,7 +15,7 @@ export function Explanation(props: { readonly path: string; readonly revision: s
   );
 }
 
-export function Findings({ findings }: { readonly findings: readonly Finding[] }) {
+export function Findings({ findings }: { readonly findings: readonly FindingJson[] }) {
   return (
     <>
       {findings.map(({ Severity, Text, Time, Details, Advice, Related }, index) => (

@@ -1,7 +1,7 @@
 import type { SeriesJson } from "@waggle/engine-api";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
-import type { ManagerJson } from "../data/engine-types.ts";
+import type { ManagerJson } from "../data/measurements.ts";
 import { formatTime } from "../format.ts";
 
 const HEIGHT = 170;
