@@ -1,12 +1,12 @@
 name: CI
 
 on:
-  push:
-    branches: [main]
   pull_request:
+  # For each commit on main, release.yml calls this workflow and waits for it.
+  workflow_call:
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: checks-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 permissions:

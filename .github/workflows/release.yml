@@ -1,5 +1,6 @@
 # If there are changesets on main, this workflow creates or updates a pull request with the next versions and changelogs.
-# Merging it publishes the packages. No token is needed, but this file must be the trusted publisher of each package at npm.
+# Merging it publishes the packages. Both happen only after the checks of ci.yml have passed for the same commit.
+# No token is needed, but this file must be the trusted publisher of each package at npm.
 name: Release
 
 on:
@@ -12,7 +13,13 @@ concurrency:
 permissions: {}
 
 jobs:
+  checks:
+    uses: ./.github/workflows/ci.yml
+    permissions:
+      contents: read
+
   release:
+    needs: checks
     if: ${{ !github.event.repository.fork }}
     runs-on: ubuntu-latest
     timeout-minutes: 30
