@@ -23,7 +23,8 @@ function fillRepositoryFields(): () => void {
   };
 }
 
-await runPnpm(root, ["--recursive", "run", "build"]);
+// The app is bundled from the sources when it is packed.
+await runPnpm(root, ["--filter=./packages/*", "run", "build"]);
 const restore = fillRepositoryFields();
 try {
   await runPnpm(root, ["exec", "changeset", "publish"]);

@@ -1,11 +1,12 @@
 // `node scripts/bootstrap.mjs release-version`: turns the changesets into new versions and changelogs. A package gets a new
 // version when it or a package that it depends on or includes was changed.
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { runPnpm } from "./release/commands.ts";
+import { basename, join, resolve } from "node:path";
+import { findFiles } from "./find-files.ts";
+import { UNRELEASED } from "./release/changelog.ts";
 import {
-  INCLUDING_PACKAGES,
   findIncludedPackages,
   type PlannedRelease,
   writeIncludedChangeset,
@@ -14,27 +15,46 @@ import { readPublishedPackages } from "./release/manifests.ts";
 
 const root = resolve(import.meta.dirname, "..");
 
-async function planReleases(): Promise<readonly PlannedRelease[]> {
+function runChangeset(...args: string[]): void {
+  execFileSync("changeset", args, { cwd: root, stdio: "inherit" });
+}
+
+function planReleases(): readonly PlannedRelease[] {
   const folder = mkdtempSync(join(tmpdir(), "waggle-plan-"));
   try {
     const file = join(folder, "plan.json");
-    await runPnpm(root, ["exec", "changeset", "status", `--output=${file}`]);
+    runChangeset("status", `--output=${file}`);
     const { releases } = JSON.parse(readFileSync(file, "utf8")) as { releases: PlannedRelease[] };
-    return releases;
+    return releases.filter(({ type }) => type !== "none");
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-const packages = readPublishedPackages(root);
-const names = new Set(packages.map(({ manifest }) => manifest.name));
-for (const name of INCLUDING_PACKAGES) {
-  const manifest = packages.find((published) => published.manifest.name === name)?.manifest;
-  if (manifest === undefined) continue;
-  const included = findIncludedPackages(manifest, names);
-  // Each new changeset can change the plan for the next package.
-  const changeset = writeIncludedChangeset(manifest, included, await planReleases());
-  const file = `included-in-${name.split("/")[1] ?? name}.md`;
-  if (changeset !== undefined) writeFileSync(join(root, ".changeset", file), changeset);
+if (findFiles(join(root, ".changeset"), /\.md$/).length === 0) {
+  console.log("No changeset waits, so all versions stay.");
+  process.exit(0);
 }
-await runPnpm(root, ["exec", "changeset", "version"]);
+let plan = planReleases();
+const unannounced = plan
+  .filter(({ oldVersion, type }) => oldVersion === UNRELEASED && type === "patch")
+  .map(({ name }) => name);
+if (unannounced.length > 0) {
+  console.error(
+    `A new package starts at 0.1.0. Nothing was changed. Add a minor changeset for ${unannounced.join(", ")}.`,
+  );
+  process.exit(1);
+}
+const manifests = readPublishedPackages(root).map(({ manifest }) => manifest);
+const names = new Set(manifests.map(({ name }) => name));
+for (const manifest of manifests) {
+  const changeset = writeIncludedChangeset(manifest, findIncludedPackages(manifest, names), plan);
+  if (changeset === undefined) continue;
+  writeFileSync(join(root, ".changeset", `included-in-${basename(manifest.name)}.md`), changeset);
+  // Each new changeset can change the plan for the next package.
+  plan = planReleases();
+}
+runChangeset("version");
+for (const { name, oldVersion, newVersion } of plan) {
+  console.log(`${name.padEnd(24)} ${oldVersion} → ${newVersion}`);
+}

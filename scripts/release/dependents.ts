@@ -1,4 +1,4 @@
-import { INCLUDING_PACKAGES, findIncludedPackages } from "./included-packages.ts";
+import { findIncludedPackages } from "./included-packages.ts";
 import type { PackageManifest } from "./manifests.ts";
 
 /** A package with all published packages whose users get its code: they depend on it or include it, directly or not. */
@@ -8,9 +8,7 @@ export function findDependents(name: string, manifests: readonly PackageManifest
   // A set also visits what is added meanwhile.
   for (const changed of found) {
     for (const manifest of manifests) {
-      const included = INCLUDING_PACKAGES.includes(manifest.name)
-        ? findIncludedPackages(manifest, published)
-        : [];
+      const included = findIncludedPackages(manifest, published);
       if ([...Object.keys(manifest.dependencies ?? {}), ...included].includes(changed)) {
         found.add(manifest.name);
       }

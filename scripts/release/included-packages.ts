@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { UNRELEASED, listVersions } from "./changelog.ts";
 import type { PackageManifest } from "./manifests.ts";
 
@@ -10,22 +11,16 @@ export interface PlannedRelease {
 }
 
 /**
- * Packages that ship the built code of others in their own files, after those that they include. The others are
- * development dependencies, for which changesets plans no release.
+ * Packages whose built code is in the files of this one: all in the app, which exports nothing, and those that a library
+ * imports as `#name`. They are development dependencies, for which changesets plans no release.
  */
-export const INCLUDING_PACKAGES: readonly string[] = ["@waggle/raft", "@waggle/swarm-node"];
-
-/** Packages whose built code is in the files of this one: all in the app, and those that a library imports as `#name`. */
 export function findIncludedPackages(
-  manifest: PackageManifest,
+  { devDependencies = {}, exports, imports = {} }: PackageManifest,
   published: ReadonlySet<string>,
 ): string[] {
-  const candidates = Object.keys(manifest.devDependencies ?? {}).filter((name) =>
-    published.has(name),
+  return Object.keys(devDependencies).filter(
+    (name) => published.has(name) && (exports === undefined || `#${basename(name)}` in imports),
   );
-  if (manifest.imports === undefined) return candidates;
-  const imports = Object.keys(manifest.imports);
-  return candidates.filter((name) => imports.includes(`#${name.split("/")[1] ?? name}`));
 }
 
 /**

@@ -19,7 +19,7 @@ export interface PublishedPackage {
   readonly manifest: PackageManifest;
 }
 
-/** All packages that are published, the app among them. */
+/** All packages that are published, the app last. */
 export function readPublishedPackages(root: string): PublishedPackage[] {
   return ["packages", "apps"]
     .flatMap((group) => readdirSync(join(root, group)).map((name) => `${group}/${name}`))

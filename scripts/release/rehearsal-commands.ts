@@ -3,6 +3,8 @@ import { once } from "node:events";
 
 interface RunOptions {
   readonly cwd: string;
+  /** Then the program is ended. Default: no limit. */
+  readonly timeoutMs?: number;
 }
 
 /** Starts programs, and ends all that still run when `stop` is called or `signal` is aborted. */
@@ -25,13 +27,14 @@ export function createCommands(env: NodeJS.ProcessEnv, signal: AbortSignal): Com
   const begin = (
     program: string,
     args: readonly string[],
-    { cwd, output }: RunOptions & { readonly output: "pipe" | number },
+    { cwd, output, timeoutMs }: RunOptions & { readonly output: "pipe" | number },
   ): ChildProcess => {
     signal.throwIfAborted();
     // A group of its own, so that the programs that it starts can be ended with it.
     const child = spawn(program, args, {
       cwd,
       env,
+      timeout: timeoutMs,
       detached: true,
       stdio: ["ignore", output, output],
     });
@@ -47,8 +50,8 @@ export function createCommands(env: NodeJS.ProcessEnv, signal: AbortSignal): Com
 
   return {
     signal,
-    run: async (program, args, { cwd }) => {
-      const child = begin(program, args, { cwd, output: "pipe" });
+    run: async (program, args, options) => {
+      const child = begin(program, args, { ...options, output: "pipe" });
       let printed = "";
       let all = "";
       child.stdout?.setEncoding("utf8").on("data", (text: string) => {

@@ -17,7 +17,7 @@ export function createRehearsalRepository(commands: Commands, folder: string): R
   const git = (...args: string[]): Promise<string> => commands.run("git", args, { cwd: folder });
   const commit = async (message: string): Promise<void> => {
     await git("add", "--all");
-    await git("commit", "--quiet", `--message=${message}`);
+    await git("commit", "--quiet", "--allow-empty", `--message=${message}`);
   };
   const runScript = (name: string): Promise<string> =>
     commands.run("node", ["scripts/bootstrap.mjs", name], { cwd: folder });
@@ -26,10 +26,8 @@ export function createRehearsalRepository(commands: Commands, folder: string): R
   return {
     folder,
     release: async () => {
-      if ((await git("ls-files", ".changeset/*.md")) !== "") {
-        await runScript("release-version");
-        await commit("Release");
-      }
+      await runScript("release-version");
+      await commit("Release");
       await runScript("release-publish");
     },
     change: async (name, packageFolder) => {

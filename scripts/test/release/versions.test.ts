@@ -62,12 +62,11 @@ describe("dependents of a package", () => {
     const app = workspace("@waggle/swarm-node", {
       devDependencies: { "@waggle/raft": "workspace:^" },
     });
-    const all = [app, ...manifests.filter(({ name }) => name !== app.name)];
+    const user = workspace("user", { exports: {}, dependencies: { "@waggle/raft": "^1" } });
+    const tester = workspace("tester", { exports: {}, devDependencies: { "@waggle/raft": "^1" } });
+    const all = [app, user, tester, find("@waggle/raft"), find("@waggle/simkit")];
     expect(findDependents("@waggle/simkit", all)).toEqual(
-      new Set(["@waggle/simkit", "@waggle/raft", "@waggle/swarm-node"]),
-    );
-    expect(findDependents("@waggle/swarm-identity", all)).toEqual(
-      new Set(["@waggle/swarm-identity"]),
+      new Set(["@waggle/simkit", "@waggle/raft", "@waggle/swarm-node", "user"]),
     );
   });
 });
