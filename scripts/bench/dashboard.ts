@@ -8,12 +8,12 @@ import {
   NO_BROWSER,
   type Page,
   startBrowser,
-} from "../../apps/swarm-node/test/e2e/browser.ts";
+} from "../../packages/local-swarm/src/testing/browser.ts";
 import {
   dashboardLink,
   startDashboardSwarm,
-} from "../../apps/swarm-node/test/e2e/dashboard-swarm.ts";
-import { processSpec, type TestSwarm } from "../../apps/swarm-node/test/e2e/harness.ts";
+} from "../../packages/local-swarm/src/testing/dashboard-swarm.ts";
+import { processSpec, type TestSwarm } from "../../packages/local-swarm/src/testing/harness.ts";
 import { type PartOptions, type Report, row, summary } from "./figures.ts";
 import { type Fleet, startFleet } from "./orchestration/fleet-figures.ts";
 

@@ -1,6 +1,6 @@
-import type { LocalNode } from "../../apps/swarm-node/src/demo/local-swarm.ts";
-import { startSwarm, type TestSwarm } from "../../apps/swarm-node/test/e2e/harness.ts";
-import { waitUntil } from "../../apps/swarm-node/test/e2e/wait-until.ts";
+import type { LocalNode } from "../../packages/local-swarm/src/index.ts";
+import { startSwarm, type TestSwarm } from "../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
 import { type PartOptions, type Report, row, seconds, summary } from "./figures.ts";
 
 const REPLICAS = 6;

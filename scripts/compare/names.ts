@@ -1,4 +1,4 @@
-import { waitUntil } from "../../apps/swarm-node/test/e2e/wait-until.ts";
+import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
 import {
   type Body,
   create,

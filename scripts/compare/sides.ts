@@ -1,5 +1,5 @@
-import { HostSwarm } from "../../apps/swarm-node/test/e2e/host-swarm.ts";
-import { waitUntil } from "../../apps/swarm-node/test/e2e/wait-until.ts";
+import { HostSwarm } from "../../packages/local-swarm/src/testing/host-swarm.ts";
+import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
 import { createHosts, type Host, loadTestImage } from "../../packages/test-hosts/src/index.ts";
 import { type Member, Side } from "./side.ts";
 

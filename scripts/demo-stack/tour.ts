@@ -1,6 +1,6 @@
-import { readTraces, type Traces } from "../../apps/swarm-node/test/e2e/host-traces.ts";
-import type { HostSwarm } from "../../apps/swarm-node/test/e2e/host-swarm.ts";
-import type { Shop, ShopTask } from "../../apps/swarm-node/test/e2e/shop.ts";
+import { readTraces, type Traces } from "../../packages/local-swarm/src/testing/host-traces.ts";
+import type { HostSwarm } from "../../packages/local-swarm/src/testing/host-swarm.ts";
+import type { Shop, ShopTask } from "../../packages/local-swarm/src/testing/shop.ts";
 import type { Narrator } from "./narrator.ts";
 
 export interface Tour {

@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLocalNode, type LocalNode } from "../../apps/swarm-node/src/demo/local-swarm.ts";
-import { HostSwarm } from "../../apps/swarm-node/test/e2e/host-swarm.ts";
+import { createLocalNode, type LocalNode } from "../../packages/local-swarm/src/index.ts";
+import { HostSwarm } from "../../packages/local-swarm/src/testing/host-swarm.ts";
 import { loadTestImage } from "../../packages/test-hosts/src/index.ts";
 import { Docker, Refusal } from "./docker.ts";
 import { membershipTrials } from "./nodes.ts";

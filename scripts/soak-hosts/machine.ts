@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Client } from "../../packages/client/src/index.ts";
-import { createLocalNode, type LocalNode } from "../../apps/swarm-node/src/demo/local-swarm.ts";
+import { createLocalNode, type LocalNode } from "../../packages/local-swarm/src/index.ts";
 import type { Disk, Host } from "../../packages/test-hosts/src/index.ts";
 import type { Run } from "./run.ts";
 

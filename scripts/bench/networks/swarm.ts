@@ -2,8 +2,8 @@ import {
   createLocalNode,
   formSwarm,
   type LocalNode,
-} from "../../../apps/swarm-node/src/demo/local-swarm.ts";
-import { createDocker } from "../../../apps/swarm-node/test/e2e/docker-cli.ts";
+} from "../../../packages/local-swarm/src/index.ts";
+import { createDocker } from "../../../packages/local-swarm/src/testing/docker-cli.ts";
 import { createHosts, type Hosts } from "../../../packages/test-hosts/src/index.ts";
 
 const MANAGERS = 3;

@@ -1,5 +1,5 @@
-import { processSpec } from "../../../apps/swarm-node/test/e2e/harness.ts";
-import type { LocalNode } from "../../../apps/swarm-node/src/demo/local-swarm.ts";
+import { processSpec } from "../../../packages/local-swarm/src/testing/harness.ts";
+import type { LocalNode } from "../../../packages/local-swarm/src/index.ts";
 import { type Fleet, startFleet } from "./fleet-figures.ts";
 import { longestPause, startManagers, termOf } from "./managers.ts";
 import { type Connection, openConnection, perSecond } from "./requests.ts";

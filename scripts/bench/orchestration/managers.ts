@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
-import type { LocalNode } from "../../../apps/swarm-node/src/demo/local-swarm.ts";
-import { startSwarm, type TestSwarm } from "../../../apps/swarm-node/test/e2e/harness.ts";
-import { waitUntil } from "../../../apps/swarm-node/test/e2e/wait-until.ts";
+import type { LocalNode } from "../../../packages/local-swarm/src/index.ts";
+import { startSwarm, type TestSwarm } from "../../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../../packages/local-swarm/src/testing/wait-until.ts";
 import { openConnection } from "./requests.ts";
 
 /** Starts three managers that measure the pauses of their event loops. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { waitUntil } from "../../../apps/swarm-node/test/e2e/wait-until.ts";
+import { waitUntil } from "../../../packages/local-swarm/src/testing/wait-until.ts";
 import type { Site } from "./site.ts";
 
 /** Something that happens to a service with four replicas. */

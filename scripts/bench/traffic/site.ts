@@ -6,10 +6,10 @@ import {
   createLocalNode,
   formSwarm,
   type LocalNode,
-} from "../../../apps/swarm-node/src/demo/local-swarm.ts";
-import { createDocker } from "../../../apps/swarm-node/test/e2e/docker-cli.ts";
-import { createRootlessNode } from "../../../apps/swarm-node/test/e2e/rootless.ts";
-import { waitUntil } from "../../../apps/swarm-node/test/e2e/wait-until.ts";
+} from "../../../packages/local-swarm/src/index.ts";
+import { createDocker } from "../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { createRootlessNode } from "../../../packages/local-swarm/src/testing/rootless.ts";
+import { waitUntil } from "../../../packages/local-swarm/src/testing/wait-until.ts";
 import { createHosts, type Host, type Hosts } from "../../../packages/test-hosts/src/index.ts";
 import type { Tally } from "./load.ts";
 

@@ -1,5 +1,5 @@
 import { fstatSync } from "node:fs";
-import type { LocalNode } from "./local-swarm.ts";
+import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 
 const STDOUT = 1;
 const READABLE_BY_OTHERS = 0o044;

@@ -7,7 +7,7 @@ import { USUAL_ENGINE_SOCKET } from "@waggle/node/host";
 import { cleanUpRun } from "./clean-up.ts";
 import { dashboardLink } from "./dashboard-link.ts";
 import { type DemoAddresses, instructions } from "./instructions.ts";
-import { createLocalNode, formSwarm, type LocalNode } from "./local-swarm.ts";
+import { createLocalNode, formSwarm, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 import { sampleServer } from "../own-files.ts";
 import { defaultDirectory, killedRuns, openRun, type Run } from "./run.ts";
 import { answers, choosePort } from "./sample-port.ts";

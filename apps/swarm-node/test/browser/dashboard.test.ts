@@ -6,11 +6,11 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import axe from "axe-core";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { LocalNode } from "../../src/demo/local-swarm.ts";
-import { type Browser, type Page, startBrowser } from "../e2e/browser.ts";
-import { dashboardLink, startDashboardSwarm } from "../e2e/dashboard-swarm.ts";
-import type { TestSwarm } from "../e2e/harness.ts";
-import { waitUntil } from "../e2e/wait-until.ts";
+import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
+import { type Browser, type Page, startBrowser } from "../../../../packages/local-swarm/src/testing/browser.ts";
+import { dashboardLink, startDashboardSwarm } from "../../../../packages/local-swarm/src/testing/dashboard-swarm.ts";
+import type { TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
 const PAGE_BYTES_MAX = 300_000;

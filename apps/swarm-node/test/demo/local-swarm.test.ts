@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createLocalNode, formSwarm } from "../../src/demo/local-swarm.ts";
+import { createLocalNode, formSwarm } from "../../../../packages/local-swarm/src/index.ts";
 
 describe("a node in its own process", () => {
   let directory: string;

@@ -1,11 +1,11 @@
 import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
+import { formSwarm, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 import { swarmNodeProgram } from "../../src/own-files.ts";
-import { dashboardLink } from "./dashboard-swarm.ts";
-import { startSwarm, type TestSwarm } from "./harness.ts";
-import { startCommand } from "./run-command.ts";
-import { waitUntil } from "./wait-until.ts";
+import { dashboardLink } from "../../../../packages/local-swarm/src/testing/dashboard-swarm.ts";
+import { startSwarm, type TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
+import { startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
+import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: TestSwarm;
 let manager: LocalNode;

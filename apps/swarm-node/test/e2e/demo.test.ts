@@ -5,9 +5,9 @@ import { join, resolve } from "node:path";
 import { createClient } from "@waggle/client";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { isOnPath } from "../../src/demo/instructions.ts";
-import { untilAnswers } from "./rootless.ts";
-import { type RunningCommand, startCommand } from "./run-command.ts";
-import { waitUntil } from "./wait-until.ts";
+import { untilAnswers } from "../../../../packages/local-swarm/src/testing/rootless.ts";
+import { type RunningCommand, startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
+import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const MAIN = resolve(import.meta.dirname, "..", "..", "src", "main.ts");
 

@@ -2,10 +2,10 @@
 import type { TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import type { LocalNode } from "../../src/demo/local-swarm.ts";
-import { createDocker, type Docker, lines } from "./docker-cli.ts";
-import { SLEEPER, startSwarm, type TestSwarm } from "./harness.ts";
-import { waitUntil } from "./wait-until.ts";
+import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
+import { createDocker, type Docker, lines } from "../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { SLEEPER, startSwarm, type TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 /** Prints the number of its replica on both streams, and continues to print. */
 const TALKER = [

@@ -1,6 +1,6 @@
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, type LocalNode } from "../../src/demo/local-swarm.ts";
+import { createLocalNode, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 
 describe("joining across hosts", { tags: ["hosts"] }, () => {
   let hosts: Hosts;

@@ -2,10 +2,10 @@ import { execFileSync } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLocalNode, type LocalNode } from "../../src/demo/local-swarm.ts";
-import { killLeftTasks } from "./harness.ts";
+import { createLocalNode, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
+import { killLeftTasks } from "../../../../packages/local-swarm/src/testing/harness.ts";
 import { createLoopbackNetwork } from "./loopback-network.ts";
-import { waitUntil } from "./wait-until.ts";
+import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const FIXTURES = join(import.meta.dirname, "..", "fixtures");
 

@@ -1,9 +1,9 @@
 // @module-tag docker
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../src/demo/local-swarm.ts";
-import { createDocker, type Docker, lines } from "./docker-cli.ts";
-import { startSwarm, type TestSwarm } from "./harness.ts";
-import { waitUntil } from "./wait-until.ts";
+import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
+import { createDocker, type Docker, lines } from "../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { startSwarm, type TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const MACHINE = [
   "--label=disk=ssd",

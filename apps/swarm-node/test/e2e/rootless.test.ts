@@ -4,9 +4,9 @@ import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
-import { createDocker, type Docker } from "./docker-cli.ts";
-import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "./rootless.ts";
+import { formSwarm, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
+import { createDocker, type Docker } from "../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "../../../../packages/local-swarm/src/testing/rootless.ts";
 
 const tags = ["hosts", "curl", "docker", "setpriv"];
 

@@ -1,6 +1,6 @@
-import type { LocalNode } from "../../src/demo/local-swarm.ts";
+import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 import { swarmNodeProgram } from "../../src/own-files.ts";
-import { type CommandResult, startCommand } from "./run-command.ts";
+import { type CommandResult, startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
 
 /** Runs a command of `swarm-node` for this node. */
 export function trySwarmNode(

@@ -3,8 +3,8 @@ import { machine } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import { createDocker, type Docker } from "../e2e/docker-cli.ts";
-import { waitUntil } from "../e2e/wait-until.ts";
+import { createDocker, type Docker } from "../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 import { createPlainProject, type PlainProject } from "./plain-project.ts";
 
 const tags = ["engines", "nft", "conntrack", "curl"];

@@ -11,7 +11,7 @@ import {
   test,
 } from "vitest";
 import { copyRepository } from "../../../../scripts/copy-repository.ts";
-import { waitUntil } from "../e2e/wait-until.ts";
+import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 import { createPlainProject, installApp, type PlainProject } from "./plain-project.ts";
 
 const packed = inject("packedApp");

@@ -1,7 +1,7 @@
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import type { RunningCommand } from "../e2e/run-command.ts";
-import { waitUntil } from "../e2e/wait-until.ts";
+import type { RunningCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
+import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 import { createPlainProject, installApp, type PlainProject } from "./plain-project.ts";
 
 describe("the installed app on two hosts", { tags: ["hosts"] }, () => {

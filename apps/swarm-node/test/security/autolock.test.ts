@@ -3,7 +3,7 @@
 import { mkdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { formSwarm } from "../../src/demo/local-swarm.ts";
+import { formSwarm } from "../../../../packages/local-swarm/src/index.ts";
 import { filesWith } from "@waggle/test-hosts";
 import { isRunning } from "../e2e/processes.ts";
 import {

@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { AUTHORITY_VALIDITY_MS, createAuthority } from "@waggle/swarm-identity";
 import { beforeAll, expect, test } from "vitest";
-import { formSwarm } from "../../src/demo/local-swarm.ts";
+import { formSwarm } from "../../../../packages/local-swarm/src/index.ts";
 import {
   docker,
   eventually,

@@ -3,10 +3,10 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll } from "vitest";
-import { createLocalNode, type LocalNode } from "../../src/demo/local-swarm.ts";
-import { killLeftTasks } from "../e2e/harness.ts";
-import { createNetworkLab, labHost } from "../e2e/network-lab.ts";
-import { type RunningCommand, startCommand } from "../e2e/run-command.ts";
+import { createLocalNode, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
+import { killLeftTasks } from "../../../../packages/local-swarm/src/testing/harness.ts";
+import { createNetworkLab, labHost } from "../../../../packages/local-swarm/src/testing/network-lab.ts";
+import { type RunningCommand, startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
 
 /** A node with default addresses in its own network namespace. */
 export interface Machine extends LocalNode {

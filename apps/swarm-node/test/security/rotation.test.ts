@@ -5,7 +5,7 @@ import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readCertificate } from "@waggle/swarm-identity";
 import { beforeAll, expect, test } from "vitest";
-import { formSwarm } from "../../src/demo/local-swarm.ts";
+import { formSwarm } from "../../../../packages/local-swarm/src/index.ts";
 import {
   docker,
   eventually,

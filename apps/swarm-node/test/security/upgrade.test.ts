@@ -2,7 +2,7 @@
 // @module-tag docker
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../src/demo/local-swarm.ts";
+import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 import { openStoredSwarm, type StoredSwarm } from "../e2e/open-stored-swarm.ts";
 import {
   docker,

@@ -1,8 +1,8 @@
 import { cp, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../src/demo/local-swarm.ts";
-import { startSwarm, type TestSwarm } from "../harness.ts";
+import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "../processes.ts";
 
 let swarm: TestSwarm;

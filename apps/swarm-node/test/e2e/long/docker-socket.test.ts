@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { type RunningCommand, startCommand } from "../run-command.ts";
+import { type RunningCommand, startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
 import { createServer, type Server } from "../server.ts";
-import { waitUntil } from "../wait-until.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const USUAL = "/var/run/docker.sock";
 

@@ -2,12 +2,12 @@ import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
+import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { createDocker } from "../docker-cli.ts";
-import { createRootlessNode } from "../rootless.ts";
-import { type CommandResult, startCommand } from "../run-command.ts";
+import { createDocker } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { createRootlessNode } from "../../../../../packages/local-swarm/src/testing/rootless.ts";
+import { type CommandResult, startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
 
 const tags = ["hosts", "docker", "nft", "conntrack", "setpriv", "wg", "wireguard-go"];
 

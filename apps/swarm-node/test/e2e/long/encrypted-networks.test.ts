@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { createHosts, startCapture } from "@waggle/test-hosts";
 import type { Capture, Host, Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
-import { createDocker, type Docker, lines } from "../docker-cli.ts";
-import { waitUntil } from "../wait-until.ts";
-import { removeWireGuardSockets } from "../wireguard-sockets.ts";
+import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
+import { removeWireGuardSockets } from "../../../../../packages/local-swarm/src/testing/wireguard-sockets.ts";
 
 const tags = ["hosts", "curl", "docker", "nft", "tcpdump", "wg", "wireguard-go"];
 

@@ -1,11 +1,11 @@
 // @module-tag docker
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../src/demo/local-swarm.ts";
+import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { createDocker, type Docker, lines } from "../docker-cli.ts";
-import { startSwarm, type TestSwarm } from "../harness.ts";
-import { startCommand } from "../run-command.ts";
-import { waitUntil } from "../wait-until.ts";
+import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
+import { startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const FORMAT = ["--format", "{{.TimeNano}} {{.Type}} {{.Action}} {{json .Actor.Attributes}}"];
 const SWARM = ["--filter", "scope=swarm"];

@@ -4,9 +4,9 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { createDocker, type Docker } from "../docker-cli.ts";
-import { startSwarm, type TestSwarm } from "../harness.ts";
-import { type CommandResult, startCommand } from "../run-command.ts";
+import { createDocker, type Docker } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
+import { type CommandResult, startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
 
 const [, ...PROGRAM] = swarmNodeProgram();
 

@@ -1,9 +1,9 @@
 import type { TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { LocalNode } from "../../../src/demo/local-swarm.ts";
-import { startSwarm, type TestSwarm } from "../harness.ts";
+import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "../processes.ts";
-import { waitUntil } from "../wait-until.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const REPLICAS = 6;
 

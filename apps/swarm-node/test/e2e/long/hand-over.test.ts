@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../src/demo/local-swarm.ts";
-import { isWorkingManager, startSwarm, type TestSwarm } from "../harness.ts";
-import { waitUntil } from "../wait-until.ts";
+import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { isWorkingManager, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: TestSwarm;
 let service: string;

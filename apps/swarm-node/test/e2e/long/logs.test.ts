@@ -1,8 +1,8 @@
 // @module-tag docker
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createDocker, type Docker, lines } from "../docker-cli.ts";
-import { startSwarm, type TestSwarm } from "../harness.ts";
-import { waitUntil } from "../wait-until.ts";
+import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: TestSwarm;
 let docker: Docker;

@@ -1,14 +1,14 @@
 import { cp, mkdir, readdir, rename, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { LocalNode } from "../../../src/demo/local-swarm.ts";
+import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import {
   readIdentity,
   unlockIdentity,
 } from "../../../../../packages/node/src/base/identity/identity-file.ts";
-import { isWorkingManager, startSwarm, type TestSwarm } from "../harness.ts";
+import { isWorkingManager, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "../processes.ts";
-import { waitUntil } from "../wait-until.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const LOST = /has lost its Raft log.*It does not vote/;
 

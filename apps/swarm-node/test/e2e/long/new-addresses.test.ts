@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../src/demo/local-swarm.ts";
-import { startSwarm, type TestSwarm } from "../harness.ts";
-import { waitUntil } from "../wait-until.ts";
+import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const REPLICAS = 2;
 

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
-import { createDocker, type Docker, lines } from "../docker-cli.ts";
+import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
 import { promtool } from "../monitoring.ts";
-import { waitUntil } from "../wait-until.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["hosts", "curl", "docker", "nft"];
 

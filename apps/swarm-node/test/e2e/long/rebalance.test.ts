@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCommand } from "../run-command.ts";
-import { startSwarm, type TestSwarm } from "../harness.ts";
-import { waitUntil } from "../wait-until.ts";
+import { startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
+import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 import { swarmNodeProgram } from "../../../src/own-files.ts";
 
 const REPLICAS = 4;

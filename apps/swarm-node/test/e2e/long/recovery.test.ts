@@ -2,11 +2,11 @@ import { rmSync, watch } from "node:fs";
 import { join } from "node:path";
 import type { TaskJson } from "@waggle/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../src/demo/local-swarm.ts";
-import { isWorkingManager, startSwarm, type TestSwarm } from "../harness.ts";
+import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { isWorkingManager, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "../processes.ts";
-import { startCommand } from "../run-command.ts";
-import { waitUntil } from "../wait-until.ts";
+import { startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 /** The request of `docker swarm init --force-new-cluster`. */
 const FORCE_NEW_CLUSTER = {

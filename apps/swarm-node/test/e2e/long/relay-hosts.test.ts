@@ -1,12 +1,12 @@
 import { join, resolve } from "node:path";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../src/demo/local-swarm.ts";
+import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import { TRAFFIC_DRAIN_MS } from "../../../../../packages/node/src/task-networks/limits.ts";
-import { createDocker, type Docker, lines } from "../docker-cli.ts";
-import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "../rootless.ts";
-import { startCommand } from "../run-command.ts";
-import { waitUntil } from "../wait-until.ts";
+import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "../../../../../packages/local-swarm/src/testing/rootless.ts";
+import { startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["engines", "curl", "nft", "setpriv"];
 

@@ -1,9 +1,9 @@
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm } from "../../../src/demo/local-swarm.ts";
-import { createDocker } from "../docker-cli.ts";
-import { createRootlessNode, get, NAME_SERVER, untilAnswers } from "../rootless.ts";
-import { waitUntil } from "../wait-until.ts";
+import { createLocalNode, formSwarm } from "../../../../../packages/local-swarm/src/index.ts";
+import { createDocker } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
+import { createRootlessNode, get, NAME_SERVER, untilAnswers } from "../../../../../packages/local-swarm/src/testing/rootless.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["hosts", "docker", "curl", "nft", "setpriv"];
 

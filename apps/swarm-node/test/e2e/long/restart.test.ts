@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { createLocalNode } from "../../../src/demo/local-swarm.ts";
-import { LISTEN_ADDRESS, startSwarm } from "../harness.ts";
+import { createLocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { LISTEN_ADDRESS, startSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "../processes.ts";
-import { waitUntil } from "../wait-until.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 test("a worker that gets SIGTERM announces its restart, leaves gossip, and keeps its task", async () => {
   const swarm = await startSwarm({ managers: 1, workers: 0 });

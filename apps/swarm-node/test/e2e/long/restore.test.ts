@@ -1,10 +1,10 @@
 import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createLocalNode, type LocalNode } from "../../../src/demo/local-swarm.ts";
-import { LISTEN_ADDRESS, startSwarm, type TestSwarm } from "../harness.ts";
+import { createLocalNode, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { LISTEN_ADDRESS, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
-import { waitUntil } from "../wait-until.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const SECRET = Buffer.from("a password that only the swarm knows").toString("base64");
 

@@ -1,11 +1,11 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HostSwarm, type Machine } from "../host-swarm.ts";
-import { readTraces, type Traces } from "../host-traces.ts";
-import { loadShopImages } from "../shop-images.ts";
-import { Shop, type ShopTask } from "../shop.ts";
-import { waitUntil } from "../wait-until.ts";
+import { HostSwarm, type Machine } from "../../../../../packages/local-swarm/src/testing/host-swarm.ts";
+import { readTraces, type Traces } from "../../../../../packages/local-swarm/src/testing/host-traces.ts";
+import { loadShopImages } from "../../../../../packages/local-swarm/src/testing/shop-images.ts";
+import { Shop, type ShopTask } from "../../../../../packages/local-swarm/src/testing/shop.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["engines", "nft", "conntrack", "curl", "nginx", "redis-server"];
 

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../src/demo/local-swarm.ts";
+import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import { openStoredSwarm, type StoredSwarm } from "../open-stored-swarm.ts";
 import { swarmNode } from "../swarm-node-command.ts";
 

@@ -2,7 +2,7 @@ import { rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { createHosts, type Host, loadTestImage } from "@waggle/test-hosts";
 import { expect, onTestFinished, test } from "vitest";
-import { createLocalNode, formSwarm } from "../../../src/demo/local-swarm.ts";
+import { createLocalNode, formSwarm } from "../../../../../packages/local-swarm/src/index.ts";
 import { allowSsh, createServer } from "../server.ts";
 
 const STACK = join(import.meta.dirname, "../../fixtures/stacks/traefik/compose.yaml");

@@ -1,8 +1,8 @@
 import { createClient } from "@waggle/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../src/demo/local-swarm.ts";
-import { processSpec, SLEEPER, startSwarm, type TestSwarm } from "../harness.ts";
-import { waitUntil } from "../wait-until.ts";
+import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
+import { processSpec, SLEEPER, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
+import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const WRITERS = 64;
 /** The managers are killed after this many acknowledged writes. Each writer has made some by then. */

@@ -1,4 +1,4 @@
-import { formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
+import { formSwarm, type LocalNode } from "../index.ts";
 import { startSwarm, type TestSwarm } from "./harness.ts";
 
 export interface DashboardSwarm {

@@ -11,7 +11,7 @@ import type {
   ServiceSpecJson,
   TaskJson,
 } from "@waggle/client";
-import { createLocalNode, formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
+import { createLocalNode, formSwarm, type LocalNode } from "../index.ts";
 import { createNetworkLab, labHost, type NetworkLab } from "./network-lab.ts";
 import { waitUntil } from "./wait-until.ts";
 

@@ -5,7 +5,7 @@ import {
   createLocalNode,
   type LocalNode,
   type LocalNodeOptions,
-} from "../../src/demo/local-swarm.ts";
+} from "../index.ts";
 import { waitUntil } from "./wait-until.ts";
 
 const NOBODY = 65_534;

@@ -4,8 +4,8 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, createClient } from "@waggle/client";
-import { messageOf, NodeError } from "../errors.ts";
-import { swarmNodeProgram } from "../own-files.ts";
+import { messageOf, NodeError } from "../../../apps/swarm-node/src/errors.ts";
+import { swarmNodeProgram } from "../../../apps/swarm-node/src/own-files.ts";
 
 const START_TIMEOUT_MS = 60_000;
 const STOP_TIMEOUT_MS = 20_000;

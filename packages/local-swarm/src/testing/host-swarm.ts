@@ -1,7 +1,7 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type CommandOptions, createHosts, type Host, type Hosts } from "@waggle/test-hosts";
-import { createLocalNode, formSwarm, type LocalNode } from "../../src/demo/local-swarm.ts";
+import { createLocalNode, formSwarm, type LocalNode } from "../index.ts";
 import { waitUntil } from "./wait-until.ts";
 
 /** A machine of the swarm: a host with a Docker Engine and a node. */
