@@ -81,6 +81,15 @@ export default defineConfig({
       files: ["**/{test,benchmarks,examples}/**/*.ts", "scripts/**/*.ts"],
       rules: { "max-lines-per-function": "off", "typescript/no-non-null-assertion": "off" },
     },
+    {
+      // Test code, which runs only on the repository's release of Node.
+      files: ["packages/local-swarm/src/testing/*.ts"],
+      jsPlugins: [{ name: "n", specifier: "eslint-plugin-n" }],
+      rules: {
+        "n/no-unsupported-features/node-builtins": "off",
+        "typescript/no-non-null-assertion": "off",
+      },
+    },
     // Tests sort to compare without regard to order.
     { files: ["**/test/**/*.ts"], rules: { "typescript/require-array-sort-compare": "off" } },
     {

@@ -52,6 +52,9 @@ importers:
       '@waggle/host-network':
         specifier: workspace:^
         version: link:../../packages/host-network
+      '@waggle/local-swarm':
+        specifier: workspace:^
+        version: link:../../packages/local-swarm
       '@waggle/node':
         specifier: workspace:^
         version: link:../../packages/node
@@ -94,9 +97,6 @@ importers:
       commander:
         specifier: 14.0.3
         version: 14.0.3
-      playwright-core:
-        specifier: 1.66.1
-        version: 1.66.1
       string-width:
         specifier: 4.2.3
         version: 4.2.3
@@ -144,6 +144,21 @@ importers:
       '@waggle/test-hosts':
         specifier: workspace:^
         version: link:../test-hosts
+
+  packages/local-swarm:
+    dependencies:
+      '@waggle/client':
+        specifier: workspace:^
+        version: link:../client
+      '@waggle/node':
+        specifier: workspace:^
+        version: link:../node
+      '@waggle/test-hosts':
+        specifier: workspace:^
+        version: link:../test-hosts
+      playwright-core:
+        specifier: 1.66.1
+        version: 1.66.1
 
   packages/node:
     dependencies:

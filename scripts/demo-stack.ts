@@ -5,9 +5,12 @@ import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { abortWithNpm } from "../apps/swarm-node/src/processes/abort-with-npm.ts";
 import { messageOf } from "../apps/swarm-node/src/errors.ts";
-import { HostSwarm } from "../packages/local-swarm/src/testing/host-swarm.ts";
-import { loadShopImages, missingForShop } from "../packages/local-swarm/src/testing/shop-images.ts";
-import { Shop } from "../packages/local-swarm/src/testing/shop.ts";
+import {
+  HostSwarm,
+  loadShopImages,
+  missingForShop,
+  Shop,
+} from "../packages/local-swarm/src/testing/index.ts";
 import { Narrator } from "./demo-stack/narrator.ts";
 import {
   deployAndOrder,

@@ -37,12 +37,14 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
     types: [],
   },
   simkit: { values: [], types: [] },
+  "local-swarm": { values: ["client", "node"], types: [] },
   "test-hosts": { values: [], types: [] },
 };
 
 /** Additional imports of the entry point `/testing` of a package, which contains a simulation. */
 export const testingImports: Readonly<Record<string, readonly string[]>> = {
   raft: ["raft-storage", "simkit"],
+  "local-swarm": ["test-hosts"],
 };
 
 /** The folders of `@waggle/node`, from the lowest. Each may import only those before it. The other files may import all. */

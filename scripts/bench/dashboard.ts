@@ -11,9 +11,10 @@ import {
 } from "../../packages/local-swarm/src/testing/browser.ts";
 import {
   dashboardLink,
+  processSpec,
   startDashboardSwarm,
-} from "../../packages/local-swarm/src/testing/dashboard-swarm.ts";
-import { processSpec, type TestSwarm } from "../../packages/local-swarm/src/testing/harness.ts";
+  type TestSwarm,
+} from "../../packages/local-swarm/src/testing/index.ts";
 import { type PartOptions, type Report, row, summary } from "./figures.ts";
 import { type Fleet, startFleet } from "./orchestration/fleet-figures.ts";
 

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { LocalNode } from "../../packages/local-swarm/src/index.ts";
+import type { LocalNode } from "../../packages/local-swarm/src/testing/index.ts";
 import {
   decodeDispatcherMessage,
   encodeAgentMessage,

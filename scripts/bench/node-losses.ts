@@ -1,6 +1,9 @@
-import type { LocalNode } from "../../packages/local-swarm/src/index.ts";
-import { startSwarm, type TestSwarm } from "../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
+import {
+  type LocalNode,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "../../packages/local-swarm/src/testing/index.ts";
 import { type PartOptions, type Report, row, seconds, summary } from "./figures.ts";
 
 const REPLICAS = 6;

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { join, resolve } from "node:path";
 import { type Client, createClient, type TaskJson } from "../../packages/client/src/index.ts";
-import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
+import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
 import { createHosts, type Host, loadTestImage } from "../../packages/test-hosts/src/index.ts";
 
 const MAIN = resolve(import.meta.dirname, "../../apps/swarm-node/src/main.ts");

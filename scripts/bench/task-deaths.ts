@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
+import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
 import { type Host, loadTestImage } from "../../packages/test-hosts/src/index.ts";
 import { type PartOptions, type Report, row, summary } from "./figures.ts";
 import { type ContainerSwarm, containersOf, removeService, waitForRunning } from "./swarms.ts";

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
+import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
 import {
   measureRate,
   measureRoundTrip,

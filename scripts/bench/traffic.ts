@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
+import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
 import { missingForHosts } from "../../packages/test-hosts/src/index.ts";
 import { buildNode } from "./built-node.ts";
 import { type PartOptions, type Report, seconds } from "./figures.ts";

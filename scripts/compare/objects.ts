@@ -1,4 +1,4 @@
-import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
+import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
 import type { Answer, Member, Side } from "./side.ts";
 
 export type Kind = "service" | "network" | "secret" | "config";

@@ -1,5 +1,4 @@
-import { HostSwarm } from "../../packages/local-swarm/src/testing/host-swarm.ts";
-import { waitUntil } from "../../packages/local-swarm/src/testing/wait-until.ts";
+import { HostSwarm, waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
 import { createHosts, type Host, loadTestImage } from "../../packages/test-hosts/src/index.ts";
 import { type Member, Side } from "./side.ts";
 

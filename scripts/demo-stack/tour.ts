@@ -1,6 +1,10 @@
-import { readTraces, type Traces } from "../../packages/local-swarm/src/testing/host-traces.ts";
-import type { HostSwarm } from "../../packages/local-swarm/src/testing/host-swarm.ts";
-import type { Shop, ShopTask } from "../../packages/local-swarm/src/testing/shop.ts";
+import {
+  type HostSwarm,
+  readTraces,
+  type Shop,
+  type ShopTask,
+  type Traces,
+} from "../../packages/local-swarm/src/testing/index.ts";
 import type { Narrator } from "./narrator.ts";
 
 export interface Tour {

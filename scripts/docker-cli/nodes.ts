@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LocalNode } from "../../packages/local-swarm/src/index.ts";
+import type { LocalNode } from "../../packages/local-swarm/src/testing/index.ts";
 import { createAuthority } from "../../packages/swarm-identity/src/index.ts";
 import { withService } from "./service-create.ts";
 import { untilRunning } from "./services.ts";

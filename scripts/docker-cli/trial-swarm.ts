@@ -1,8 +1,11 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLocalNode, type LocalNode } from "../../packages/local-swarm/src/index.ts";
-import { HostSwarm } from "../../packages/local-swarm/src/testing/host-swarm.ts";
+import {
+  createTestNode,
+  HostSwarm,
+  type LocalNode,
+} from "../../packages/local-swarm/src/testing/index.ts";
 import { loadTestImage } from "../../packages/test-hosts/src/index.ts";
 import { Docker, Refusal } from "./docker.ts";
 import { membershipTrials } from "./nodes.ts";
@@ -37,7 +40,7 @@ export async function openTrialSwarm(): Promise<TrialSwarm> {
     managersHaveEngines: false,
   });
   const [first, second] = ["first", "second"].map((name) =>
-    createLocalNode({ name, directory, engine: "none" }),
+    createTestNode({ name, directory, engine: "none" }),
   ) as [LocalNode, LocalNode];
   const close = async (): Promise<void> => {
     await Promise.all([first.stop(), second.stop()]);

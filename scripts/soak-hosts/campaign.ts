@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "../../apps/swarm-node/src/errors.ts";
-import { removeWireGuardSockets } from "../../packages/local-swarm/src/testing/wireguard-sockets.ts";
+import { removeWireGuardSockets } from "../../packages/local-swarm/src/testing/index.ts";
 import { createRandom, type Random } from "../../packages/simkit/src/index.ts";
 import { createHosts, type Hosts } from "../../packages/test-hosts/src/index.ts";
 import { checkSwarm, checkWrites } from "./checks.ts";

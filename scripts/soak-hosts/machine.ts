@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Client } from "../../packages/client/src/index.ts";
-import { createLocalNode, type LocalNode } from "../../packages/local-swarm/src/index.ts";
+import { createTestNode, type LocalNode } from "../../packages/local-swarm/src/testing/index.ts";
 import type { Disk, Host } from "../../packages/test-hosts/src/index.ts";
 import type { Run } from "./run.ts";
 
@@ -39,7 +39,7 @@ export class Machine {
     this.name = host.name;
     this.host = host;
     this.disk = parts.disk;
-    this.node = createLocalNode({
+    this.node = createTestNode({
       name: host.name,
       directory: host.directory,
       launcher: host.command([]),

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import type { Client, NodeJson } from "../../packages/client/src/index.ts";
-import { formSwarm } from "../../packages/local-swarm/src/index.ts";
+import { formSwarm } from "../../packages/local-swarm/src/testing/index.ts";
 import { type Hosts, loadTestImage, mountDisk } from "../../packages/test-hosts/src/index.ts";
 import { Machine } from "./machine.ts";
 import type { Run } from "./run.ts";

@@ -5,24 +5,17 @@ import { VERSION } from "./version.ts";
 
 const isSource = import.meta.url.endsWith(".ts");
 
-/** The command that starts this program. Tests run the sources, and set `WAGGLE_BUILT_PROGRAM` to start the built file. */
-export function swarmNodeProgram(): readonly [string, ...string[]] {
-  const built = isSource ? process.env["WAGGLE_BUILT_PROGRAM"] : fileOf("./main.js");
-  return built === undefined
-    ? [process.execPath, "--conditions=@waggle/source", fileOf("./main.ts")]
-    : [process.execPath, built];
+/** The command that starts this program. */
+export function swarmNodeProgram(): [string, ...string[]] {
+  return commandOf("./main.ts", "./main.js");
 }
 
 /** What a node must know of this program. */
 export function nodeProgram(): NodeProgram {
-  const command = (source: string, built: string): [string, ...string[]] =>
-    isSource
-      ? [process.execPath, "--conditions=@waggle/source", fileOf(source)]
-      : [process.execPath, fileOf(built)];
   return {
     version: VERSION,
-    relay: command("./relay-main.ts", "./relay.js"),
-    nameStandIn: command("./stand-in-main.ts", "./names.js"),
+    relay: commandOf("./relay-main.ts", "./relay.js"),
+    nameStandIn: commandOf("./stand-in-main.ts", "./names.js"),
   };
 }
 
@@ -47,6 +40,12 @@ export async function loadDashboardPage(): Promise<ReadonlyMap<string, Uint8Arra
   for (const name of await readdir(fileOf("./dashboard")))
     files.set(name, await readFile(fileOf(`./dashboard/${name}`)));
   return files;
+}
+
+function commandOf(source: string, built: string): [string, ...string[]] {
+  return isSource
+    ? [process.execPath, "--conditions=@waggle/source", fileOf(source)]
+    : [process.execPath, fileOf(built)];
 }
 
 function fileOf(path: string): string {

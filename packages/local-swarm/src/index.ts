@@ -4,8 +4,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, createClient } from "@waggle/client";
-import { messageOf, NodeError } from "../../../apps/swarm-node/src/errors.ts";
-import { swarmNodeProgram } from "../../../apps/swarm-node/src/own-files.ts";
+import { messageOf, NodeError } from "@waggle/node/host";
 
 const START_TIMEOUT_MS = 60_000;
 const STOP_TIMEOUT_MS = 20_000;
@@ -39,8 +38,8 @@ export interface LocalNodeOptions {
   readonly listenAddress?: string;
   /** A command that starts the process, such as one that enters another network namespace. */
   readonly launcher?: readonly string[];
-  /** The command of `swarm-node`. Default: that of this program. */
-  readonly program?: readonly string[];
+  /** The command of `swarm-node`. */
+  readonly program: readonly string[];
   /** Further options of `swarm-node run`. */
   readonly flags?: readonly string[];
   /** Socket of the Docker Engine, or `none`. Default: the Engine of this machine, if there is one. */
@@ -118,7 +117,7 @@ class NodeProcess implements LocalNode {
     const { engine, flags = [] } = this.#options;
     const line = [
       ...launcher,
-      ...(this.#options.program ?? swarmNodeProgram()),
+      ...this.#options.program,
       "run",
       `--data-dir=${this.dataDirectory}`,
       // Otherwise a node of root also has a socket outside of the folder.

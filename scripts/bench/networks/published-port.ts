@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/wait-until.ts";
+import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
 import type { Host } from "../../../packages/test-hosts/src/index.ts";
 import { median, type PartOptions, type Report } from "../figures.ts";
 import { LOADS, rateOf, site, writeSiteFiles } from "../web-load.ts";

@@ -1,9 +1,9 @@
 import {
-  createLocalNode,
+  createDocker,
+  createTestNode,
   formSwarm,
   type LocalNode,
-} from "../../../packages/local-swarm/src/index.ts";
-import { createDocker } from "../../../packages/local-swarm/src/testing/docker-cli.ts";
+} from "../../../packages/local-swarm/src/testing/index.ts";
 import { createHosts, type Hosts } from "../../../packages/test-hosts/src/index.ts";
 
 const MANAGERS = 3;
@@ -32,7 +32,7 @@ export async function withSwarm<T>(
   try {
     const nodes = Array.from({ length: count }, (_, index) => {
       const host = hosts.all[index % hostCount]!;
-      return createLocalNode({
+      return createTestNode({
         name: `n${index + 1}`,
         directory: host.directory,
         program,

@@ -1,5 +1,4 @@
-import { processSpec } from "../../../packages/local-swarm/src/testing/harness.ts";
-import type { LocalNode } from "../../../packages/local-swarm/src/index.ts";
+import { type LocalNode, processSpec } from "../../../packages/local-swarm/src/testing/index.ts";
 import { type Fleet, startFleet } from "./fleet-figures.ts";
 import { longestPause, startManagers, termOf } from "./managers.ts";
 import { type Connection, openConnection, perSecond } from "./requests.ts";

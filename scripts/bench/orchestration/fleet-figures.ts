@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { processSpec, type TestSwarm } from "../../../packages/local-swarm/src/testing/harness.ts";
+import { processSpec, type TestSwarm } from "../../../packages/local-swarm/src/testing/index.ts";
 import { seconds } from "../figures.ts";
 import { longestPause, startManagers, termOf } from "./managers.ts";
 import { openConnection } from "./requests.ts";

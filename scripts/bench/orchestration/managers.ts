@@ -1,7 +1,10 @@
 import { readFile } from "node:fs/promises";
-import type { LocalNode } from "../../../packages/local-swarm/src/index.ts";
-import { startSwarm, type TestSwarm } from "../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/wait-until.ts";
+import {
+  type LocalNode,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "../../../packages/local-swarm/src/testing/index.ts";
 import { openConnection } from "./requests.ts";
 
 /** Starts three managers that measure the pauses of their event loops. */

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/wait-until.ts";
+import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
 import {
   createRelay,
   type Relay,

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/wait-until.ts";
+import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
 import type { Site } from "./site.ts";
 
 /** Something that happens to a service with four replicas. */
@@ -65,7 +65,7 @@ async function pause(site: Site): Promise<undefined> {
   const tasks = await site.settled(4);
   const nodeId = (await site.docker("node inspect --format {{.ID}} h4")).trim();
   const local = tasks.filter(({ NodeID }) => NodeID === nodeId);
-  const pids = [site.node("h4").pid!, ...local.map(({ Status }) => Status.ContainerStatus!.PID!)];
+  const pids = [site.node("h4").pid!, ...local.map(({ Status }) => Status.ContainerStatus!.PID)];
   for (const pid of pids) process.kill(pid, "SIGSTOP");
   await sleep(3_000);
   for (const pid of pids) process.kill(pid, "SIGCONT");
@@ -77,7 +77,7 @@ async function pause(site: Site): Promise<undefined> {
 async function killTask(site: Site): Promise<number> {
   const killed = (await site.settled(4))[0]!;
   const killedMs = Date.now();
-  process.kill(killed.Status.ContainerStatus!.PID!, "SIGKILL");
+  process.kill(killed.Status.ContainerStatus!.PID, "SIGKILL");
   await site.settled(4, ({ ID }) => ID !== killed.ID);
   return killedMs;
 }

@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { TaskJson } from "../../../packages/client/src/index.ts";
 import {
-  createLocalNode,
+  createDocker,
+  createRootlessNode,
+  createTestNode,
   formSwarm,
   type LocalNode,
-} from "../../../packages/local-swarm/src/index.ts";
-import { createDocker } from "../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { createRootlessNode } from "../../../packages/local-swarm/src/testing/rootless.ts";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/wait-until.ts";
+  waitUntil,
+} from "../../../packages/local-swarm/src/testing/index.ts";
 import { createHosts, type Host, type Hosts } from "../../../packages/test-hosts/src/index.ts";
 import type { Tally } from "./load.ts";
 
@@ -51,7 +51,7 @@ export class Site {
       const options = { name, directory, listenAddress, program, engine: "none", keepsTasks: true };
       return path === "relay"
         ? createRootlessNode(host, options)
-        : createLocalNode({ ...options, launcher: host.command([]) });
+        : createTestNode({ ...options, launcher: host.command([]) });
     };
     return new Site(hosts, await Promise.all(hosts.all.slice(0, -1).map(nodeOn)));
   }

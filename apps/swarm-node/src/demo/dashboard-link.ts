@@ -1,5 +1,5 @@
 import { fstatSync } from "node:fs";
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
+import type { LocalNode } from "@waggle/local-swarm";
 
 const STDOUT = 1;
 const READABLE_BY_OTHERS = 0o044;

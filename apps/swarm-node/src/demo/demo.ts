@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { createLocalNode, formSwarm, type LocalNode } from "@waggle/local-swarm";
 import { useCliTerms } from "../cli/cli-terms.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { USUAL_ENGINE_SOCKET } from "@waggle/node/host";
 import { cleanUpRun } from "./clean-up.ts";
 import { dashboardLink } from "./dashboard-link.ts";
 import { type DemoAddresses, instructions } from "./instructions.ts";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { sampleServer } from "../own-files.ts";
+import { sampleServer, swarmNodeProgram } from "../own-files.ts";
 import { defaultDirectory, killedRuns, openRun, type Run } from "./run.ts";
 import { answers, choosePort } from "./sample-port.ts";
 import { createScreen, type Screen } from "./screen.ts";
@@ -60,7 +60,12 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const run = await openRun(directory);
   const create = (role: string, count: number): LocalNode[] =>
     Array.from({ length: count }, (_, index) =>
-      createLocalNode({ name: `${role}-${index + 1}`, directory: run.directory, flags }),
+      createLocalNode({
+        name: `${role}-${index + 1}`,
+        directory: run.directory,
+        flags,
+        program: swarmNodeProgram(),
+      }),
     );
   const nodes = { managers: create("manager", MANAGERS), workers: create("worker", WORKERS) };
   run.forwardTo(() => nodes.managers.map(({ socketPath }) => socketPath));

@@ -4,13 +4,16 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
+import { type Browser, type Page, startBrowser } from "@waggle/local-swarm/testing/browser";
+import {
+  dashboardLink,
+  type LocalNode,
+  startDashboardSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import axe from "axe-core";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { type Browser, type Page, startBrowser } from "../../../../packages/local-swarm/src/testing/browser.ts";
-import { dashboardLink, startDashboardSwarm } from "../../../../packages/local-swarm/src/testing/dashboard-swarm.ts";
-import type { TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
 const PAGE_BYTES_MAX = 300_000;

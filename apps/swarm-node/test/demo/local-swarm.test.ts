@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createTestNode, formSwarm } from "@waggle/local-swarm/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createLocalNode, formSwarm } from "../../../../packages/local-swarm/src/index.ts";
 
 describe("a node in its own process", () => {
   let directory: string;
@@ -14,7 +14,7 @@ describe("a node in its own process", () => {
   it("fails with its output if it stops while starting", async () => {
     const script = 'console.error("out of luck"); process.exit(1)';
     const launcher = [process.execPath, "-e", script, "--"];
-    const node = createLocalNode({ name: "one", directory, launcher });
+    const node = createTestNode({ name: "one", directory, launcher });
     await expect(node.start()).rejects.toMatchObject({
       name: "NodeError",
       code: "unavailable",
@@ -24,17 +24,17 @@ describe("a node in its own process", () => {
     });
     await node.stop();
     expect(node.pid).toBeUndefined();
-    await node.client.close();
+    node.client.close();
   });
 
   it("can be stopped if it could not be started", async () => {
     const launcher = [join(directory, "no such program")];
-    const node = createLocalNode({ name: "one", directory, launcher });
+    const node = createTestNode({ name: "one", directory, launcher });
     await expect(node.start()).rejects.toMatchObject({ code: "unavailable" });
     node.signal("SIGTERM");
     await node.stop();
     await node.exited();
-    await node.client.close();
+    node.client.close();
   });
 
   it("a swarm needs at least one manager", async () => {

@@ -1,10 +1,8 @@
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { startSwarm, type TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "./processes.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: TestSwarm;
 let manager: LocalNode;

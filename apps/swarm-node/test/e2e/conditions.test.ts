@@ -1,8 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
+import { formSwarm, startSwarm } from "@waggle/local-swarm/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { formSwarm } from "../../../../packages/local-swarm/src/index.ts";
-import { startSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
 import { METRICS_FLAGS, scrape } from "./monitoring.ts";
 import { swarmNode } from "./swarm-node-command.ts";
 

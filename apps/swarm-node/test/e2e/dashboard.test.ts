@@ -1,11 +1,15 @@
 import { readFile } from "node:fs/promises";
+import {
+  dashboardLink,
+  formSwarm,
+  type LocalNode,
+  startCommand,
+  startSwarm,
+  swarmNodeProgram,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { formSwarm, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { swarmNodeProgram } from "../../src/own-files.ts";
-import { dashboardLink } from "../../../../packages/local-swarm/src/testing/dashboard-swarm.ts";
-import { startSwarm, type TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
-import { startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: TestSwarm;
 let manager: LocalNode;

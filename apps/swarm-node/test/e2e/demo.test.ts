@@ -3,11 +3,14 @@ import { mkdtemp, readdir, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createClient } from "@waggle/client";
+import {
+  type RunningCommand,
+  startCommand,
+  untilAnswers,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { isOnPath } from "../../src/demo/instructions.ts";
-import { untilAnswers } from "../../../../packages/local-swarm/src/testing/rootless.ts";
-import { type RunningCommand, startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const MAIN = resolve(import.meta.dirname, "..", "..", "src", "main.ts");
 

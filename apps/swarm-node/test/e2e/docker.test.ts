@@ -1,11 +1,17 @@
 // @module-tag docker
 import type { TaskJson } from "@waggle/client";
+import {
+  createDocker,
+  type Docker,
+  lines,
+  type LocalNode,
+  SLEEPER,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { createDocker, type Docker, lines } from "../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { SLEEPER, startSwarm, type TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 /** Prints the number of its replica on both streams, and continues to print. */
 const TALKER = [

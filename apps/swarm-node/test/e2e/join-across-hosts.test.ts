@@ -1,6 +1,6 @@
+import { createTestNode, type LocalNode } from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 
 describe("joining across hosts", { tags: ["hosts"] }, () => {
   let hosts: Hosts;
@@ -9,7 +9,7 @@ describe("joining across hosts", { tags: ["hosts"] }, () => {
   const nodes: LocalNode[] = [];
 
   const startNode = async (host: Host, listenAddress: string): Promise<LocalNode> => {
-    const node = createLocalNode({
+    const node = createTestNode({
       name: `${host.name}-${nodes.length}`,
       directory: host.directory,
       launcher: host.command([]),

@@ -1,9 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { formSwarm, type LocalNode, startSwarm, type TestSwarm } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { formSwarm, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 import { NetworkMetrics } from "../../../../packages/node/src/task-networks/network-metrics.ts";
-import { startSwarm, type TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
 import { METRICS_FLAGS, metricsUrl, MONITORING, promtool, scrape } from "./monitoring.ts";
 
 let swarm: TestSwarm;

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
+import { type LocalNode, startCommand } from "@waggle/local-swarm/testing";
 
 /** The alert rules and the Grafana dashboard. */
 export const MONITORING = join(import.meta.dirname, "../../../../examples/monitoring");

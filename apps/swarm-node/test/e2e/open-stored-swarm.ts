@@ -2,10 +2,13 @@ import { execFileSync } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLocalNode, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { killLeftTasks } from "../../../../packages/local-swarm/src/testing/harness.ts";
+import {
+  createTestNode,
+  killLeftTasks,
+  type LocalNode,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { createLoopbackNetwork } from "./loopback-network.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const FIXTURES = join(import.meta.dirname, "..", "fixtures");
 
@@ -35,7 +38,7 @@ export async function openStoredSwarm(
   } as const;
   const all: LocalNode[] = [];
   const node = (name: string, ...flags: string[]): LocalNode => {
-    all.push(createLocalNode({ ...options, name, flags }));
+    all.push(createTestNode({ ...options, name, flags }));
     return all.at(-1)!;
   };
   const nodes = names.map((name) => node(name));

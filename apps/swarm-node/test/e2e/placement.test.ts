@@ -1,9 +1,14 @@
 // @module-tag docker
+import {
+  createDocker,
+  type Docker,
+  lines,
+  type LocalNode,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { createDocker, type Docker, lines } from "../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { startSwarm, type TestSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const MACHINE = [
   "--label=disk=ssd",

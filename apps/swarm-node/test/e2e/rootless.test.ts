@@ -2,11 +2,19 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import {
+  askUdp,
+  createDocker,
+  createRootlessNode,
+  type Docker,
+  formSwarm,
+  get,
+  type LocalNode,
+  NAME_SERVER,
+  untilAnswers,
+} from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { formSwarm, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { createDocker, type Docker } from "../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "../../../../packages/local-swarm/src/testing/rootless.ts";
 
 const tags = ["hosts", "curl", "docker", "setpriv"];
 

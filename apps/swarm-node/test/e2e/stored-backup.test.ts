@@ -1,6 +1,6 @@
 import { join } from "node:path";
+import { startSwarm } from "@waggle/local-swarm/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { startSwarm } from "../../../../packages/local-swarm/src/testing/harness.ts";
 import { trySwarmNode } from "./swarm-node-command.ts";
 
 const FILE = join(import.meta.dirname, "..", "fixtures", "backup-1", "swarm.backup");

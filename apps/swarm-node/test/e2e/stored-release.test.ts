@@ -1,7 +1,7 @@
 // @module-tag hosts
+import { waitUntil } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openStoredSwarm, type StoredSwarm } from "./open-stored-swarm.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: StoredSwarm;
 beforeAll(async () => {

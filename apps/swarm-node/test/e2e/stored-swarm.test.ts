@@ -1,10 +1,9 @@
 // @module-tag hosts
+import { type LocalNode, waitUntil } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 import { filesWith } from "@waggle/test-hosts";
 import { openStoredSwarm, type StoredSwarm } from "./open-stored-swarm.ts";
 import { isRunning } from "./processes.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4"] as const;
 

@@ -1,6 +1,9 @@
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { swarmNodeProgram } from "../../src/own-files.ts";
-import { type CommandResult, startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
+import {
+  type CommandResult,
+  type LocalNode,
+  startCommand,
+  swarmNodeProgram,
+} from "@waggle/local-swarm/testing";
 
 /** Runs a command of `swarm-node` for this node. */
 export function trySwarmNode(

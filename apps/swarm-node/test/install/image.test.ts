@@ -1,10 +1,9 @@
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { machine } from "node:os";
 import { basename, join, resolve } from "node:path";
+import { createDocker, type Docker, waitUntil } from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import { createDocker, type Docker } from "../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 import { createPlainProject, type PlainProject } from "./plain-project.ts";
 
 const tags = ["engines", "nft", "conntrack", "curl"];

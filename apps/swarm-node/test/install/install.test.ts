@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import {
   afterEach,
   beforeAll,
@@ -11,7 +12,6 @@ import {
   test,
 } from "vitest";
 import { copyRepository } from "../../../../scripts/copy-repository.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 import { createPlainProject, installApp, type PlainProject } from "./plain-project.ts";
 
 const packed = inject("packedApp");

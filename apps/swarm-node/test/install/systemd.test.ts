@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 import { createPlainProject, installApp, type PlainProject } from "./plain-project.ts";
 
 const BOOT = join(import.meta.dirname, "boot-systemd.sh");

@@ -1,7 +1,6 @@
+import { type RunningCommand, waitUntil } from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import type { RunningCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
-import { waitUntil } from "../../../../packages/local-swarm/src/testing/wait-until.ts";
 import { createPlainProject, installApp, type PlainProject } from "./plain-project.ts";
 
 describe("the installed app on two hosts", { tags: ["hosts"] }, () => {

@@ -2,8 +2,8 @@
 // @module-tag docker
 import { mkdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
+import { formSwarm } from "@waggle/local-swarm/testing";
 import { beforeAll, expect, test } from "vitest";
-import { formSwarm } from "../../../../packages/local-swarm/src/index.ts";
 import { filesWith } from "@waggle/test-hosts";
 import { isRunning } from "../e2e/processes.ts";
 import {

@@ -4,9 +4,9 @@
 // @module-tag libfaketime
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { formSwarm } from "@waggle/local-swarm/testing";
 import { AUTHORITY_VALIDITY_MS, createAuthority } from "@waggle/swarm-identity";
 import { beforeAll, expect, test } from "vitest";
-import { formSwarm } from "../../../../packages/local-swarm/src/index.ts";
 import {
   docker,
   eventually,

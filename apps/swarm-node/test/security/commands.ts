@@ -1,14 +1,17 @@
 import { dirname } from "node:path";
+import {
+  createDocker,
+  lines,
+  type LocalNode,
+  startCommand,
+  swarmNodeProgram,
+} from "@waggle/local-swarm/testing";
 import { expect } from "vitest";
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 import {
   readIdentity,
   unlockIdentity,
 } from "../../../../packages/node/src/base/identity/identity-file.ts";
 import type { Identity } from "../../../../packages/node/src/base/identity/identity.ts";
-import { swarmNodeProgram } from "../../src/own-files.ts";
-import { createDocker, lines } from "../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
 
 /** Runs the docker command line with a node. The words are separated by spaces. Rejects with the error output. */
 export async function docker(node: LocalNode, words: string, input?: string): Promise<string> {

@@ -2,11 +2,16 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import {
+  createNetworkLab,
+  createTestNode,
+  killLeftTasks,
+  labHost,
+  type LocalNode,
+  type RunningCommand,
+  startCommand,
+} from "@waggle/local-swarm/testing";
 import { beforeAll } from "vitest";
-import { createLocalNode, type LocalNode } from "../../../../packages/local-swarm/src/index.ts";
-import { killLeftTasks } from "../../../../packages/local-swarm/src/testing/harness.ts";
-import { createNetworkLab, labHost } from "../../../../packages/local-swarm/src/testing/network-lab.ts";
-import { type RunningCommand, startCommand } from "../../../../packages/local-swarm/src/testing/run-command.ts";
 
 /** A node with default addresses in its own network namespace. */
 export interface Machine extends LocalNode {
@@ -38,7 +43,7 @@ export function createMachines<const Name extends string>(
       "FAKETIME_CACHE_DURATION=1",
       "FAKETIME_DONT_FAKE_MONOTONIC=1",
     ];
-    const node = createLocalNode({
+    const node = createTestNode({
       name,
       directory,
       launcher: [...launcher, ...(ownClocks ? faketime : [])],

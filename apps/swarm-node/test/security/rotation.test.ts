@@ -3,9 +3,9 @@
 // @module-tag openssl
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { formSwarm } from "@waggle/local-swarm/testing";
 import { readCertificate } from "@waggle/swarm-identity";
 import { beforeAll, expect, test } from "vitest";
-import { formSwarm } from "../../../../packages/local-swarm/src/index.ts";
 import {
   docker,
   eventually,

@@ -1,8 +1,8 @@
 // @module-tag hosts
 // @module-tag docker
 import { readFileSync } from "node:fs";
+import type { LocalNode } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../packages/local-swarm/src/index.ts";
 import { openStoredSwarm, type StoredSwarm } from "../e2e/open-stored-swarm.ts";
 import {
   docker,

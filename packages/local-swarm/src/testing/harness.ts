@@ -11,7 +11,8 @@ import type {
   ServiceSpecJson,
   TaskJson,
 } from "@waggle/client";
-import { createLocalNode, formSwarm, type LocalNode } from "../index.ts";
+import { formSwarm, type LocalNode } from "../index.ts";
+import { createTestNode } from "./test-node.ts";
 import { createNetworkLab, labHost, type NetworkLab } from "./network-lab.ts";
 import { waitUntil } from "./wait-until.ts";
 
@@ -71,7 +72,7 @@ export interface TestSwarmOptions {
 }
 
 /** A process that sleeps until it gets a signal. */
-export const SLEEPER = [process.execPath, "-e", "setInterval(() => {}, 1e6)"] as const;
+export const SLEEPER: readonly string[] = [process.execPath, "-e", "setInterval(() => {}, 1e6)"];
 
 export interface ProcessOptions {
   /** Default: 1. */
@@ -96,7 +97,7 @@ export function processSpec(
 }
 
 /** A node needs its port again after a restart. Tests that run at the same time have other addresses, so they cannot take it. */
-export const LISTEN_ADDRESS = `${process.env["TEST_HOST"] ?? "127.0.0.1"}:0`;
+export const LISTEN_ADDRESS: string = (process.env["TEST_HOST"] ?? "127.0.0.1") + ":0";
 
 export async function startSwarm(options: TestSwarmOptions): Promise<TestSwarm> {
   const directory = await mkdtemp(join(tmpdir(), "waggle-e2e-"));
@@ -128,7 +129,7 @@ class ProcessSwarm implements TestSwarm {
     let index = 0;
     const make = (role: string, count: number): LocalNode[] =>
       Array.from({ length: count }, (_, number) =>
-        createLocalNode({
+        createTestNode({
           name: `${role}-${number + 1}`,
           directory,
           logLevel: options.logLevel ?? "debug",
@@ -155,7 +156,7 @@ class ProcessSwarm implements TestSwarm {
   async startNode(name: string, ...flags: string[]): Promise<LocalNode> {
     const { logLevel = "debug" } = this.#options;
     const { directory } = this;
-    const node = createLocalNode({
+    const node = createTestNode({
       name,
       directory,
       logLevel,

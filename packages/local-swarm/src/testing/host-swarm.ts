@@ -1,7 +1,8 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type CommandOptions, createHosts, type Host, type Hosts } from "@waggle/test-hosts";
-import { createLocalNode, formSwarm, type LocalNode } from "../index.ts";
+import { formSwarm, type LocalNode } from "../index.ts";
+import { createTestNode } from "./test-node.ts";
 import { waitUntil } from "./wait-until.ts";
 
 /** A machine of the swarm: a host with a Docker Engine and a node. */
@@ -36,7 +37,7 @@ export class HostSwarm {
     this.hosts = hosts;
     this.machines = hosts.all.map((host, index) => ({
       host,
-      node: createLocalNode({
+      node: createTestNode({
         name: host.name,
         directory: host.directory,
         launcher: host.command([]),

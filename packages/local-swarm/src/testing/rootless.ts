@@ -1,11 +1,8 @@
 import { chown, mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Host } from "@waggle/test-hosts";
-import {
-  createLocalNode,
-  type LocalNode,
-  type LocalNodeOptions,
-} from "../index.ts";
+import type { LocalNode, LocalNodeOptions } from "../index.ts";
+import { createTestNode } from "./test-node.ts";
 import { waitUntil } from "./wait-until.ts";
 
 const NOBODY = 65_534;
@@ -30,7 +27,7 @@ export async function createRootlessNode(
 ): Promise<LocalNode> {
   const { name = host.name } = options;
   await createFolderOfNobody(join(host.directory, name));
-  return createLocalNode({
+  return createTestNode({
     name,
     directory: host.directory,
     launcher: host.command(AS_NOBODY),

@@ -1,8 +1,6 @@
+import { HostSwarm, lines, type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import { loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { HostSwarm, type Machine } from "../../../../../packages/local-swarm/src/testing/host-swarm.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["engines", "curl", "nft"];
 

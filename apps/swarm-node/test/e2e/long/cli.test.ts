@@ -1,14 +1,19 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import {
+  type CommandResult,
+  type LocalNode,
+  type RunningCommand,
+  startCommand,
+  startSwarm,
+  swarmNodeProgram,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeJson, TaskJson } from "@waggle/client";
 import { z } from "zod";
 import { isDataDirectoryLocked } from "../../../../../packages/node/src/base/data-directory/lock.ts";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { type CommandResult, type RunningCommand, startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const [NODE, ...PROGRAM] = swarmNodeProgram();
 

@@ -1,8 +1,7 @@
 import { cp, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { type LocalNode, startSwarm, type TestSwarm } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "../processes.ts";
 
 let swarm: TestSwarm;

@@ -2,12 +2,15 @@ import { once } from "node:events";
 import { readdir, rm } from "node:fs/promises";
 import { createServer as createHttpServer } from "node:http";
 import { join } from "node:path";
+import {
+  type RunningCommand,
+  startCommand,
+  swarmNodeProgram,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { type RunningCommand, startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
 import { createServer, type Server } from "../server.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const USUAL = "/var/run/docker.sock";
 

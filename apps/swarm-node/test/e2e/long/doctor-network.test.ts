@@ -1,13 +1,18 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import {
+  type CommandResult,
+  createDocker,
+  createRootlessNode,
+  createTestNode,
+  formSwarm,
+  type LocalNode,
+  startCommand,
+  swarmNodeProgram,
+} from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
-import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { createDocker } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { createRootlessNode } from "../../../../../packages/local-swarm/src/testing/rootless.ts";
-import { type CommandResult, startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
 
 const tags = ["hosts", "docker", "nft", "conntrack", "setpriv", "wg", "wireguard-go"];
 
@@ -16,7 +21,7 @@ describe("doctor network", { tags }, () => {
   let nodes: LocalNode[] = [];
 
   const nodeOn = (host: Host, prefix: readonly string[] = []): LocalNode =>
-    createLocalNode({
+    createTestNode({
       name: host.name,
       directory: host.directory,
       launcher: host.command(prefix),

@@ -1,12 +1,18 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import {
+  createDocker,
+  createTestNode,
+  type Docker,
+  formSwarm,
+  lines,
+  type LocalNode,
+  removeWireGuardSockets,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { createHosts, startCapture } from "@waggle/test-hosts";
 import type { Capture, Host, Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
-import { removeWireGuardSockets } from "../../../../../packages/local-swarm/src/testing/wireguard-sockets.ts";
 
 const tags = ["hosts", "curl", "docker", "nft", "tcpdump", "wg", "wireguard-go"];
 
@@ -52,7 +58,7 @@ describe("encrypted networks, where h3 has no WireGuard", { tags }, () => {
     await mkdir(withoutWg);
     await symlink("/bin/false", join(withoutWg, "wg"));
     nodes = hosts.map((host) =>
-      createLocalNode({
+      createTestNode({
         name: host.name,
         directory: host.directory,
         launcher: host.command(

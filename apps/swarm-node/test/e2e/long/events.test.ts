@@ -1,11 +1,16 @@
 // @module-tag docker
+import {
+  createDocker,
+  type Docker,
+  lines,
+  type LocalNode,
+  startCommand,
+  startSwarm,
+  swarmNodeProgram,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const FORMAT = ["--format", "{{.TimeNano}} {{.Type}} {{.Action}} {{json .Actor.Attributes}}"];
 const SWARM = ["--filter", "scope=swarm"];

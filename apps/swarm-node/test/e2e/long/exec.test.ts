@@ -2,11 +2,16 @@
 import { randomBytes } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import {
+  type CommandResult,
+  createDocker,
+  type Docker,
+  startCommand,
+  startSwarm,
+  swarmNodeProgram,
+  type TestSwarm,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { swarmNodeProgram } from "../../../src/own-files.ts";
-import { createDocker, type Docker } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { type CommandResult, startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
 
 const [, ...PROGRAM] = swarmNodeProgram();
 

@@ -1,9 +1,7 @@
+import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: TestSwarm;
 let manager: LocalNode;

@@ -1,8 +1,12 @@
 import { readFileSync } from "node:fs";
+import {
+  isWorkingManager,
+  type LocalNode,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { isWorkingManager, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: TestSwarm;
 let service: string;

@@ -1,8 +1,13 @@
+import {
+  createDocker,
+  createTestNode,
+  type Docker,
+  lines,
+  type LocalNode,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["hosts", "curl", "docker", "nft"];
 
@@ -90,7 +95,7 @@ describe("networks that adapt to their hosts", { tags }, () => {
     await first.run(["ip", "addr", "add", "10.60.0.9/25", "dev", "eth0"]);
     await second.run(["ip", "route", "add", "10.60.1.0/24", "via", first.address]);
     nodes = set.all.map((host) =>
-      createLocalNode({
+      createTestNode({
         name: host.name,
         directory: host.directory,
         launcher: host.command([]),

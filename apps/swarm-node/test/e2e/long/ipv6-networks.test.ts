@@ -1,10 +1,16 @@
+import {
+  createDocker,
+  createTestNode,
+  type Docker,
+  formSwarm,
+  lines,
+  type LocalNode,
+  removeWireGuardSockets,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { createHosts, loadTestImage } from "@waggle/test-hosts";
 import type { Host, Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
-import { removeWireGuardSockets } from "../../../../../packages/local-swarm/src/testing/wireguard-sockets.ts";
 
 const tags = ["engines", "curl", "nft", "wg", "wireguard-go"];
 
@@ -40,7 +46,7 @@ describe("networks with IPv6, on nodes with IPv6 addresses", { tags }, () => {
       await host.run(["ip", "addr", "add", `${addressOf(host)}/64`, "dev", "eth0", "nodad"]);
     }
     nodes = hosts.map((host) =>
-      createLocalNode({
+      createTestNode({
         name: host.name,
         directory: host.directory,
         launcher: host.command([]),

@@ -1,9 +1,15 @@
 // @module-tag docker
 import type { TaskJson } from "@waggle/client";
+import {
+  createDocker,
+  type Docker,
+  lines,
+  SLEEPER,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { SLEEPER, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: TestSwarm;
 let docker: Docker;

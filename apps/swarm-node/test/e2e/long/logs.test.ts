@@ -1,8 +1,13 @@
 // @module-tag docker
+import {
+  createDocker,
+  type Docker,
+  lines,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 let swarm: TestSwarm;
 let docker: Docker;

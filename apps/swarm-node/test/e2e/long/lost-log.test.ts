@@ -1,14 +1,18 @@
 import { cp, mkdir, readdir, rename, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
+import {
+  isWorkingManager,
+  type LocalNode,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import {
   readIdentity,
   unlockIdentity,
 } from "../../../../../packages/node/src/base/identity/identity-file.ts";
-import { isWorkingManager, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "../processes.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const LOST = /has lost its Raft log.*It does not vote/;
 

@@ -1,9 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { NodeJson, TaskJson } from "@waggle/client";
+import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const REPLICAS = 6;
 /** One more replica per node. So each of the nodes with the fewest tasks gets at least one. */

@@ -1,7 +1,5 @@
+import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const REPLICAS = 2;
 

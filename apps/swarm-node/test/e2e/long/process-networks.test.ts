@@ -1,12 +1,18 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import {
+  createDocker,
+  createTestNode,
+  type Docker,
+  formSwarm,
+  lines,
+  type LocalNode,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
 import { promtool } from "../monitoring.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["hosts", "curl", "docker", "nft"];
 
@@ -23,7 +29,7 @@ const SERVER = `
   }).listen(3000);`;
 
 function nodeOn(host: Host, ...flags: string[]): LocalNode {
-  return createLocalNode({
+  return createTestNode({
     name: host.name,
     directory: host.directory,
     launcher: host.command([]),

@@ -2,14 +2,21 @@
 // @module-tag prometheus
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import {
+  createDocker,
+  type Docker,
+  formSwarm,
+  type LocalNode,
+  type RunningCommand,
+  SLEEPER,
+  startCommand,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
-import { formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { createDocker, type Docker } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { SLEEPER, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { METRICS_FLAGS, metricsUrl, MONITORING } from "../monitoring.ts";
-import { type RunningCommand, startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const WAIT = { pollMs: 200 };
 const answerSchema = z.object({

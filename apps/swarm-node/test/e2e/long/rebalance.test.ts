@@ -1,8 +1,11 @@
+import {
+  startCommand,
+  startSwarm,
+  swarmNodeProgram,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
-import { swarmNodeProgram } from "../../../src/own-files.ts";
 
 const REPLICAS = 4;
 

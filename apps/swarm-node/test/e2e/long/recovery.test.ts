@@ -1,12 +1,16 @@
 import { rmSync, watch } from "node:fs";
 import { join } from "node:path";
 import type { TaskJson } from "@waggle/client";
+import {
+  isWorkingManager,
+  type LocalNode,
+  startCommand,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { isWorkingManager, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "../processes.ts";
-import { startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 /** The request of `docker swarm init --force-new-cluster`. */
 const FORCE_NEW_CLUSTER = {

@@ -1,12 +1,22 @@
 import { join, resolve } from "node:path";
+import {
+  askUdp,
+  createDocker,
+  createRootlessNode,
+  createTestNode,
+  type Docker,
+  formSwarm,
+  get,
+  lines,
+  type LocalNode,
+  NAME_SERVER,
+  startCommand,
+  untilAnswers,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import { TRAFFIC_DRAIN_MS } from "../../../../../packages/node/src/task-networks/limits.ts";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "../../../../../packages/local-swarm/src/testing/rootless.ts";
-import { startCommand } from "../../../../../packages/local-swarm/src/testing/run-command.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["engines", "curl", "nft", "setpriv"];
 
@@ -48,7 +58,7 @@ describe("a swarm with and without overlay networks", { tags }, () => {
     hosts = [set.get("h1"), set.get("h2"), set.get("h3")];
     const [h1, h2, h3] = hosts;
     const asRoot = (host: Host, ...flags: string[]): LocalNode =>
-      createLocalNode({
+      createTestNode({
         name: host.name,
         directory: host.directory,
         launcher: host.command([]),

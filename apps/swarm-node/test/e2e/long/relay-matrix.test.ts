@@ -1,9 +1,15 @@
+import {
+  createDocker,
+  createRootlessNode,
+  createTestNode,
+  formSwarm,
+  get,
+  NAME_SERVER,
+  untilAnswers,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm } from "../../../../../packages/local-swarm/src/index.ts";
-import { createDocker } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { createRootlessNode, get, NAME_SERVER, untilAnswers } from "../../../../../packages/local-swarm/src/testing/rootless.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["hosts", "docker", "curl", "nft", "setpriv"];
 
@@ -41,7 +47,7 @@ describe("who reaches what through relays", { tags }, () => {
     for (const host of hosts.all)
       await host.run(["ip", "addr", "add", `${ipv6Of(host)}/64`, "dev", "eth0", "nodad"]);
     const h1 = hosts.get("h1");
-    const manager = createLocalNode({
+    const manager = createTestNode({
       name: h1.name,
       directory: h1.directory,
       launcher: h1.command([]),

@@ -1,16 +1,14 @@
 import { readFileSync } from "node:fs";
+import { createTestNode, LISTEN_ADDRESS, startSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { createLocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { LISTEN_ADDRESS, startSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { isRunning } from "../processes.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 test("a worker that gets SIGTERM announces its restart, leaves gossip, and keeps its task", async () => {
   const swarm = await startSwarm({ managers: 1, workers: 0 });
   const [manager] = swarm.managers;
   const { directory } = swarm;
   const options = { directory, listenAddress: LISTEN_ADDRESS, keepsTasks: true };
-  const worker = createLocalNode({ ...options, name: "worker" });
+  const worker = createTestNode({ ...options, name: "worker" });
   onTestFinished(async () => {
     if (worker.pid === undefined) await worker.start();
     await worker.client.swarm.leave({ force: true });

@@ -1,10 +1,15 @@
 import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import {
+  createTestNode,
+  LISTEN_ADDRESS,
+  type LocalNode,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createLocalNode, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { LISTEN_ADDRESS, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const SECRET = Buffer.from("a password that only the swarm knows").toString("base64");
 
@@ -114,7 +119,7 @@ test("after all managers are lost, an empty node continues at another address, a
   expect(configs.map((name) => Number(name.slice(1)))).toEqual([...configs.keys()]);
 
   const flags = [`--peer-addr=${await addressOf(fresh)}`];
-  const back = createLocalNode({
+  const back = createTestNode({
     name: worker.name,
     directory: swarm.directory,
     listenAddress: LISTEN_ADDRESS,

@@ -2,11 +2,17 @@ import { spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import {
+  createDocker,
+  createTestNode,
+  type Docker,
+  formSwarm,
+  lines,
+  type LocalNode,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLocalNode, formSwarm, type LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["engines", "curl", "nft", "conntrack"];
 
@@ -140,7 +146,7 @@ describe("the networks of a worker repair themselves", { tags }, () => {
 
 function nodeOn(host: Host, engine: string): LocalNode {
   const { name, directory, address: listenAddress } = host;
-  return createLocalNode({ name, directory, listenAddress, engine, launcher: host.command([]) });
+  return createTestNode({ name, directory, listenAddress, engine, launcher: host.command([]) });
 }
 
 /** The client ends with its host. */

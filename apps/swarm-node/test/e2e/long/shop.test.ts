@@ -1,11 +1,16 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import {
+  HostSwarm,
+  loadShopImages,
+  type Machine,
+  readTraces,
+  Shop,
+  type ShopTask,
+  type Traces,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HostSwarm, type Machine } from "../../../../../packages/local-swarm/src/testing/host-swarm.ts";
-import { readTraces, type Traces } from "../../../../../packages/local-swarm/src/testing/host-traces.ts";
-import { loadShopImages } from "../../../../../packages/local-swarm/src/testing/shop-images.ts";
-import { Shop, type ShopTask } from "../../../../../packages/local-swarm/src/testing/shop.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const tags = ["engines", "nft", "conntrack", "curl", "nginx", "redis-server"];
 

@@ -2,10 +2,15 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { TaskJson } from "@waggle/client";
+import {
+  createDocker,
+  type Docker,
+  lines,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createDocker, type Docker, lines } from "../../../../../packages/local-swarm/src/testing/docker-cli.ts";
-import { startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const STACKS = join(import.meta.dirname, "../../fixtures/stacks");
 const SHOP = join(STACKS, "shop/docker-compose.yml");

@@ -1,8 +1,8 @@
 // @module-tag hosts
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { LocalNode } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
 import { openStoredSwarm, type StoredSwarm } from "../open-stored-swarm.ts";
 import { swarmNode } from "../swarm-node-command.ts";
 

@@ -1,8 +1,8 @@
 import { rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
+import { createTestNode, formSwarm } from "@waggle/local-swarm/testing";
 import { createHosts, type Host, loadTestImage } from "@waggle/test-hosts";
 import { expect, onTestFinished, test } from "vitest";
-import { createLocalNode, formSwarm } from "../../../../../packages/local-swarm/src/index.ts";
 import { allowSsh, createServer } from "../server.ts";
 
 const STACK = join(import.meta.dirname, "../../fixtures/stacks/traefik/compose.yaml");
@@ -15,7 +15,7 @@ test("Traefik, deployed over ssh, routes after restarts and updates", { tags }, 
   const server = await createServer(first);
   await symlink(first.engineSocket, join(server.run, "docker.sock"));
   const nodes = hosts.all.map((host) =>
-    createLocalNode({
+    createTestNode({
       name: host.name,
       directory: host.directory,
       listenAddress: host.address,

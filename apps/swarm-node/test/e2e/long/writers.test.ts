@@ -1,8 +1,13 @@
 import { createClient } from "@waggle/client";
+import {
+  type LocalNode,
+  processSpec,
+  SLEEPER,
+  startSwarm,
+  type TestSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../../../../packages/local-swarm/src/index.ts";
-import { processSpec, SLEEPER, startSwarm, type TestSwarm } from "../../../../../packages/local-swarm/src/testing/harness.ts";
-import { waitUntil } from "../../../../../packages/local-swarm/src/testing/wait-until.ts";
 
 const WRITERS = 64;
 /** The managers are killed after this many acknowledged writes. Each writer has made some by then. */

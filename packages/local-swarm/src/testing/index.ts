@@ -1,0 +1,22 @@
+export { formSwarm, type LocalNode } from "../index.ts";
+export { dashboardLink, startDashboardSwarm } from "./dashboard-swarm.ts";
+export { createDocker, type Docker, lines } from "./docker-cli.ts";
+export {
+  isWorkingManager,
+  killLeftTasks,
+  LISTEN_ADDRESS,
+  processSpec,
+  SLEEPER,
+  startSwarm,
+  type TestSwarm,
+} from "./harness.ts";
+export { HostSwarm, type Machine } from "./host-swarm.ts";
+export { findLeftovers, readTraces, type Traces } from "./host-traces.ts";
+export { createNetworkLab, labHost } from "./network-lab.ts";
+export { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "./rootless.ts";
+export { type CommandResult, type RunningCommand, startCommand } from "./run-command.ts";
+export { loadShopImages, missingForShop } from "./shop-images.ts";
+export { Shop, type ShopTask } from "./shop.ts";
+export { createTestNode, swarmNodeProgram } from "./test-node.ts";
+export { waitUntil } from "./wait-until.ts";
+export { removeWireGuardSockets } from "./wireguard-sockets.ts";
