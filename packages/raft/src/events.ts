@@ -9,7 +9,7 @@ export type RaftNodeEvent =
       readonly leader: NodeId | undefined;
       readonly term: Term;
     }
-  /** This node is the leader and has applied all entries of earlier terms. Start leader-only work here. */
+  /** This node is the leader and has applied all entries of earlier terms. `whileLeader` starts its work then. */
   | { readonly type: "leading"; readonly term: Term }
   /**
    * The membership changed. Reported before the entry is applied. `change` is undefined if the members came with a

@@ -7,7 +7,8 @@ export { recoverGroup, restoreGroup } from "./recovery.ts";
 export { systemClock } from "./clock.ts";
 export { RaftNodeError, isRaftNodeError } from "./errors.ts";
 export { createPeerTransport } from "./network/peer-transport.ts";
-export { RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "./network/connection.ts";
+export { createAddressBook } from "./network/address-book.ts";
+export { FORWARD_PROTOCOL, RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "./network/connection.ts";
 export { NO_NODE, nodeId } from "@waggle/raft-core";
 export {
   APPLY_QUEUE_BYTES_MAX_DEFAULT,
@@ -20,6 +21,7 @@ export {
   FAREWELL_ELECTIONS,
   INBOUND_BYTES_MAX_DEFAULT,
   INBOUND_CONNECTIONS_MAX,
+  LEADER_TIMEOUT_MS_DEFAULT,
   MEMBER_CONTEXT_BYTES_MAX,
   OUTBOUND_BYTES_MAX,
   PENDING_BYTES_MAX_DEFAULT,
@@ -28,6 +30,7 @@ export {
   PENDING_READS_MAX,
   PROPOSAL_BYTES_MAX,
   READ_TIMEOUT_MS_DEFAULT,
+  RECOVERY_GAP_DEFAULT,
   SNAPSHOT_BYTES_MAX_DEFAULT,
   SNAPSHOT_SENDS_MAX,
   SNAPSHOT_STALL_MS,
@@ -54,13 +57,19 @@ export type {
   RestoreGroupOptions,
 } from "./recovery.ts";
 export type { Dial, RaftTransport } from "./transport.ts";
-export type { PeerTransport, PeerTransportOptions } from "./network/peer-transport.ts";
+export type { AddressBook } from "./network/address-book.ts";
+export type {
+  BookTransportOptions,
+  PeerTransport,
+  PeerTransportOptions,
+} from "./network/peer-transport.ts";
 export type { PeerConnection } from "./network/connection.ts";
-export type { AppliedEntry, StateMachine } from "./state-machine.ts";
+export type { AppliedEntry, ResultOf, StateMachine } from "./state-machine.ts";
 export type { Applied } from "./replica/proposals.ts";
 export type {
   CallOptions,
   ElectionSettings,
+  LeaderWork,
   NewMember,
   ProposalOutcome,
   RaftNode,
@@ -68,6 +77,7 @@ export type {
   ReadOptions,
   StaleRead,
   StorageStatus,
+  Tenure,
 } from "./node.ts";
 export type { RaftNodeEvent, RaftNodeListener } from "./events.ts";
 export type { Metrics } from "./metrics.ts";

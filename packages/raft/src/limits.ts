@@ -174,3 +174,18 @@ export const RECOVERY_GAP_DEFAULT = 1_000_000;
 
 /** Milliseconds for which a recovery applies entries before the event loop gets a turn. */
 export const RECOVERY_TURN_MS = 10;
+
+/** Default timeout of `waitForLeader` and `submit`, in milliseconds: enough for ten elections. */
+export const LEADER_TIMEOUT_MS_DEFAULT = 10_000;
+
+/** Milliseconds until `submit` dials the same leader again after a connection failed. */
+export const FORWARD_REDIAL_MS = 250;
+
+/**
+ * Applied entries that a member remembers while the leader has not answered a `submit`, to find its entry among them.
+ * Above it, that call is rejected with an unknown outcome.
+ */
+export const UNANSWERED_ENTRIES_MAX = 65_536;
+
+/** Members in an address book. A further one replaces the address that was set longest ago. */
+export const ADDRESSES_MAX = 1_024;

@@ -16,9 +16,9 @@ export interface NewMember {
   readonly context: Uint8Array;
 }
 
-/** Options of a read. */
+/** Options of a call with a deadline. */
 export interface ReadOptions extends CallOptions {
-  /** Timeout in milliseconds; then the read rejects with `timeout`. Default 5 000. */
+  /** Timeout in milliseconds; then the call rejects with `timeout`. Default 5 000; 10 000 for `submit` and `waitForLeader`. */
   readonly timeoutMs?: number;
 }
 
@@ -89,6 +89,23 @@ export interface StaleRead {
   readonly leaderHeardMs: number | undefined;
 }
 
+/** The time in which a node is the leader. */
+export interface Tenure {
+  /**
+   * Aborts when the node learns that it is no longer the leader, or begins to stop. A node that is frozen or cut off
+   * learns it late, when another leader may already work.
+   */
+  readonly signal: AbortSignal;
+  /**
+   * A fencing token: the term. Each later leader has a higher one. Send it with each write to another system, which must
+   * refuse a token that is lower than the highest it has seen.
+   */
+  readonly token: number;
+}
+
+/** Work that only the leader may do. */
+export type LeaderWork = (tenure: Tenure) => unknown;
+
 /** A running member of a Raft group. `R` is the result of its state machine. All methods reject with RaftNodeError. */
 export interface RaftNode<R = unknown> extends AsyncDisposable {
   readonly id: NodeId;
@@ -100,6 +117,31 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * take effect.
    */
   propose(data: Uint8Array, options?: CallOptions): Promise<Applied<R>>;
+  /**
+   * Like `propose`, on any member: waits for a leader and forwards the data to it. Resolves after it was applied on this
+   * node, with this node's result. It is sent again only if the earlier attempt is certainly lost, so one call is applied
+   * at most once. Concurrent calls may be applied in any order.
+   * @throws RaftNodeError. `outcome` is `unknown` for `leadership-lost` and `stopped-in-flight`, and for `timeout` and
+   * `aborted` while the data is with a leader. It is `refused` otherwise, and for `overloaded`, `stopped`, `not-a-member`
+   * and `invalid-argument`. `place` is set only if the leader's answer arrived.
+   */
+  submit(data: Uint8Array, options?: ReadOptions): Promise<Applied<R>>;
+  /**
+   * Resolves to the leader as soon as one is known; at once if one is. If it is this node, it has applied all entries of
+   * earlier terms. The leader can change at any time afterwards.
+   * @throws RaftNodeError `timeout`, `aborted`, `stopped`, `not-a-member`.
+   */
+  waitForLeader(options?: ReadOptions): Promise<NodeId>;
+  /**
+   * Calls `work` each time this node has become the leader and has applied all entries of earlier terms; also if that is
+   * so now. A call starts only when the previous one has ended. Resolves when the node begins to stop or `options.signal`
+   * aborts, and the work has ended.
+   *
+   * Errors of the work after its signal aborted are ignored. After `transfer-in-progress`, it is called again if the
+   * transfer fails. In the work, use `propose(data, { signal })`: `submit` would reach the next leader.
+   * @throws any other error of the work. It is not called again, and the node stays the leader.
+   */
+  whileLeader(work: LeaderWork, options?: CallOptions): Promise<void>;
   /**
    * A linearizable read, on any member: resolves when this member has applied everything that was committed in the
    * group before the call. Returns the index of that state. Retried when the leader changes.
@@ -117,7 +159,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * @throws RaftNodeError `timeout` (try again), `aborted`, `overloaded`, `stopped`, `not-a-member`.
    */
   outcomeOf(place: ProposalPlace, options?: ReadOptions): Promise<ProposalOutcome>;
-  /** Takes over an inbound connection with protocol `raft/1` or `raft-snapshot/1`. Closes others. */
+  /** Takes over an inbound connection with protocol `raft/1`, `raft-snapshot/1` or `raft-forward/1`. Closes others. */
   accept(connection: PeerConnection): void;
   /**
    * Makes a node a voter. Resolves to the members after the change was applied here. The node first becomes a learner,

@@ -1,6 +1,7 @@
 import type { Applied } from "./replica/proposals.ts";
 import type {
   CallOptions,
+  LeaderWork,
   NewMember,
   ProposalOutcome,
   RaftNode,
@@ -19,6 +20,7 @@ import { atMost } from "./clock.ts";
 import { RaftNodeError } from "./errors.ts";
 import {
   FAREWELL_ELECTIONS,
+  LEADER_TIMEOUT_MS_DEFAULT,
   MEMBER_CONTEXT_BYTES_MAX,
   PROPOSAL_BYTES_MAX,
   READ_TIMEOUT_MS_DEFAULT,
@@ -27,9 +29,10 @@ import {
   STOP_STORE_MS,
   STOP_TRANSFER_MS,
 } from "./limits.ts";
+import { LeaderWatch } from "./replica/leader-watch.ts";
 import { addLearner, promoteMember, removeMember } from "./replica/member-changes.ts";
 import { outcomeOf } from "./replica/outcome.ts";
-import { wasRemoved } from "./replica/refusals.ts";
+import { wasRemoved, wasStopped } from "./replica/refusals.ts";
 import { replaceMember } from "./replica/replace-member.ts";
 import { hasSuccessor, transferLeadership } from "./replica/transfer.ts";
 
@@ -44,12 +47,14 @@ export class RaftNodeImpl implements RaftNode {
   readonly #replica: Replica;
   readonly #store: RaftStore;
   readonly #transport: RaftTransport;
+  readonly #leaderWatch: LeaderWatch;
   #stopping: Promise<void> | undefined;
 
   constructor(replica: Replica, owned: Owned) {
     this.#replica = replica;
     this.#store = owned.store;
     this.#transport = owned.transport;
+    this.#leaderWatch = new LeaderWatch(replica);
     replica.events.subscribe((event) => {
       if (event.type === "failed") this.#stopping ??= this.#close("failed");
       if (event.type === "removed") this.#stopping ??= this.#leave();
@@ -74,24 +79,26 @@ export class RaftNodeImpl implements RaftNode {
 
   async propose(data: Uint8Array, options: CallOptions = {}): Promise<Applied> {
     this.#checkRunning();
-    const { byteLength } = data;
-    if (byteLength === 0 || byteLength > PROPOSAL_BYTES_MAX) {
-      throw new RaftNodeError(
-        "invalid-argument",
-        `a proposal must have 1 to ${PROPOSAL_BYTES_MAX} bytes, not ${byteLength}`,
-      );
-    }
-    const { leadership, applier, options: settings, proposals } = this.#replica;
-    // A cheap check, because this runs for every proposal. Raft refuses proposals that pass it wrongly.
-    if (leadership.leader !== this.id) leadership.check();
-    if (applier.isFull(settings.limits)) {
-      const { queuedEntries, queuedBytes } = applier;
-      const reason = `the state machine is too slow: ${queuedEntries} entries (${queuedBytes} bytes) wait to be applied`;
-      throw new RaftNodeError("overloaded", reason);
-    }
-    const applied = proposals.add(data, options.signal);
+    checkProposal(data);
+    return this.#replica.propose(data, options.signal);
+  }
+
+  async submit(data: Uint8Array, options: ReadOptions = {}): Promise<Applied> {
+    this.#checkRunning();
+    checkProposal(data);
+    const { signal, timeoutMs = LEADER_TIMEOUT_MS_DEFAULT } = options;
+    const deadlineMs = this.#replica.options.clock.now() + timeoutMs;
+    const applied = this.#replica.submissions.add(data, { deadlineMs, signal });
     this.#replica.schedule();
     return applied;
+  }
+
+  waitForLeader(options: ReadOptions = {}): Promise<NodeId> {
+    return this.#leaderWatch.waitForLeader(options);
+  }
+
+  whileLeader(work: LeaderWork, options: CallOptions = {}): Promise<void> {
+    return this.#leaderWatch.whileLeader(work, options);
   }
 
   async read(options: ReadOptions = {}): Promise<number> {
@@ -207,6 +214,8 @@ export class RaftNodeImpl implements RaftNode {
   }
 
   async #stop(): Promise<void> {
+    // Before the transfer, so that the work is told to end before the next leader starts its own.
+    this.#leaderWatch.end(wasStopped());
     const { leader } = this.#replica.leadership;
     if (leader === this.id && hasSuccessor(this.#replica)) {
       // The node stops whatever the result is.
@@ -224,6 +233,7 @@ export class RaftNodeImpl implements RaftNode {
    * are applied.
    */
   async #leave(): Promise<void> {
+    this.#leaderWatch.end(wasRemoved());
     const { removalDetector, applier, core, options } = this.#replica;
     const { clock, electionTicks, tickMs } = options;
     const isOver = this.#until(() => !removalDetector.isUnconfirmed);
@@ -244,11 +254,13 @@ export class RaftNodeImpl implements RaftNode {
   async #close(state: "removed" | "stopped" | "failed"): Promise<void> {
     const replica = this.#replica;
     replica.halt(state);
+    this.#leaderWatch.end(wasStopped());
     const { clock, logger } = replica.options;
     const closing = this.#closeTransport();
     // A hanging state machine or peer must not prevent the stop.
     await atMost(clock, STOP_APPLY_MS, replica.settle());
     replica.proposals.stop();
+    replica.submissions.stop();
     await atMost(clock, STOP_CLOSE_MS, replica.links.close());
     replica.links.destroy();
     await atMost(clock, STOP_CLOSE_MS, closing);
@@ -271,8 +283,16 @@ export class RaftNodeImpl implements RaftNode {
   #checkRunning(): void {
     if (this.#replica.removalDetector.isRemoved) throw wasRemoved();
     if (this.#stopping === undefined && this.#replica.state === "running") return;
-    throw new RaftNodeError("stopped", "the node is stopped");
+    throw wasStopped();
   }
+}
+
+function checkProposal({ byteLength }: Uint8Array): void {
+  if (byteLength > 0 && byteLength <= PROPOSAL_BYTES_MAX) return;
+  throw new RaftNodeError(
+    "invalid-argument",
+    `a proposal must have 1 to ${PROPOSAL_BYTES_MAX} bytes, not ${byteLength}`,
+  );
 }
 
 function checkContext({ byteLength }: Uint8Array): void {

@@ -25,3 +25,6 @@ export interface StateMachine<R = unknown> {
    */
   releasedBytes?(): number;
 }
+
+/** The result of one entry in a state machine. */
+export type ResultOf<S extends StateMachine> = Awaited<ReturnType<S["apply"]>>[number];

@@ -18,3 +18,6 @@ export const RAFT_PROTOCOL = "raft/1";
 
 /** The protocol for the transfer of one snapshot. */
 export const SNAPSHOT_PROTOCOL = "raft-snapshot/1";
+
+/** The protocol that carries proposals of `submit` to the leader. */
+export const FORWARD_PROTOCOL = "raft-forward/1";

@@ -62,10 +62,15 @@ export function encodeMessages(messages: readonly Uint8Array[]): Uint8Array {
  * Decodes all messages of a frame. Do not modify the frame afterwards. @throws RaftNodeError `protocol`, CodecError.
  */
 export function decodeMessages(received: Uint8Array): readonly Message[] {
+  return splitFrame(received).map((bytes) => decodeMessage(bytes));
+}
+
+/** The reverse of {@link encodeMessages}. @throws RaftNodeError `protocol`. */
+export function splitFrame(received: Uint8Array): readonly Uint8Array[] {
   if (received.byteLength > FRAME_BYTES_MAX) throw malformed("the frame is too long");
   const frame = copyIfShared(received);
   const view = viewOf(frame);
-  const messages: Message[] = [];
+  const messages: Uint8Array[] = [];
   let offset = 0;
   while (offset < frame.byteLength) {
     if (offset + LENGTH_BYTES > frame.byteLength) throw malformed("a message length is incomplete");
@@ -73,7 +78,7 @@ export function decodeMessages(received: Uint8Array): readonly Message[] {
     const end = start + view.getUint32(offset, true);
     if (end > frame.byteLength) throw malformed("a message is incomplete");
     if (messages.length >= MESSAGES_PER_FRAME_MAX) throw malformed("too many messages");
-    messages.push(decodeMessage(frame.subarray(start, end)));
+    messages.push(frame.subarray(start, end));
     offset = end;
   }
   return messages;

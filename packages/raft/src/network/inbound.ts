@@ -7,7 +7,8 @@ import {
   INBOUND_CONNECTIONS_MAX,
   INBOUND_CONNECTIONS_PER_PEER_MAX,
 } from "../limits.ts";
-import { RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "./connection.ts";
+import { FORWARD_PROTOCOL, RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "./connection.ts";
+import { type Offer, serveForwarding } from "./forwarding.ts";
 import { decodeHello, decodeMessages, encodeVerdict, type Hello, type Verdict } from "./frames.ts";
 import { SnapshotReceiver, type SnapshotReceiverPorts } from "./snapshot-receiver.ts";
 
@@ -28,6 +29,7 @@ export interface InboundPorts {
   readonly onMessages: (frame: InboundFrame) => Promise<void>;
   /** Returns the verdict for a peer that is not a member; undefined for a member. */
   readonly verdictOn: (peer: NodeId) => Verdict | undefined;
+  readonly offer: Offer;
   readonly snapshots: SnapshotReceiverPorts["snapshots"];
 }
 
@@ -145,6 +147,13 @@ export class Inbound {
         return;
       case SNAPSHOT_PROTOCOL:
         await this.#receiver.serve(connection, frames, from);
+        return;
+      case FORWARD_PROTOCOL:
+        await serveForwarding(connection, frames, (data, term, onAnswer) => {
+          // A removed member would never see the result.
+          if (this.#ports.verdictOn(from) === undefined) this.#ports.offer(data, term, onAnswer);
+          else onAnswer("not-leader");
+        });
         return;
       default:
         throw new RaftNodeError("protocol", `unknown protocol ${connection.protocol}`);

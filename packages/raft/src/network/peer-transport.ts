@@ -1,7 +1,10 @@
 import type { Address, Listener, Transport } from "@waggle/transport";
 import type { NodeId } from "@waggle/raft-core";
 import type { RaftTransport } from "../transport.ts";
+import type { AddressBook } from "./address-book.ts";
+import { type Clock, systemClock } from "../clock.ts";
 import { RaftNodeError } from "../errors.ts";
+import { ADDRESS_PROTOCOL, AddressExchange } from "./address-exchange.ts";
 
 /** Options of {@link createPeerTransport}. */
 export interface PeerTransportOptions {
@@ -16,6 +19,14 @@ export interface PeerTransportOptions {
   readonly resolve: (peer: NodeId) => Address | undefined | Promise<Address | undefined>;
 }
 
+/** Options of {@link createPeerTransport} for members that tell each other their addresses. */
+export interface BookTransportOptions extends Omit<PeerTransportOptions, "resolve"> {
+  /** The transport adds the addresses that it learns. */
+  readonly addresses: AddressBook;
+  /** Default: the system clock. */
+  readonly clock?: Clock | undefined;
+}
+
 /** A transport with its own port, which serves only this node. */
 export interface PeerTransport extends RaftTransport {
   /** The address it listens on; undefined while the node is not running. */
@@ -23,7 +34,10 @@ export interface PeerTransport extends RaftTransport {
 }
 
 /** Creates a transport for a node on top of `@waggle/transport`. */
-export function createPeerTransport(options: PeerTransportOptions): PeerTransport {
+export function createPeerTransport(
+  options: PeerTransportOptions | BookTransportOptions,
+): PeerTransport {
+  if (!("resolve" in options)) return createBookTransport(options);
   let listener: Listener | undefined;
   return {
     get address() {
@@ -43,6 +57,43 @@ export function createPeerTransport(options: PeerTransportOptions): PeerTranspor
       const open = listener;
       listener = undefined;
       await open?.close();
+    },
+  };
+}
+
+/**
+ * Exchanges books with all known members at the start and when an address is missing, and with each member that is dialled.
+ * A member that has moved hears no leader, so it dials the others.
+ */
+function createBookTransport(options: BookTransportOptions): PeerTransport {
+  const { transport, listen, addresses: book, clock = systemClock } = options;
+  const exchange = new AddressExchange(book, transport, clock);
+  const inner = createPeerTransport({ transport, listen, resolve: book.get });
+  return {
+    get address() {
+      return inner.address;
+    },
+    async dial(peer, ...rest) {
+      if (book.get(peer) === undefined) exchange.start();
+      const connection = await inner.dial(peer, ...rest);
+      exchange.start(peer);
+      return connection;
+    },
+    async listen(onConnection) {
+      if (book.get(book.id) === undefined && ["0.0.0.0", "::"].includes(listen.host)) {
+        const message = `nobody can dial ${listen.host}; add the address of member ${book.id} to its own book`;
+        throw new RaftNodeError("invalid-argument", message);
+      }
+      await inner.listen?.((connection) => {
+        if (connection.protocol === ADDRESS_PROTOCOL) exchange.accept(connection);
+        else onConnection(connection);
+      });
+      book.set(book.id, book.get(book.id) ?? inner.address ?? listen);
+      exchange.start();
+    },
+    async close() {
+      exchange.close();
+      await inner.close?.();
     },
   };
 }

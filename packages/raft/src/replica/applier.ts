@@ -12,6 +12,7 @@ export const EMPTY_STATE_INDEX = 1;
 export interface AppliedResult {
   readonly index: LogIndex;
   readonly term: Term;
+  readonly data: Uint8Array;
   readonly result: unknown;
 }
 
@@ -131,7 +132,7 @@ export class Applier {
       const isOwn = own[at] === entry;
       const result = isOwn ? outcomes[at] : entry.kind === "normal" ? undefined : confState;
       if (isOwn) at += 1;
-      return { index: entry.index, term: entry.term, result };
+      return { index: entry.index, term: entry.term, data: entry.data, result };
     });
     const position = { index: last.index, term: last.term, confState };
     this.#ports.onApplied({ results, position, dataBytes: bytesOf(entries) });

@@ -1,12 +1,12 @@
 import type { CallOptions } from "../node.ts";
 import type { Replica } from "./replica.ts";
 import { RaftNodeError } from "../errors.ts";
-import { wasRemoved } from "./refusals.ts";
+import { wasRemoved, wasStopped } from "./refusals.ts";
 
 /** Throws if a call cannot continue. @throws RaftNodeError `not-a-member`, `stopped`, `aborted` (refused). */
 export function checkCall(replica: Pick<Replica, "state">, { signal }: CallOptions): void {
   if (replica.state === "removed") throw wasRemoved();
-  if (replica.state !== "running") throw new RaftNodeError("stopped", "the node is stopped");
+  if (replica.state !== "running") throw wasStopped();
   if (signal?.aborted !== true) return;
   const cause: unknown = signal.reason;
   throw new RaftNodeError("aborted", "the caller aborted the change", { cause });

@@ -31,6 +31,11 @@ export class Leadership {
     return this.#isEstablished;
   }
 
+  /** The term in which this node is the leader; undefined if it is not. */
+  get term(): Term | undefined {
+    return this.#term;
+  }
+
   /** Throws if this node is not the leader. @throws RaftNodeError `not-leader`, with the leader if known. */
   check(): void {
     if (this.#ports.core.status().role === "leader") return;

@@ -25,6 +25,7 @@ interface Pending {
   readonly proposedMs: number;
   /** Set once Raft accepted it. */
   place: Place | undefined;
+  onPlaced: ((place: Place) => void) | undefined;
 }
 
 /**
@@ -74,8 +75,12 @@ export class Proposals {
     this.#isHeld = false;
   }
 
-  /** Queues a proposal. The promise settles exactly once. */
-  add(data: Uint8Array, signal: AbortSignal | undefined): Promise<Applied> {
+  /** Queues a proposal. The promise settles exactly once. `onPlaced` is called if Raft accepts it. */
+  add(
+    data: Uint8Array,
+    signal: AbortSignal | undefined,
+    onPlaced?: (place: Place) => void,
+  ): Promise<Applied> {
     if (this.#isHeld) {
       const reason = "leadership is being handed over";
       return Promise.reject(new RaftNodeError("transfer-in-progress", reason));
@@ -87,6 +92,7 @@ export class Proposals {
       return Promise.reject(overloaded(`${this.#bytes} bytes of proposals wait`));
     }
     const { promise, pending } = this.#open(data, signal);
+    pending.onPlaced = onPlaced;
     this.#waiting.push(pending);
     return promise;
   }
@@ -179,6 +185,7 @@ export class Proposals {
   #trackInFlight(pending: Pending, place: Place): void {
     pending.place = place;
     this.#inFlight.set(place.index, pending);
+    pending.onPlaced?.(place);
   }
 
   #open(
@@ -206,6 +213,7 @@ export class Proposals {
       isSettled: () => settled,
       proposedMs: this.#recorder.proposed(),
       place: undefined,
+      onPlaced: undefined,
     };
     const abort = (): void => {
       const { place } = pending;

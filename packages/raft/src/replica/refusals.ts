@@ -6,6 +6,11 @@ export function wasRemoved(): RaftNodeError {
   return new RaftNodeError("not-a-member", "this node was removed from the group");
 }
 
+/** The error of every call on a node that has stopped. */
+export function wasStopped(): RaftNodeError {
+  return new RaftNodeError("stopped", "the node is stopped");
+}
+
 /** Converts an error of the core to a RaftNodeError. Rethrows other errors. */
 export function refusalOf(error: unknown): RaftNodeError {
   if (!isRaftError(error)) throw error;

@@ -11,12 +11,14 @@ import type {
   StorageAppend,
 } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
+import type { Offer } from "../network/forwarding.ts";
 import type { Verdict } from "../network/frames.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { isRaftError } from "@waggle/raft-core";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import { RaftNodeError } from "../errors.ts";
 import { EventHub } from "../events.ts";
+import { isCode } from "../internal/is-code.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { FOLLOWER_WRITES_MAX } from "../limits.ts";
 import { Inbound, type InboundFrame } from "../network/inbound.ts";
@@ -30,12 +32,13 @@ import { Leadership } from "./leadership.ts";
 import { findLostLog } from "./lost-log.ts";
 import { membersOf } from "./members.ts";
 import { RemovalDetector } from "./removal-detector.ts";
-import { type Place, Proposals } from "./proposals.ts";
+import { type Applied, type Place, Proposals } from "./proposals.ts";
 import { Reads } from "./reads.ts";
 import { ReceivedSnapshots } from "./received-snapshots.ts";
-import { refusalOf, wasRemoved } from "./refusals.ts";
+import { refusalOf, wasRemoved, wasStopped } from "./refusals.ts";
 import { Snapshotter } from "./snapshotter.ts";
 import { StorageWriter } from "./storage-writer.ts";
+import { Submissions } from "./submissions.ts";
 
 /** `removed`: it stopped because it is no longer a member. */
 export type ReplicaState = "running" | "removed" | "stopped" | "failed";
@@ -60,6 +63,7 @@ export class Replica {
   readonly events: EventHub;
   readonly leadership: Leadership;
   readonly proposals: Proposals;
+  readonly submissions: Submissions;
   readonly reads: Reads;
   readonly applier: Applier;
   readonly links: PeerLinks;
@@ -101,6 +105,8 @@ export class Replica {
       this.fail(error);
     };
     this.applier = this.#createApplier(store);
+    const [offer, schedule] = [this.#offer, () => this.schedule()];
+    this.submissions = new Submissions({ options, core, applier: this.applier, offer, schedule });
     const isAlive = (peer: NodeId): boolean => this.sender.isSending(peer) || this.isAlive(peer);
     this.#snapshotter = new Snapshotter(
       { options, store, core, applier: this.applier, onFailed, isAlive },
@@ -121,17 +127,7 @@ export class Replica {
         });
       },
     });
-    this.#received = new ReceivedSnapshots({
-      options,
-      store,
-      core,
-      onFailed,
-      isRunning: () => this.#state === "running",
-      step: (message) => {
-        this.#stepCore(message);
-        this.schedule();
-      },
-    });
+    this.#received = this.#createReceivedSnapshots(store);
     this.writer = new StorageWriter({
       options,
       store,
@@ -147,7 +143,22 @@ export class Replica {
       options,
       onMessages: (frame) => this.#onMessages(frame),
       verdictOn: (peer) => this.#verdictOn(peer),
+      offer,
       snapshots: this.#received,
+    });
+  }
+
+  #createReceivedSnapshots(store: RaftStore): ReceivedSnapshots {
+    return new ReceivedSnapshots({
+      options: this.options,
+      store,
+      core: this.core,
+      onFailed: (error) => this.fail(error),
+      isRunning: () => this.#state === "running",
+      step: (message) => {
+        this.#stepCore(message);
+        this.schedule();
+      },
     });
   }
 
@@ -184,6 +195,7 @@ export class Replica {
       },
       onRestored: ({ index }: SnapshotMetadata) => {
         this.proposals.onStateReplaced(index);
+        this.submissions.restored(index);
         this.reads.applied(index);
         this.events.emit({ type: "restored", index });
       },
@@ -239,7 +251,7 @@ export class Replica {
     this.inbound.destroy();
     this.#received.destroy();
     this.sender.destroy();
-    this.reads.stop(new RaftNodeError("stopped", "the node is stopped"));
+    this.reads.stop(wasStopped());
     this.#turnEnd.resolve(undefined);
   }
 
@@ -249,6 +261,7 @@ export class Replica {
     this.halt("failed");
     this.links.destroy();
     this.proposals.stop();
+    this.submissions.stop();
     this.options.logger.error("the node failed", { error });
     this.events.emit({ type: "failed", error });
   }
@@ -279,6 +292,7 @@ export class Replica {
   // Called just before each Ready, so that all proposals of this turn share one append.
   #flush(): void {
     if (this.#state !== "running") return;
+    this.submissions.flush();
     if (this.proposals.hasWaiting) {
       this.proposals.flush((data) =>
         this.proposeAtPosition(() => {
@@ -298,6 +312,40 @@ export class Replica {
       });
     }
   }
+
+  /** Queues a proposal on the leader. @throws RaftNodeError `not-leader`, `overloaded`. */
+  propose(
+    data: Uint8Array,
+    signal?: AbortSignal,
+    onPlaced?: (place: Place) => void,
+  ): Promise<Applied> {
+    // A cheap check, because this runs for every proposal. Raft refuses proposals that pass it wrongly.
+    if (this.leadership.leader !== this.core.id) this.leadership.check();
+    if (this.applier.isFull(this.options.limits)) {
+      const { queuedEntries, queuedBytes } = this.applier;
+      const reason = `the state machine is too slow: ${queuedEntries} entries (${queuedBytes} bytes) wait to be applied`;
+      throw new RaftNodeError("overloaded", reason);
+    }
+    const applied = this.proposals.add(data, signal, onPlaced);
+    this.schedule();
+    return applied;
+  }
+
+  // The proposal gets its place in this turn, or is refused. A node cannot become the leader of a later term in between.
+  readonly #offer: Offer = (data, term, onAnswer) => {
+    let isPlaced = false;
+    const onPlaced = ({ index }: Place): void => {
+      isPlaced = true;
+      onAnswer(index);
+    };
+    const propose = async (): Promise<void> => {
+      if (this.#state !== "running" || this.leadership.term !== term) onAnswer("not-leader");
+      else await this.propose(data, undefined, onPlaced);
+    };
+    propose().catch((error: unknown) => {
+      if (!isPlaced) onAnswer(isCode(error, "overloaded") ? "overloaded" : "not-leader");
+    });
+  };
 
   /** Makes a proposal on the leader and returns the position of its first entry in the log. @throws RaftNodeError. */
   proposeAtPosition(propose: () => void): Place {
@@ -409,6 +457,7 @@ export class Replica {
   #onApplied(batch: AppliedBatch): void {
     const { results, position } = batch;
     for (const applied of results) this.proposals.applied(applied, applied.result);
+    this.submissions.applied(batch);
     this.reads.applied(position.index);
     this.leadership.applied(position.term);
     if (this.#state === "running") this.#snapshotter.consider(batch);
@@ -497,6 +546,7 @@ export class Replica {
         this.removalDetector.tick();
         this.leadership.campaignAlone(this.#confState);
         this.reads.tick(clock.now());
+        this.submissions.tick(clock.now());
         this.#armTick();
       });
     });

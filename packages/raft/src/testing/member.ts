@@ -11,7 +11,7 @@ import type { RaftNode } from "../node.ts";
 import type { RaftNodeEvent } from "../events.ts";
 import type { RaftLogger, RaftNodeOptions } from "../options.ts";
 import type { Random, Scheduler } from "#simkit";
-import type { StateMachine } from "../state-machine.ts";
+import type { ResultOf, StateMachine } from "../state-machine.ts";
 import type { TestNetwork } from "./network.ts";
 import { openFileStore } from "@waggle/raft-storage/file";
 import { createFaultVfs } from "@waggle/raft-storage/testing";
@@ -57,6 +57,8 @@ export class TestMember<S extends StateMachine = StateMachine> {
   #vfs: FaultVfs;
   #trouble: DiskTrouble = {};
   #stall: PromiseWithResolvers<undefined> | undefined;
+  /** While the process is frozen: its timers and disk operations that are due. */
+  #overdue: (() => void)[] | undefined;
   #life = 0;
   #running: { readonly node: RaftNode; readonly stateMachine: S } | undefined;
 
@@ -71,8 +73,28 @@ export class TestMember<S extends StateMachine = StateMachine> {
     return this.#running?.node.status().state === "running";
   }
 
+  /** Virtual time for code in this member's process. Its timers wait while the member is frozen. */
+  get clock(): Clock {
+    const { clock } = this.#parts;
+    return {
+      now: () => clock.now(),
+      setTimer: (delayMs, run) => {
+        let isCancelled = false;
+        const fire = (): void => {
+          if (this.#overdue !== undefined) this.#overdue.push(fire);
+          else if (!isCancelled) run();
+        };
+        const cancel = clock.setTimer(delayMs, fire);
+        return () => {
+          isCancelled = true;
+          cancel();
+        };
+      },
+    };
+  }
+
   /** The running node. @throws TestClusterError `not-running`. */
-  get node(): RaftNode {
+  get node(): RaftNode<ResultOf<S>> {
     return this.#alive().node;
   }
 
@@ -83,7 +105,7 @@ export class TestMember<S extends StateMachine = StateMachine> {
 
   /** Starts the process on the existing disk. `bootstrap` is used only if the disk is empty. */
   async start(bootstrap: readonly NodeId[] | undefined): Promise<void> {
-    const { settings, checker, record, network, clock, scheduler, logger } = this.#parts;
+    const { settings, checker, record, network, scheduler, logger } = this.#parts;
     const life = (this.#life += 1);
     const stateMachine = this.#parts.stateMachine(this.id);
     const storage = await openFileStore({
@@ -107,7 +129,7 @@ export class TestMember<S extends StateMachine = StateMachine> {
       stateMachine: checker.watch(this.id, stateMachine, (index, digest) => {
         record(this.id, `applied ${index} ${digest}`);
       }),
-      clock,
+      clock: this.clock,
       logger: logger?.(this.id),
     });
     if (life !== this.#life) {
@@ -131,6 +153,7 @@ export class TestMember<S extends StateMachine = StateMachine> {
     const options = this.#vfsOptions();
     this.#vfs = kind === "power" ? this.#vfs.reboot(options) : this.#vfs.restart(options);
     this.release();
+    this.thaw();
     // The old node can no longer reach disk or network. This only ends its timers.
     void running?.node.stop();
   }
@@ -148,6 +171,19 @@ export class TestMember<S extends StateMachine = StateMachine> {
   /** Sets the behaviour of the disk. An empty object makes it healthy. */
   trouble(trouble: DiskTrouble): void {
     this.#trouble = trouble;
+  }
+
+  /** Pauses the process until `thaw`, like SIGSTOP or a long garbage collection. */
+  freeze(): void {
+    this.#overdue ??= [];
+    this.#parts.network.setFrozen(this.id, true);
+  }
+
+  /** Continues the process. As in Node's event loop, timers that are due run before it reads from the network. */
+  thaw(): void {
+    for (const run of this.#overdue ?? []) this.#parts.scheduler.schedule(0, run);
+    this.#overdue = undefined;
+    this.#parts.network.setFrozen(this.id, false);
   }
 
   /** Blocks all disk operations until `release`. */
@@ -178,7 +214,7 @@ export class TestMember<S extends StateMachine = StateMachine> {
         const [least, most] = this.#trouble.latencyMs ?? LATENCY_MS;
         if (most === 0) return;
         await new Promise<void>((resolve) => {
-          this.#parts.scheduler.schedule(random.range(least, most), resolve);
+          this.clock.setTimer(random.range(least, most), resolve);
         });
       },
     };

@@ -36,6 +36,7 @@ export class TestNetwork {
   readonly #cut = new Set<Link>();
   readonly #slow = new Map<Link, readonly [number, number]>();
   readonly #ends = new Map<NodeId, Set<End>>();
+  readonly #frozen = new Set<NodeId>();
   #healed = new Set<() => void>();
 
   constructor(scheduler: Scheduler, random: Random, options: TestNetworkOptions) {
@@ -88,6 +89,16 @@ export class TestNetwork {
   heal(): void {
     this.#cut.clear();
     this.#slow.clear();
+    this.#deliverHeld();
+  }
+
+  /** Holds the frames for a member while its process is frozen. `TestMember.freeze` calls it. */
+  setFrozen(id: NodeId, isFrozen: boolean): void {
+    if (isFrozen) this.#frozen.add(id);
+    else if (this.#frozen.delete(id)) this.#scheduler.schedule(0, () => this.#deliverHeld());
+  }
+
+  #deliverHeld(): void {
     const waiting = this.#healed;
     this.#healed = new Set();
     for (const run of waiting) run();
@@ -118,7 +129,7 @@ export class TestNetwork {
   }
 
   #whenOpen(from: NodeId, to: NodeId, run: () => void): void {
-    if (!this.#isCut(from, to)) {
+    if (!this.#isCut(from, to) && !this.#frozen.has(to)) {
       run();
       return;
     }

@@ -70,10 +70,15 @@ async function write(parts: ClientParts, { name, member, value, input, random }:
   const { signal, abort } = aborting(parts, random);
   const extraBytes = random.chance(0.2) ? random.integer(3_000) : 0;
   const data = plainEntry(encodeWrite({ name: value, input }, extraBytes));
-  const call = member.node.propose(data, { signal }).then(({ result }) => result as boolean);
+  const isSubmitted = random.chance(0.4);
+  const running = parts.cluster.members.filter(({ isRunning }) => isRunning);
+  const applied = isSubmitted
+    ? random.pick(running).node.submit(data, { signal, timeoutMs: 1_500 })
+    : member.node.propose(data, { signal });
+  const call = applied.then(({ result }) => result as boolean);
   call.catch((error: unknown) => {
     if (!isRaftNodeError(error)) throw error;
-    parts.count(`write: ${error.code}, ${error.outcome}`);
+    parts.count(`${isSubmitted ? "submit" : "write"}: ${error.code}, ${error.outcome}`);
     if (error.outcome === "refused") parts.refused.add(value);
     else if (error.place !== undefined) void findOut(parts, value, { place: error.place, random });
   });

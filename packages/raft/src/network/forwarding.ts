@@ -1,0 +1,164 @@
+import type { NodeId } from "@waggle/raft-core";
+import type { PeerConnection } from "./connection.ts";
+import type { LinkPorts } from "./peer-link.ts";
+import { DIAL_TIMEOUT_MS, PROPOSAL_BYTES_MAX } from "../limits.ts";
+import { FORWARD_PROTOCOL } from "./connection.ts";
+import { encodeMessages, getU64, malformed, setU64, splitFrame, viewOf } from "./frames.ts";
+import { dialPeer } from "./peer-link.ts";
+
+/**
+ * Frames of `raft-forward/1`, after the hello frame. All numbers are little-endian.
+ *
+ * ```
+ * ready     u8 1                                 to the dialer, which sends no proposal before it
+ * request   (u32 length, bytes), repeated        the first part is u64 term, u64 id; the others are proposals, whose
+ *                                                ids count up from that one
+ * answer    u8 code, u64 id, u64 index           to the dialer, one for each proposal; code 1: appended at that index
+ *                                                in the term of the request, 2: not-leader, 3: overloaded
+ * ```
+ */
+export interface ForwardRequest {
+  /** The leader accepts the proposals only in this term. */
+  readonly term: number;
+  readonly firstId: number;
+  readonly proposals: readonly Uint8Array[];
+}
+
+/** The index at which the leader appended a proposal, or why it did not and never will. */
+export type ForwardAnswer = number | "not-leader" | "overloaded";
+
+/** Passes a proposal to the leader's log, and calls `onAnswer` once. */
+export type Offer = (
+  data: Uint8Array,
+  term: number,
+  onAnswer: (answer: ForwardAnswer) => void,
+) => void;
+
+const READY = 1;
+const HEADER_BYTES = 16;
+const ANSWER_BYTES = 17;
+const APPENDED = 1;
+const NOT_LEADER = 2;
+const OVERLOADED = 3;
+
+/** The leader's side of a connection. @throws RaftNodeError `protocol`; errors of the connection. */
+export async function serveForwarding(
+  connection: PeerConnection,
+  frames: AsyncIterator<Uint8Array>,
+  offer: Offer,
+): Promise<void> {
+  await connection.send(Uint8Array.of(READY));
+  for (let next = await frames.next(); next.done !== true; next = await frames.next()) {
+    const { term, firstId, proposals } = decodeRequest(next.value);
+    for (const [at, data] of proposals.entries()) {
+      offer(data, term, (answer) => {
+        connection.send(encodeAnswer(firstId + at, answer)).catch(() => connection.destroy());
+      });
+    }
+  }
+}
+
+/** What a {@link ForwardLink} needs from its node. */
+export interface ForwardLinkPorts extends Pick<LinkPorts, "options"> {
+  readonly onReady: () => void;
+  readonly onAnswer: (id: number, answer: ForwardAnswer) => void;
+}
+
+/** One connection to a leader. It is not dialled again, and repeats nothing. */
+export class ForwardLink {
+  readonly #ports: ForwardLinkPorts;
+  readonly #stop = new AbortController();
+  #connection: PeerConnection | undefined;
+  #isReady = false;
+  #failure: { readonly cause: unknown; readonly atMs: number } | undefined;
+
+  constructor(leader: NodeId, ports: ForwardLinkPorts) {
+    this.#ports = ports;
+    this.#run(leader).catch((cause: unknown) => {
+      this.#failure = { cause, atMs: ports.options.clock.now() };
+      this.destroy();
+    });
+  }
+
+  /** Whether the leader understands the protocol, and the previous request was passed to the network. */
+  get isReady(): boolean {
+    return this.#isReady && !this.#stop.signal.aborted;
+  }
+
+  /** Why and when the connection ended. */
+  get failure(): { readonly cause: unknown; readonly atMs: number } | undefined {
+    return this.#failure;
+  }
+
+  send(request: ForwardRequest): void {
+    this.#isReady = false;
+    this.#connection?.send(encodeRequest(request)).then(
+      () => this.#becomeReady(),
+      () => this.destroy(),
+    );
+  }
+
+  destroy(): void {
+    this.#stop.abort();
+    this.#connection?.destroy();
+  }
+
+  #becomeReady(): void {
+    this.#isReady = true;
+    this.#ports.onReady();
+  }
+
+  async #run(leader: NodeId): Promise<never> {
+    const stop = this.#stop.signal;
+    const connection = await dialPeer(this.#ports, leader, { protocol: FORWARD_PROTOCOL, stop });
+    this.#connection = connection;
+    stop.throwIfAborted();
+    const frames = connection.frames[Symbol.asyncIterator]();
+    const cancel = this.#ports.options.clock.setTimer(DIAL_TIMEOUT_MS, () => this.destroy());
+    // A member of an earlier release closes the connection instead.
+    const first = await frames.next().finally(cancel);
+    if (first.done === true || first.value[0] !== READY) throw malformed("expected a ready frame");
+    this.#becomeReady();
+    for (;;) {
+      const next = await frames.next();
+      if (next.done === true) throw new Error("the leader closed the connection");
+      this.#ports.onAnswer(...decodeAnswer(next.value));
+    }
+  }
+}
+
+function encodeRequest({ term, firstId, proposals }: ForwardRequest): Uint8Array {
+  const header = new Uint8Array(HEADER_BYTES);
+  setU64(viewOf(header), 0, term);
+  setU64(viewOf(header), 8, firstId);
+  return encodeMessages([header, ...proposals]);
+}
+
+function decodeRequest(frame: Uint8Array): ForwardRequest {
+  const [header, ...proposals] = splitFrame(frame);
+  const isValid = ({ byteLength }: Uint8Array): boolean =>
+    byteLength > 0 && byteLength <= PROPOSAL_BYTES_MAX;
+  if (header?.byteLength !== HEADER_BYTES || !proposals.every(isValid)) {
+    throw malformed("invalid forwarded proposal");
+  }
+  return { term: getU64(viewOf(header), 0), firstId: getU64(viewOf(header), 8), proposals };
+}
+
+function encodeAnswer(id: number, answer: ForwardAnswer): Uint8Array {
+  const frame = new Uint8Array(ANSWER_BYTES);
+  const isAppended = typeof answer === "number";
+  frame[0] = isAppended ? APPENDED : answer === "overloaded" ? OVERLOADED : NOT_LEADER;
+  setU64(viewOf(frame), 1, id);
+  if (isAppended) setU64(viewOf(frame), 9, answer);
+  return frame;
+}
+
+function decodeAnswer(frame: Uint8Array): readonly [id: number, answer: ForwardAnswer] {
+  if (frame.byteLength === ANSWER_BYTES) {
+    const id = getU64(viewOf(frame), 1);
+    if (frame[0] === APPENDED) return [id, getU64(viewOf(frame), 9)];
+    if (frame[0] === NOT_LEADER) return [id, "not-leader"];
+    if (frame[0] === OVERLOADED) return [id, "overloaded"];
+  }
+  throw malformed("invalid answer to a forwarded proposal");
+}
