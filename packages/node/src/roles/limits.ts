@@ -1,16 +1,7 @@
 /** Nodes of the state at which a manager looks for the gossip network if it reaches no other manager. */
 export const GOSSIP_SEEDS_MAX = 16;
 
-/**
- * Log indexes that a recovery from a lost quorum leaves out: the lost managers may have used them as versions of objects that
- * this manager has not seen. At a thousand writes a second, enough for a quarter of an hour that it was cut off.
- */
-export const RECOVERY_INDEX_GAP = 1_000_000;
-
-/** Time for which a stored log is applied before the event loop gets a turn. */
-export const REPLAY_TURN_MS = 10;
-
-/** The same for the entries that a running manager applies. */
+/** Time for which a running manager applies entries before the event loop gets a turn. */
 export const APPLY_TURN_MS = 5;
 
 /** Time for the other managers to say how far their logs go, before a recovery from a lost quorum. */

@@ -1,6 +1,7 @@
 import { copyFile, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { RECOVERY_GAP_DEFAULT as GAP } from "@waggle/raft";
 import { type Entry, logIndex, NO_NODE, nodeId as raftNodeId, term } from "@waggle/raft-core";
 import { createSwarmSecret } from "@waggle/swarm-identity";
 import { initialiseCluster } from "@waggle/swarm-manager";
@@ -12,7 +13,6 @@ import {
   writeIdentity,
 } from "../../src/base/identity/identity-file.ts";
 import type { Identity } from "../../src/base/identity/identity.ts";
-import { RECOVERY_INDEX_GAP } from "../../src/roles/limits.ts";
 import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
 import { openLog } from "../../src/roles/raft/open-log.ts";
 import { storeRecovered } from "../../src/membership/recover-swarm.ts";
@@ -136,9 +136,9 @@ test("a single manager continues with its whole log, and with a new id, term and
     managers: [{ nodeId: before.nodeId, raftId, address: ADDRESSES.advertiseAddress }],
   });
   expect(log.entries).toEqual([]);
-  expect(log.snapshot).toMatchObject({ term: TERM + 1, confState: { voters: [raftId] } });
-  expect(log.snapshot!.index).toBeGreaterThan(last + RECOVERY_INDEX_GAP);
-  expect(log.hardState).toEqual({ term: TERM + 1, vote: NO_NODE, commit: log.snapshot!.index });
+  expect(log.snapshot).toMatchObject({ term: TERM + GAP, confState: { voters: [raftId] } });
+  expect(log.snapshot!.index).toBeGreaterThan(last + GAP);
+  expect(log.hardState).toEqual({ term: TERM + GAP, vote: NO_NODE, commit: log.snapshot!.index });
   expect(namesOf(store)).toEqual(["confirmed", "unconfirmed"]);
   expect([...store.view().list("node")].map(({ id }) => id)).toEqual([nodeId(1), nodeId(4)]);
 });
