@@ -224,6 +224,9 @@ importers:
         specifier: workspace:^
         version: link:../transport
     devDependencies:
+      '@waggle/gossip-swim':
+        specifier: workspace:^
+        version: link:../gossip-swim
       '@waggle/simkit':
         specifier: workspace:^
         version: link:../simkit

@@ -2,14 +2,14 @@
 // tells it through Node's IPC channel where the others are, and it ends when that channel closes.
 //   node --conditions=@waggle/source member.ts '{"id":1,"directory":"/var/lib/kv","voters":[1,2,3]}'
 import type { FromMember, MemberConfig, ToMember } from "./control.ts";
-import { createPeerTransport, createRaftNode, nodeId } from "@waggle/raft";
+import { createAddressBook, createPeerTransport, createRaftNode, nodeId } from "@waggle/raft";
 import { openFileStore } from "@waggle/raft-storage/file";
 import { createTcpTransport } from "@waggle/transport/node";
 import { serveClients } from "./server.ts";
 import { KeyValueStateMachine } from "./state-machine.ts";
 
 const config = JSON.parse(process.argv[2] ?? "null") as MemberConfig;
-const ports = new Map<number, number>();
+const addresses = createAddressBook(nodeId(config.id));
 const tell = (message: FromMember): void => {
   if (process.connected) process.send?.(message);
 };
@@ -17,7 +17,7 @@ const tell = (message: FromMember): void => {
 // The parent sends them as soon as it knows this member's own.
 process.on("message", (message: ToMember) => {
   if (message.type !== "addresses") return;
-  for (const [id, port] of message.ports) ports.set(id, port);
+  for (const [id, port] of message.ports) addresses.set(id, { host: "127.0.0.1", port });
 });
 // Ctrl-C reaches the whole group of processes; the parent decides when its members stop.
 process.on("SIGINT", () => undefined);
@@ -26,10 +26,8 @@ const transport = createTcpTransport();
 const peers = createPeerTransport({
   transport,
   listen: { host: "127.0.0.1", port: 0 },
-  resolve: (peer) => {
-    const port = ports.get(peer);
-    return port === undefined ? undefined : { host: "127.0.0.1", port };
-  },
+  // Not exchanged, because the soak gives each member its own proxies.
+  resolve: addresses.get,
 });
 let snapshotIntervalEntries = config.snapshotIntervalEntries ?? 10_000;
 const stateMachine = new KeyValueStateMachine();
@@ -54,11 +52,11 @@ const node = await createRaftNode({
   },
 });
 const server = await serveClients(node, stateMachine);
+void node.whileLeader(({ token }) => tell({ type: "leading", term: token }));
 node.subscribe((event) => {
   switch (event.type) {
     case "role":
     case "restored":
-    case "leading":
       tell(event);
       return;
     case "failed":
