@@ -80,7 +80,7 @@ test.each([
   expect(await ask("GET", path)).toEqual(expect.objectContaining({ status, json }));
 });
 
-test("it creates and removes a service with a port, and refuses what it has no method for", async () => {
+test("creates and removes a service with a port, and refuses calls that need a missing method", async () => {
   const request = serviceRequest("new", { EndpointSpec: { Ports: [{ TargetPort: 80 }] } });
   expect((await ask("POST", "/services/create", request)).status).toBe(201);
   expect((await ask("GET", "/services/new")).status).toBe(200);

@@ -79,7 +79,7 @@ describe.each(versions)("the docker command line, API %s", (api) => {
     expect(refused.stderr).toContain("attempting to demote the last manager of the swarm");
   });
 
-  test("a service from its creation to its removal", async () => {
+  test("creates, shows and removes a service", async () => {
     const id = (await create("--replicas", "2", "process", "sleep", "100")).trim();
     expect(id).toMatch(/^[0-9a-z]{25}$/);
     await untilRunning("2/2");
@@ -131,7 +131,7 @@ describe.each(versions)("the docker command line, API %s", (api) => {
     expect(view!.service.previousSpec?.task.container.env).toEqual(["A=1"]);
   });
 
-  test("a rollback without a spec before is refused", async () => {
+  test("a rollback without a previous spec is refused", async () => {
     const id = (await create("process", "sleep", "100")).trim();
     const { code, stderr } = await run("service", "rollback", "-d", "web");
     expect(code).toBe(1);
@@ -140,7 +140,7 @@ describe.each(versions)("the docker command line, API %s", (api) => {
     );
   });
 
-  test("creation that waits until the service has converged", async () => {
+  test("`service create` waits until the service has converged", async () => {
     const said = await docker(
       ...["service", "create", "--detach=false", "--no-resolve-image", "--name", "web"],
       ...["--update-monitor", "100ms", "--replicas", "2", "process", "sleep", "100"],
@@ -149,7 +149,7 @@ describe.each(versions)("the docker command line, API %s", (api) => {
     expect(said).toContain("converged");
   });
 
-  test("logs, each line with its task", async () => {
+  test("each log line names its task", async () => {
     await create("process", "sleep", "100");
     await untilRunning("1/1");
     engine.readLogs = () => linesOf([line("buzz"), line("zzub", "stderr")]);
@@ -164,7 +164,7 @@ describe.each(versions)("the docker command line, API %s", (api) => {
     expect(failed.stderr).toContain("warning: incomplete log stream");
   });
 
-  test("what is not offered is refused in words", async () => {
+  test("unsupported features are refused with a reason", async () => {
     const network = await run("network", "create", "-d", "overlay", "--opt", "a=b", "front");
     expect(network.stderr).toContain("the network option a is not supported");
     expect((await run("inspect", "nothing")).stderr).toMatch(/[Nn]o such object: nothing/);
@@ -326,7 +326,7 @@ describe.each(versions)("the docker command line, API %s", (api) => {
     expect(await docker("service", "inspect", "web")).not.toMatch(/auth/i);
   });
 
-  test("the swarm itself", async () => {
+  test("the swarm commands work", async () => {
     expect(await docker("swarm", "join-token", "-q", "worker")).toBe("SWMTKN-1-a-w\n");
     const before = (await engine.swarm.control.getCluster()).joinSecrets;
     await docker("swarm", "join-token", "--rotate", "-q", "worker");

@@ -22,7 +22,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-test("the socket is for its owner and group, and goes when the API is closed", async () => {
+test("only owner and group can use the socket, and closing the API removes it", async () => {
   const path = join(directory, "a", "b", "docker.sock");
   const api = createEngineApi(engine.ports);
   await api.listen(path);
@@ -38,7 +38,7 @@ test("the socket is for its owner and group, and goes when the API is closed", a
   await api.close();
 });
 
-test("a socket that was left behind is replaced", async () => {
+test("a stale socket is replaced", async () => {
   const path = join(directory, "docker.sock");
   const left = createServer();
   await new Promise<void>((resolve) => left.listen(path, resolve));
@@ -49,7 +49,7 @@ test("a socket that was left behind is replaced", async () => {
   await new Promise((resolve) => left.close(resolve));
 });
 
-test("a file that is no socket is left alone", async () => {
+test("a file that is not a socket is not replaced", async () => {
   const path = join(directory, "letter");
   await writeFile(path, "dear");
   const api = createEngineApi(engine.ports);
@@ -58,7 +58,7 @@ test("a file that is no socket is left alone", async () => {
   await api.close();
 });
 
-test("closing ends streams that are under way", async () => {
+test("closing the API ends open streams", async () => {
   const path = join(directory, "docker.sock");
   const api = createEngineApi(engine.ports);
   await api.listen(path);

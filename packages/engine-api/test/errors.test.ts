@@ -17,14 +17,14 @@ test.each([
   expect(error).toMatchObject({ status, message: `rpc error: code = ${rpc} desc = words` });
 });
 
-test("anything else is 500 with its words", () => {
+test("other errors get status 500 and keep their message", () => {
   expect(toApiError(new Error("words"))).toMatchObject({ status: 500, message: "words" });
   expect(toApiError("words")).toMatchObject({ status: 500, message: "words" });
   const named = Object.assign(new Error("words"), { code: "toString" });
   expect(toApiError(named)).toMatchObject({ status: 500, message: "words" });
 });
 
-test("an answer stays what it is, and is known by its brand", () => {
+test("an EngineApiError is returned unchanged, and is recognised by its brand", () => {
   const error = new EngineApiError(418, "words");
   expect(toApiError(error)).toBe(error);
   expect(isEngineApiError(error)).toBe(true);

@@ -4,18 +4,18 @@ import { matchesAny, matchesLabels, parseFilters, withKnownWords } from "../src/
 const parse = (text: string) =>
   parseFilters(new URLSearchParams({ filters: text }), ["name", "label"]);
 
-test("both forms, and none", () => {
+test("filters can be lists, maps or missing", () => {
   expect([...parse('{"name":{"a":true,"b":true}}')]).toEqual([["name", ["a", "b"]]]);
   expect([...parse('{"name":["a","b"]}')]).toEqual([["name", ["a", "b"]]]);
   expect([...parseFilters(new URLSearchParams(), [])]).toEqual([]);
 });
 
-test("null means none, as in Go", () => {
+test("null means no filters, as in Go", () => {
   expect([...parse("null")]).toEqual([]);
   expect([...parse('{"name":null}')]).toEqual([["name", []]]);
 });
 
-test.each(["nope", "[]", "7"])("%s is no filter", (text) => {
+test.each(["nope", "[]", "7"])("%s is not a valid filter", (text) => {
   expect(() => parse(text)).toThrow(
     expect.objectContaining({ status: 400, message: "invalid filter" }),
   );
@@ -42,7 +42,7 @@ test.each(["foo", "__proto__"])("the key %s is unknown", (key) => {
   expect(() => parse(`{"${key}":{"a":true}}`)).toThrow(`invalid filter '${key}'`);
 });
 
-test("values of a key are alternatives; no value asks for nothing", () => {
+test("one value of a key must match, and a key without values matches everything", () => {
   const isB = (value: string): boolean => value === "b";
   expect(matchesAny(parse('{"name":["a","b"]}'), "name", isB)).toBe(true);
   expect(matchesAny(parse('{"name":["a"]}'), "name", isB)).toBe(false);
@@ -50,7 +50,7 @@ test("values of a key are alternatives; no value asks for nothing", () => {
   expect(matchesAny(parse("{}"), "name", isB)).toBe(true);
 });
 
-test("labels must all hold", () => {
+test("all label filters must match", () => {
   const labels = { a: "1", b: "", c: "x=y" };
   const holds = (...wanted: string[]): boolean =>
     matchesLabels(parse(JSON.stringify({ label: wanted })), "label", labels);
@@ -63,7 +63,7 @@ test("labels must all hold", () => {
   expect(holds("toString")).toBe(false);
 });
 
-test("values of an enumeration", () => {
+test("reads the values of an enumeration", () => {
   const read = (values: string) => withKnownWords(parse(values), "name", ["running"]);
   expect(read('{"name":["Running"]}').get("name")).toEqual(["running"]);
   expect(read("{}").get("name")).toBeUndefined();

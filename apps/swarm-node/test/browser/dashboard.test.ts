@@ -96,7 +96,7 @@ async function environmentOf(serviceId: string): Promise<unknown> {
   return (await swarm.service(serviceId)).Spec.TaskTemplate.ContainerSpec.Env;
 }
 
-test("the link shows all nodes and tasks, in a small page, and the token leaves the address", async () => {
+test("the link shows all nodes and tasks in a small page, and the token is removed from the URL", async () => {
   await expect.poll(() => page.locator(".column .tile.running").count()).toBe(4);
   expect(await page.getByRole("article").count()).toBe(4);
   await column("worker-1").getByText(/\d%/).first().waitFor();
@@ -200,7 +200,7 @@ test("a service shows what it uses, its failed tasks, and why tasks wait", async
   await see("No such service");
 });
 
-test("a new page has the focus before it is drawn, so it does not interrupt what is typed next", async () => {
+test("a new page takes the focus before it is drawn, so typing is not interrupted", async () => {
   const focused = await page.evaluate(`new Promise((resolve) => {
     new MutationObserver(() => {
       if (document.querySelector("h1").textContent === "Nodes") resolve(document.activeElement.outerHTML);
@@ -306,7 +306,7 @@ test("a drain has a preview, and its undo activates the node", async () => {
   await button("Close").click();
 });
 
-test("a terminal runs a command in a task on another node, and is hung up when the page is left", async () => {
+test("a terminal runs a command in a task on another node, and closes when the page is left", async () => {
   const remote = await createService("remote", 1, "exec sleep 1000", {
     Placement: { Constraints: ["node.role==worker"] },
   });
@@ -362,7 +362,7 @@ test("all pages pass the checks for accessibility, in dark and light, and fit a 
   await page.emulateMedia({ reducedMotion: "no-preference" });
 });
 
-test("the tasks of a killed worker move, and gossip names it", async () => {
+test("the tasks of a killed worker move, and the gossip page lists the worker", async () => {
   const spread = await createService("spread", 8, "exec sleep 1000");
   await swarm.running(spread, 8);
   await open("", "Overview");

@@ -20,7 +20,7 @@ afterEach(async () => {
   await fake.close();
 });
 
-test("a request that is not about the swarm goes on as it came, and so does its answer", async () => {
+test("other requests than the swarm's are forwarded unchanged, and so are their responses", async () => {
   fake.answer = (asked, response) => {
     expect(asked.headers).toMatchObject({ "x-registry-auth": "secret", "content-length": "7" });
     expect(asked.headers["transfer-encoding"]).toBeUndefined();
@@ -37,7 +37,7 @@ test("a request that is not about the swarm goes on as it came, and so does its 
   expect(answer.headers["api-version"]).toBeUndefined();
 });
 
-test("a request without a body goes on without one: engines refuse an empty body in chunks", async () => {
+test("a request without a body is forwarded without one, because Engines refuse an empty chunked body", async () => {
   fake.answer = (asked, response) => {
     expect(asked.headers["transfer-encoding"]).toBeUndefined();
     expect(asked.headers["content-length"]).toBe("0");
@@ -47,7 +47,7 @@ test("a request without a body goes on without one: engines refuse an empty body
   expect(await engine.call("POST", path)).toMatchObject({ status: 204, text: "" });
 });
 
-test("streams: the head comes at once, and a client that hangs up ends them", async () => {
+test("a stream sends its headers at once, and ends when the client disconnects", async () => {
   const closed = new Promise<void>((resolve) => {
     fake.answer = (_asked, response) => {
       response.writeHead(200).flushHeaders();
@@ -62,7 +62,7 @@ test("streams: the head comes at once, and a client that hangs up ends them", as
   await closed;
 });
 
-test("an answer that is cut is cut for the client, too", async () => {
+test("a truncated response is also truncated for the client", async () => {
   fake.answer = (_asked, response) => {
     response.writeHead(200, { "Content-Length": "100" });
     response.write("half", () => response.destroy());
@@ -71,7 +71,7 @@ test("an answer that is cut is cut for the client, too", async () => {
   expect((await engine.call("GET", "/services")).status).toBe(200);
 });
 
-test("an engine that is gone is named", async () => {
+test("the error names an Engine that is unreachable", async () => {
   engine.engineSocket = `${fake.socketPath}.none`;
   const answer = await engine.call("GET", "/v1.41/containers/json");
   expect(answer.status).toBe(503);
@@ -96,7 +96,7 @@ test("a ping keeps the versions of an engine that does not answer in time", asyn
   expect((await engine.call("GET", "/_ping")).headers["api-version"]).toBe("1.50");
 });
 
-test("a node that is told that it is its own engine says so", async () => {
+test("a node reports an Engine socket that is its own socket", async () => {
   engine.engineSocket = engine.socketPath;
   const answer = await engine.call("GET", "/v1.41/containers/json");
   expect(answer).toMatchObject({ status: 508 });
@@ -140,17 +140,17 @@ describe("the digest of an image", () => {
     expect(answer).toMatchObject({ status: 200, json: { Descriptor: { digest: "" } } });
   });
 
-  test("comes from the registry when that answers", async () => {
+  test("comes from the registry if it answers", async () => {
     expect(await given([QUEEN], true, 200)).toMatchObject({ status: 200, json: found });
   });
 
-  test("is missed, and the command line says so, when nodes may run different images", async () => {
+  test("is an error if the registry fails and nodes may run different images", async () => {
     expect(await given([QUEEN, BEE], true, 500)).toMatchObject({ status: 500 });
     expect(await given([QUEEN], false, 500)).toMatchObject({ status: 500 });
   });
 });
 
-describe("connections that become streams of bytes", () => {
+describe("upgraded connections", () => {
   const body = '{"Tty":false}';
   const head = [
     "POST /v1.41/exec/x/start HTTP/1.1",
@@ -173,7 +173,7 @@ describe("connections that become streams of bytes", () => {
     return { socket, heard: () => text };
   }
 
-  test("bytes go both ways, also after the client has ended its side", async () => {
+  test("bytes pass in both directions, also after the client has closed its side", async () => {
     fake.upgrade = (asked, socket, posted) => {
       expect(asked.headers).toMatchObject({ upgrade: "tcp", connection: "Upgrade" });
       expect(posted).toBe(body);
@@ -190,7 +190,7 @@ describe("connections that become streams of bytes", () => {
     expect(heard()).toMatch(/hello you said something$/);
   });
 
-  test("a refusal comes as an answer, and ends the connection", async () => {
+  test("a refused upgrade gets a response, and the connection closes", async () => {
     fake.upgrade = (_asked, socket) => {
       socket.end("HTTP/1.1 404 Not Found\r\nContent-Length: 15\r\n\r\nNo such exec: x");
     };
@@ -202,7 +202,7 @@ describe("connections that become streams of bytes", () => {
     expect(heard()).toMatch(/connection: close/i);
   });
 
-  test("without an engine, or when it is gone, there is a reason", async () => {
+  test("a missing or unreachable Engine gives an error with the reason", async () => {
     for (const [path, status] of [
       [undefined, 501],
       [`${fake.socketPath}.none`, 503],
@@ -216,7 +216,7 @@ describe("connections that become streams of bytes", () => {
     }
   });
 
-  test("the swarm's own part answers as always", async () => {
+  test("swarm routes ignore the upgrade", async () => {
     const { socket, heard } = open();
     const asked = ["GET /v1.41/services HTTP/1.1", ...head.slice(1, 4)];
     socket.write(`${asked.join("\r\n")}\r\n\r\n`);
@@ -225,7 +225,7 @@ describe("connections that become streams of bytes", () => {
     expect(heard()).toMatch(/^HTTP\/1.1 200 OK[^]*\[\]\n$/);
   });
 
-  test("they end with the API, and with their engine", async () => {
+  test("they close when the API or the Engine closes", async () => {
     const ended: Promise<unknown>[] = [];
     fake.upgrade = (_asked, socket) => {
       ended.push(once(socket, "close"));

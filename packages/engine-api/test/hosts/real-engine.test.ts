@@ -50,7 +50,7 @@ describe("with a real Docker Engine", { tags: ["engines"], timeout: 60_000 }, ()
       (error: unknown) => (error as CommandError).message,
     );
 
-  test("both are one to the command line", async () => {
+  test("the command line sees swarm and Engine as one daemon", async () => {
     const { Version: engineVersion } = JSON.parse(
       await host.docker(["version", "--format", "{{json .Server}}"]),
     ) as { readonly Version: string };
@@ -69,7 +69,7 @@ describe("with a real Docker Engine", { tags: ["engines"], timeout: 60_000 }, ()
     expect(await docker(["node", "ls", "-q"])).toMatch(/queen/);
   });
 
-  test("run, with input of any size", async () => {
+  test("`docker run` takes input of any size", async () => {
     expect(await docker(["run", "--rm", IMAGE, "echo", "hello"])).toBe("hello\n");
     const echoed = await docker(["run", "--rm", "-i", IMAGE, "cat"], { input: "to and fro" });
     expect(echoed).toBe("to and fro");

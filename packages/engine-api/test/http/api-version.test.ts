@@ -15,13 +15,13 @@ test.each(["/v1.51/a", "/v2.0/a", "/v99999999999999999999/a"])("%s is too new", 
   expect(() => splitVersion(path)).toThrow(expect.objectContaining({ status: 400 }));
 });
 
-test("too old", () => {
+test("refuses a version that is too old", () => {
   expect(refuseOldVersion({ major: 1, minor: 24 })).toBeUndefined();
   expect(refuseOldVersion({ major: 1, minor: 23 })).toContain("client version 1.23 is too old");
   expect(refuseOldVersion({ major: 0, minor: 99 })).toContain("client version 0.99 is too old");
 });
 
-test("at least", () => {
+test("compares a version with a minimum", () => {
   expect(speaksAtLeast({ major: 1, minor: 41 }, 42)).toBe(false);
   expect(speaksAtLeast({ major: 1, minor: 42 }, 42)).toBe(true);
 });

@@ -8,7 +8,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test("a request whose client is gone leaves no timer that delays the end of the process", async () => {
+test("a request whose client disconnected leaves no timer that keeps the process alive", async () => {
   const request = new IncomingMessage(new Socket());
   request.destroy();
   await once(request, "close");

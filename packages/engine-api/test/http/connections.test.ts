@@ -33,7 +33,7 @@ test("a connection has no time limit between two requests", async () => {
   expect(headers["keep-alive"]).toBeUndefined();
 });
 
-test("silent connections do not shut out others", async () => {
+test("idle connections do not block other clients", async () => {
   for (let count = 0; count < CONNECTIONS_MAX; count++) await open();
   const closed: number[] = [];
   for (const [at, socket] of sockets.entries()) socket.once("close", () => closed.push(at));
@@ -41,7 +41,7 @@ test("silent connections do not shut out others", async () => {
   await expect.poll(() => closed).toEqual([0]);
 });
 
-test("clients that do not send the body of their request do not shut out others", async () => {
+test("clients that never send their body do not block other clients", async () => {
   const head = "POST /services/create HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n";
   for (let count = 0; count < CONNECTIONS_MAX; count++) {
     const socket = await open();

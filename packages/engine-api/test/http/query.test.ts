@@ -16,7 +16,7 @@ test.each(["1", "true", "yes", "2"])("%j is true", (value) => {
   expect(booleanParameter(query(value), "x")).toBe(true);
 });
 
-test("strict truth values are Go's", () => {
+test("strict booleans are parsed as in Go", () => {
   for (const value of ["1", "t", "True"])
     expect(strictBooleanParameter(query(value), "x")).toBe(true);
   for (const value of ["", "0", "F", "false"]) {
@@ -26,7 +26,7 @@ test("strict truth values are Go's", () => {
   expect(() => strictBooleanParameter(query("yes"), "x")).toThrow("invalid value for x: yes");
 });
 
-test("versions", () => {
+test("parses object versions", () => {
   expect(versionParameter(new URLSearchParams({ version: "12" }), "node")).toBe(12);
   for (const version of ["", "-1", "1.5", "0x1", "1e3", "1".repeat(21)]) {
     expect(() => versionParameter(new URLSearchParams({ version }), "node")).toThrow(
@@ -35,7 +35,7 @@ test("versions", () => {
   }
 });
 
-test("times", () => {
+test("parses times", () => {
   expect(timeParameter(query("1795000000.250000000"), "x")).toBe(1_795_000_000_250);
   expect(timeParameter(query("1795000000"), "x")).toBe(1_795_000_000_000);
   for (const value of ["", "0"]) expect(timeParameter(query(value), "x")).toBeUndefined();

@@ -40,7 +40,7 @@ test("a short list is sent at once", async () => {
   expect(await read(await ask(listOf([], (id) => ({ id }))))).toEqual([]);
 });
 
-test("a long list leaves time for others", async () => {
+test("a long list does not block other requests", async () => {
   const pieces = 20;
   const ids = Array.from({ length: pieces * 4 }, (_, id) => id);
   const took: number[] = [];
@@ -65,7 +65,7 @@ test("a long list leaves time for others", async () => {
   expect(took.length).toBeGreaterThanOrEqual(pieces / 2);
 });
 
-test("a client that hangs up ends the writing", async () => {
+test("writing stops when the client disconnects", async () => {
   let written = 0;
   const text = "x".repeat(1_000_000);
   const ids = Array.from({ length: 100_000 }, (_, id) => id);

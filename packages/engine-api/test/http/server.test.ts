@@ -26,14 +26,14 @@ const pingHeaders = {
   "content-type": "text/plain; charset=utf-8",
 };
 
-test.each(["/_ping", "/v1.41/_ping"])("a ping says what is spoken: %s", async (path) => {
+test.each(["/_ping", "/v1.41/_ping"])("a ping returns the API version: %s", async (path) => {
   const head = await engine.call("HEAD", path);
   expect(head).toMatchObject({ status: 200, text: "", headers: pingHeaders });
   const get = await engine.call("GET", path);
   expect(get).toMatchObject({ status: 200, text: "OK", headers: pingHeaders });
 });
 
-test("a ping says what this node is to the swarm", async () => {
+test("a ping returns the node's role in the swarm", async () => {
   const swarm = async (): Promise<unknown> =>
     (await engine.call("HEAD", "/_ping")).headers["swarm"];
   expect(await swarm()).toBe("active/manager");
@@ -43,7 +43,7 @@ test("a ping says what this node is to the swarm", async () => {
   expect(await swarm()).toBe("inactive");
 });
 
-test("errors are JSON of exactly the type that the command line reads", async () => {
+test("errors have the exact content type that the command line expects", async () => {
   const answer = await engine.call("GET", "/v1.50/services/nope");
   expect(answer.status).toBe(404);
   expect(answer.headers["content-type"]).toBe("application/json");
@@ -60,25 +60,25 @@ test.each([
   ["HEAD", "/services"],
   ["GET", "/services/%zz"],
   ["GET", `/services/${"a".repeat(PATH_PARAMETER_LENGTH_MAX + 1)}`],
-])("%s %s is no page", async (method, path) => {
+])("%s %s is not found", async (method, path) => {
   const answer = await engine.call(method, path);
   expect(answer.status).toBe(404);
   expect(answer.headers["content-type"]).toBe("application/json");
   if (method !== "HEAD") expect(answer.json).toEqual({ message: "page not found" });
 });
 
-test("doubled slashes are sent to the clean path", async () => {
+test("a path with double slashes is redirected to the clean path", async () => {
   const answer = await engine.call("GET", "//v1.50//services?status=true");
   expect(answer.status).toBe(301);
   expect(answer.headers.location).toBe("/v1.50/services?status=true");
 });
 
-test("OPTIONS is answered everywhere", async () => {
+test("OPTIONS is answered on every path", async () => {
   const answer = await engine.call("OPTIONS", "/services");
   expect(answer).toMatchObject({ status: 200, text: "" });
 });
 
-test("a client that is too old is told so in plain text, one too new in JSON", async () => {
+test("a client that is too old gets a plain text error, and one that is too new gets JSON", async () => {
   const old = await engine.call("GET", "/v1.23/services");
   expect(old.status).toBe(400);
   expect(old.headers["content-type"]).toMatch(/^text\/plain/);
@@ -148,7 +148,7 @@ test.each([
   });
 });
 
-test("a body that is no JSON by its type", async () => {
+test("a body whose content type is not JSON is refused", async () => {
   const headers = { "Content-Type": "text/plain" };
   const answer = await engine.call("POST", create, { body: "{}", headers });
   expect(answer.status).toBe(400);
@@ -160,7 +160,7 @@ test("a body that is no JSON by its type", async () => {
   expect(fine.status).toBe(201);
 });
 
-test("a key that is a prototype's does no harm", async () => {
+test("a key such as __proto__ does not change prototypes", async () => {
   const rest = JSON.stringify(serviceRequest("web", { Labels: undefined })).slice(1);
   const polluted = `{"__proto__":{"Name":"evil"},"Labels":{"__proto__":"x"},${rest}`;
   expect((await engine.call("POST", create, { body: polluted })).status).toBe(201);
@@ -168,7 +168,7 @@ test("a key that is a prototype's does no harm", async () => {
   expect((await engine.call("GET", "/services/web")).status).toBe(200);
 });
 
-test("a body over the limit is answered, not swallowed, and its connection can be used again", async () => {
+test("a body over the limit gets an error, and the connection can be reused", async () => {
   const socket = connect(engine.socketPath);
   const heard: string[] = [];
   socket.setEncoding("utf8").on("data", (text: string) => heard.push(text));
@@ -182,7 +182,7 @@ test("a body over the limit is answered, not swallowed, and its connection can b
   socket.destroy();
 });
 
-test("a client that hangs up in the middle of a body leaves nothing behind", async () => {
+test("a client that disconnects during a body changes nothing", async () => {
   const socket = connect(engine.socketPath);
   socket.write(
     `POST ${create} HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 999\r\n\r\n{"Na`,
@@ -191,14 +191,14 @@ test("a client that hangs up in the middle of a body leaves nothing behind", asy
   expect((await engine.call("GET", "/services")).json).toEqual([]);
 });
 
-test("bytes that are no HTTP end their connection only", async () => {
+test("invalid HTTP closes only its own connection", async () => {
   const socket = connect(engine.socketPath);
   socket.end("\u0016\u0003\u0001 not http\r\n\r\n");
   await new Promise((resolve) => socket.once("close", resolve).resume());
   expect((await engine.call("GET", "/_ping")).text).toBe("OK");
 });
 
-test("a port that throws is an answer of 500", async () => {
+test("an error of a port gives status 500", async () => {
   engine.ports.system.info = () => {
     throw new Error("no machine");
   };

@@ -22,7 +22,7 @@ function setup() {
 
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("many writers take turns, one write each time there is room, with two listeners in all", async () => {
+test("many writers share two listeners, and one writes after each drain", async () => {
   const { response, writer } = setup();
   const writes = Array.from({ length: 50 }, (_, index) => writer.write(Buffer.from(`${index}`)));
   for (let written = 1; written <= 50; written++) {
@@ -35,7 +35,7 @@ test("many writers take turns, one write each time there is room, with two liste
   expect(new Set(response.written).size).toBe(50);
 });
 
-test("nobody waits for a client that is gone", async () => {
+test("writers do not wait for a disconnected client", async () => {
   const { response, writer } = setup();
   const writes = [writer.write(Buffer.from("a")), writer.write(Buffer.from("b"))];
   await settle();

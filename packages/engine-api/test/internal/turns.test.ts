@@ -8,7 +8,7 @@ function workFor(ms: number): void {
   while (performance.now() < endMs);
 }
 
-test("work that arrives together leaves time for other work in between, and keep their order", async () => {
+test("work that arrives together runs in order, with pauses for other work", async () => {
   const turns = createTurns(TURN_MS);
   const served: number[] = [];
   let otherTurns = 0;

@@ -12,7 +12,7 @@ test.each([
   expect(toTime(ms)).toBe(text);
 });
 
-test("every duration is a whole number to Go", () => {
+test("every duration is written as an integer", () => {
   fc.assert(
     fc.property(fc.double({ min: 0, max: 3.2e12, noNaN: true }), (ms) => {
       expect(JSON.stringify(toNanoseconds(ms))).toMatch(/^\d{1,19}$/);
@@ -20,7 +20,7 @@ test("every duration is a whole number to Go", () => {
   );
 });
 
-test("a duration that was read comes out as it went in", () => {
+test("a duration is written as it was read", () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 51 }), (nanoseconds) => {
       expect(toNanoseconds(fromNanoseconds(nanoseconds))).toBe(nanoseconds);
@@ -28,7 +28,7 @@ test("a duration that was read comes out as it went in", () => {
   );
 });
 
-test("any duration that was once shown stays what it is", () => {
+test("a written duration does not change when it is read and written again", () => {
   fc.assert(
     fc.property(fc.double({ min: 0, max: 2 ** 62, noNaN: true }), (nanoseconds) => {
       const ms = fromNanoseconds(Math.round(nanoseconds));
@@ -37,7 +37,7 @@ test("any duration that was once shown stays what it is", () => {
   );
 });
 
-test("whole milliseconds survive any number of readings, beyond what a double holds exactly", () => {
+test("whole milliseconds stay exact, even if their nanoseconds do not fit a double", () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 3.2e12 }), (ms) => {
       expect(fromNanoseconds(toNanoseconds(ms))).toBe(ms);

@@ -171,13 +171,13 @@ const parameters: Readonly<Record<string, string>> = {
 const words = (text: string): string[] => text.split(" ").filter((word) => word !== "");
 
 test.each(docker.map(([codec, fields]) => [codec.name, codec, fields] as const))(
-  "%s says what becomes of each of Docker's fields",
+  "%s handles each of Docker's fields",
   (_name, { outcomes }, fields) => {
     expect([...outcomes.keys()].sort()).toEqual(words(fields).sort());
   },
 );
 
-test("the page lists what becomes of each field and parameter", async () => {
+test("the page lists how each field and parameter is handled", async () => {
   const fields = docker.flatMap(([{ name, outcomes }]) =>
     [...outcomes].map(([field, outcome]) => [`\`${name}\``, `\`${field}\``, outcome]),
   );

@@ -61,12 +61,12 @@ test.each([
   });
 });
 
-test("zero values of what is refused are accepted: the command line sends them", () => {
+test("zero values of refused fields are accepted, because the command line sends them", () => {
   const zeros = { Privileges: { CredentialSpec: null }, OpenStdin: false, Unknown: null };
   expect(refusal(zeros, { PluginSpec: null, NetworkAttachmentSpec: null })).toBeUndefined();
 });
 
-test("a body that nests without end is refused", () => {
+test("a body that is nested too deeply is refused", () => {
   let deep: unknown = 0;
   for (let level = 0; level < 100_000; level++) deep = { a: deep };
   expect(() => serviceSpec.read({ TaskTemplate: { PluginSpec: deep } }, "")).toThrow(

@@ -133,7 +133,7 @@ const stackRequest = {
   },
 };
 
-test("a spec with all that a service can have is shown as it was posted", () => {
+test("a spec with all fields is shown as it was posted", () => {
   const { ContainerSpec: container } = stackRequest.TaskTemplate;
   const privileges = { ...container.Privileges, CredentialSpec: undefined };
   expect(shown(read(stackRequest))).toEqual({
@@ -153,7 +153,7 @@ test("a spec with all that a service can have is shown as it was posted", () => 
   });
 });
 
-test("what the command line posts means the same in each spelling", () => {
+test("explicit defaults and omitted fields give the same spec", () => {
   const { TaskTemplate: template, ...rest } = serviceRequest() as {
     readonly TaskTemplate: { readonly ContainerSpec: object };
   };
@@ -184,7 +184,7 @@ test("what the command line posts means the same in each spelling", () => {
   expect(lower).toEqual(plain);
 });
 
-test("defaults are shown on request, and Docker's are the ones that apply", () => {
+test("defaults are those of Docker, and are shown on request", () => {
   const update = {
     Parallelism: 1,
     FailureAction: "pause",
@@ -205,7 +205,7 @@ test("defaults are shown on request, and Docker's are the ones that apply", () =
   );
 });
 
-test("networks can stand where old clients have them", () => {
+test("networks are accepted in the field that old clients use", () => {
   const { TaskTemplate: template } = serviceRequest() as { readonly TaskTemplate: object };
   const spec = read({
     TaskTemplate: { ...template, Networks: [{ Target: "a" }] },
@@ -317,7 +317,7 @@ const request = fc.record(
   { requiredKeys: ["TaskTemplate"] },
 );
 
-test("what is shown, sent back, means the same, with or without defaults", () => {
+test("a shown spec can be sent back unchanged, with or without defaults", () => {
   fc.assert(
     fc.property(request, fc.boolean(), (posted, insertDefaults) => {
       const spec = read(posted);

@@ -18,7 +18,7 @@ function service(mount: Partial<Mount>, constraints: readonly string[] = []): Se
   };
 }
 
-test("a volume on one node is mentioned", () => {
+test("a volume that is local to a node causes a warning", () => {
   expect(serviceWarnings(service({}))).toEqual([
     expect.stringContaining("The data of volume data stay on the node that the task runs on"),
   ]);
@@ -29,6 +29,6 @@ test.each([
   ["another driver", service({ volume: { driver: { name: "rexray", options: {} } } })],
   ["a bind mount", service({ type: "bind", source: "/srv" })],
   ["a service that stays on its node", service({}, ["node.hostname==db1"])],
-])("%s is not", (_name, spec) => {
+])("%s causes no warning", (_name, spec) => {
   expect(serviceWarnings(spec)).toBeNull();
 });

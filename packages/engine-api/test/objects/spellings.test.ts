@@ -7,7 +7,7 @@ test("a mount without a type is a bind mount", () => {
   expect(mount.read({ Source: "/a", Target: "/b" }, "").type).toBe("bind");
 });
 
-test("words are read in any case", () => {
+test("enumeration values are read in any case", () => {
   expect(portConfig.read({ Protocol: "UDP", PublishMode: "Host" }, "")).toMatchObject({
     protocol: "udp",
     publishMode: "host",

@@ -195,7 +195,7 @@ test.each([
   });
 });
 
-test("a stream begins with the next event, and is cut when the manager stops", async () => {
+test("a stream begins with the next event, and fails when the manager stops", async () => {
   await createService("before");
   const answer = await open();
   const next = reader(answer);

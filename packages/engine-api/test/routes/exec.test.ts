@@ -105,7 +105,7 @@ test("an error early in an archive is shown", async () => {
   });
 });
 
-test("a container of the local Engine wins over a task with its name", async () => {
+test("a container of the local Engine has priority over a task with the same name", async () => {
   const fake = await openFakeEngine(`${engine.socketPath}.engine`);
   engine.engineSocket = fake.socketPath;
   fake.answer = ({ url = "" }, response) => {

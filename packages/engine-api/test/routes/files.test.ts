@@ -44,7 +44,7 @@ test("a config is shown as it was posted, a secret without its data", async () =
 });
 
 describe.each(["secret", "config"])("%s", (kind) => {
-  test("filters: names and ids are alternatives, labels all hold", async () => {
+  test("filters match any name or id, and all labels", async () => {
     const db = await create(kind, "db");
     const db2 = await create(kind, "db2");
     const web = await create(kind, "web");
@@ -62,7 +62,7 @@ describe.each(["secret", "config"])("%s", (kind) => {
     ]);
   });
 
-  test("only labels can be changed; the same data may be sent along", async () => {
+  test("only labels can be changed, but the request may repeat the data", async () => {
     const id = await create(kind, "db");
     const { version } = engine.swarm.store.view().get(kind as "secret", id)!;
     const update = (change: object, at = version) =>
@@ -86,7 +86,7 @@ describe.each(["secret", "config"])("%s", (kind) => {
     );
   });
 
-  test("one that a service uses stays, any other can be removed", async () => {
+  test("cannot be removed while a service uses it", async () => {
     const id = await create(kind, "db");
     const references = {
       secret: {
@@ -114,7 +114,7 @@ describe.each(["secret", "config"])("%s", (kind) => {
     expect(await refused("GET", `/${kind}s/db`)).toEqual([404, `${kind} db not found`]);
   });
 
-  test("names are taken once", async () => {
+  test("names are unique", async () => {
     await create(kind, "db");
     expect(await refused("POST", `/${kind}s/create`, { Name: "db", Data: data })).toEqual([
       409,
@@ -132,7 +132,7 @@ describe.each(["secret", "config"])("%s", (kind) => {
     );
   });
 
-  test("only managers have them", async () => {
+  test("only managers serve them", async () => {
     engine.status = inactive;
     for (const path of [`/${kind}s`, `/${kind}s/x`]) {
       expect((await refused("GET", path))[0]).toBe(503);

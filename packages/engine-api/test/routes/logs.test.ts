@@ -100,7 +100,7 @@ test("one frame is one whole line, with its length in bytes", async () => {
   ]);
 });
 
-test("timestamps and details stand before the text", async () => {
+test("timestamps and details come before the text", async () => {
   await addTasks(engine.swarm.store, taskDraft("one", web));
   engine.readLogs = () => linesOf([line("buzz")]);
   const stream = await open(`/tasks/${idOf("one")}/logs?stdout=1&timestamps=1&details=1`);
@@ -112,7 +112,7 @@ test("timestamps and details stand before the text", async () => {
   );
 });
 
-test("details have the attributes of each line, sorted in with the ids", async () => {
+test("details contain the attributes of the line and the ids, sorted by key", async () => {
   await addTasks(engine.swarm.store, taskDraft("one", web));
   const attributes = "COLOR=dark+red,com.docker.swarm.node.id=other,tier=a%2Cb";
   engine.readLogs = () => linesOf([{ ...line("a"), attributes }, line("b")]);
@@ -125,7 +125,7 @@ test("details have the attributes of each line, sorted in with the ids", async (
   ]);
 });
 
-test("what is asked for is passed on", async () => {
+test("the options of the request reach the log source", async () => {
   await addTasks(
     engine.swarm.store,
     taskDraft("one", web),
@@ -159,7 +159,7 @@ test.each([
   expect(answer).toMatchObject({ status, json: { message } });
 });
 
-test("nothing of that name", async () => {
+test("an unknown name is not found", async () => {
   for (const kind of ["service", "task"]) {
     const answer = await engine.call("GET", `/${kind}s/none/logs?stdout=1`);
     expect(answer).toMatchObject({ status: 404, json: { message: `${kind} none not found` } });
@@ -202,7 +202,7 @@ test("a task that cannot be read does not hide the others", async () => {
   ]);
 });
 
-test("a follower hears at once, and its source ends when it goes", async () => {
+test("a follower gets lines at once, and its source ends when it disconnects", async () => {
   await addTasks(engine.swarm.store, taskDraft("one", web));
   const source = createSource();
   engine.readLogs = source.read;
@@ -217,7 +217,7 @@ test("a follower hears at once, and its source ends when it goes", async () => {
   await expect.poll(() => source.seen[0]!.options.signal.aborted).toBe(true);
 });
 
-test("a follower hears tasks that come later, and ends with the service", async () => {
+test("a follower gets the lines of later tasks, and ends when the service is removed", async () => {
   await addTasks(engine.swarm.store, taskDraft("one", web));
   const tails: (number | undefined)[] = [];
   engine.readLogs = (task, options) => {
@@ -246,7 +246,7 @@ test("a follower of one task ends with its output", async () => {
   expect(stream.frames()).toEqual([{ stream: 1, text: "buzz\n" }]);
 });
 
-test("a slow reader holds its sources, not the memory", async () => {
+test("a slow reader pauses its sources instead of using more memory", async () => {
   await addTasks(engine.swarm.store, ...["a", "b", "c"].map((name) => taskDraft(name, web)));
   const linesEach = 400;
   const text = "x".repeat(64 * 1024);

@@ -90,7 +90,7 @@ test("a network is shown with the subnet that it got", async () => {
   }
 });
 
-test("a network can name its subnet, and only one", async () => {
+test("a network can have one given subnet", async () => {
   const config = { Subnet: "10.60.0.0/24", IPRange: "10.60.0.0/25", Gateway: "10.60.0.9" };
   await create("h4", { IPAM: { Driver: "default", Options: {}, Config: [config] } });
   expect((await engine.call("GET", "/networks/h4")).json).toMatchObject({
@@ -149,7 +149,7 @@ test.each([
   expect(await engine.swarm.control.listNetworks()).toEqual([]);
 });
 
-test("filters", async () => {
+test("lists can be filtered", async () => {
   const front = await create("front", { Labels: { tier: "a" } });
   const front2 = await create("front2");
   await createService([{ Target: "front" }]);
@@ -181,7 +181,7 @@ test("filters", async () => {
   ]);
 });
 
-test("services name networks by id or name, and are the same then", async () => {
+test("a service is the same whether it names a network by id or by name", async () => {
   const front = await create("front");
   const back = await create("back");
   const id = await createService([{ Target: "front", Aliases: ["web"] }, { Target: back }]);
@@ -218,7 +218,7 @@ test("DriverOpts are kept for containers in networks of the swarm, and refused e
   });
 });
 
-test("the networks of a container engine are named by their names", async () => {
+test("the predefined networks of an Engine are referred to by name", async () => {
   const host = await engine.call("GET", "/networks/host?scope=swarm");
   expect(host.json).toMatchObject({ Id: "host", Name: "host", Scope: "swarm" });
   const id = await createService([{ Target: "host", Aliases: ["web"] }], { Name: "shop_web" });
@@ -238,7 +238,7 @@ test("the networks of a container engine are named by their names", async () => 
   expect((await post([{ Target: "bridge", Aliases: ["db"] }]))[1]).toMatch(/remove the alias db$/);
 });
 
-test("an endpoint has its addresses and ports, and tasks have theirs", async () => {
+test("endpoints and tasks show their addresses and ports", async () => {
   const front = await create("front", {
     IPAM: { Config: [{ Subnet: "10.0.0.0/24", IPRange: "10.0.0.0/25" }] },
   });
@@ -297,7 +297,7 @@ test("an endpoint has its addresses and ports, and tasks have theirs", async () 
   expect((await engine.call("GET", "/tasks/two")).text).not.toContain("NetworksAttachments");
 });
 
-test("what takes part in a network", async () => {
+test("a network shows its members", async () => {
   const front = await create("front");
   const id = await createService([{ Target: "front" }]);
   await engine.swarm.store.update((tx) => {
@@ -330,7 +330,7 @@ test("what takes part in a network", async () => {
   });
 });
 
-test("a network goes when no service uses it", async () => {
+test("a network can be removed only if no service uses it", async () => {
   const front = await create("front");
   const id = await createService([{ Target: "front" }]);
   await addTasks(
@@ -370,7 +370,7 @@ test("prune removes what nothing uses", async () => {
   expect(left.sort()).toEqual(["ingress", "used"]);
 });
 
-test("a node in no swarm has no networks of one", async () => {
+test("a node outside a swarm has no swarm networks", async () => {
   engine.status = inactive;
   expect((await engine.call("GET", "/networks")).json).toEqual([]);
   expect((await refused("GET", "/networks/x"))[0]).toBe(404);

@@ -15,7 +15,7 @@ function node(id: string): Node {
   return engine.swarm.store.view().get("node", id)!;
 }
 
-test("a manager and a worker", async () => {
+test("shows a manager and a worker", async () => {
   const answer = await engine.call("GET", "/v1.50/nodes/queen");
   expect(answer.json).toEqual({
     ID: QUEEN,
@@ -73,7 +73,7 @@ test("hostnames need not be unique", async () => {
   expect((await engine.call("GET", `/nodes/${BEE}`)).status).toBe(200);
 });
 
-test("filters", async () => {
+test("lists can be filtered", async () => {
   const found = async (filter: unknown): Promise<string[]> => {
     const answer = await engine.call("GET", `/nodes?${filters(filter)}`);
     expect(answer.status, answer.text).toBe(200);
@@ -99,7 +99,7 @@ test.each([
   expect(answer).toMatchObject({ status, json: { message } });
 });
 
-test("an update: its version, its fields, its effect", async () => {
+test("an update checks its version and fields, and changes the node", async () => {
   const update = async (version: unknown, body: unknown): Promise<[number, unknown]> => {
     const path = `/v1.50/nodes/bee/update?version=${String(version)}`;
     const answer = await engine.call("POST", path, { body });
@@ -132,7 +132,7 @@ test("an update: its version, its fields, its effect", async () => {
   });
 });
 
-test("the last manager stays one, and a node that is up stays", async () => {
+test("the last manager cannot be demoted, and a node that is up cannot be removed", async () => {
   const { version } = node(QUEEN);
   const demote = await engine.call("POST", `/nodes/queen/update?version=${version}`, {
     body: { Labels: {}, Role: "worker", Availability: "active" },

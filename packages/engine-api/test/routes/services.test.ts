@@ -57,7 +57,7 @@ test("a service is shown as it was posted", async () => {
   expect((await engine.call("GET", "/services")).json).toEqual([shown]);
 });
 
-test("defaults are shown to those who ask for them", async () => {
+test("defaults are shown on request", async () => {
   await create("web", { UpdateConfig: { Parallelism: 2, MaxFailureRatio: 0, Order: "" } });
   const update = { FailureAction: "pause", MaxFailureRatio: 0, Order: "stop-first" };
   expect((await engine.call("GET", "/services/web?insertDefaults=true")).json).toMatchObject({
@@ -77,7 +77,7 @@ test("defaults are shown to those who ask for them", async () => {
   expect(plain.text).not.toMatch(/Monitor|RollbackConfig|RestartPolicy|StopGracePeriod/);
 });
 
-test("counts of tasks are shown to those who ask for them and may know them", async () => {
+test("task counts are shown on request, if the API version has them", async () => {
   const id = await create();
   await addTasks(
     engine.swarm.store,
@@ -117,7 +117,7 @@ test("what was read can be sent back, and changes nothing but the version", asyn
   expect(after.version).toBeGreaterThan(before.version);
 });
 
-test("an update names the version that it has seen", async () => {
+test("an update needs the current version", async () => {
   const id = await create();
   const { version } = await serviceOf(id);
   const update = (query: string): Promise<[number, string]> =>
@@ -133,7 +133,7 @@ test("an update names the version that it has seen", async () => {
   expect((await serviceOf(id)).version).toBe(version);
 });
 
-test("an update drops the status of the one before", async () => {
+test("an update clears the status of the previous update", async () => {
   const id = await create();
   await engine.swarm.store.update((tx) =>
     tx.update({
@@ -162,7 +162,7 @@ test("an update drops the status of the one before", async () => {
   expect(after.json).toMatchObject({ PreviousSpec: { Labels: {} } });
 });
 
-test("a rollback brings the spec before back, whatever is sent along", async () => {
+test("a rollback restores the previous spec, and ignores the spec in the request", async () => {
   const id = await create();
   const rollback = async (): Promise<[number, unknown]> => {
     const { version } = await serviceOf(id);
@@ -257,7 +257,7 @@ describe("jobs", () => {
   });
 });
 
-test("words in the query that nobody knows", async () => {
+test("unknown values of query parameters are refused", async () => {
   const id = await create();
   const { version } = await serviceOf(id);
   const path = `/services/web/update?version=${version}`;
@@ -267,7 +267,7 @@ test("words in the query that nobody knows", async () => {
   expect(await post("registryAuthFrom=x")).toEqual([500, "unsupported registryAuthFrom value"]);
 });
 
-test("a name is taken once, and made up where none is given", async () => {
+test("names are unique, and are generated if none is given", async () => {
   await create();
   expect(await message("POST", "/services/create", serviceRequest())).toEqual([
     409,
@@ -290,7 +290,7 @@ test("services are found by id, then name, then start of an id", async () => {
   expect(await message("DELETE", "/services/none")).toEqual([404, "service none not found"]);
 });
 
-test("filters", async () => {
+test("lists can be filtered", async () => {
   const web = await create("web", { Labels: { tier: "front", empty: "" } });
   const web2 = await create("web2", { Labels: { tier: "back" } });
   const found = async (filter: unknown): Promise<string[]> => {
@@ -315,7 +315,7 @@ test("filters", async () => {
   expect(await message("GET", "/services?filters=nope")).toEqual([400, "invalid filter"]);
 });
 
-test("a service that is removed is gone", async () => {
+test("a removed service is not found", async () => {
   const id = await create();
   const answer = await engine.call("DELETE", "/services/web");
   expect(answer).toMatchObject({ status: 200, text: "", headers: { "content-length": "0" } });
@@ -428,7 +428,7 @@ test.each([
   expect(await engine.swarm.control.listServices()).toEqual([]);
 });
 
-test("why a node has no swarm to show", async () => {
+test("a node that cannot show the swarm says why", async () => {
   engine.hasControl = false;
   const { status } = engine;
   engine.status = { ...status, controlAvailable: false };
@@ -440,12 +440,12 @@ test("why a node has no swarm to show", async () => {
   ]);
 });
 
-test("a manager that knows no leader is asked all the same: its control API waits for one", async () => {
+test("a manager without a leader still gets requests, because its control API waits for one", async () => {
   engine.status = { ...engine.status, controlAvailable: false };
   expect((await engine.call("GET", "/services")).status).toBe(200);
 });
 
-test("an error of the swarm port keeps its words", async () => {
+test("an error of the swarm port keeps its message", async () => {
   engine.failure = new PortError("already-member", "This node is already part of a swarm.");
   expect(await message("POST", "/swarm/init", {})).toEqual([
     503,

@@ -37,7 +37,7 @@ const initRequest = {
   SubnetSize: 24,
 };
 
-test("init answers the node's id as a JSON text", async () => {
+test("init returns the node's id as a JSON string", async () => {
   const answer = await engine.call("POST", "/v1.50/swarm/init", { body: initRequest });
   expect(answer).toMatchObject({ status: 200, json: QUEEN });
   expect(engine.asked).toEqual([
@@ -65,7 +65,7 @@ test.each([
   expect(engine.asked).toEqual([]);
 });
 
-test("init with settings and an address pool", async () => {
+test("init accepts settings and an address pool", async () => {
   const Spec = { Orchestration: { TaskHistoryRetentionLimit: 2 }, Raft: { SnapshotInterval: 500 } };
   const change = { Spec, DefaultAddrPool: ["10.200.0.0/16"], SubnetSize: 26 };
   await engine.call("POST", "/swarm/init", { body: { ...initRequest, ...change } });
@@ -113,7 +113,7 @@ test("a recovery reports what changes, and is refused where the node cannot do i
   expect(asked).toEqual([{ listenAddress: "", advertiseAddress: "10.99.4.1", dryRun: true }]);
 });
 
-test("join, and what keeps a node from joining", async () => {
+test("join passes its request on, and reports why it fails", async () => {
   const body = {
     ListenAddr: "0.0.0.0:2377",
     AdvertiseAddr: "",
@@ -153,7 +153,7 @@ test("join, and what keeps a node from joining", async () => {
   }
 });
 
-test("leave", async () => {
+test("leave passes its request on", async () => {
   expect(await engine.call("POST", "/v1.50/swarm/leave")).toMatchObject({ status: 200, text: "" });
   await engine.call("POST", "/swarm/leave?force=1");
   expect(engine.asked).toEqual([{ leave: { force: false } }, { leave: { force: true } }]);
@@ -181,7 +181,7 @@ const defaultSpec = {
   EncryptionConfig: { AutoLockManagers: false },
 };
 
-test("the swarm, with its tokens", async () => {
+test("shows the swarm with its tokens", async () => {
   const { id, version } = cluster();
   const answer = await engine.call("GET", "/v1.50/swarm");
   expect(answer.json).toMatchObject({
@@ -239,7 +239,7 @@ test("tokens are rotated one by one", async () => {
   expect(cluster().joinSecrets.manager).toBe(before.manager);
 });
 
-test("settings that are not carried out are refused", async () => {
+test("unsupported settings are refused", async () => {
   const { version } = cluster();
   const refused: readonly [object, string][] = [
     [{ EncryptionConfig: { AutoLockManagers: true } }, "this swarm has no certificates"],
@@ -257,7 +257,7 @@ test("settings that are not carried out are refused", async () => {
   expect(cluster().version).toBe(version);
 });
 
-test("words and versions in the query", async () => {
+test("an update with an invalid flag, name or version is refused", async () => {
   expect((await update({}, "&rotateWorkerToken=zz"))[1]).toMatch(
     /^invalid value for rotateWorkerToken: zz/,
   );
@@ -278,7 +278,7 @@ test("words and versions in the query", async () => {
   expect((await engine.call("POST", unlocking, { body: defaultSpec })).status).toBe(400);
 });
 
-test("there is no lock and no key", async () => {
+test("without autolock, there is no key and nothing to unlock", async () => {
   expect((await engine.call("GET", "/v1.50/swarm/unlockkey")).json).toEqual({ UnlockKey: "" });
   expect(await engine.call("POST", "/swarm/unlock", { body: { UnlockKey: "x" } })).toMatchObject({
     status: 409,

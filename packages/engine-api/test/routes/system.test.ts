@@ -67,7 +67,7 @@ test("info does not list the nodes to count them", async () => {
   });
 });
 
-test("info does not give tokens away", async () => {
+test("info contains no tokens", async () => {
   expect((await engine.call("GET", "/info")).text).not.toMatch(/JoinTokens|SWMTKN/);
 });
 
@@ -98,7 +98,7 @@ test("info on a worker and outside of a swarm", async () => {
   });
 });
 
-test("info on a manager without a leader says that it is a manager, and what is wrong", async () => {
+test("info on a manager without a leader shows its role and the error", async () => {
   engine.status = { ...engine.status, controlAvailable: false, error: "there is no leader" };
   engine.swarm.control.getCluster = () => new Promise(() => undefined);
   expect((await engine.call("GET", "/info")).json).toMatchObject({

@@ -22,7 +22,7 @@ async function found(filter: unknown): Promise<string[]> {
   return tasks.map((task) => task.ID.replace(/0+$/, ""));
 }
 
-test("a task, by id, name and start of the id", async () => {
+test("a task is found by id, name or start of the id", async () => {
   const spec = serviceSpec().task;
   await addTasks(
     engine.swarm.store,
@@ -66,7 +66,7 @@ test("a task, by id, name and start of the id", async () => {
   expect(missing).toMatchObject({ status: 404, json: { message: "task x not found" } });
 });
 
-test("a task without a node shows none, and a time that is out of its mind does not hide it", async () => {
+test("a task is shown even without a node, or with a time that is out of range", async () => {
   const { status } = taskDraft("one", web);
   await addTasks(
     engine.swarm.store,
@@ -80,7 +80,7 @@ test("a task without a node shows none, and a time that is out of its mind does 
   expect(answer.json).toMatchObject({ Status: { Timestamp: "9999-12-31T23:59:59.999Z" } });
 });
 
-test("filters", async () => {
+test("lists can be filtered", async () => {
   await addTasks(
     engine.swarm.store,
     taskDraft("one", web),
@@ -114,7 +114,7 @@ test.each([
   expect(answer).toMatchObject({ status, json: { message } });
 });
 
-test("up to date is what is as the service wants it now", async () => {
+test("the filter _up-to-date selects tasks with the service's current spec", async () => {
   const changed = { ...serviceSpec().task, forceUpdate: 1 };
   await addTasks(
     engine.swarm.store,

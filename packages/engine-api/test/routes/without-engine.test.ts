@@ -13,7 +13,7 @@ test.each(["/containers/json?all=1", "/images/json", "/plugins"])("%s is empty",
   expect(await engine.call("GET", `/v1.50${path}`)).toMatchObject({ status: 200, json: [] });
 });
 
-test("lists of other shapes are empty too", async () => {
+test("lists with other formats are empty too", async () => {
   expect((await engine.call("GET", "/volumes")).json).toEqual({ Volumes: [], Warnings: null });
   expect((await engine.call("GET", "/system/df")).json).toMatchObject({
     Images: [],
