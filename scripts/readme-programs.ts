@@ -52,6 +52,8 @@ export function extractPrograms(page: string): ReadmeProgram[] {
 
 function packageOf(page: string): string {
   const folder = dirname(page);
+  // Its program embeds a node, on which the client must not depend. The app has both packages.
+  if (basename(folder) === "client") return resolve(folder, "../../apps/swarm-node");
   return basename(folder) === "docs" ? dirname(folder) : folder;
 }
 

@@ -57,4 +57,5 @@ export type {
   TaskJson,
   TaskSpecJson,
   UpdateConfigJson,
+  VersionJson,
 } from "@waggle/engine-api";

@@ -9,6 +9,7 @@ import type {
   TaskJson,
 } from "@waggle/engine-api";
 import { type Connection, encodeFilters, pathOf } from "./connection.ts";
+import { ClientError } from "./errors.ts";
 import type { CallOptions, ListOptions, RequestOptions } from "./options.ts";
 import { type LogLine, type LogOptions, readLogs } from "./streams.ts";
 import { type Change, update } from "./update.ts";
@@ -120,7 +121,11 @@ export function createNetworks(http: Connection): Networks {
   const { list, inspect, remove } = commonCalls<NetworkJson>(http, "/networks");
   return {
     list,
-    inspect,
+    // The path of an empty name is that of the list.
+    inspect: (name, options) =>
+      name === ""
+        ? Promise.reject(new ClientError("refused", "the name of a network cannot be empty"))
+        : inspect(name, options),
     remove,
     create: (spec, options) =>
       http.json("POST", "/networks/create", {

@@ -48,6 +48,12 @@ describe("requests over a stream", () => {
     ]);
   });
 
+  it("does not take the list of networks for one without a name", async () => {
+    await expect(connectTo(() => []).client.networks.inspect("")).rejects.toMatchObject({
+      code: "refused",
+    });
+  });
+
   it("sends the key of a backup in a header", async () => {
     const { client, requests } = connectTo(() => ({}));
     await client.swarm.restore(Readable.from([Buffer.from("file")]), { key: "k", dryRun: true });

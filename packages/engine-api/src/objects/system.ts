@@ -38,6 +38,7 @@ export function writeVersion(system: SystemInfo): VersionJson {
 
 /** The used part of Docker's response of `/version`. */
 export interface EngineVersion {
+  readonly Version: string;
   readonly ApiVersion?: string;
   readonly MinAPIVersion?: string;
   readonly Components?: VersionJson["Components"] | null;

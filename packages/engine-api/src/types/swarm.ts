@@ -122,8 +122,10 @@ export interface SwarmInfoJson {
 
 /** The response of `GET /version`. It also has Docker's other fields. */
 export interface VersionJson {
+  readonly Version: string;
   readonly ApiVersion: string;
   readonly MinAPIVersion: string;
-  readonly Components: readonly Readonly<{ Name: string; Version: string; Details?: TextMap }>[];
+  /** Old Docker Engines have none. */
+  readonly Components?: readonly Readonly<{ Name: string; Version: string; Details?: TextMap }>[];
   readonly [field: string]: unknown;
 }

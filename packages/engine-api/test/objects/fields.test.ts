@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { RecordCodec } from "../../src/json/record.ts";
 import {
@@ -176,6 +177,17 @@ test.each(docker.map(([codec, fields]) => [codec.name, codec, fields] as const))
     expect([...outcomes.keys()].sort()).toEqual(words(fields).sort());
   },
 );
+
+test("the exported types name each supported field", () => {
+  const folder = new URL("../../src/types/", import.meta.url);
+  const source = readdirSync(folder).map((file) => readFileSync(new URL(file, folder), "utf8"));
+  const named = new Set(source.join().match(/\w+(?=\??:|")/g));
+  const missing = docker.flatMap(([{ outcomes }]) =>
+    [...outcomes].filter(([field, outcome]) => outcome === "done" && !named.has(field)),
+  );
+  // The first has no supported fields of its own, and the client takes the second as an argument.
+  expect(missing.map(([field]) => field).sort()).toEqual(["TaskDefaults", "UnlockKey"]);
+});
 
 test("the page lists how each field and parameter is handled", async () => {
   const fields = docker.flatMap(([{ name, outcomes }]) =>

@@ -1,20 +1,12 @@
-import * as z from "zod";
-import { infoSchema } from "../../cli/api-types.ts";
-import { createEngineClient } from "../../cli/engine-client.ts";
+import { createClient, type InfoJson, type VersionJson } from "@waggle/client";
 import { messageOf } from "../../errors.ts";
 import { DOCTOR_ANSWER_MS, type Identity, readIdentity } from "@waggle/node/maintenance";
 import type { Finding } from "@waggle/node/host";
 
-const versionSchema = z.looseObject({
-  Version: z.string(),
-  ApiVersion: z.string().default(""),
-  Components: z.array(z.looseObject({ Name: z.string(), Version: z.string() })).nullish(),
-});
-
 /** What a node or a Docker Engine says of itself. */
 export interface SocketAnswer {
-  readonly version: z.output<typeof versionSchema>;
-  readonly swarm: z.output<typeof infoSchema>["Swarm"];
+  readonly version: VersionJson;
+  readonly swarm: InfoJson["Swarm"];
 }
 
 /** The node of this machine, as its data directory and its socket describe it. */
@@ -33,18 +25,18 @@ export interface Subject {
 
 /** Asks the Engine API at a Unix socket. Returns the error if there is no answer in time. */
 export async function askSocket(path: string): Promise<SocketAnswer | Error> {
-  const client = createEngineClient(path);
-  const timer = setTimeout(() => void client.close(), DOCTOR_ANSWER_MS);
+  const client = createClient({ socketPath: path, timeoutMs: DOCTOR_ANSWER_MS });
   try {
-    const version = await client.get("/version", versionSchema);
-    return { version, swarm: (await client.get("/info", infoSchema)).Swarm };
+    const [version, info] = await Promise.all([client.version(), client.info()]);
+    // Any program may listen there.
+    const { Swarm: swarm } = info as Partial<InfoJson>;
+    return swarm === undefined ? new Error("it does not serve Docker's API") : { version, swarm };
   } catch (error) {
     return error instanceof Error && error.cause instanceof Error
       ? error.cause
       : new Error(messageOf(error));
   } finally {
-    clearTimeout(timer);
-    await client.close();
+    client.close();
   }
 }
 
@@ -93,7 +85,7 @@ function nodeFinding(answer: SocketAnswer | Error, socketPath: string, isMember:
       : "swarm-node run, or systemctl restart swarm-node";
     return { ...base, level: isMember && !isForbidden ? "fault" : "warning", message, fix };
   }
-  const { LocalNodeState: state, ControlAvailable: isManager, Error: error = "" } = answer.swarm;
+  const { LocalNodeState: state, ControlAvailable: isManager, Error: error } = answer.swarm;
   if (state === "locked")
     return { ...base, level: "fault", message: "it is locked", fix: "swarm-node unlock" };
   if (error !== "") return { ...base, level: "fault", message: error.replace(/\.$/, "") };
