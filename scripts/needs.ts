@@ -14,6 +14,7 @@ const LIBRARIES = `/usr/lib/${process.arch === "arm64" ? "aarch64" : "x86_64"}-l
 
 /** The Debian package of each program. */
 const PROGRAMS: Readonly<Record<string, string>> = {
+  bash: "bash",
   busybox: "busybox-static",
   cc: "gcc",
   chromium: "chromium",
@@ -27,6 +28,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   dockerd: "docker.io",
   etcd: "etcd-server",
   etcdctl: "etcd-client",
+  fish: "fish",
   hostname: "hostname",
   htpasswd: "apache2-utils",
   ip: "iproute2",
@@ -60,6 +62,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   wg: "wireguard-tools",
   "wireguard-go": "wireguard-go",
   wrk: "wrk",
+  zsh: "zsh",
 };
 
 /** Programs that Debian does not have. conda-forge has each under its name. */

@@ -49,5 +49,8 @@ export const OPTION_SECONDS_MAX = 1_000_000;
 /** Longest time for which a client command waits for a node that has not yet locked its data directory. */
 export const START_GRACE_MS_MAX = 2_000;
 
-/** Bytes of a frame that a client command reads: more than the longest line of a log. A larger one ends the command. */
-export const CLIENT_FRAME_BYTES_MAX = 2 * 1024 * 1024;
+/** Bytes of a file or of standard input that a command reads. A larger one is refused. */
+export const INPUT_FILE_BYTES_MAX = 16 * 1024 * 1024;
+
+/** How long the completion in a shell waits for the names in the swarm. */
+export const COMPLETION_TIMEOUT_MS = 1_000;

@@ -1,5 +1,5 @@
+import { isClientError } from "@waggle/client";
 import { CommanderError, InvalidArgumentError } from "commander";
-import { EngineClientError } from "./cli/engine-client.ts";
 import { useCliTerms } from "./cli/cli-terms.ts";
 import { createProgram } from "./cli/program.ts";
 import { messageOf } from "./errors.ts";
@@ -27,7 +27,7 @@ try {
     process.exitCode = error.exitCode === 0 ? 0 : 2;
   } else {
     process.stderr.write(`swarm-node: ${useCliTerms(messageOf(error))}\n`);
-    const unreachable = error instanceof EngineClientError && error.code === "unreachable";
-    process.exitCode = unreachable ? 3 : 1;
+    const code = isClientError(error) ? error.code : "";
+    process.exitCode = ["unreachable", "interrupted", "timeout"].includes(code) ? 3 : 1;
   }
 }

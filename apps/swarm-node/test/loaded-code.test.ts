@@ -21,10 +21,10 @@ function packagesOf(entry: string): string[] {
 
 it("a client command loads no code of a node", () => {
   expect(packagesOf("apps/swarm-node/src/main.ts")).toEqual([
+    "@waggle/client",
     "@waggle/node/host",
     "commander",
     "string-width",
-    "zod",
   ]);
   expect(packagesOf("packages/node/src/host.ts")).toEqual(["zod"]);
 });

@@ -52,6 +52,11 @@ export interface Files extends Collection<FileJson> {
 
 /** The networks of the swarm, and of the node's Docker Engine. */
 export interface Networks extends Collection<NetworkJson> {
+  /** With `verbose`, a network of the swarm has `Services`. */
+  inspect(
+    name: string,
+    options?: CallOptions & { readonly verbose?: boolean | undefined },
+  ): Promise<NetworkJson>;
   /** The default driver is `overlay`. */
   create(
     spec: NetworkSpecJson,
@@ -125,7 +130,7 @@ export function createNetworks(http: Connection): Networks {
     inspect: (name, options) =>
       name === ""
         ? Promise.reject(new ClientError("refused", "the name of a network cannot be empty"))
-        : inspect(name, options),
+        : inspect(name, { ...options, query: { verbose: options?.verbose } }),
     remove,
     create: (spec, options) =>
       http.json("POST", "/networks/create", {

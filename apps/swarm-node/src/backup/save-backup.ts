@@ -1,10 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
-import { open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { open, rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
+import type { Client } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
-import type { EngineClient } from "../cli/engine-client.ts";
-import { codeOf, messageOf, NodeError } from "../errors.ts";
+import { readText } from "../cli/read-file.ts";
+import { codeOf, NodeError } from "../errors.ts";
 import { syncDirectory } from "@waggle/node/host";
 import { checkBackup, formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
 
@@ -15,7 +16,7 @@ const KEY_BYTES = 32;
  * is written just before that, so a refused command leaves none.
  */
 export async function saveBackup(
-  client: EngineClient,
+  client: Client,
   { file, keyFile }: { readonly file: string; readonly keyFile?: string | undefined },
   io: CliIo,
 ): Promise<void> {
@@ -25,16 +26,17 @@ export async function saveBackup(
       `${file} exists already, or is the key file. Nothing was written. Choose another name.`,
     );
   const isNewKey = keyFile !== undefined && !existsSync(keyFile);
-  const key = keyFile === undefined ? "" : isNewKey ? createKey() : await readKeyFile(keyFile);
+  const key = keyFile === undefined ? "" : isNewKey ? createKey() : await readKeyFile(keyFile, io);
   const partial = `${file}.${process.pid}.partial`;
   try {
-    await writePrivate(partial, client.stream("/swarm/backup", io.signal, { Key: key }), file);
-    if (io.signal.aborted)
-      throw new NodeError("unavailable", "interrupted. No backup was written.");
+    await writePrivate(partial, client.swarm.backup({ key, signal: io.signal }), file);
     await checkBackup(createReadStream(partial));
     if (isNewKey) await writeKeyFile(keyFile, key, io);
     await rename(partial, file);
     await syncDirectory(dirname(file));
+  } catch (error) {
+    if (error !== io.signal.reason) throw error;
+    throw new NodeError("unavailable", "interrupted. No backup was written.");
   } finally {
     // `rm` fails in a folder that may not be read, and would hide the first error.
     if (existsSync(partial)) await rm(partial);
@@ -45,15 +47,13 @@ export async function saveBackup(
 }
 
 /** Returns the key as users see it. @throws NodeError `invalid-argument` */
-export async function readKeyFile(path: string): Promise<string> {
+export async function readKeyFile(path: string, io: CliIo): Promise<string> {
+  const text = await readText(path, io);
   try {
-    return formatUnlockKey(parseUnlockKey(await readFile(path, "utf8")));
+    return formatUnlockKey(parseUnlockKey(text));
   } catch (cause) {
-    const reason =
-      cause instanceof NodeError ? "it does not contain a key (SWMKEY-1-…)" : messageOf(cause);
-    throw new NodeError("invalid-argument", `cannot use the key file ${path}: ${reason}`, {
-      cause,
-    });
+    const message = `cannot use the key file ${path}: it does not contain a key (SWMKEY-1-…)`;
+    throw new NodeError("invalid-argument", message, { cause });
   }
 }
 

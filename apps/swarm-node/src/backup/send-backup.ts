@@ -1,9 +1,8 @@
 import { createReadStream } from "node:fs";
-import * as z from "zod";
+import type { Client, NodeSpecJson, RestoreJson } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
 import { readKey } from "../cli/commands/autolock.ts";
-import type { EngineClient } from "../cli/engine-client.ts";
-import { type Format, formatAge, renderJson } from "../cli/output.ts";
+import { type Format, ago, renderJson } from "../cli/output.ts";
 import { codeOf, NodeError } from "../errors.ts";
 import {
   type BackupHeader,
@@ -18,42 +17,25 @@ export interface RestoreOptions {
   readonly keyFile?: string;
   readonly listenAddr?: string;
   readonly advertiseAddr?: string;
-  readonly availability?: string;
+  readonly availability?: NodeSpecJson["Availability"];
   readonly withoutNodes: boolean;
   readonly dryRun: boolean;
   readonly format: Format;
 }
 
-const restoreSchema = z.looseObject({
-  NodeID: z.string(),
-  Addr: z.string(),
-  CreatedAt: z.string(),
-  RemovedManagers: z.array(z.string()),
-  Workers: z.number(),
-  Services: z.number(),
-  Secrets: z.number(),
-  Autolock: z.boolean(),
-});
-
 /** `swarm-node restore` */
 export async function sendBackup(
-  client: EngineClient,
+  client: Client,
   options: RestoreOptions & { readonly file: string },
   io: CliIo,
 ): Promise<void> {
   const { file, keyFile } = options;
   const { usesUnlockKey } = await checkFile(file);
   const key =
-    keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile);
-  const query = new URLSearchParams({
-    listenAddr: options.listenAddr ?? "",
-    advertiseAddr: options.advertiseAddr ?? "",
-    availability: options.availability ?? "",
-    withoutNodes: String(options.withoutNodes),
-    dryRun: String(options.dryRun),
-  });
-  const upload = { content: createReadStream(file), headers: { "x-backup-key": key } };
-  const restored = await client.upload(`/swarm/restore?${query.toString()}`, upload, restoreSchema);
+    keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile, io);
+  const { listenAddr, advertiseAddr, availability, withoutNodes, dryRun } = options;
+  const how = { key, listenAddr, advertiseAddr, availability, withoutNodes, dryRun };
+  const restored = await client.swarm.restore(createReadStream(file), how);
   io.out(options.format === "json" ? renderJson(restored) : describe(restored, options));
 }
 
@@ -80,7 +62,7 @@ async function askForKey(io: CliIo, usesUnlockKey: boolean): Promise<string> {
   }
 }
 
-function describe(restored: z.output<typeof restoreSchema>, options: RestoreOptions): string {
+function describe(restored: RestoreJson, options: RestoreOptions): string {
   const { dryRun, withoutNodes } = options;
   const { NodeID: id, Addr: address, CreatedAt: time, Workers: workers } = restored;
   const removed = restored.RemovedManagers.map((name) => `manager ${name}`);
@@ -90,7 +72,7 @@ function describe(restored: z.output<typeof restoreSchema>, options: RestoreOpti
       ? `The backup is intact, and the key opens it. A restored node would become manager ${id}.`
       : `Swarm restored: this node (${id}) is now its only manager, at ${address}.`,
     "",
-    `Made:      ${time} (${formatAge(Date.now() - Date.parse(time))} ago)`,
+    `Made:      ${time} (${ago(time)})`,
     `Contains:  services: ${restored.Services}, secrets: ${restored.Secrets}, workers: ${workers}`,
     `${dryRun ? "Removes:" : "Removed:"}   ${removed.join(", ") || "no nodes"}`,
     "",

@@ -1,3 +1,4 @@
+import type { Filters } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CliIo } from "./context.ts";
 
@@ -10,14 +11,30 @@ export function readDurationMs(text: string): number | undefined {
   return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0);
 }
 
-/** Collects `--env`. As with docker, a name without `=` takes its value from the environment of this command. */
-export function collectVariables(
-  env: CliIo["env"],
-): (entry: string, previous: readonly string[]) => readonly string[] {
-  return (entry, previous) => {
-    const value = !entry.includes("=") && Object.hasOwn(env, entry) ? env[entry] : undefined;
-    return [...previous, value === undefined ? entry : `${entry}=${value}`];
-  };
+/** Returns Unix seconds, with all digits of the fraction: they identify an event. */
+export function readTime(text: string): string {
+  if (/^\d{1,12}(\.\d{1,9})?$/.test(text)) return text;
+  const agoMs = readDurationMs(text);
+  if (agoMs !== undefined) return (Math.max(0, Date.now() - agoMs) / 1_000).toFixed(3);
+  const timeMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : NaN;
+  if (timeMs >= 0) return `${Math.floor(timeMs / 1_000)}${/\.\d{1,9}/.exec(text)?.[0] ?? ""}`;
+  throw new InvalidArgumentError(
+    "expected a time such as 10m, 1h30m, 2026-11-22T12:00:00Z, or Unix seconds.",
+  );
+}
+
+/** Collects `--filter`. */
+export function collectFilters(text: string, before: Filters = {}): Filters {
+  const [, key, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (key === undefined || value === undefined)
+    throw new InvalidArgumentError("--filter needs key=value, such as label=tier=front.");
+  return { ...before, [key]: [before[key] ?? [], value].flat() };
+}
+
+/** Reads `--env`. As with docker, a name without `=` takes its value from the environment of this command. */
+export function withValue(entry: string, env: CliIo["env"]): string {
+  const value = !entry.includes("=") && Object.hasOwn(env, entry) ? env[entry] : undefined;
+  return value === undefined ? entry : `${entry}=${value}`;
 }
 
 /**

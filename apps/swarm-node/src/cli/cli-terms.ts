@@ -1,10 +1,20 @@
+/** What follows `docker` in the node's messages, and what follows `swarm-node` for the same. The first match counts. */
+const COMMANDS: readonly (readonly [RegExp, string])[] = [
+  [/\bdocker swarm ca --rotate\b/g, "ca rotate"],
+  [/\bdocker swarm update --autolock=true\b/g, "autolock on"],
+  [/\bdocker swarm (init|join|leave|unlock)\b/g, "$1"],
+  [/\bdocker node demote\b/g, "node update --role worker"],
+  [/\bdocker node promote\b/g, "node update --role manager"],
+  [/\bdocker (node|service|secret|config|network (?:create|ls|inspect|rm)|info|exec)\b/g, "$1"],
+];
+
 /**
- * The node's error messages name docker commands, because docker clients show them too. This replaces them with the
- * commands of `swarm-node`, and removes gRPC codes.
+ * The node's messages name docker commands, because docker clients show them too. This replaces them with the commands
+ * of `swarm-node`, and removes gRPC codes.
  */
 export function useCliTerms(message: string): string {
-  return message
-    .replaceAll(/rpc error: code = \w+ desc = /g, "")
-    .replaceAll(/\bdocker swarm (init|join-token|join|leave|unlock-key|unlock)\b/g, "swarm-node $1")
-    .replaceAll(/\bdocker (node|service) (?!demote|promote)/g, "swarm-node $1 ");
+  return COMMANDS.reduce(
+    (text, [docker, own]) => text.replaceAll(docker, `swarm-node ${own}`),
+    message.replaceAll(/rpc error: code = \w+ desc = /g, ""),
+  );
 }

@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
-import { InvalidArgumentError } from "commander";
+import { type Client, ClientError, createClient, isClientError } from "@waggle/client";
+import { type Command, InvalidArgumentError } from "commander";
 import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { awaitStartingNode } from "./await-starting-node.ts";
-import { createEngineClient, type EngineClient } from "./engine-client.ts";
+import { describeNoAnswer } from "./no-answer.ts";
 
 /** Streams and environment of the command line. Tests pass their own. */
 export interface CliIo {
@@ -83,18 +84,22 @@ function directoryOf(options: GlobalOptions, path: string, io: CliIo): string {
   return options.dataDir ?? variable(io.env, "WAGGLE_DATA_DIR") ?? dirname(path);
 }
 
-/** Runs `use` with a client of the node's API, then closes the client. */
+/** Runs `use` with a client of the node that the command's options select, then closes the client. */
 export async function withClient<T>(
-  options: GlobalOptions,
+  command: Command,
   io: CliIo,
-  use: (client: EngineClient) => Promise<T>,
+  use: (client: Client) => Promise<T>,
 ): Promise<T> {
+  const options = command.optsWithGlobals<GlobalOptions>();
   const path = clientSocketPath(options, io);
   await awaitStartingNode(path, directoryOf(options, path, io), io);
-  const client = createEngineClient(path);
+  const client = createClient({ socketPath: path });
   try {
     return await use(client);
+  } catch (error) {
+    if (!isClientError(error) || error.code !== "unreachable") throw error;
+    throw new ClientError(error.code, describeNoAnswer(path, error.cause), { cause: error.cause });
   } finally {
-    await client.close();
+    client.close();
   }
 }

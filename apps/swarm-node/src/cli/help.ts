@@ -29,6 +29,6 @@ export const CREATE_EXAMPLES = `
 Examples:
 
   swarm-node service create --name web --replicas 2 process node server.js
-  swarm-node service create --name proxy nginx
+  swarm-node service create --name proxy -p 8080:80 --network front --secret tls.key nginx
 
 Write options before the image. Everything after the image is the command.`;

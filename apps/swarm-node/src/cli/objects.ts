@@ -1,38 +1,97 @@
-import { messageOf } from "../errors.ts";
 import {
-  type ApiNode,
-  type ApiService,
-  infoSchema,
-  nodeSchema,
-  serviceSchema,
-} from "./api-types.ts";
-import type { CliIo } from "./context.ts";
-import { type EngineClient, EngineClientError } from "./engine-client.ts";
+  type Client,
+  ClientError,
+  isClientError,
+  type Filters,
+  type NodeJson,
+} from "@waggle/client";
+import { type Command, Option } from "commander";
+import { collectFilters } from "./arguments.ts";
+import { type CliIo, withClient } from "./context.ts";
+import { type FormatOptions, formatOption, renderJson } from "./output.ts";
 
-/** How commands identify a service. */
-export const SERVICE_NAME = "name, id, or unique start of an id";
+/** How commands identify a service, secret, config or network. */
+export const OBJECT_NAME = "name, id, or unique start of an id";
 /** How commands identify a node. */
 export const NODE_NAME = "id, unique start of an id, hostname, or `self` for this node";
 
-type Reader = Pick<EngineClient, "get">;
-
-export function findService(client: Reader, name: string): Promise<ApiService> {
-  return client.get(`/services/${encodeURIComponent(name)}`, serviceSchema);
+/** What the commands `ls`, `inspect` and `rm` need to know about a kind. `Options` are the kind's own. */
+export interface Kind<T, Options = unknown> {
+  /** How an object is named, for the help. */
+  readonly naming: string;
+  /** The keys of `--filter`, for the help. */
+  readonly filters: string;
+  /** The description of `rm`. */
+  readonly removal: string;
+  readonly list: (client: Client, filters: Filters | undefined) => Promise<T[]>;
+  readonly inspect: (client: Client, name: string, options: Options) => Promise<T>;
+  readonly remove: (client: Client, name: string, options: Options) => Promise<void>;
+  /** The id that `ls` prints. */
+  readonly idOf: (object: T, options: Options) => string;
+  readonly printList: (
+    objects: readonly T[],
+    client: Client,
+    options: Options,
+  ) => void | Promise<void>;
+  /** The text of `inspect`. Default: JSON. */
+  readonly renderDetails?: (objects: readonly T[], options: Options) => string;
 }
 
-export async function findNode(client: Reader, name: string): Promise<ApiNode> {
-  return client.get(`/nodes/${encodeURIComponent(await resolveSelf(client, name))}`, nodeSchema);
+interface ListOptions extends FormatOptions {
+  readonly filter?: Filters;
+  readonly quiet: boolean;
 }
 
-/** Replaces `self`, which the API does not know, with the node's id. */
-export async function resolveSelf(client: Reader, name: string): Promise<string> {
-  if (name !== "self") return name;
-  // Outside a swarm there is no id. The next request then fails with the reason.
-  return (await client.get("/info", infoSchema)).Swarm.NodeID || name;
+/** Adds `ls`, `inspect` and `rm` to the command of a kind. Returns them, for the kind's own options. */
+export function addObjectCommands<T, Options>(
+  group: Command,
+  kind: Kind<T, Options>,
+  io: CliIo,
+): Readonly<Record<"ls" | "inspect" | "rm", Command>> {
+  const noun = group.name();
+  const ls = group
+    .command("ls")
+    .alias("list")
+    .description(`list ${noun}s`)
+    .option("-f, --filter <key=value>", `${kind.filters} (repeatable)`, collectFilters)
+    .addOption(new Option("-q, --quiet", "print only the ids").conflicts("json"))
+    .addOption(formatOption());
+  ls.action(() =>
+    withClient(ls, io, async (client) => {
+      const options = ls.opts<ListOptions & Options>();
+      const found = await kind.list(client, options.filter);
+      if (options.quiet) io.out(found.map((each) => `${kind.idOf(each, options)}\n`).join(""));
+      else if (options.format === "json") io.out(renderJson(found));
+      else await kind.printList(found, client, options);
+    }),
+  );
+  const inspect = group
+    .command("inspect")
+    .description(`show all details of ${noun}s as JSON`)
+    .argument(`<${noun}...>`, kind.naming)
+    .addOption(formatOption("-f, --format <format>"));
+  inspect.action((names: string[]) =>
+    withClient(inspect, io, async (client) => {
+      const options = inspect.opts<FormatOptions & Options>();
+      const found = await Promise.all(names.map((name) => kind.inspect(client, name, options)));
+      io.out(kind.renderDetails?.(found, options) ?? renderJson(found));
+    }),
+  );
+  const rm = group
+    .command("rm")
+    .alias("remove")
+    .description(kind.removal)
+    .argument(`<${noun}...>`, kind.naming);
+  rm.action((names: string[]) =>
+    withClient(rm, io, (client) =>
+      removeEach(names, io, (name) => kind.remove(client, name, rm.opts<object & Options>())),
+    ),
+  );
+  return { ls, inspect, rm };
 }
 
 /** Removes objects and prints their names. As with docker, a refused one does not keep the others. */
-export async function removeEach(
+async function removeEach(
   names: readonly string[],
   io: Pick<CliIo, "out">,
   remove: (name: string) => Promise<void>,
@@ -44,11 +103,25 @@ export async function removeEach(
       io.out(`${name}\n`);
     } catch (error) {
       // Without a node or a leader, the others would only wait for the same error.
-      const isOfObject =
-        error instanceof EngineClientError && error.code === "refused" && error.status !== 503;
+      const isOfObject = isClientError(error) && error.code === "refused" && error.status !== 503;
       if (!isOfObject) throw error;
-      reasons.add(messageOf(error));
+      reasons.add(error.message);
     }
   }
-  if (reasons.size > 0) throw new EngineClientError("refused", [...reasons].join("\n"), {});
+  if (reasons.size > 0) throw new ClientError("refused", [...reasons].join("\n"));
+}
+
+export function isNotFound(error: unknown): boolean {
+  return isClientError(error) && error.status === 404;
+}
+
+export async function findNode(client: Client, name: string): Promise<NodeJson> {
+  return client.nodes.inspect(await resolveSelf(client, name));
+}
+
+/** Replaces `self`, which the API does not know, with the node's id. */
+export async function resolveSelf(client: Client, name: string): Promise<string> {
+  if (name !== "self") return name;
+  // Outside a swarm there is no id. The next request then fails with the reason.
+  return (await client.info()).Swarm.NodeID || name;
 }

@@ -1,20 +1,53 @@
 import { Option } from "commander";
 import stringWidth from "string-width";
+import { useCliTerms } from "./cli-terms.ts";
+import type { CliIo } from "./context.ts";
 
 export type Format = "table" | "json";
 
-/** The option `--format` of all listing commands. */
-export function formatOption(): Option {
-  return new Option("--format <format>", "output format")
-    .choices(["table", "json"])
-    .default("table");
+export interface FormatOptions {
+  readonly format: Format;
+}
+
+/** The option `--format` of all commands that print data. `createProgram` adds `--json` to each of them. */
+export function formatOption(usage = "--format <format>"): Option {
+  return new Option(usage, "output format").choices(["table", "json"]).default("table");
+}
+
+/** Prints data as text or as JSON. */
+export function print<T>(
+  data: T,
+  render: (data: T) => string,
+  { format }: FormatOptions,
+  io: Pick<CliIo, "out">,
+): void {
+  io.out(format === "json" ? renderJson(data) : render(data));
+}
+
+/** Prints the id of a new object. */
+export function printCreated(
+  { ID, Warnings = [] }: { readonly ID: string; readonly Warnings?: readonly string[] },
+  options: FormatOptions,
+  io: CliIo,
+): void {
+  printWarnings(Warnings, io);
+  print({ ID, Warnings }, () => `${ID}\n`, options, io);
+}
+
+export function printWarnings(warnings: readonly string[], io: CliIo): void {
+  for (const warning of warnings) io.err(`${useCliTerms(warning)}\n`);
+}
+
+/** Replaces control characters with spaces. Texts from other nodes must not add lines or control the terminal. */
+export function oneLine(text: string): string {
+  return text.replaceAll(/\p{Cc}+/gu, " ");
 }
 
 const COLUMN_GAP = 2;
 
 /** Renders a table without borders. Each row is one line: line breaks and other control characters become spaces. */
 export function renderTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lines = [head, ...rows].map((row) => row.map((text) => text.replace(/\p{Cc}+/gu, " ")));
+  const lines = [head, ...rows].map((row) => row.map(oneLine));
   const widths = head.map((_, column) =>
     lines.reduce((widest, line) => Math.max(widest, widthOf(line[column] ?? "")), 0),
   );
@@ -40,6 +73,16 @@ export function shortId(id: string): string {
 /** Formats a number with its noun: `1 node`, `2 nodes`. */
 export function counted(count: number, one: string, many = `${one}s`): string {
   return `${count} ${count === 1 ? one : many}`;
+}
+
+/** Orders objects by name, with `web2` before `web10`. */
+export function byName(a: { readonly Name: string }, b: { readonly Name: string }): number {
+  return a.Name.localeCompare(b.Name, "en", { numeric: true });
+}
+
+/** Formats a time of the API as `3 minutes ago`. */
+export function ago(time: string): string {
+  return `${formatAge(Date.now() - Date.parse(time))} ago`;
 }
 
 /** Formats an age for tables, such as `3 minutes`. */

@@ -1,14 +1,17 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { refuseEmptyArguments } from "./arguments.ts";
 import { addAutolockCommands } from "./commands/autolock.ts";
 import { addBackupCommands } from "./commands/backup.ts";
 import { addCaCommands } from "./commands/ca.ts";
+import { addCompletionCommands } from "./commands/completion.ts";
 import { addDashboardCommand } from "./commands/dashboard.ts";
 import { addDemoCommand } from "./commands/demo.ts";
 import { addDoctorCommands } from "./commands/doctor.ts";
 import { addEventsCommand } from "./commands/events.ts";
 import { addExplainCommands } from "./commands/explain.ts";
 import { addExecCommand } from "./commands/exec.ts";
+import { addFileCommands } from "./commands/files.ts";
+import { addNetworkCommands } from "./commands/network.ts";
 import { addNodeCommands } from "./commands/node.ts";
 import { addPlanCommands } from "./commands/plan.ts";
 import { addRunCommand } from "./commands/run.ts";
@@ -35,7 +38,7 @@ export function createProgram(io: CliIo): Command {
     .configureOutput({
       writeOut: io.out,
       writeErr: io.err,
-      outputError: (message, write) => write(message + suggestCommand(program, message)),
+      outputError: (message, write) => write(suggestCommand(program, message)),
     })
     .hook("preAction", (_program, command) => refuseEmptyArguments(command))
     // Commands that are added later inherit this. Errors are thrown, and `main.ts` sets the exit code.
@@ -47,21 +50,27 @@ export function createProgram(io: CliIo): Command {
   addBackupCommands(program, io);
   addNodeCommands(program, io);
   addServiceCommands(program, io);
+  addFileCommands(program, "secret", io);
+  addFileCommands(program, "config", io);
+  addNetworkCommands(program, io);
   addExecCommand(program, io);
   addEventsCommand(program, io);
   addExplainCommands(program, io);
   addPlanCommands(program, io);
   addDoctorCommands(program, io);
   addDashboardCommand(program, io);
-  addNodeOptions(program);
+  addCommonOptions(program);
   // These commands do not need a running node. `systemd install` has the options of `run`.
   addSystemdCommands(program, io);
   addDemoCommand(program, io);
+  addCompletionCommands(program, io);
   return program;
 }
 
-/** Options that select a node. They can be written before or after the name of a command. */
-function addNodeOptions(command: Command): void {
+/** Adds `--json`, and the options that select a node. These can be written before or after the name of a command. */
+function addCommonOptions(command: Command): void {
+  if (command.options.some(({ long }) => long === "--format"))
+    command.addOption(new Option("--json", "short for --format json").implies({ format: "json" }));
   command
     .option(
       "--socket <path>",
@@ -71,5 +80,5 @@ function addNodeOptions(command: Command): void {
       "--data-dir <path>",
       "the node's data directory (default: $WAGGLE_DATA_DIR, or /var/lib/waggle for root and ~/.local/share/waggle for other users)",
     );
-  for (const child of command.commands) addNodeOptions(child);
+  for (const child of command.commands) addCommonOptions(child);
 }

@@ -1,7 +1,14 @@
 import type { Command } from "commander";
 
 /** Commands of docker that `swarm-node` does not have. */
-const DOCKER_ONLY = ["config", "cp", "network", "secret", "stack", "volume"];
+const DOCKER_ONLY = [
+  "cp",
+  "stack",
+  "volume",
+  "network connect",
+  "network disconnect",
+  "network prune",
+];
 
 /** Commands of docker that `swarm-node` has in another form. */
 const OTHER_FORMS: ReadonlyMap<string, string> = new Map([
@@ -12,11 +19,12 @@ const OTHER_FORMS: ReadonlyMap<string, string> = new Map([
   ["version", "--version"],
 ]);
 
-/** Returns a line to add to the error about an unknown command: `service logs` for `logs`. Otherwise returns "". */
+/** In the error about an unknown command, replaces commander's guess with a better one: `service logs` for `logs`. */
 export function suggestCommand(program: Command, message: string): string {
-  const name = /^error: unknown command '(.+)'/.exec(message)?.[1] ?? "";
-  if (DOCKER_ONLY.includes(name))
-    return `(Use the docker command line with the node's socket: docker -H unix://SOCKET ${name})\n`;
+  const [error = "", name = ""] = /^error: unknown command '(.+)'\n/.exec(message) ?? [];
+  const ofDocker = DOCKER_ONLY.find((words) => words.split(" ").at(-1) === name);
+  if (ofDocker !== undefined)
+    return `${error}(Use the docker command line with the node's socket: docker -H unix://SOCKET ${ofDocker})\n`;
   const other = OTHER_FORMS.get(name);
   const commands =
     other === undefined
@@ -25,5 +33,5 @@ export function suggestCommand(program: Command, message: string): string {
           .map((group) => `${group.name()} ${name}`)
       : [other];
   const shown = commands.map((command) => `${program.name()} ${command}`).join(" or ");
-  return shown === "" ? "" : `(Did you mean ${shown}?)\n`;
+  return shown === "" ? message : `${error}(Did you mean ${shown}?)\n`;
 }

@@ -1,40 +1,26 @@
-import * as z from "zod";
-import { nodeSchema } from "../cli/api-types.ts";
-import type { EngineClient } from "../cli/engine-client.ts";
+import type { Client } from "@waggle/client";
 import { findNode } from "../cli/objects.ts";
 import { DOCTOR_PATHS_AT_ONCE } from "../limits.ts";
 import type { Finding } from "@waggle/node/host";
-
-const findingsSchema = z.array(
-  z.object({
-    level: z.enum(["ok", "warning", "fault"]),
-    check: z.string(),
-    subject: z.string(),
-    message: z.string(),
-    fix: z.string().exactOptional(),
-  }),
-);
 
 /**
  * Lets a manager check the path between two nodes, or those between one node and all others.
  * @param first Default: the manager.
  */
 export async function checkSwarmNetwork(
-  client: Pick<EngineClient, "get" | "post">,
+  client: Client,
   first: string | undefined,
   second: string | undefined,
 ): Promise<Finding[]> {
   const idOf = async (name: string): Promise<string> => (await findNode(client, name)).ID;
-  const all = async (): Promise<string[]> =>
-    (await client.get("/nodes", nodeSchema.array())).map(({ ID }) => ID);
+  const all = async (): Promise<string[]> => (await client.nodes.list()).map(({ ID }) => ID);
   const ends = second === undefined ? await all() : [await idOf(second)];
   const from = await idOf(first ?? "self");
   const others = ends.filter((id) => id !== from);
   const queue = (others.length === 0 ? [from] : others).entries();
   const results: Finding[][] = [];
   const work = async (): Promise<void> => {
-    for (const [index, to] of queue)
-      results[index] = await client.post(`/nodes/${from}/check-path?to=${to}`, {}, findingsSchema);
+    for (const [index, to] of queue) results[index] = await client.nodes.checkPath(from, to);
   };
   await Promise.all(Array.from({ length: DOCTOR_PATHS_AT_ONCE }, work));
   // The findings on the first node come with each path.

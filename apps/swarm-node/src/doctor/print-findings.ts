@@ -1,5 +1,6 @@
+import { useCliTerms } from "../cli/cli-terms.ts";
 import type { CliIo } from "../cli/context.ts";
-import { type Format, renderJson } from "../cli/output.ts";
+import { type Format, oneLine, renderJson } from "../cli/output.ts";
 import type { Finding } from "@waggle/node/host";
 
 const LABELS = { ok: "ok", warning: "WARNING", fault: "FAULT" } as const;
@@ -20,6 +21,5 @@ export function printFindings(
 
 function renderFinding({ level, subject, message, fix }: Finding): string {
   const text = `${subject}: ${message}${fix === undefined ? "" : `. Fix: ${fix}`}`;
-  // Names and errors come from other nodes. They must not add lines or control the terminal.
-  return `${LABELS[level].padEnd(9)}${text.replaceAll(/\p{Cc}+/gu, " ")}\n`;
+  return `${LABELS[level].padEnd(9)}${oneLine(useCliTerms(text))}\n`;
 }

@@ -3,9 +3,9 @@ import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createClient } from "@waggle/client";
 import { expect, onTestFinished, test } from "vitest";
 import { saveBackup } from "../../src/backup/save-backup.ts";
-import { createEngineClient } from "../../src/cli/engine-client.ts";
 
 test("a refused backup creates neither the file nor the key file", async () => {
   const directory = await mkdtemp(join(tmpdir(), "waggle-backup-"));
@@ -14,9 +14,9 @@ test("a refused backup creates neither the file nor the key file", async () => {
     response.writeHead(503).end(JSON.stringify({ message: "This node is not a swarm manager." })),
   );
   await once(worker.listen(socket), "listening");
-  const client = createEngineClient(socket);
+  const client = createClient({ socketPath: socket });
   onTestFinished(async () => {
-    await client.close();
+    client.close();
     await once(worker.close(), "close");
     await rm(directory, { recursive: true });
   });

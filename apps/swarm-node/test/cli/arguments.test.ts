@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { collectVariables, readCommandLine, readDurationMs } from "../../src/cli/arguments.ts";
+import { readCommandLine, readDurationMs, withValue } from "../../src/cli/arguments.ts";
 
 it.each([
   ["5s", 5_000],
@@ -20,7 +20,7 @@ it.each([
   ["UNSET", "UNSET"],
   ["toString", "toString"],
 ])("reads --env %s", (given, entry) => {
-  expect(collectVariables({ A: "from the shell" })(given, ["B=2"])).toEqual(["B=2", entry]);
+  expect(withValue(given, { A: "from the shell" })).toBe(entry);
 });
 
 it("drops only a -- before the program", () => {

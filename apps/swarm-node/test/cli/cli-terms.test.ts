@@ -10,8 +10,12 @@ it.each([
   ['"docker swarm join-token worker" prints it', '"swarm-node join-token worker" prints it'],
   ["see docker service ps web", "see swarm-node service ps web"],
   ["docker service rollback web", "swarm-node service rollback web"],
-  // `swarm-node` does not have these commands.
-  ["docker swarm update, docker node promote", "docker swarm update, docker node promote"],
+  ["docker node demote a", "swarm-node node update --role worker a"],
+  ["docker swarm ca --rotate --ca-cert FILE", "swarm-node ca rotate --ca-cert FILE"],
+  ["`docker swarm update --autolock=true`", "`swarm-node autolock on`"],
+  ["docker network rm a && docker info", "swarm-node network rm a && swarm-node info"],
+  // `swarm-node` does not have these commands, or not all their options.
+  ["docker swarm update, docker network connect", "docker swarm update, docker network connect"],
 ])("%s", (said, shown) => {
   expect(useCliTerms(said)).toBe(shown);
 });

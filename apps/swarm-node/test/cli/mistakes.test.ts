@@ -1,46 +1,13 @@
 // Ordinary mistakes with the command line, on a real node in this process. Wrong names have a dash, so no id starts with them.
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { writeFile } from "node:fs/promises";
 import { beforeAll, expect, it } from "vitest";
-import { createProgram } from "../../src/cli/program.ts";
-import { startNode } from "../../../../packages/node/src/node.ts";
-import { createSilentLogger } from "../../../../packages/node/test/support/silent-logger.ts";
+import { TIMEOUT_MS, useLocalNode } from "./local-node.ts";
 
-/** The first `init` also loads the code of managers. */
-const TIMEOUT_MS = 120_000;
-let directory: string;
-
-async function cli(line: string): Promise<string> {
-  let printed = "";
-  await createProgram({
-    out: (text) => (printed += text),
-    err: () => undefined,
-    env: { WAGGLE_DATA_DIR: directory },
-    signal: new AbortController().signal,
-  }).parseAsync(line.split(" "), { from: "user" });
-  return printed;
-}
+const { cli, pathOf } = useLocalNode();
 
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), "waggle-mistakes-"));
-  const node = await startNode({
-    hostname: "one",
-    dataDirectory: directory,
-    socketPath: join(directory, "docker.sock"),
-    listenAddress: "127.0.0.1:0",
-    engineSocket: undefined,
-    usesOverlay: false,
-    stopsTasks: true,
-    logger: createSilentLogger(),
-  });
-  await cli("init --restart-wait=2m");
   await cli("service create -d --name=web --replicas=0 --restart-delay=1m30s process sleep 600");
-  return async () => {
-    await node.runUntil(AbortSignal.abort(), { stopTasks: true });
-    await rm(directory, { recursive: true, force: true });
-  };
-}, TIMEOUT_MS);
+});
 
 it("`self` is this node in every command", async () => {
   expect(await cli("explain node self")).toMatch(/^node one: /);
@@ -72,7 +39,7 @@ it("a wrong name in `rm` does not keep the other services", async () => {
 });
 
 it("`plan spec` reads the output of `service inspect`", async () => {
-  const [file, inspected] = [join(directory, "web.json"), await cli("service inspect web")];
+  const [file, inspected] = [pathOf("web.json"), await cli("service inspect web")];
   expect(inspected).toContain('"Delay": 90000000000');
   await writeFile(file, inspected);
   expect(await cli(`plan spec ${file} web`)).toContain("No task would start or stop.");

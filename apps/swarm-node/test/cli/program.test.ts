@@ -38,7 +38,7 @@ it("every command and option has a description", async () => {
     expect.arrayContaining(["run", "init", "join", "leave", "join-token", "info", "node"]),
   );
   expect(seen.filter((name) => name === "ls" || name === "inspect" || name === "rm")).toHaveLength(
-    6,
+    15,
   );
   expect(await failureOf(["node", "ls", "--help"])).toMatchObject({ exitCode: 0 });
   expect(printed.out).toContain("list nodes");
@@ -80,8 +80,8 @@ it.each([
   [["logs", "web"], "(Did you mean swarm-node service logs?)"],
   [["node", "promote", "b"], "(Did you mean swarm-node node update --role manager?)"],
   [
-    ["secret", "ls"],
-    "(Use the docker command line with the node's socket: docker -H unix://SOCKET secret)",
+    ["stack", "ls"],
+    "(Use the docker command line with the node's socket: docker -H unix://SOCKET stack)",
   ],
   [["services"], "(Did you mean service?)"],
 ])("names the command that %j probably means", async (args, suggestion) => {

@@ -1,13 +1,10 @@
 import { createInterface } from "node:readline";
 import { Argument, type Command } from "commander";
-import * as z from "zod";
 import { NodeError } from "../../errors.ts";
-import { infoSchema, nothing } from "../api-types.ts";
-import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
-import type { EngineClient } from "../engine-client.ts";
-import { updateSwarm } from "../update-swarm.ts";
+import { type CliIo, withClient } from "../context.ts";
+import { type FormatOptions, formatOption, print } from "../output.ts";
 
-interface KeyOptions extends GlobalOptions {
+interface KeyOptions extends FormatOptions {
   readonly quiet?: boolean;
   readonly rotate?: boolean;
 }
@@ -20,12 +17,12 @@ export function addAutolockCommands(program: Command, io: CliIo): void {
       "let managers need the unlock key after each start, so that a stolen disk reveals no keys",
     )
     .addArgument(new Argument("<state>", "whether managers are locked").choices(["on", "off"]))
-    .action((state: string, _options: unknown, command: Command) =>
-      withClient(command.optsWithGlobals(), io, async (client) => {
-        const change = (): object => ({ EncryptionConfig: { AutoLockManagers: state === "on" } });
-        await updateSwarm(client, { change });
-        const key = await unlockKey(client);
-        io.out(key === "" ? "Autolock is off.\n" : describeKey(key));
+    .addOption(formatOption())
+    .action((state: string, options: FormatOptions, command: Command) =>
+      withClient(command, io, async ({ swarm }) => {
+        const EncryptionConfig = { AutoLockManagers: state === "on" };
+        await swarm.update((spec) => ({ ...spec, EncryptionConfig }));
+        print({ unlockKey: await swarm.unlockKey() }, describeKey, options, io);
       }),
     );
   program
@@ -37,39 +34,38 @@ export function addAutolockCommands(program: Command, io: CliIo): void {
       "create a new key first; managers that are down still need the old one",
       false,
     )
-    .action((_options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<KeyOptions>();
-      return withClient(options, io, async (client) => {
-        if ((await unlockKey(client)) === "") {
+    .addOption(formatOption())
+    .action((options: KeyOptions, command: Command) =>
+      withClient(command, io, async ({ swarm }) => {
+        if ((await swarm.unlockKey()) === "") {
           throw new NodeError(
             "invalid-argument",
             "there is no unlock key. Create one with `swarm-node autolock on`.",
           );
         }
-        if (options.rotate === true) await updateSwarm(client, { flag: "rotateManagerUnlockKey" });
-        const key = await unlockKey(client);
-        io.out(options.quiet === true ? `${key}\n` : describeKey(key));
-      });
-    });
+        if (options.rotate === true)
+          await swarm.update((spec) => spec, { rotateManagerUnlockKey: true });
+        const unlockKey = await swarm.unlockKey();
+        if (options.quiet === true) io.out(`${unlockKey}\n`);
+        else print({ unlockKey }, describeKey, options, io);
+      }),
+    );
   program
     .command("unlock")
     .description("start a locked manager; reads the unlock key from standard input")
     .action((_options: unknown, command: Command) =>
-      withClient(command.optsWithGlobals(), io, async (client) => {
-        const { Swarm: swarm } = await client.get("/info", infoSchema);
+      withClient(command, io, async (client) => {
+        const { Swarm: swarm } = await client.info();
         if (swarm.LocalNodeState !== "locked")
           throw new NodeError("invalid-argument", "this node is not locked");
-        await client.post("/swarm/unlock", { UnlockKey: await readKey(io) }, nothing);
+        await client.swarm.unlock(await readKey(io));
         io.out("This manager is unlocked.\n");
       }),
     );
 }
 
-async function unlockKey(client: EngineClient): Promise<string> {
-  return (await client.get("/swarm/unlockkey", z.object({ UnlockKey: z.string() }))).UnlockKey;
-}
-
-function describeKey(key: string): string {
+function describeKey({ unlockKey: key }: { readonly unlockKey: string }): string {
+  if (key === "") return "Autolock is off.\n";
   return (
     `After each start of a manager, run \`swarm-node unlock\` on it and enter this key:\n\n    ${key}\n\n` +
     "Store it in a password manager. If it is lost while all managers are locked, the swarm cannot be recovered.\n"

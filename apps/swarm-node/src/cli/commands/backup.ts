@@ -1,6 +1,6 @@
 import { type Command, Option } from "commander";
 import type { RestoreOptions } from "../../backup/send-backup.ts";
-import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
+import { type CliIo, withClient } from "../context.ts";
 import { formatOption } from "../output.ts";
 import { advertiseOption, listenOption } from "./swarm.ts";
 
@@ -16,10 +16,9 @@ export function addBackupCommands(program: Command, io: CliIo): void {
       "--key-file <path>",
       "file with the key that encrypts the backup; it is created if it does not exist (default: the unlock key of autolock)",
     )
-    .action(async (file: string, _options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<GlobalOptions & { readonly keyFile?: string }>();
+    .action(async (file: string, options: { readonly keyFile?: string }, command: Command) => {
       const { saveBackup } = await import("../../backup/save-backup.ts");
-      await withClient(options, io, (client) => saveBackup(client, { ...options, file }, io));
+      await withClient(command, io, (client) => saveBackup(client, { ...options, file }, io));
     });
   program
     .command("restore")
@@ -44,9 +43,8 @@ export function addBackupCommands(program: Command, io: CliIo): void {
     )
     .option("--dry-run", "only check the file and the key, and print what would be restored", false)
     .addOption(formatOption())
-    .action(async (file: string, _options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<GlobalOptions & RestoreOptions>();
+    .action(async (file: string, options: RestoreOptions, command: Command) => {
       const { sendBackup } = await import("../../backup/send-backup.ts");
-      await withClient(options, io, (client) => sendBackup(client, { ...options, file }, io));
+      await withClient(command, io, (client) => sendBackup(client, { ...options, file }, io));
     });
 }

@@ -1,14 +1,12 @@
-import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Client, NodeJson, SwarmJson } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
-import { messageOf, NodeError } from "../../errors.ts";
-import { type ApiNode, type ApiSwarm, nodeSchema, nothing, swarmSchema } from "../api-types.ts";
-import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
-import type { EngineClient } from "../engine-client.ts";
-import { type Format, formatOption, renderJson, renderTable } from "../output.ts";
-import { updateSwarm } from "../update-swarm.ts";
+import { NodeError } from "../../errors.ts";
+import { type CliIo, withClient } from "../context.ts";
+import { type Format, formatOption, print, renderJson, renderTable } from "../output.ts";
+import { readText } from "../read-file.ts";
 
-interface CaOptions extends GlobalOptions {
+interface CaOptions {
   readonly format: Format;
   readonly caCert?: string;
   readonly caKey?: string;
@@ -39,13 +37,14 @@ export function addCaCommands(program: Command, io: CliIo): void {
     .description("manage the certificates of the swarm (only on managers)");
   const add = (
     name: string,
-    run: (client: EngineClient, io: CliIo, options: CaOptions) => Promise<void>,
+    run: (client: Client, io: CliIo, options: CaOptions) => Promise<void>,
   ): Command =>
-    ca.command(name).action((_options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<CaOptions>();
-      return withClient(options, io, (client) => run(client, io, options));
-    });
-  add("root", printRoot).description("print the root certificate");
+    ca
+      .command(name)
+      .action((options: CaOptions, command: Command) =>
+        withClient(command, io, (client) => run(client, io, options)),
+      );
+  add("root", printRoot).description("print the root certificate").addOption(formatOption());
   add("status", printStatus)
     .description("show which nodes have a current certificate, and what an upgrade waits for")
     .addOption(formatOption());
@@ -65,35 +64,35 @@ export function addCaCommands(program: Command, io: CliIo): void {
     .option("--force", "even if nodes have no certificate yet; they must join again", false);
 }
 
-async function printRoot(client: EngineClient, io: CliIo): Promise<void> {
-  const root = (await client.get("/swarm", swarmSchema)).TLSInfo?.TrustRoot;
+async function printRoot(client: Client, io: CliIo, options: CaOptions): Promise<void> {
+  const root = (await client.swarm.inspect()).TLSInfo.TrustRoot;
   if (root === undefined) throw new NodeError("unavailable", STAGES["shared-secret"] ?? "");
-  io.out(root);
+  print({ certificate: root }, () => root, options, io);
 }
 
-async function readStatus(client: EngineClient) {
-  const swarm = await client.get("/swarm", swarmSchema);
-  const nodes = await client.get("/nodes", nodeSchema.array());
-  const hasRoot = swarm.TLSInfo?.TrustRoot !== undefined;
+async function readStatus(client: Client) {
+  const swarm = await client.swarm.inspect();
+  const nodes = await client.nodes.list();
+  const hasRoot = swarm.TLSInfo.TrustRoot !== undefined;
   return {
     stage: swarm.CertificateUpgrade ?? (hasRoot ? "certificates" : "shared-secret"),
-    isRotating: swarm.RootRotationInProgress === true,
+    isRotating: swarm.RootRotationInProgress,
     nodes: nodes.map((node) => ({
       id: node.ID,
-      hostname: node.Description?.Hostname ?? "",
+      hostname: node.Description.Hostname ?? "",
       status: node.Status.State,
       certificate: certificateOf(node, swarm),
     })),
   };
 }
 
-function certificateOf(node: ApiNode, swarm: ApiSwarm): "none" | "current" | "old root" {
-  const issuer = node.Description?.TLSInfo?.CertIssuerPublicKey;
+function certificateOf(node: NodeJson, swarm: SwarmJson): "none" | "current" | "old root" {
+  const issuer = node.Description.TLSInfo?.CertIssuerPublicKey;
   if (issuer === undefined) return "none";
-  return issuer === swarm.TLSInfo?.CertIssuerPublicKey ? "current" : "old root";
+  return issuer === swarm.TLSInfo.CertIssuerPublicKey ? "current" : "old root";
 }
 
-async function printStatus(client: EngineClient, io: CliIo, { format }: CaOptions): Promise<void> {
+async function printStatus(client: Client, io: CliIo, { format }: CaOptions): Promise<void> {
   const status = await readStatus(client);
   if (format === "json") {
     io.out(renderJson(status));
@@ -105,17 +104,18 @@ async function printStatus(client: EngineClient, io: CliIo, { format }: CaOption
   io.out(renderTable(["ID", "HOSTNAME", "STATUS", "CERTIFICATE"], rows));
 }
 
-async function rotate(client: EngineClient, io: CliIo, options: CaOptions): Promise<void> {
+async function rotate(client: Client, io: CliIo, options: CaOptions): Promise<void> {
   const own = {
-    SigningCACert: await readPem(options.caCert),
-    SigningCAKey: await readPem(options.caKey),
+    SigningCACert: await readPem(options.caCert, io),
+    SigningCAKey: await readPem(options.caKey, io),
   };
-  await updateSwarm(client, {
-    change: ({ CAConfig: config }) => ({
+  await client.swarm.update(
+    ({ CAConfig: config, ...spec }) => ({
+      ...spec,
       CAConfig: { ...config, ...own, ForceRotate: (config?.ForceRotate ?? 0) + 1 },
     }),
-    flag: options.compromised ? "rotateCompromisedRoot" : undefined,
-  });
+    { rotateCompromisedRoot: options.compromised },
+  );
   const late = await awaitRotation(client, io);
   io.out("The root and the join tokens were replaced.\n");
   if (options.compromised)
@@ -128,7 +128,7 @@ async function rotate(client: EngineClient, io: CliIo, options: CaOptions): Prom
 }
 
 /** Returns the number of nodes that the rotation did not wait for. */
-async function awaitRotation(client: EngineClient, io: CliIo): Promise<number> {
+async function awaitRotation(client: Client, io: CliIo): Promise<number> {
   for (let shown = -1; ;) {
     const { nodes, isRotating } = await readStatus(client);
     const done = nodes.filter(({ certificate }) => certificate === "current").length;
@@ -139,17 +139,15 @@ async function awaitRotation(client: EngineClient, io: CliIo): Promise<number> {
   }
 }
 
-async function readPem(path: string | undefined): Promise<string> {
+async function readPem(path: string | undefined, io: CliIo): Promise<string> {
   if (path === undefined) return "";
-  const text = await readFile(path, "utf8").catch((error: unknown) => {
-    throw new InvalidArgumentError(`cannot read ${path}: ${messageOf(error)}. Nothing changed.`);
-  });
+  const text = await readText(path, io);
   if (text === "") throw new InvalidArgumentError(`${path} is empty. Nothing changed.`);
   return text;
 }
 
-async function finish(client: EngineClient, io: CliIo, { force }: CaOptions): Promise<void> {
-  await client.post(`/swarm/finish-upgrade${force ? "?force=1" : ""}`, undefined, nothing);
+async function finish(client: Client, io: CliIo, { force }: CaOptions): Promise<void> {
+  await client.swarm.finishUpgrade({ force });
   io.out(
     "The shared secret was deleted, and the join tokens were replaced. This cannot be undone.\n",
   );

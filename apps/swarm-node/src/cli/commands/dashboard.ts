@@ -5,8 +5,8 @@ import type { DashboardSettings } from "@waggle/node";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/host";
 import { loadDashboardPage } from "../../own-files.ts";
 import { readDashboardAddress } from "../dashboard-address.ts";
-import { dashboardSchema } from "../api-types.ts";
-import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
+import { type CliIo, withClient } from "../context.ts";
+import { type FormatOptions, formatOption, print } from "../output.ts";
 
 const STDOUT = 1;
 
@@ -15,13 +15,10 @@ export function addDashboardCommand(program: Command, io: CliIo): void {
   program
     .command("dashboard")
     .description("print the link to the dashboard of this manager; its token controls the swarm")
-    .action(async (_options: unknown, command: Command) => {
-      const { URL: link } = await withClient(
-        command.optsWithGlobals<GlobalOptions>(),
-        io,
-        (client) => client.get("/swarm/dashboard", dashboardSchema),
-      );
-      io.out(`${link}\n`);
+    .addOption(formatOption())
+    .action(async (options: FormatOptions, command: Command) => {
+      const url = await withClient(command, io, (client) => client.swarm.dashboardLink());
+      print({ url }, () => `${url}\n`, options, io);
     });
 }
 

@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
 import { forwardAbort } from "@waggle/node/host";
 import type { CliIo } from "../context.ts";
-import { readPort } from "./service-ports.ts";
+import { port as readPort } from "../service-options/values.ts";
 
 interface DemoCommandOptions {
   readonly directory?: string;

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import { printFindings } from "../../doctor/print-findings.ts";
-import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
+import { type CliIo, withClient } from "../context.ts";
 import { NODE_NAME } from "../objects.ts";
-import { type Format, formatOption } from "../output.ts";
+import { type FormatOptions, formatOption } from "../output.ts";
 
 /** Adds `doctor network`. */
 export function addNetworkDoctor(doctor: Command, io: CliIo): void {
@@ -13,9 +13,9 @@ export function addNetworkDoctor(doctor: Command, io: CliIo): void {
     .argument("[other]", "the node at the other end (default: each other node)")
     .addOption(formatOption());
   command.action(async (first: string | undefined, second: string | undefined) => {
-    const options = command.optsWithGlobals<GlobalOptions & { readonly format: Format }>();
+    const options = command.optsWithGlobals<FormatOptions>();
     const { checkSwarmNetwork } = await import("../../doctor/check-swarm.ts");
-    const findings = await withClient(options, io, (client) =>
+    const findings = await withClient(command, io, (client) =>
       checkSwarmNetwork(client, first, second),
     );
     printFindings(findings, options.format, io);

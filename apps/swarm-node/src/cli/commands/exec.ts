@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import { collectVariables, readCommandLine } from "../arguments.ts";
-import { type CliIo, clientSocketPath, withClient } from "../context.ts";
+import { readCommandLine, withValue } from "../arguments.ts";
+import { type CliIo, withClient } from "../context.ts";
 import type { ExecFlags } from "./exec-session.ts";
 
 /** `swarm-node exec` */
@@ -19,19 +19,17 @@ export function addExecCommand(program: Command, io: CliIo): void {
     .option(
       "-e, --env <NAME=value>",
       "set an environment variable; can be repeated",
-      collectVariables(io.env),
+      (entry, before: string[]) => [...before, withValue(entry, io.env)],
       [],
     )
     .option("-w, --workdir <path>", "working directory (default: that of the task)")
     .option("-u, --user <user[:group]>", "user (default: that of the task)")
     .passThroughOptions()
-    .action(async (task: string, words: string[], _options: unknown, command: Command) => {
+    .action(async (task: string, words: string[], flags: ExecFlags, command: Command) => {
       const argv = readCommandLine(words, "the task");
       const { runExec } = await import("./exec-session.ts");
-      const flags = command.optsWithGlobals<ExecFlags>();
-      const path = clientSocketPath(flags, io);
-      process.exitCode = await withClient(flags, io, (client) =>
-        runExec({ client, socketPath: path, signal: io.signal }, task, argv, flags),
+      process.exitCode = await withClient(command, io, (client) =>
+        runExec({ client, signal: io.signal }, task, argv, flags),
       );
     });
 }

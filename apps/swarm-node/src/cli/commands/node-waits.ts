@@ -1,7 +1,7 @@
+import type { SwarmSpecJson } from "@waggle/client";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { readDurationMs } from "../arguments.ts";
-import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
-import { updateSwarm } from "../update-swarm.ts";
+import { type CliIo, withClient } from "../context.ts";
 
 /** How long the swarm waits for its nodes, in milliseconds. */
 export interface NodeWaits {
@@ -24,7 +24,7 @@ export function restartWaitOption(): Option {
 }
 
 /** The part of a swarm's spec with these times. The API keeps those that are absent. */
-export function nodeWaitsSpec({ downAfter, restartWait }: NodeWaits): object {
+export function nodeWaitsSpec({ downAfter, restartWait }: NodeWaits): SwarmSpecJson {
   const nanoseconds = (ms: number | undefined, factor: number): number | undefined =>
     ms === undefined ? undefined : Math.round(ms) * factor * 1e6;
   return {
@@ -42,11 +42,10 @@ export function addUpdateCommand(program: Command, io: CliIo): void {
     .description("change how long the swarm waits for nodes that crash or restart")
     .addOption(downAfterOption())
     .addOption(restartWaitOption())
-    .action(async (_options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<GlobalOptions & NodeWaits>();
+    .action(async (options: NodeWaits, command: Command) => {
       if (!hasNodeWaits(options)) command.error("error: use --down-after or --restart-wait");
-      await withClient(options, io, (client) =>
-        updateSwarm(client, { change: () => nodeWaitsSpec(options) }),
+      await withClient(command, io, (client) =>
+        client.swarm.update((spec) => ({ ...spec, ...nodeWaitsSpec(options) })),
       );
       io.out("Swarm updated.\n");
     });

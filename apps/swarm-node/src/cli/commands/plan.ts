@@ -1,15 +1,19 @@
-import { readFile } from "node:fs/promises";
+import type { Client, PlanRequestJson, ServiceSpecJson } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
-import * as z from "zod";
-import { messageOf } from "../../errors.ts";
-import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
-import type { EngineClient } from "../engine-client.ts";
-import { findService, NODE_NAME, resolveSelf, SERVICE_NAME } from "../objects.ts";
-import { type Format, formatOption } from "../output.ts";
-import { scaleTarget, withCreateFlags, withUpdateFlags } from "./service.ts";
-import { changedSpec, newSpec, type ServiceFlags } from "./service-spec.ts";
+import { renderPlan } from "../../explain/render-plan.ts";
+import { type CliIo, withClient } from "../context.ts";
+import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
+import { formatOption, print } from "../output.ts";
+import { readJson } from "../read-file.ts";
+import {
+  changedSpec,
+  newSpec,
+  withCreateOptions,
+  withUpdateOptions,
+} from "../service-options/options.ts";
+import { scaleTarget } from "./service.ts";
 
-type PlanOptions = GlobalOptions & ServiceFlags & { readonly format: Format };
+type Request = (client: Client, command: Command) => PlanRequestJson | Promise<PlanRequestJson>;
 
 /** `plan create | update | spec | scale | rollback | restart | drain` */
 export function addPlanCommands(program: Command, io: CliIo): void {
@@ -17,73 +21,73 @@ export function addPlanCommands(program: Command, io: CliIo): void {
     .command("plan")
     .description("show what a change would do, without making it (only on managers)")
     .enablePositionalOptions();
-  const add = (name: string, description: string): Command =>
-    plan.command(name).description(description).addOption(formatOption());
-  const print = async (
-    command: Command,
-    requestOf: (options: PlanOptions, client: EngineClient) => object | Promise<object>,
-  ): Promise<void> => {
-    const options = command.optsWithGlobals<PlanOptions>();
-    const { printPlan } = await import("../../explain/print-plan.ts");
-    await withClient(options, io, async (client) =>
-      printPlan(client, await requestOf(options, client), options.format, io),
-    );
-  };
-  withCreateFlags(add("create", "plan `service create`, with the same options"), io).action(
-    (image: string, args: string[], _options: unknown, command: Command) =>
-      print(command, (options) => ({ Action: "create", Spec: newSpec(image, args, options) })),
+  const add = (name: string, description: string, requestOf: Request): Command =>
+    plan
+      .command(name)
+      .description(description)
+      .addOption(formatOption())
+      .action(function () {
+        return withClient(this, io, async (client) => {
+          print(await client.plan(await requestOf(client, this)), renderPlan, this.opts(), io);
+        });
+      });
+  withCreateOptions(
+    add("create", "plan `service create`, with the same options", async (client, command) => ({
+      Action: "create",
+      Spec: await newSpec(command, { client, io }),
+    })),
   );
-  withUpdateFlags(add("update", "plan `service update`, with the same options"), io).action(
-    (name: string, _options: unknown, command: Command) =>
-      print(command, async (options, client) => {
-        const found = await findService(client, name);
-        return { Action: "update", Service: found.ID, Spec: changedSpec(found.Spec, options) };
-      }),
+  withUpdateOptions(
+    add("update", "plan `service update`, with the same options", async (client, command) => {
+      const { ID, Spec } = await client.services.inspect(command.args[0] ?? "");
+      return {
+        Action: "update",
+        Service: ID,
+        Spec: await changedSpec(Spec, command, { client, io }),
+      };
+    }),
   );
-  add("spec", "plan a new or changed service with any of Docker's settings")
+  add(
+    "spec",
+    "plan a new or changed service with any of Docker's settings",
+    async (_, { args }) => {
+      const [file = "", name] = args;
+      const Spec = await readSpec(file, io);
+      return name === undefined
+        ? { Action: "create", Spec }
+        : { Action: "update", Service: name, Spec };
+    },
+  )
     .argument(
       "<file>",
-      "a ServiceSpec of the Engine API as JSON, or the output of `service inspect`",
+      "a ServiceSpec of the Engine API as JSON, or the output of `service inspect`; - for standard input",
     )
-    .argument("[service]", "the service to update (default: create one)")
-    .action((file: string, name: string | undefined, _options: unknown, command: Command) =>
-      print(command, async () => ({
-        ...(name === undefined ? { Action: "create" } : { Action: "update", Service: name }),
-        Spec: await readSpec(file),
-      })),
-    );
-  add("scale", "plan a change of the number of tasks")
-    .argument("<service=replicas>", "such as web=5")
-    .action((target: string, _options: unknown, command: Command) => {
-      const { name, replicas } = scaleTarget(target);
-      return print(command, () => ({ Action: "scale", Service: name, Replicas: replicas }));
-    });
-  for (const [action, description] of [
+    .argument("[service]", "the service to update (default: create one)");
+  add("scale", "plan a change of the number of tasks", (_, { args: [target = ""] }) => {
+    const { name, replicas } = scaleTarget(target);
+    return { Action: "scale", Service: name, Replicas: replicas };
+  }).argument("<service=replicas>", "such as web=5");
+  for (const [Action, description] of [
     ["rollback", "plan `service rollback`"],
     ["restart", "plan `service update --force`, which replaces all tasks"],
   ] as const) {
-    add(action, description)
-      .argument("<service>", SERVICE_NAME)
-      .action((name: string, _options: unknown, command: Command) =>
-        print(command, () => ({ Action: action, Service: name })),
-      );
+    const requestOf: Request = (_, { args: [Service = ""] }) => ({ Action, Service });
+    add(Action, description, requestOf).argument("<service>", OBJECT_NAME);
   }
-  add("drain", "plan `node update --availability drain`")
-    .argument("<node>", NODE_NAME)
-    .action((name: string, _options: unknown, command: Command) =>
-      print(command, async (_, client) => ({
-        Action: "drain",
-        Node: await resolveSelf(client, name),
-      })),
-    );
+  add(
+    "drain",
+    "plan `node update --availability drain`",
+    async (client, { args: [name = ""] }) => ({
+      Action: "drain",
+      Node: await resolveSelf(client, name),
+    }),
+  ).argument("<node>", NODE_NAME);
 }
 
-/** Also accepts what `service inspect` prints for one service. */
-async function readSpec(file: string): Promise<unknown> {
-  try {
-    const content: unknown = JSON.parse(await readFile(file, "utf8"));
-    return z.tuple([z.object({ Spec: z.unknown() })]).safeParse(content).data?.[0].Spec ?? content;
-  } catch (error) {
-    throw new InvalidArgumentError(`${file} cannot be read as JSON: ${messageOf(error)}`);
-  }
+/** Also accepts a service, or a list with one, as `service inspect` prints it. The node checks the fields. */
+async function readSpec(file: string, io: CliIo): Promise<ServiceSpecJson> {
+  const [json, ...more] = [await readJson(file, io)].flat();
+  if (typeof json !== "object" || json === null || more.length > 0)
+    throw new InvalidArgumentError(`${file} must contain one service, as a JSON object.`);
+  return ("Spec" in json ? json.Spec : json) as ServiceSpecJson;
 }

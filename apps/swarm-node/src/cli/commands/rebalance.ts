@@ -1,32 +1,11 @@
+import type { Client, RebalanceJson } from "@waggle/client";
 import type { Command } from "commander";
-import * as z from "zod";
-import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
-import type { EngineClient } from "../engine-client.ts";
-import { counted, type Format, formatOption, renderJson, renderTable } from "../output.ts";
+import { type CliIo, withClient } from "../context.ts";
+import { counted, type FormatOptions, formatOption, renderJson, renderTable } from "../output.ts";
 import { awaitConvergence } from "./service-progress.ts";
 
-const named = z.object({ ID: z.string(), Name: z.string() });
-const node = z.object({ ID: z.string(), Hostname: z.string() });
-
-const rebalanceSchema = z.object({
-  Moves: z.array(
-    z.object({
-      Service: named,
-      TaskID: z.string(),
-      Slot: z.number(),
-      From: node,
-      To: node,
-      Reason: z.string(),
-    }),
-  ),
-  Skipped: z.array(z.object({ Service: named, Reason: z.string() })),
-  Complete: z.boolean(),
-});
-type ApiRebalance = z.output<typeof rebalanceSchema>;
-
-interface RebalanceOptions extends GlobalOptions {
+interface RebalanceOptions extends FormatOptions {
   readonly dryRun: boolean;
-  readonly format: Format;
 }
 
 /** `service rebalance` */
@@ -40,19 +19,18 @@ export function addRebalanceCommand(service: Command, io: CliIo): void {
     .argument("[service...]", "name, id, or unique start of an id (default: all services)")
     .option("--dry-run", "only show which tasks would move, and why", false)
     .addOption(formatOption())
-    .action((services: string[], _options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<RebalanceOptions>();
-      return withClient(options, io, (client) => rebalance(client, services, { ...options, io }));
-    });
+    .action((services: string[], options: RebalanceOptions, command: Command) =>
+      withClient(command, io, (client) => rebalance(client, services, { ...options, io })),
+    );
 }
 
 async function rebalance(
-  client: EngineClient,
+  client: Client,
   services: readonly string[],
   options: RebalanceOptions & { readonly io: CliIo },
 ): Promise<void> {
   const { dryRun, format, io } = options;
-  const preview = await request(client, services, true);
+  const preview = await client.services.rebalance(services, { dryRun: true });
   io.out(format === "json" ? renderJson(preview) : describe(preview, services.length > 0));
   if (dryRun) return;
   const moved = await moveTasks(client, preview, io);
@@ -62,35 +40,26 @@ async function rebalance(
 }
 
 /** Moves the tasks of one service after the other. Returns their number. */
-async function moveTasks(client: EngineClient, preview: ApiRebalance, io: CliIo): Promise<number> {
+async function moveTasks(client: Client, preview: RebalanceJson, io: CliIo): Promise<number> {
   let moved = 0;
   const moving = new Map(preview.Moves.map(({ Service: found }) => [found.ID, found.Name]));
   for (const [id, name] of moving) {
     // A large service moves in several steps.
     for (let isComplete = false; !isComplete && !io.signal.aborted;) {
-      const started = await request(client, [id], false);
+      const started = await client.services.rebalance([id]);
       isComplete = started.Complete;
       if (started.Moves.length === 0) break;
       moved += started.Moves.length;
-      io.err(`${name}: moving ${countOf(started)}\n`);
+      io.err(`${name}: moving ${counted(started.Moves.length, "task")}\n`);
       await awaitConvergence(client, id, io);
     }
   }
   return moved;
 }
 
-function request(
-  client: EngineClient,
-  services: readonly string[],
-  dryRun: boolean,
-): Promise<ApiRebalance> {
-  const body = { Services: services, DryRun: dryRun };
-  return client.post("/services/rebalance", body, rebalanceSchema);
-}
-
 /** The moves as a table. Services that cannot be rebalanced are listed only if the user named them. */
 function describe(
-  { Moves: moves, Skipped: skipped, Complete: isComplete }: ApiRebalance,
+  { Moves: moves, Skipped: skipped, Complete: isComplete }: RebalanceJson,
   isNamed: boolean,
 ): string {
   const notes = isNamed
@@ -106,8 +75,4 @@ function describe(
   ]);
   const more = isComplete ? "" : "There are more moves than this list can show.\n";
   return notes.join("") + renderTable(["TASK", "FROM", "TO", "REASON"], rows) + more;
-}
-
-function countOf({ Moves: { length } }: ApiRebalance): string {
-  return counted(length, "task");
 }

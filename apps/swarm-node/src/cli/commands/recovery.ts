@@ -1,7 +1,6 @@
-import { type ApiRecovery, recoverySchema } from "../api-types.ts";
+import type { Client, RecoveryJson } from "@waggle/client";
 import type { CliIo } from "../context.ts";
-import type { EngineClient } from "../engine-client.ts";
-import { counted, type Format, renderJson } from "../output.ts";
+import { counted, type Format, print } from "../output.ts";
 
 /** Options of `init` for a swarm that lost most of its managers. */
 export interface RecoveryOptions {
@@ -14,22 +13,17 @@ export interface RecoveryOptions {
 
 /** `init --force-new-cluster`: recovers the swarm, or with `--dry-run` says what that would change. */
 export async function recoverSwarm(
-  client: Pick<EngineClient, "post">,
+  client: Client,
   options: RecoveryOptions,
   io: Pick<CliIo, "out">,
 ): Promise<void> {
-  const body = {
-    ListenAddr: options.listenAddr ?? "",
-    AdvertiseAddr: options.advertiseAddr ?? "",
-    DryRun: options.dryRun,
-  };
-  const recovery = await client.post("/swarm/recover", body, recoverySchema);
-  if (options.format === "json") io.out(renderJson(recovery));
-  else io.out(options.dryRun ? planText(recovery) : resultText(recovery));
+  const { listenAddr: ListenAddr, advertiseAddr: AdvertiseAddr, dryRun: DryRun } = options;
+  const recovery = await client.swarm.recover({ ListenAddr, AdvertiseAddr, DryRun });
+  print(recovery, DryRun ? planText : resultText, options, io);
 }
 
 /** What `--dry-run` prints. */
-export function planText(recovery: ApiRecovery): string {
+export function planText(recovery: RecoveryJson): string {
   const { Term: term, Index: index } = recovery.LastEntry;
   return (
     `A majority of the managers does not answer. This node (${recovery.NodeID}) can continue as the only manager.\n\n` +
@@ -41,7 +35,7 @@ export function planText(recovery: ApiRecovery): string {
 }
 
 /** What a recovery prints. */
-export function resultText(recovery: ApiRecovery): string {
+export function resultText(recovery: RecoveryJson): string {
   return (
     `Swarm recovered: this node (${recovery.NodeID}) is now its only manager.\n\n` +
     changes(recovery, { removes: "Removed:", keeps: "Kept:" }) +
@@ -52,7 +46,7 @@ export function resultText(recovery: ApiRecovery): string {
 }
 
 function changes(
-  recovery: ApiRecovery,
+  recovery: RecoveryJson,
   { removes, keeps }: { readonly removes: string; readonly keeps: string },
 ): string {
   const managers = recovery.RemovedManagers.map(

@@ -17,7 +17,7 @@ import { engineOfNode } from "../engine-option.ts";
 import { readGenericResources } from "../generic-resources.ts";
 import { collect } from "../output.ts";
 import { dashboardOption, dashboardSettings } from "./dashboard.ts";
-import { pairs } from "./service-spec.ts";
+import { pairs } from "../service-options/values.ts";
 import {
   type CliIo,
   dataDirectory,
@@ -64,7 +64,7 @@ export function addRunCommand(program: Command, io: CliIo): void {
     )
     .option(
       "--node-generic-resource <KIND=value>",
-      "what tasks can reserve with `docker service create --generic-resource`: a number, such as SSD=3, or the name of one" +
+      "what tasks can reserve with `service create --generic-resource`: a number, such as SSD=3, or the name of one" +
         " unit, such as GPU=UUID1 (repeatable)",
       collect,
       [],

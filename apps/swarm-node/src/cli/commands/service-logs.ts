@@ -1,50 +1,103 @@
-import { InvalidArgumentError } from "commander";
-import type { CliIo } from "../context.ts";
-import { readFrames, STREAM_FAILED, STREAM_STDERR } from "../docker-frames.ts";
-import { type EngineClient, EngineClientError } from "../engine-client.ts";
+import type { Client, ServiceJson } from "@waggle/client";
+import { type Command, InvalidArgumentError } from "commander";
+import { readTime } from "../arguments.ts";
+import { type CliIo, withClient } from "../context.ts";
+import { isNotFound, OBJECT_NAME } from "../objects.ts";
+import { type FormatOptions, formatOption, oneLine, shortId } from "../output.ts";
 
-export interface ServiceLogOptions {
-  readonly service: string;
+interface LogOptions extends FormatOptions {
   readonly follow: boolean;
-  readonly tail: string;
+  readonly tail?: number | "all";
+  readonly since?: string;
   readonly timestamps: boolean;
+  readonly raw?: boolean;
 }
 
-/**
- * Prints the output of a service's tasks to the same stream, standard output or standard error. Each line begins with
- * the id of its task.
- */
-export async function streamServiceLogs(
-  client: EngineClient,
-  options: ServiceLogOptions,
+/** Who wrote a line. */
+interface Writer {
+  readonly service: string;
+  /** Tasks of global services have none. */
+  readonly replica: number | undefined;
+  readonly node: string;
+}
+
+/** `service logs` */
+export function addLogsCommand(service: Command, io: CliIo): void {
+  service
+    .command("logs")
+    .description("print the output of a service's tasks, each line with its replica, task and node")
+    .argument("<service>", `${OBJECT_NAME}; or the id of one task`)
+    .option("-f, --follow", "wait for new output, until Ctrl-C", false)
+    .option("-n, --tail <lines>", "number of lines from the end (default: all)", readTail)
+    .option(
+      "--since <time>",
+      "begin at this time: 10m, 2026-11-22T12:00:00Z, or Unix seconds",
+      readTime,
+    )
+    .option("-t, --timestamps", "show the time of each line", false)
+    .option("--raw", "print the lines without replica, task and node", false)
+    .addOption(formatOption())
+    .action((name: string, options: LogOptions, command: Command) =>
+      withClient(command, io, (client) => printLogs(client, name, options, io)),
+    );
+}
+
+function readTail(text: string): number | "all" {
+  if (text === "all") return text;
+  if (/^\d{1,9}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError("--tail needs a number or `all`.");
+}
+
+/** Prints each line to the stream that its task used. JSON is one object per line, on standard output. */
+async function printLogs(
+  client: Client,
+  name: string,
+  options: LogOptions,
   io: CliIo,
 ): Promise<void> {
-  if (options.tail !== "all" && !/^\d{1,9}$/.test(options.tail)) {
-    throw new InvalidArgumentError("--tail needs a number or `all`.");
-  }
-  const query = new URLSearchParams({
-    stdout: "1",
-    stderr: "1",
-    details: "1",
-    tail: options.tail,
-    follow: options.follow ? "1" : "0",
-    timestamps: options.timestamps ? "1" : "0",
-  });
-  const path = `/services/${encodeURIComponent(options.service)}/logs?${query.toString()}`;
-  for await (const frame of readFrames(client.stream(path, io.signal))) {
-    const text = frame.data.toString("utf8");
-    const line = withTaskName(text, options.timestamps);
-    if (frame.stream === STREAM_FAILED) throw new EngineClientError("refused", text.trim(), {});
-    if (frame.stream === STREAM_STDERR) io.err(line);
-    else io.out(line);
+  const { follow, since, tail, timestamps, raw, format } = options;
+  const { service, id, objects } = await findSource(client, name);
+  const writers = new Map<string, Writer>();
+  const wanted = { follow, since, tail: tail === "all" ? undefined : tail, signal: io.signal };
+  for await (const line of objects.logs(id, wanted)) {
+    const writer = writers.get(line.taskId) ?? (await findWriter(client, service, line));
+    writers.set(line.taskId, writer);
+    if (format === "json") {
+      io.out(`${JSON.stringify({ ...writer, ...line })}\n`);
+      continue;
+    }
+    const replica = writer.replica === undefined ? "" : `.${writer.replica}`;
+    const task = `${writer.service}${replica}.${shortId(line.taskId)}@${writer.node} | `;
+    const text = `${timestamps ? `${line.time} ` : ""}${raw === true ? "" : task}${line.text}\n`;
+    (line.stream === "stderr" ? io.err : io.out)(text);
   }
 }
 
-/** The details before the text contain the task's id. With `timestamps`, the time comes first. */
-function withTaskName(text: string, timestamps: boolean): string {
-  const fields = text.split(" ");
-  const time = timestamps ? `${fields.shift() ?? ""} ` : "";
-  const details = new URLSearchParams((fields.shift() ?? "").replaceAll(",", "&"));
-  const task = details.get("com.docker.swarm.task.id") ?? "";
-  return `${time}${task.slice(0, 12)} | ${fields.join(" ")}`;
+/** As with docker, a name is a service if there is one, and otherwise a task. */
+async function findSource(client: Client, name: string) {
+  try {
+    const service = await client.services.inspect(name);
+    return { service, id: service.ID, objects: client.services };
+  } catch (error) {
+    const task = isNotFound(error)
+      ? await client.tasks.inspect(name).catch(() => undefined)
+      : undefined;
+    if (task === undefined) throw error;
+    const service = await client.services.inspect(task.ServiceID);
+    return { service, id: task.ID, objects: client.tasks };
+  }
+}
+
+/** The task or its node may be gone. The line is printed anyway. */
+async function findWriter(
+  { tasks, nodes }: Client,
+  service: ServiceJson,
+  { taskId, nodeId }: { readonly taskId: string; readonly nodeId: string },
+): Promise<Writer> {
+  const [task, node] = await Promise.all([
+    tasks.inspect(taskId).catch(() => undefined),
+    nodes.inspect(nodeId).catch(() => undefined),
+  ]);
+  const hostname = oneLine(node?.Description.Hostname ?? shortId(nodeId));
+  return { service: service.Spec.Name, replica: task?.Slot, node: hostname };
 }

@@ -1,11 +1,9 @@
-import { type Command, Option } from "commander";
-import * as z from "zod";
-import { infoSchema, nothing, swarmSchema } from "../api-types.ts";
+import type { InfoJson, InitRequestJson, NodeSpecJson } from "@waggle/client";
+import { Argument, type Command, Option } from "commander";
 import { isLoopback } from "@waggle/node/host";
-import { type CliIo, type GlobalOptions, withClient } from "../context.ts";
-import { counted, type Format, formatOption, renderJson } from "../output.ts";
+import { type CliIo, withClient } from "../context.ts";
+import { counted, type FormatOptions, formatOption, print } from "../output.ts";
 import { useCliTerms } from "../cli-terms.ts";
-import { updateSwarm } from "../update-swarm.ts";
 import {
   addUpdateCommand,
   downAfterOption,
@@ -16,11 +14,20 @@ import {
 } from "./node-waits.ts";
 import { type RecoveryOptions, recoverSwarm } from "./recovery.ts";
 
-interface AddressOptions extends GlobalOptions {
+interface AddressOptions extends FormatOptions {
   readonly listenAddr?: string;
   readonly advertiseAddr?: string;
-  readonly availability: string;
-  readonly format: Format;
+  readonly availability: NodeSpecJson["Availability"];
+}
+
+interface TokenOptions extends FormatOptions {
+  readonly quiet: boolean;
+  readonly rotate: boolean;
+}
+
+function membership(options: AddressOptions): InitRequestJson {
+  const { listenAddr, advertiseAddr, availability } = options;
+  return { ListenAddr: listenAddr, AdvertiseAddr: advertiseAddr, Availability: availability };
 }
 
 function availabilityOption(): Option {
@@ -73,46 +80,33 @@ function addInit(program: Command, io: CliIo): void {
     )
     .option("--dry-run", "with --force-new-cluster: only print what would change", false)
     .addOption(formatOption())
-    .action(async (_options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<AddressOptions & RecoveryOptions & NodeWaits>();
+    .action(async (options: AddressOptions & RecoveryOptions & NodeWaits, command: Command) => {
       if (options.forceNewCluster) {
         if (command.getOptionValueSource("availability") !== "default") {
           command.error("error: --availability cannot be used with --force-new-cluster");
         }
         if (hasNodeWaits(options))
           command.error("error: use `swarm-node update` after the recovery");
-        await withClient(options, io, (client) => recoverSwarm(client, options, io));
+        await withClient(command, io, (client) => recoverSwarm(client, options, io));
         return;
       }
       if (options.dryRun) command.error("error: --dry-run needs --force-new-cluster");
-      await withClient(options, io, async (client) => {
-        const body = {
-          ListenAddr: options.listenAddr ?? "",
-          AdvertiseAddr: options.advertiseAddr ?? "",
-          Availability: options.availability,
+      await withClient(command, io, async (client) => {
+        const nodeId = await client.swarm.init({
+          ...membership(options),
           Spec: nodeWaitsSpec(options),
-        };
-        const nodeId = await client.post("/swarm/init", body, z.string());
-        const { JoinTokens: tokens } = await client.get("/swarm", swarmSchema);
-        const info = await client.get("/info", infoSchema);
+        });
+        const { JoinTokens: tokens } = await client.swarm.inspect();
+        const info = await client.info();
         const address = info.Swarm.RemoteManagers?.find((peer) => peer.NodeID === nodeId)?.Addr;
-        if (options.format === "json") {
-          io.out(
-            renderJson({
-              nodeId,
-              address,
-              tokens: { worker: tokens.Worker, manager: tokens.Manager },
-            }),
-          );
-          return;
-        }
-        io.out(
+        const text =
           `Swarm initialised: this node (${nodeId}) is now a manager.\n\n` +
-            `To add a worker, run on its machine:\n\n` +
-            `    swarm-node join --token ${tokens.Worker} ${address ?? "HOST:PORT"}\n\n` +
-            "To add a manager, run `swarm-node join-token manager` here. It prints the command.\n" +
-            loopbackNote(address),
-        );
+          `To add a worker, run on its machine:\n\n` +
+          `    swarm-node join --token ${tokens.Worker} ${address ?? "HOST:PORT"}\n\n` +
+          "To add a manager, run `swarm-node join-token manager` here. It prints the command.\n" +
+          loopbackNote(address);
+        const both = { worker: tokens.Worker, manager: tokens.Manager };
+        print({ nodeId, address, tokens: both }, () => text, options, io);
       });
     });
 }
@@ -129,23 +123,19 @@ function addJoin(program: Command, io: CliIo): void {
     .addOption(advertiseOption())
     .addOption(availabilityOption())
     .addOption(formatOption())
-    .action(async (remotes: string[], _options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<AddressOptions & { readonly token: string }>();
-      await withClient(options, io, async (client) => {
-        const body = {
-          ListenAddr: options.listenAddr ?? "",
-          AdvertiseAddr: options.advertiseAddr ?? "",
+    .action((remotes: string[], options: AddressOptions & { token: string }, command: Command) =>
+      withClient(command, io, async (client) => {
+        await client.swarm.join({
+          ...membership(options),
           RemoteAddrs: remotes,
           JoinToken: options.token,
-          Availability: options.availability,
-        };
-        await client.post("/swarm/join", body, nothing);
-        const { Swarm: swarm } = await client.get("/info", infoSchema);
-        const role = swarm.ControlAvailable ? "manager" : "worker";
-        if (options.format === "json") io.out(renderJson({ nodeId: swarm.NodeID, role }));
-        else io.out(`This node (${swarm.NodeID}) joined the swarm as a ${role}.\n`);
-      });
-    });
+        });
+        const { NodeID: nodeId, ControlAvailable: isManager } = (await client.info()).Swarm;
+        const role = isManager ? "manager" : "worker";
+        const text = `This node (${nodeId}) joined the swarm as a ${role}.\n`;
+        print({ nodeId, role }, () => text, options, io);
+      }),
+    );
 }
 
 /** With a loopback address, the printed command would not work on other machines. */
@@ -164,12 +154,9 @@ function addLeave(program: Command, io: CliIo): void {
       "leave the swarm: stops the tasks of this node, and deletes its keys and state of the swarm",
     )
     .option("--force", "leave even if this node is a manager", false)
-    .action(async (_options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<GlobalOptions & { readonly force: boolean }>();
-      await withClient(options, io, async (client) => {
-        await client.post(`/swarm/leave${options.force ? "?force=1" : ""}`, undefined, nothing);
-        io.out("Node left the swarm.\n");
-      });
+    .action(async ({ force }: { readonly force: boolean }, command: Command) => {
+      await withClient(command, io, (client) => client.swarm.leave({ force }));
+      io.out("Node left the swarm.\n");
     });
 }
 
@@ -177,42 +164,27 @@ function addJoinToken(program: Command, io: CliIo): void {
   program
     .command("join-token")
     .description("print the command and the token with which machines join the swarm")
-    .argument("<role>", "worker or manager")
+    .addArgument(new Argument("<role>", "role of the new nodes").choices(["worker", "manager"]))
     .option("-q, --quiet", "print only the token", false)
     .option("--rotate", "create a new token first; the old one becomes invalid", false)
     .addOption(formatOption())
-    .action(async (role: string, _options: unknown, command: Command) => {
-      if (role !== "worker" && role !== "manager") {
-        command.error(`error: the role must be worker or manager, not ${role}`);
-      }
-      const options = command.optsWithGlobals<
-        GlobalOptions & {
-          readonly quiet: boolean;
-          readonly rotate: boolean;
-          readonly format: Format;
-        }
-      >();
-      await withClient(options, io, async (client) => {
-        if (options.rotate) {
-          const flag = role === "worker" ? "rotateWorkerToken" : "rotateManagerToken";
-          await updateSwarm(client, { flag });
-        }
-        const swarm = await client.get("/swarm", swarmSchema);
-        const info = await client.get("/info", infoSchema);
-        const token = role === "worker" ? swarm.JoinTokens.Worker : swarm.JoinTokens.Manager;
-        const addresses = (info.Swarm.RemoteManagers ?? []).map((peer) => peer.Addr);
+    .action((role: string, options: TokenOptions, command: Command) =>
+      withClient(command, io, async (client) => {
+        const key = role === "worker" ? "Worker" : "Manager";
+        if (options.rotate)
+          await client.swarm.update((spec) => spec, { [`rotate${key}Token`]: true });
+        const token = (await client.swarm.inspect()).JoinTokens[key];
+        const managers = ((await client.info()).Swarm.RemoteManagers ?? []).map(
+          (peer) => peer.Addr,
+        );
+        const text =
+          `To add a ${role}, run on its machine:\n\n` +
+          `    swarm-node join --token ${token} ${managers.join(" ")}\n` +
+          loopbackNote(managers[0]);
         if (options.quiet) io.out(`${token}\n`);
-        else if (options.format === "json")
-          io.out(renderJson({ role, token, managers: addresses }));
-        else {
-          io.out(
-            `To add a ${role}, run on its machine:\n\n` +
-              `    swarm-node join --token ${token} ${addresses.join(" ")}\n` +
-              loopbackNote(addresses[0]),
-          );
-        }
-      });
-    });
+        else print({ role, token, managers }, () => text, options, io);
+      }),
+    );
 }
 
 function addInfo(program: Command, io: CliIo): void {
@@ -220,37 +192,29 @@ function addInfo(program: Command, io: CliIo): void {
     .command("info")
     .description("show the role and the state of this node")
     .addOption(formatOption())
-    .action(async (_options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<GlobalOptions & { readonly format: Format }>();
-      await withClient(options, io, async (client) => {
-        const info = await client.get("/info", infoSchema);
-        if (options.format === "json") {
-          io.out(renderJson(info));
-          return;
-        }
-        const { Swarm: swarm } = info;
-        const lines = [`State:     ${swarm.LocalNodeState}`];
-        if (swarm.NodeID !== "") {
-          lines.push(
-            `Node:      ${swarm.NodeID}`,
-            `Role:      ${swarm.ControlAvailable ? "manager" : "worker"}`,
-            `Managers:  ${(swarm.RemoteManagers ?? []).map((peer) => peer.Addr).join(", ")}`,
-          );
-        }
-        if (swarm.Nodes !== undefined)
-          lines.push(`Nodes:     ${swarm.Nodes} (${counted(swarm.Managers ?? 0, "manager")})`);
-        if (swarm.Raft !== undefined) lines.push(`Raft:      ${raftLine(swarm.Raft)}`);
-        if (swarm.Error !== undefined && swarm.Error !== "")
-          lines.push(`Error:     ${useCliTerms(swarm.Error)}`);
-        io.out(`${lines.join("\n")}\n`);
-      });
+    .action(async (options: FormatOptions, command: Command) => {
+      print(await withClient(command, io, (client) => client.info()), renderInfo, options, io);
     });
 }
 
-type RaftInfo = NonNullable<z.output<typeof infoSchema>["Swarm"]["Raft"]>;
+function renderInfo({ Swarm: swarm }: InfoJson): string {
+  const lines = [`State:     ${swarm.LocalNodeState}`];
+  if (swarm.NodeID !== "") {
+    lines.push(
+      `Node:      ${swarm.NodeID}`,
+      `Role:      ${swarm.ControlAvailable ? "manager" : "worker"}`,
+      `Managers:  ${(swarm.RemoteManagers ?? []).map((peer) => peer.Addr).join(", ")}`,
+    );
+  }
+  if (swarm.Nodes !== undefined)
+    lines.push(`Nodes:     ${swarm.Nodes} (${counted(swarm.Managers ?? 0, "manager")})`);
+  if (swarm.Raft !== undefined) lines.push(`Raft:      ${raftLine(swarm.Raft)}`);
+  if (swarm.Error !== "") lines.push(`Error:     ${useCliTerms(swarm.Error)}`);
+  return `${lines.join("\n")}\n`;
+}
 
 /** Describes this manager's Raft state in one line. */
-export function raftLine(raft: RaftInfo): string {
+export function raftLine(raft: NonNullable<InfoJson["Swarm"]["Raft"]>): string {
   const onOff = (on: boolean): string => (on ? "on" : "off");
   const learners = raft.Learners === 0 ? "" : `, ${counted(raft.Learners, "learner")}`;
   return (

@@ -1,29 +1,35 @@
-import * as z from "zod";
-import { nodeSchema, serviceSchema, type ApiTask } from "../api-types.ts";
-import type { EngineClient } from "../engine-client.ts";
-import { formatAge, renderTable, shortId } from "../output.ts";
-import { modeName } from "./service-mode.ts";
+import type { Client, Filters, TaskJson } from "@waggle/client";
+import type { CliIo } from "../context.ts";
+import { ago, type FormatOptions, renderJson, renderTable, shortId } from "../output.ts";
+import { isGlobal } from "./service-mode.ts";
 
-/** Renders tasks by service and slot. In each slot, the newest comes first. */
-export async function renderTasks(
-  client: EngineClient,
-  tasks: readonly ApiTask[],
-): Promise<string> {
-  const nodes = await client.get("/nodes", z.array(nodeSchema));
-  const services = await client.get("/services", z.array(serviceSchema));
-  const hosts = new Map(nodes.map((node) => [node.ID, node.Description?.Hostname ?? node.ID]));
+/** Prints tasks by service and slot. In each slot, the newest comes first. */
+export async function printTasks(
+  client: Client,
+  filters: Filters,
+  { format }: FormatOptions,
+  io: CliIo,
+): Promise<void> {
+  const tasks = await client.tasks.list({ filters });
+  io.out(format === "json" ? renderJson(tasks) : await renderTasks(client, tasks));
+}
+
+async function renderTasks(client: Client, tasks: readonly TaskJson[]): Promise<string> {
+  const nodes = await client.nodes.list();
+  const services = await client.services.list();
+  const hosts = new Map(nodes.map((node) => [node.ID, node.Description.Hostname]));
   const specs = new Map(services.map((service) => [service.ID, service.Spec]));
-  const hostOf = ({ NodeID: id }: ApiTask): string => hosts.get(id) ?? id;
+  const hostOf = ({ NodeID: id = "" }: TaskJson): string => hosts.get(id) ?? id;
   /** The name that `exec` and `explain task` accept. */
-  const nameOf = (task: ApiTask): string => {
+  const nameOf = (task: TaskJson): string => {
     const spec = specs.get(task.ServiceID);
-    const isGlobal = spec !== undefined && modeName(spec.Mode).startsWith("global");
-    return `${spec?.Name ?? task.ServiceID}.${isGlobal ? hostOf(task) : task.Slot}`;
+    const replica = spec !== undefined && isGlobal(spec.Mode) ? hostOf(task) : (task.Slot ?? 0);
+    return `${spec?.Name ?? task.ServiceID}.${replica}`;
   };
-  const sorted = [...tasks].sort(
+  const sorted = tasks.toSorted(
     (a, b) =>
       a.ServiceID.localeCompare(b.ServiceID) ||
-      a.Slot - b.Slot ||
+      (a.Slot ?? 0) - (b.Slot ?? 0) ||
       Date.parse(b.Status.Timestamp) - Date.parse(a.Status.Timestamp),
   );
   const rows = sorted.map((task) => [
@@ -32,7 +38,7 @@ export async function renderTasks(
     task.Spec.ContainerSpec.Image,
     hostOf(task),
     task.DesiredState,
-    `${task.Status.State} ${formatAge(Date.now() - Date.parse(task.Status.Timestamp))} ago`,
+    `${task.Status.State} ${ago(task.Status.Timestamp)}`,
     task.Status.Err ?? "",
   ]);
   return renderTable(["ID", "NAME", "IMAGE", "NODE", "DESIRED", "CURRENT", "ERROR"], rows);

@@ -1,3 +1,4 @@
+import type { NodeJson } from "@waggle/client";
 import { describe, expect, it } from "vitest";
 import { managerColumn } from "../../../src/cli/commands/node.ts";
 import { raftLine } from "../../../src/cli/commands/swarm.ts";
@@ -9,6 +10,8 @@ describe("the Raft state of a manager", () => {
       Term: 7,
       Voters: 3,
       Learners: 0,
+      ElectionTimeoutMs: 500,
+      HeartbeatMs: 50,
       PreVote: true,
       CheckQuorum: true,
     };
@@ -19,15 +22,10 @@ describe("the Raft state of a manager", () => {
   });
 
   it("is shown in the list of nodes", () => {
-    const node = {
-      ID: "n",
-      Version: { Index: 1 },
-      Spec: { Role: "manager", Availability: "active" },
-      Status: { State: "ready" },
-    };
+    const node = { ID: "n" } as NodeJson;
     expect(managerColumn(node)).toBe("");
     const shown = (status: { Leader?: boolean; Learner?: boolean }): string =>
-      managerColumn({ ...node, ManagerStatus: { Reachability: "reachable", ...status } });
+      managerColumn({ ...node, ManagerStatus: { Reachability: "reachable", Addr: "", ...status } });
     expect(shown({})).toBe("reachable");
     expect(shown({ Leader: true })).toBe("leader");
     expect(shown({ Learner: true })).toBe("reachable, learner");

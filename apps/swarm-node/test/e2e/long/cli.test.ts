@@ -187,15 +187,15 @@ describe("service", () => {
         ? all
         : undefined;
     });
-    expect(logs.stdout).toMatch(/^[0-9a-z]{12} \| hello from 1$/m);
-    expect(logs.stdout).toMatch(/^[0-9a-z]{12} \| hello from 2$/m);
-    expect(logs.stderr).toMatch(/^([0-9a-z]{12} \| a complaint\n){2}$/);
+    expect(logs.stdout).toMatch(/^web\.1\.\w{12}@\S+ \| hello from 1$/m);
+    expect(logs.stdout).toMatch(/^web\.2\.\w{12}@\S+ \| hello from 2$/m);
+    expect(logs.stderr).toMatch(/^(web\.\S+ \| a complaint\n){2}$/);
     // The last lines can be of either stream.
     const tail = ["service", "logs", "--tail=2", "--timestamps", "web"];
     const { code, stdout, stderr } = await cli("--socket", manager.socketPath, ...tail);
     const timed = (stdout + stderr).trim().split("\n");
     expect({ code, lines: timed.length }).toEqual({ code: 0, lines: 2 });
-    for (const line of timed) expect(line).toMatch(/^\d{4}-\d\d-\d\dT[\d:.]+Z [0-9a-z]{12} \| /);
+    for (const line of timed) expect(line).toMatch(/^\d{4}-\d\d-\d\dT[\d:.]+Z web\.\S+ \| /);
 
     const follow = startCli(["service", "logs", "-f", "web"], {
       WAGGLE_SOCKET: manager.socketPath,

@@ -1,0 +1,95 @@
+import type { FileJson } from "@waggle/client";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { type CliIo, withClient } from "../context.ts";
+import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
+import {
+  byName,
+  collect,
+  ago,
+  type FormatOptions,
+  formatOption,
+  printCreated,
+  renderJson,
+  renderTable,
+} from "../output.ts";
+import { readBytes } from "../read-file.ts";
+import { pairs } from "../service-options/values.ts";
+
+const DESCRIPTIONS = {
+  secret: "manage files for tasks whose content nobody can read back (only on managers)",
+  config: "manage files for tasks that are not secret (only on managers)",
+} as const;
+
+interface CreateOptions extends FormatOptions {
+  readonly label: readonly string[];
+  readonly templateDriver?: "golang";
+}
+
+/** `secret create | ls | inspect | rm`, and the same for `config`. */
+export function addFileCommands(program: Command, noun: "secret" | "config", io: CliIo): void {
+  const group = program.command(noun).description(DESCRIPTIONS[noun]);
+  const files = `${noun}s` as const;
+  group
+    .command("create")
+    .description(`create a ${noun}; \`service create --${noun} NAME\` gives it to tasks`)
+    .argument("<name>", `name of the ${noun}`)
+    .argument("<file>", "its content, which is stored byte for byte; - for standard input")
+    .option("-l, --label <key=value>", `label of the ${noun} (repeatable)`, collect, [])
+    .addOption(
+      new Option(
+        "--template-driver <driver>",
+        "expand the content as a template for each task",
+      ).choices(["golang"]),
+    )
+    .addOption(formatOption())
+    .action(async (name: string, file: string, options: CreateOptions, command: Command) => {
+      const content = await readBytes(file, io);
+      if (content.length === 0)
+        throw new InvalidArgumentError(`the content of the ${noun} is empty. Nothing changed.`);
+      const spec = {
+        Name: name,
+        Labels: pairs(options.label),
+        Data: content.toString("base64"),
+        Templating: options.templateDriver && { Name: options.templateDriver },
+      };
+      printCreated(
+        await withClient(command, io, (client) => client[files].create(spec)),
+        options,
+        io,
+      );
+    });
+  const kind: Kind<FileJson, { readonly pretty?: boolean }> = {
+    naming: OBJECT_NAME,
+    filters: "id, name or label",
+    removal: `remove ${files} that no service uses`,
+    list: async (client, filters) =>
+      (await client[files].list({ filters })).sort((a, b) => byName(a.Spec, b.Spec)),
+    inspect: (client, name) => client[files].inspect(name),
+    remove: (client, name) => client[files].remove(name),
+    idOf: ({ ID }) => ID,
+    printList: (found) =>
+      io.out(renderTable(["ID", "NAME", "CREATED", "UPDATED"], found.map(rowOf))),
+    renderDetails: (found, { pretty }) =>
+      pretty === true ? found.map(describe).join("\n") : renderJson(found),
+  };
+  const help = noun === "config" ? "print text, with the content" : "print text";
+  addObjectCommands(group, kind, io).inspect.addOption(
+    new Option("--pretty", help).conflicts("json"),
+  );
+}
+
+function rowOf({ ID, Spec, CreatedAt, UpdatedAt }: FileJson): string[] {
+  return [ID, Spec.Name, ago(CreatedAt), ago(UpdatedAt)];
+}
+
+function describe({
+  ID,
+  Spec: { Name, Labels = {}, Data },
+  CreatedAt,
+  UpdatedAt,
+}: FileJson): string {
+  const labels = Object.entries(Labels).map(([key, value]) => ["Label:", `${key}=${value}`]);
+  const rows = [["Name:", Name], ...labels, ["Created:", CreatedAt], ["Updated:", UpdatedAt]];
+  const content = Data === undefined ? "" : `Data:\n${Buffer.from(Data, "base64").toString()}`;
+  return renderTable(["ID:", ID], rows) + content.replace(/[^\n]$/, "$&\n");
+}

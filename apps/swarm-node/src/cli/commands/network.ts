@@ -1,0 +1,143 @@
+import { BlockList, isIP } from "node:net";
+import type { NetworkJson, NetworkSpecJson } from "@waggle/client";
+import type { Command } from "commander";
+import { type CliIo, withClient } from "../context.ts";
+import { addObjectCommands, isNotFound, type Kind, OBJECT_NAME } from "../objects.ts";
+import {
+  byName,
+  collect,
+  type FormatOptions,
+  formatOption,
+  printCreated,
+  renderTable,
+  shortId,
+} from "../output.ts";
+import { pairs, refuse } from "../service-options/values.ts";
+
+type CreateOptions = FormatOptions & { readonly driver: string } & Readonly<
+    Record<"attachable" | "ingress" | "internal" | "ipv6", boolean> &
+      Record<"subnet" | "gateway" | "ipRange" | "label" | "opt", readonly string[]>
+  >;
+
+type OwnOptions = Readonly<Record<"trunc" | "verbose" | "force", boolean>>;
+
+/** `network create | ls | inspect | rm` */
+export function addNetworkCommands(program: Command, io: CliIo): void {
+  const group = program.command("network").description("manage the networks of the swarm");
+  group
+    .command("create")
+    .description("create a network; `service create --network NAME` connects tasks to it")
+    .argument("<name>", "name of the network")
+    .option(
+      "-d, --driver <driver>",
+      "other drivers create a network in this node's Docker Engine",
+      "overlay",
+    )
+    .option(
+      "--subnet <cidr>",
+      "such as 10.1.0.0/24; one for IPv4 and one for IPv6 (default: a free one)",
+      collectList,
+      [],
+    )
+    .option("--gateway <address>", "gateway of a subnet", collectList, [])
+    .option(
+      "--ip-range <cidr>",
+      "the part of a subnet from which addresses are taken",
+      collectList,
+      [],
+    )
+    .option("--ipv6", "give tasks IPv6 addresses too", false)
+    .option("--attachable", "let containers that are no tasks connect to it", false)
+    .option("--internal", "no access to other networks", false)
+    .option("--ingress", "use it for published ports; remove the old ingress network first", false)
+    .option(
+      "-o, --opt <key=value>",
+      "encrypted, or com.docker.network.driver.mtu=BYTES (repeatable)",
+      collect,
+      [],
+    )
+    .option("--label <key=value>", "label of the network (repeatable)", collect, [])
+    .addOption(formatOption())
+    .action(async (name: string, options: CreateOptions, command: Command) => {
+      const spec = networkSpec(name, options);
+      const { Id, Warning } = await withClient(command, io, (client) =>
+        client.networks.create(spec),
+      );
+      printCreated({ ID: Id, Warnings: Warning === "" ? [] : [Warning] }, options, io);
+    });
+  const kind: Kind<NetworkJson, OwnOptions> = {
+    naming: OBJECT_NAME,
+    filters: "id, name, label, driver, scope, type or dangling",
+    removal: "remove networks that no service or container uses",
+    list: async (client, filters) => (await client.networks.list({ filters })).sort(byName),
+    inspect: (client, name, { verbose }) => client.networks.inspect(name, { verbose }),
+    remove: (client, name, { force }) =>
+      client.networks.remove(name).catch((error: unknown) => {
+        if (!force || !isNotFound(error)) throw error;
+      }),
+    idOf: ({ Id }, { trunc }) => (trunc ? shortId(Id) : Id),
+    printList: (networks, _client, options) => {
+      const rows = networks.map((found) => {
+        const subnets = (found.IPAM.Config ?? []).map(({ Subnet }) => Subnet).join(", ");
+        return [kind.idOf(found, options), found.Name, found.Driver, found.Scope, subnets];
+      });
+      io.out(renderTable(["ID", "NAME", "DRIVER", "SCOPE", "SUBNETS"], rows));
+    },
+  };
+  const { ls, inspect, rm } = addObjectCommands(group, kind, io);
+  ls.option("--no-trunc", "print whole ids");
+  inspect.option("-v, --verbose", "also show the services and their tasks", false);
+  rm.option("-f, --force", "a network that does not exist is no error", false);
+}
+
+function collectList(text: string, before: readonly string[]): readonly string[] {
+  return [...before, ...text.split(",")];
+}
+
+function networkSpec(name: string, options: CreateOptions): NetworkSpecJson {
+  const { subnet: subnets } = options;
+  const gateways = bySubnet("--gateway", options.gateway, subnets);
+  const ranges = bySubnet("--ip-range", options.ipRange, subnets);
+  const config = subnets.map((Subnet) => ({
+    Subnet,
+    Gateway: gateways.get(Subnet),
+    IPRange: ranges.get(Subnet),
+  }));
+  return {
+    Name: name,
+    Driver: options.driver,
+    Labels: pairs(options.label),
+    Options: pairs(options.opt),
+    Attachable: options.attachable,
+    Ingress: options.ingress,
+    Internal: options.internal,
+    EnableIPv6: options.ipv6 || undefined,
+    IPAM: { Driver: "default", Config: config },
+  };
+}
+
+/** Assigns each address or range to the subnet that contains it. @throws InvalidArgumentError */
+function bySubnet(flag: string, values: readonly string[], subnets: readonly string[]) {
+  const found = new Map<string, string>();
+  for (const value of values) {
+    const subnet =
+      subnets.find((cidr) => contains(cidr, value.replace(/\/\d+$/, ""))) ??
+      refuse(`${flag} ${value} is in no --subnet. Nothing changed.`);
+    if (found.has(subnet))
+      refuse(`the subnet ${subnet} has more than one ${flag}. Nothing changed.`);
+    found.set(subnet, value);
+  }
+  return found;
+}
+
+function contains(cidr: string, address: string): boolean {
+  const [first = "", bits] = cidr.split("/");
+  const family = isIP(first) === 6 ? "ipv6" : "ipv4";
+  const subnet = new BlockList();
+  try {
+    subnet.addSubnet(first, Number(bits), family);
+  } catch {
+    refuse(`--subnet ${cidr} is not a subnet such as 10.1.0.0/24. Nothing changed.`);
+  }
+  return subnet.check(address, family);
+}

@@ -1,0 +1,84 @@
+import { type Client, createClient } from "@waggle/client";
+import type { Command, Option } from "commander";
+import { COMPLETION_TIMEOUT_MS } from "../limits.ts";
+import { type CliIo, clientSocketPath } from "./context.ts";
+import { splitWords } from "./split-words.ts";
+
+type Candidate = readonly [word: string, description?: string];
+
+/** The names in the swarm, for the arguments and values with these placeholders. */
+const NAMES: Readonly<Record<string, (client: Client) => Promise<(string | undefined)[]>>> = {
+  service: async ({ services }) => (await services.list()).map(({ Spec }) => Spec.Name),
+  secret: async ({ secrets }) => (await secrets.list()).map(({ Spec }) => Spec.Name),
+  config: async ({ configs }) => (await configs.list()).map(({ Spec }) => Spec.Name),
+  network: async ({ networks }) => (await networks.list()).map(({ Name }) => Name),
+  node: async ({ nodes }) => (await nodes.list()).map(({ Description }) => Description.Hostname),
+};
+
+/** What the words before the cursor have said. */
+interface Position {
+  command: Command;
+  arguments: number;
+  /** The option whose value comes next. */
+  option: Option | undefined;
+  readonly values: Record<string, string>;
+}
+
+/** Returns the words that can replace the last word of a line. They follow from the commands and their options. */
+export async function complete(program: Command, line: string, io: CliIo): Promise<Candidate[]> {
+  // With this character, a line that ends with a space has a last word too.
+  const [, ...words] = splitWords(`${line}x`);
+  const last = words.pop()?.slice(0, -1) ?? "";
+  const [, prefix = "", flag] = /^((--[^=]+)=)/.exec(last) ?? [];
+  const position = follow(program, flag === undefined ? words : [...words, flag]);
+  const found = await candidatesAt(position, last, io);
+  return found
+    .map(([word, ...description]): Candidate => [prefix + word, ...description])
+    .filter(([word]) => word.startsWith(last));
+}
+
+function follow(program: Command, words: readonly string[]): Position {
+  const at: Position = { command: program, arguments: 0, option: undefined, values: {} };
+  for (const word of words.flatMap((each) => /^(--[^=]+)=(.*)/.exec(each)?.slice(1) ?? [each])) {
+    const { command, option } = at;
+    at.option = undefined;
+    if (option !== undefined) at.values[option.attributeName()] = word;
+    else if (word.startsWith("-") && word !== "-")
+      at.option = command.options.find(
+        ({ short, long, required }) => required && [short, long].includes(word),
+      );
+    else {
+      const child = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+      if (child !== undefined) at.command = child;
+      else at.arguments += 1;
+    }
+  }
+  return at;
+}
+
+async function candidatesAt(at: Position, last: string, io: CliIo): Promise<Candidate[]> {
+  const { command, option } = at;
+  const help = command.createHelp();
+  const declared = command.registeredArguments;
+  const argument = declared[at.arguments] ?? declared.find(({ variadic }) => variadic);
+  // The words after an image or a task belong to the command that runs there.
+  if (argument?.name() === "command") return [];
+  if (option === undefined && last.startsWith("-"))
+    return help.visibleOptions(command).map(({ long = "", description }) => [long, description]);
+  if (option === undefined && command.commands.length > 0)
+    return help.visibleCommands(command).map((child) => [child.name(), child.description()]);
+  const placeholder = option === undefined ? argument?.name() : /<(.*)>/.exec(option.flags)?.[1];
+  const words = (option ?? argument)?.argChoices ?? (await namesOf(placeholder ?? "", at, io));
+  return words.map((word) => [word]);
+}
+
+/** Names come from other nodes, and a shell inserts them unquoted. So those with special characters are left out. */
+async function namesOf(kind: string, { values }: Position, io: CliIo): Promise<string[]> {
+  const list = NAMES[kind];
+  if (list === undefined) return [];
+  const socketPath = clientSocketPath(values, io);
+  const client = createClient({ socketPath, timeoutMs: COMPLETION_TIMEOUT_MS });
+  const names = await list(client).catch(() => []);
+  client.close();
+  return names.flatMap((name = "") => (/^[\w.-]+$/.test(name) ? [name] : []));
+}

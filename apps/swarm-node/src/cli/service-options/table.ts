@@ -1,0 +1,206 @@
+// The options of `service create`, `service update` and their plans. A new option is one row. Rows are applied from top
+// to bottom, whatever their order on the command line.
+import type { UpdateConfigJson } from "@waggle/client";
+import { changedMode, MODES } from "../commands/service-mode.ts";
+import { readText } from "../read-file.ts";
+import { splitWords } from "../split-words.ts";
+import { add, type Change, type Flag, list, map, set, setKey, toggle, value } from "./flags.ts";
+import * as items from "./items.ts";
+import { type Place, service } from "./place.ts";
+import { bytes, count, cpus, duration, integer, oneOf, ratio, refuse } from "./values.ts";
+
+const task = service.at("TaskTemplate");
+const container = task.at("ContainerSpec");
+const env = container.at("Env");
+const dns = container.at("DNSConfig");
+const health = container.at("Healthcheck");
+const limits = task.at("Resources").at("Limits");
+const reserved = task.at("Resources").at("Reservations");
+const placement = task.at("Placement");
+const constraints = placement.at("Constraints");
+const restart = task.at("RestartPolicy");
+const endpoint = service.at("EndpointSpec");
+const logDriver = task.at("LogDriver");
+
+const expressions = items.words("expression");
+const modeName = oneOf("replicated", "global", "replicated-job", "global-job");
+
+/** The rows, by their heading in the help. */
+// oxfmt-ignore
+export const SERVICE_OPTIONS: Readonly<Record<string, readonly (Flag | readonly Flag[])[]>> = {
+  Service: [
+    { ...value("--name <name>", service.at("Name"), String, "name of the service (default: chosen by the node)"), only: "create" },
+    { usage: "--mode <mode>", only: "create", choices: modeName.choices, read: (text) => set(service.at("Mode"), MODES[modeName(text)]),
+      help: "a number of tasks (the default), or one on each node; tasks of a job run until they have completed" },
+    inMode("--replicas <number>", "replicas", "number of tasks, or of completions of a job (default for a new service: 1)"),
+    inMode("--max-concurrent <number>", "maxConcurrent", "tasks of a job that run at the same time (default: all)"),
+    alsoInUpdate(map("-l, --label <key=value>", service.at("Labels"), "label of the service")),
+    { usage: "--force", only: "update", help: "replace all tasks even if nothing else changes", read: () => forceUpdate },
+  ],
+  "Container or process": [
+    { ...value("--image <image>", container.at("Image"), String, "new image"), only: "update" },
+    { ...value("--args <command>", container.at("Args"), splitWords, "new command and arguments as one text; use quotes for arguments with spaces"), only: "update" },
+    value("--entrypoint <command>", container.at("Command"), splitWords, "replaces the entry point of the image"),
+    // Node.js takes `--env-file` for itself, even after the script, and applies the NODE_OPTIONS in the file.
+    { usage: "--env-from <file>", only: "create", help: "file with lines KEY=value, as docker's --env-file (repeatable)", read: addVariablesOf },
+    alsoInUpdate(list("-e, --env <KEY=value>", env, items.variables, "environment variable")),
+    value("-w, --workdir <directory>", container.at("Dir"), String, "working directory"),
+    value("-u, --user <user[:group]>", container.at("User"), String, "user and group, as names or numbers"),
+    list("--group <group>", container.at("Groups"), items.words("group"), "further group of the user"),
+    value("--hostname <name>", container.at("Hostname"), String, "host name"),
+    map("--container-label <key=value>", container.at("Labels"), "label of the containers"),
+    toggle("--init", container.at("Init"), "run an init process that forwards signals"),
+    toggle("-t, --tty", container.at("TTY"), "give the container a terminal"),
+    capability("--cap-drop <capability>", "CapabilityDrop", "CapabilityAdd", "drop a Linux capability, or ALL"),
+    capability("--cap-add <capability>", "CapabilityAdd", "CapabilityDrop", "add a Linux capability, or ALL"),
+    map("--sysctl <key=value>", container.at("Sysctls"), "kernel parameter"),
+    value("--stop-signal <signal>", container.at("StopSignal"), String, "signal that stops a task"),
+    value("--stop-grace-period <duration>", container.at("StopGracePeriod"), duration, "time between the stop signal and SIGKILL"),
+    value("--log-driver <driver>", logDriver, (Name) => ({ Name }), "log driver; removes the options of the previous one"),
+    { usage: "--log-opt <key=value>", help: "option of the log driver, such as max-size=10m (repeatable)", read: (text) => setKey(logDriver.at("Options"), text) },
+  ],
+  Files: [
+    list("--mount <mount>", container.at("Mounts"), items.mounts, "type=volume|bind|tmpfs,source=…,target=…[,readonly]"),
+    list("--secret <secret>", container.at("Secrets"), items.secrets, "a secret's name, or source=…,target=…,uid=…,gid=…,mode=…"),
+    list("--config <config>", container.at("Configs"), items.configs, "a config's name, or source=…,target=…,uid=…,gid=…,mode=…"),
+    toggle("--read-only", container.at("ReadOnly"), "make the container's root file system read-only"),
+  ],
+  Networks: [
+    list("-p, --publish <port>", endpoint.at("Ports"), items.ports, "port on all nodes, such as 8080:80, 53:53/udp or published=80,target=80,mode=host; a process listens on $PORT"),
+    list("--network <network>", task.at("Networks"), items.networks, "a network's name, or name=…,alias=…"),
+    value("--endpoint-mode <mode>", endpoint.at("Mode"), oneOf("vip", "dnsrr"), "whether the service's name resolves to one virtual address, or to its tasks"),
+    list("--host <name:address>", container.at("Hosts"), items.hosts, "entry in /etc/hosts"),
+    list("--dns <address>", dns.at("Nameservers"), items.words("address", items.address), "DNS server"),
+    list("--dns-search <domain>", dns.at("Search"), items.words("domain"), "DNS search domain"),
+    list("--dns-option <option>", dns.at("Options"), items.words("option"), "DNS option, such as ndots:2"),
+  ],
+  "Health check": healthCheck([
+    value("--health-cmd <command>", health.at("Test"), (text) => (text === "" ? [] : ["CMD-SHELL", text]), "shell command that succeeds while a task is healthy"),
+    value("--health-interval <duration>", health.at("Interval"), duration, "time between checks"),
+    value("--health-timeout <duration>", health.at("Timeout"), duration, "time after which a check has failed"),
+    value("--health-retries <number>", health.at("Retries"), count, "failed checks in a row after which a task is replaced"),
+    value("--health-start-period <duration>", health.at("StartPeriod"), duration, "time after the start in which failed checks do not count"),
+    value("--health-start-interval <duration>", health.at("StartInterval"), duration, "time between checks in the start period"),
+  ]),
+  Resources: [
+    value("--limit-cpu <cpus>", limits.at("NanoCPUs"), cpus, "most CPUs of a task, such as 0.5; 0: no limit"),
+    value("--limit-memory <size>", limits.at("MemoryBytes"), bytes, "most memory of a task, such as 512m; 0: no limit"),
+    value("--limit-pids <number>", limits.at("Pids"), count, "most processes of a task; 0: no limit"),
+    value("--reserve-cpu <cpus>", reserved.at("NanoCPUs"), cpus, "CPUs that a node must have free for a task"),
+    value("--reserve-memory <size>", reserved.at("MemoryBytes"), bytes, "memory that a node must have free for a task"),
+    list("--generic-resource <KIND=number>", reserved.at("GenericResources"), items.genericResources, "units that a task reserves, such as GPU=1"),
+    list("--ulimit <name=soft[:hard]>", container.at("Ulimits"), items.ulimits, "limit such as nofile=4096"),
+    value("--oom-score-adj <number>", container.at("OomScoreAdj"), integer, "-1000 to 1000; without memory, the kernel kills tasks with higher numbers first"),
+  ],
+  Placement: [
+    { usage: "--constraint <expression>", only: "update", help: "replace all conditions for nodes (repeatable)", read: replaceConstraints },
+    list("--constraint <expression>", constraints, expressions, "condition for nodes, such as node.role==worker"),
+    list("--placement-pref <spread=label>", placement.at("Preferences"), items.preferences, "label over whose values tasks are spread, such as spread=node.labels.zone"),
+    value("--replicas-max-per-node <number>", placement.at("MaxReplicas"), count, "most tasks on one node; 0: no limit"),
+  ],
+  Restarts: [
+    value("--restart-condition <condition>", restart.at("Condition"), oneOf("none", "on-failure", "any"), "which ended tasks are replaced"),
+    value("--restart-delay <duration>", restart.at("Delay"), duration, "delay before a replacement starts"),
+    value("--restart-max-attempts <number>", restart.at("MaxAttempts"), count, "most replacements; 0: no limit"),
+    value("--restart-window <duration>", restart.at("Window"), duration, "time in which replacements are counted"),
+  ],
+  "Updates and rollbacks": [
+    // In the API, no parallelism means all at once. Users expect one at a time.
+    rollout("update", service.at("UpdateConfig", { Parallelism: 1 }), ["pause", "continue", "rollback"]),
+    rollout("rollback", service.at("RollbackConfig", { Parallelism: 1 }), ["pause", "continue"]),
+  ],
+};
+
+// oxfmt-ignore
+function rollout(name: string, at: Place<UpdateConfigJson>, actions: NonNullable<UpdateConfigJson["FailureAction"]>[]): Flag[] {
+  return [
+    value(`--${name}-parallelism <number>`, at.at("Parallelism"), count, "tasks that are replaced at the same time; 0: all"),
+    value(`--${name}-delay <duration>`, at.at("Delay"), duration, "delay between two replacements"),
+    value(`--${name}-order <order>`, at.at("Order"), oneOf("stop-first", "start-first"), "whether a new task starts before the old one stops"),
+    value(`--${name}-monitor <duration>`, at.at("Monitor"), duration, "time in which the end of a new task is a failure"),
+    value(`--${name}-max-failure-ratio <ratio>`, at.at("MaxFailureRatio"), ratio, "share of new tasks that may fail"),
+    value(`--${name}-failure-action <action>`, at.at("FailureAction"), oneOf(...actions), `what a failed ${name} does`),
+  ];
+}
+
+function inMode(usage: string, key: "replicas" | "maxConcurrent", help: string): Flag {
+  const read = (text: string): Change => {
+    const change = { [key]: count(text) };
+    return (spec) => ({ ...spec, Mode: changedMode(spec.Mode ?? MODES.replicated, change) });
+  };
+  return { usage, help, read };
+}
+
+/** `service update` has always taken the flag of `create` too. */
+function alsoInUpdate(flags: readonly Flag[]): Flag[] {
+  const help = "the same as with -add";
+  const more = flags.filter(({ only }) => only === "create");
+  return [...flags, ...more.map((flag): Flag => ({ ...flag, only: "update", help }))];
+}
+
+function forceUpdate(...[spec]: Parameters<Change>): ReturnType<Change> {
+  const counter = task.at("ForceUpdate");
+  return counter.write(spec, (counter.read(spec) ?? 0) + 1);
+}
+
+function replaceConstraints(text: string, isFirst: boolean): Change {
+  return isFirst ? set(constraints, [text]) : add(constraints, expressions, [text]);
+}
+
+/** As with docker, values are taken as they are, with their quotes. A name without a value is skipped if it is unset. */
+function addVariablesOf(file: string): Change {
+  return async (spec, context) => {
+    const lines = (await readText(file, context.io)).split(/\r?\n/).map((line) => line.trimStart());
+    const wrong = lines.findIndex((line) => !/^($|#|[^\s=]+(=|$))/.test(line));
+    if (wrong !== -1) refuse(`line ${wrong + 1} of ${file} is not KEY=value. Nothing changed.`);
+    const entries = lines.filter(
+      (line) => /^[^#].*=/s.test(line) || Object.hasOwn(context.io.env, line),
+    );
+    return add(env, items.variables, entries)(spec, context);
+  };
+}
+
+type Capabilities = "CapabilityAdd" | "CapabilityDrop";
+
+/** As with docker, an update first undoes the opposite flag, and `RESET` empties the list. */
+function capability(
+  usage: string,
+  own: Capabilities,
+  opposite: Capabilities,
+  help: string,
+): Flag[] {
+  const [at, other] = [container.at(own), container.at(opposite)];
+  const nameOf = (text: string): string => text.toUpperCase().replace(/^(?!CAP_|ALL$)/, "CAP_");
+  const create = (text: string): Change => add(at, items.words(""), [nameOf(text)]);
+  const update =
+    (text: string): Change =>
+    (spec, context) => {
+      if (nameOf(text) === "CAP_RESET") return at.write(spec, []);
+      const before = other.read(spec) ?? [];
+      const kept = before.filter((name) => nameOf(name) !== nameOf(text));
+      return kept.length < before.length ? other.write(spec, kept) : create(text)(spec, context);
+    };
+  return [
+    { usage, help: `${help} (repeatable)`, only: "create", read: create },
+    { usage, help: `${help} (repeatable)`, only: "update", read: update },
+  ];
+}
+
+/** Adds `--no-healthcheck`. Each of the other flags undoes it. */
+function healthCheck(flags: readonly Flag[]): Flag[] {
+  const test = health.at("Test");
+  const enabling = (flag: Flag): Flag => ({
+    ...flag,
+    conflicts: ["noHealthcheck"],
+    read: (text, isFirst) => {
+      const change = flag.read(text, isFirst);
+      return (spec, context) =>
+        change(test.read(spec)?.[0] === "NONE" ? test.write(spec, []) : spec, context);
+    },
+  });
+  const read = (): Change => set(health, { Test: ["NONE"] });
+  return [
+    ...flags.map(enabling),
+    { usage: "--no-healthcheck", help: "run no check, not even that of the image", read },
+  ];
+}
