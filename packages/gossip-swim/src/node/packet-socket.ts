@@ -68,7 +68,7 @@ export class PacketSocket {
   }
 
   send(to: Address, bytes: Uint8Array): void {
-    if (this.#closing !== undefined || this.#socket.getSendQueueSize() > packetQueueBytesMax) {
+    if (this.#closing !== undefined || queuedBytes(this.#socket) > packetQueueBytesMax) {
       this.#counts.packetsUnsent += 1;
       return;
     }
@@ -83,4 +83,9 @@ export class PacketSocket {
     this.#closing ??= new Promise((resolve) => this.#socket.close(() => resolve()));
     return this.#closing;
   }
+}
+
+/** Deno's sockets do not have this method. */
+function queuedBytes(socket: Partial<Socket>): number {
+  return socket.getSendQueueSize?.() ?? 0;
 }

@@ -88,7 +88,7 @@ class NodeDatagramSocket implements DatagramSocket {
     if (this.#closing !== undefined) {
       throw new TransportError("closed", "the datagram socket is closed");
     }
-    if (this.#socket.getSendQueueSize() + data.length > DATAGRAM_QUEUE_BYTES_MAX) {
+    if (queuedBytes(this.#socket) + data.length > DATAGRAM_QUEUE_BYTES_MAX) {
       this.#drop();
       return;
     }
@@ -106,4 +106,9 @@ class NodeDatagramSocket implements DatagramSocket {
   #drop(): void {
     this.#host.counters.datagramsDropped += 1;
   }
+}
+
+/** Deno's sockets do not have this method. */
+function queuedBytes(socket: Partial<Socket>): number {
+  return socket.getSendQueueSize?.() ?? 0;
 }
