@@ -1,4 +1,14 @@
 # An image of the node. docs/OPERATING.md describes how to build and run it.
+#
+# Options of `docker run`, and what needs them:
+#   --network host                                             connections with other nodes
+#   --volume /var/run/docker.sock:/var/run/docker.sock         tasks that are containers
+#   --ipc host                                                 their secrets, configs and Docker socket, in the host's /dev/shm
+#   --cap-add NET_ADMIN --security-opt systempaths=unconfined  networks and published ports
+#   --cap-add SYS_ADMIN --security-opt apparmor=unconfined --init   networks of tasks that are processes
+#   those of the last line, --pid host --cap-add SYS_PTRACE    changes inside of containers: MTU, client addresses, network connect
+
+# Another image needs Node.js 20.8, and either apt-get or the programs below.
 ARG NODE_IMAGE=node:24-slim
 FROM ${NODE_IMAGE}
 

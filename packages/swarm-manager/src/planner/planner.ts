@@ -67,7 +67,7 @@ export interface ChangedIds {
 }
 
 /**
- * A pure function from a committed state to changes. It uses no clock, no randomness, and no memory beyond what follows
+ * Computes changes from a committed state. It uses no clock and no randomness, and keeps only caches of what follows
  * from the state. For a state that already includes its changes it plans nothing, unless it left a part to its next
  * plan and asked to be called for it. Without `changed` it checks the whole state. With `changed` it may check only
  * what these objects affect; its `wakeAtMs` then applies only to them.
