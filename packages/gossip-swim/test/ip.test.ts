@@ -73,7 +73,7 @@ test("IPv4 in IPv6 form keeps its bytes and is written as IPv4", () => {
   expect(ipText(bytes!)).toBe("192.0.2.1");
 });
 
-test("of several gaps the longest is abbreviated, and a single zero is none", () => {
+test("the longest run of zeros is abbreviated, and a single zero is not", () => {
   for (const text of ["::", "::1", "1::", "1:0:0:2::3", "2001:db8::1:0:0:1", "1:0:2:3:4:5:6:7"]) {
     expect(ipText(ipBytes(text)!)).toBe(text);
   }

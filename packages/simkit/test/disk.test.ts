@@ -92,7 +92,7 @@ test("truncate, rename, remove and list", () => {
   expect(() => disk.write("c", 1, bytes("x"))).toThrow("outside");
 });
 
-test("what a reader got does not change by later writes", () => {
+test("later writes do not change data that was read", () => {
   const disk = createSimulatedDisk({ random: createRandom(1) });
   disk.append("a", bytes("abc"));
   const before = disk.read("a")!;

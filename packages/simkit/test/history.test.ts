@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createHistory } from "../src/history.ts";
 
-test("lines carry time, who and what", () => {
+test("lines have time, source and text", () => {
   const history = createHistory();
   history.record(1.5, "n1", "starts");
   expect(history.lines()).toEqual(["1.500 n1 starts"]);

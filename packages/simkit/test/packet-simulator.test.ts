@@ -99,7 +99,7 @@ test("a link may have faults of its own, and a detached node receives nothing", 
   expect(() => network.setDefaults({ loss: 2 })).toThrow("probability");
 });
 
-test("late packets are overtaken, and hold up nobody", () => {
+test("late packets are overtaken, and delay no others", () => {
   const { scheduler, network, received } = setup(5, { late: 0.1, lateMsMean: 500 });
   const sentAt: number[] = [];
   const delays: number[] = [];

@@ -24,7 +24,7 @@ test("the summary counts runs and lists the first failing seeds", () => {
   });
 });
 
-test("what a run throws is a violation", () => {
+test("an exception in a run is a violation", () => {
   const run = (): SeedOutcome => {
     throw new TypeError("boom");
   };
@@ -32,7 +32,7 @@ test("what a run throws is a violation", () => {
   expect(summary.failures[0]!.violation).toContain("TypeError: boom");
 });
 
-test("progress is told and the caller can end the series", () => {
+test("progress is reported, and the caller can end the series", () => {
   const seen: number[] = [];
   const summary = runSeeds({
     name: "stop",

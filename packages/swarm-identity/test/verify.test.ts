@@ -47,7 +47,7 @@ test("a peer of another authority is untrusted, also one with the same name", ()
   expectRefusal("bad-authority", issue(first), { authorities: ["x"] });
 });
 
-test("an expired certificate is accepted only on request, and never from a stranger", () => {
+test("an expired certificate is accepted only on request, and never from another authority", () => {
   const expired = { nowMs: nowMs - 100 * DAY_MS };
   expectRefusal("expired", issue(first, expired), {});
   expect(verifyPeer(issue(first, expired), { authorities, allowExpired: true })).toMatchObject(

@@ -10,7 +10,7 @@ test("addresses are read and written alike", () => {
   expect(parseAddress("[::1]:80")).toEqual({ host: "::1", port: 80 });
 });
 
-test("what is no address is refused", () => {
+test("an invalid address is refused", () => {
   const bad = ["", "host", ":80", "host:", "host:x", "host:65536", "::1:80", "[host]:80", "a b:1"];
   bad.push("[::1:80", "host:-1", "-x:1", `${"x".repeat(254)}:1`, "host:000080");
   for (const text of bad) {

@@ -84,14 +84,14 @@ test("wrong use is 2, and says where help is", async () => {
   expect(out[0]).toMatch(/^gossip-agent: /);
 });
 
-test("a taken address is 1, and says so", async () => {
+test("exits with 1 and a message if the address is in use", async () => {
   const { address } = await openSockets();
   const { status, err } = run(`--bind ${address.host}:${address.port} --name a`);
   expect(await status).toBe(1);
   expect(err.join(" ")).toContain("Another process uses this port");
 });
 
-test("an address of another machine is 1, and says so", async () => {
+test("exits with 1 and a message if the address is not local", async () => {
   const { status, err } = run("--bind 192.0.2.1:0 --name a");
   expect(await status).toBe(1);
   expect(err.join(" ")).toContain("This machine does not have the address");
@@ -108,7 +108,7 @@ test.each([
   await eventually(() => b.err).toEqual([expect.stringContaining(why)]);
 });
 
-test("who starts a second member of one name is told so, on either side, once", async () => {
+test("both sides report a second member with the same name once", async () => {
   const a = run("--bind 127.0.0.1:0 --name a --profile local");
   const address = await a.addressOf();
   const other = run(`--bind 127.0.0.1:0 --name a --profile local --join ${address}`);
@@ -119,7 +119,7 @@ test("who starts a second member of one name is told so, on either side, once", 
   await eventually(() => a.err).toEqual([taken(otherAddress)]);
 });
 
-test("when nobody answers it goes on, and finds them later", async () => {
+test("keeps running if no seed answers, and joins later", async () => {
   const { sockets, address } = await openSockets();
   await sockets.close();
   const seed = `${address.host}:${address.port}`;

@@ -4,7 +4,7 @@ import { decodeText, encodeText } from "../../src/codec/text.ts";
 
 const decode = (bytes: Uint8Array) => decodeText(bytes, 0, bytes.length);
 
-test("what is UTF-8 is read and written as the platform does it", () => {
+test("UTF-8 is read and written as the platform does it", () => {
   const points = fc.array(fc.oneof(fc.nat(0x7f), fc.nat(0xffff), fc.nat(0x10ffff)));
   const text = points.map((list) =>
     String.fromCodePoint(...list).replace(/\p{Surrogate}/gu, "\ufffd"),

@@ -66,7 +66,7 @@ test("timers that were given up are ignored", () => {
   expect(effects).toEqual([]);
 });
 
-test("a node that knows nobody does not wake up to tell it", () => {
+test("a node without peers does not wake up to gossip", () => {
   const node = setup();
   const rounds = (): number => node.timers.filter(({ timer }) => timer.kind === "gossip").length;
   expect(rounds()).toBe(0);
@@ -86,7 +86,7 @@ test("a restarted member learns its old incarnation from the exchange and is ali
   }
 });
 
-test("an exchange with itself, or an answer nobody asked for, is of no use", () => {
+test("an exchange with itself and an unrequested answer are ignored", () => {
   const node = setup();
   let ids: number[] = [];
   node.run((core, now) => (ids = core.join([addressOf("a"), addressOf("alias")], now)));
@@ -122,7 +122,7 @@ test("after standing still: probes in flight give no verdict, suspects get the t
   expect(node.core.member("c")!.state).toBe("alive");
 });
 
-test("a goodbye: the others are told, and no rumour brings the node back", () => {
+test("a leave reaches the others, and old gossip does not bring the node back", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"));
   const effects = node.run((core, now) => core.leave(now)).concat(node.pass(1000));

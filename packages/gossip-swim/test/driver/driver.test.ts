@@ -41,7 +41,7 @@ test("three drivers find each other through one address", async () => {
   expect(b.member("c")!.address).toEqual(network.addressOf("c"));
 });
 
-test("join counts those who answered, skips itself, and fails when there is none", async () => {
+test("join counts the members that answered, skips itself, and fails if none did", async () => {
   const { b } = await startThree();
   const two = b.join([network.addressOf("a"), network.addressOf("b"), network.addressOf("nobody")]);
   await network.settle();
@@ -148,7 +148,7 @@ test("leaving alone is quick; among others it ends after its time, or at its sig
   expect(await codeOf(b.leave({ signal: AbortSignal.abort() }))).toBe("aborted");
 });
 
-test("after standing still the driver suspects nobody", async () => {
+test("the driver suspects no member after its own stall", async () => {
   const stalls: string[] = [];
   const a = network.add("a", { onCoreEvent: ({ type }) => stalls.push(type) });
   const b = network.add("b");
@@ -168,7 +168,7 @@ test("after standing still the driver suspects nobody", async () => {
   expect(a.counts().stalls).toBe(1);
 });
 
-test("a listener that throws harms nobody, and may call back in", async () => {
+test("a listener may throw, and may call the driver", async () => {
   const errors: unknown[] = [];
   const a = network.add("a", { onListenerError: (error) => errors.push(error) });
   const b = network.add("b");
@@ -190,7 +190,7 @@ test("a listener that throws harms nobody, and may call back in", async () => {
   unsubscribe();
 });
 
-test("a listener that begins anew while it is told hears each event once", async () => {
+test("a listener that subscribes again during an event gets each event once", async () => {
   const [a, b] = [network.add("a"), network.add("b")];
   let heard = 0;
   let end = (): void => undefined;
@@ -208,7 +208,7 @@ test("a listener that begins anew while it is told hears each event once", async
   expect(heard).toBe(1);
 });
 
-test("metrics and answers that throw harm nobody", async () => {
+test("errors of metrics and request handlers do not stop the driver", async () => {
   const errors: unknown[] = [];
   const fail = (): never => {
     throw new Error("boom");
@@ -233,7 +233,7 @@ test("metrics and answers that throw harm nobody", async () => {
   expect(errors).toHaveLength(2);
 });
 
-test("a hook that throws refuses what it was asked, and harms nobody", async () => {
+test("a hook that throws counts as a refusal, and does not stop the driver", async () => {
   await startThree();
   const errors: unknown[] = [];
   const fail = (): never => {
@@ -250,7 +250,7 @@ test("a hook that throws refuses what it was asked, and harms nobody", async () 
   expect(errors.length).toBeGreaterThan(1);
 });
 
-test("a kind of request has one answer, which nobody else takes away", async () => {
+test("a kind of request has one handler, which others cannot remove", async () => {
   const { a, b } = await startThree();
   const end = a.serve(255, () => Uint8Array.of(1));
   expect(() => a.serve(255, () => undefined)).toThrow("already have a handler");

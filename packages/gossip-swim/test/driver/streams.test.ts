@@ -99,7 +99,7 @@ function streamOf(bytes: Uint8Array): StreamConnection & { readonly sent: Uint8A
   };
 }
 
-test("who sends what is no message is told why it gets no answer", async () => {
+test("the sender of an invalid message gets the reason", async () => {
   const { driver, pass } = setup();
   const stream = streamOf(new TextEncoder().encode("GET / HTTP/1.1"));
   driver.acceptStream(stream);
@@ -120,7 +120,7 @@ test("members that make no sense in the state of a peer are counted, and the oth
   driver.stop();
 });
 
-test("what goes over streams is compressed where the profile says so, as memberlist does it", async () => {
+test("streams are compressed if the profile says so, as in memberlist", async () => {
   const request = { type: "ping", sequence: 7, target: "a", source: undefined } as const;
   for (const [profile, type] of [
     ["lan", messageTypes.ack],
@@ -135,7 +135,7 @@ test("what goes over streams is compressed where the profile says so, as memberl
   }
 });
 
-test("a join that reaches nobody says why, in the words of the peer", async () => {
+test("a failed join reports the peer's error", async () => {
   const refusal = encodeStream({ type: "error", message: "not\nyou" }, { compress: false });
   const { driver, pass } = setup({ dial: () => Promise.resolve(streamOf(refusal)) });
   const join = driver.join([{ host: "2001:db8::2", port: 1 }]);

@@ -13,7 +13,7 @@ test("no timer fires before its time, whatever part of a millisecond it ends at"
   expect(early).toEqual([]);
 });
 
-test("what is due in many years, or never, is not due at once", async () => {
+test("a very long or infinite timeout does not fire at once", async () => {
   const fired: number[] = [];
   const cancels = [1e10, Infinity].map((delayMs) =>
     clock.setTimer(delayMs, () => fired.push(delayMs)),

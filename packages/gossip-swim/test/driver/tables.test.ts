@@ -101,7 +101,7 @@ test("NetworkDB: what a failed member wrote is hidden, not lost, and back with i
   expect(seen).toEqual(["k=1", "-k", "k=1"]);
 });
 
-test("what a suspected member wrote is hidden until it refutes", async () => {
+test("entries of a suspected member are hidden until it refutes", async () => {
   const [a, b, c] = await openThree();
   const seen = record(b);
   c.tables.put("t", "k", bytes("1"));
@@ -134,7 +134,7 @@ test("what was written since stands, although an earlier life of the member wait
   expect([a, b, c].map((node) => see(node))).toEqual(["new", "new", "new"]);
 });
 
-test("NetworkDB: what a member wrote goes for good when it leaves", async () => {
+test("NetworkDB: a member's entries are deleted permanently when it leaves", async () => {
   const [a, b, c] = await openThree();
   c.tables.put("t", "k", bytes("1"));
   await network.advance(600);
@@ -186,14 +186,14 @@ function hear(node: Node, entry: Parameters<typeof encodeEntries>[0][0]): void {
   node.driver.handleDatagram(network.addressOf("b"), Uint8Array.of(8, ...payload));
 }
 
-test("NetworkDB: a deletion heard before the value it deletes is remembered", async () => {
+test("NetworkDB: a deletion that arrives before its value is remembered", async () => {
   const [a] = await openThree();
   hear(a, { topic: "t", key: "k", owner: "b", time: 9, value: undefined });
   hear(a, { topic: "t", key: "k", owner: "b", time: 8, value: bytes("old") });
   expect(see(a)).toBeUndefined();
 });
 
-test("NetworkDB: an older value that comes late takes nobody's place", async () => {
+test("NetworkDB: an older value that arrives late replaces nothing", async () => {
   const [a, b, c] = await openThree();
   const seen = [record(a), record(c)];
   hear(a, { topic: "t", key: "k", owner: "b", time: 9, value: bytes("new") });

@@ -25,6 +25,6 @@ test("exactly the parts differ in which one node holds what the other does not",
   );
 });
 
-test("what is no digest of so many parts is not compared", () => {
+test("a digest with the wrong number of parts is not compared", () => {
   expect(new PartsDigest(16).compare(new PartsDigest(8).encode())).toBeUndefined();
 });

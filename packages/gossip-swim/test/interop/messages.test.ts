@@ -92,7 +92,7 @@ test("agents answer our queries, and so do their handlers", { timeout: 60_000 },
   }, 25_000);
 });
 
-test("a second bearer of a name is told so by our nodes, and gives up", async () => {
+test("our nodes tell a second member with the same name about the conflict, and it stops", async () => {
   const serf = await startSerf({ name: "s", at: "127.0.0.31" });
   const [{ member }] = await Promise.all([startMember("w1", serf), startMember("w2", serf)]);
   const impostor = await startSerf({ name: "s", at: "127.0.0.32", join: serf });

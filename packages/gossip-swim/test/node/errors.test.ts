@@ -13,7 +13,7 @@ test.each([
   expect(isSocketError(error)).toBe(true);
 });
 
-test("of a host with several addresses each one's error is told", () => {
+test("the error of each address of a host is reported", () => {
   const errors = [new Error("refused at one"), new Error("refused at another")];
   const cause = Object.assign(new AggregateError(errors), { code: "ECONNREFUSED" });
   const message = "refused at one; refused at another";

@@ -37,7 +37,7 @@ test.each([
   expect(other.counts().streamsRefused).toBe(1);
 });
 
-test("who sends what cannot be read hears why, encrypted like all", async () => {
+test("the sender of unreadable data gets the reason, encrypted", async () => {
   const options = withKey();
   const other = await start({ ...options, config: { streamBytesMax: 4096 } });
   const meta = new Uint8Array(500);
@@ -49,7 +49,7 @@ test("who sends what cannot be read hears why, encrypted like all", async () => 
   );
 });
 
-test("a member that is gone without a word is declared failed", async () => {
+test("a member that stops without leaving is declared failed", async () => {
   const [a, b, c] = [await start(), await start({ name: "b" }), await start({ name: "c" })];
   for (const { driver } of [b, c]) await driver.join([a.address]);
   const failed: string[] = [];
@@ -61,14 +61,14 @@ test("a member that is gone without a word is declared failed", async () => {
   expect(["alive", "suspect"]).toContain(b.driver.member("a")!.state);
 });
 
-test("an address at which nobody listens is said to be so", async () => {
+test("an address without a listener is reported", async () => {
   const gone = await start();
   await gone.close();
   const member = await start({ name: "b" });
   await expect(member.driver.join([gone.address])).rejects.toThrow("ECONNREFUSED");
 });
 
-test("all addresses of a machine are none that others could be told", async () => {
+test("a wildcard address cannot be advertised", async () => {
   const everywhere = { host: "0.0.0.0", port: 0 };
   await expect(start({ listen: everywhere })).rejects.toMatchObject({
     code: "invalid-argument",
@@ -79,7 +79,7 @@ test("all addresses of a machine are none that others could be told", async () =
   expect(member.driver.members()[0]!.address).toEqual(advertise);
 });
 
-test("what is too large to be encrypted is refused here, and not lost on the way", async () => {
+test("a message that is too large to encrypt is refused before it is sent", async () => {
   const options = { ...withKey(), config: { streamBytesMax: 64 * 1024 * 1024 } };
   const [a, b] = [await start(options), await start({ name: "b", ...options })];
   await b.driver.join([a.address]);

@@ -26,7 +26,7 @@ async function answerTo(request: Uint8Array, security: Security): Promise<string
   return plain && Buffer.from(plain).toString("latin1");
 }
 
-test("who dialed is told why it is not understood, in the way in which this node speaks", async () => {
+test("the dialer gets the reason for a refusal, in this node's format", async () => {
   expect(await answerTo(hex("06"), of32)).toMatch(/^\r.*this node accepts only encrypted messages/);
   expect(await answerTo(hex("f4036c6162 06"), labelled16)).toMatch(/^\r.*only encrypted messages/);
   expect(await answerTo(hex("0a"), createSecurity())).toMatch(/^\r.*this node has no keys/);

@@ -116,7 +116,7 @@ test("packets that cannot leave are counted, whatever is wrong with them", async
   expect(sockets.counts().packetsUnsent).toBe(6);
 });
 
-test("what a handler throws is told, and the next one is served", async () => {
+test("an error of a handler is reported, and the next call is served", async () => {
   const errors: unknown[] = [];
   const fail = (): never => {
     throw new Error("handler");

@@ -38,7 +38,7 @@ test("when the port was taken meanwhile, it is tried until it is free", async ()
   await eventually(() => server.listening).toBe(true);
 });
 
-test("a listener that stands still can be closed for good", async () => {
+test("a stalled listener can be closed permanently", async () => {
   const { server, listener } = await listening();
   server.emit("error", new Error("accept ENOBUFS"));
   await listener.close();

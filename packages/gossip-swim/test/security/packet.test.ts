@@ -35,7 +35,7 @@ test("without keys and label a packet is its own envelope", () => {
   expect(packetOverheadBytes(bare)).toBe(0);
 });
 
-test("whatever is sealed is opened, and as much longer as announced", () => {
+test("every sealed packet can be opened, and has the announced overhead", () => {
   const settings = fc.record({
     label: fc.option(fc.string({ maxLength: 60 }), { nil: undefined }),
     key: fc.option(fc.constantFrom(key16, new Uint8Array(24), key32), { nil: undefined }),
@@ -54,7 +54,7 @@ test("whatever is sealed is opened, and as much longer as announced", () => {
   );
 });
 
-test("only who has the key and the label opens a packet", () => {
+test("a packet opens only with the right key and label", () => {
   const other = createSecurity({ keyRing: createKeyRing([key16]) });
   const otherLabel = createSecurity({ keyRing: createKeyRing([key16]), label: "lob" });
   expect(openPacket(sealPacket(plain, of32), other)).toBe("undecryptable");
@@ -140,7 +140,7 @@ test("no bytes at all make opening fail, and none pass unproved", () => {
   );
 });
 
-test("of what is padded, as others may send it, the padding is taken away, and must be right", () => {
+test("padding from other implementations is checked and removed", () => {
   /** Only the first byte tells the two versions apart. */
   const openPadded = (padded: Uint8Array): Uint8Array | string => {
     const sealed = Buffer.from(sealPacket(padded, of32));

@@ -53,7 +53,7 @@ test("the label stands before what the dialer writes only, and is proved both wa
   expect(open(plain, { security: labelled, from: "acceptor" })).toEqual(plain);
 });
 
-test("whatever is sealed is opened, in whatever pieces it comes, and what follows is ignored", () => {
+test("a sealed stream opens from any chunks, and trailing bytes are ignored", () => {
   const cases = fc.record({
     security: fc.constantFrom(bare, labelled, of32, labelled16),
     from: fc.constantFrom<StreamSide>("dialer", "acceptor"),

@@ -21,7 +21,7 @@ async function start(name: string, options: Partial<SerfMemberOptions> = {}) {
   return { member, events };
 }
 
-test("members see each other's tags, and tell who left from who failed", async () => {
+test("members see each other's tags, and distinguish leaves from failures", async () => {
   const { member: a, events } = await start("a");
   const { member: b } = await start("b", { tags: { role: "web" } });
   const { member: c } = await start("c");
@@ -39,7 +39,7 @@ test("members see each other's tags, and tell who left from who failed", async (
   expect(events).toContainEqual(expect.objectContaining({ type: "leave" }));
 });
 
-test("who leaves alone does not wait for others to hear it", async () => {
+test("a single member leaves without waiting", async () => {
   const { member } = await start("a", { config: { leaveTimeoutMs: 1e9 } });
   await member.leave();
   expect(member.member("a")).toMatchObject({ status: "leaving", state: "left" });
@@ -56,7 +56,7 @@ test("a leave that is given up goes on", async () => {
   await eventually(() => a.member("b")?.status).toBe("left");
 });
 
-test("who leaves twice waits for one goodbye", async () => {
+test("two calls of leave wait for the same broadcast", async () => {
   const { member: a } = await start("a");
   const { member: b } = await start("b");
   await b.join([a.address]);
@@ -65,7 +65,7 @@ test("who leaves twice waits for one goodbye", async () => {
   await eventually(() => a.member("b")?.status).toBe("left");
 });
 
-test("who closes while it leaves does not wait for the others, and fails nobody", async () => {
+test("close during a leave does not wait for the others, and causes no failure", async () => {
   const { member: a } = await start("a", { profile: "wan" });
   const { member: b } = await start("b", { profile: "wan" });
   await b.join([a.address]);
@@ -77,7 +77,7 @@ test("who closes while it leaves does not wait for the others, and fails nobody"
 
 const echo = { answerQuery: ({ payload }: SerfQuery) => payload };
 
-test("a query gives what members say until its time is over, or nobody listens", async () => {
+test("a query yields responses until its timeout, or until its reader stops", async () => {
   const { member: a } = await start("a", echo);
   const { member: b } = await start("b", echo);
   await b.join([a.address]);
@@ -120,7 +120,7 @@ test("a query that is given up before its first answer is read is over", async (
   expect(getEventListeners(signal, "abort")).toHaveLength(0);
 });
 
-test("what a listener throws is told, and keeps nobody from the event", async () => {
+test("an error of a listener is reported, and other listeners still get the event", async () => {
   const errors: unknown[] = [];
   const { member, events } = await start("a", { onListenerError: (error) => errors.push(error) });
   const end = member.subscribe(() => {

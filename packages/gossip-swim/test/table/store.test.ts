@@ -25,7 +25,7 @@ test("of two different entries exactly one is newer", () => {
   );
 });
 
-test("two nodes that heard the same hold the same, in whatever order and however often", () => {
+test("two nodes with the same updates have the same state, in any order and with repeats", () => {
   const heard = fc.array(entry, { maxLength: 12 });
   fc.assert(
     fc.property(heard, fc.func(fc.nat(100)), (entries, shuffle) => {
@@ -40,7 +40,7 @@ test("two nodes that heard the same hold the same, in whatever order and however
   );
 });
 
-test("a write is later than everything heard before", () => {
+test("a write is newer than all updates received before", () => {
   const store = new TableStore(() => undefined);
   const heard: TableEntry = { topic: "t", key: "k", owner: "z", time: 41, value: undefined };
   store.merge(heard);
@@ -50,7 +50,7 @@ test("a write is later than everything heard before", () => {
   expect(store.merge(heard)).toBe(false);
 });
 
-test("deletions are forgotten after a while, and everything of those who are gone", () => {
+test("deletions and the entries of departed members are forgotten after a while", () => {
   const store = new TableStore(() => undefined);
   for (const [key, owner] of [
     ["k", "a"],

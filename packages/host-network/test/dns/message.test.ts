@@ -27,7 +27,7 @@ test("an answer repeats the question as it was asked", () => {
   });
 });
 
-test("what does not fit into a datagram is cut and says so", () => {
+test("a response that does not fit into a datagram is truncated and marked", () => {
   const addresses = Array.from({ length: 200 }, (_, index) => `10.20.1.${index}`);
   const query = decodeQuery(ask())!;
   const cut = encodeAnswer(query, { kind: "addresses", addresses }, query.datagramBytesMax);
@@ -51,7 +51,7 @@ test("a name that does not exist is not a failure of the server", () => {
   expect(rcodeOf(encodeFailure(query, "server-failure"))).toBe("SERVFAIL");
 });
 
-test("what is no question is ignored", () => {
+test("a packet that is not a query is ignored", () => {
   const response = packet.encode({
     type: "response",
     id: 7,

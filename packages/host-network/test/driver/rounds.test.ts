@@ -25,7 +25,7 @@ test("changes that come while one is brought into force share the next round", a
   expect(events).toEqual(["a", "round 1", "b", "c", "round 2"]);
 });
 
-test("who is refused is alone with it; a failed round concerns all in it", async () => {
+test("a refusal affects one caller; a failed round affects all of its callers", async () => {
   let fails = false;
   const rounds = new Rounds(() =>
     fails ? Promise.reject(new Error("not in force")) : Promise.resolve(),

@@ -79,7 +79,7 @@ describe("hosts with a Docker Engine, whose firewall is closed", { tags: ["engin
     expect((await inContainer(ask)).trim().split("\n").sort()).toEqual(["HTTP/", "web.2"]);
   });
 
-  test("what the Engine adds to the bridge is in order, and no rule of it is touched", async () => {
+  test("the Engine's additions to the bridge are accepted, and its rules are not changed", async () => {
     const rules = (): Promise<string> => lab.hosts[0]!.run(["iptables", "-S"]);
     const before = await rules();
     expect(before).toContain("-P FORWARD DROP");

@@ -25,7 +25,7 @@ function codeOf(run: () => unknown): unknown {
 }
 
 describe("writing asynchronously", () => {
-  test("what answers a peer waits for the write; the next Ready does not", () => {
+  test("responses to peers wait for the write; the next Ready does not", () => {
     const node = new Asynchronous();
     node.from(2, "append", { term: 2, index: 1, logTerm: 1, entries: [entry(2, 2)] });
     node.from(2, "append", { index: 2, logTerm: 2, entries: [entry(3, 2)], commit: 2 });

@@ -57,7 +57,7 @@ describe.each(formats)("sizes are exact, $profile", (format) => {
   });
 });
 
-test("what does not fit is refused, wherever it ends", () => {
+test("data that does not fit is refused, wherever it ends", () => {
   fc.assert(
     fc.property(anyMessage(BIG), fc.nat(), (message, place) => {
       const target = new Uint8Array(place % encodedMessageSize(message));

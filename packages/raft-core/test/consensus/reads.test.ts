@@ -52,7 +52,7 @@ describe("a read that waits is checked again", () => {
     expect(answered(apply(single, change("r2")))).toEqual(["a"]);
   });
 
-  test("when who did not answer is removed", () => {
+  test("when the member that did not answer is removed", () => {
     const single = heard(read(leading({ voters: [1, 2, 3, 4] })), 2, 1);
     expect(answered(single)).toEqual([]);
     expect(answered(apply(single, change("r4")))).toEqual(["a"]);
@@ -77,7 +77,7 @@ describe("a read that waits is checked again", () => {
     expect(responses(apply(single, change("r2")))).toMatchObject([{ to: 3, index: 2 }]);
   });
 
-  test("but not answered on the word of who is no voter any more", () => {
+  test("but not answered with the confirmation of a former voter", () => {
     const single = heard(read(leading({ voters: [1, 2, 3] })), 9, 1);
     heard(apply(single, change("v4 v5", "joint-explicit")), 2, 1);
     expect(answered(single)).toEqual([]);

@@ -24,7 +24,7 @@ describe("a transfer without a target", () => {
     expect(transferee(single)).toBe(2);
   });
 
-  test("prefers who was heard of lately to who had more", () => {
+  test("prefers a recently active member to one with a longer log", () => {
     const single = new Single([1, 2, 3], { checkQuorum: true }).lead().ack(2);
     single.from(3, "heartbeat-response").tick(10);
     single.from(3, "heartbeat-response");
@@ -36,7 +36,7 @@ describe("a transfer without a target", () => {
     expect(transferee(single)).toBe(3);
   });
 
-  test("avoids who was reported unreachable", () => {
+  test("avoids a member that was reported unreachable", () => {
     const single = new Single([1, 2, 3]).lead().ack(2).ack(3).propose("x").ack(2);
     single.core.reportUnreachable(nodeId(2));
     expect(transferee(single)).toBe(3);

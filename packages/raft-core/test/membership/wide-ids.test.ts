@@ -72,7 +72,7 @@ test("a member takes such changes from its peers, and refuses those of nodes it 
   ).toThrow("not a change");
 });
 
-test("who proposes for a node without a name is told so, and nothing happens", () => {
+test("a proposal for a node without an id is refused, and changes nothing", () => {
   const single = new Single([1, 2, 3], { wideIds }).lead();
   const { lastIndex } = single.core.status();
   const unknown = { ...change, changes: [{ type: "remove" as const, node: nodeId(3) }] };

@@ -3,7 +3,7 @@ import { Group, bytes } from "../group/group.ts";
 import { Single, entry } from "./single.ts";
 
 describe("5.5: follower and candidate crashes", () => {
-  test("what is sent to a crashed member is sent again until it is back", () => {
+  test("messages to a crashed member are repeated until it is back", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     group.cut(3);

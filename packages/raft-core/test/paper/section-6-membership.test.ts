@@ -143,7 +143,7 @@ describe("6: what else a change of the members needs", () => {
     expect(single.core.status()).toMatchObject({ role: "leader", commit: 3 });
   });
 
-  test("removed members time out and ask for votes: who hears a leader does not listen", () => {
+  test("removed members time out and ask for votes: members with a leader ignore them", () => {
     const single = new Single([1, 2, 3], { checkQuorum: true }).from(2, "heartbeat").tick(9);
     single.take();
     single.from(9, "vote", { term: 7, index: 9, logTerm: 1 });

@@ -4,7 +4,7 @@ import { Group, bytes } from "../group/group.ts";
 import { Single, round } from "./single.ts";
 
 describe("8: client interaction", () => {
-  test("whoever is asked knows the leader, or forwards", () => {
+  test("every member knows the leader, or forwards", () => {
     const group = new Group([1, 2, 3], { forwardProposals: false });
     group.elect(1);
     expect(() => group.core(2).propose([bytes("x")])).toThrow(

@@ -111,7 +111,7 @@ describe("raft-log", () => {
       expect((await raftLog("dump", directory)).err).toContain("incomplete write");
     }));
 
-  it("names damage, prints what is whole before it, and cuts it off only when told", () =>
+  it("reports damage, prints the intact part before it, and truncates only on request", () =>
     withDirectory(async (directory) => {
       await filled(directory);
       const name = "log-0000000000000002.wal";

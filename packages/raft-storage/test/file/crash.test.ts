@@ -166,7 +166,7 @@ describe("file store under faults", () => {
     }
   });
 
-  it("says so when closing cannot make the rest durable, and is closed all the same", async () => {
+  it("reports if close cannot make the rest durable, and still closes", async () => {
     let failing = false;
     const fault = (operation: VfsOperation): VfsFault | undefined =>
       failing && operation === "sync" ? "EIO" : undefined;
@@ -179,7 +179,7 @@ describe("file store under faults", () => {
     await (await subject.open(vfs)).close();
   });
 
-  it("is broken for good after a failed sync", async () => {
+  it("fails permanently after a failed sync", async () => {
     let failing = false;
     const fault = (operation: VfsOperation): VfsFault | undefined =>
       failing && operation === "sync" ? "EIO" : undefined;

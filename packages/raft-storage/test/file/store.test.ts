@@ -209,7 +209,7 @@ describe("file store", () => {
       await reopenedHolds(directory, [entryAt(1, 1, 50_000), entryAt(2)]);
     }));
 
-  it("cuts off a torn tail, says so, and leaves foreign files alone", () =>
+  it("truncates and reports a torn tail, and does not touch other files", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, segmentBytes: 4_096 });
       await store.append({ entries: entriesOf(1, 3), sync: true });

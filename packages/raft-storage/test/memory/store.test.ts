@@ -30,7 +30,7 @@ describe("memory store", () => {
     await store.append({ entries: [entryAt(6)], sync: true });
   });
 
-  it("fails for good when the injected fault throws", async () => {
+  it("fails permanently when the injected fault throws", async () => {
     let faulty = false;
     const store = createMemoryStore({
       beforeAppend: () => {

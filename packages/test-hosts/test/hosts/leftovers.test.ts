@@ -8,7 +8,7 @@ import { expect, test, vi } from "vitest";
 import { createHosts } from "../../src/index.ts";
 import { findTraces, type Traces } from "./traces.ts";
 
-test("what a killed process leaves behind is removed with the next hosts, and nothing else", async () => {
+test("the next hosts remove the leftovers of a killed process, and nothing else", async () => {
   // Where no other test makes hosts, which would remove it first.
   const folder = await mkdtemp(join(tmpdir(), "w"));
   vi.stubEnv("TMPDIR", folder);

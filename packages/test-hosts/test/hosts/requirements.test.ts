@@ -16,7 +16,7 @@ test("all missing programs are named with their packages, and no hosts are made"
   await expect(createHosts({ count: 1, engines: false })).rejects.toThrow(missing);
 });
 
-test("users other than root are told", () => {
+test("users other than root get a message", () => {
   const getuid = vi.spyOn(process, "getuid").mockReturnValue(1000);
   try {
     expect(missingForHosts({ engines: false })).toMatch(/root/);

@@ -136,7 +136,7 @@ test("loss drops the same datagrams on each run", async () => {
   expect(await run()).toEqual(first);
 });
 
-test("what is sent is a copy, also of a Buffer", async () => {
+test("sent data is copied, also from a Buffer", async () => {
   const { near, far } = await pair();
   const frame = Buffer.of(1);
   const sent = near.send(frame);

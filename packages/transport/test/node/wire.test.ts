@@ -104,7 +104,7 @@ test("a dialer refuses a peer that answers something else", async () => {
   await expect(dialTo(transportOf(), port)).rejects.toMatchObject({ code: "protocol" });
 });
 
-test("a dialer is refused by a peer that hangs up, and gives up one that stays silent", async () => {
+test("a dial is refused if the peer closes, and times out if it stays silent", async () => {
   const rude = await rawServer((socket) => socket.destroy());
   await expect(dialTo(transportOf(), rude)).rejects.toMatchObject({ code: "refused" });
   const silent = await rawServer(() => undefined);
@@ -123,7 +123,7 @@ test("closing the transport ends a dial under way with closed", async () => {
   await outcome;
 });
 
-test("a listener gives up a client that never says hello", async () => {
+test("a listener closes a connection without a hello frame", async () => {
   const { transport, listener } = await listening({ handshakeTimeoutMs: 20 });
   const client = await rawClient(listener.address.port);
   client.resume();
@@ -238,7 +238,7 @@ test("a slow consumer says unasked that it lives, and does not take the peer for
   expect(await accepted[0]!.closed).toMatchObject({ code: "timeout" });
 });
 
-test("close gives up on a peer that reads nothing, and says that frames did not leave", async () => {
+test("close times out if the peer reads nothing, and reports unsent frames", async () => {
   const port = await rawServer((socket) => {
     socket.write(accept);
     socket.pause();
@@ -262,7 +262,7 @@ test("a second handshake is refused", async () => {
   expect(await accepted[0]!.closed).toMatchObject({ code: "protocol" });
 });
 
-test("close hears the peer's end although frames wait that nobody read", async () => {
+test("close sees the peer's end also with unread frames", async () => {
   const { listener, accepted } = await listening({
     closeTimeoutMs: 600_000,
     limits: { inboundFramesMax: 1 },
@@ -283,7 +283,7 @@ test("close hears the peer's end although frames wait that nobody read", async (
   expect(await accepted[0]!.closed).toBeUndefined();
 });
 
-test("what was asked for before the transport closed does not stay open behind it", async () => {
+test("calls that are pending when the transport closes leave nothing open", async () => {
   const transport = transportOf();
   const handlers = { onConnection: () => undefined, onDatagram: () => undefined };
   const outcomes = [

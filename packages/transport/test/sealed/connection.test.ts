@@ -33,7 +33,7 @@ async function narrowPair(): Promise<{ near: Connection; far: Connection }> {
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("frames that nobody reads hold their sender back, and none is lost", async () => {
+test("unread frames slow their sender down, and none is lost", async () => {
   const { near, far } = await narrowPair();
   const frameBytes = 16 * 1024;
   let sent = 0;
@@ -51,7 +51,7 @@ test("frames that nobody reads hold their sender back, and none is lost", async 
   await sending;
 });
 
-test("a connection that broke says so although nobody has read its frames, and they can still be read", async () => {
+test("a broken connection is reported also with unread frames, which can still be read", async () => {
   const { near, far } = await narrowPair();
   for (let n = 0; n < 15; n += 1) await near.send(Uint8Array.of(n));
   let isClosed = false;

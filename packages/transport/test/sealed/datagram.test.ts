@@ -9,7 +9,7 @@ import { flip } from "./wiretap.ts";
 const key = (id: string, fill: number) => ({ id, secret: new Uint8Array(32).fill(fill) });
 const data = Uint8Array.of(1, 2, 3);
 
-test("what one socket seals another opens, at most the stated bytes longer", () => {
+test("another socket opens a sealed datagram, whose overhead is within the limit", () => {
   const keys = resolveKeys({ keys: [key("a-16-letter-name", 1)] });
   const sealer = new DatagramSealer();
   const opener = new DatagramOpener();

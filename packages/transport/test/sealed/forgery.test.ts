@@ -39,7 +39,7 @@ test("the proof that a listener shows does not serve its reader as a dialer's", 
   expect(accepted).toEqual([]);
 });
 
-test("what a listener once said does not pass for a listener", async () => {
+test("a replayed handshake of a listener is refused", async () => {
   const network = createMemoryNetwork();
   const said: Uint8Array[] = [];
   const tapped = tapTransport(network.transport("dialer"), {
@@ -70,7 +70,7 @@ test("what a listener once said does not pass for a listener", async () => {
   });
 });
 
-test("over TCP a stranger is cut at the header of a large frame, before it has sent one byte of it", async () => {
+test("over TCP, an unauthenticated peer is disconnected at the header of a large frame", async () => {
   const listener = createSealedTransport(createTcpTransport(), {
     keys,
     handshakeTimeoutMs: 600_000,

@@ -92,7 +92,7 @@ test("clients that fall silent in the handshake do not block others", async () =
   expect(server.stats().pendingHandshakes).toBe(4);
 });
 
-test("a dial gives up a listener that does not answer, and obeys its signal meanwhile", async () => {
+test("a dial times out if the listener does not answer, and can be aborted meanwhile", async () => {
   const silent = createServer((socket) => socket.on("error", () => undefined).resume()).listen(
     0,
     HOST,

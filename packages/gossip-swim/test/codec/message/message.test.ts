@@ -161,7 +161,7 @@ test.each([
   expect(() => decodePacket(hex(digits))).toThrow(expect.objectContaining({ code }) as Error);
 });
 
-test("what many nodes tell of a member is kept once", () => {
+test("the same report from many nodes is stored once", () => {
   const body = `a441646472 a47f000001 ${key.node} a161 a44d657461 a2ff80 a356736e a6010502020504`;
   const announcements = [1, 2].map(() => {
     const message = decodePacket(hex(`04 84 ${body}`)).messages[0];

@@ -43,7 +43,7 @@ test("any value comes back as it was, and ends where it ends", () => {
   );
 });
 
-test("Go's other forms are read too; what nobody needs is passed over", () => {
+test("Go's other encodings are read, and unused fields are skipped", () => {
   const read = (text: string): Value => readValue(hex(text), 0).value;
   expect(read("d1012c")).toBe(300);
   expect(read("d0ff")).toBe(-1);

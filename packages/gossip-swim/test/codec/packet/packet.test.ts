@@ -23,7 +23,7 @@ const compressOnly: PacketForm = { crc: false, compress: true };
 const userOf = (length: number) => encodeMessage({ type: "user", payload: new Uint8Array(length) });
 const compressed = (packet: Uint8Array) => finishPacket(packet, compressOnly);
 
-test("what is packed in any form is unpacked again", () => {
+test("every packed form can be unpacked", () => {
   const form = fc.record({ crc: fc.boolean(), compress: fc.boolean() });
   fc.assert(
     fc.property(fc.array(packetMessage, { minLength: 1, maxLength: 8 }), form, (messages, how) => {
@@ -68,7 +68,7 @@ test("the checksum is that of the platform", () => {
   );
 });
 
-test("what would not become smaller is not compressed", () => {
+test("data is not compressed unless it becomes smaller", () => {
   expect(compressed(nackBytes)).toBe(nackBytes);
   const long = userOf(1000);
   expect(compressed(long).length).toBeLessThan(100);

@@ -45,7 +45,7 @@ function entryOf(name: string, state: StateEntry["state"] = "alive"): StateEntry
   return { announcement, state };
 }
 
-test("what is written is read again, in any chunks, once its last byte is there", () => {
+test("a message is decoded from any chunks when its last byte arrives", () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 400 }), { minLength: 1, maxLength: 4 });
   fc.assert(
     fc.property(streamMessage, fc.boolean(), sizes, (message, compress, chunks) => {

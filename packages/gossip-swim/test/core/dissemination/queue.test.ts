@@ -37,7 +37,7 @@ test("those sent least often go first, and what does not fit is passed over", ()
   expect(take(queue, 12, 4)).toEqual([part(10, 3)]);
 });
 
-test("what was sent most often is given up first", () => {
+test("the message that was sent most often is dropped first", () => {
   const queue = new BroadcastQueue();
   queue.put("old", part(10, 1));
   take(queue, 100, 4);

@@ -13,7 +13,7 @@ function take(messages: UserMessages, roomBytes: number): (number | undefined)[]
   return parts.map((part) => part[1]);
 }
 
-test("what is passed on waits until nothing of this node's own does, and is given up first", () => {
+test("forwarded messages are sent after the node's own, and dropped first", () => {
   const messages = new UserMessages(() => undefined);
   const put = (tag: number, options: typeof own): void =>
     messages.put(new Uint8Array(10).fill(tag), options);

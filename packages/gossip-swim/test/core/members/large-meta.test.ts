@@ -11,7 +11,7 @@ const fetches = (effects: readonly Effect[]) =>
     effect.type === "open-stream" && effect.request.type === "extension" ? [effect] : [],
   );
 
-test("large meta is announced by a digest, fetched from its owner, and told once it is there", () => {
+test("large meta is announced by a digest, fetched from its owner, and reported when it arrives", () => {
   const [owner, other] = [setup(), setup()];
   owner.run((core, now) => core.update({ meta: large }, now));
   expect(owner.core.member("a")!.meta).toEqual(large);

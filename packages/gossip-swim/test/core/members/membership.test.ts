@@ -38,7 +38,7 @@ test("a refutation ends the suspicion, and says how long it lasted", () => {
   });
 });
 
-test("how a suspicion went is explained: who began it, who confirmed it, how long it took, how it ended", () => {
+test("a suspicion is explained: accuser, confirmations, duration and outcome", () => {
   const node = setup({ lastPing: false, suspicionConfirmations: 2 });
   node.receive("b", alive("b"), alive("c"), alive("d"), alive("e"));
   expect(node.core.explain("c")).toBeUndefined();
@@ -62,7 +62,7 @@ test("how a suspicion went is explained: who began it, who confirmed it, how lon
   });
 });
 
-test("who can raise its incarnation no further cannot be accused any more, but can leave", () => {
+test("a member at the highest incarnation cannot be accused, but can leave", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c", incarnationMax));
   node.receive("b", suspect("c", "b", incarnationMax), dead("c", "b", incarnationMax));
@@ -71,7 +71,7 @@ test("who can raise its incarnation no further cannot be accused any more, but c
   expect(node.core.member("c")!.state).toBe("left");
 });
 
-test("the dead are told for a while, so that they can refute; those who left are not", () => {
+test("failed members get gossip for a while, so that they can refute; members that left do not", () => {
   const node = setup({ gossipToTheDeadMs: 2000 });
   node.receive("b", alive("b"), alive("c"));
   node.receive("b", dead("b", "c"), dead("c", "c"));
@@ -104,7 +104,7 @@ test("the same address in the other width is no other address, and is passed on 
   expect(node.core.member("b")).toMatchObject({ incarnation: 2, address: addressOf("b") });
 });
 
-test("who names no port is found at that of this node, as memberlist has it", () => {
+test("a member without a port gets this node's port, as in memberlist", () => {
   const node = setup();
   const said = { ...says("b"), port: 0 };
   node.receive("b", { type: "alive", announcement: said });
@@ -153,7 +153,7 @@ test("dead members are forgotten after their time", () => {
   expect(node.core.member("b")).toBeUndefined();
 });
 
-test("who returns through members that have forgotten it learns what to outbid", () => {
+test("a member that rejoins through members that forgot it learns the incarnation to exceed", () => {
   const node = setup({ gossipToTheDeadMs: 2000 });
   node.receive("b", alive("b"), alive("c", 3), alive("d"));
   node.receive("b", dead("c", "c", 3));
@@ -181,7 +181,7 @@ test("an application may keep members out, one by one or a whole cluster", () =>
   expect(new Set(node.core.members().map(({ name }) => name))).toEqual(new Set(["a", "b", "d"]));
 });
 
-test("who decides on a member sees no meta that is still to be fetched", () => {
+test("the hook that accepts a member sees no meta that is still to be fetched", () => {
   const seen: Uint8Array[] = [];
   const decide = ({ name, meta }: Member): boolean => name === "b" || seen.push(meta) > 0;
   const hooks = {

@@ -21,7 +21,7 @@ test("every lap has each member once, in changing order", () => {
   expect(new Set(laps.map((lap) => lap.join())).size).toBeGreaterThan(3);
 });
 
-test("two members: the only other one has every turn; alone: nobody", () => {
+test("with two members, the other one has every turn; a single member has no target", () => {
   const order = setup(1, 1);
   let laps = 0;
   for (let n = 0; n < 5; n += 1) expect(order.next(anybody, () => (laps += 1))).toBe(0);
@@ -43,7 +43,7 @@ test("a sample has different members, and all of them if asked for enough; so ha
   );
 });
 
-test("whatever comes and goes, each lap has exactly those who are there", () => {
+test("each lap has exactly the present members, after any joins and removals", () => {
   const change = fc.record({ isAdded: fc.boolean(), at: fc.nat(30), turns: fc.nat(10) });
   fc.assert(
     fc.property(fc.nat(1000), fc.array(change, { maxLength: 40 }), (seed, changes) => {

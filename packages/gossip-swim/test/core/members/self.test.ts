@@ -29,7 +29,7 @@ test("its own words in the mouths of others are no news; older or other ones are
   expect(node.core.member("a")!.incarnation).toBe(8);
 });
 
-test("who has left probes nobody, not after a stall either, and announces nothing more", () => {
+test("a member that left sends no probes or announcements, also after a stall", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"));
   const effects = node.run((core, now) => core.leave(now));
@@ -85,7 +85,7 @@ test("a peer that bears this node's name is reported when it joins", () => {
   expect(told(node.run(() => undefined))).toEqual(["name-conflict"]);
 });
 
-test("who has left hears no refutations, and declares nobody dead", () => {
+test("a member that left ignores refutations, and declares no member dead", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"), alive("d"));
   node.receive("b", { type: "suspect", name: "c", incarnation: 1, from: "b" });

@@ -20,7 +20,7 @@ const helpPing = (target: string, from: string, sequence: number, wantsNack = fa
   return { type: "indirect-ping", sequence, target, ip, port, wantsNack, source } as const;
 };
 
-test("a ping is answered to its source, one for another name is not, one for nobody is", () => {
+test("a ping is answered to its source, unless it names another node", () => {
   const node = setup();
   expect(sent(node.receive("b", ping("a", "c")))[0]).toBe("c < ack");
   expect(sent(node.receive("b", { ...ping("a", "b"), source: undefined }))[0]).toBe("b < ack");
@@ -28,7 +28,7 @@ test("a ping is answered to its source, one for another name is not, one for nob
   expect(sent(node.receive("b", ping("old-name", "b")))).toEqual([]);
 });
 
-test("who is held dead and pings is told so with the ack, and can refute at once", () => {
+test("the ack tells a member that it is considered dead, so it can refute at once", () => {
   const node = setup();
   node.receive("b", alive("b", 3));
   node.receive("c", { type: "dead", name: "b", incarnation: 3, from: "c" });
@@ -36,7 +36,7 @@ test("who is held dead and pings is told so with the ack, and can refute at once
   expect(lines.slice(0, 2)).toEqual(["b < ack", "b < dead b 3 by a"]);
 });
 
-test("who is accused by others is probed at once, and told first what it is accused of", () => {
+test("an accused member is probed at once, and gets the accusation first", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"));
   const suspicion = { type: "suspect", name: "c", incarnation: 1, from: "b" } as const;
@@ -170,7 +170,7 @@ test("after this node moved, pings ask for answers at its new address", () => {
   expect(pings).toMatchObject([{ target: "c", source: { ip: says("new-a").ip } }]);
 });
 
-test("acks carry what the application adds; who asked is told how long a direct one took", () => {
+test("acks carry the application's payload, and the prober gets the time of a direct ack", () => {
   const trips: unknown[] = [];
   const hooks: SwimHooks = {
     ackPayload: () => Uint8Array.of(7),
@@ -192,7 +192,7 @@ test("acks carry what the application adds; who asked is told how long a direct 
   expect(trips).toEqual([["b", 20, Uint8Array.of(8)]]);
 });
 
-test("a probe ends with its member, and does not accuse who takes its place in memory", () => {
+test("a probe ends with its member, and does not accuse a member that reuses its slot", () => {
   const node = setup({ membersMax: 3, probeIntervalMs: 1e6, probeTimeoutMs: 500 });
   node.receive("c", alive("b"), alive("c"));
   node.run((core, now) => core.probeNow("b", now));

@@ -41,11 +41,11 @@ test("members that are dead or left confirm nothing, and give a suspect no more 
   expect(timeAmong(["d", "e"])).toBe(timeAmong([]));
 });
 
-test("who hears of a suspicion looks for itself, so that the minimum is reached", () => {
+test("a node that learns of a suspicion probes the member, so that the minimum timeout is reached", () => {
   expect(timeToDeath(["b", "d"])).toBeLessThanOrEqual(3550);
 });
 
-test("who confirms a suspicion tells the accuser, and the others only as memberlist does", () => {
+test("a confirmation goes to the accuser, and to others only as in memberlist", () => {
   const toldBy = (gossipConfirmations: boolean): readonly string[] => {
     const node = setup({ gossipConfirmations, confirmAtOnce: false });
     node.receive("b", ...["b", "c", "d", "e"].map((name) => alive(name)));

@@ -24,7 +24,7 @@ test("bounds grow with the logarithm of the cluster; memberlist's are its own", 
   ]);
 });
 
-test("where nobody can confirm, the minimum holds at once", () => {
+test("the minimum timeout applies at once if no member can confirm", () => {
   const bounds = suspicionBounds(3, profileConfig("lan"));
   expect(bounds).toEqual({ minMs: 4800, maxMs: 4800, confirmationsMax: 0 });
   expect(suspicionTimeoutMs(bounds, 0)).toBe(4800);

@@ -30,7 +30,7 @@ test("an address of join is tried again until a member is known there", () => {
   expect(asked(node.pass(aWhileMs))).toEqual([]);
 });
 
-test("a host name is looked up again for as long as nobody takes part where it leads", () => {
+test("a host name is looked up again until its address belongs to a member", () => {
   const node = setup(config);
   const { host, port } = addressOf("b");
   const join = (ips: readonly string[]) =>

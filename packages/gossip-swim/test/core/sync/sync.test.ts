@@ -20,7 +20,7 @@ test("now and then states are exchanged with a living member", () => {
   for (const { request } of asked) expect(request.type).toBe("push-pull");
 });
 
-test("whole states are exchanged the rarer the more members there are", () => {
+test("full state exchanges become rarer as the cluster grows", () => {
   const exchanges = (members: number): number => {
     const known = Array.from({ length: members - 1 }, (_, n) => says(`m${n}`));
     const node = setup(quiet, { known });

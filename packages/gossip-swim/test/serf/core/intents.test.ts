@@ -5,7 +5,7 @@ import { intentRetentionMs, intentsMax } from "../../../src/serf/core/limits.ts"
 const leave = (name: string, time: number) =>
   ({ type: "leave", name, time, prune: false }) as const;
 
-test("the latest intent of a stranger counts, for a while", () => {
+test("the latest intent of an unknown member is kept for a while", () => {
   const intents = new Intents();
   expect([3, 3, 2, 5].map((time) => intents.put(leave("b", time), 0))).toEqual([
     true,
@@ -19,7 +19,7 @@ test("the latest intent of a stranger counts, for a while", () => {
   expect(intents.take("c", intentRetentionMs + 10)).toBeUndefined();
 });
 
-test("of too many strangers the last ones are not listened to, so that their messages come to rest", () => {
+test("intents of unknown members beyond the limit are ignored, so that their gossip ends", () => {
   const intents = new Intents();
   for (let n = 0; n < intentsMax; n += 1) intents.put(leave(`${n}`, 1), 0);
   expect(intents.put(leave("b", 1), 0)).toBe(false);

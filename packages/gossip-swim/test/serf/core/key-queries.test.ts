@@ -43,7 +43,7 @@ test("keys are installed, used, removed and listed", () => {
   expect(ring.list()).toEqual([base64(2)]);
 });
 
-test("what cannot be done is explained, and changes nothing", () => {
+test("an impossible call fails with a reason, and changes nothing", () => {
   const ring = createKeyRing([keyOf(1)]);
   const refusals = [
     ask("_serf_remove-key", ring, keyOf(1)),

@@ -59,7 +59,7 @@ test("Serf's messages are read", () => {
   expect(read(captures.relay)).toEqual({ type: "relay", to, message: hex(inner) });
 });
 
-test("what is written is what Serf writes, byte for byte", () => {
+test("the encoding equals that of Serf, byte for byte", () => {
   const intent = { LTime: 2, Node: "a1", Prune: false };
   expect(encodeSerf(serfTypes.leave, intent)).toEqual(hex(captures.leave));
   const event = { CC: true, LTime: 1, Name: "deploy", Payload: ascii("v1") };
@@ -75,7 +75,7 @@ test("what is written is what Serf writes, byte for byte", () => {
   expect(encodeRelay({ ...query.from, name: "a1" }, inner)).toEqual(hex(captures.relay));
 });
 
-test("what is damaged or out of range is refused", () => {
+test("damaged data and values out of range are refused", () => {
   const bad = [
     "",
     "01",

@@ -44,14 +44,14 @@ const filter = (type: number, value: Writable): Uint8Array => {
   return Uint8Array.of(type, ...rest.slice(3));
 };
 
-test("a query is passed on once, and answered by all that hear of it", () => {
+test("a query is forwarded once, and answered by all that receive it", () => {
   const { answers, nodes } = ask({ Flags: WANTS_ACK });
   expect(answers.toSorted()).toEqual(["b ack", "b hi", "c ack", "c hi"]);
   expect([nodes.b.spread, nodes.c.spread]).toEqual([1, 1]);
   expect(ask({ Flags: IS_DIRECT }).answers).toEqual(["b hi"]);
 });
 
-test("an old Serf that does not say its name is found by its address; a stranger is not answered", () => {
+test("an old Serf that sends no name is found by its address; an unknown sender gets no answer", () => {
   expect(ask({ SourceNode: "" }).answers).toContain("b hi");
   expect(ask({ SourceNode: "", Port: 1 }).answers).toEqual([]);
   expect(ask({ SourceNode: "x" }).answers).toEqual([]);
@@ -71,7 +71,7 @@ test("an answer also goes through others when that is asked for, and arrives as 
   expect(answers).toEqual(["b hi", "b hi", "b hi"]);
 });
 
-test("who asks about a name is told whom this node knows by it, but not about itself", () => {
+test("a query about a name is answered with the known member, unless it is about this node", () => {
   const about = (name: string) =>
     ask({ Name: "_serf_conflict", Payload: ascii(name), Flags: IS_DIRECT });
   const { payload } = about("c");

@@ -45,7 +45,7 @@ test("an answer that comes several ways counts once", () => {
   expect(answers).toEqual(["b ack", "b hi"]);
 });
 
-test("what strangers say, or what comes too late or to another question, is no answer", () => {
+test("responses that are late, for another query or from unknown members are ignored", () => {
   const { serf, query, answers } = ask({ names: [] });
   const hear = (from: string, changes: object = {}): void => {
     const response = { from, isAck: false, payload: ascii("late") };
@@ -62,7 +62,7 @@ test("what strangers say, or what comes too late or to another question, is no a
   expect(answers).toEqual(["b late"]);
 });
 
-test("of too many questions the oldest gets no more answers", () => {
+test("beyond the limit of queries, the oldest gets no more responses", () => {
   const { serf, query, answers } = ask({ names: [] });
   const more = Array.from({ length: questionsMax }, () => serf.ask(asked, () => undefined));
   expect(new Set(more.map(({ id }) => id)).size).toBe(questionsMax);

@@ -14,7 +14,7 @@ test("a message counts once; another of the same time too", () => {
   ]);
 });
 
-test("what is 512 times behind the clock is too old", () => {
+test("a message that is 512 ticks behind the clock is too old", () => {
   const events = recent();
   events.add(1000, "new");
   expect(events.clock.time).toBe(1001);
@@ -24,7 +24,7 @@ test("what is 512 times behind the clock is too old", () => {
   expect(events.entries.map(([time]) => time)).toEqual([1000, 1001]);
 });
 
-test("of too many the oldest are forgotten, and then not taken for new", () => {
+test("beyond the limit, the oldest are forgotten, and not accepted as new", () => {
   const events = recent();
   events.add(1, "first");
   for (let n = 0; n < messagesRememberedMax; n += 1) events.add(2, `${n}`);

@@ -9,7 +9,7 @@ const statusIn = ({ serf }: SerfNode, name: string) => serf.member(name)?.status
 const leaveOf = (Node: string, LTime: number, Prune = false) =>
   encodeSerf(serfTypes.leave, { LTime, Node, Prune });
 
-test("who says that it leaves has left when it is gone; who is gone without a word has failed", () => {
+test("a member that disappears has left if it announced that, and has failed otherwise", () => {
   const { a, b, c } = createSerfCluster("a", "b", "c") as Record<"a" | "b" | "c", SerfNode>;
   a.serf.handleMessage(b.serf.leave(), 0);
   expect([statusIn(a, "b"), statusIn(c, "b")]).toEqual(["leaving", "leaving"]);
@@ -30,7 +30,7 @@ test("a goodbye that was not announced is a failure, until the word comes after 
   expect(a.told).toEqual(["failed b by b: failed", "leave b: left"]);
 });
 
-test("a node that is not leaving contradicts whoever says so, once", () => {
+test("a node refutes a false leave message once", () => {
   const { a, b, c } = createSerfCluster("a", "b", "c") as Record<"a" | "b" | "c", SerfNode>;
   c.serf.handleMessage(leaveOf("a", 7), 0);
   expect([statusIn(b, "a"), statusIn(c, "a")]).toEqual(["alive", "alive"]);
@@ -39,14 +39,14 @@ test("a node that is not leaving contradicts whoever says so, once", () => {
   expect([a.spread, a.passedOn]).toEqual([1, 0]);
 });
 
-test("who leaves does not take its word back, although a join of its own is answered only now", () => {
+test("a late answer to its own join does not cancel a node's leave", () => {
   const { a, b } = createSerfCluster("a", "b") as Record<"a" | "b", SerfNode>;
   a.serf.handleMessage(b.serf.leave(), 0);
   b.serf.stay();
   expect(statusIn(a, "b")).toBe("leaving");
 });
 
-test("an exchange of states brings what was missed: who left, and events since this node came", () => {
+test("a state exchange brings missed leaves, and the events since this node joined", () => {
   const { a, b, c } = createSerfCluster("a", "b", "c") as Record<"a" | "b" | "c", SerfNode>;
   const { d } = createSerfCluster("d", "a", "b", "c") as Record<"d", SerfNode>;
   a.serf.sendEvent({ name: "early", payload: ascii("1"), coalesce: true });
@@ -90,7 +90,7 @@ test("an event reaches all once, its sender included", () => {
   }
 });
 
-test("whom an operator wants forgotten is listed no more", () => {
+test("a pruned member is no longer listed", () => {
   const { a } = createSerfCluster("a", "b") as Record<"a", SerfNode>;
   a.swim("failed", "b");
   a.serf.handleMessage(leaveOf("b", 7, true), 0);
@@ -98,7 +98,7 @@ test("whom an operator wants forgotten is listed no more", () => {
   expect(a.told.at(-1)).toBe("leave b: left");
 });
 
-test("messages that are too large for gossip are heard, and not passed on", () => {
+test("messages that are too large for gossip are handled, but not forwarded", () => {
   const { a, b } = createSerfCluster("a", "b") as Record<"a" | "b", SerfNode>;
   const fields = { CC: true, LTime: 1, Name: "large", Payload: new Uint8Array(2000) };
   a.serf.handleMessage(encodeSerf(serfTypes.event, fields), 0);

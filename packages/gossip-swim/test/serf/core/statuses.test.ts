@@ -35,7 +35,7 @@ test.each([
   expect(statuses.handleIntent(intent(type, 6), 0)).toBe("old");
 });
 
-test("who goes after it said so has left, who goes without a word has failed", () => {
+test("a member has left after a leave message, and has failed without one", () => {
   expect(heldAs("leaving").markGone("b")).toBe("left");
   expect(heldAs("alive").markGone("b")).toBe("failed");
   expect(heldAs("left").markGone("b")).toBeUndefined();
@@ -72,7 +72,7 @@ test("a leave message counts although a peer's state reported a join of the same
   expect(statuses.handleIntent(intent("leave", 6), 0)).toBe("old");
 });
 
-test("whom an operator wants forgotten is forgotten once it is gone", () => {
+test("a pruned member is forgotten when it is gone", () => {
   const failed = heldAs("failed");
   failed.handleIntent(intent("leave", 6, true), 0);
   expect(failed.get("b")).toBeUndefined();

@@ -32,7 +32,7 @@ test("a state comes back as it was", () => {
   expect(decodeUserState(encodeUserState(state))).toEqual(state);
 });
 
-test("what is no state of Serf is refused", () => {
+test("an invalid Serf state is refused", () => {
   for (const bytes of ["", "03", "0180", "0291c0", "0281ac5374617475734c54696d657381a26131a0"])
     expect(() => decodeUserState(hex(bytes)), bytes).toThrow(
       expect.objectContaining({ name: "CodecError" }) as Error,

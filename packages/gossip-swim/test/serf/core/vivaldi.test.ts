@@ -24,7 +24,7 @@ test("the first measurement: half the trust, and a push by the formulas of Vival
   expect(place.own.adjustment).toBeCloseTo(left / 40, 7);
 });
 
-test("who is where the other one is goes anywhere, and no higher", () => {
+test("a node at the same coordinate as its peer moves in any direction, but not higher", () => {
   const place = new Vivaldi(fixed);
   place.measure("b", 0.1, origin);
   const { vector, height } = place.own;
@@ -33,7 +33,7 @@ test("who is where the other one is goes anywhere, and no higher", () => {
   expect(height).toBeCloseTo(1e-5, 8);
 });
 
-test("one slow answer among quick ones moves nobody", () => {
+test("one slow answer among quick ones does not move the coordinate", () => {
   const [calm, jolted] = [new Vivaldi(fixed), new Vivaldi(fixed)];
   for (const [steady, other] of [
     [0.1, 0.1],

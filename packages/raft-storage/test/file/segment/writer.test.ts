@@ -78,7 +78,7 @@ it("goes on after a full disk, which it meets on the spot and in the background"
     await reopenedHolds(directory, [entryAt(1), entryAt(2), entryAt(3, 2)]);
   }));
 
-it("is broken for good after a sync that failed on the spot", () =>
+it("fails permanently after a sync that failed at once", () =>
   withDirectory(async (directory) => {
     let failing = false;
     const vfs = withCalls((file) => ({
