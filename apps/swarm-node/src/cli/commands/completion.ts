@@ -25,7 +25,8 @@ if [[ $funcstack[1] == _swarm-node ]]; then _swarm-node; else compdef _swarm-nod
 `,
   fish: `function __swarm_node
   swarm-node complete -- (commandline -cp | string collect) 2>/dev/null | string match '*'
-  or __fish_complete_path (commandline -ct)
+  # fish completes file names for a command that it does not know.
+  or complete -C "__swarm_node_files "(commandline -ct)
 end
 complete -c swarm-node -f -a '(__swarm_node)'
 `,
