@@ -226,7 +226,7 @@ describe("service", () => {
     });
     const renewed = await swarm.service(web);
     expect(renewed.Spec.Labels).toEqual({ team: "blue" });
-    expect(renewed.Spec.TaskTemplate.ContainerSpec.Env).toEqual(["B=2", "A=3"]);
+    expect(renewed.Spec.TaskTemplate.ContainerSpec.Env).toEqual(["A=3", "B=2"]);
   });
 
   test("Ctrl-C stops waiting, and does not change the service", async () => {
