@@ -23,8 +23,8 @@ function fillRepositoryFields(): () => void {
   };
 }
 
-// The app is bundled from the sources when it is packed.
-await runPnpm(root, ["--filter=./packages/*", "run", "build"]);
+// The app is bundled from the sources when it is packed. Types are checked before a release, by `npm test`.
+await runPnpm(root, ["--filter=./packages/*", "run", "build", "--noCheck"]);
 const restore = fillRepositoryFields();
 try {
   await runPnpm(root, ["exec", "changeset", "publish"]);
