@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join as path } from "node:path";
 import { type Client, createClient } from "@waggle/client";
 import { describe, expect, it, vi } from "vitest";
-import { openDataDirectory } from "../../../packages/node/src/base/data-directory/open.ts";
+import { openDataDirectory } from "../../../packages/node/src/system/data-directory/open.ts";
 import { startNode } from "../../../packages/node/src/node.ts";
 import { createSilentLogger } from "../../../packages/node/test/support/silent-logger.ts";
 import { HOST } from "../../../packages/node/test/support/test-authority.ts";

@@ -1,25 +1,25 @@
 // For programs that start or look for a node on this machine. It loads none of the code of a node.
 export { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "./base/dashboard-settings.ts";
-export { isDataDirectoryLocked } from "./base/data-directory/lock.ts";
-export { openDataDirectory } from "./base/data-directory/open.ts";
-export { syncDirectory } from "./base/data-directory/replace-file.ts";
+export { isDataDirectoryLocked } from "./system/data-directory/lock.ts";
+export { openDataDirectory } from "./system/data-directory/open.ts";
+export { syncDirectory } from "./system/data-directory/replace-file.ts";
 export { NodeError, codeOf, messageOf } from "./base/errors.ts";
 export { type Finding } from "./base/finding.ts";
 export { forwardAbort } from "./base/forward-abort.ts";
-export { outsideAddresses, thisHost, type Host } from "./base/host/addresses.ts";
+export { outsideAddresses, thisHost, type Host } from "./base/addresses.ts";
 export {
   MOVED_ENGINE_SOCKET,
   behindNode,
   restoreDockerSocket,
   takeDockerSocket,
-} from "./base/host/docker-socket.ts";
+} from "./system/docker-socket.ts";
 export {
   USUAL_ENGINE_SOCKET,
   awaitEngine,
   findEngine,
   type EngineSearch,
-} from "./base/host/find-engine.ts";
-export { isLoopback } from "./base/host/ip-address.ts";
-export { SYSTEM_DATA_DIRECTORY, isRoot, sharedSocketOf } from "./base/host/shared-socket.ts";
-export { connectFailure, isServed } from "./base/host/socket-path.ts";
-export { LOOPBACK, PortClaims, isFreeForTcp } from "./task-networks/relay/port-claims.ts";
+} from "./system/find-engine.ts";
+export { isLoopback } from "./base/ip-address.ts";
+export { SYSTEM_DATA_DIRECTORY, isRoot, sharedSocketOf } from "./system/shared-socket.ts";
+export { connectFailure, isServed } from "./system/socket-path.ts";
+export { LOOPBACK, PortClaims, isFreeForTcp } from "./system/port-claims.ts";

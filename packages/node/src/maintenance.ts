@@ -11,6 +11,6 @@ export {
   resolveListenAddress,
 } from "./peer/network/typed-address.ts";
 export { runProgram } from "./protocols/doctor/run-program.ts";
-export { probeManager, type ManagerProbe } from "./protocols/join/probe-manager.ts";
+export { probeManager, type ManagerProbe } from "./system/probe-manager.ts";
 export { CLOCK_DIFFERENCE_MS_MAX, DOCTOR_ANSWER_MS } from "./protocols/limits.ts";
 export { removeOverlayNetworks } from "./task-networks/overlay/node-networks.ts";

@@ -1,16 +1,16 @@
 import { resolve } from "node:path";
 import { startNameStandIn } from "@waggle/host-network";
 import { formatAddress } from "@waggle/transport";
-import { installedProgram, type NodeProgram } from "./base/program.ts";
+import { installedProgram, type NodeProgram } from "./system/program.ts";
 import { createConditions } from "./base/conditions.ts";
 import { standInOf } from "./task-networks/overlay/stand-in.ts";
 import { createEnginePorts } from "./engine/engine-ports.ts";
-import { type ApiSockets, serveApi } from "./engine/serve-api.ts";
+import { type ApiSockets, serveApi } from "./system/serve-api.ts";
 import { endAsCopy, resumeUnlessCopy } from "./membership/refused-copy.ts";
 import { readIdentity } from "./base/identity/identity-file.ts";
 import { LOCKED } from "./base/identity/lock.ts";
 import type { MetricsServer } from "./metrics/server.ts";
-import { thisHost } from "./base/host/addresses.ts";
+import { thisHost } from "./base/addresses.ts";
 import { assertCanListen } from "./peer/network/cannot-listen.ts";
 import {
   DEFAULT_PORT,
@@ -18,9 +18,9 @@ import {
   resolveListenAddress,
 } from "./peer/network/typed-address.ts";
 import { createNodeState, type NodeState } from "./membership/node-state.ts";
-import { MachineTenancy } from "./membership/predecessor/tenancy.ts";
+import { MachineTenancy } from "./system/predecessor/tenancy.ts";
 import type { NodeContext } from "./base/context.ts";
-import { isMachineStopping } from "./base/host/machine-state.ts";
+import { isMachineStopping } from "./system/machine-state.ts";
 import { stopLockedTasks } from "./roles/worker.ts";
 
 export interface NodeOptions

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { awaitStartingNode } from "../../src/cli/await-starting-node.ts";
-import { lockDataDirectory } from "../../../../packages/node/src/base/data-directory/lock.ts";
+import { lockDataDirectory } from "../../../../packages/node/src/system/data-directory/lock.ts";
 
 let directory: string;
 let server: Server | undefined;

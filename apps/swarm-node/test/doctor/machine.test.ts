@@ -13,7 +13,7 @@ import { checkFreePort, checkManagerPort, checkPort } from "../../src/doctor/mac
 import {
   type ManagerProbe,
   probeManager,
-} from "../../../../packages/node/src/protocols/join/probe-manager.ts";
+} from "../../../../packages/node/src/system/probe-manager.ts";
 import { checkPrograms } from "../../src/doctor/machine/programs.ts";
 import { checkEngine, checkVersions } from "../../src/doctor/machine/software.ts";
 import { askSocket, readSubject, type SocketAnswer } from "../../src/doctor/machine/subject.ts";

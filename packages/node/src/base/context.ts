@@ -1,9 +1,9 @@
 import type { Availability, GenericResource, Labels } from "@waggle/swarm-state";
 import type { Conditions } from "./conditions.ts";
 import type { DashboardSettings } from "./dashboard-settings.ts";
-import type { LateEngine } from "./host/find-engine.ts";
+import type { LateEngine } from "../system/find-engine.ts";
 import type { Logger } from "./logger.ts";
-import type { NodeProgram } from "./program.ts";
+import type { NodeProgram } from "../system/program.ts";
 
 /** The parts of a node that do not depend on its swarm. */
 export interface NodeContext {

@@ -10,7 +10,7 @@ import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
 import { createSwarmPort } from "./swarm-port.ts";
-import { engineSocketOf } from "../base/host/find-engine.ts";
+import { engineSocketOf } from "../system/find-engine.ts";
 import { createSystemPort } from "./system.ts";
 
 const ENDED = taskStateRank("complete");

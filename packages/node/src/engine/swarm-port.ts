@@ -14,7 +14,7 @@ import { resumeUnlessCopy } from "../membership/refused-copy.ts";
 import { unlockIdentity } from "../base/identity/identity-file.ts";
 import { formatUnlockKey, LOCKED, parseUnlockKey } from "../base/identity/lock.ts";
 import type { RunningManager } from "../roles/manager.ts";
-import { thisHost } from "../base/host/addresses.ts";
+import { thisHost } from "../base/addresses.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import { renewAddresses } from "../peer/network/member-addresses.ts";
 import type { NodeContext } from "../base/context.ts";

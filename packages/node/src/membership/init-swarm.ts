@@ -4,7 +4,7 @@ import type { NewClusterSettings } from "@waggle/swarm-manager";
 import { NodeError } from "../base/errors.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { createLogKey, type Identity } from "../base/identity/identity.ts";
-import { thisHost } from "../base/host/addresses.ts";
+import { thisHost } from "../base/addresses.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
 import { chooseAddresses, memberAddresses } from "../peer/network/member-addresses.ts";
 import type { MemberOptions, NodeContext } from "../base/context.ts";

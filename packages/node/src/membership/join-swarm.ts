@@ -8,7 +8,7 @@ import { createJoinDialer } from "../protocols/join/dialer.ts";
 import { type AcceptedJoin, requestJoin } from "../protocols/join/client.ts";
 import type { JoinMessageOf } from "../protocols/join/messages.ts";
 import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
-import { thisHost } from "../base/host/addresses.ts";
+import { thisHost } from "../base/addresses.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
 import {
   chooseAddresses,

@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
 import { type Address, formatAddress } from "@waggle/transport";
 import { NodeError } from "../base/errors.ts";
-import type { Host } from "../base/host/addresses.ts";
-import { isLoopback, isUnspecified } from "../base/host/ip-address.ts";
+import type { Host } from "../base/addresses.ts";
+import { isLoopback, isUnspecified } from "../base/ip-address.ts";
 import {
   adviseListenAddress,
   DEFAULT_PORT,

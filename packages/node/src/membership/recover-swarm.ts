@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { createRaftId } from "@waggle/swarm-identity";
-import { syncDirectory } from "../base/data-directory/replace-file.ts";
+import { syncDirectory } from "../system/data-directory/replace-file.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { readIdentity, unlockIdentity, writeIdentity } from "../base/identity/identity-file.ts";
 import type { Identity, ManagerKeys } from "../base/identity/identity.ts";

@@ -10,7 +10,7 @@ import {
   METRICS_REQUEST_TIMEOUT_MS,
 } from "./limits.ts";
 import type { Logger } from "../base/logger.ts";
-import { thisHost } from "../base/host/addresses.ts";
+import { thisHost } from "../base/addresses.ts";
 import { readTypedAddress, resolveTypedHost } from "../peer/network/typed-address.ts";
 import type { Family } from "../base/registry.ts";
 import { CONTENT_TYPE, writeMetrics } from "./text-format.ts";

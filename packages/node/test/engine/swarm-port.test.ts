@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createSwarmSecret, parseJoinToken, swarmFingerprint } from "@waggle/swarm-identity";
 import { describe, expect, it } from "vitest";
 import { createConditions } from "../../src/base/conditions.ts";
-import { installedProgram } from "../../src/base/program.ts";
+import { installedProgram } from "../../src/system/program.ts";
 import { createSwarmPort } from "../../src/engine/swarm-port.ts";
 import { createNodeState } from "../../src/membership/node-state.ts";
 import type { NodeContext } from "../../src/base/context.ts";

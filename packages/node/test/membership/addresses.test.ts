@@ -1,6 +1,6 @@
 import { formatAddress } from "@waggle/transport";
 import { describe, expect, it } from "vitest";
-import type { Host } from "../../src/base/host/addresses.ts";
+import type { Host } from "../../src/base/addresses.ts";
 import {
   type AddressRequest,
   chooseAddresses,

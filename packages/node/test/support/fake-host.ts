@@ -1,4 +1,4 @@
-import type { Host } from "../../src/base/host/addresses.ts";
+import type { Host } from "../../src/base/addresses.ts";
 
 /** A machine with two networks, loopback, a container bridge, and a resolver with three names. */
 export function createFakeHost(changes: Partial<Host> = {}): Host {

@@ -13,7 +13,7 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeJson, TaskJson } from "@waggle/client";
 import { z } from "zod";
-import { isDataDirectoryLocked } from "../../../../../packages/node/src/base/data-directory/lock.ts";
+import { isDataDirectoryLocked } from "../../../../../packages/node/src/system/data-directory/lock.ts";
 
 const [NODE, ...PROGRAM] = swarmNodeProgram();
 

@@ -1,7 +1,7 @@
 import { readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod";
-import { replaceFile, syncDirectory, temporaryOf } from "../data-directory/replace-file.ts";
+import { replaceFile, syncDirectory, temporaryOf } from "../../system/data-directory/replace-file.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { IDENTITY_FILE_BYTES_MAX } from "../limits.ts";
 import { areCredentialsSound, checksumOf, withChecksum } from "./checksum.ts";

@@ -12,7 +12,7 @@ import { parseUnlockKey } from "../../base/identity/lock.ts";
 import { FORMER_RAFT_IDS_MAX } from "../../base/limits.ts";
 import { JOIN_TIMEOUT_MS } from "../../protocols/limits.ts";
 import { connectError } from "../../peer/network/connect-error.ts";
-import { thisHost } from "../../base/host/addresses.ts";
+import { thisHost } from "../../base/addresses.ts";
 import { openNodeNetwork } from "../../peer/network/node-network.ts";
 import { type DetachedState, createDetachedState } from "../../roles/raft/rebuild-log.ts";
 import {

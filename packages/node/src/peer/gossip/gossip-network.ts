@@ -7,7 +7,7 @@ import { wallClock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import { type Family, Registry } from "../../base/registry.ts";
-import { createLoadMeter } from "../../base/host/machine-load.ts";
+import { createLoadMeter } from "../../system/machine-load.ts";
 import { PROTOCOLS } from "../network/protocols.ts";
 import type { NodeNetwork } from "../network/node-network.ts";
 import { firstAddress, followName } from "./advertised-address.ts";

@@ -8,7 +8,7 @@ import {
   LOAD_CACHE_MS_PER_NODE,
   LOAD_QUESTIONS_AT_ONCE,
 } from "../limits.ts";
-import type { MachineLoad } from "../../base/host/machine-load.ts";
+import type { MachineLoad } from "../../system/machine-load.ts";
 
 type Driver = Pick<SwimDriver, "name" | "members" | "sendTo" | "subscribeMessages" | "status">;
 type Loads = LoadJson["Nodes"];

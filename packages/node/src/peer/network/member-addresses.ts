@@ -2,8 +2,8 @@ import { isIP } from "node:net";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
 import type { Identity } from "../../base/identity/identity.ts";
-import { type Host, outsideAddresses } from "../../base/host/addresses.ts";
-import { isLoopback, isUnspecified } from "../../base/host/ip-address.ts";
+import { type Host, outsideAddresses } from "../../base/addresses.ts";
+import { isLoopback, isUnspecified } from "../../base/ip-address.ts";
 import {
   DEFAULT_PORT,
   invalidAddress,

@@ -12,7 +12,7 @@ import { forwardAbort } from "../../base/forward-abort.ts";
 import { dialsWithSharedKeys, type Identity } from "../../base/identity/identity.ts";
 import { DIAL_TIMEOUT_MS, SWITCH_SPREAD_MS_PER_NODE } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
-import { isUnspecified } from "../../base/host/ip-address.ts";
+import { isUnspecified } from "../../base/ip-address.ts";
 import { exchangeGossipProofs } from "./key-proof.ts";
 import { NodePort } from "./node-port.ts";
 import { OpenConnections } from "./open-connections.ts";

@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
 import type { Connection } from "@waggle/transport";
-import { readHostRoutes } from "../../task-networks/overlay/host-routes.ts";
+import { readHostRoutes } from "../../system/host-routes.ts";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
 import { NodeError } from "../../base/errors.ts";
 import { DOCTOR_PROBES_MAX } from "../limits.ts";

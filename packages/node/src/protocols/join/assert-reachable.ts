@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import type { Manager } from "@waggle/swarm-manager";
 import { parseAddress } from "@waggle/transport";
 import { messageOf, NodeError } from "../../base/errors.ts";
-import { isLoopback } from "../../base/host/ip-address.ts";
+import { isLoopback } from "../../base/ip-address.ts";
 
 export interface ReachabilityOptions {
   readonly manager: Pick<Manager, "managers">;

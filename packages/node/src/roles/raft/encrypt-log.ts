@@ -2,7 +2,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Entry } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
-import { syncDirectory } from "../../base/data-directory/replace-file.ts";
+import { syncDirectory } from "../../system/data-directory/replace-file.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import { createLogKey } from "../../base/identity/identity.ts";
 import { LOG_COPY_BYTES, LOG_COPY_SEGMENT_BYTES } from "../limits.ts";

@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
 import { IPV6_ADDRESS_CHECK_MS } from "../limits.ts";
-import { isOwnDevice } from "../../base/host/own-device.ts";
+import { isOwnDevice } from "../../base/own-device.ts";
 
 /**
  * Calls `onFound` once, as soon as this host has an IPv6 address that other networks can reach. That may be at once, or

@@ -1,9 +1,9 @@
 import { readFile } from "node:fs/promises";
 import * as z from "zod";
-import { replaceFile } from "../../base/data-directory/replace-file.ts";
+import { replaceFile } from "../../system/data-directory/replace-file.ts";
 import { codeOf, messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
-import { PortClaims } from "./port-claims.ts";
+import { PortClaims } from "../../system/port-claims.ts";
 
 /** A port of a service, as the tasks of some networks name it. The service need not exist. */
 export interface Destination {

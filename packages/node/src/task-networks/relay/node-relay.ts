@@ -8,7 +8,7 @@ import { messageOf } from "../../base/errors.ts";
 import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
-import { LOOPBACK } from "./port-claims.ts";
+import { LOOPBACK } from "../../system/port-claims.ts";
 import { PortConditions } from "./port-conditions.ts";
 import { type Overlay, PublishedPorts } from "./published-ports.ts";
 import { type LocalTask, Routes, type RoutesOptions } from "./routes.ts";

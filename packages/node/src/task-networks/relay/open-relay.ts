@@ -6,7 +6,7 @@ import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { Identity } from "../../base/identity/identity.ts";
 import { RELAY_PORT } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
-import type { NodeProgram } from "../../base/program.ts";
+import type { NodeProgram } from "../../system/program.ts";
 
 export interface OpenRelayOptions {
   readonly dataDirectory: string;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { type LocalPorts, openLocalPorts } from "../../../src/task-networks/relay/local-ports.ts";
-import { PortClaims } from "../../../src/task-networks/relay/port-claims.ts";
+import { PortClaims } from "../../../src/system/port-claims.ts";
 import { createSilentLogger } from "../../support/silent-logger.ts";
 
 const DB = { networkIds: ["back"], name: "db", port: 5432 };

@@ -4,7 +4,7 @@ import { link, mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { createServer, type Server } from "node:http";
 import { dirname, join } from "node:path";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
-import { findEngine } from "../../../src/base/host/find-engine.ts";
+import { findEngine } from "../../src/system/find-engine.ts";
 
 let home: string;
 const at = (path: string): string => join(home, path);

@@ -6,10 +6,10 @@ import { readlinkSync } from "node:fs";
 import { link, lstat, readdir, rename, rm, stat, symlink } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { lockDataDirectory } from "../data-directory/lock.ts";
-import { codeOf, messageOf, NodeError } from "../errors.ts";
-import { DOCKER_SOCKET_CHECK_MS } from "../limits.ts";
-import type { Logger } from "../logger.ts";
+import { lockDataDirectory } from "./data-directory/lock.ts";
+import { codeOf, messageOf, NodeError } from "../base/errors.ts";
+import { DOCKER_SOCKET_CHECK_MS } from "../base/limits.ts";
+import type { Logger } from "../base/logger.ts";
 import { giveToGroup, provideSharedFolder, SHARED_FOLDER, shortName } from "./shared-socket.ts";
 
 const USUAL = "/run/docker.sock";

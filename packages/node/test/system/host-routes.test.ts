@@ -4,7 +4,7 @@ import {
   parseIpv6RouteTable,
   parseRouteTable,
   selectRoutes,
-} from "../../../src/task-networks/overlay/host-routes.ts";
+} from "../../src/system/host-routes.ts";
 
 const TABLE = `Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT
 eth0 00000000 0101A8C0 0003 0 0 0 00000000 0 0 0

@@ -1,6 +1,6 @@
 import { createConnection } from "node:net";
-import { codeOf, NodeError } from "../errors.ts";
-import { SOCKET_PATH_BYTES_MAX } from "../limits.ts";
+import { codeOf, NodeError } from "../base/errors.ts";
+import { SOCKET_PATH_BYTES_MAX } from "../base/limits.ts";
 
 /**
  * Checks that no other node listens on the socket. A socket that a crashed node left behind is free.

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { chmod, mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { messageOf, NodeError } from "../errors.ts";
+import { messageOf, NodeError } from "../base/errors.ts";
 
 /** The default data directory of root. */
 export const SYSTEM_DATA_DIRECTORY = "/var/lib/waggle";

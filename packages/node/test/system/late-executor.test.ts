@@ -1,7 +1,7 @@
 import type { Executor } from "@waggle/swarm-agent";
 import { expect, test } from "vitest";
-import { awaitEngine, engineSocketOf } from "../../src/base/host/find-engine.ts";
-import { lateExecutor } from "../../src/roles/late-executor.ts";
+import { awaitEngine, engineSocketOf } from "../../src/system/find-engine.ts";
+import { lateExecutor } from "../../src/system/late-executor.ts";
 
 test("an Engine that starts after the node gets an executor, unless the agent has stopped", async () => {
   const lateEngine = awaitEngine(() => Promise.resolve("/late.sock"), new AbortController().signal);

@@ -2,8 +2,8 @@ import { closeSync, openSync } from "node:fs";
 import { stat, unlink } from "node:fs/promises";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
-import { isServed } from "../host/socket-path.ts";
-import { codeOf, messageOf, NodeError } from "../errors.ts";
+import { isServed } from "../socket-path.ts";
+import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 
 /**
  * Locks the data directory until the returned function is called. The lock is a socket on which this process listens.

@@ -1,10 +1,10 @@
 import { parseAddress } from "@waggle/transport";
-import { messageOf } from "../../base/errors.ts";
-import { tlsDialer } from "./dialer.ts";
-import { decodeJoinMessage, encodeJoinMessage } from "./messages.ts";
-import { isTls } from "./token-proof.ts";
-import { DOCTOR_ANSWER_MS } from "../limits.ts";
-import { connectError } from "../../peer/network/connect-error.ts";
+import { messageOf } from "../base/errors.ts";
+import { tlsDialer } from "../protocols/join/dialer.ts";
+import { decodeJoinMessage, encodeJoinMessage } from "../protocols/join/messages.ts";
+import { isTls } from "../protocols/join/token-proof.ts";
+import { DOCTOR_ANSWER_MS } from "../protocols/limits.ts";
+import { connectError } from "../peer/network/connect-error.ts";
 
 /** The result of asking a manager which swarm it belongs to. */
 export type ManagerProbe = { readonly address: string } & (

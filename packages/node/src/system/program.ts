@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { NodeError } from "./errors.ts";
+import { NodeError } from "../base/errors.ts";
 
 /** The program that contains the node. A bundled program must describe itself, because this package's files are not in it. */
 export interface NodeProgram {

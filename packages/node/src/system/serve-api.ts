@@ -1,8 +1,8 @@
 import { createEngineApi, type EngineApi, type EnginePorts } from "@waggle/engine-api";
 import { messageOf } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
-import { giveToGroup, provideSharedFolder } from "../base/host/shared-socket.ts";
-import { assertSocketFree } from "../base/host/socket-path.ts";
+import { giveToGroup, provideSharedFolder } from "./shared-socket.ts";
+import { assertSocketFree } from "./socket-path.ts";
 
 /** Where a node serves its API. */
 export interface ApiSockets {

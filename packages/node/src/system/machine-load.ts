@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { cpus, freemem, loadavg, totalmem } from "node:os";
-import { LOAD_SAMPLE_MS } from "../limits.ts";
+import { LOAD_SAMPLE_MS } from "../base/limits.ts";
 
 /** How busy a machine is; see `LoadJson`. */
 export interface MachineLoad {

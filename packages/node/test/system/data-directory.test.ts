@@ -3,8 +3,8 @@ import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { isDataDirectoryLocked, lockDataDirectory } from "../../../src/base/data-directory/lock.ts";
-import { openDataDirectory } from "../../../src/base/data-directory/open.ts";
+import { isDataDirectoryLocked, lockDataDirectory } from "../../src/system/data-directory/lock.ts";
+import { openDataDirectory } from "../../src/system/data-directory/open.ts";
 
 let parent: string;
 beforeEach(async () => {

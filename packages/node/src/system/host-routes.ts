@@ -1,8 +1,8 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { endianness, networkInterfaces } from "node:os";
 import { formatIpv6, HOST_ROUTES_MAX, type HostRoute, parseIpv6 } from "@waggle/swarm-state";
-import { ROUTE_TABLE_BYTES_MAX } from "../limits.ts";
-import { isOwnDevice } from "../../base/host/own-device.ts";
+import { ROUTE_TABLE_BYTES_MAX } from "../task-networks/limits.ts";
+import { isOwnDevice } from "../base/own-device.ts";
 
 /** Shorter prefixes replace the default route, as with VPNs. */
 const PREFIX_LENGTH_MIN = 8;

@@ -8,7 +8,7 @@ import {
   findAbandonedNodes,
 } from "@waggle/swarm-agent/process";
 import { removeOverlayNetworks } from "../../task-networks/overlay/node-networks.ts";
-import { engineSocketOf } from "../../base/host/find-engine.ts";
+import { engineSocketOf } from "../find-engine.ts";
 import { messageOf } from "../../base/errors.ts";
 import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
 import { endRelay } from "../../task-networks/relay/start-node-relay.ts";

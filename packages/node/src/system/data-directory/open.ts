@@ -1,7 +1,7 @@
 import { access, constants, mkdir, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { assertSocketFree } from "../host/socket-path.ts";
-import { codeOf, messageOf, NodeError } from "../errors.ts";
+import { assertSocketFree } from "../socket-path.ts";
+import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { lockDataDirectory } from "./lock.ts";
 
 /** Enough to need a new block on every file system. */

@@ -1,6 +1,6 @@
 import { readFile, rm, stat, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
-import { isServed } from "../../base/host/socket-path.ts";
+import { isServed } from "../socket-path.ts";
 
 /** A socket in Linux's abstract namespace. It disappears with its process. */
 function socketOf(nodeId: string): string {

@@ -2,8 +2,8 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { LOCAL_PORT_MAX, LOCAL_PORT_MIN } from "../../../src/task-networks/limits.ts";
-import { PortClaims } from "../../../src/task-networks/relay/port-claims.ts";
+import { LOCAL_PORT_MAX, LOCAL_PORT_MIN } from "../../src/task-networks/limits.ts";
+import { PortClaims } from "../../src/system/port-claims.ts";
 
 function createClaims(first?: number): PortClaims {
   const claims = new PortClaims(first);

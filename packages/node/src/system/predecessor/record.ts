@@ -3,7 +3,7 @@ import { open, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { isObjectId } from "@waggle/swarm-state";
 import * as z from "zod";
-import { temporaryOf } from "../../base/data-directory/replace-file.ts";
+import { temporaryOf } from "../data-directory/replace-file.ts";
 
 const id = z.string().refine(isObjectId);
 const tenantSchema = z.object({

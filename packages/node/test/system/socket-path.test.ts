@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { assertSocketFree } from "../../../src/base/host/socket-path.ts";
+import { assertSocketFree } from "../../src/system/socket-path.ts";
 
 describe("assertSocketFree", () => {
   let directory: string;

@@ -3,7 +3,7 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { LOCAL_PORT_MAX, LOCAL_PORT_MIN } from "../limits.ts";
+import { LOCAL_PORT_MAX, LOCAL_PORT_MIN } from "../task-networks/limits.ts";
 
 /** The address of all local ports. */
 export const LOOPBACK = "127.0.0.1";
