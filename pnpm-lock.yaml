@@ -97,6 +97,9 @@ importers:
       commander:
         specifier: 14.0.3
         version: 14.0.3
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
       string-width:
         specifier: 4.2.3
         version: 4.2.3
@@ -162,6 +165,9 @@ importers:
 
   packages/node:
     dependencies:
+      '@waggle/client':
+        specifier: workspace:^
+        version: link:../client
       '@waggle/engine-api':
         specifier: workspace:^
         version: link:../engine-api
@@ -198,9 +204,6 @@ importers:
       '@waggle/transport':
         specifier: workspace:^
         version: link:../transport
-      pino:
-        specifier: 10.4.0
-        version: 10.4.0
       zod:
         specifier: 4.6.7
         version: 4.6.7

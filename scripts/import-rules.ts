@@ -44,6 +44,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
 /** Additional imports of the entry point `/testing` of a package, which contains a simulation. */
 export const testingImports: Readonly<Record<string, readonly string[]>> = {
   raft: ["raft-storage", "simkit"],
+  node: ["client", "simkit"],
   "local-swarm": ["test-hosts"],
 };
 
@@ -62,6 +63,7 @@ const NODE_TOP = [
   "metrics",
   "system",
   "testing",
+  "launch.ts",
   "node.ts",
   "index.ts",
   "host.ts",

@@ -3,6 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { requestJoin } from "../../packages/node/src/protocols/join/client.ts";
 import { createJoinDialer } from "../../packages/node/src/protocols/join/dialer.ts";
 import { PROTOCOLS } from "../../packages/node/src/peer/network/protocols.ts";
+import { systemNetwork } from "../../packages/node/src/system/network.ts";
 import {
   createCertificateRequest,
   parseJoinToken,
@@ -36,9 +37,10 @@ export async function joinFleetNode(
   hostname: string,
 ): Promise<FleetNode> {
   const token = parseJoinToken(tokenText);
-  const dialer = createJoinDialer(token);
+  const dialer = createJoinDialer(systemNetwork, token);
   const { request: certificateRequest, key } = createCertificateRequest();
   const { answer } = await requestJoin({
+    now: Date.now,
     remotes: [manager],
     dial: dialer.dial,
     parseAddress,

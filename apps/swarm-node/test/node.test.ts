@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join as path } from "node:path";
 import { type Client, createClient } from "@waggle/client";
 import { describe, expect, it, vi } from "vitest";
-import { openDataDirectory } from "../../../packages/node/src/system/data-directory/open.ts";
 import { startNode } from "../../../packages/node/src/node.ts";
 import { createSilentLogger } from "../../../packages/node/test/support/silent-logger.ts";
 import { HOST } from "../../../packages/node/test/support/test-authority.ts";
@@ -29,7 +28,6 @@ async function setup(onTestFinished: OnFinished) {
   });
   const start = async (name: string, listenAddress = "127.0.0.1:0"): Promise<TestNode> => {
     const socketPath = path(directory, name, "docker.sock");
-    const release = await openDataDirectory(path(directory, name), socketPath);
     const node = await startNode({
       hostname: name,
       dataDirectory: path(directory, name),
@@ -37,22 +35,13 @@ async function setup(onTestFinished: OnFinished) {
       listenAddress,
       engineSocket: undefined,
       logger: createSilentLogger(),
-    }).catch(async (error: unknown) => {
-      await release();
-      throw error;
     });
     const client = createClient({ socketPath });
-    let stopping: Promise<void> | undefined;
     const started: TestNode = {
       client,
       stop: (options) => {
-        const stop = async (): Promise<void> => {
-          client.close();
-          await node.runUntil(AbortSignal.abort(), options);
-          await release();
-        };
-        stopping ??= stop();
-        return stopping;
+        client.close();
+        return node.stop(options);
       },
     };
     running.push(started);

@@ -2,11 +2,11 @@
 export { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "./base/dashboard-settings.ts";
 export { isDataDirectoryLocked } from "./system/data-directory/lock.ts";
 export { openDataDirectory } from "./system/data-directory/open.ts";
-export { syncDirectory } from "./system/data-directory/replace-file.ts";
+export { systemDisk } from "./system/disk.ts";
 export { NodeError, codeOf, messageOf } from "./base/errors.ts";
 export { type Finding } from "./base/finding.ts";
 export { forwardAbort } from "./base/forward-abort.ts";
-export { outsideAddresses, thisHost, type Host } from "./base/addresses.ts";
+export { outsideAddresses, type Host } from "./base/addresses.ts";
 export {
   MOVED_ENGINE_SOCKET,
   behindNode,
@@ -19,7 +19,7 @@ export {
   findEngine,
   type EngineSearch,
 } from "./system/find-engine.ts";
-export { isLoopback } from "./base/ip-address.ts";
+export { isLoopback, LOOPBACK } from "./base/ip-address.ts";
 export { SYSTEM_DATA_DIRECTORY, isRoot, sharedSocketOf } from "./system/shared-socket.ts";
 export { connectFailure, isServed } from "./system/socket-path.ts";
-export { LOOPBACK, PortClaims, isFreeForTcp } from "./system/port-claims.ts";
+export { LockedPorts, isFreeForTcp } from "./system/port-claims.ts";

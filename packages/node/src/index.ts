@@ -1,6 +1,12 @@
-export type { NodeContext } from "./base/context.ts";
+/**
+ * A node of a swarm as a library.
+ * @packageDocumentation
+ */
+export type { Clock } from "./base/clock.ts";
+export type { LateEngine, NodeProgram } from "./base/context.ts";
 export type { DashboardSettings } from "./base/dashboard-settings.ts";
 export { NodeError, type NodeErrorCode } from "./base/errors.ts";
-export { createLogger, type Logger, type LogLevel } from "./base/logger.ts";
-export type { NodeProgram } from "./system/program.ts";
+export type { Logger } from "./base/logger.ts";
+export type { Platform } from "./base/platform.ts";
 export { type NodeOptions, type RunningNode, startNode } from "./node.ts";
+export { systemPlatform } from "./system/platform.ts";

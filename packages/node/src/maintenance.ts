@@ -4,7 +4,6 @@ export { type Identity } from "./base/identity/identity.ts";
 export { formatUnlockKey, parseUnlockKey } from "./base/identity/lock.ts";
 export { checkBackup, type BackupHeader } from "./membership/backup/backup-file.ts";
 export { assertCanListen } from "./peer/network/cannot-listen.ts";
-export { connectError } from "./peer/network/connect-error.ts";
 export {
   DEFAULT_PORT,
   readTypedAddress,
@@ -13,4 +12,5 @@ export {
 export { runProgram } from "./protocols/doctor/run-program.ts";
 export { probeManager, type ManagerProbe } from "./system/probe-manager.ts";
 export { CLOCK_DIFFERENCE_MS_MAX, DOCTOR_ANSWER_MS } from "./protocols/limits.ts";
-export { removeOverlayNetworks } from "./task-networks/overlay/node-networks.ts";
+export { removeLeftNetworks } from "./system/host-network.ts";
+export { systemNetwork } from "./system/network.ts";

@@ -20,9 +20,9 @@ import { describe, expect, it } from "vitest";
 import type { Clock } from "../src/base/clock.ts";
 import type { GossipNetwork } from "../src/peer/gossip/gossip-network.ts";
 import type { StreamedLine } from "../src/protocols/logs/messages.ts";
-import type { Logger } from "../src/base/logger.ts";
 import { createStoreStateMachine } from "../src/roles/raft/state-machine.ts";
 import type { ClosableManagerChannels } from "../src/peer/rpc/manager-channels.ts";
+import { systemClock } from "../src/system/clock.ts";
 import {
   createLocalStore,
   createRecordingStore,
@@ -54,7 +54,6 @@ export interface Fitting {
   readonly raft: Fits<RaftPort, RaftNode>;
   readonly managerChannels: Fits<ManagerChannels, ClosableManagerChannels>;
   readonly managerClock: Fits<ManagerClock, Clock>;
-  readonly managerLogger: Fits<NonNullable<DispatcherOptions["logger"]>, Logger>;
   readonly managerPeer: Fits<ManagerPeer, KnownManager>;
   readonly stateMachine: Fits<StateMachine, ReturnType<typeof createStoreStateMachine>>;
   readonly proposed: Fits<Awaited<ReturnType<Proposer["propose"]>>, Applied["index"]>;
@@ -91,7 +90,7 @@ describe("the swarm's store as Raft's state machine", () => {
   it("applies the entries that a store proposed, and returns their indexes", async () => {
     const follower = createLocalStore();
     follower.stopLeading();
-    const machine = createStoreStateMachine(follower);
+    const machine = createStoreStateMachine(follower, systemClock);
     const entries: { index: number; data: Uint8Array }[] = [];
     const leader = createRecordingStore(entries);
     await leader.update((tx) => tx.create(nodeDraft(1, { raftId: 1, address: "h:1" })));
@@ -112,7 +111,7 @@ describe("the swarm's store as Raft's state machine", () => {
       happened.push("entry");
       setImmediate(() => happened.push("other work"));
     });
-    const machine = createStoreStateMachine(follower, () => Number.MIN_VALUE);
+    const machine = createStoreStateMachine(follower, systemClock, () => Number.MIN_VALUE);
     await machine.apply(entries.slice(0, 2));
     await machine.apply(entries.slice(2));
     expect(happened).toEqual(["entry", "other work", "entry", "other work", "entry"]);
@@ -121,7 +120,7 @@ describe("the swarm's store as Raft's state machine", () => {
   it("stops at a damaged entry", async () => {
     const store = createLocalStore();
     store.stopLeading();
-    const machine = createStoreStateMachine(store);
+    const machine = createStoreStateMachine(store, systemClock);
     await expect(machine.apply([{ index: 1, data: Buffer.from("garbage") }])).rejects.toThrow(
       expect.objectContaining({ code: "damaged" }) as Error,
     );
@@ -131,7 +130,10 @@ describe("the swarm's store as Raft's state machine", () => {
     const from = await filled();
     const to = createLocalStore();
     to.stopLeading();
-    await createStoreStateMachine(to).restore(7, createStoreStateMachine(from).snapshot());
+    await createStoreStateMachine(to, systemClock).restore(
+      7,
+      createStoreStateMachine(from, systemClock).snapshot(),
+    );
     expect([...to.view().list("node")]).toEqual([...from.view().list("node")]);
     expect(to.view().index).toBe(7);
   });

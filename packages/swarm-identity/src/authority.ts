@@ -1,4 +1,5 @@
 import { createPublicKey } from "node:crypto";
+import { type Entropy, systemEntropy } from "./entropy.ts";
 import { toBase36 } from "./internal/base36.ts";
 import {
   AUTHORITY_BACKDATING_MS,
@@ -16,7 +17,7 @@ import {
 import { certificateToPem, sha256, signCertificate } from "./x509/certificate.ts";
 import { authorityExtensions, keyIdOf } from "./x509/extensions.ts";
 import { encodeName } from "./x509/name.ts";
-import { createKey, exportKey } from "./x509/private-key.ts";
+import { exportKey } from "./x509/private-key.ts";
 import { formatTime } from "./x509/time.ts";
 
 export type { Authority };
@@ -39,8 +40,11 @@ const NAME = encodeName([["commonName", "swarm-ca"]]);
  * Creates an authority with a new P-256 key, valid for 20 years.
  * @param nowMs milliseconds since 1970; the default is the system's clock
  */
-export function createAuthority(nowMs: number = Date.now()): Authority {
-  const privateKey = createKey();
+export function createAuthority(
+  nowMs: number = Date.now(),
+  entropy: Entropy = systemEntropy,
+): Authority {
+  const privateKey = entropy.createKey();
   const publicKeyDer = createPublicKey(privateKey).export({ type: "spki", format: "der" });
   const keyId = keyIdOf(publicKeyDer);
   const fields = {
@@ -50,7 +54,12 @@ export function createAuthority(nowMs: number = Date.now()): Authority {
     notAfterMs: nowMs + AUTHORITY_VALIDITY_MS,
     publicKey: publicKeyDer,
   };
-  const certificate = signCertificate(fields, authorityExtensions(keyId, keyId), privateKey);
+  const certificate = signCertificate(
+    fields,
+    authorityExtensions(keyId, keyId),
+    privateKey,
+    entropy,
+  );
   return { certificate, key: exportKey(privateKey) };
 }
 
@@ -100,7 +109,11 @@ export function readAuthority(certificate: string): AuthorityDetails {
  * @returns the cross-signed certificate as PEM, as long valid as the new authority
  * @throws IdentityError `bad-authority`, also if both have the same key: chains with such certificates fail.
  */
-export function crossSignAuthority(present: Authority, newCertificate: string): string {
+export function crossSignAuthority(
+  present: Authority,
+  newCertificate: string,
+  entropy: Entropy = systemEntropy,
+): string {
   const signer = openAuthority(present);
   const successor = parseAuthority(newCertificate);
   if (signer.certificate.publicKey.equals(successor.publicKey)) {
@@ -110,5 +123,6 @@ export function crossSignAuthority(present: Authority, newCertificate: string): 
     { ...successor, issuer: signer.certificate.subject },
     authorityExtensions(authorityKeyId(successor), authorityKeyId(signer.certificate)),
     signer.key,
+    entropy,
   );
 }

@@ -1,9 +1,10 @@
 import { createPublicKey } from "node:crypto";
+import { type Entropy, systemEntropy } from "./entropy.ts";
 import { IdentityError } from "./errors.ts";
 import { REQUEST_LENGTH_MAX } from "./limits.ts";
 import { bodyOf, DerError, encode, readElements, readOnly, sequence, Tag } from "./x509/der.ts";
 import { fromPem, toPem } from "./x509/pem.ts";
-import { createKey, exportKey, parsePrivateKey } from "./x509/private-key.ts";
+import { exportKey, parsePrivateKey } from "./x509/private-key.ts";
 import { algorithmOf, signStructure, verifyRequestSignature } from "./x509/signer.ts";
 import { sha256 } from "./x509/certificate.ts";
 
@@ -34,8 +35,11 @@ const PUBLIC_KEY_BYTES = 91;
  * @param key the P-256 key as PEM; the default is a new one, which is right for every renewal
  * @throws IdentityError `bad-request` if `key` is no P-256 key.
  */
-export function createCertificateRequest(key?: string): CertificateRequest {
-  const privateKey = key === undefined ? createKey() : parsePrivateKey(key);
+export function createCertificateRequest(
+  key?: string,
+  entropy: Entropy = systemEntropy,
+): CertificateRequest {
+  const privateKey = key === undefined ? entropy.createKey() : parsePrivateKey(key);
   if (typeof privateKey === "string") throw badRequest(privateKey);
   const publicKey = createPublicKey(privateKey).export({ type: "spki", format: "der" });
   const algorithm = algorithmOf(privateKey);
@@ -49,7 +53,7 @@ export function createCertificateRequest(key?: string): CertificateRequest {
     encode(0xa0),
   );
   return {
-    request: toPem(LABEL, signStructure(content, privateKey, algorithm)),
+    request: toPem(LABEL, signStructure(content, privateKey, algorithm, entropy)),
     key: exportKey(privateKey),
   };
 }

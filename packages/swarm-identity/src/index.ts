@@ -5,6 +5,7 @@
  */
 export type { Authority, AuthorityDetails } from "./authority.ts";
 export type { CertificateRequest, RequestedKey } from "./certificate-request.ts";
+export type { Entropy } from "./entropy.ts";
 export type { IdentityErrorCode } from "./errors.ts";
 export type { RandomBytes } from "./ids.ts";
 export type { JoinToken } from "./join-token.ts";
@@ -20,6 +21,7 @@ export {
   readAuthority,
 } from "./authority.ts";
 export { createCertificateRequest, readCertificateRequest } from "./certificate-request.ts";
+export { systemEntropy } from "./entropy.ts";
 export { IdentityError, isIdentityError } from "./errors.ts";
 export { createObjectId, createRaftId } from "./ids.ts";
 export {

@@ -1,5 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { readCertificateRequest } from "./certificate-request.ts";
+import type { Entropy } from "./entropy.ts";
 import { IdentityError } from "./errors.ts";
 import {
   NAME_LENGTH_MAX,
@@ -41,6 +42,8 @@ export interface IssueOptions extends NodeIdentity {
   readonly validityMs?: number;
   /** Milliseconds since 1970; the default is the system's clock. */
   readonly nowMs?: number;
+  /** Only for simulations. */
+  readonly entropy?: Entropy;
 }
 
 /** The content of a node's certificate. */
@@ -93,6 +96,7 @@ export function issueCertificate(
     },
     nodeExtensions(keyIdOf(publicKey), authorityKeyId(issuer), names),
     key,
+    options.entropy,
   );
 }
 

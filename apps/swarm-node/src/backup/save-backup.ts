@@ -6,7 +6,7 @@ import type { Client } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
 import { readText } from "../cli/read-file.ts";
 import { codeOf, NodeError } from "../errors.ts";
-import { syncDirectory } from "@waggle/node/host";
+import { systemDisk } from "@waggle/node/host";
 import { checkBackup, formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
 
 const KEY_BYTES = 32;
@@ -33,7 +33,7 @@ export async function saveBackup(
     await checkBackup(createReadStream(partial));
     if (isNewKey) await writeKeyFile(keyFile, key, io);
     await rename(partial, file);
-    await syncDirectory(dirname(file));
+    await systemDisk.sync(dirname(file));
   } catch (error) {
     if (error !== io.signal.reason) throw error;
     throw new NodeError("unavailable", "interrupted. No backup was written.");
@@ -63,7 +63,7 @@ function createKey(): string {
 
 async function writeKeyFile(path: string, key: string, io: CliIo): Promise<void> {
   await writePrivate(path, `${key}\n`);
-  await syncDirectory(dirname(path));
+  await systemDisk.sync(dirname(path));
   io.err(`Created the key file ${path}. Keep a copy on another machine, apart from the backups.\n`);
 }
 

@@ -8,7 +8,7 @@ import {
   findEngine,
   MOVED_ENGINE_SOCKET,
 } from "@waggle/node/host";
-import type { NodeContext } from "@waggle/node";
+import type { NodeOptions } from "@waggle/node";
 import type { CliIo } from "./context.ts";
 
 /** Reads the option `--engine`. Without it, looks for an Engine. @throws InvalidArgumentError */
@@ -32,7 +32,7 @@ export async function engineOfNode(
   options: { readonly engine?: string; readonly takeDockerSocket: boolean },
   ownSocket: string,
   { env, signal }: CliIo,
-): Promise<Pick<NodeContext, "engineSocket" | "lateEngine">> {
+): Promise<Pick<NodeOptions, "engineSocket" | "lateEngine">> {
   // A new Engine has the usual socket for a moment, until the node takes it.
   const usualSocket = options.takeDockerSocket ? MOVED_ENGINE_SOCKET : undefined;
   const search = { env, ownSocket, usualSocket };

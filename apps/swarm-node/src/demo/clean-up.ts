@@ -7,10 +7,9 @@ import { promisify } from "node:util";
 import type { Executor } from "@waggle/swarm-agent";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
-import { readIdentity, removeOverlayNetworks } from "@waggle/node/maintenance";
-import { findEngine } from "@waggle/node/host";
+import { readIdentity, removeLeftNetworks } from "@waggle/node/maintenance";
+import { findEngine, systemDisk } from "@waggle/node/host";
 import { messageOf, NodeError } from "../errors.ts";
-import { createLogger } from "@waggle/node";
 import { isRunning, listProcesses } from "../processes/list-processes.ts";
 
 const NODE_STOP_TIMEOUT_MS = 20_000;
@@ -47,7 +46,7 @@ async function removeNetworks(): Promise<void> {
     () => undefined,
   );
   if (links === undefined || !/ wglx-\d+: .* local 127\.0\.0\.1 /.test(links.stdout)) return;
-  await removeOverlayNetworks(createLogger("silent"));
+  await removeLeftNetworks();
 }
 
 async function endNode(dataDirectory: string): Promise<void> {
@@ -106,7 +105,7 @@ async function haveEnded(pids: readonly number[], timeoutMs: number): Promise<bo
 
 async function executorsOf(dataDirectory: string): Promise<readonly Executor[]> {
   const processes = createProcessExecutor({ directory: join(dataDirectory, "processes") });
-  const identity = await readIdentity(dataDirectory);
+  const identity = await readIdentity(systemDisk, dataDirectory);
   const socketPath = await findEngine({ env: process.env });
   if (identity === undefined || socketPath === undefined) return [processes];
   const containers = createDockerExecutor({ nodeId: identity.nodeId, socketPath });

@@ -1,5 +1,5 @@
 import { NodeError } from "../errors.ts";
-import { isFreeForTcp, LOOPBACK, PortClaims } from "@waggle/node/host";
+import { isFreeForTcp, LOOPBACK, LockedPorts } from "@waggle/node/host";
 
 const DEFAULT_PORT = 8_080;
 const ANSWER_TIMEOUT_MS = 2_000;
@@ -9,7 +9,7 @@ export async function choosePort(wanted: number | undefined): Promise<number> {
   const port = wanted ?? DEFAULT_PORT;
   if (port !== 0 && (await isFreeForTcp(port, LOOPBACK))) return port;
   // The claim lasts until this process ends.
-  if (wanted === undefined || wanted === 0) return new PortClaims().claimFree();
+  if (wanted === undefined || wanted === 0) return new LockedPorts().claimFree();
   throw new NodeError(
     "unavailable",
     `port ${port} is taken or needs root. Choose another one with --port.`,

@@ -38,7 +38,7 @@ export function useLocalNode() {
     });
     await cli("init --restart-wait=2m");
     return async () => {
-      await node.runUntil(AbortSignal.abort(), { stopTasks: true });
+      await node.stop();
       await rm(directory, { recursive: true, force: true });
     };
   }, TIMEOUT_MS);

@@ -12,6 +12,7 @@ import {
   unlockIdentity,
 } from "../../../../packages/node/src/base/identity/identity-file.ts";
 import type { Identity } from "../../../../packages/node/src/base/identity/identity.ts";
+import { systemDisk } from "../../../../packages/node/src/system/disk.ts";
 
 /** Runs the docker command line with a node. The words are separated by spaces. Rejects with the error output. */
 export async function docker(node: LocalNode, words: string, input?: string): Promise<string> {
@@ -75,5 +76,5 @@ export async function start(...nodes: LocalNode[]): Promise<void> {
 }
 
 export async function identityOf(node: LocalNode): Promise<Identity> {
-  return unlockIdentity((await readIdentity(node.dataDirectory))!);
+  return unlockIdentity((await readIdentity(systemDisk, node.dataDirectory))!);
 }

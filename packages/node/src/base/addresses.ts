@@ -1,7 +1,3 @@
-import { createSocket } from "node:dgram";
-import dns from "node:dns/promises";
-import { isIP } from "node:net";
-import { networkInterfaces } from "node:os";
 import { isLoopback } from "./ip-address.ts";
 import { isOwnDevice } from "./own-device.ts";
 
@@ -11,7 +7,7 @@ export interface HostAddress {
   readonly address: string;
 }
 
-/** Addresses and names as this machine sees them. Tests replace it. */
+/** Addresses and names as this machine sees them. */
 export interface Host {
   /** Addresses of all interfaces that are up, including loopback. */
   addresses(): readonly HostAddress[];
@@ -20,28 +16,6 @@ export interface Host {
   /** The source address of packets to `target`, `undefined` without a route. Sends nothing. */
   sourceTowards(target: string): Promise<string | undefined>;
 }
-
-export const thisHost: Host = {
-  addresses: () =>
-    Object.entries(networkInterfaces()).flatMap(([interfaceName, found = []]) =>
-      found.map(({ address }) => ({ interfaceName, address })),
-    ),
-  lookUp: async (name) => {
-    const found = await dns.lookup(name, { all: true }).catch(() => []);
-    return found.map(({ address }) => address);
-  },
-  sourceTowards: (target) =>
-    new Promise((resolve) => {
-      const socket = createSocket(isIP(target) === 6 ? "udp6" : "udp4");
-      const finish = (address: string | undefined): void => {
-        socket.close();
-        resolve(address);
-      };
-      socket.once("error", () => finish(undefined));
-      // Connecting a UDP socket only selects the route.
-      socket.once("connect", () => finish(socket.address().address)).connect(9, target);
-    }),
-};
 
 /**
  * Interfaces of containers and virtual machines. Other machines cannot reach their addresses. Docker names its bridges

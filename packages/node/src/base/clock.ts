@@ -1,55 +1,54 @@
-import { uptime } from "node:os";
-
-/** Time and timers, replaceable in tests. */
+/** Time and timers. All times are milliseconds. */
 export interface Clock {
-  /** Monotonic milliseconds. */
+  /** Unix time, for times that are stored or shown. It jumps when somebody sets the clock. */
   readonly now: () => number;
-  /** Calls `call` once after the delay. The returned function cancels it. */
-  readonly setTimer: (delayMs: number, call: () => void) => () => void;
-}
-
-/** The system clock. Its timers do not keep the process alive. */
-export const systemClock: Clock = {
-  now: () => performance.now(),
-  setTimer: (delayMs, call) => {
-    const timer = setTimeout(call, delayMs);
-    return () => clearTimeout(timer);
-  },
-};
-
-/** How often {@link createMonotonicClock} checks whether the machine was suspended. */
-const SUSPENSION_CHECK_MS = 1_000;
-
-/**
- * Returns milliseconds that only grow, and include the time while the machine was suspended. `performance.now()` stands
- * still then.
- */
-export function createMonotonicClock(
-  awakeMs: () => number = () => performance.now(),
-  uptimeMs: () => number = () => uptime() * 1_000,
-): () => number {
-  const offsetMs = uptimeMs() - awakeMs();
-  let checkedAtMs = awakeMs();
-  let suspendedMs = 0;
-  return () => {
-    const nowMs = awakeMs();
-    if (nowMs - checkedAtMs >= SUSPENSION_CHECK_MS) {
-      checkedAtMs = nowMs;
-      const apartMs = uptimeMs() - nowMs - offsetMs;
-      // Some systems give the uptime in whole seconds.
-      if (apartMs - suspendedMs > 2_000) suspendedMs = apartMs;
-    }
-    return nowMs + suspendedMs;
-  };
-}
-
-/** Unix milliseconds, for times that are stored or shown. `monotonic` measures durations. */
-export const wallClock: Clock & {
+  /** Only grows, also while the machine is suspended. */
   readonly monotonic: () => number;
+  /** The same without suspensions. Timers count this time. */
+  readonly awake: () => number;
+  /** Calls `call` once after the delay. The returned function cancels it. */
+  readonly setTimer: (delayMs: number, call: () => void, options?: TimerOptions) => () => void;
+  /** Calls `call` once, after the input that has arrived. */
   readonly soon: (call: () => void) => void;
-} = {
-  ...systemClock,
-  now: () => Date.now(),
-  monotonic: createMonotonicClock(),
-  soon: (call) => void setImmediate(call),
-};
+}
+
+export interface TimerOptions {
+  /** Whether the timer keeps the process alive. Default: yes. */
+  readonly ref?: boolean;
+}
+
+/** Rejects with the reason of `signal` if that ends it early. */
+export function sleep(
+  clock: Pick<Clock, "setTimer">,
+  delayMs: number,
+  options: TimerOptions & { readonly signal?: AbortSignal } = {},
+): Promise<undefined> {
+  const { signal } = options;
+  return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+    const onAbort = (): void => {
+      cancel();
+      reject(signal?.reason as Error);
+    };
+    const onTime = (): void => {
+      signal?.removeEventListener("abort", onAbort);
+      resolve(undefined);
+    };
+    const cancel = clock.setTimer(delayMs, onTime, options);
+    signal?.addEventListener("abort", onAbort, { once: true });
+  });
+}
+
+/** Resolves when the event loop has had a turn for other work. */
+export function nextTurn(clock: Clock): Promise<void> {
+  return new Promise((resolve) => clock.soon(resolve));
+}
+
+/** As `AbortSignal.timeout`. */
+export function timeoutSignal(clock: Clock, delayMs: number): AbortSignal {
+  const controller = new AbortController();
+  const abort = (): void =>
+    controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
+  clock.setTimer(delayMs, abort, { ref: false });
+  return controller.signal;
+}

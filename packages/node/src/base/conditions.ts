@@ -19,8 +19,8 @@ export function createConditions(logger: Logger): Conditions {
       const [begun, ended] = [without(conditions, before), without(before, conditions)];
       if (begun.length === 0 && ended.length === 0) return;
       bySource.set(source, conditions);
-      for (const condition of ended) logger.info({ condition }, "a problem of this node ended");
-      for (const condition of begun) logger.warn({ condition }, "this node has a problem");
+      for (const condition of ended) logger.info("a problem of this node ended", { condition });
+      for (const condition of begun) logger.warn("this node has a problem", { condition });
       onChange?.();
     },
     all: () => [...bySource.values()].flat(),

@@ -1,9 +1,8 @@
-import type { Availability, GenericResource, Labels } from "@waggle/swarm-state";
+import type { Availability, GenericResource, Labels, SwarmStore } from "@waggle/swarm-state";
 import type { Conditions } from "./conditions.ts";
 import type { DashboardSettings } from "./dashboard-settings.ts";
-import type { LateEngine } from "../system/find-engine.ts";
 import type { Logger } from "./logger.ts";
-import type { NodeProgram } from "../system/program.ts";
+import type { Platform } from "./platform.ts";
 
 /** The parts of a node that do not depend on its swarm. */
 export interface NodeContext {
@@ -39,12 +38,15 @@ export interface NodeContext {
   /** Whether the tasks are to stop with the node. Its relay then ends with its process. Default: no. */
   readonly stopsTasks?: boolean | undefined;
   readonly program: NodeProgram;
+  readonly platform: Platform;
   readonly logger: Logger;
   readonly conditions: Conditions;
   /** Default: nothing of earlier nodes is removed. */
   readonly tenancy?: Tenancy | undefined;
   /** Called when the managers refuse this node because another process runs as it, at this address. */
   readonly onCopyRefused?: (address: string) => void;
+  /** Called with the state of each manager that starts on this node, before it applies its log. */
+  readonly onStore?: ((store: Pick<SwarmStore, "view" | "subscribe">) => void) | undefined;
   /** Runs `change` when no join, leave or other change of the membership is in progress. */
   readonly inTurn: (change: () => Promise<void>) => Promise<void>;
 }
@@ -75,4 +77,30 @@ export interface Tenancy {
   /** Call it when the node has left its swarm. What it could not remove itself is removed later. */
   left(): Promise<void>;
   close(): Promise<void>;
+}
+
+/** The program that contains the node. A bundled program must describe itself, because this package's files are not in it. */
+export interface NodeProgram {
+  /** Shown in `docker version` and `docker node ls`. A running relay of another version is replaced. */
+  readonly version: string;
+  /** A command that calls `runRelay` of `@waggle/relay/server`. Default: that package's own. */
+  readonly relay?: readonly [string, ...string[]] | undefined;
+  /** A command that calls `runNameStandIn` of `@waggle/host-network`. */
+  readonly nameStandIn: readonly [string, ...string[]];
+}
+
+/** A Docker Engine that did not run when the node started. */
+export interface LateEngine {
+  /** `undefined` until it was found. */
+  readonly socket: () => string | undefined;
+  /** Never rejects. */
+  readonly found: Promise<string>;
+}
+
+/** The socket of the node's Engine now. `undefined`: it has none. */
+export function engineSocketOf(context: {
+  readonly engineSocket: string | undefined;
+  readonly lateEngine?: LateEngine | undefined;
+}): string | undefined {
+  return context.engineSocket ?? context.lateEngine?.socket();
 }

@@ -1,31 +1,13 @@
-import { pino } from "pino";
+type Log = (message: string, fields?: Readonly<Record<string, unknown>>) => void;
 
-/** Logs structured events. */
+/** Gets structured events. `console` is one. */
 export interface Logger {
-  debug(facts: object, text: string): void;
-  info(facts: object, text: string): void;
-  warn(facts: object, text: string): void;
-  error(facts: object, text: string): void;
+  readonly debug: Log;
+  readonly info: Log;
+  readonly warn: Log;
+  readonly error: Log;
 }
 
-export type LogLevel = "debug" | "info" | "warn" | "error" | "silent";
+const ignore = (): void => undefined;
 
-/** JSON would omit the name and message of an error. */
-function errorFacts(error: unknown): unknown {
-  if (!(error instanceof Error)) return error;
-  const { name, message } = error;
-  return { ...Object.fromEntries(Object.entries(error)), name, message };
-}
-
-/** Writes JSON lines to stderr. */
-export function createLogger(level: LogLevel): Logger {
-  return pino(
-    {
-      level,
-      base: null,
-      timestamp: pino.stdTimeFunctions.isoTime,
-      serializers: { error: errorFacts },
-    },
-    pino.destination({ dest: 2, sync: true }),
-  );
-}
+export const silentLogger: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };

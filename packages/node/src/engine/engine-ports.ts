@@ -2,39 +2,46 @@ import type { EnginePorts, LogLine, LogOptions } from "@waggle/engine-api";
 import type { Task } from "@waggle/swarm-state";
 import { taskStateRank } from "@waggle/swarm-state";
 import { parseAddress } from "@waggle/transport";
-import { wallClock } from "../base/clock.ts";
+import type { Clock } from "../base/clock.ts";
 import { NodeError } from "../base/errors.ts";
 import { readTaskLogs } from "../protocols/logs/client.ts";
 import { followResumed } from "../protocols/logs/resume.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
-import type { NodeContext } from "../base/context.ts";
+import { engineSocketOf, type NodeContext } from "../base/context.ts";
 import { createSwarmPort } from "./swarm-port.ts";
-import { engineSocketOf } from "../system/find-engine.ts";
-import { createSystemPort } from "./system.ts";
 
 const ENDED = taskStateRank("complete");
 
 /** Connects the Engine API to this node. */
 export function createEnginePorts(context: NodeContext, state: NodeState): EnginePorts {
   const manager = () => (state.member?.isDemoted() === true ? undefined : state.member?.manager);
+  const { clock, machine } = context.platform;
+  // Read once: each response has some of it in its headers, and the system calls are slow.
+  const facts = machine.facts();
   return {
     control: () => manager()?.control,
     events: () => manager()?.monitor.events,
     monitoring: () => manager()?.monitor,
     swarm: createSwarmPort(context, state),
-    logs: { taskLogs: (task, options) => taskLogs(state, task, options) },
+    logs: { taskLogs: (task, options) => taskLogs(clock, state, task, options) },
     tasks: {
       access: async (task, { signal }) =>
         (await import("./connect-task.ts")).connectTask(state, task, signal),
     },
-    system: createSystemPort({
-      version: context.program.version,
-      hostname: context.hostname,
-      dataDirectory: context.dataDirectory,
-      labels: context.labels ?? {},
-      tasks: () => countTasks(state),
-    }),
+    system: {
+      info: () => ({
+        ...facts,
+        hostname: context.hostname,
+        version: context.program.version,
+        rootDirectory: context.dataDirectory,
+        labels: context.labels ?? {},
+        tasks: countTasks(state),
+        runtimeVersion: `node ${process.version}`,
+        buildTime: "",
+        gitCommit: "",
+      }),
+    },
     engine: () => {
       const socketPath = engineSocketOf(context);
       return socketPath === undefined ? undefined : { socketPath };
@@ -47,12 +54,13 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
         throw new NodeError("unavailable", "this node is no longer a manager");
       return checkPath({ name: context.hostname, view, network }, [from, to]);
     },
-    now: wallClock.now,
+    now: clock.now,
   };
 }
 
 /** Reads the output of a task from the node that runs it. */
 function taskLogs(
+  clock: Clock,
   state: NodeState,
   task: Task,
   options: LogOptions,
@@ -65,6 +73,7 @@ function taskLogs(
     return current === undefined ? ENDED : taskStateRank(current.status.state);
   };
   return followResumed({
+    clock,
     open: (sinceMs) => {
       const resumed = { ...options, sinceMs, tail: undefined, onBacklog: undefined };
       const log = openTaskLogs(state, task, isResumed ? resumed : options);

@@ -14,7 +14,6 @@ import { resumeUnlessCopy } from "../membership/refused-copy.ts";
 import { unlockIdentity } from "../base/identity/identity-file.ts";
 import { formatUnlockKey, LOCKED, parseUnlockKey } from "../base/identity/lock.ts";
 import type { RunningManager } from "../roles/manager.ts";
-import { thisHost } from "../base/addresses.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import { renewAddresses } from "../peer/network/member-addresses.ts";
 import type { NodeContext } from "../base/context.ts";
@@ -55,7 +54,10 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
     unlockKey: () => unlockKey(state),
     unlock: (key) => state.exclusively(() => unlock(context, state, key)),
     backup: async (key) =>
-      (await import("../membership/backup/make-backup.ts")).makeBackup(state.member, key),
+      (await context.platform.load(import("../membership/backup/make-backup.ts"))).makeBackup(
+        state.member,
+        key,
+      ),
     restore: (request) => whenUnlocked(() => restore(context, state, request)),
   };
 }
@@ -172,12 +174,13 @@ async function recover(
   request: SwarmRecoveryRequest,
 ): Promise<SwarmRecovery> {
   // A worker never loads the code of a manager.
-  const { assertQuorumLost, planRecovery, requireSurvivor } =
-    await import("../membership/plan-recovery.ts");
-  const { recoverSwarm } = await import("../membership/recover-swarm.ts");
+  const { assertQuorumLost, planRecovery, requireSurvivor } = await context.platform.load(
+    import("../membership/plan-recovery.ts"),
+  );
+  const { recoverSwarm } = await context.platform.load(import("../membership/recover-swarm.ts"));
   const survivor = requireSurvivor(state.member);
   const { identity } = survivor;
-  const addresses = await renewAddresses(request, identity, thisHost);
+  const addresses = await renewAddresses(request, identity, context.platform.network);
   await assertQuorumLost(survivor, {
     isMoving: addresses.advertiseAddress !== identity.advertiseAddress,
   });
@@ -196,8 +199,10 @@ async function restore(
   state: NodeState,
   request: SwarmRestoreRequest,
 ): Promise<SwarmRestore> {
-  const { describeBackup, restoreBackup } = await import("../membership/backup/restore-backup.ts");
-  if (request.dryRun) return describeBackup(request);
+  const { describeBackup, restoreBackup } = await context.platform.load(
+    import("../membership/backup/restore-backup.ts"),
+  );
+  if (request.dryRun) return describeBackup(context.platform, request);
   if (state.member !== undefined) {
     throw new NodeError(
       "already-member",
@@ -223,7 +228,7 @@ async function leave(context: NodeContext, state: NodeState, force: boolean): Pr
   const { member, locked, copy } = state;
   if (copy !== undefined) {
     // Only files: the swarm and containers with the node's id may belong to the original.
-    await deleteMemberData(context.dataDirectory);
+    await deleteMemberData(context.platform.disk, context.dataDirectory);
     copy.stop();
     state.copy = undefined;
     return;
@@ -236,12 +241,12 @@ async function leave(context: NodeContext, state: NodeState, force: boolean): Pr
       );
     }
     await stopLockedTasks(context, locked);
-    await deleteMemberData(context.dataDirectory);
+    await deleteMemberData(context.platform.disk, context.dataDirectory);
     state.locked = undefined;
     return;
   }
   if (member === undefined) throw new NodeError("not-member", "This node is not part of a swarm");
-  await stepDown(member, { force, logger: context.logger });
+  await stepDown(member, { ...context, force });
   state.member = undefined;
   state.error = "";
   await leaveSwarm(context, member);

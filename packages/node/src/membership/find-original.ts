@@ -1,9 +1,10 @@
 import { parseAddress } from "@waggle/transport";
 import * as z from "zod";
+import { timeoutSignal } from "../base/clock.ts";
+import type { NodeContext } from "../base/context.ts";
 import { messageOf } from "../base/errors.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { HOLDER_ANSWER_MS, HOLDER_CHECK_MS } from "../protocols/holder/limits.ts";
-import type { Logger } from "../base/logger.ts";
 import { type NodeNetwork, openNodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { createRpcClient } from "../peer/rpc/client.ts";
@@ -14,19 +15,21 @@ import { FIND_HOLDER_CALL, identify } from "../protocols/holder/calls.ts";
  * address, and all managers, of which the first to answer decides. Call it before the node's port is open. Never rejects.
  */
 export async function findOriginal(
+  context: NodeContext,
   identity: Identity,
-  logger: Logger,
 ): Promise<string | undefined> {
   if (identity.credentials === undefined) return undefined;
   const done = new AbortController();
   let network: NodeNetwork | undefined;
   try {
     // Only for dialling. The stored address may belong to the original.
-    network = await openNodeNetwork({ host: "127.0.0.1", port: 0 }, logger);
+    network = await openNodeNetwork(context, { host: "127.0.0.1", port: 0 });
     network.setIdentity(identity);
     return (await Promise.any(ask(network, identity, done.signal))) ?? undefined;
   } catch (error) {
-    logger.debug({ error: messageOf(error) }, "no other process with this identity was found");
+    context.logger.debug("no other process with this identity was found", {
+      error: messageOf(error),
+    });
     return undefined;
   } finally {
     done.abort();
@@ -41,15 +44,16 @@ function ask(
   done: AbortSignal,
 ): Promise<string | null>[] {
   const { nodeId, advertiseAddress, managers } = identity;
-  const signal = AbortSignal.timeout(HOLDER_ANSWER_MS);
+  const signal = timeoutSignal(network.clock, HOLDER_ANSWER_MS);
   const own = { nodeId, address: parseAddress(advertiseAddress) };
   const direct = identify(network, own, { runId: "" }, signal).then((runId) =>
     runId === undefined ? Promise.reject(new Error("no answer")) : advertiseAddress,
   );
   const others = managers.filter((manager) => manager.nodeId !== nodeId);
   const ofManagers = others.map(async ({ address }) => {
-    const client = createRpcClient(() =>
-      network.dial(parseAddress(address), PROTOCOLS.holder.name, { signal }),
+    const client = createRpcClient(
+      () => network.dial(parseAddress(address), PROTOCOLS.holder.name, { signal }),
+      network.clock,
     );
     const options = { timeoutMs: HOLDER_CHECK_MS, signal: done };
     const answer = client.call(FIND_HOLDER_CALL, null, options).finally(() => client.close());

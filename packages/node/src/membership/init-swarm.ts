@@ -4,7 +4,6 @@ import type { NewClusterSettings } from "@waggle/swarm-manager";
 import { NodeError } from "../base/errors.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { createLogKey, type Identity } from "../base/identity/identity.ts";
-import { thisHost } from "../base/addresses.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
 import { chooseAddresses, memberAddresses } from "../peer/network/member-addresses.ts";
 import type { MemberOptions, NodeContext } from "../base/context.ts";
@@ -16,15 +15,16 @@ export async function initSwarm(
   context: NodeContext,
   options: MemberOptions & { readonly newCluster?: NewClusterSettings | undefined },
 ): Promise<Member> {
+  const { dataDirectory, platform } = context;
+  const { disk, random } = platform;
   const { newCluster = {} } = options;
-  const { validateNewCluster } = await import("@waggle/swarm-manager");
+  const { validateNewCluster } = await platform.load(import("@waggle/swarm-manager"));
   validateNewCluster(newCluster);
-  const { dataDirectory, logger } = context;
   const { availability, listenAddress, dataPathAddress } = options;
   const advertiseAddress = options.advertiseAddress || (context.advertiseAddress ?? "");
   const { listen, advertise } = await chooseAddresses(
     { started: context.listenAddress, listenAddress, advertiseAddress, dataPathAddress },
-    thisHost,
+    platform.network,
   );
   const { dataPathPort } = newCluster;
   if (dataPathPort === listen.port || dataPathPort === WIREGUARD_PORT_DEFAULT) {
@@ -34,20 +34,20 @@ export async function initSwarm(
       `UDP port ${dataPathPort} is needed for ${user}. Nothing changed. Choose another --data-path-port.`,
     );
   }
-  const network = await openNodeNetwork(listen, logger);
-  return undoOnFailure(dataDirectory, network, async () => {
+  const network = await openNodeNetwork(context, listen);
+  return undoOnFailure(context, network, async () => {
     const addresses = memberAddresses(network.address, advertise);
-    const nodeId = createObjectId();
-    const raftId = createRaftId();
+    const nodeId = createObjectId(random.bytes);
+    const raftId = createRaftId(random.bytes);
     const identity: Identity = {
       version: 2,
       nodeId,
-      manager: { raftId, logKey: createLogKey() },
+      manager: { raftId, logKey: createLogKey(random) },
       ...addresses,
       managers: [{ nodeId, raftId, address: addresses.advertiseAddress }],
     };
-    await deleteMemberData(dataDirectory);
-    await writeIdentity(dataDirectory, identity);
+    await deleteMemberData(disk, dataDirectory);
+    await writeIdentity(disk, dataDirectory, identity);
     return startMember(context, { network, identity, isFirst: true, availability, newCluster });
   });
 }

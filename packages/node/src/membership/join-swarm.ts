@@ -1,6 +1,7 @@
 import { createCertificateRequest, type JoinToken, parseJoinToken } from "@waggle/swarm-identity";
 import { STATE_VERSION } from "@waggle/swarm-state";
 import { parseAddress } from "@waggle/transport";
+import { timeoutSignal } from "../base/clock.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { createLogKey, fromBase64, type Identity } from "../base/identity/identity.ts";
@@ -8,7 +9,6 @@ import { createJoinDialer } from "../protocols/join/dialer.ts";
 import { type AcceptedJoin, requestJoin } from "../protocols/join/client.ts";
 import type { JoinMessageOf } from "../protocols/join/messages.ts";
 import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
-import { thisHost } from "../base/addresses.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
 import {
   chooseAddresses,
@@ -28,11 +28,12 @@ export interface JoinSwarmOptions extends MemberOptions {
 
 /** Makes this node a member of an existing swarm. @throws NodeError; nothing changed then. */
 export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions): Promise<Member> {
-  const { hostname, dataDirectory, logger } = context;
+  const { hostname, dataDirectory, platform } = context;
+  const { clock, disk, random } = platform;
   const { availability, listenAddress, dataPathAddress } = options;
   const advertiseAddress = options.advertiseAddress || (context.advertiseAddress ?? "");
   const token = readToken(options.joinToken);
-  const targets = await resolveJoinTargets(options.remoteAddresses, thisHost);
+  const targets = await resolveJoinTargets(options.remoteAddresses, platform.network);
   const { listen, advertise } = await chooseAddresses(
     {
       started: context.listenAddress,
@@ -41,14 +42,14 @@ export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions)
       dataPathAddress,
       remote: targets[0]?.ip,
     },
-    thisHost,
+    platform.network,
   );
-  await assertReachableFrom(targets, advertise, thisHost);
-  const network = await openNodeNetwork(listen, logger);
-  const dialer = createJoinDialer(token);
-  const { request: certificateRequest, key } = createCertificateRequest();
-  return undoOnFailure(dataDirectory, network, async () => {
-    assertNotItself(targets, network.address, thisHost);
+  await assertReachableFrom(targets, advertise, platform.network);
+  const network = await openNodeNetwork(context, listen);
+  const dialer = createJoinDialer(platform.network, token);
+  const { request: certificateRequest, key } = createCertificateRequest(undefined, random);
+  return undoOnFailure(context, network, async () => {
+    assertNotItself(targets, network.address, platform.network);
     const addresses = memberAddresses(network.address, advertise);
     const join = await requestJoin({
       remotes: targets.map(({ address }) => address),
@@ -62,11 +63,12 @@ export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions)
         certificateRequest,
       },
       token,
-      signal: AbortSignal.timeout(JOIN_TIMEOUT_MS),
+      now: clock.now,
+      signal: timeoutSignal(clock, JOIN_TIMEOUT_MS),
     });
     const identity = identityOf(join.answer, addresses, key, context);
-    await deleteMemberData(dataDirectory);
-    await writeIdentity(dataDirectory, identity);
+    await deleteMemberData(disk, dataDirectory);
+    await writeIdentity(disk, dataDirectory, identity);
     const member = await startMember(context, { network, identity, isFirst: false, availability });
     try {
       if (managerProblem(context.conditions) !== "") {
@@ -89,7 +91,7 @@ function identityOf(
   answer: JoinMessageOf<"accepted">,
   addresses: MemberAddresses,
   key: string,
-  { holdsUpgrade = false }: NodeContext,
+  { holdsUpgrade = false, platform: { random } }: NodeContext,
 ): Identity {
   const { nodeId, nodeKey, manager, managers, grant } = answer;
   return {
@@ -99,7 +101,7 @@ function identityOf(
     manager: manager && {
       raftId: manager.raftId,
       swarmSecret: bytes(manager.swarmSecret),
-      logKey: holdsUpgrade && grant === undefined ? undefined : createLogKey(),
+      logKey: holdsUpgrade && grant === undefined ? undefined : createLogKey(random),
       unlockKey: grant?.trust.unlockKey,
     },
     credentials: grant?.certificate && { ...grant.certificate, key, isProvisional: false },
@@ -117,9 +119,9 @@ async function completeJoin(
 ): Promise<void> {
   if (manager !== undefined && (await join.ready()) === "lost") {
     logger.warn(
-      { nodeId },
       "lost the connection before the Raft group confirmed this manager. It continues; if it finds no" +
         " leader, leave the swarm with --force and join again",
+      { nodeId },
     );
   }
   await join.close();

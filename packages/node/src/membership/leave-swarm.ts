@@ -1,10 +1,8 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { ControlApi } from "@waggle/swarm-manager";
+import { sleep } from "../base/clock.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { STEP_DOWN_TIMEOUT_MS } from "./limits.ts";
-import type { Logger } from "../base/logger.ts";
 import type { RunningManager } from "../roles/manager.ts";
-import { removeContainers } from "../roles/worker.ts";
 import type { NodeContext } from "../base/context.ts";
 import { deleteMemberData } from "../roles/member-files.ts";
 import type { Member } from "./member.ts";
@@ -29,7 +27,7 @@ const NOT_RUNNING =
  */
 export async function stepDown(
   member: Member,
-  { force, logger }: { readonly force: boolean; readonly logger: Logger },
+  { force, ...context }: NodeContext & { readonly force: boolean },
 ): Promise<void> {
   const { manager } = member;
   if (manager === undefined) {
@@ -41,7 +39,7 @@ export async function stepDown(
     const reason = others > 0 && !manager.hasLeader() ? WITHOUT_QUORUM : consequence(others);
     throw new NodeError("last-manager", LEAVING_AS_MANAGER + reason);
   }
-  if (others > 0) await demoteUntilRemoved(member, manager, logger);
+  if (others > 0) await demoteUntilRemoved(member, manager, context);
 }
 
 function consequence(others: number): string {
@@ -61,8 +59,8 @@ function consequence(others: number): string {
 export async function leaveSwarm(context: NodeContext, member: Member): Promise<void> {
   await member.attachments?.disconnectAll();
   await member.stop({ tasks: "stop" });
-  await removeContainers(context, member.identity.nodeId);
-  await deleteMemberData(context.dataDirectory);
+  await context.platform.executors.removeContainers(context, member.identity.nodeId);
+  await deleteMemberData(context.platform.disk, context.dataDirectory);
 }
 
 /**
@@ -71,17 +69,16 @@ export async function leaveSwarm(context: NodeContext, member: Member): Promise<
 async function demoteUntilRemoved(
   member: Member,
   manager: RunningManager,
-  logger: Logger,
+  { logger, platform: { clock } }: NodeContext,
 ): Promise<void> {
-  const deadline = performance.now() + STEP_DOWN_TIMEOUT_MS;
+  const deadline = clock.awake() + STEP_DOWN_TIMEOUT_MS;
   let reason = "the other managers did not answer in time";
   let asking = false;
   while (manager.isMember() && !member.isDemoted()) {
-    if (performance.now() > deadline) {
-      logger.warn(
-        { reason },
-        "left the swarm, but the other managers still count this one: demote its node",
-      );
+    if (clock.awake() > deadline) {
+      logger.warn("left the swarm, but the other managers still count this one: demote its node", {
+        reason,
+      });
       return;
     }
     // Not awaited: there is no response if this manager is removed from the group during the call.
@@ -95,7 +92,7 @@ async function demoteUntilRemoved(
           asking = false;
         });
     }
-    await sleep(STEP_DOWN_POLL_MS);
+    await sleep(clock, STEP_DOWN_POLL_MS);
   }
 }
 

@@ -1,9 +1,11 @@
 import { createRaftId } from "@waggle/swarm-identity";
 import type { EndReason } from "@waggle/swarm-manager";
 import { STATE_VERSION } from "@waggle/swarm-state";
+import type { Platform } from "../base/platform.ts";
 import type { AskManager, AuthorityAnswer } from "../protocols/certificates/calls.ts";
 import { askAny } from "../protocols/certificates/client.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
+import type { Peer } from "../peer/network/peer.ts";
 import type { Dashboard } from "../roles/dashboard/dashboard.ts";
 import { messageOf } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
@@ -45,11 +47,11 @@ export class ManagerRole {
   #retired: AuthorityAnswer | undefined;
   #isRemoved = false;
   #isQueued = false;
-  #retry: NodeJS.Timeout | undefined;
+  #cancelRetry: (() => void) | undefined;
 
   constructor(options: ManagerRoleOptions) {
     this.#options = options;
-    options.signal.addEventListener("abort", () => clearTimeout(this.#retry), { once: true });
+    options.signal.addEventListener("abort", () => this.#cancelRetry?.(), { once: true });
   }
 
   /** Starts the manager if the identity has one. If it cannot use its log, only a new swarm fails. */
@@ -57,8 +59,8 @@ export class ManagerRole {
     const { context, identity, network, gossip } = this.#options;
     if (identity.current.manager === undefined) return;
     // Workers do not load the code of a manager, which saves memory.
-    const { encryptLog } = await import("../roles/raft/encrypt-log.ts");
-    const { startManager } = await import("../roles/manager.ts");
+    const { encryptLog } = await context.platform.load(import("../roles/raft/encrypt-log.ts"));
+    const { startManager } = await context.platform.load(import("../roles/manager.ts"));
     try {
       if (context.holdsUpgrade !== true) await encryptLog(context, identity);
       this.manager = await startManager({
@@ -93,9 +95,7 @@ export class ManagerRole {
   /** Whether this manager knows that it was removed from the Raft group. It may still be running. */
   isDemoted(): boolean {
     const { current } = this.#options.identity;
-    return (
-      current.manager !== undefined && (this.#isRemoved || ownPeer(current)?.role === "worker")
-    );
+    return current.manager !== undefined && (this.#isRemoved || this.#certifiedRole() === "worker");
   }
 
   /** A removed manager continues as a worker. */
@@ -112,17 +112,16 @@ export class ManagerRole {
     this.#isQueued = true;
     void context.inTurn(async () => {
       this.#isQueued = false;
-      clearTimeout(this.#retry);
+      this.#cancelRetry?.();
       if (signal.aborted) return;
       const isDone = await this.#adjust().catch((error: unknown) => {
-        context.logger.warn(
-          { error: messageOf(error) },
-          "cannot apply the role of this node yet; trying again",
-        );
+        context.logger.warn("cannot apply the role of this node yet; trying again", {
+          error: messageOf(error),
+        });
         return false;
       });
       const delayMs = this.#outage === undefined ? ROLE_RETRY_MS : MANAGER_RETRY_MS;
-      if (!isDone) this.#retry = setTimeout(() => this.check(), delayMs);
+      if (!isDone) this.#cancelRetry = context.platform.clock.setTimer(delayMs, () => this.check());
     });
   }
 
@@ -139,6 +138,11 @@ export class ManagerRole {
       await relock({ ...context, identity, rotateLogKey: () => manager.rotateLogKey() });
     }
     return !this.#isPromoted();
+  }
+
+  #certifiedRole(): Peer["role"] | undefined {
+    const { context, identity } = this.#options;
+    return ownPeer(identity.current, context.platform.clock.now())?.role;
   }
 
   #setOutage(outage: Outage | undefined): void {
@@ -170,7 +174,11 @@ export class ManagerRole {
     const { context, otherManagers } = this.#options;
     this.#retiring = new AbortController();
     const { signal } = this.#retiring;
-    void retireOwnMember(otherManagers, { logger: context.logger, signal }).then((answer) => {
+    void retireOwnMember(otherManagers, {
+      clock: context.platform.clock,
+      logger: context.logger,
+      signal,
+    }).then((answer) => {
       if (signal.aborted) return;
       this.#retired = answer;
       this.check();
@@ -185,17 +193,20 @@ export class ManagerRole {
     const { context, identity } = this.#options;
     const others = managers.filter(({ nodeId }) => nodeId !== identity.current.nodeId);
     identity.adoptTrust(trust);
-    await identity.update({ manager: newKeys(identity.current), managers: others });
-    await deleteLogs(context.dataDirectory);
+    await identity.update({
+      manager: newKeys(identity.current, this.#options.context.platform),
+      managers: others,
+    });
+    await deleteLogs(context.platform.disk, context.dataDirectory);
     this.#setOutage(undefined);
-    context.logger.warn({}, "this manager rejoins the Raft group with a new id and an empty log");
+    context.logger.warn("this manager rejoins the Raft group with a new id and an empty log");
   }
 
   /** Whether this node has a manager's certificate, but the state does not list it in the Raft group yet. */
   #isPromoted(): boolean {
     const { current } = this.#options.identity;
     if (current.trust?.role !== "manager" || current.trust.isRaftMember) return false;
-    return ownPeer(current)?.role === "manager";
+    return this.#certifiedRole() === "manager";
   }
 
   async #openDashboard(manager: RunningManager): Promise<void> {
@@ -229,14 +240,14 @@ export class ManagerRole {
     this.#setOutage(undefined);
     this.#isRemoved = false;
     void identity.update({ manager: undefined });
-    context.logger.info({}, "this node is no longer a manager");
+    context.logger.info("this node is no longer a manager");
   }
 
   /** Deletes the logs of a former manager, also after a demotion that a crash interrupted. */
   async #deleteState(): Promise<void> {
     const { context, identity } = this.#options;
     if (identity.stored.manager !== undefined) await identity.update({});
-    await deleteLogs(context.dataDirectory);
+    await deleteLogs(context.platform.disk, context.dataDirectory);
   }
 
   /** The Raft member starts before the group adds it, as in a join. */
@@ -247,7 +258,7 @@ export class ManagerRole {
       const { trust, managers } = await askAny(otherManagers(), { type: "refresh" });
       identity.adoptTrust(trust);
       if (!this.#isPromoted()) return;
-      keys = newKeys(identity.current);
+      keys = newKeys(identity.current, this.#options.context.platform);
       void identity.update({ manager: keys, managers });
     }
     if (this.manager === undefined) {
@@ -284,6 +295,10 @@ export class ManagerRole {
   }
 }
 
-function newKeys({ trust }: Identity): ManagerKeys {
-  return { raftId: createRaftId(), logKey: createLogKey(), unlockKey: trust?.unlockKey };
+function newKeys({ trust }: Identity, { random }: Platform): ManagerKeys {
+  return {
+    raftId: createRaftId(random.bytes),
+    logKey: createLogKey(random),
+    unlockKey: trust?.unlockKey,
+  };
 }

@@ -8,6 +8,7 @@ import {
   type ManagerPeer,
 } from "@waggle/swarm-state";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
+import { timeoutSignal } from "../base/clock.ts";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import type { AskManager } from "../protocols/certificates/calls.ts";
 import { remoteManagers } from "../protocols/certificates/client.ts";
@@ -107,20 +108,22 @@ class RunningMember implements Member {
   #isRestartRecorded = false;
 
   constructor(context: NodeContext, options: StartMemberOptions) {
-    const { dataDirectory, logger } = context;
+    const { dataDirectory, platform, logger } = context;
     this.#context = context;
     this.#options = options;
     this.network = options.network;
     this.#identity = new IdentityStore(
       options.identity,
-      (identity) => writeIdentity(dataDirectory, identity),
+      (identity) => writeIdentity(platform.disk, dataDirectory, identity),
       logger,
+      platform.clock,
     );
     this.#keeper = new CertificateKeeper({
       identity: this.#identity,
       local: () => this.#ownManager(),
       remote: () => this.#otherManagers(),
       isCutOff: () => this.manager?.hasLeader() === false,
+      platform,
       logger,
       signal: this.#stopped.signal,
     });
@@ -154,7 +157,7 @@ class RunningMember implements Member {
   async start(): Promise<void> {
     const { network } = this;
     const context = this.#context;
-    const { logger } = context;
+    const { platform, logger } = context;
     const { nodeId, advertiseAddress, nodeKey, credentials } = this.identity;
     const advertise = parseAddress(advertiseAddress);
     network.setIdentity(this.identity);
@@ -164,6 +167,7 @@ class RunningMember implements Member {
       advertise,
       network,
       seeds: () => this.#seeds(),
+      platform,
       logger,
     });
     this.#gossip = gossip;
@@ -175,14 +179,10 @@ class RunningMember implements Member {
     if (this.#options.isFirst) await this.#untilCertified();
     await context.tenancy?.begin(nodeId, this.#stopped.signal);
     this.#containerNetworks = await openNodeNetworks({
+      ...context,
       nodeId,
-      dataDirectory: context.dataDirectory,
-      program: context.program,
       address: advertise.host,
       dataPathPort: this.identity.trust?.dataPathPort,
-      usesOverlay: context.usesOverlay,
-      conditions: context.conditions,
-      logger,
     });
     this.#relay = await startNodeRelay(context, this.#identity, this.#containerNetworks);
     this.attachments = new NodeAttachments({
@@ -238,12 +238,13 @@ class RunningMember implements Member {
     await this.#containerNetworks?.close({ keep: tasks === "leave-running" });
     // Other nodes take the tasks of a dead node out of load balancing, but not those of one that has left.
     if (tasks === "stop" || this.#isRestartRecorded) {
-      await this.#gossip?.leave(AbortSignal.timeout(LEAVE_TIMEOUT_MS)).catch((error: unknown) => {
-        this.#context.logger.debug(
-          { error: messageOf(error) },
-          "other nodes may not know that this one has left",
-        );
-      });
+      await this.#gossip
+        ?.leave(timeoutSignal(this.network.clock, LEAVE_TIMEOUT_MS))
+        .catch((error: unknown) => {
+          this.#context.logger.debug("other nodes may not know that this one has left", {
+            error: messageOf(error),
+          });
+        });
     }
     await this.#role?.stop();
     this.#gossip?.stop();
@@ -347,17 +348,20 @@ class RunningMember implements Member {
     const { promise, resolve, reject } = withResolvers<undefined>();
     const giveUp = (): void =>
       reject(new NodeError("timeout", "the new swarm was not ready in time"));
-    const timer = setTimeout(giveUp, JOIN_TIMEOUT_MS);
+    const cancel = this.network.clock.setTimer(JOIN_TIMEOUT_MS, giveUp);
     this.#identity.subscribe(({ credentials }) => {
       if (credentials !== undefined) resolve(undefined);
     });
-    await promise.finally(() => clearTimeout(timer));
+    await promise.finally(cancel);
   }
 
   #ownManager(): AskManager[] {
     const { manager } = this;
     if (manager?.certificates.trustOf(this.identity.nodeId) === undefined) return [];
-    return [(call) => manager.askAuthority(ownPeer(this.identity) ?? "new", call)];
+    return [
+      (call) =>
+        manager.askAuthority(ownPeer(this.identity, this.network.clock.now()) ?? "new", call),
+    ];
   }
 
   #otherManagers(): AskManager[] {

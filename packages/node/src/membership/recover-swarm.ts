@@ -1,7 +1,5 @@
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { createRaftId } from "@waggle/swarm-identity";
-import { syncDirectory } from "../system/data-directory/replace-file.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { readIdentity, unlockIdentity, writeIdentity } from "../base/identity/identity-file.ts";
 import type { Identity, ManagerKeys } from "../base/identity/identity.ts";
@@ -28,12 +26,13 @@ export async function recoverSwarm(
   { survivor, addresses }: { readonly survivor: Survivor; readonly addresses: MemberAddresses },
 ): Promise<string> {
   const { dataDirectory, logger } = context;
+  const { disk } = context.platform;
   await survivor.stop({ tasks: "leave-running" });
   const before = survivor.identity;
   let identity = before;
   let failure: NodeError | undefined;
   try {
-    identity = await storeRecovered(dataDirectory, before, addresses);
+    identity = await storeRecovered(context, before, addresses);
   } catch (cause) {
     const message = `The swarm was not recovered, and nothing changed: ${messageOf(cause)}`;
     failure = new NodeError("unavailable", message, { cause });
@@ -42,13 +41,12 @@ export async function recoverSwarm(
   if (failure !== undefined) throw failure;
   const backup = logFolderOf(managerOf(before));
   if ((await member.manager?.hasQuorum(JOIN_TIMEOUT_MS)) === true) {
-    await deleteLogs(dataDirectory, [logFolderOf(managerOf(identity)), backup]);
+    await deleteLogs(disk, dataDirectory, [logFolderOf(managerOf(identity)), backup]);
   }
   const path = join(dataDirectory, backup);
-  logger.warn(
-    { backup: path },
-    "this manager is now the only one; the old log is kept as a backup",
-  );
+  logger.warn("this manager is now the only one; the old log is kept as a backup", {
+    backup: path,
+  });
   return path;
 }
 
@@ -69,14 +67,15 @@ async function resume(context: NodeContext, state: NodeState, identity: Identity
  * @returns The new identity. If it rejects, the old one is still in use.
  */
 export async function storeRecovered(
-  dataDirectory: string,
+  { dataDirectory, platform }: Pick<NodeContext, "dataDirectory" | "platform">,
   before: Identity,
   addresses: MemberAddresses,
 ): Promise<Identity> {
+  const { disk, random } = platform;
   const { nodeId } = before;
   const manager = managerOf(before);
   const { formerRaftIds = [] } = manager;
-  const raftId = createRaftId();
+  const raftId = createRaftId(random.bytes);
   const self = { nodeId, raftId, address: addresses.advertiseAddress };
   const identity: Identity = {
     ...before,
@@ -92,18 +91,18 @@ export async function storeRecovered(
   const from = join(dataDirectory, logFolderOf(manager));
   const to = join(dataDirectory, logFolderOf(managerOf(identity)));
   try {
-    await rebuildLog({ from, to, keys: manager, self });
-    await writeIdentity(from, before);
-    await syncDirectory(dataDirectory);
+    await rebuildLog(platform, { from, to, keys: manager, self });
+    await writeIdentity(disk, from, before);
+    await disk.sync(dataDirectory);
   } catch (error) {
-    await rm(to, { recursive: true, force: true });
+    await disk.remove(to);
     throw error;
   }
   try {
-    await writeIdentity(dataDirectory, identity);
+    await writeIdentity(disk, dataDirectory, identity);
   } catch (error) {
     // The file may have been replaced before the error. What it says now counts after a restart, so it counts here.
-    const stored = await readIdentity(dataDirectory);
+    const stored = await readIdentity(disk, dataDirectory);
     const inUse = stored && unlockIdentity(stored, manager.unlockKey);
     if (inUse?.manager?.raftId !== raftId) throw error;
   }

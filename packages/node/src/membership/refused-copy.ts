@@ -22,7 +22,7 @@ export async function resumeUnlessCopy(
   state: NodeState,
   identity: Identity,
 ): Promise<void> {
-  const address = await findOriginal(identity, context.logger);
+  const address = await findOriginal(context, identity);
   if (address === undefined) state.member = await resumeSwarm(context, identity);
   else state.copy = refuse(context, identity, address);
 }
@@ -41,17 +41,23 @@ export async function endAsCopy(
     await member.stop({ tasks: "stop" });
   });
   await ended.catch((error: unknown) => {
-    context.logger.error({ error: messageOf(error) }, "could not stop all parts of the copy");
+    context.logger.error("could not stop all parts of the copy", { error: messageOf(error) });
   });
 }
 
-function refuse({ logger }: NodeContext, identity: Identity, address: string): RefusedCopy {
+function refuse(context: NodeContext, identity: Identity, address: string): RefusedCopy {
   const problem =
     `Node ${identity.nodeId} already runs at ${address}, so this data directory is a copy. This node runs no tasks.` +
     " To add this machine to the swarm, run `docker swarm leave` here, then join. To move the node here, stop it there," +
     " copy its data directory again, and restart this node.";
-  logger.error({}, problem);
+  context.logger.error(problem);
   // The original reports its copy as long as it is asked.
-  const timer = setInterval(() => void findOriginal(identity, logger), COPY_REMINDER_MS).unref();
-  return { problem, stop: () => clearInterval(timer) };
+  const remindLater = (): (() => void) =>
+    context.platform.clock.setTimer(COPY_REMINDER_MS, remind, { ref: false });
+  const remind = (): void => {
+    cancel = remindLater();
+    void findOriginal(context, identity);
+  };
+  let cancel = remindLater();
+  return { problem, stop: () => cancel() };
 }

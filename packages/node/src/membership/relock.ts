@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { codeOf } from "../base/errors.ts";
+import type { Disk, Platform } from "../base/platform.ts";
 import { logFolders } from "../roles/member-files.ts";
 import { readIdentity, unlockIdentity, writeIdentity } from "../base/identity/identity-file.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
@@ -7,6 +8,7 @@ import { createLogKey, type ManagerKeys } from "../base/identity/identity.ts";
 
 export interface RelockOptions {
   readonly dataDirectory: string;
+  readonly platform: Pick<Platform, "disk" | "random">;
   readonly identity: IdentityStore;
   readonly rotateLogKey: () => Promise<void>;
 }
@@ -17,19 +19,20 @@ export interface RelockOptions {
  */
 export async function relock(options: RelockOptions): Promise<void> {
   const { dataDirectory, identity } = options;
+  const { disk, random } = options.platform;
   const interrupted = identity.current.manager;
   if (interrupted?.formerLogKey !== undefined) await changeLogKey(options, interrupted);
   const { manager, trust } = identity.current;
   if (manager === undefined || trust?.role !== "manager") return;
   const { unlockKey } = trust;
   if (manager.unlockKey === unlockKey) return;
-  for (const folder of await logFolders(dataDirectory)) {
-    await relockBackup(join(dataDirectory, folder), manager.unlockKey, unlockKey);
+  for (const folder of await logFolders(disk, dataDirectory)) {
+    await relockBackup(disk, join(dataDirectory, folder), manager.unlockKey, unlockKey);
   }
   await changeLogKey(options, {
     ...manager,
     unlockKey,
-    logKey: createLogKey(),
+    logKey: createLogKey(random),
     formerLogKey: manager.logKey,
   });
 }
@@ -45,15 +48,16 @@ async function changeLogKey(
 
 /** A recovery keeps the old log together with its identity. */
 async function relockBackup(
+  disk: Disk,
   folder: string,
   formerKey: string | undefined,
   unlockKey: string | undefined,
 ): Promise<void> {
-  const stored = await readIdentity(folder);
+  const stored = await readIdentity(disk, folder);
   if (stored === undefined) return;
   try {
     const { manager, ...rest } = unlockIdentity(stored, formerKey);
-    await writeIdentity(folder, { ...rest, manager: manager && { ...manager, unlockKey } });
+    await writeIdentity(disk, folder, { ...rest, manager: manager && { ...manager, unlockKey } });
   } catch (error) {
     // It got the new key before a crash.
     if (codeOf(error) !== "wrong-key") throw error;

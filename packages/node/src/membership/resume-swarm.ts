@@ -2,7 +2,7 @@ import { formatAddress, parseAddress } from "@waggle/transport";
 import { NodeError } from "../base/errors.ts";
 import { addChecksum, writeIdentity } from "../base/identity/identity-file.ts";
 import type { Identity } from "../base/identity/identity.ts";
-import { type Host, thisHost } from "../base/addresses.ts";
+import { type Host } from "../base/addresses.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
 import { isUnspecified } from "../base/ip-address.ts";
 import { chooseAddresses, isOwn, memberAddresses } from "../peer/network/member-addresses.ts";
@@ -14,10 +14,11 @@ import { type Member, startMember } from "./member.ts";
  * @throws NodeError `invalid-argument` if a manager would get an address that the others do not know.
  */
 export async function resumeSwarm(context: NodeContext, stored: Identity): Promise<Member> {
-  const identity = await addressesAtStart(context, stored, thisHost);
-  const network = await openNodeNetwork(parseAddress(identity.listenAddress), context.logger);
-  if (identity !== stored) await writeIdentity(context.dataDirectory, identity);
-  else await addChecksum(context.dataDirectory, identity);
+  const { disk, network: host } = context.platform;
+  const identity = await addressesAtStart(context, stored, host);
+  const network = await openNodeNetwork(context, parseAddress(identity.listenAddress));
+  if (identity !== stored) await writeIdentity(disk, context.dataDirectory, identity);
+  else await addChecksum(disk, context.dataDirectory, identity);
   return startMember(context, { network, identity, isFirst: false, availability: "active" });
 }
 

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { type Clock, sleep } from "../base/clock.ts";
 import type { AskManager, AuthorityAnswer } from "../protocols/certificates/calls.ts";
 import { askAny } from "../protocols/certificates/client.ts";
 import { codeOf } from "../base/errors.ts";
@@ -11,15 +11,19 @@ import type { Logger } from "../base/logger.ts";
  */
 export async function retireOwnMember(
   otherManagers: () => readonly AskManager[],
-  { logger, signal }: { readonly logger: Logger; readonly signal: AbortSignal },
+  {
+    clock,
+    logger,
+    signal,
+  }: { readonly clock: Clock; readonly logger: Logger; readonly signal: AbortSignal },
 ): Promise<AuthorityAnswer | undefined> {
   while (!signal.aborted) {
     try {
       return await askAny(otherManagers(), { type: "retire-member" });
     } catch (error) {
       // Only the code: the advice of a manager without a leader is wrong for this node.
-      logger.debug({ code: codeOf(error) }, "cannot rejoin the Raft group yet");
-      await sleep(ROLE_RETRY_MS, undefined, { signal }).catch(() => undefined);
+      logger.debug("cannot rejoin the Raft group yet", { code: codeOf(error) });
+      await sleep(clock, ROLE_RETRY_MS, { signal }).catch(() => undefined);
     }
   }
   return undefined;

@@ -4,13 +4,13 @@ import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream/promises";
 import { type Address, formatAddress } from "@waggle/transport";
 import { messageOf, NodeError } from "../base/errors.ts";
+import { thisHost } from "../system/this-host.ts";
 import {
   METRICS_CONNECTIONS_MAX,
   METRICS_IDLE_TIMEOUT_MS,
   METRICS_REQUEST_TIMEOUT_MS,
 } from "./limits.ts";
 import type { Logger } from "../base/logger.ts";
-import { thisHost } from "../base/addresses.ts";
 import { readTypedAddress, resolveTypedHost } from "../peer/network/typed-address.ts";
 import type { Family } from "../base/registry.ts";
 import { CONTENT_TYPE, writeMetrics } from "./text-format.ts";
@@ -51,7 +51,7 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<Metri
   };
   const server = createServer(timeouts, (request, response) => {
     answer(request, response).catch((error: unknown) => {
-      logger.debug({ error: messageOf(error) }, "metrics not sent");
+      logger.debug("metrics not sent", { error: messageOf(error) });
       response.destroy();
     });
   });

@@ -1,13 +1,11 @@
-import { availableParallelism, machine, platform, totalmem } from "node:os";
 import { CLIENT_ADDRESS_LABEL } from "@waggle/swarm-state";
-import type { GenericResource, Labels, NodeDescription } from "@waggle/swarm-state";
+import type { NodeDescription } from "@waggle/swarm-state";
+import type { NodeContext } from "../base/context.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 
 const NANO_CPUS_PER_CPU = 1e9;
 
 export interface NodeFacts {
-  readonly version: string;
-  readonly hostname: string;
   /** The node's advertised address, as `host:port`. */
   readonly address: string;
   /** Network drivers that the node supports. */
@@ -15,28 +13,26 @@ export interface NodeFacts {
   readonly wireGuardKey?: string | undefined;
   /** The port of the node's relay; 0 while it does not run. Absent: the node cannot relay. */
   readonly relayPort?: number | undefined;
-  readonly genericResources: readonly GenericResource[];
-  /** For constraints such as `engine.labels.disk==ssd`. */
-  readonly labels: Labels;
 }
 
 /** The description that this node sends to the managers. The agent adds that of its executors. */
-export function describeNode({
-  version,
-  hostname,
-  address,
-  networks,
-  wireGuardKey,
-  relayPort,
-  genericResources: generic,
-  labels,
-}: NodeFacts): NodeDescription {
+export function describeNode(
+  {
+    hostname,
+    program: { version },
+    platform,
+    genericResources: generic = [],
+    labels = {},
+  }: Pick<NodeContext, "hostname" | "program" | "platform" | "genericResources" | "labels">,
+  { address, networks, wireGuardKey, relayPort }: NodeFacts,
+): NodeDescription {
+  const { osType, architecture, cpus, memoryBytes } = platform.machine.facts();
   return {
     hostname,
-    platform: { os: platform(), architecture: machine() },
+    platform: { os: osType, architecture },
     resources: {
-      nanoCpus: availableParallelism() * NANO_CPUS_PER_CPU,
-      memoryBytes: totalmem(),
+      nanoCpus: cpus * NANO_CPUS_PER_CPU,
+      memoryBytes,
       ...(generic.length === 0 ? {} : { generic }),
     },
     engine: {

@@ -1,7 +1,7 @@
 import type { FileRaftStore } from "@waggle/raft-storage/file";
 import { join } from "node:path";
 import type { LocalRaftStatus } from "@waggle/engine-api";
-import { createRaftNode, type RaftLogger, type RaftNode } from "@waggle/raft";
+import { createRaftNode, type RaftNode } from "@waggle/raft";
 import { nodeId as toRaftNodeId } from "@waggle/raft-core";
 import { createObjectId, createRaftId } from "@waggle/swarm-identity";
 import {
@@ -23,10 +23,10 @@ import {
   type SwarmStore,
 } from "@waggle/swarm-state";
 import { type Connection, parseAddress } from "@waggle/transport";
+import type { NodeContext } from "../base/context.ts";
 import type { AuthorityAnswer, AuthorityCall } from "../protocols/certificates/calls.ts";
 import { authorityCrypto } from "../protocols/certificates/crypto.ts";
 import { answerAuthorityCall, type Caller } from "../protocols/certificates/server.ts";
-import { wallClock } from "../base/clock.ts";
 import { codeOf, messageOf, NodeError } from "../base/errors.ts";
 import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { hasOtherHolder } from "../protocols/holder/calls.ts";
@@ -57,8 +57,10 @@ export type ManagerIdentity = Identity & {
   readonly manager: ManagerKeys;
 };
 
-export interface StartManagerOptions {
-  readonly dataDirectory: string;
+export interface StartManagerOptions extends Pick<
+  NodeContext,
+  "dataDirectory" | "platform" | "onStore"
+> {
   /** As it is at the start. */
   readonly identity: ManagerIdentity;
   /** Returns the present keys of the log. */
@@ -121,11 +123,13 @@ export interface RunningManager extends Omit<Manager, "acceptSession" | "answer"
  * @throws an error of the log if it is damaged or lost, or cannot be written. Nothing is running then.
  */
 export async function startManager(options: StartManagerOptions): Promise<RunningManager> {
-  const { identity, network, gossip, logger } = options;
+  const { identity, network, gossip, platform, logger } = options;
+  const { clock } = platform;
   const store = createSwarmStore({
     proposer: { propose: async (data) => (await raft.propose(data)).index },
-    now: wallClock.now,
+    now: clock.now,
   });
+  options.onStore?.(store);
   const peers = createPeerDirectory({
     store,
     known: identity.managers.filter(isKnownManager),
@@ -136,12 +140,13 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
   const { storage, room } = await openStorage(options, () => raft.transferLeadership());
   const dialForCalls = (raftId: number) => dial(raftId, PROTOCOLS.managerCalls.name);
   const { nodeId } = identity;
-  const prepared = prepareMonitor({ nodeId, store, peers, gossip, dial: dialForCalls });
+  const prepared = prepareMonitor({ nodeId, store, peers, gossip, clock, dial: dialForCalls });
   const { raftMetrics: metrics, onPlannerRun } = prepared;
   const raft: RaftNode = await startRaft(options, { store, storage, dial, metrics });
   logRaftEvents(raft, logger);
   const channels = createManagerChannels({
     dial: dialForCalls,
+    clock,
     dialAddress: (address) => network.dial(parseAddress(address), PROTOCOLS.managerCalls.name),
   });
   const { swarmSecret } = identity.manager;
@@ -155,7 +160,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     onPlannerRun,
   });
   const monitor = prepared.start(raft, manager);
-  const service = serveManager({ network, raft, store, manager, monitor, swarmSecret });
+  const service = serveManager({ platform, network, raft, store, manager, monitor, swarmSecret });
   return {
     ...manager,
     store,
@@ -169,7 +174,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     log: () => logPosition(raft),
     findLaterLog: () => {
       const others = peers.all().filter((peer) => peer.nodeId !== identity.nodeId);
-      return findLaterLog(logPosition(raft), others, channels);
+      return findLaterLog(logPosition(raft), others, channels, clock);
     },
     hasQuorum: (timeoutMs) => hasQuorum(raft, timeoutMs),
     transferLeadership: () => transferLeadership(raft, logger),
@@ -187,7 +192,8 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
 function settingsOf(
   options: StartManagerOptions,
 ): Omit<ManagerOptions, "store" | "raft" | "channels"> {
-  const { identity, gossip, logger, availability } = options;
+  const { identity, gossip, platform, logger, availability } = options;
+  const { clock, random } = platform;
   const { raftId, swarmSecret } = identity.manager;
   return {
     self: { nodeId: identity.nodeId, raftId, address: identity.advertiseAddress },
@@ -195,11 +201,11 @@ function settingsOf(
     availability,
     newCluster: options.newCluster,
     hostname: options.hostname,
-    logger,
-    newId: createObjectId,
-    newRaftId: createRaftId,
-    clock: wallClock,
-    crypto: authorityCrypto,
+    logger: { warn: (fields, message) => logger.warn(message, { ...fields }) },
+    newId: () => createObjectId(random.bytes),
+    newRaftId: () => createRaftId(random.bytes),
+    clock,
+    crypto: authorityCrypto(platform),
     sharedSecret: swarmSecret && toBase64(swarmSecret),
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
     holdStateVersion: options.holdsUpgrade,
@@ -208,19 +214,19 @@ function settingsOf(
 }
 
 async function openStorage(
-  { dataDirectory, identity, logKeys, logger }: StartManagerOptions,
+  { dataDirectory, identity, logKeys, platform: { disk }, logger }: StartManagerOptions,
   handOver: () => Promise<unknown>,
 ): Promise<{ readonly storage: FileRaftStore; readonly room: ReturnType<typeof createLogRoom> }> {
   const directory = join(dataDirectory, logFolderOf(identity.manager));
-  const room = createLogRoom(directory);
+  const room = createLogRoom(disk, directory);
   const onDiskFull = (): void => {
     room.reportFull();
-    logger.warn({}, "the disk has no room for the next part of the Raft log; changes are refused");
+    logger.warn("the disk has no room for the next part of the Raft log; changes are refused");
     // Another manager may have room.
     handOver().catch(() => undefined);
   };
   const witnessFile = witnessOf(dataDirectory, identity.manager);
-  const storage = await openLog(directory, logKeys, {
+  const storage = await openLog(disk, directory, logKeys, {
     onDiskFull,
     witnessFile,
     mustExist: hadLog(identity),
@@ -236,10 +242,11 @@ interface RaftParts {
 }
 
 async function startRaft(
-  { electionTimeoutMs, identity, isFirst, logger, onDiskStalled }: StartManagerOptions,
+  { electionTimeoutMs, identity, isFirst, platform, logger, onDiskStalled }: StartManagerOptions,
   { store, storage, dial, metrics }: RaftParts,
 ): Promise<RaftNode> {
   const { raftId, formerRaftIds = [] } = identity.manager;
+  const { clock, random } = platform;
   const id = toRaftNodeId(raftId);
   // The manager's own log is applied at once, so that nothing reads an older state than before the restart.
   let applyTurnMs = Infinity;
@@ -249,11 +256,12 @@ async function startRaft(
     core: {
       bootstrap: isFirst ? { voters: [id] } : undefined,
       tickMs: RAFT_TICK_MS,
+      random: random.next,
       electionTicks: electionTimeoutMs && Math.round(electionTimeoutMs / RAFT_TICK_MS),
     },
     storage,
     transport: { dial: (peer, protocol) => dial(peer, protocol as ProtocolName) },
-    stateMachine: createStoreStateMachine(store, () => applyTurnMs),
+    stateMachine: createStoreStateMachine(store, clock, () => applyTurnMs),
     snapshots: {
       intervalEntries: () => clusterSpec(store).raftSnapshotIntervalEntries,
       trailingEntries: () => clusterSpec(store).raftTrailingEntries,
@@ -261,7 +269,8 @@ async function startRaft(
       trailingBytes: LOG_TRAILING_BYTES,
     },
     metrics,
-    logger: raftLogger(logger),
+    clock: { ...clock, now: clock.awake },
+    logger,
   });
   raft.subscribe((event) => {
     if (event.type === "role" && event.leader !== undefined) applyTurnMs = APPLY_TURN_MS;
@@ -291,9 +300,9 @@ async function transferLeadership(raft: RaftNode, logger: Logger): Promise<void>
   if (raft.status().core.role !== "leader") return;
   try {
     const leader = await raft.transferLeadership();
-    logger.info({ leader }, "leadership transferred");
+    logger.info("leadership transferred", { leader });
   } catch (error) {
-    logger.info({ error: messageOf(error) }, "leadership not transferred");
+    logger.info("leadership not transferred", { error: messageOf(error) });
   }
 }
 
@@ -316,15 +325,6 @@ function isKnownManager(peer: Identity["managers"][number]): peer is KnownManage
 function clusterSpec(store: SwarmStore): ClusterSpec {
   const [cluster] = store.view().list("cluster");
   return cluster?.spec ?? defaultClusterSpec();
-}
-
-function raftLogger(logger: Logger): RaftLogger {
-  return {
-    debug: (message, fields = {}) => logger.debug(fields, message),
-    info: (message, fields = {}) => logger.info(fields, message),
-    warn: (message, fields = {}) => logger.warn(fields, message),
-    error: (message, fields = {}) => logger.error(fields, message),
-  };
 }
 
 async function dialManager(

@@ -1,8 +1,9 @@
-import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { NodeContext } from "../base/context.ts";
 import { codeOf } from "../base/errors.ts";
 import { removeIdentity } from "../base/identity/identity-file.ts";
 import type { Identity, ManagerKeys } from "../base/identity/identity.ts";
+import type { Disk } from "../base/platform.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { endRelay } from "../task-networks/relay/start-node-relay.ts";
 
@@ -37,24 +38,25 @@ export function hadLog({ manager, managers, credentials, nodeKey }: Identity): b
 
 /** Deletes Raft logs and their witnesses, those that a recovery left as a backup included. */
 export async function deleteLogs(
+  disk: Disk,
   dataDirectory: string,
   keep: readonly string[] = [],
 ): Promise<void> {
-  for (const name of await namesIn(dataDirectory)) {
+  for (const name of await namesIn(disk, dataDirectory)) {
     const folder = WITNESS.exec(name)?.[1] ?? name;
     if (!LOG_FOLDER.test(folder) || keep.includes(folder)) continue;
-    await rm(join(dataDirectory, name), { recursive: true, force: true });
+    await disk.remove(join(dataDirectory, name));
   }
 }
 
 /** The folders of all Raft logs in the data directory. */
-export async function logFolders(directory: string): Promise<readonly string[]> {
-  return (await namesIn(directory)).filter((name) => LOG_FOLDER.test(name));
+export async function logFolders(disk: Disk, directory: string): Promise<readonly string[]> {
+  return (await namesIn(disk, directory)).filter((name) => LOG_FOLDER.test(name));
 }
 
-async function namesIn(directory: string): Promise<readonly string[]> {
+async function namesIn(disk: Disk, directory: string): Promise<readonly string[]> {
   try {
-    return await readdir(directory);
+    return await disk.list(directory);
   } catch (error) {
     if (codeOf(error) === "ENOENT") return [];
     throw error;
@@ -65,18 +67,18 @@ async function namesIn(directory: string): Promise<readonly string[]> {
  * Deletes all data of a membership. Also called before a node becomes a member, because a crash while leaving can leave
  * an old log behind.
  */
-export async function deleteMemberData(dataDirectory: string): Promise<void> {
-  await removeIdentity(dataDirectory);
-  await deleteLogs(dataDirectory);
-  await endRelay(dataDirectory);
+export async function deleteMemberData(disk: Disk, dataDirectory: string): Promise<void> {
+  await removeIdentity(disk, dataDirectory);
+  await deleteLogs(disk, dataDirectory);
+  await endRelay(disk, dataDirectory);
   for (const name of MEMBER_FILES) {
-    await rm(join(dataDirectory, name), { recursive: true, force: true });
+    await disk.remove(join(dataDirectory, name));
   }
 }
 
 /** Runs `become`. If it fails, closes the network and deletes the stored data. */
 export async function undoOnFailure<T>(
-  dataDirectory: string,
+  { dataDirectory, platform: { disk } }: NodeContext,
   network: NodeNetwork,
   become: () => Promise<T>,
 ): Promise<T> {
@@ -84,7 +86,7 @@ export async function undoOnFailure<T>(
     return await become();
   } catch (error) {
     await network.close();
-    await deleteMemberData(dataDirectory);
+    await deleteMemberData(disk, dataDirectory);
     throw error;
   }
 }

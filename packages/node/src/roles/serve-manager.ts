@@ -2,22 +2,22 @@ import type { RaftNode } from "@waggle/raft";
 import { ControlError, type Manager } from "@waggle/swarm-manager";
 import type { SwarmStore, View } from "@waggle/swarm-state";
 import { FRAME_BYTES_MAX_DEFAULT, parseAddress } from "@waggle/transport";
+import type { Platform } from "../base/platform.ts";
 import { serveAttachments } from "../protocols/attachments/server.ts";
 import { serveRenewal } from "../protocols/certificates/server.ts";
 import { createJoinServer } from "../protocols/join/server.ts";
 import type { ManagerMonitor } from "./monitoring/manager-monitor.ts";
 import { RAFT_REPORT_CALL } from "./monitoring/raft-reports.ts";
-import { assertListening } from "../peer/network/assert-listening.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import type { Peer } from "../peer/network/peer.ts";
-import { thisHost } from "../base/addresses.ts";
 import { isUnspecified } from "../base/ip-address.ts";
 import { isOwn } from "../peer/network/member-addresses.ts";
 import { LOG_POSITION_CALL, logPosition } from "./raft/log-position.ts";
 import { serveRpc } from "../peer/rpc/server.ts";
 
 export interface ServeManagerOptions {
+  readonly platform: Platform;
   readonly network: NodeNetwork;
   readonly raft: Pick<RaftNode, "accept" | "status">;
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
@@ -46,7 +46,8 @@ export interface ManagerService {
 
 /** Serves a manager's protocols and accepts the current join tokens. */
 export function serveManager(options: ServeManagerOptions): ManagerService {
-  const { network, raft, store, manager, swarmSecret } = options;
+  const { network, raft, store, manager, swarmSecret, platform } = options;
+  const { clock } = platform;
   for (const protocol of RAFT_PROTOCOLS) {
     network.serve(protocol, (connection) => raft.accept(connection));
   }
@@ -64,18 +65,19 @@ export function serveManager(options: ServeManagerOptions): ManagerService {
     manager.acceptSession(connection, peer);
   });
   network.serve(PROTOCOLS.renew.name, (connection, peer) => {
-    void serveRenewal(connection, peer ?? "shared-secret", manager);
+    void serveRenewal(connection, peer ?? "shared-secret", manager, clock);
   });
   network.serve(PROTOCOLS.attach.name, (connection, peer) => {
-    void serveAttachments(connection, peer, { store, control: manager.control });
+    void serveAttachments(connection, peer, { store, control: manager.control, clock });
   });
   const cluster = () => [...store.view().list("cluster")][0];
   const serveJoin = createJoinServer({
     manager,
     cluster,
     swarmSecret,
-    probe: (address) => assertListening(parseAddress(address)),
-    isThisMachine: (host) => isUnspecified(network.address.host) && isOwn(host, thisHost),
+    clock,
+    probe: (address) => platform.network.probe(parseAddress(address)),
+    isThisMachine: (host) => isUnspecified(network.address.host) && isOwn(host, platform.network),
   });
   network.serve(PROTOCOLS.join.name, (connection) => void serveJoin(connection));
   const useKeys = (): void => network.setJoinSecrets(cluster()?.joinSecrets);

@@ -1,28 +1,17 @@
 import { join } from "node:path";
-import {
-  type Agent,
-  type AgentLogger,
-  type AgentOptions,
-  createAgent,
-  type Executor,
-} from "@waggle/swarm-agent";
-import { createDockerExecutor } from "@waggle/swarm-agent/docker";
-import { createProcessExecutor } from "@waggle/swarm-agent/process";
+import { type Agent, type AgentOptions, createAgent } from "@waggle/swarm-agent";
 import type { ManagerPeer } from "@waggle/swarm-state";
 import { type Address, parseAddress } from "@waggle/transport";
 import type { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { describeTls } from "../protocols/certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
-import { engineSocketOf } from "../system/find-engine.ts";
-import { lateExecutor } from "../system/late-executor.ts";
 import { describeNode } from "./describe-node.ts";
-import { messageOf, NodeError } from "../base/errors.ts";
+import { NodeError } from "../base/errors.ts";
 import type { Reachability } from "../peer/gossip/reachability.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { LOCKED } from "../base/identity/lock.ts";
 import { createLogServer } from "../protocols/logs/server.ts";
-import type { Logger } from "../base/logger.ts";
 import { dialMoved } from "../peer/network/dial-moved.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
@@ -89,8 +78,8 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   options.relay.relay.subscribe(() => agent.refreshDescription());
   options.conditions.reportWith(() => agent.refreshDescription());
   identity.onStored(() => agent.refreshDescription());
-  agent.subscribe((event) => options.logger.debug({ event }, "agent"));
-  const logs = createLogServer((request, streamOptions) =>
+  agent.subscribe((event) => options.logger.debug("agent", { event }));
+  const logs = createLogServer(network.clock, (request, streamOptions) =>
     agent.taskLogs(request.taskId, { ...request, ...streamOptions }),
   );
   network.serve(PROTOCOLS.logs.name, (connection) => {
@@ -100,7 +89,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   network.serve(PROTOCOLS.doctor.name, (connection) => {
     const { host } = parseAddress(identity.current.advertiseAddress);
     import("../protocols/doctor/serve-probes.ts")
-      .then(({ serveProbes }) => serveProbes(connection, { host, network, containerNetworks }))
+      .then(({ serveProbes }) => serveProbes(connection, { ...options, host }))
       .catch(() => connection.destroy());
   });
   await agent.start();
@@ -121,27 +110,10 @@ export async function stopLockedTasks(context: NodeContext, node: NodeName): Pro
     await agent.start();
     await agent.stop({ tasks: "stop" });
   } finally {
-    await endRelay(context.dataDirectory);
+    await endRelay(context.platform.disk, context.dataDirectory);
     await networks.close({ keep: false });
   }
-  await removeContainers(context, node.nodeId);
-}
-
-/**
- * Removes the containers of a node that has left its swarm, and their networks in the Docker Engine. No later agent would
- * know them, and their subnets would conflict with those of the next swarm. Never rejects.
- */
-export async function removeContainers(context: NodeContext, nodeId: string): Promise<void> {
-  const { logger } = context;
-  const socketPath = engineSocketOf(context);
-  if (socketPath === undefined) return;
-  const docker = createDockerExecutor({ nodeId, socketPath });
-  try {
-    for (const taskId of (await docker.heldTaskIds?.()) ?? []) await docker.discard?.(taskId);
-    await docker.removeUnused?.();
-  } catch (error) {
-    logger.info({ reason: messageOf(error) }, "could not remove the containers of tasks, if any");
-  }
+  await context.platform.executors.removeContainers(context, node.nodeId);
 }
 
 /** The options of the agent that need no manager. */
@@ -151,64 +123,31 @@ function localOptions(
   networks: NodeNetworks,
   { attachments, relay, usesCertificates }: Partial<StartAgentOptions> = {},
 ): Omit<AgentOptions, "dial" | "initialManagers"> {
-  const {
-    dataDirectory,
-    hostname,
-    lateEngine,
-    apiSockets,
-    genericResources = [],
-    labels = {},
-  } = context;
-  const logger = agentLogger(context.logger);
-  const common = { nodeHostname: hostname, networks, relay: relay?.routing };
-  const directory = join(dataDirectory, "agent");
-  const dockerAt = (socketPath: string): Executor => {
-    const executor = createDockerExecutor({
-      ...common,
-      nodeId,
-      socketPath,
-      apiSockets,
-      directory,
-      logger,
-    });
-    attachments?.useExecutor(executor);
-    return executor;
-  };
-  const engineSocket = engineSocketOf(context);
-  const docker =
-    engineSocket === undefined
-      ? lateEngine && lateExecutor(lateEngine.found, dockerAt)
-      : dockerAt(engineSocket);
+  const { clock, random, disk, executors } = context.platform;
   return {
     nodeId,
-    directory,
-    executors: [
-      createProcessExecutor({
-        ...common,
-        directory: join(dataDirectory, "processes"),
-        onHeld: async () => context.tenancy?.recordTasks(nodeId),
-      }),
-      ...(docker === undefined ? [] : [docker]),
-    ],
+    directory: join(context.dataDirectory, "agent"),
+    executors: executors.create(context, {
+      nodeId,
+      networks,
+      relay: relay?.routing,
+      onDocker: (executor) => attachments?.useExecutor(executor),
+    }),
     describe: () =>
-      describeNode({
-        version: context.program.version,
-        hostname,
+      describeNode(context, {
         address,
         networks: networks.drivers,
         wireGuardKey: networks.wireGuardKey,
         // Relays need certificates to connect to each other.
         relayPort: usesCertificates === true ? (relay?.relay.peerPort ?? 0) : undefined,
-        genericResources,
-        labels,
       }),
-    logger,
-  };
-}
-
-function agentLogger(logger: Logger): AgentLogger {
-  return {
-    info: (message, fields = {}) => logger.info(fields, message),
-    warn: (message, fields = {}) => logger.warn(fields, message),
+    clock: {
+      now: clock.now,
+      monotonic: clock.awake,
+      setTimer: (delayMs, run) => ({ cancel: clock.setTimer(delayMs, run, { ref: false }) }),
+    },
+    random: random.next,
+    ...(disk.records && { recordFiles: disk.records }),
+    logger: context.logger,
   };
 }

@@ -87,7 +87,7 @@ async function keepTaken(
   while (await sleep(DOCKER_SOCKET_CHECK_MS, true, { signal }).catch(() => false)) {
     const reason = await take(steady, options).then(() => undefined, messageOf);
     if (reason !== undefined && reason !== lastReason)
-      options.logger.warn({ reason }, `could not make ${USUAL} lead to this node`);
+      options.logger.warn(`could not make ${USUAL} lead to this node`, { reason });
     lastReason = reason;
   }
 }

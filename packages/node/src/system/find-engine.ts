@@ -5,6 +5,7 @@ import { isAbsolute, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as z from "zod";
 import { ENGINE_PROBE_MS, ENGINE_SEARCH_INTERVAL_MS } from "../base/limits.ts";
+import type { LateEngine } from "../base/context.ts";
 import { behindNode } from "./docker-socket.ts";
 
 export const USUAL_ENGINE_SOCKET = "/var/run/docker.sock";
@@ -20,14 +21,6 @@ export interface EngineSearch {
   readonly ownSocket?: string;
   /** Default: `/var/run/docker.sock`, or the Engine behind it. */
   readonly usualSocket?: string | undefined;
-}
-
-/** A Docker Engine that did not run when the node started. */
-export interface LateEngine {
-  /** `undefined` until it was found. */
-  readonly socket: () => string | undefined;
-  /** Never rejects. */
-  readonly found: Promise<string>;
 }
 
 /**
@@ -65,14 +58,6 @@ export function awaitEngine(
     search().catch(() => undefined);
   });
   return { socket: () => socket, found };
-}
-
-/** The socket of the node's Engine now. `undefined`: it has none. */
-export function engineSocketOf(context: {
-  readonly engineSocket: string | undefined;
-  readonly lateEngine?: LateEngine | undefined;
-}): string | undefined {
-  return context.engineSocket ?? context.lateEngine?.socket();
 }
 
 async function otherSockets(env: Variables): Promise<readonly string[]> {

@@ -1,14 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { cpus, freemem, loadavg, totalmem } from "node:os";
 import { LOAD_SAMPLE_MS } from "../base/limits.ts";
-
-/** How busy a machine is; see `LoadJson`. */
-export interface MachineLoad {
-  readonly CPU: number;
-  readonly Load1: number;
-  readonly MemoryUsedBytes: number;
-  readonly MemoryTotalBytes: number;
-}
+import type { MachineLoad } from "../base/platform.ts";
 
 /** Returns a function that measures the load since its last call. Nothing runs between calls. */
 export function createLoadMeter(): () => Promise<MachineLoad> {

@@ -3,10 +3,9 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { LOOPBACK } from "../base/ip-address.ts";
+import type { PortClaims } from "../base/platform.ts";
 import { LOCAL_PORT_MAX, LOCAL_PORT_MIN } from "../task-networks/limits.ts";
-
-/** The address of all local ports. */
-export const LOOPBACK = "127.0.0.1";
 
 /** Only the even ports are chosen. */
 const PORT_COUNT = (LOCAL_PORT_MAX + 1 - LOCAL_PORT_MIN) / 2;
@@ -16,7 +15,7 @@ const PORT_COUNT = (LOCAL_PORT_MAX + 1 - LOCAL_PORT_MIN) / 2;
  * ports are outside its ephemeral range, and each has a lock: a UDP socket on the next, odd port. Other nodes on this
  * machine cannot bind that one, whichever user runs them, and the system frees it when this process ends.
  */
-export class PortClaims {
+export class LockedPorts implements PortClaims {
   readonly #locks = new Map<number, Socket>();
   #next: number;
   #isClosed = false;
@@ -55,7 +54,6 @@ export class PortClaims {
     this.#locks.delete(port);
   }
 
-  /** Releases all ports. */
   close(): void {
     this.#isClosed = true;
     for (const port of this.#locks.keys()) this.release(port);

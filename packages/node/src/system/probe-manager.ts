@@ -1,10 +1,10 @@
 import { parseAddress } from "@waggle/transport";
-import { messageOf } from "../base/errors.ts";
+import { codeOf, messageOf } from "../base/errors.ts";
 import { tlsDialer } from "../protocols/join/dialer.ts";
 import { decodeJoinMessage, encodeJoinMessage } from "../protocols/join/messages.ts";
 import { isTls } from "../protocols/join/token-proof.ts";
 import { DOCTOR_ANSWER_MS } from "../protocols/limits.ts";
-import { connectError } from "../peer/network/connect-error.ts";
+import { systemNetwork } from "./network.ts";
 
 /** The result of asking a manager which swarm it belongs to. */
 export type ManagerProbe = { readonly address: string } & (
@@ -23,9 +23,9 @@ export type ManagerProbe = { readonly address: string } & (
 /** Sends the first message of the join protocol, which needs no certificate and no token. So it works without a node. */
 export async function probeManager(address: string): Promise<ManagerProbe> {
   const to = parseAddress(address);
-  const error = await connectError(to);
+  const error = await systemNetwork.probe(to).then(() => undefined, codeOf);
   if (error !== undefined) return { address, type: "no-connection", error };
-  const dialer = tlsDialer();
+  const dialer = tlsDialer(systemNetwork);
   const signal = AbortSignal.timeout(DOCTOR_ANSWER_MS);
   try {
     const connection = await dialer.dial(to, signal);

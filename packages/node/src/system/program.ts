@@ -1,16 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import type { NodeProgram } from "../base/context.ts";
 import { NodeError } from "../base/errors.ts";
-
-/** The program that contains the node. A bundled program must describe itself, because this package's files are not in it. */
-export interface NodeProgram {
-  /** Shown in `docker version` and `docker node ls`. A running relay of another version is replaced. */
-  readonly version: string;
-  /** A command that calls `runRelay` of `@waggle/relay/server`. Default: that package's own. */
-  readonly relay?: readonly [string, ...string[]] | undefined;
-  /** A command that calls `runNameStandIn` of `@waggle/host-network`. */
-  readonly nameStandIn: readonly [string, ...string[]];
-}
 
 /** This package as it is installed. @throws NodeError `invalid-argument` in a bundle. */
 export function installedProgram(): NodeProgram {

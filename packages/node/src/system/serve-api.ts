@@ -40,7 +40,7 @@ export async function serveApi(
       await assertSocketFree(path);
       return await listen(path);
     } catch (error) {
-      logger.warn({ reason: messageOf(error) }, "only root can use this node's API");
+      logger.warn("only root can use this node's API", { reason: messageOf(error) });
       return undefined;
     }
   };

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { createSwarmSecret, parseJoinToken, swarmFingerprint } from "@waggle/swarm-identity";
 import { describe, expect, it } from "vitest";
 import { createConditions } from "../../src/base/conditions.ts";
+import { systemPlatform } from "../../src/system/platform.ts";
 import { installedProgram } from "../../src/system/program.ts";
 import { createSwarmPort } from "../../src/engine/swarm-port.ts";
 import { createNodeState } from "../../src/membership/node-state.ts";
@@ -17,6 +18,7 @@ const context: NodeContext = {
   listenAddress: "127.0.0.1:0",
   engineSocket: undefined,
   program: installedProgram(),
+  platform: systemPlatform,
   logger: createSilentLogger(),
   conditions: createConditions(createSilentLogger()),
   inTurn: (change) => change(),

@@ -3,13 +3,16 @@ import { buffer } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { checkBackup, openBackup, sealBackup } from "../../src/membership/backup/backup-file.ts";
 import { readFrames, writeFrames } from "../../src/membership/backup/frames.ts";
+import { systemClock } from "../../src/system/clock.ts";
 
 const KEY = Buffer.alloc(32, 1).toString("base64");
 const HEADER = { createdAtMs: 0, stateVersion: 5, usesUnlockKey: true };
 const PARTS = ["first", "second", "third"];
 
 const seal = (): Promise<Buffer> =>
-  buffer(sealBackup(HEADER, KEY, Readable.from(PARTS.map((part) => Buffer.from(part)))));
+  buffer(
+    sealBackup(HEADER, KEY, Readable.from(PARTS.map((part) => Buffer.from(part))), systemClock),
+  );
 
 async function read(chunks: Iterable<Uint8Array>, key = KEY): Promise<string[]> {
   const found: string[] = [];

@@ -16,6 +16,8 @@ import type { Identity } from "../../src/base/identity/identity.ts";
 import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
 import { openLog } from "../../src/roles/raft/open-log.ts";
 import { storeRecovered } from "../../src/membership/recover-swarm.ts";
+import { systemDisk } from "../../src/system/disk.ts";
+import { systemPlatform } from "../../src/system/platform.ts";
 import { createRecordingStore, nodeDraft, nodeId } from "../support/local-store.ts";
 
 const LOG_KEY = new Uint8Array(32).fill(1);
@@ -74,8 +76,8 @@ async function survivor() {
       address: `10.0.0.${raftId}:2377`,
     })),
   };
-  await writeIdentity(dataDirectory, identity);
-  const log = await openLog(join(dataDirectory, "raft"), () => ({ logKey: LOG_KEY }));
+  await writeIdentity(systemDisk, dataDirectory, identity);
+  const log = await openLog(systemDisk, join(dataDirectory, "raft"), () => ({ logKey: LOG_KEY }));
   const confState = {
     voters: [1, 2, 3].map(raftNodeId),
     learners: [],
@@ -99,8 +101,9 @@ async function* nothing(): AsyncGenerator<Uint8Array> {
 
 /** Returns what a restarted node would load: the log that the identity file names, and the state in its snapshot. */
 async function restart(dataDirectory: string) {
-  const identity = unlockIdentity((await readIdentity(dataDirectory))!);
+  const identity = unlockIdentity((await readIdentity(systemDisk, dataDirectory))!);
   const log = await openLog(
+    systemDisk,
     join(dataDirectory, identity.manager?.logFolder ?? "raft"),
     () => identity.manager!,
   );
@@ -123,7 +126,11 @@ function namesOf(store: SwarmStore): readonly string[] {
 test("a single manager continues with its whole log, and with a new id, term and index", async () => {
   const { dataDirectory, identity: before, last } = await survivor();
 
-  const stored = await storeRecovered(dataDirectory, before, ADDRESSES);
+  const stored = await storeRecovered(
+    { dataDirectory, platform: systemPlatform },
+    before,
+    ADDRESSES,
+  );
 
   const { identity, stored: log, store } = await restart(dataDirectory);
   expect(identity).toEqual(stored);
@@ -145,7 +152,7 @@ test("a single manager continues with its whole log, and with a new id, term and
 
 test("after a crash before the identity file is replaced, the old state remains, and the next attempt succeeds", async () => {
   const { dataDirectory, identity: before, last } = await survivor();
-  await storeRecovered(dataDirectory, before, ADDRESSES);
+  await storeRecovered({ dataDirectory, platform: systemPlatform }, before, ADDRESSES);
   // Simulates a crash before the last step. The backup has the old identity.
   await copyFile(
     join(dataDirectory, "raft", "identity.json"),
@@ -157,7 +164,7 @@ test("after a crash before the identity file is replaced, the old state remains,
   expect(stored.entries.at(-1)).toMatchObject({ index: last, term: TERM - 1 });
   expect(stored.hardState).toMatchObject({ term: TERM, commit: last - 1 });
 
-  await storeRecovered(dataDirectory, identity, ADDRESSES);
+  await storeRecovered({ dataDirectory, platform: systemPlatform }, identity, ADDRESSES);
   expect(namesOf((await restart(dataDirectory)).store)).toEqual(["confirmed", "unconfirmed"]);
 });
 
@@ -165,7 +172,9 @@ test("a failed recovery changes nothing", async () => {
   const { dataDirectory, identity: before } = await survivor();
   // Neither the backup nor the identity file can be written.
   await mkdir(join(dataDirectory, "raft", "identity.json.new"));
-  await expect(storeRecovered(dataDirectory, before, ADDRESSES)).rejects.toThrow(/EISDIR/);
+  await expect(
+    storeRecovered({ dataDirectory, platform: systemPlatform }, before, ADDRESSES),
+  ).rejects.toThrow(/EISDIR/);
   expect((await readdir(dataDirectory)).sort()).toEqual(["identity.json", "raft"]);
   expect((await restart(dataDirectory)).identity).toEqual(before);
 });

@@ -12,15 +12,18 @@ import { createLogKey, type Identity, toBase64 } from "../../src/base/identity/i
 import { relock } from "../../src/membership/relock.ts";
 import { openLog } from "../../src/roles/raft/open-log.ts";
 import { filesWith } from "@waggle/test-hosts";
+import { systemClock } from "../../src/system/clock.ts";
+import { systemDisk } from "../../src/system/disk.ts";
+import { systemPlatform } from "../../src/system/platform.ts";
 import { nodeId } from "../support/local-store.ts";
 import { createSilentLogger } from "../support/silent-logger.ts";
 import { TRUST } from "../support/test-authority.ts";
 
-const unlockKey = toBase64(createLogKey());
+const unlockKey = toBase64(createLogKey(systemPlatform.random));
 const unlocked: Identity = {
   version: 2,
   nodeId: nodeId(1),
-  manager: { raftId: 1, logKey: createLogKey() },
+  manager: { raftId: 1, logKey: createLogKey(systemPlatform.random) },
   listenAddress: "a:1",
   advertiseAddress: "a:1",
   managers: [],
@@ -31,16 +34,22 @@ async function runUntilCrash(dataDirectory: string, writes: number): Promise<voi
   let left = writes;
   const step = (run: () => Promise<void>) =>
     left-- > 0 ? run() : Promise.reject(new Error("crash"));
-  const stored = unlockIdentity((await readIdentity(dataDirectory))!, unlockKey);
+  const stored = unlockIdentity((await readIdentity(systemDisk, dataDirectory))!, unlockKey);
   const identity = new IdentityStore(
     stored,
-    (next) => step(() => writeIdentity(dataDirectory, next)),
+    (next) => step(() => writeIdentity(systemDisk, dataDirectory, next)),
     createSilentLogger(),
+    systemClock,
   );
-  const log = await openLog(join(dataDirectory, "raft"), () => identity.current.manager!);
+  const log = await openLog(
+    systemDisk,
+    join(dataDirectory, "raft"),
+    () => identity.current.manager!,
+  );
   identity.adoptTrust({ ...TRUST, role: "manager", unlockKey });
   await identity.flush();
   await relock({
+    platform: systemPlatform,
     dataDirectory,
     identity,
     rotateLogKey: () => step(() => log.rotateKeys()),
@@ -52,17 +61,19 @@ it.each([0, 1, 2, 3])(
   async (writes) => {
     const directory = await mkdtemp(join(tmpdir(), "waggle-lock-"));
     onTestFinished(() => rm(directory, { recursive: true, force: true }));
-    await writeIdentity(directory, unlocked);
+    await writeIdentity(systemDisk, directory, unlocked);
     await expect(runUntilCrash(directory, writes)).rejects.toThrow("crash");
     expect(await filesWith(directory, unlockKey)).toEqual([]);
 
     await runUntilCrash(directory, Infinity);
-    const stored = (await readIdentity(directory))!;
+    const stored = (await readIdentity(systemDisk, directory))!;
     expect(() => unlockIdentity(stored)).toThrow("invalid key provided");
     expect(unlockIdentity(stored, unlockKey).manager).not.toHaveProperty("formerLogKey");
     await runUntilCrash(directory, 0);
     // A copy of the identity from before the lock no longer opens the log.
-    await expect(openLog(join(directory, "raft"), () => unlocked.manager!)).rejects.toMatchObject({
+    await expect(
+      openLog(systemDisk, join(directory, "raft"), () => unlocked.manager!),
+    ).rejects.toMatchObject({
       code: "damaged",
     });
   },

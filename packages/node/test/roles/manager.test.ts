@@ -8,6 +8,7 @@ import { type RunningManager, startManager } from "../../src/roles/manager.ts";
 import type { NodeNetwork } from "../../src/peer/network/node-network.ts";
 import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
 import { filesWith } from "@waggle/test-hosts";
+import { systemPlatform } from "../../src/system/platform.ts";
 import { nodeId } from "../support/local-store.ts";
 import { createSilentLogger } from "../support/silent-logger.ts";
 
@@ -44,6 +45,7 @@ async function startFirst(
   const self = { nodeId: nodeId(1), raftId: 1, address: "127.0.0.1:1" };
   const start = (logKey: Uint8Array): Promise<RunningManager> =>
     startManager({
+      platform: systemPlatform,
       dataDirectory,
       identity: {
         version: 1,

@@ -1,6 +1,7 @@
 import type { RaftNode, StateMachine } from "@waggle/raft";
 import { createSwarmStore, type SwarmStore } from "@waggle/swarm-state";
 import { createStoreStateMachine } from "../../src/roles/raft/state-machine.ts";
+import { systemClock } from "../../src/system/clock.ts";
 
 /** The store of one process of a manager, as the state machine of its Raft member. */
 export interface StoreMachine extends StateMachine {
@@ -16,7 +17,7 @@ export function createStoreMachine(now: () => number): StoreMachine {
     now,
   });
   return {
-    ...createStoreStateMachine(store),
+    ...createStoreStateMachine(store, systemClock),
     store,
     connect: (node) => {
       raft = node;

@@ -9,6 +9,7 @@ import type { NodeRole, Trust } from "@waggle/swarm-state";
 import { onTestFinished } from "vitest";
 import type { Credentials } from "../../src/base/identity/identity.ts";
 import { type NodeNetwork, openNodeNetwork } from "../../src/peer/network/node-network.ts";
+import { systemPlatform } from "../../src/system/platform.ts";
 import { nodeId } from "./local-store.ts";
 import { settle } from "./memory-pair.ts";
 import { createSilentLogger } from "./silent-logger.ts";
@@ -61,7 +62,10 @@ export async function openTestNetwork(
   identity: Parameters<NodeNetwork["setIdentity"]>[0],
   listen = ANY_PORT,
 ): Promise<NodeNetwork> {
-  const network = await openNodeNetwork(listen, createSilentLogger());
+  const network = await openNodeNetwork(
+    { platform: systemPlatform, logger: createSilentLogger() },
+    listen,
+  );
   onTestFinished(() => network.close());
   network.setIdentity(identity);
   await settle();

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createMonotonicClock } from "../../src/base/clock.ts";
+import { createMonotonicClock } from "../../src/system/clock.ts";
 
 it("counts the time while the machine was suspended", () => {
   let awakeMs = 5_000;

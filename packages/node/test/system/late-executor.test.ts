@@ -1,6 +1,7 @@
 import type { Executor } from "@waggle/swarm-agent";
 import { expect, test } from "vitest";
-import { awaitEngine, engineSocketOf } from "../../src/system/find-engine.ts";
+import { engineSocketOf } from "../../src/base/context.ts";
+import { awaitEngine } from "../../src/system/find-engine.ts";
 import { lateExecutor } from "../../src/system/late-executor.ts";
 
 test("an Engine that starts after the node gets an executor, unless the agent has stopped", async () => {

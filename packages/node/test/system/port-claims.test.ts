@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { LOCAL_PORT_MAX, LOCAL_PORT_MIN } from "../../src/task-networks/limits.ts";
-import { PortClaims } from "../../src/system/port-claims.ts";
+import { LockedPorts } from "../../src/system/port-claims.ts";
 
-function createClaims(first?: number): PortClaims {
-  const claims = new PortClaims(first);
+function createClaims(first?: number): LockedPorts {
+  const claims = new LockedPorts(first);
   onTestFinished(() => claims.close());
   return claims;
 }

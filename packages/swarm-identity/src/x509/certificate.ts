@@ -1,4 +1,5 @@
-import { createHash, randomBytes, X509Certificate, type KeyObject } from "node:crypto";
+import { createHash, X509Certificate, type KeyObject } from "node:crypto";
+import { type Entropy, systemEntropy } from "../entropy.ts";
 import { IdentityError } from "../errors.ts";
 import { CERTIFICATE_LENGTH_MAX } from "../limits.ts";
 import { bodyOf, DerError, encode, readElements, sequence, Tag } from "./der.ts";
@@ -33,13 +34,14 @@ export function signCertificate(
   fields: Fields,
   extensions: readonly Buffer[],
   key: KeyObject,
+  entropy: Entropy = systemEntropy,
 ): string {
   const algorithm = algorithmOf(key);
   if (!algorithm) throw new IdentityError("bad-authority", "the authority's key cannot sign");
   const content = sequence(
     // Version 3
     encode(0xa0, encode(Tag.integer, Buffer.from([2]))),
-    encode(Tag.integer, randomSerial()),
+    encode(Tag.integer, randomSerial(entropy)),
     algorithm.id,
     fields.issuer,
     sequence(encodeTime(fields.notBeforeMs), encodeTime(fields.notAfterMs)),
@@ -47,7 +49,7 @@ export function signCertificate(
     fields.publicKey,
     encode(0xa3, sequence(...extensions)),
   );
-  return toPem(LABEL, signStructure(content, key, algorithm));
+  return toPem(LABEL, signStructure(content, key, algorithm, entropy));
 }
 
 /**
@@ -116,8 +118,8 @@ function decodeFields(der: Buffer): Omit<ParsedCertificate, "x509" | "key"> {
 }
 
 /** 126 random bits. The first byte makes the number positive and always 16 bytes long. */
-function randomSerial(): Buffer {
-  const serial = randomBytes(16);
+function randomSerial(entropy: Entropy): Buffer {
+  const serial = Buffer.from(entropy.bytes(16));
   serial[0] = ((serial[0] ?? 0) & 0x3f) | 0x40;
   return serial;
 }

@@ -1,4 +1,5 @@
-import { sign, verify, type KeyObject } from "node:crypto";
+import { verify, type KeyObject } from "node:crypto";
+import type { Entropy } from "../entropy.ts";
 import { RSA_BITS_MIN } from "../limits.ts";
 import { bitString, encode, objectId, sequence, Tag } from "./der.ts";
 
@@ -35,7 +36,12 @@ export function verifyRequestSignature(data: Buffer, key: KeyObject, signature: 
 }
 
 /** Signs `content` and returns the signed structure: content, algorithm, signature. */
-export function signStructure(content: Buffer, key: KeyObject, algorithm: Algorithm): Buffer {
-  const signature = sign(algorithm.hash, content, key);
+export function signStructure(
+  content: Buffer,
+  key: KeyObject,
+  algorithm: Algorithm,
+  entropy: Entropy,
+): Buffer {
+  const signature = entropy.sign(algorithm.hash, content, key);
   return sequence(content, algorithm.id, bitString(signature));
 }

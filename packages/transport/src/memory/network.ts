@@ -46,7 +46,7 @@ class Network implements MemoryNetwork {
   #groupOf: ReadonlyMap<string, number> = new Map();
 
   constructor(options: MemoryNetworkOptions) {
-    const { latencyMs = 0, lossRate = 0, timers = systemTimers } = options;
+    const { latencyMs = 0, lossRate = 0, timers = systemTimers, isUp = () => true } = options;
     const random = options.random ?? createLossGenerator(1);
     this.#fabric = {
       limits: resolveLimits(options.limits),
@@ -54,7 +54,7 @@ class Network implements MemoryNetwork {
       sockets: new PortTable<MemorySocketEntry>(),
       connections: new Set<MemoryConnection>(),
       counters: { datagramsDropped: 0 },
-      isUp: (from, to) => this.#groupOf.get(from) === this.#groupOf.get(to),
+      isUp: (from, to) => this.#groupOf.get(from) === this.#groupOf.get(to) && isUp(from, to),
       afterLatency: (from, to, run) =>
         timers.schedule(typeof latencyMs === "number" ? latencyMs : latencyMs(from, to), run),
       losesDatagram: () => lossRate > 0 && random() < lossRate,

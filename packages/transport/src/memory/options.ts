@@ -15,6 +15,11 @@ export interface MemoryNetworkOptions {
   readonly lossRate?: number;
   /** Random numbers in [0, 1) for losses. Default: a generator with a fixed seed, so that runs are repeatable. */
   readonly random?: () => number;
+  /**
+   * Whether data can travel in this direction now, besides partitions. Frames wait while it cannot: call `heal` when a
+   * link is back. Default: always.
+   */
+  readonly isUp?: (from: string, to: string) => boolean;
   /** Default: a microtask for delay 0, otherwise `setTimeout`. */
   readonly timers?: MemoryTimers;
   /** Limits of all transports of this network. The defaults are the same as for TCP and UDP. */

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { hostname } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
@@ -9,7 +10,7 @@ import {
   takeDockerSocket,
 } from "@waggle/node/host";
 import { START_ABORT_TIMEOUT_MS } from "../../limits.ts";
-import type { LogLevel } from "@waggle/node";
+import type { LogLevel } from "../../logger.ts";
 import { nodeProgram } from "../../own-files.ts";
 import { notifyReady } from "../../systemd/notify.ts";
 import { readDurationMs } from "../arguments.ts";
@@ -184,7 +185,8 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
   let giveBack: (() => Promise<void>) | undefined;
   try {
     // Loaded only here, because they would double the start time of other commands.
-    const { createLogger, startNode } = await import("@waggle/node");
+    const { createLogger } = await import("../../logger.ts");
+    const { startNode } = await import("@waggle/node");
     const logger = createLogger(options.logLevel);
     if (options.takeDockerSocket)
       giveBack = await takeDockerSocket({ ...files, socketGroup, logger });
@@ -193,6 +195,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       isRoot() && process.platform === "linux" && namedSocket(options, io) === undefined;
     const node = await startNode({
       ...files,
+      isDirectoryLocked: true,
       program: nodeProgram(),
       sharedSocketPath: isShared ? sharedSocketOf(files.dataDirectory) : undefined,
       socketGroup,
@@ -215,7 +218,8 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
     started();
     io.out(`swarm-node ready: docker -H unix://${node.socketPath}\n`);
     await notifyReady(io);
-    await node.runUntil(io.signal, { stopTasks: options.stopTasks });
+    if (!io.signal.aborted) await once(io.signal, "abort");
+    await node.stop();
   } finally {
     started();
     await giveBack?.();

@@ -1,11 +1,12 @@
 import { formatAddress } from "@waggle/transport";
-import { type Finding, isRoot, thisHost } from "@waggle/node/host";
+import { type Finding, isRoot } from "@waggle/node/host";
 import { DOCTOR_MANAGERS_MAX } from "../../limits.ts";
 import {
   DEFAULT_PORT,
   type ManagerProbe,
   probeManager,
   readTypedAddress,
+  systemNetwork,
 } from "@waggle/node/maintenance";
 import { checkMtu, checkNames } from "./addresses.ts";
 import { checkCertificates } from "./certificates.ts";
@@ -41,8 +42,8 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
   const [port, probes, names, mtu, engine] = await Promise.all([
     checkPort(subject, options.listenAddress),
     Promise.all(managers.map(probeManager)),
-    checkNames({ address, managers }, thisHost),
-    checkMtu({ address, managers }, thisHost),
+    checkNames({ address, managers }, systemNetwork),
+    checkMtu({ address, managers }, systemNetwork),
     checkEngine(options.engine, running),
   ]);
   return [

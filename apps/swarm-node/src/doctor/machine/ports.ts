@@ -1,13 +1,13 @@
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
-import { messageOf } from "../../errors.ts";
+import { codeOf, messageOf } from "../../errors.ts";
 import {
   assertCanListen,
-  connectError,
   DEFAULT_PORT,
   type ManagerProbe,
   resolveListenAddress,
+  systemNetwork,
 } from "@waggle/node/maintenance";
-import { type Finding, thisHost } from "@waggle/node/host";
+import { type Finding } from "@waggle/node/host";
 import type { Subject } from "./subject.ts";
 
 /** Checks the port of this machine's node. `given` is the listen address as typed by the user. */
@@ -19,7 +19,7 @@ export async function checkPort(
   const unknown = notChecked("the data directory does not name it", "--data-dir PATH");
   if (state !== "inactive" && state !== "locked")
     return address === undefined ? unknown : checkOwnPort(address);
-  if (given !== undefined) return checkFreePort(await resolveListenAddress(given, thisHost));
+  if (given !== undefined) return checkFreePort(await resolveListenAddress(given, systemNetwork));
   if (identity !== undefined) return checkFreePort(parseAddress(identity.listenAddress));
   if (address === undefined)
     return state === "locked" ? unknown : checkFreePort({ host: "0.0.0.0", port: DEFAULT_PORT });
@@ -40,7 +40,7 @@ function notChecked(reason: string, option: string): Finding {
 export async function checkFreePort(listen: Address): Promise<Finding> {
   const base = { check: "port", subject: "port" };
   try {
-    await assertCanListen(listen);
+    await assertCanListen(systemNetwork, listen);
     return { ...base, level: "ok", message: `${formatAddress(listen)} is free for TCP and UDP` };
   } catch (error) {
     const [message = ""] = messageOf(error).split(". ");
@@ -59,7 +59,7 @@ export async function checkFreePort(listen: Address): Promise<Finding> {
 /** For a running member: whether its advertised address leads to a listener. */
 async function checkOwnPort(address: string): Promise<Finding> {
   const base = { check: "port", subject: "port" };
-  const error = await connectError(parseAddress(address));
+  const error = await systemNetwork.probe(parseAddress(address)).then(() => undefined, codeOf);
   if (error === undefined)
     return { ...base, level: "ok", message: `${address} accepts connections` };
   // Some routers do not forward connections that come from inside.

@@ -1,7 +1,7 @@
 import { createClient, type InfoJson, type VersionJson } from "@waggle/client";
 import { messageOf } from "../../errors.ts";
 import { DOCTOR_ANSWER_MS, type Identity, readIdentity } from "@waggle/node/maintenance";
-import type { Finding } from "@waggle/node/host";
+import { type Finding, systemDisk } from "@waggle/node/host";
 
 /** What a node or a Docker Engine says of itself. */
 export interface SocketAnswer {
@@ -44,7 +44,7 @@ export async function readSubject(dataDirectory: string, socketPath: string): Pr
   const answer = await askSocket(socketPath);
   const running = answer instanceof Error ? undefined : answer;
   const findings: Finding[] = [];
-  const stored = await readIdentity(dataDirectory).catch((error: unknown) => {
+  const stored = await readIdentity(systemDisk, dataDirectory).catch((error: unknown) => {
     findings.push(unreadable(error));
     return undefined;
   });

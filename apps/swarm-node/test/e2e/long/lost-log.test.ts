@@ -12,6 +12,7 @@ import {
   readIdentity,
   unlockIdentity,
 } from "../../../../../packages/node/src/base/identity/identity-file.ts";
+import { systemDisk } from "../../../../../packages/node/src/system/disk.ts";
 import { isRunning } from "../processes.ts";
 
 const LOST = /has lost its Raft log.*It does not vote/;
@@ -23,7 +24,7 @@ async function errorOf(node: LocalNode): Promise<string> {
 }
 
 async function raftIdOf(node: LocalNode): Promise<number | undefined> {
-  return unlockIdentity((await readIdentity(node.dataDirectory))!).manager?.raftId;
+  return unlockIdentity((await readIdentity(systemDisk, node.dataDirectory))!).manager?.raftId;
 }
 
 /** Repeats the request until a leader has confirmed it. */

@@ -1,9 +1,8 @@
-import { readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod";
-import { replaceFile, syncDirectory, temporaryOf } from "../../system/data-directory/replace-file.ts";
-import { messageOf, NodeError } from "../errors.ts";
+import { codeOf, messageOf, NodeError } from "../errors.ts";
 import { IDENTITY_FILE_BYTES_MAX } from "../limits.ts";
+import type { Disk } from "../platform.ts";
 import { areCredentialsSound, checksumOf, withChecksum } from "./checksum.ts";
 import { type Identity, identitySchema, toBase64 } from "./identity.ts";
 import { lock, unlock } from "./lock.ts";
@@ -27,15 +26,16 @@ export type LockedIdentity = z.output<typeof lockedSchema>;
  * @throws NodeError `damaged` if the file is invalid or was changed.
  */
 export async function readIdentity(
+  disk: Disk,
   directory: string,
 ): Promise<Identity | LockedIdentity | undefined> {
   const path = join(directory, FILE_NAME);
   let text: string;
   try {
-    const { size } = await stat(path);
-    text = size > IDENTITY_FILE_BYTES_MAX ? "" : await readFile(path, "utf8");
+    text = await disk.read(path, IDENTITY_FILE_BYTES_MAX);
   } catch (cause) {
-    if (cause instanceof Error && "code" in cause && cause.code === "ENOENT") return undefined;
+    if (codeOf(cause) === "ENOENT") return undefined;
+    if (codeOf(cause) === "EFBIG") throw damaged(path, cause);
     throw new NodeError(
       "damaged",
       `${path} cannot be read: ${messageOf(cause)}. Nothing was changed.`,
@@ -45,14 +45,18 @@ export async function readIdentity(
   try {
     return decode(text);
   } catch (cause) {
-    throw new NodeError(
-      "damaged",
-      `${path} is damaged. Nothing was changed. Restore the file from a backup, or remove the` +
-        " data directory and join the swarm again. On the only manager, keep the directory until `swarm-node restore` has" +
-        " worked in another one.",
-      { cause },
-    );
+    throw damaged(path, cause);
   }
+}
+
+function damaged(path: string, cause: unknown): NodeError {
+  return new NodeError(
+    "damaged",
+    `${path} is damaged. Nothing was changed. Restore the file from a backup, or remove the` +
+      " data directory and join the swarm again. On the only manager, keep the directory until `swarm-node restore` has" +
+      " worked in another one.",
+    { cause },
+  );
 }
 
 function decode(text: string): Identity | LockedIdentity {
@@ -68,10 +72,14 @@ function decode(text: string): Identity | LockedIdentity {
 }
 
 /** Writes the file again if an earlier release wrote it. Never rejects: without a checksum, the file still works. */
-export async function addChecksum(directory: string, identity: Identity): Promise<void> {
+export async function addChecksum(
+  disk: Disk,
+  directory: string,
+  identity: Identity,
+): Promise<void> {
   try {
-    const text = await readFile(join(directory, FILE_NAME), "utf8");
-    if (!text.includes('"checksum"')) await writeIdentity(directory, identity);
+    const text = await disk.read(join(directory, FILE_NAME));
+    if (!text.includes('"checksum"')) await writeIdentity(disk, directory, identity);
   } catch {
     // The next change of the identity adds it.
   }
@@ -84,16 +92,20 @@ export function unlockIdentity(stored: Identity | LockedIdentity, unlockKey = ""
 }
 
 /** Replaces the file atomically and syncs it. Only its owner can read it. */
-export async function writeIdentity(directory: string, identity: Identity): Promise<void> {
-  await replaceFile(join(directory, FILE_NAME), `${encodeIdentity(identity)}\n`);
+export async function writeIdentity(
+  disk: Disk,
+  directory: string,
+  identity: Identity,
+): Promise<void> {
+  await disk.replace(join(directory, FILE_NAME), `${encodeIdentity(identity)}\n`);
 }
 
 /** Removes the file, and an unfinished one that a crash left behind, because both contain keys. Syncs the directory. */
-export async function removeIdentity(directory: string): Promise<void> {
+export async function removeIdentity(disk: Disk, directory: string): Promise<void> {
   const path = join(directory, FILE_NAME);
-  await rm(path, { force: true });
-  await rm(temporaryOf(path), { force: true });
-  await syncDirectory(directory);
+  await disk.remove(path);
+  await disk.remove(`${path}.new`);
+  await disk.sync(directory);
 }
 
 /** The text of the file. It is encrypted if the identity has an unlock key. */

@@ -1,4 +1,5 @@
 import { isSameTrust, type Trust } from "@waggle/swarm-state";
+import type { Clock } from "../clock.ts";
 import { messageOf } from "../errors.ts";
 import { IDENTITY_RETRY_MS } from "../limits.ts";
 import type { Logger } from "../logger.ts";
@@ -10,14 +11,21 @@ type Listener = (identity: Identity, before: Identity) => void;
 export class IdentityStore {
   readonly #write: (identity: Identity) => Promise<void>;
   readonly #logger: Logger;
+  readonly #clock: Clock;
   readonly #listeners: Listener[] = [];
   #onStored: () => void = () => undefined;
   #current: Identity;
   #stored: Identity;
-  #retry: NodeJS.Timeout | undefined;
+  #cancelRetry: (() => void) | undefined;
   #writing: Promise<void> = Promise.resolve();
 
-  constructor(identity: Identity, write: (identity: Identity) => Promise<void>, logger: Logger) {
+  constructor(
+    identity: Identity,
+    write: (identity: Identity) => Promise<void>,
+    logger: Logger,
+    clock: Clock,
+  ) {
+    this.#clock = clock;
     this.#current = identity;
     this.#stored = identity;
     this.#write = write;
@@ -67,20 +75,21 @@ export class IdentityStore {
   /** Resolves when all writes have ended. One that has failed is not repeated. */
   async flush(): Promise<void> {
     await this.#writing;
-    clearTimeout(this.#retry);
+    this.#cancelRetry?.();
   }
 
   #store(): Promise<void> {
     const written = this.#writing.then(async () => {
       const identity = this.#current;
-      clearTimeout(this.#retry);
+      this.#cancelRetry?.();
       await this.#write(identity);
       this.#stored = identity;
       this.#onStored();
     });
     this.#writing = written.catch((error: unknown) => {
-      this.#logger.warn({ error: messageOf(error) }, "cannot write identity.json; trying again");
-      this.#retry = setTimeout(() => void this.#store(), IDENTITY_RETRY_MS).unref();
+      this.#logger.warn("cannot write identity.json; trying again", { error: messageOf(error) });
+      const retry = (): void => void this.#store();
+      this.#cancelRetry = this.#clock.setTimer(IDENTITY_RETRY_MS, retry, { ref: false });
     });
     return written;
   }

@@ -1,9 +1,9 @@
-import { randomBytes } from "node:crypto";
 import { SECRET_BYTES } from "@waggle/swarm-identity";
 import type { Trust } from "@waggle/swarm-state";
 import { trustSchema } from "@waggle/swarm-state/schema";
 import * as z from "zod";
 import { FORMER_RAFT_IDS_MAX } from "../limits.ts";
+import type { Random } from "../platform.ts";
 
 const key = z
   .base64()
@@ -83,8 +83,8 @@ export function withoutUnusedKeys(identity: Identity): Identity {
   return { ...rest, version: 2, manager: manager && { ...manager, swarmSecret: undefined } };
 }
 
-export function createLogKey(): Uint8Array {
-  return new Uint8Array(randomBytes(SECRET_BYTES));
+export function createLogKey(random: Random): Uint8Array {
+  return new Uint8Array(random.bytes(SECRET_BYTES));
 }
 
 export function fromBase64(text: string): Uint8Array {

@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import * as z from "zod";
+import { type Clock, nextTurn } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { damaged, readFrames, writeFrames } from "./frames.ts";
 
@@ -26,6 +26,7 @@ export function sealBackup(
   header: Omit<BackupHeader, "salt">,
   key: string,
   parts: AsyncIterable<Uint8Array>,
+  clock: Clock,
 ): AsyncIterable<Uint8Array> {
   const salt = randomBytes(KEY_BYTES).toString("base64");
   const first = Buffer.from(JSON.stringify({ ...header, salt }));
@@ -36,7 +37,7 @@ export function sealBackup(
     for await (const part of parts) {
       const cipher = createCipheriv(CIPHER, fileKey, nonceOf(count++));
       yield Buffer.concat([cipher.update(part), cipher.final(), cipher.getAuthTag()]);
-      await nextTurn();
+      await nextTurn(clock);
     }
   }
   return writeFrames(frames());

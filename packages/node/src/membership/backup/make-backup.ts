@@ -42,6 +42,10 @@ export async function makeBackup(
     yield* snapshot;
   }
   const { stateVersion = 1 } = cluster ?? {};
-  const header = { createdAtMs: Date.now(), stateVersion, usesUnlockKey: givenKey === "" };
-  return sealBackup(header, key, parts());
+  const header = {
+    createdAtMs: member.network.clock.now(),
+    stateVersion,
+    usesUnlockKey: givenKey === "",
+  };
+  return sealBackup(header, key, parts(), member.network.clock);
 }

@@ -10,9 +10,8 @@ import { writeIdentity } from "../../base/identity/identity-file.ts";
 import { createLogKey, type Identity, identitySchema } from "../../base/identity/identity.ts";
 import { parseUnlockKey } from "../../base/identity/lock.ts";
 import { FORMER_RAFT_IDS_MAX } from "../../base/limits.ts";
+import type { Platform } from "../../base/platform.ts";
 import { JOIN_TIMEOUT_MS } from "../../protocols/limits.ts";
-import { connectError } from "../../peer/network/connect-error.ts";
-import { thisHost } from "../../base/addresses.ts";
 import { openNodeNetwork } from "../../peer/network/node-network.ts";
 import { type DetachedState, createDetachedState } from "../../roles/raft/rebuild-log.ts";
 import {
@@ -45,41 +44,45 @@ export async function restoreBackup(
   context: NodeContext,
   request: SwarmRestoreRequest,
 ): Promise<{ readonly member: Member; readonly result: SwarmRestore }> {
-  const { dataDirectory, logger } = context;
-  const backup = await load(request);
+  const { dataDirectory, platform, logger } = context;
+  const { disk } = platform;
+  const backup = await load(platform, request);
   const { state } = backup;
   const advertiseAddress = request.advertiseAddress || (context.advertiseAddress ?? "");
   const { listen, advertise } = await chooseAddresses(
     { started: context.listenAddress, listenAddress: request.listenAddress, advertiseAddress },
-    thisHost,
+    platform.network,
   );
-  if (!request.withoutNodes) await assertManagersLost(state.store.view());
+  if (!request.withoutNodes) await assertManagersLost(platform, state.store.view());
   const content = contentOf(backup);
-  const network = await openNodeNetwork(listen, logger);
-  const member = await undoOnFailure(dataDirectory, network, async () => {
-    const identity = identityAt(memberAddresses(network.address, advertise), backup);
+  const network = await openNodeNetwork(context, listen);
+  const member = await undoOnFailure(context, network, async () => {
+    const identity = identityAt(memberAddresses(network.address, advertise), backup, platform);
     const { nodeId, manager, advertiseAddress: address } = identity;
     const self = { nodeId, raftId: manager.raftId, address };
-    await deleteMemberData(dataDirectory);
+    await deleteMemberData(disk, dataDirectory);
     await state.writeLog(
       { to: join(dataDirectory, logFolderOf(manager)), keys: manager, self, last: backup.last },
       () => restoreCluster(state.store, self, request),
     );
-    await writeIdentity(dataDirectory, identity);
+    await writeIdentity(disk, dataDirectory, identity);
     return startMember(context, { network, identity, isFirst: false, availability: "active" });
   });
   // The restore is done. This only lets the next command find a leader.
   await member.manager?.hasQuorum(JOIN_TIMEOUT_MS).catch(() => false);
-  logger.warn({ createdAt: new Date(backup.createdAtMs) }, "restored the swarm from a backup");
+  logger.warn("restored the swarm from a backup", { createdAt: new Date(backup.createdAtMs) });
   return { member, result: { ...content, address: member.identity.advertiseAddress } };
 }
 
 /** A dry run: checks only the file and the key, so it works on every node. @throws NodeError */
-export async function describeBackup(request: SwarmRestoreRequest): Promise<SwarmRestore> {
-  return { ...contentOf(await load(request)), address: "" };
+export async function describeBackup(
+  platform: Platform,
+  request: SwarmRestoreRequest,
+): Promise<SwarmRestore> {
+  return { ...contentOf(await load(platform, request)), address: "" };
 }
 
-async function load({ file, key }: SwarmRestoreRequest): Promise<LoadedBackup> {
+async function load(platform: Platform, { file, key }: SwarmRestoreRequest): Promise<LoadedBackup> {
   const { header, parts } = await openBackup(file, parseUnlockKey(key));
   const { value: first } = await parts.next();
   try {
@@ -90,7 +93,7 @@ async function load({ file, key }: SwarmRestoreRequest): Promise<LoadedBackup> {
       throw new NodeError("invalid-argument", message);
     }
     const { identity, ...last } = originSchema.parse(JSON.parse(first.toString()));
-    const state = createDetachedState();
+    const state = createDetachedState(platform);
     await state.store.restore(last.index, parts);
     const { createdAtMs } = header;
     return { state, last, identity: identitySchema.parse(JSON.parse(identity)), createdAtMs };
@@ -123,9 +126,10 @@ function unlockKeyOf(view: View): string | undefined {
 function identityAt(
   addresses: MemberAddresses,
   { identity, state }: LoadedBackup,
+  { random }: Platform,
 ): Identity & { readonly manager: NonNullable<Identity["manager"]> } {
   const { nodeId, trust, manager: before } = identity;
-  const raftId = createRaftId();
+  const raftId = createRaftId(random.bytes);
   const unlockKey = unlockKeyOf(state.store.view());
   const former = before === undefined ? [] : [...(before.formerRaftIds ?? []), before.raftId];
   return {
@@ -135,7 +139,7 @@ function identityAt(
     manager: {
       ...before,
       raftId,
-      logKey: createLogKey(),
+      logKey: createLogKey(random),
       unlockKey,
       formerRaftIds: former.slice(-FORMER_RAFT_IDS_MAX),
     },
@@ -144,12 +148,14 @@ function identityAt(
 }
 
 /** A restored manager contacts the old nodes. If their swarm still works, workers would get two different states. */
-async function assertManagersLost(view: View): Promise<void> {
+async function assertManagersLost(platform: Platform, view: View): Promise<void> {
   const managers = [...view.list("node")].flatMap((node) =>
     node.manager === undefined ? [] : [{ node, address: parseAddress(node.manager.address) }],
   );
-  const errors = await Promise.all(managers.map(({ address }) => connectError(address)));
-  const found = managers[errors.indexOf(undefined)];
+  const probes = await Promise.allSettled(
+    managers.map(({ address }) => platform.network.probe(address)),
+  );
+  const found = managers[probes.findIndex(({ status }) => status === "fulfilled")];
   if (found === undefined) return;
   throw new NodeError(
     "already-member",

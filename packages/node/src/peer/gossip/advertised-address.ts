@@ -1,8 +1,8 @@
-import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Address, formatAddress } from "@waggle/transport";
+import { sleep } from "../../base/clock.ts";
 import type { Logger } from "../../base/logger.ts";
+import type { Platform } from "../../base/platform.ts";
 
 /** Longest delay of the start by DNS, whose own timeout can be half a minute. */
 const FIRST_LOOKUP_MS = 1_000;
@@ -11,6 +11,7 @@ const FIRST_LOOKUP_MS = 1_000;
  * The address at which other nodes reach this one, with a host name or IP address, and the address on which it listens.
  */
 export interface AdvertisedAddress {
+  readonly platform: Pick<Platform, "clock" | "network">;
   readonly advertise: Address;
   readonly listening: Address;
 }
@@ -20,12 +21,12 @@ export async function firstAddress(options: AdvertisedAddress, logger: Logger): 
   const { advertise, listening } = options;
   const found = await Promise.race([
     lookUp(options, listening),
-    sleep(FIRST_LOOKUP_MS, undefined, { ref: false }),
+    sleep(options.platform.clock, FIRST_LOOKUP_MS, { ref: false }),
   ]);
   if (found !== undefined) return found;
   logger.warn(
-    { host: advertise.host },
     "the advertised host name does not resolve yet: the listen address is announced until it does",
+    { host: advertise.host },
   );
   return listening;
 }
@@ -49,7 +50,7 @@ export async function followName(
     const address = (await lookUp(options, announced)) ?? announced;
     if (formatAddress(address) !== formatAddress(announced)) announce(address);
     announced = address;
-    await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
+    await sleep(options.platform.clock, intervalMs, { signal }).catch(() => undefined);
   }
 }
 
@@ -58,13 +59,13 @@ export async function followName(
  * the same IP version as the listen address. `undefined` if the name does not resolve.
  */
 async function lookUp(
-  { advertise: { host, port }, listening }: AdvertisedAddress,
+  { advertise: { host, port }, listening, platform }: AdvertisedAddress,
   announced: Address,
 ): Promise<Address | undefined> {
-  const found = await lookup(host, { all: true }).catch(() => []);
+  const found = await platform.network.lookUp(host);
   const best =
-    found.find(({ address }) => address === announced.host) ??
-    found.find(({ family }) => family === isIP(listening.host)) ??
+    found.find((address) => address === announced.host) ??
+    found.find((address) => isIP(address) === isIP(listening.host)) ??
     found[0];
-  return best && { host: best.address, port };
+  return best === undefined ? undefined : { host: best, port };
 }

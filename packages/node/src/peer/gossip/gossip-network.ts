@@ -3,11 +3,10 @@ import type { MemberState } from "@waggle/gossip-swim";
 import { createSwimDriver } from "@waggle/gossip-swim/driver";
 import type { GossipPort, Suspicion } from "@waggle/swarm-manager";
 import type { Address } from "@waggle/transport";
-import { wallClock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
+import type { Platform } from "../../base/platform.ts";
 import { type Family, Registry } from "../../base/registry.ts";
-import { createLoadMeter } from "../../system/machine-load.ts";
 import { PROTOCOLS } from "../network/protocols.ts";
 import type { NodeNetwork } from "../network/node-network.ts";
 import { firstAddress, followName } from "./advertised-address.ts";
@@ -26,6 +25,7 @@ export interface GossipNetworkOptions {
   readonly network: NodeNetwork;
   /** Addresses of other nodes. */
   readonly seeds: () => readonly Address[];
+  readonly platform: Platform;
   readonly logger: Logger;
 }
 
@@ -46,8 +46,9 @@ export interface GossipNetwork extends GossipPort {
 }
 
 export async function startGossip(options: GossipNetworkOptions): Promise<GossipNetwork> {
-  const { network, logger, nodeId } = options;
-  const addresses = { advertise: options.advertise, listening: network.address };
+  const { network, logger, nodeId, platform } = options;
+  const { clock } = platform;
+  const addresses = { advertise: options.advertise, listening: network.address, platform };
   const first = await firstAddress(addresses, logger);
   const metrics = new Registry();
   const driver = createSwimDriver({
@@ -55,32 +56,35 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
     address: first,
     config: SWARM_GOSSIP,
     metrics,
+    // The driver needs timers that are never early. Those of Node count whole milliseconds.
+    clock: { now: clock.awake, setTimer: (ms, run) => clock.setTimer(Math.ceil(ms) + 1, run) },
+    random: platform.random,
     datagrams: { send: (to, data) => network.sendDatagram(to, data) },
     streams: {
       dial: (to, { signal }) => network.dial(to, PROTOCOLS.gossip.name, { signal }),
     },
     onCoreEvent: (event) => {
-      if (event.type !== "name-conflict") logger.debug({ event }, "gossip");
+      if (event.type !== "name-conflict") logger.debug("gossip", { event });
       // The only sign of a data directory that was copied to a second machine.
       else
-        logger.warn({ event }, "another node uses this node's id: was the data directory copied?");
+        logger.warn("another node uses this node's id: was the data directory copied?", { event });
     },
     onListenerError: (error) =>
-      logger.error({ error: messageOf(error) }, "error in a gossip listener"),
+      logger.error("error in a gossip listener", { error: messageOf(error) }),
   });
-  const { heard, silence } = createSilenceMeter(wallClock.monotonic);
+  const { heard, silence } = createSilenceMeter(clock.monotonic);
   network.onDatagram((from, data) => {
     heard();
     driver.handleDatagram(from, data);
   });
   network.serve(PROTOCOLS.gossip.name, (connection) => driver.acceptStream(connection));
   driver.subscribe((event) =>
-    logger.debug({ event: event.type, node: event.member.name }, "gossip"),
+    logger.debug("gossip", { event: event.type, node: event.member.name }),
   );
-  const suspicions = recordSuspicions(driver, Date.now);
-  const exchange = new LoadExchange(driver, createLoadMeter());
+  const suspicions = recordSuspicions(driver, clock.now);
+  const exchange = new LoadExchange(driver, () => platform.machine.load(), clock);
   driver.start();
-  const stopRejoining = keepJoined(driver, options.seeds, { logger });
+  const stopRejoining = keepJoined(driver, options.seeds, { logger, clock });
   const stopped = new AbortController();
   const following = { first, intervalMs: LOOKUP_INTERVAL_MS, signal: stopped.signal };
   void followName({ ...addresses, ...following }, (address) => {

@@ -1,6 +1,6 @@
 import type { SwimDriver } from "@waggle/gossip-swim/driver";
 import type { Address } from "@waggle/transport";
-import { type Clock, systemClock } from "../../base/clock.ts";
+import { type Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 
@@ -9,8 +9,7 @@ const REJOIN_INTERVAL_MS = 2_000;
 
 export interface KeepJoinedOptions {
   readonly logger: Pick<Logger, "debug">;
-  /** Default: the system clock. */
-  readonly clock?: Pick<Clock, "setTimer">;
+  readonly clock: Pick<Clock, "setTimer">;
 }
 
 /**
@@ -20,7 +19,7 @@ export interface KeepJoinedOptions {
 export function keepJoined(
   driver: SwimDriver,
   seeds: () => readonly Address[],
-  { logger, clock = systemClock }: KeepJoinedOptions,
+  { logger, clock }: KeepJoinedOptions,
 ): () => void {
   const stopped = new AbortController();
   const isAlone = (): boolean =>
@@ -32,7 +31,7 @@ export function keepJoined(
       const known = isAlone() ? seeds() : [];
       if (known.length > 0) await driver.join(known, { signal: stopped.signal });
     } catch (error) {
-      logger.debug({ error: messageOf(error) }, "gossip: no other node reached yet");
+      logger.debug("gossip: no other node reached yet", { error: messageOf(error) });
     }
     if (!stopped.signal.aborted) {
       cancelTimer = clock.setTimer(REJOIN_INTERVAL_MS, () => void look());

@@ -1,14 +1,14 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { LoadJson } from "@waggle/engine-api";
 import type { SwimDriver } from "@waggle/gossip-swim/driver";
 import * as z from "zod";
+import { type Clock, sleep } from "../../base/clock.ts";
+import type { MachineLoad } from "../../base/platform.ts";
 import {
   LOAD_ANSWER_MS,
   LOAD_CACHE_MS,
   LOAD_CACHE_MS_PER_NODE,
   LOAD_QUESTIONS_AT_ONCE,
 } from "../limits.ts";
-import type { MachineLoad } from "../../system/machine-load.ts";
 
 type Driver = Pick<SwimDriver, "name" | "members" | "sendTo" | "subscribeMessages" | "status">;
 type Loads = LoadJson["Nodes"];
@@ -36,12 +36,14 @@ type Message = z.output<typeof messageSchema>;
 export class LoadExchange {
   readonly #driver: Driver;
   readonly #measure: () => Promise<MachineLoad>;
+  readonly #clock: Clock;
   readonly #awaited = new Set<string>();
   #answers: Loads[number][] = [];
   #round: Promise<Loads> | undefined;
   #validUntilMs = 0;
 
-  constructor(driver: Driver, measure: () => Promise<MachineLoad>) {
+  constructor(driver: Driver, measure: () => Promise<MachineLoad>, clock: Clock) {
+    this.#clock = clock;
     this.#driver = driver;
     this.#measure = measure;
     driver.subscribeMessages((payload) => this.#receive(payload));
@@ -49,7 +51,7 @@ export class LoadExchange {
 
   /** The loads of this node and of those that answer in time. All callers share recent answers. */
   loads(): Promise<Loads> {
-    if (this.#round === undefined || performance.now() >= this.#validUntilMs) {
+    if (this.#round === undefined || this.#clock.awake() >= this.#validUntilMs) {
       this.#validUntilMs = Infinity;
       this.#round = this.#askAll();
     }
@@ -61,10 +63,10 @@ export class LoadExchange {
     const others = this.#driver
       .members()
       .filter(({ name, state }) => name !== from && state === "alive");
-    this.#answers = [{ NodeID: from, At: Date.now(), ...(await this.#measure()) }];
+    this.#answers = [{ NodeID: from, At: this.#clock.now(), ...(await this.#measure()) }];
     for (const [at, { name }] of others.entries()) {
       // All answers at once would overflow the socket's buffer, and gossip would lose the answers to its probes.
-      if (at > 0 && at % LOAD_QUESTIONS_AT_ONCE === 0) await sleep(PAUSE_MS);
+      if (at > 0 && at % LOAD_QUESTIONS_AT_ONCE === 0) await sleep(this.#clock, PAUSE_MS);
       this.#awaited.add(name);
       this.#send(name, { type: "get-load", from });
     }
@@ -73,10 +75,10 @@ export class LoadExchange {
       this.#awaited.size > 0 && waitedMs < LOAD_ANSWER_MS;
       waitedMs += PAUSE_MS
     )
-      await sleep(PAUSE_MS);
+      await sleep(this.#clock, PAUSE_MS);
     this.#awaited.clear();
     this.#validUntilMs =
-      performance.now() + Math.max(LOAD_CACHE_MS, others.length * LOAD_CACHE_MS_PER_NODE);
+      this.#clock.awake() + Math.max(LOAD_CACHE_MS, others.length * LOAD_CACHE_MS_PER_NODE);
     return this.#answers;
   }
 
@@ -86,7 +88,7 @@ export class LoadExchange {
       const from = this.#driver.name;
       void this.#measure().then((load) => this.#send(message.from, { type: "load", from, load }));
     } else if (message !== undefined && this.#awaited.delete(message.from)) {
-      this.#answers.push({ NodeID: message.from, At: Date.now(), ...message.load });
+      this.#answers.push({ NodeID: message.from, At: this.#clock.now(), ...message.load });
     }
   }
 

@@ -1,13 +1,13 @@
 import { type Address, formatAddress, listenAndBind } from "@waggle/transport";
-import { createTcpTransport } from "@waggle/transport/node";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
+import type { NetworkPort } from "../../base/platform.ts";
 
 /**
  * Checks at the start of a node whether it will be able to listen on the address when it is in a swarm.
  * @throws NodeError `unavailable`
  */
-export async function assertCanListen(address: Address): Promise<void> {
-  const transport = createTcpTransport();
+export async function assertCanListen(network: NetworkPort, address: Address): Promise<void> {
+  const { plain: transport } = network.createTransports({});
   try {
     await listenAndBind(transport, {
       address,

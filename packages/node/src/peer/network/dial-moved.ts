@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Address, type Connection, formatAddress } from "@waggle/transport";
+import { sleep } from "../../base/clock.ts";
 import { MOVED_DIAL_DELAY_MS } from "../limits.ts";
 import type { ProtocolName } from "./protocols.ts";
 import type { DialNodeOptions, NodeNetwork } from "./node-network.ts";
@@ -16,7 +16,7 @@ export interface NodeAddresses {
  * Connects to a node at the address that it announces. If that fails or takes long, also at its stored address.
  */
 export async function dialMoved(
-  network: Pick<NodeNetwork, "dial">,
+  network: Pick<NodeNetwork, "dial" | "clock">,
   { stored, announced }: NodeAddresses,
   protocol: ProtocolName,
   options: DialNodeOptions,
@@ -28,7 +28,7 @@ export async function dialMoved(
     () => false,
     () => true,
   );
-  const isLate = sleep(MOVED_DIAL_DELAY_MS, true, { ref: false });
+  const isLate = sleep(network.clock, MOVED_DIAL_DELAY_MS, { ref: false }).then(() => true);
   if (!(await Promise.race([isFailed, isLate]))) return first;
   const second = network.dial(stored, protocol, options);
   try {

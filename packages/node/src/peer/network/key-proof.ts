@@ -3,6 +3,7 @@ import { equalSecrets, SECRET_BYTES } from "@waggle/swarm-identity";
 import type { GossipKeyRing } from "@waggle/swarm-state";
 import { FRAME_BYTES_MAX_DEFAULT } from "@waggle/transport";
 import type { TlsConnection } from "@waggle/transport/tls";
+import type { Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { fromBase64 } from "../../base/identity/identity.ts";
 import { DIAL_TIMEOUT_MS } from "../limits.ts";
@@ -27,8 +28,9 @@ export async function exchangeGossipProofs(
   connection: TlsConnection,
   side: Side,
   { keys, primaryId }: GossipKeyRing,
+  clock: Clock,
 ): Promise<void> {
-  const timer = setTimeout(() => connection.destroy(), DIAL_TIMEOUT_MS);
+  const cancelTimer = clock.setTimer(DIAL_TIMEOUT_MS, () => connection.destroy());
   const other = side === "dialer" ? "listener" : "dialer";
   try {
     const primary = keys.find(({ id }) => id === primaryId)?.secret ?? "";
@@ -45,7 +47,7 @@ export async function exchangeGossipProofs(
     connection.destroy();
     throw error;
   } finally {
-    clearTimeout(timer);
+    cancelTimer();
   }
 }
 

@@ -7,9 +7,12 @@ import {
   isTransportError,
 } from "@waggle/transport";
 import type { TlsConnection, TlsPeer } from "@waggle/transport/tls";
+import { type Clock, timeoutSignal } from "../../base/clock.ts";
+import type { NodeContext } from "../../base/context.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { forwardAbort } from "../../base/forward-abort.ts";
 import { dialsWithSharedKeys, type Identity } from "../../base/identity/identity.ts";
+import type { Random } from "../../base/platform.ts";
 import { DIAL_TIMEOUT_MS, SWITCH_SPREAD_MS_PER_NODE } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { isUnspecified } from "../../base/ip-address.ts";
@@ -23,6 +26,7 @@ import { acceptsSharedKey, sealedKeysOf } from "./shared-keys.ts";
 /** `peer` is `undefined` for a joining machine, and for a connection with a shared key. */
 type ConnectionHandler = (connection: Connection, peer: Peer | undefined) => void;
 type DatagramHandler = (from: Address, data: Uint8Array) => void;
+type NetworkContext = Pick<NodeContext, "platform" | "logger">;
 type NetworkIdentity = Partial<
   Pick<Identity, "nodeKey" | "manager" | "credentials" | "trust" | "advertiseAddress">
 >;
@@ -34,6 +38,9 @@ type NetworkIdentity = Partial<
 export interface NodeNetwork {
   /** The address on which it listens, with the actual port. */
   readonly address: Address;
+  /** Those of its platform, for the protocols. */
+  readonly clock: Clock;
+  readonly random: Random;
   /** Resolves when both sides have accepted each other. */
   dial(to: Address, protocol: ProtocolName, options?: DialNodeOptions): Promise<Connection>;
   /** Sets the handler of a protocol. Connections without one are refused. */
@@ -65,14 +72,19 @@ export interface DialNodeOptions {
  * Opens the port. It accepts nothing before `setIdentity`.
  * @throws NodeError `unavailable` if the port is in use or the address does not belong to this machine.
  */
-export async function openNodeNetwork(listen: Address, logger: Logger): Promise<NodeNetwork> {
-  const network = new Network(listen, logger);
+export async function openNodeNetwork(
+  context: NetworkContext,
+  listen: Address,
+): Promise<NodeNetwork> {
+  const network = new Network(context, listen);
   await network.open();
   return network;
 }
 
 class Network implements NodeNetwork {
   address: Address;
+  readonly clock: Clock;
+  readonly random: Random;
   readonly #logger: Logger;
   readonly #port: NodePort;
   readonly #open = new OpenConnections();
@@ -84,10 +96,12 @@ class Network implements NodeNetwork {
   #datagramHandler: DatagramHandler | undefined;
   #refusalHandler: ((reason: string) => void) | undefined;
 
-  constructor(listen: Address, logger: Logger) {
+  constructor({ platform, logger }: NetworkContext, listen: Address) {
+    this.clock = platform.clock;
+    this.random = platform.random;
     this.address = listen;
     this.#logger = logger;
-    this.#port = new NodePort({
+    this.#port = new NodePort(platform.network, {
       authorize: (peer, protocol) => this.#authorizeDialer(peer, protocol),
       onTls: (connection) => void this.#acceptTls(connection),
       onSealed: (connection) => this.#acceptShared(connection),
@@ -108,7 +122,8 @@ class Network implements NodeNetwork {
     options: DialNodeOptions = {},
   ): Promise<Connection> {
     const over = new AbortController();
-    const timeout = options.hasDeadline === true ? undefined : AbortSignal.timeout(DIAL_TIMEOUT_MS);
+    const timeout =
+      options.hasDeadline === true ? undefined : timeoutSignal(this.clock, DIAL_TIMEOUT_MS);
     const releases = [options.signal, timeout].map((signal) => forwardAbort(signal, over));
     // The stored state decides, never a failed attempt: an attacker could cause that.
     const isShared =
@@ -147,7 +162,7 @@ class Network implements NodeNetwork {
       this.#port.socket.send(to, data);
     } catch (error) {
       // Gossip tolerates lost datagrams.
-      this.#logger.debug({ code: codeOf(error), to: formatAddress(to) }, "datagram not sent");
+      this.#logger.debug("datagram not sent", { code: codeOf(error), to: formatAddress(to) });
     }
   }
 
@@ -171,7 +186,7 @@ class Network implements NodeNetwork {
     if (dialsWithSharedKeys(before) && trust.upgradeStage === "switching") this.#moveToTls(trust);
     const alsoSealed = keys.acceptKeyIds.length > 0;
     this.#port.listenWithTls(this.address, { alsoSealed }).catch((error: unknown) => {
-      this.#logger.error({ error: messageOf(error) }, "cannot accept connections of other nodes");
+      this.#logger.error("cannot accept connections of other nodes", { error: messageOf(error) });
     });
   }
 
@@ -187,8 +202,9 @@ class Network implements NodeNetwork {
   /** Reopens long-lived connections before they are all cut at once: Raft first, then the workers' sessions, spread out. */
   #moveToTls({ role, swarmSize }: Trust): void {
     const protocol = role === "manager" ? PROTOCOLS.raft.name : PROTOCOLS.session.name;
-    const delayMs = role === "manager" ? 0 : Math.random() * swarmSize * SWITCH_SPREAD_MS_PER_NODE;
-    setTimeout(() => this.#open.cutShared(protocol), delayMs).unref();
+    const delayMs =
+      role === "manager" ? 0 : this.random.next() * swarmSize * SWITCH_SPREAD_MS_PER_NODE;
+    this.clock.setTimer(delayMs, () => this.#open.cutShared(protocol), { ref: false });
   }
 
   /** A node reaches itself on loopback, because a laptop may have lost its advertised address. */
@@ -215,7 +231,7 @@ class Network implements NodeNetwork {
     const listener: { kind?: PeerKind } = {};
     const authorize = (shown: TlsPeer): string => {
       const peer = this.#identify(shown);
-      listener.kind = requireKind(peer, allowed);
+      listener.kind = requireKind(peer, allowed, this.clock.now());
       if (nodeId === undefined || nodeId === peer?.nodeId) return listener.kind;
       throw refuse("wrong-node", `another node than ${nodeId} answers at its address`);
     };
@@ -237,7 +253,7 @@ class Network implements NodeNetwork {
   }
 
   #authorizeDialer(shown: TlsPeer, protocol: string): string {
-    const kind = requireKind(this.#identify(shown), ruleOf(protocol)?.dialers);
+    const kind = requireKind(this.#identify(shown), ruleOf(protocol)?.dialers, this.clock.now());
     if (this.#handlers.has(protocol)) return kind;
     throw refuse("not-served", `it does not serve ${protocol}`);
   }
@@ -250,7 +266,7 @@ class Network implements NodeNetwork {
       await this.#establish(connection, "listener", ruleOf(connection.protocol)?.dialers);
       this.#pass(connection, peer);
     } catch (error) {
-      this.#logger.debug({ error: messageOf(error), nodeId: peer?.nodeId }, "connection closed");
+      this.#logger.debug("connection closed", { error: messageOf(error), nodeId: peer?.nodeId });
       connection.destroy();
     }
   }
@@ -263,8 +279,8 @@ class Network implements NodeNetwork {
       return;
     }
     this.#logger.warn(
-      { protocol, key, from: formatAddress(remote) },
       "connection closed: its shared key is not accepted for its protocol. If the node has an earlier release, update it",
+      { protocol, key, from: formatAddress(remote) },
     );
     connection.destroy();
   }
@@ -284,11 +300,11 @@ class Network implements NodeNetwork {
     const peer = this.#peers.get(connection.peer);
     if (peer !== undefined && !allowed.includes("worker")) this.#open.addManager(connection, peer);
     if (connection.protocol !== PROTOCOLS.gossip.name) return;
-    await exchangeGossipProofs(connection, side, this.#trust().gossip);
+    await exchangeGossipProofs(connection, side, this.#trust().gossip, this.clock);
   }
 
   #identify(shown: TlsPeer): Peer | undefined {
-    const peer = identifyPeer(shown, this.#trust());
+    const peer = identifyPeer(shown, this.#trust(), this.clock.now());
     this.#peers.set(shown, peer);
     return peer;
   }

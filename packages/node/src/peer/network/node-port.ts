@@ -6,15 +6,10 @@ import {
   listenAndBind,
   type Listener,
 } from "@waggle/transport";
-import { createSharedPorts, createTcpTransport } from "@waggle/transport/node";
 import { createSealedTransport, type SealedTransport } from "@waggle/transport/sealed";
-import {
-  type AuthorizePeer,
-  createTlsTransport,
-  type TlsConnection,
-  type TlsTransport,
-} from "@waggle/transport/tls";
+import { type AuthorizePeer, type TlsConnection } from "@waggle/transport/tls";
 import { NodeError } from "../../base/errors.ts";
+import type { NetworkPort } from "../../base/platform.ts";
 import { INCOMING_CONNECTIONS_MAX, STRANGER_FRAME_BYTES_MAX } from "../limits.ts";
 import { cannotListen } from "./cannot-listen.ts";
 import { sealedKeysOf } from "./shared-keys.ts";
@@ -29,7 +24,7 @@ export interface PortReceivers {
 
 /** One port number for TLS, for sealed datagrams, and for the sealed connections of earlier releases. */
 export class NodePort {
-  readonly tls: TlsTransport;
+  readonly tls: ReturnType<NetworkPort["createTransports"]>["tls"];
   readonly sealed: SealedTransport;
   readonly #receivers: PortReceivers;
   #socket: DatagramSocket | undefined;
@@ -37,18 +32,11 @@ export class NodePort {
   #sealedListener: Listener | undefined;
   #changing: Promise<unknown> = Promise.resolve();
 
-  constructor(receivers: PortReceivers) {
-    const sharedPorts = createSharedPorts();
+  constructor(network: NetworkPort, receivers: PortReceivers) {
+    const { plain, tls } = network.createTransports({ connectionsMax: INCOMING_CONNECTIONS_MAX });
     this.#receivers = receivers;
-    this.sealed = createSealedTransport(
-      createTcpTransport({ sharedPorts }),
-      sealedKeysOf({}, undefined),
-    );
-    this.tls = createTlsTransport({
-      sharedPorts,
-      credentials: { roots: [] },
-      connectionsMax: INCOMING_CONNECTIONS_MAX,
-    });
+    this.sealed = createSealedTransport(plain, sealedKeysOf({}, undefined));
+    this.tls = tls;
   }
 
   get socket(): DatagramSocket {

@@ -38,6 +38,7 @@ export interface Peer extends SessionPeer {
 export function identifyPeer(
   { certificate, chain, problem }: Pick<TlsPeer, "certificate" | "chain" | "problem">,
   trust: Trust,
+  nowMs: number,
 ): Peer | undefined {
   if (certificate === undefined) return undefined;
   if (problem === "untrusted") {
@@ -45,14 +46,15 @@ export function identifyPeer(
       authorities: trust.retiredRoots,
       organization: trust.clusterId,
       allowExpired: true,
+      nowMs,
     };
     const retired = verifyPeer(chain, options);
     if (isIdentityError(retired)) return undefined;
-    return { ...peerOf(retired, trust), isOutdated: true, notBeforeMs: undefined };
+    return { ...peerOf(retired, trust, nowMs), isOutdated: true, notBeforeMs: undefined };
   }
   try {
     const content = readCertificate(certificate);
-    return content.organization === trust.clusterId ? peerOf(content, trust) : undefined;
+    return content.organization === trust.clusterId ? peerOf(content, trust, nowMs) : undefined;
   } catch {
     // A user's own root may have signed certificates that are not those of nodes.
     return undefined;
@@ -63,9 +65,12 @@ export function identifyPeer(
  * The holder of a certificate from the trusted root. One that is not valid yet is accepted: the swarm has signed it, so only a
  * clock can be wrong.
  */
-export function peerOf(content: NodeCertificate, { revoked }: Pick<Trust, "revoked">): Peer {
+export function peerOf(
+  content: NodeCertificate,
+  { revoked }: Pick<Trust, "revoked">,
+  nowMs: number,
+): Peer {
   const { nodeId, keyHash, notBeforeMs, notAfterMs } = content;
-  const nowMs = Date.now();
   const isRevoked = revoked.some((key) => key.keyHash === keyHash);
   return {
     nodeId,
@@ -79,18 +84,22 @@ export function peerOf(content: NodeCertificate, { revoked }: Pick<Trust, "revok
 }
 
 /** Returns the kind of the peer. @throws TransportError with a {@link Refusal} if it is not one of `allowed`. */
-export function requireKind(peer: Peer | undefined, allowed: readonly PeerKind[] = []): PeerKind {
+export function requireKind(
+  peer: Peer | undefined,
+  allowed: readonly PeerKind[] | undefined,
+  nowMs: number,
+): PeerKind {
   const kind = peer?.isOutdated === true ? "outdated" : (peer?.role ?? "stranger");
-  if (allowed.includes(kind)) return kind;
+  if (allowed?.includes(kind) === true) return kind;
   if (peer === undefined) throw refuse("untrusted", "the certificate is not from this swarm");
   if (peer.isRevoked) throw refuse("revoked", `node ${peer.nodeId} is no longer a manager`);
   if (!peer.isOutdated) throw refuse("wrong-role", `node ${peer.nodeId} is a ${peer.role}`);
-  if (peer.notAfterMs >= Date.now())
+  if (peer.notAfterMs >= nowMs)
     throw refuse("old-root", "the root of the certificate was replaced");
   const end = new Date(peer.notAfterMs).toISOString();
   throw refuse(
     "expired",
-    `the certificate expired at ${end}; it is ${new Date().toISOString()} here`,
+    `the certificate expired at ${end}; it is ${new Date(nowMs).toISOString()} here`,
   );
 }
 

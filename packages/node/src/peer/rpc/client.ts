@@ -1,5 +1,5 @@
 import { type Connection, isTransportError } from "@waggle/transport";
-import { type Clock, systemClock } from "../../base/clock.ts";
+import { type Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { RPC_CALL_TIMEOUT_MS, RPC_CALLS_IN_FLIGHT_MAX } from "../limits.ts";
 import { decodeRpcResponse, encodeRpc, type RpcFailure, type RpcResponse } from "./messages.ts";
@@ -56,7 +56,7 @@ export interface RpcClient {
 
 export function createRpcClient(
   dial: () => Promise<RpcConnection>,
-  clock: Pick<Clock, "setTimer"> = systemClock,
+  clock: Pick<Clock, "setTimer">,
 ): RpcClient {
   return new Client(dial, clock);
 }

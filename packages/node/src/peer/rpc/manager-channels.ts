@@ -15,8 +15,7 @@ export interface ManagerChannelsOptions {
   readonly dial: (raftId: number) => Promise<RpcConnection>;
   /** Connects to the manager at `host:port`. */
   readonly dialAddress: (address: string) => Promise<RpcConnection>;
-  /** Default: the system clock. */
-  readonly clock?: Pick<Clock, "setTimer">;
+  readonly clock: Pick<Clock, "setTimer">;
 }
 
 /** Calls to other managers, over one connection to each recent leader. */

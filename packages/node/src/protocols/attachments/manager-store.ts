@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto";
 import type { AttachmentStore } from "@waggle/swarm-agent/docker";
 import { type FullControlApi, ControlError } from "@waggle/swarm-manager";
 import { attachmentSchema, list } from "@waggle/swarm-state/schema";
@@ -12,7 +11,7 @@ import { answerAttachmentCall, type AttachmentCall } from "./calls.ts";
 
 export interface ManagerStoreOptions {
   readonly nodeId: string;
-  readonly network: Pick<NodeNetwork, "dial">;
+  readonly network: Pick<NodeNetwork, "dial" | "clock" | "random">;
   /** The control API, while this node is a manager. */
   readonly control: () => FullControlApi | undefined;
   readonly managers: () => readonly NodeAddresses[];
@@ -53,11 +52,12 @@ async function callAny(
   params: object,
 ): Promise<unknown> {
   const managers = known();
-  const first = randomInt(Math.max(1, managers.length));
+  const first = Math.floor(network.random.next() * managers.length);
   let reason = "none is known";
   for (const addresses of [...managers.slice(first), ...managers.slice(0, first)]) {
-    const client = createRpcClient(() =>
-      dialMoved(network, addresses, PROTOCOLS.attach.name, { signal }),
+    const client = createRpcClient(
+      () => dialMoved(network, addresses, PROTOCOLS.attach.name, { signal }),
+      network.clock,
     );
     try {
       return await client.call(method, params, { signal, timeoutMs: ATTACH_CALL_TIMEOUT_MS });

@@ -1,9 +1,9 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { AttachmentsPort, PreparedEndpoint, WantedEndpoint } from "@waggle/engine-api";
 import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { ContainerAttachments, DockerExecutor, TaskNetwork } from "@waggle/swarm-agent/docker";
 import { createObjectId } from "@waggle/swarm-identity";
 import { type Attachment, dependencyKey, type Network } from "@waggle/swarm-state";
+import { sleep } from "../../base/clock.ts";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import {
@@ -97,11 +97,11 @@ export class NodeAttachments implements AttachmentsPort {
       if (this.#own.size > 0)
         await Promise.race([
           this.synchronise(),
-          sleep(DETACH_TIMEOUT_MS, undefined, { ref: false }),
+          sleep(this.#options.network.clock, DETACH_TIMEOUT_MS, { ref: false }),
         ]);
     } catch (error) {
       const fields = { error: messageOf(error) };
-      this.#options.logger.warn(fields, "containers may still be in the swarm's networks");
+      this.#options.logger.warn("containers may still be in the swarm's networks", fields);
     }
   }
 
@@ -116,7 +116,7 @@ export class NodeAttachments implements AttachmentsPort {
       await this.#options.networks.networksAt([]);
       await (await this.#open())?.synchronise();
     } catch (error) {
-      this.#options.logger.warn({ error: messageOf(error) }, "attached containers are not watched");
+      this.#options.logger.warn("attached containers are not watched", { error: messageOf(error) });
     }
   }
 
@@ -139,23 +139,24 @@ export class NodeAttachments implements AttachmentsPort {
       gatewayOf: (networkId) => this.#options.networks.gatewayOf(networkId),
       started: (networkId) => this.#options.networks.containerStarted(networkId),
       useResolvers: (address, servers) => this.#options.networks.useResolvers(address, servers),
-      newId: createObjectId,
+      newId: () => createObjectId(this.#options.network.random.bytes),
     });
   }
 
   /** The answer of a manager can arrive before the session has the network. */
   async #join(attachment: Attachment): Promise<TaskNetwork> {
     const { networks, signal } = this.#options;
+    const { clock } = this.#options.network;
     const key = dependencyKey({ kind: "member", id: attachment.id });
-    const deadlineMs = performance.now() + ATTACH_NETWORK_TIMEOUT_MS;
-    while (performance.now() < deadlineMs) {
+    const deadlineMs = clock.awake() + ATTACH_NETWORK_TIMEOUT_MS;
+    while (clock.awake() < deadlineMs) {
       try {
         const [network] = this.#own.has(key) ? await networks.networksAt([attachment]) : [];
         if (network !== undefined) return network;
       } catch (error) {
         if (codeOf(error) !== "temporary") throw error;
       }
-      await sleep(ATTACH_NETWORK_POLL_MS, undefined, { signal });
+      await sleep(clock, ATTACH_NETWORK_POLL_MS, { signal });
     }
     throw new NodeError(
       "timeout",

@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto";
 import { isTransportError } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
 import { dialMoved, type NodeAddresses } from "../../peer/network/dial-moved.ts";
@@ -14,15 +13,15 @@ import {
 
 /** Returns a way to ask each of these managers, beginning with a random one. */
 export function remoteManagers(
-  network: Pick<NodeNetwork, "dial">,
+  network: Pick<NodeNetwork, "dial" | "clock" | "random">,
   managers: readonly NodeAddresses[],
   signal: AbortSignal,
 ): AskManager[] {
-  const first = randomInt(Math.max(1, managers.length));
+  const first = Math.floor(network.random.next() * managers.length);
   return [...managers.slice(first), ...managers.slice(0, first)].map(
     (addresses) => async (call) => {
       const connection = await dialMoved(network, addresses, PROTOCOLS.renew.name, { signal });
-      const client = createRpcClient(() => Promise.resolve(connection));
+      const client = createRpcClient(() => Promise.resolve(connection), network.clock);
       try {
         return authorityAnswerSchema.parse(await client.call(call.type, call, { signal }));
       } finally {

@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import {
   type Authority,
   createAuthority,
@@ -12,23 +11,31 @@ import {
 } from "@waggle/swarm-identity";
 import { ControlError, type CryptoPort, type RootAndKey } from "@waggle/swarm-manager";
 import { toBase64 } from "../../base/identity/identity.ts";
+import type { Platform } from "../../base/platform.ts";
 import { CERTIFICATE_ROLES } from "../../peer/network/peer.ts";
 
 /** The cryptography of a manager's authority. */
-export const authorityCrypto: CryptoPort = {
-  createRoot: () => rootOf(createAuthority()),
-  importRoot: (given) => explained(() => rootOf(importAuthority(given))),
-  crossSign: (present, next) => explained(() => crossSignAuthority(present, next)),
-  sign: (signer, request, { clusterId, nodeId, role, validityMs }) =>
-    explained(() => {
-      // This clock may have been set to a time before the root was created.
-      const nowMs = Math.max(Date.now(), readAuthority(signer.certificate).notBeforeMs);
-      const subject = { organization: clusterId, nodeId, role: CERTIFICATE_ROLES[role] };
-      const certificate = issueCertificate(signer, request, { ...subject, validityMs, nowMs });
-      return { certificate, ...readCertificate(certificate) };
-    }),
-  createSecret: () => toBase64(randomBytes(SECRET_BYTES)),
-};
+export function authorityCrypto({ clock, random }: Pick<Platform, "clock" | "random">): CryptoPort {
+  return {
+    createRoot: () => rootOf(createAuthority(clock.now(), random)),
+    importRoot: (given) => explained(() => rootOf(importAuthority(given, clock.now()))),
+    crossSign: (present, next) => explained(() => crossSignAuthority(present, next, random)),
+    sign: (signer, request, { clusterId, nodeId, role, validityMs }) =>
+      explained(() => {
+        // This clock may have been set to a time before the root was created.
+        const nowMs = Math.max(clock.now(), readAuthority(signer.certificate).notBeforeMs);
+        const subject = { organization: clusterId, nodeId, role: CERTIFICATE_ROLES[role] };
+        const certificate = issueCertificate(signer, request, {
+          ...subject,
+          validityMs,
+          nowMs,
+          entropy: random,
+        });
+        return { certificate, ...readCertificate(certificate) };
+      }),
+    createSecret: () => toBase64(random.bytes(SECRET_BYTES)),
+  };
+}
 
 function rootOf({ certificate, key }: Authority): RootAndKey {
   const { subject, publicKey, notAfterMs } = readAuthority(certificate);

@@ -1,8 +1,9 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { createCertificateRequest } from "@waggle/swarm-identity";
+import { type Clock, sleep } from "../../base/clock.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { Credentials } from "../../base/identity/identity.ts";
+import type { Platform, Random } from "../../base/platform.ts";
 import {
   CERTIFICATE_CHECK_MS,
   RENEWAL_RETRY_MS_MAX,
@@ -31,6 +32,7 @@ export interface KeeperOptions {
   readonly remote: () => readonly AskManager[];
   /** Whether this node is a manager without a leader. It may have missed changes then. */
   readonly isCutOff: () => boolean;
+  readonly platform: Pick<Platform, "clock" | "random">;
   readonly logger: Logger;
   /** Ends `run`. */
   readonly signal: AbortSignal;
@@ -41,14 +43,18 @@ export class CertificateKeeper {
   /** Why this node gets no certificate, for users. Empty if there is no lasting reason. */
   problem = "";
   readonly #options: KeeperOptions;
+  readonly #clock: Clock;
+  readonly #random: Random;
   #woken = new AbortController();
   #isTrustDoubted = false;
   #isClockBehind = false;
-  /** For a wrong clock: the delay between renewals, and the time of the next one by `performance.now()`. */
+  /** For a wrong clock: the delay between renewals, and the time of the next one by `clock.awake`. */
   #clockPause = { delayMs: 0, untilMs: 0 };
 
   constructor(options: KeeperOptions) {
     this.#options = options;
+    this.#clock = options.platform.clock;
+    this.#random = options.platform.random;
     options.signal.addEventListener("abort", () => this.check(), { once: true });
   }
 
@@ -73,14 +79,14 @@ export class CertificateKeeper {
         await this.#round();
         this.problem = "";
         retryMs = RENEWAL_RETRY_MS_MIN;
-        const isWoken = await pause(CERTIFICATE_CHECK_MS, this.#woken.signal);
+        const isWoken = await this.#pause(CERTIFICATE_CHECK_MS, this.#woken.signal);
         this.#isTrustDoubted ||= !isWoken && isCutOff();
       } catch (error) {
         const problem = explainRefusal(error);
-        if (problem !== "" && this.problem === "") logger.error({}, problem);
-        else logger.debug({ error: messageOf(error) }, "certificate not renewed yet");
+        if (problem !== "" && this.problem === "") logger.error(problem);
+        else logger.debug("certificate not renewed yet", { error: messageOf(error) });
         this.problem = problem;
-        await pause(retryMs * (0.5 + Math.random() / 2), signal);
+        await this.#pause(retryMs * (0.5 + this.#random.next() / 2), signal);
         retryMs = Math.min(2 * retryMs, RENEWAL_RETRY_MS_MAX);
       }
     }
@@ -103,12 +109,12 @@ export class CertificateKeeper {
     }
     const { credentials, trust } = identity.current;
     this.#warnIfBehind(credentials);
-    const reason = trust && renewalReason(credentials, trust);
+    const reason = trust && renewalReason(credentials, trust, this.#clock.now());
     const isPaused =
-      reason === "time" && this.#canWait() && performance.now() < this.#clockPause.untilMs;
+      reason === "time" && this.#canWait() && this.#clock.awake() < this.#clockPause.untilMs;
     if (reason !== undefined && !isPaused) await this.#renew(reason);
     // Each failed connection doubts the trust again.
-    else if (isDoubted) await pause(10 * RENEWAL_RETRY_MS_MIN, signal);
+    else if (isDoubted) await this.#pause(10 * RENEWAL_RETRY_MS_MIN, signal);
   }
 
   /** A renewal needs a leader. An election needs managers with valid certificates. */
@@ -116,23 +122,27 @@ export class CertificateKeeper {
     const { identity, local, remote, logger } = this.#options;
     const { credentials, trust, manager } = identity.current;
     if (manager === undefined || credentials === undefined || trust === undefined) return;
-    if (ownPeer(identity.current)?.role !== "manager" || isAccepted(credentials.chain, trust))
+    if (
+      ownPeer(identity.current, this.#clock.now())?.role !== "manager" ||
+      isAccepted(credentials.chain, trust, this.#clock.now())
+    )
       return;
-    const { request, key } = createCertificateRequest(credentials.key);
+    const { request, key } = createCertificateRequest(credentials.key, this.#random);
     const { certificate } = await askAny(
       [...local(), ...remote()],
       { type: "refresh", request },
       (answer) => {
         identity.adoptTrust(answer.trust);
-        return isAccepted(answer.certificate?.chain ?? "", identity.current.trust ?? trust);
+        return isAccepted(
+          answer.certificate?.chain ?? "",
+          identity.current.trust ?? trust,
+          this.#clock.now(),
+        );
       },
     );
     if (certificate === undefined) return;
     void identity.update({ credentials: { ...certificate, key, isProvisional: true } });
-    logger.info(
-      {},
-      "the certificate was outdated; using a provisional one until there is a leader",
-    );
+    logger.info("the certificate was outdated; using a provisional one until there is a leader");
   }
 
   async #renew(reason: "first" | "role" | "root" | "time"): Promise<void> {
@@ -140,10 +150,13 @@ export class CertificateKeeper {
     const { nodeId, nextKey, manager, trust } = identity.current;
     const isWithAllOthers = reason === "first" || reason === "root";
     if (isWithAllOthers && manager === undefined && nextKey === undefined && this.#canWait()) {
-      await pause(Math.random() * (trust?.swarmSize ?? 0) * RENEWAL_SPREAD_MS_PER_NODE, signal);
+      await this.#pause(
+        this.#random.next() * (trust?.swarmSize ?? 0) * RENEWAL_SPREAD_MS_PER_NODE,
+        signal,
+      );
     }
     signal.throwIfAborted();
-    const { request, key } = createCertificateRequest(nextKey);
+    const { request, key } = createCertificateRequest(nextKey, this.#random);
     await identity.update({ nextKey: key });
     // Other managers cannot know who asks for the first certificate of a manager.
     const managers = [...local(), ...(reason === "first" && manager !== undefined ? [] : remote())];
@@ -151,12 +164,12 @@ export class CertificateKeeper {
     const answer = await askAny(managers, { type: "issue", nodeId, request });
     if (answer.certificate === undefined) throw new TypeError("the answer has no certificate");
     const credentials = { ...answer.certificate, key, isProvisional: false };
-    if (contentOf(credentials).notAfterMs < Date.now())
-      throw new NodeError("wrong-clock", describeClocks(credentials));
+    if (contentOf(credentials).notAfterMs < this.#clock.now())
+      throw new NodeError("wrong-clock", describeClocks(credentials, this.#clock.now()));
     // The session may have brought later changes meanwhile.
     identity.adoptTrust(answer.trust, { isLatest: identity.current.trust === known });
     await identity.update({ credentials, nextKey: undefined });
-    logger.info({ reason }, "new certificate");
+    logger.info("new certificate", { reason });
     this.#checkClock(credentials);
   }
 
@@ -166,30 +179,33 @@ export class CertificateKeeper {
     if (trust === undefined) return false;
     return credentials === undefined
       ? trust.upgradeStage === "issuing"
-      : isAccepted(credentials.chain, trust);
+      : isAccepted(credentials.chain, trust, this.#clock.now());
   }
 
   /** If a new certificate is due at once, a clock is wrong. Renewing it again would not help. */
   #checkClock(credentials: Credentials): void {
-    if (!isDueByClock(credentials)) {
+    if (!isDueByClock(credentials, this.#clock.now())) {
       this.#clockPause = { delayMs: 0, untilMs: 0 };
       return;
     }
     const longerMs = Math.max(CERTIFICATE_CHECK_MS, 2 * this.#clockPause.delayMs);
     const delayMs = Math.min(longerMs, WRONG_CLOCK_RENEWAL_MS_MAX);
-    this.#clockPause = { delayMs, untilMs: performance.now() + delayMs };
-    this.#options.logger.warn({}, describeClocks(credentials));
+    this.#clockPause = { delayMs, untilMs: this.#clock.awake() + delayMs };
+    this.#options.logger.warn(describeClocks(credentials, this.#clock.now()));
   }
 
   #warnIfBehind(credentials: Credentials): void {
-    const isBehind = Date.now() < contentOf(credentials).notBeforeMs;
+    const isBehind = this.#clock.now() < contentOf(credentials).notBeforeMs;
     if (isBehind && !this.#isClockBehind)
-      this.#options.logger.warn({}, describeClocks(credentials));
+      this.#options.logger.warn(describeClocks(credentials, this.#clock.now()));
     this.#isClockBehind = isBehind;
   }
-}
 
-/** Returns whether the signal ended it early. */
-function pause(delayMs: number, signal: AbortSignal): Promise<boolean> {
-  return sleep(delayMs, false, { signal }).catch(() => true);
+  /** Returns whether the signal ended it early. */
+  #pause(delayMs: number, signal: AbortSignal): Promise<boolean> {
+    return sleep(this.#clock, delayMs, { signal }).then(
+      () => false,
+      () => true,
+    );
+  }
 }

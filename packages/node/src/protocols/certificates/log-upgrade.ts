@@ -14,6 +14,6 @@ const MESSAGES: Readonly<Record<UpgradeStage, string>> = {
 
 /** Logs the step that the change from a shared secret to certificates has reached. */
 export function logUpgrade(logger: Logger, stage: UpgradeStage | undefined): void {
-  if (stage === undefined) logger.info({}, "upgrade: finished; the shared secret was deleted");
-  else logger.warn({ stage }, MESSAGES[stage]);
+  if (stage === undefined) logger.info("upgrade: finished; the shared secret was deleted");
+  else logger.warn(MESSAGES[stage], { stage });
 }

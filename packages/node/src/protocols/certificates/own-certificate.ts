@@ -21,8 +21,8 @@ export function contentOf(credentials: Credentials): NodeCertificate {
 }
 
 /** This node as its peers see it. `undefined` without a certificate. */
-export function ownPeer({ credentials, trust }: Identity): Peer | undefined {
-  return credentials && trust && peerOf(contentOf(credentials), trust);
+export function ownPeer({ credentials, trust }: Identity, nowMs: number): Peer | undefined {
+  return credentials && trust && peerOf(contentOf(credentials), trust, nowMs);
 }
 
 /** What this node reports to the managers. */
@@ -32,23 +32,23 @@ export function describeTls({ credentials, trust }: Identity): NodeTls {
 }
 
 /** Whether peers with this trust accept the chain for some more minutes. */
-export function isAccepted(chain: string, { root }: Trust): boolean {
-  const content = verifyPeer(chain, { authorities: [root], allowExpired: true });
-  return !isIdentityError(content) && content.notAfterMs > Date.now() + PROVISIONAL_MARGIN_MS;
+export function isAccepted(chain: string, { root }: Trust, nowMs: number): boolean {
+  const content = verifyPeer(chain, { authorities: [root], allowExpired: true, nowMs });
+  return !isIdentityError(content) && content.notAfterMs > nowMs + PROVISIONAL_MARGIN_MS;
 }
 
 /** Whether the clock asks for a renewal. The moment follows from the key, so it is random, and the same after a restart. */
-export function isDueByClock(credentials: Credentials): boolean {
+export function isDueByClock(credentials: Credentials, nowMs: number): boolean {
   const content = contentOf(credentials);
   const random = Number.parseInt(content.keyHash.slice(0, 8), 16) / 2 ** 32;
-  return Date.now() >= renewalTime(content, random);
+  return nowMs >= renewalTime(content, random);
 }
 
 /** Tells users that the leader signed a certificate at a time that does not fit this clock. */
-export function describeClocks(credentials: Credentials): string {
+export function describeClocks(credentials: Credentials, nowMs: number): string {
   const signed = new Date(contentOf(credentials).notBeforeMs + NODE_BACKDATING_MS).toISOString();
   return (
-    `the clocks of this machine and of the leader differ: it is ${new Date().toISOString()} here, and the leader signed a` +
+    `the clocks of this machine and of the leader differ: it is ${new Date(nowMs).toISOString()} here, and the leader signed a` +
     ` certificate at ${signed}. Correct the wrong one, for example with \`timedatectl set-ntp true\``
   );
 }
@@ -57,9 +57,10 @@ export function describeClocks(credentials: Credentials): string {
 export function renewalReason(
   credentials: Credentials,
   trust: Trust,
+  nowMs: number,
 ): "role" | "root" | "time" | undefined {
-  const { role, isRevoked } = peerOf(contentOf(credentials), trust);
+  const { role, isRevoked } = peerOf(contentOf(credentials), trust, nowMs);
   if (isRevoked || role !== trust.role) return "role";
   if (credentials.issuer.publicKey !== trust.issuer.publicKey) return "root";
-  return credentials.isProvisional || isDueByClock(credentials) ? "time" : undefined;
+  return credentials.isProvisional || isDueByClock(credentials, nowMs) ? "time" : undefined;
 }

@@ -1,5 +1,6 @@
 import type { CertificateService, Grant, Manager } from "@waggle/swarm-manager";
 import type { Connection } from "@waggle/transport";
+import type { Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { JOIN_TIMEOUT_MS } from "../limits.ts";
 import type { Peer } from "../../peer/network/peer.ts";
@@ -16,15 +17,16 @@ export async function serveRenewal(
   connection: Connection,
   caller: Caller,
   manager: Authority,
+  clock: Clock,
 ): Promise<void> {
-  const timer = setTimeout(() => connection.destroy(), JOIN_TIMEOUT_MS);
+  const cancelTimer = clock.setTimer(JOIN_TIMEOUT_MS, () => connection.destroy());
   let isUsed = false;
   await serveRpc(connection, (_method, params) => {
     if (isUsed) throw new NodeError("protocol", "each call needs a new connection");
     isUsed = true;
     return answerAuthorityCall(manager, caller, authorityCallSchema.parse(params));
   });
-  clearTimeout(timer);
+  cancelTimer();
 }
 
 /** @throws ControlError, as `CertificateService` does. */

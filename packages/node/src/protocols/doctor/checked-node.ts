@@ -25,7 +25,7 @@ export interface CheckedNode extends FixedNode {
 export interface Checker {
   readonly name: string;
   readonly view: View;
-  readonly network: Pick<NodeNetwork, "dial">;
+  readonly network: Pick<NodeNetwork, "dial" | "clock">;
 }
 
 /**
@@ -50,8 +50,9 @@ export async function reachNode(
       fix: `on ${name}: swarm-node doctor`,
     };
   const address = parseAddress(node.description.address);
-  const client = createRpcClient(() =>
-    checker.network.dial(address, PROTOCOLS.doctor.name, { nodeId: node.id }),
+  const client = createRpcClient(
+    () => checker.network.dial(address, PROTOCOLS.doctor.name, { nodeId: node.id }),
+    checker.network.clock,
   );
   const call: CheckedNode["call"] = async (method, params) =>
     CALLS[method].result.parse(

@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
 import type { Connection } from "@waggle/transport";
-import { readHostRoutes } from "../../system/host-routes.ts";
+import type { Platform } from "../../base/platform.ts";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
 import { NodeError } from "../../base/errors.ts";
 import { DOCTOR_PROBES_MAX } from "../limits.ts";
@@ -18,6 +18,7 @@ import { tryConnect } from "./try-connect.ts";
 export interface ProbedNode {
   /** Its advertised address, without port. */
   readonly host: string;
+  readonly platform: Platform;
   readonly network: NodeNetwork;
   readonly containerNetworks: NodeNetworks;
 }
@@ -58,7 +59,7 @@ export async function serveProbes(connection: Connection, node: ProbedNode): Pro
 }
 
 async function describe(
-  { host, containerNetworks }: ProbedNode,
+  { host, platform, containerNetworks }: ProbedNode,
   { networks }: Params<"describe">,
 ): Promise<Facts> {
   const { noOverlay, noEncryption, portProblems } = containerNetworks.diagnose();
@@ -76,7 +77,7 @@ async function describe(
     noEncryption,
     hasConntrack: (await runProgram("conntrack", ["--version"]).catch(() => "")) !== "",
     portProblems: portProblems.slice(0, DOCTOR_PROBES_MAX),
-    routes: [...readHostRoutes()],
+    routes: [...(platform.hostNetwork.routes().hostRoutes ?? [])],
     device,
     mtus,
     firewall: await readFirewall(),

@@ -1,6 +1,7 @@
 import type { Node } from "@waggle/swarm-state";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import * as z from "zod";
+import { timeoutSignal } from "../../base/clock.ts";
 import { codeOf } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { HOLDER_ANSWER_MS, HOLDER_ATTEMPTS_MAX } from "./limits.ts";
@@ -22,7 +23,7 @@ export const claimSchema = z.object({
 });
 export type Claim = z.output<typeof claimSchema>;
 
-type Dialer = Pick<NodeNetwork, "dial">;
+type Dialer = Pick<NodeNetwork, "dial" | "clock">;
 
 /**
  * Asks the node at this address for the id of its run. Returns an empty id for a node of an earlier release, and `undefined`
@@ -34,8 +35,9 @@ export async function identify(
   claim: Claim,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const client = createRpcClient(() =>
-    network.dial(address, PROTOCOLS.holder.name, { nodeId, signal }),
+  const client = createRpcClient(
+    () => network.dial(address, PROTOCOLS.holder.name, { nodeId, signal }),
+    network.clock,
   );
   try {
     return z.string().parse(await client.call(IDENTIFY_CALL, claim, { signal }));
@@ -74,7 +76,7 @@ export async function findHolder(
   };
   if (status.state === "down" && gossip.addressOf(nodeId) === undefined) return undefined;
   for (let attempt = 1; ; attempt++) {
-    const signal = AbortSignal.timeout(HOLDER_ANSWER_MS);
+    const signal = timeoutSignal(network.clock, HOLDER_ANSWER_MS);
     const runId = await identify(network, { nodeId, address }, claim, signal);
     if (runId !== undefined) return runId;
     if (!signal.aborted || !isAliveThere() || attempt === HOLDER_ATTEMPTS_MAX) return undefined;

@@ -11,7 +11,7 @@ import { claimSchema, FIND_HOLDER_CALL, findHolder, type HolderSearch } from "./
 
 export interface HolderServerOptions extends HolderSearch {
   readonly nodeId: string;
-  readonly network: Pick<NodeNetwork, "dial" | "serve">;
+  readonly network: Pick<NodeNetwork, "dial" | "serve" | "clock" | "random">;
   readonly conditions: Pick<Conditions, "set">;
   /** A node of the state, if this node is a manager. */
   readonly nodeOf: (nodeId: string) => Node | undefined;
@@ -21,10 +21,10 @@ export interface HolderServerOptions extends HolderSearch {
 /** Serves `holder/1`, and reports a condition while a copy of this node asks for its identity. Returns the id of this run. */
 export function serveHolder(options: HolderServerOptions): string {
   const { nodeId, network, conditions, signal } = options;
-  const runId = createObjectId();
-  let timer: NodeJS.Timeout | undefined;
+  const runId = createObjectId(network.random.bytes);
+  let cancelForgetting: (() => void) | undefined;
   const forgetCopy = (): void => {
-    clearTimeout(timer);
+    cancelForgetting?.();
     conditions.set("holder", []);
   };
   const reportCopy = (host: string): void => {
@@ -32,13 +32,15 @@ export function serveHolder(options: HolderServerOptions): string {
       `A copy of this node runs on ${host} and is refused. Stop it, or run` +
       " `docker swarm leave` there and join it as a new node.";
     conditions.set("holder", [{ kind: "identity", message }]);
-    clearTimeout(timer);
-    timer = setTimeout(forgetCopy, COPY_FORGOTTEN_MS).unref();
+    cancelForgetting?.();
+    cancelForgetting = network.clock.setTimer(COPY_FORGOTTEN_MS, forgetCopy, { ref: false });
   };
   signal.addEventListener("abort", forgetCopy, { once: true });
   network.serve(PROTOCOLS.holder.name, (connection, peer) => {
     const { host } = connection.remote;
-    const deadline = setTimeout(() => connection.destroy(), HOLDER_CHECK_MS).unref();
+    const cancelTimer = network.clock.setTimer(HOLDER_CHECK_MS, () => connection.destroy(), {
+      ref: false,
+    });
     const served = serveRpc(connection, async (method, params) => {
       if (method === FIND_HOLDER_CALL) return addressOfHolder(options, peer, host);
       const claim = claimSchema.parse(params);
@@ -46,7 +48,7 @@ export function serveHolder(options: HolderServerOptions): string {
       if (isTrusted && claim.runId !== runId && !signal.aborted) reportCopy(claim.host ?? host);
       return runId;
     });
-    void served.then(() => clearTimeout(deadline));
+    void served.then(cancelTimer);
   });
   return runId;
 }

@@ -19,9 +19,10 @@ export function checkManager(
   connection: Connection,
   identity: JoinMessageOf<"identity">,
   token: JoinToken,
+  ownMs: number,
 ): void {
   const where = formatAddress(connection.remote);
-  const { root = "", nowMs = Date.now() } = identity;
+  const { root = "", nowMs = ownMs } = identity;
   const fingerprint = isTls(connection) ? authorityFingerprint(root) : identity.fingerprint;
   if (fingerprint !== token.fingerprint) {
     throw new NodeError(
@@ -35,14 +36,15 @@ export function checkManager(
       authorities: [root],
       roles: [CERTIFICATE_ROLES.manager],
       allowExpired: true,
+      nowMs: ownMs,
     };
     const manager = verifyPeer(connection.peer.chain, expected);
     if (isIdentityError(manager)) throw impostor(connection, manager.message);
   }
-  if (Math.abs(nowMs - Date.now()) <= CLOCK_DIFFERENCE_MS_MAX) return;
+  if (Math.abs(nowMs - ownMs) <= CLOCK_DIFFERENCE_MS_MAX) return;
   throw new NodeError(
     "invalid-argument",
-    `the clocks differ: it is ${new Date().toISOString()} on this machine, and ${new Date(nowMs).toISOString()} on the` +
+    `the clocks differ: it is ${new Date(ownMs).toISOString()} on this machine, and ${new Date(nowMs).toISOString()} on the` +
       ` manager at ${where}. Nothing changed. Correct the wrong one, for example with \`timedatectl set-ntp true\`.`,
   );
 }

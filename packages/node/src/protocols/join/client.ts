@@ -25,6 +25,8 @@ export interface JoinOptions {
     readonly certificateRequest?: string;
   };
   readonly token: JoinToken;
+  /** Unix milliseconds. */
+  readonly now: () => number;
   readonly signal: AbortSignal;
 }
 
@@ -127,7 +129,7 @@ async function dialSwarm(remote: Address, options: JoinOptions): Promise<Manager
     await opened.connection.send(encodeJoinMessage({ type: "identify" }));
     const answer = await receive(opened.inbox, options.signal);
     if (answer.type === "identity") {
-      checkManager(opened.connection, answer, options.token);
+      checkManager(opened.connection, answer, options.token, options.now());
       return opened;
     }
     const isEarlierRelease = answer.type === "refused" && answer.code === "protocol";

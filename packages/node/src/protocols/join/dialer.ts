@@ -1,9 +1,8 @@
 import { joinKey, type JoinToken } from "@waggle/swarm-identity";
 import type { Address, Connection } from "@waggle/transport";
-import { createTcpTransport } from "@waggle/transport/node";
 import { createSealedTransport } from "@waggle/transport/sealed";
-import { createTlsTransport } from "@waggle/transport/tls";
 import { codeOf } from "../../base/errors.ts";
+import type { NetworkPort } from "../../base/platform.ts";
 import { DIAL_TIMEOUT_MS } from "../../peer/limits.ts";
 import { JOIN_TIMEOUT_MS } from "../limits.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
@@ -17,14 +16,15 @@ export interface JoinDialer {
 const { name: protocol, sharedKeys } = PROTOCOLS.join;
 
 /** The form of the token decides the handshake. */
-export function createJoinDialer(token: JoinToken): JoinDialer {
-  return token.pinsAuthority === true ? tlsDialer() : sealedDialer(joinKey(token.secret));
+export function createJoinDialer(network: NetworkPort, token: JoinToken): JoinDialer {
+  return token.pinsAuthority === true
+    ? tlsDialer(network)
+    : sealedDialer(network, joinKey(token.secret));
 }
 
 /** The manager is checked when it has sent its root certificate: see `checkManager`. */
-export function tlsDialer(): JoinDialer {
-  const transport = createTlsTransport({
-    credentials: { roots: [] },
+export function tlsDialer(network: NetworkPort): JoinDialer {
+  const { tls: transport } = network.createTransports({
     authorize: () => "stranger",
     connectTimeoutMs: DIAL_TIMEOUT_MS,
     answerTimeoutMs: JOIN_TIMEOUT_MS / 2,
@@ -36,8 +36,8 @@ export function tlsDialer(): JoinDialer {
 }
 
 /** A token does not contain its role, and a manager accepts it only with the key id of that role. */
-function sealedDialer(secret: Uint8Array): JoinDialer {
-  const tcp = createTcpTransport({ connectTimeoutMs: DIAL_TIMEOUT_MS });
+function sealedDialer(network: NetworkPort, secret: Uint8Array): JoinDialer {
+  const { plain: tcp } = network.createTransports({ connectTimeoutMs: DIAL_TIMEOUT_MS });
   const transport = createSealedTransport(tcp, { keys: sharedKeys.map((id) => ({ id, secret })) });
   const [asWorker, asManager] = sharedKeys;
   return {

@@ -2,6 +2,7 @@ import { authorityFingerprint, swarmFingerprint } from "@waggle/swarm-identity";
 import type { Joiner, Manager } from "@waggle/swarm-manager";
 import type { Cluster, NodeRole } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
+import type { Clock } from "../../base/clock.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { fromBase64, toBase64 } from "../../base/identity/identity.ts";
 import { JOIN_CONVERSATIONS_MAX, JOIN_TIMEOUT_MS } from "../limits.ts";
@@ -23,6 +24,7 @@ export interface JoinServerOptions extends ReachabilityOptions {
   readonly cluster: () => JoinedCluster | undefined;
   /** The secret of an earlier release, for the time before the state has it. */
   readonly swarmSecret: Uint8Array | undefined;
+  readonly clock: Clock;
 }
 
 /** Returns a function that serves one joining machine. Errors are sent to it and end only its connection. */
@@ -44,14 +46,14 @@ export function createJoinServer(
       forget(oldest);
       oldest.destroy();
     }
-    const timer = setTimeout(() => connection.destroy(), JOIN_TIMEOUT_MS);
+    const cancelTimer = options.clock.setTimer(JOIN_TIMEOUT_MS, () => connection.destroy());
     try {
       await handleJoin(connection, options, () => strangers.delete(connection));
     } catch (error) {
       const refused = { type: "refused", code: codeOf(error), message: messageOf(error) } as const;
       await connection.send(encodeJoinMessage(refused)).catch(() => undefined);
     } finally {
-      clearTimeout(timer);
+      cancelTimer();
       forget(connection);
       await connection.close();
     }
@@ -103,7 +105,7 @@ async function handleJoin(
 /** Tells the joiner which swarm this is. */
 function identityOf(connection: Connection, options: JoinServerOptions): JoinMessageOf<"identity"> {
   const root = requireCluster(options).authority?.root.certificate;
-  const common = { type: "identity", nowMs: Date.now() } as const;
+  const common = { type: "identity", nowMs: options.clock.now() } as const;
   if (isTls(connection) && root !== undefined) {
     return { ...common, fingerprint: authorityFingerprint(root), root };
   }

@@ -1,5 +1,5 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Connection } from "@waggle/transport";
+import { type Clock, nextTurn } from "../../base/clock.ts";
 import { LOG_BATCH_BYTES, LOG_SINGLE_LINE_BYTES_MAX } from "../limits.ts";
 import { withResolvers } from "../../base/with-resolvers.ts";
 import { encodeLogLine, encodeLogLines, listedLineBytes, type StreamedLine } from "./messages.ts";
@@ -16,21 +16,27 @@ export interface LineSender {
  * Sends many lines in each frame. Lines that are read in the same turn of the event loop are sent together. At most
  * `framesInFlight` frames wait for their acknowledgement, so a slow client needs little memory on both sides.
  */
-export function createBatchSender(connection: Connection, framesInFlight: number): LineSender {
-  return new BatchSender(connection, framesInFlight);
+export function createBatchSender(
+  connection: Connection,
+  framesInFlight: number,
+  clock: Clock,
+): LineSender {
+  return new BatchSender(connection, framesInFlight, clock);
 }
 
 class BatchSender implements LineSender {
   readonly #connection: Connection;
   readonly #framesInFlight: number;
+  readonly #clock: Clock;
   #lines: StreamedLine[] = [];
   #bytes = 0;
   #inFlight = 0;
   #acknowledged = withResolvers<undefined>();
   #sending: Promise<void> | undefined;
 
-  constructor(connection: Connection, framesInFlight: number) {
+  constructor(connection: Connection, framesInFlight: number, clock: Clock) {
     this.#connection = connection;
+    this.#clock = clock;
     this.#framesInFlight = framesInFlight;
     void this.#readAcknowledgements();
   }
@@ -55,7 +61,7 @@ class BatchSender implements LineSender {
   async #sendAll(): Promise<void> {
     try {
       while (this.#lines.length > 0) {
-        if (this.#bytes < LOG_BATCH_BYTES) await nextTurn();
+        if (this.#bytes < LOG_BATCH_BYTES) await nextTurn(this.#clock);
         while (this.#inFlight >= this.#inFlightMax()) await this.#acknowledged.promise;
         const lines = this.#lines;
         this.#lines = [];

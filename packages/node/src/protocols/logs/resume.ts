@@ -1,4 +1,4 @@
-import { setTimeout as pause } from "node:timers/promises";
+import { type Clock, sleep } from "../../base/clock.ts";
 import { LOG_RESUME_DELAY_MS } from "../limits.ts";
 import type { StreamedLine } from "./messages.ts";
 
@@ -23,6 +23,7 @@ export interface ResumedLogOptions {
   /** Whether its node is down, but the task may continue when the node returns. The log then waits for it. */
   readonly isAway?: () => boolean;
   readonly signal: AbortSignal;
+  readonly clock: Clock;
   /** Delay before the log is opened again. Default: `LOG_RESUME_DELAY_MS`. */
   readonly delayMs?: number;
 }
@@ -55,8 +56,8 @@ export async function* followResumed(options: ResumedLogOptions): AsyncGenerator
     isFirst &&= wasNew && position === undefined;
     if (!isFirst && hasEnded()) return;
     do {
-      const isAborted = await pause(delayMs, false, { signal }).catch(() => true);
-      if (isAborted) return;
+      const isAborted = await sleep(options.clock, delayMs, { signal }).catch(() => true);
+      if (isAborted === true) return;
     } while (isAway?.() === true);
   }
 }

@@ -1,4 +1,5 @@
 import type { Connection } from "@waggle/transport";
+import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import { LOG_REQUEST_TIMEOUT_MS, LOG_STREAMS_MAX } from "../limits.ts";
 import { createBatchSender, createSingleLineSender } from "./line-sender.ts";
@@ -17,7 +18,10 @@ export type TaskLogSource = (
 ) => AsyncIterable<StreamedLine>;
 
 /** Serves log streams of this node's tasks, up to `LOG_STREAMS_MAX` at the same time. */
-export function createLogServer(source: TaskLogSource): {
+export function createLogServer(
+  clock: Clock,
+  source: TaskLogSource,
+): {
   accept(connection: Connection): Promise<void>;
 } {
   let open = 0;
@@ -32,7 +36,7 @@ export function createLogServer(source: TaskLogSource): {
       }
       open += 1;
       try {
-        await stream(connection, source);
+        await stream(connection, source, clock);
       } finally {
         open -= 1;
       }
@@ -40,20 +44,20 @@ export function createLogServer(source: TaskLogSource): {
   };
 }
 
-async function stream(connection: Connection, source: TaskLogSource): Promise<void> {
+async function stream(connection: Connection, source: TaskLogSource, clock: Clock): Promise<void> {
   const abort = new AbortController();
   void connection.closed.then(() => abort.abort());
   // A client that sends no request must not occupy one of the limited streams forever.
-  const timer = setTimeout(() => connection.destroy(), LOG_REQUEST_TIMEOUT_MS);
+  const cancelTimer = clock.setTimer(LOG_REQUEST_TIMEOUT_MS, () => connection.destroy());
   try {
     const first = await connection.frames[Symbol.asyncIterator]().next();
-    clearTimeout(timer);
+    cancelTimer();
     if (first.done === true) return;
     const request = decodeLogRequest(first.value);
     const { framesInFlight, backlog } = request;
     const isBatched = framesInFlight !== undefined;
     const sender = isBatched
-      ? createBatchSender(connection, framesInFlight)
+      ? createBatchSender(connection, framesInFlight, clock)
       : createSingleLineSender(connection);
     const onBacklog = (lines: number): void => {
       connection.send(encodeLogBacklog(lines)).catch(() => undefined);
@@ -70,7 +74,7 @@ async function stream(connection: Connection, source: TaskLogSource): Promise<vo
   } catch (error) {
     if (!abort.signal.aborted) await fail(connection, messageOf(error));
   } finally {
-    clearTimeout(timer);
+    cancelTimer();
     abort.abort();
   }
 }

@@ -11,6 +11,7 @@ export function serveTaskAccess(network: NodeNetwork, agent: Agent, logger: Logg
     server ??= import("./server.ts").then(({ createAccessServer }) =>
       createAccessServer({
         taskAccess: (taskId, signal) => agent.taskAccess(taskId, { signal }),
+        clock: network.clock,
         logger,
       }),
     );

@@ -1,6 +1,7 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { Exec, TaskAccess, TerminalSize } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
+import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import { ACCESS_REQUESTS_MAX, ACCESS_TIMEOUT_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -9,6 +10,7 @@ import { type AccessAnswer, type AccessRequest, requestSchema, sizeSchema } from
 
 export interface AccessServerOptions {
   readonly taskAccess: (taskId: string, signal: AbortSignal) => Promise<TaskAccess>;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -18,7 +20,11 @@ export interface AccessServer {
 }
 
 /** Serves exec and cp for this node's tasks, up to `ACCESS_REQUESTS_MAX` at the same time. */
-export function createAccessServer({ taskAccess, logger }: AccessServerOptions): AccessServer {
+export function createAccessServer({
+  taskAccess,
+  clock,
+  logger,
+}: AccessServerOptions): AccessServer {
   let open = 0;
   return {
     async accept(connection, managerId) {
@@ -26,7 +32,7 @@ export function createAccessServer({ taskAccess, logger }: AccessServerOptions):
       let answer: AccessAnswer;
       open += 1;
       try {
-        const cancelTimeout = closeLater(channel);
+        const cancelTimeout = closeLater(channel, clock);
         const request = await channel.nextMessage(requestSchema).finally(cancelTimeout);
         if (open > ACCESS_REQUESTS_MAX) {
           const message = `the task's node already serves ${ACCESS_REQUESTS_MAX} commands and copies: try again later`;
@@ -39,21 +45,20 @@ export function createAccessServer({ taskAccess, logger }: AccessServerOptions):
         answer = { type: "failed", code, message: messageOf(error) };
         // A client cannot show an error in the middle of an archive.
         if (code === "failed")
-          logger.warn({ managerId, error: answer.message }, "exec or cp in a task failed");
+          logger.warn("exec or cp in a task failed", { managerId, error: answer.message });
       }
       open -= 1;
       channel.endData();
       channel.sendMessage(answer);
       // The manager closes the connection. If this node did while data still arrives, the answer could be lost.
-      closeLater(channel);
+      closeLater(channel, clock);
     },
   };
 }
 
 /** Returns a cancel function. */
-function closeLater(channel: Channel): () => void {
-  const timer = setTimeout(() => channel.close(), ACCESS_TIMEOUT_MS).unref();
-  const cancel = (): void => clearTimeout(timer);
+function closeLater(channel: Channel, clock: Clock): () => void {
+  const cancel = clock.setTimer(ACCESS_TIMEOUT_MS, () => channel.close(), { ref: false });
   channel.signal.addEventListener("abort", cancel, { once: true });
   return cancel;
 }
@@ -63,10 +68,10 @@ function logRequest(logger: Logger, request: AccessRequest, managerId: string | 
   const { type, taskId } = request;
   if (type === "exec") {
     const { argv, user } = request.command;
-    logger.info({ taskId, managerId, program: argv[0], user }, "running a command in a task");
+    logger.info("running a command in a task", { taskId, managerId, program: argv[0], user });
   } else if (type !== "stat") {
     const message = `copying files ${type === "read" ? "from" : "to"} a task`;
-    logger.info({ taskId, managerId, path: request.path }, message);
+    logger.info(message, { taskId, managerId, path: request.path });
   }
 }
 

@@ -48,7 +48,7 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
     port = await listen(server, options.port);
   } catch (error) {
     const problem = `the dashboard cannot listen (${messageOf(error)}). Restart the node with another --dashboard-addr`;
-    logger.warn({}, problem);
+    logger.warn(problem);
     return {
       port: undefined,
       link: () => {
@@ -60,7 +60,7 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
   // A failed `accept` affects only that client.
   server.on("error", () => undefined);
   serve(server, port, options);
-  logger.info({ address: `${DASHBOARD_HOST}:${port}` }, "dashboard started");
+  logger.info("dashboard started", { address: `${DASHBOARD_HOST}:${port}` });
   const linkTo = (token: string): string => `http://${DASHBOARD_HOST}:${port}/#token=${token}`;
   const unsubscribe = followToken(manager, (token) => options.onLink(linkTo(token)));
   return {
@@ -104,7 +104,7 @@ function serve(server: Server, port: number, options: DashboardOptions): void {
       (handle) => handle(request, response),
       (error: unknown) => {
         // The program's files were replaced, for example by an update.
-        options.logger.warn({ error: messageOf(error) }, "cannot load the dashboard");
+        options.logger.warn("cannot load the dashboard", { error: messageOf(error) });
         response.writeHead(503).end("The dashboard cannot be loaded. Restart this node.\n");
       },
     );

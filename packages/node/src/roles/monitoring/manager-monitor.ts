@@ -8,6 +8,7 @@ import {
 import type { RaftNode } from "@waggle/raft";
 import type { Manager, PeerDirectory, PlannerRun } from "@waggle/swarm-manager";
 import type { SwarmStore } from "@waggle/swarm-state";
+import type { Clock } from "../../base/clock.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { PlannerMetrics } from "./planner-metrics.ts";
 import { raftGroupMetrics } from "./raft-metrics.ts";
@@ -22,6 +23,7 @@ export interface ManagerMonitorOptions {
   readonly nodeId: string;
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   readonly peers: PeerDirectory;
+  readonly clock: Clock;
   readonly gossip: Pick<GossipNetwork, "summary" | "suspicions" | "loads">;
   /** Opens a connection for calls to another manager. */
   readonly dial: (raftId: number) => Promise<RpcConnection>;
@@ -48,9 +50,9 @@ export interface PreparedMonitor {
 export function prepareMonitor(options: ManagerMonitorOptions): PreparedMonitor {
   const { nodeId, store, peers, gossip } = options;
   const history = createEventHistory(store);
-  const recorder = new RaftRecorder(store);
+  const recorder = new RaftRecorder(store, options.clock.now);
   const planners = new PlannerMetrics();
-  const reports = new RaftReports(options.dial);
+  const reports = new RaftReports(options.dial, options.clock);
   const nodeIdOf = (raftId: number | undefined): string =>
     peers.all().find((peer) => peer.raftId === raftId)?.nodeId ?? "";
   let isLeader = (): boolean => false;

@@ -15,17 +15,19 @@ export class RaftRecorder {
   readonly #sync = new LatencySeries();
   readonly #leaders: { readonly term: number; readonly raftId: number; readonly atMs: number }[] =
     [];
+  readonly #now: () => number;
   #snapshotIndex = 0;
 
   /** For the Raft node. */
   readonly metrics = new Registry({
-    raft_proposal_commit_seconds: (seconds) => this.#commit.add(seconds * 1_000, Date.now()),
-    raft_apply_seconds: (seconds) => this.#apply.add(seconds * 1_000, Date.now()),
-    raft_sync_seconds: (seconds) => this.#sync.add(seconds * 1_000, Date.now()),
+    raft_proposal_commit_seconds: (seconds) => this.#commit.add(seconds * 1_000, this.#now()),
+    raft_apply_seconds: (seconds) => this.#apply.add(seconds * 1_000, this.#now()),
+    raft_sync_seconds: (seconds) => this.#sync.add(seconds * 1_000, this.#now()),
   });
 
   /** Create it before the Raft node, which restores the store. */
-  constructor(store: Pick<SwarmStore, "subscribe">) {
+  constructor(store: Pick<SwarmStore, "subscribe">, now: () => number) {
+    this.#now = now;
     store.subscribe(({ restored, index }) => {
       if (restored) this.#snapshotIndex = index;
     });
@@ -49,7 +51,7 @@ export class RaftRecorder {
 
   report(raft: Pick<RaftNode, "status">, nodeIdOf: (raftId: number) => string): RaftJson {
     const { id, core, applied, snapshotTransfers } = raft.status();
-    const nowMs = Date.now();
+    const nowMs = this.#now();
     return {
       Role: core.role,
       Learner: core.confState.learners.includes(id),
@@ -86,6 +88,6 @@ export class RaftRecorder {
   #sawLeader(term: number, raftId: number | undefined): void {
     if (raftId === undefined || this.#leaders.at(-1)?.term === term) return;
     if (this.#leaders.length === LEADER_HISTORY_MAX) this.#leaders.shift();
-    this.#leaders.push({ term, raftId, atMs: Date.now() });
+    this.#leaders.push({ term, raftId, atMs: this.#now() });
   }
 }

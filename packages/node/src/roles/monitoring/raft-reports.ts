@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { RaftJson } from "@waggle/engine-api";
+import { type Clock, sleep } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import { RAFT_REPORT_TIMEOUT_MS } from "../limits.ts";
 import {
@@ -21,20 +21,23 @@ export interface RaftAnswer {
 /** Asks other managers for their reports. It has its own connections, so it never closes one with a forwarded write. */
 export class RaftReports {
   readonly #clients = new Map<number, RpcClient>();
+  readonly #clock: Clock;
   readonly #dial: (raftId: number) => Promise<RpcConnection>;
 
-  constructor(dial: (raftId: number) => Promise<RpcConnection>) {
+  constructor(dial: (raftId: number) => Promise<RpcConnection>, clock: Clock) {
+    this.#clock = clock;
     this.#dial = dial;
   }
 
   /** Never rejects. */
   async ask(raftId: number): Promise<RaftAnswer> {
-    const client = this.#clients.get(raftId) ?? createRpcClient(() => this.#dial(raftId));
+    const client =
+      this.#clients.get(raftId) ?? createRpcClient(() => this.#dial(raftId), this.#clock);
     this.#clients.set(raftId, client);
     try {
       const timeoutMs = RAFT_REPORT_TIMEOUT_MS;
       // The timeout of a call does not include the time to connect.
-      const timeout = sleep(timeoutMs, null, { ref: false });
+      const timeout = sleep(this.#clock, timeoutMs, { ref: false }).then(() => null);
       const report = await Promise.race([client.call(RAFT_REPORT_CALL, null), timeout]);
       return {
         Raft: report as RaftJson | null,

@@ -1,8 +1,6 @@
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Entry } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
-import { syncDirectory } from "../../system/data-directory/replace-file.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import { createLogKey } from "../../base/identity/identity.ts";
 import { LOG_COPY_BYTES, LOG_COPY_SEGMENT_BYTES } from "../limits.ts";
@@ -17,35 +15,40 @@ const ENCRYPTED_FOLDER = "raft-0";
  * effect, so a crash leaves one of the two in use.
  */
 export async function encryptLog(
-  { dataDirectory, logger }: Pick<NodeContext, "dataDirectory" | "logger">,
+  { dataDirectory, platform, logger }: Pick<NodeContext, "dataDirectory" | "platform" | "logger">,
   identity: IdentityStore,
 ): Promise<void> {
+  const { disk, random } = platform;
   const { manager } = identity.current;
   if (manager !== undefined && manager.logKey === undefined) {
-    const encrypted = { ...manager, logKey: createLogKey(), logFolder: ENCRYPTED_FOLDER };
-    await rm(join(dataDirectory, ENCRYPTED_FOLDER), { recursive: true, force: true });
+    const encrypted = { ...manager, logKey: createLogKey(random), logFolder: ENCRYPTED_FOLDER };
+    await disk.remove(join(dataDirectory, ENCRYPTED_FOLDER));
     const options = { segmentBytes: LOG_COPY_SEGMENT_BYTES };
-    const from = await openLog(join(dataDirectory, logFolderOf(manager)), () => manager, {
+    const from = await openLog(disk, join(dataDirectory, logFolderOf(manager)), () => manager, {
       ...options,
       witnessFile: witnessOf(dataDirectory, manager),
       mustExist: hadLog(identity.current),
     });
     try {
-      const to = await openLog(join(dataDirectory, ENCRYPTED_FOLDER), () => encrypted, options);
+      const to = await openLog(
+        disk,
+        join(dataDirectory, ENCRYPTED_FOLDER),
+        () => encrypted,
+        options,
+      );
       await copyLog(from, to).finally(() => to.close());
     } finally {
       await from.close();
     }
-    await syncDirectory(dataDirectory);
+    await disk.sync(dataDirectory);
     await identity.update({ manager: encrypted });
     logger.warn(
-      {},
       "the Raft log is now encrypted. This cannot be undone: the earlier release cannot open it. On other managers," +
         " `swarm-node run --hold-upgrade` postpones this step",
     );
   }
   if (identity.current.manager?.logFolder === ENCRYPTED_FOLDER) {
-    await deleteLogs(dataDirectory, [ENCRYPTED_FOLDER]);
+    await deleteLogs(disk, dataDirectory, [ENCRYPTED_FOLDER]);
   }
 }
 

@@ -7,18 +7,18 @@ export function logRaftEvents(raft: RaftNode, logger: Logger): void {
   raft.subscribe((event) => {
     switch (event.type) {
       case "role":
-        logger.info({ role: event.role, leader: event.leader, term: event.term }, "raft role");
+        logger.info("raft role", { role: event.role, leader: event.leader, term: event.term });
         return;
       case "member-catching-up": {
         const { node, round, match, lastIndex } = event;
-        logger.info({ node, round, match, lastIndex }, "sending the log to a new manager");
+        logger.info("sending the log to a new manager", { node, round, match, lastIndex });
         return;
       }
       case "restored":
-        logger.info({ index: event.index }, "state restored from the leader's snapshot");
+        logger.info("state restored from the leader's snapshot", { index: event.index });
         return;
       case "failed":
-        logger.error({ error: messageOf(event.error) }, "raft failed");
+        logger.error("raft failed", { error: messageOf(event.error) });
         return;
       case "leading":
       case "members":

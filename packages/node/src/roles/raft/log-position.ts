@@ -1,6 +1,7 @@
 import type { RaftNode } from "@waggle/raft";
 import type { KnownManager, ManagerChannels } from "@waggle/swarm-manager";
 import * as z from "zod";
+import { type Clock, timeoutSignal } from "../../base/clock.ts";
 import { LOG_POSITION_ANSWER_MS } from "../limits.ts";
 
 /** How far a manager's Raft log goes. */
@@ -30,8 +31,9 @@ export async function findLaterLog(
   own: LogPosition,
   others: readonly KnownManager[],
   channels: Pick<ManagerChannels, "call">,
+  clock: Clock,
 ): Promise<KnownManager | undefined> {
-  const signal = AbortSignal.timeout(LOG_POSITION_ANSWER_MS);
+  const signal = timeoutSignal(clock, LOG_POSITION_ANSWER_MS);
   const answers = await Promise.all(
     others.map(async (manager) => {
       try {

@@ -1,5 +1,5 @@
-import { statfs } from "node:fs/promises";
 import { ControlError } from "@waggle/swarm-manager";
+import type { Disk } from "../../base/platform.ts";
 import { LOG_SEGMENT_BYTES } from "../limits.ts";
 
 /** Whether the disk has room for the Raft log. */
@@ -14,8 +14,7 @@ export interface LogRoom {
   check(): Promise<void>;
 }
 
-/** `freeBytesOf` returns the free space of the disk that a directory is on. */
-export function createLogRoom(directory: string, freeBytesOf = freeBytes): LogRoom {
+export function createLogRoom(disk: Pick<Disk, "freeBytes">, directory: string): LogRoom {
   let isFull = false;
   return {
     reportFull: () => {
@@ -23,7 +22,7 @@ export function createLogRoom(directory: string, freeBytesOf = freeBytes): LogRo
     },
     check: async () => {
       if (!isFull) return;
-      const free = await freeBytesOf(directory);
+      const free = await disk.freeBytes(directory);
       isFull = free < LOG_SEGMENT_BYTES;
       if (!isFull) return;
       throw new ControlError(
@@ -33,11 +32,6 @@ export function createLogRoom(directory: string, freeBytesOf = freeBytes): LogRo
       );
     },
   };
-}
-
-async function freeBytes(directory: string): Promise<number> {
-  const { bavail, bsize } = await statfs(directory);
-  return bavail * bsize;
 }
 
 function inMegabytes(bytes: number): string {

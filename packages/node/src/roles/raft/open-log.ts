@@ -7,6 +7,7 @@ import {
 } from "@waggle/raft-storage/file";
 import { codeOf, NodeError } from "../../base/errors.ts";
 import type { ManagerKeys } from "../../base/identity/identity.ts";
+import type { Disk } from "../../base/platform.ts";
 import { LOG_SEGMENT_BYTES } from "../limits.ts";
 
 /** Id of the encryption key in the files of the Raft log. */
@@ -20,6 +21,7 @@ export type LogKeys = Pick<ManagerKeys, "logKey" | "formerLogKey">;
  * @throws NodeError `damaged` if the log has another key; the store's error if the log is damaged, lost or in use.
  */
 export async function openLog(
+  disk: Disk,
   directory: string,
   keys: () => LogKeys,
   options: Pick<FileStoreOptions, "onDiskFull" | "segmentBytes" | "witnessFile" | "mustExist"> = {},
@@ -37,6 +39,7 @@ export async function openLog(
       segmentBytes: LOG_SEGMENT_BYTES,
       snapshotsMax: 1,
       ...options,
+      ...disk.log,
       ...(keys().logKey && { keyProvider }),
     });
   } catch (cause) {

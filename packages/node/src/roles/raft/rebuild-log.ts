@@ -1,10 +1,12 @@
-import { type Clock, type LogPosition, nodeId, recoverGroup, restoreGroup } from "@waggle/raft";
+import { type LogPosition, nodeId, recoverGroup, restoreGroup } from "@waggle/raft";
 import type { NewGroupOptions, StateMachine } from "@waggle/raft";
 import { type KnownManager, recoverCluster } from "@waggle/swarm-manager";
 import { createSwarmStore, type SwarmStore } from "@waggle/swarm-state";
-import { wallClock } from "../../base/clock.ts";
+import type { Platform } from "../../base/platform.ts";
 import { type LogKeys, openLog } from "./open-log.ts";
 import { createStoreStateMachine } from "./state-machine.ts";
+
+type LogPlatform = Pick<Platform, "clock" | "disk">;
 
 /** The log of a new Raft group. */
 interface NewLog {
@@ -18,8 +20,6 @@ interface NewLog {
 export interface RebuildLogOptions extends NewLog {
   /** Directory of the log that lost its quorum. It is not changed. */
   readonly from: string;
-  /** Gives the event loop turns. Default: the system clock. */
-  readonly clock?: Clock;
 }
 
 /**
@@ -27,10 +27,18 @@ export interface RebuildLogOptions extends NewLog {
  * new log yet when this resolves.
  * @throws like `recoverGroup`; ControlError if the log has no state of this node's swarm.
  */
-export async function rebuildLog({ from, clock, ...log }: RebuildLogOptions): Promise<void> {
-  const { store, newGroup } = detach();
+export async function rebuildLog(
+  platform: LogPlatform,
+  { from, ...log }: RebuildLogOptions,
+): Promise<void> {
+  const { store, newGroup } = detach(platform);
   const options = newGroup(log, () => recoverCluster(store, log.self));
-  await recoverGroup({ ...options, clock, from: await openLog(from, () => log.keys) });
+  const clock = { ...platform.clock, now: platform.clock.awake };
+  await recoverGroup({
+    ...options,
+    clock,
+    from: await openLog(platform.disk, from, () => log.keys),
+  });
 }
 
 /** A store without a Raft group, from which a new group can start. */
@@ -44,29 +52,29 @@ export interface DetachedState {
   ): Promise<unknown>;
 }
 
-export function createDetachedState(): DetachedState {
-  const { store, newGroup } = detach();
+export function createDetachedState(platform: LogPlatform): DetachedState {
+  const { store, newGroup } = detach(platform);
   return {
     store,
     writeLog: (log, change) => restoreGroup({ ...newGroup(log, change), last: log.last }),
   };
 }
 
-function detach() {
+function detach({ clock, disk }: LogPlatform) {
   let apply: Parameters<NonNullable<NewGroupOptions["amend"]>>[0];
   const propose = async (data: Uint8Array): Promise<number> => {
     // The store expects the entry after this call has returned.
     await Promise.resolve();
     return (await apply(data)).index;
   };
-  const store = createSwarmStore({ proposer: { propose }, now: wallClock.now });
+  const store = createSwarmStore({ proposer: { propose }, now: clock.now });
   const newGroup = (
     { to, keys, self }: NewLog,
     change: () => Promise<unknown>,
   ): NewGroupOptions & { readonly stateMachine: StateMachine } => ({
     id: nodeId(self.raftId),
-    stateMachine: createStoreStateMachine(store),
-    to: () => openLog(to, () => keys),
+    stateMachine: createStoreStateMachine(store, clock),
+    to: () => openLog(disk, to, () => keys),
     amend: (applyNext) => {
       apply = applyNext;
       store.startLeading();

@@ -1,6 +1,6 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { StateMachine } from "@waggle/raft";
 import type { SwarmStore } from "@waggle/swarm-state";
+import { type Clock, nextTurn } from "../../base/clock.ts";
 
 /**
  * Makes the store the state machine of a Raft node.
@@ -8,6 +8,7 @@ import type { SwarmStore } from "@waggle/swarm-state";
  */
 export function createStoreStateMachine(
   store: SwarmStore,
+  clock: Clock,
   turnMs: () => number = () => Infinity,
 ): StateMachine {
   // Counts across calls, because Raft makes several in one turn.
@@ -24,12 +25,12 @@ export function createStoreStateMachine(
     apply: async (entries) => {
       for (const { index, data } of entries) {
         if (spentMs >= turnMs()) {
-          await nextTurn();
+          await nextTurn(clock);
           spentMs = 0;
         }
-        const startedMs = performance.now();
+        const startedMs = clock.awake();
         store.apply(index, data);
-        spentMs += performance.now() - startedMs;
+        spentMs += clock.awake() - startedMs;
       }
       return entries.map(({ index }) => index);
     },

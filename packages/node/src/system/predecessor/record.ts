@@ -3,7 +3,6 @@ import { open, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { isObjectId } from "@waggle/swarm-state";
 import * as z from "zod";
-import { temporaryOf } from "../data-directory/replace-file.ts";
 
 const id = z.string().refine(isObjectId);
 const tenantSchema = z.object({
@@ -46,7 +45,7 @@ export async function writeTenants(
   tenants: readonly Tenant[],
 ): Promise<void> {
   const path = pathOf(dataDirectory);
-  const temporary = temporaryOf(path);
+  const temporary = `${path}.new`;
   await rm(temporary, { force: true });
   if (tenants.length === 0) return rm(path, { force: true });
   const text = JSON.stringify({ directory: resolve(dataDirectory), tenants });

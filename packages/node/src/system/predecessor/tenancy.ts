@@ -7,12 +7,12 @@ import {
   endAbandonedProcesses,
   findAbandonedNodes,
 } from "@waggle/swarm-agent/process";
-import { removeOverlayNetworks } from "../../task-networks/overlay/node-networks.ts";
-import { engineSocketOf } from "../find-engine.ts";
+import { systemDisk } from "../disk.ts";
+import { removeLeftNetworks } from "../host-network.ts";
 import { messageOf } from "../../base/errors.ts";
 import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
 import { endRelay } from "../../task-networks/relay/start-node-relay.ts";
-import type { NodeContext, Tenancy } from "../../base/context.ts";
+import { engineSocketOf, type NodeContext, type Tenancy } from "../../base/context.ts";
 import { isRunning, releaseOverlay, showRunning, takeOverlay } from "./presence.ts";
 import { forgetAtEarlierPath, readTenants, type Tenant, writeTenants } from "./record.ts";
 
@@ -59,7 +59,7 @@ export class MachineTenancy implements Tenancy {
       if (!this.#tenants.has(nodeId))
         this.#tenants.set(nodeId, { nodeId, device: this.#device, taskIds: [] });
     const certain = [...this.#tenants.values()].filter(({ device }) => device === this.#device);
-    if (certain.length > 0) await endRelay(dataDirectory).catch(() => undefined);
+    if (certain.length > 0) await endRelay(systemDisk, dataDirectory).catch(() => undefined);
     await this.#endAll(certain);
   }
 
@@ -130,10 +130,10 @@ export class MachineTenancy implements Tenancy {
       this.#tenants.delete(nodeId);
     } catch (error) {
       const message = "could not remove all that an earlier node left; trying again";
-      this.#options.logger[isRetry ? "debug" : "warn"](
-        { nodeId, error: messageOf(error) },
-        message,
-      );
+      this.#options.logger[isRetry ? "debug" : "warn"](message, {
+        nodeId,
+        error: messageOf(error),
+      });
       const retry = (): void => void this.#end(tenant);
       if (!this.#isClosed)
         this.#retries.set(nodeId, setTimeout(retry, PREDECESSOR_RETRY_MS).unref());
@@ -166,8 +166,8 @@ export class MachineTenancy implements Tenancy {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     this.#options.logger.info(
-      { reason: messageOf(error) },
       "cannot write beside the data directory. If it is ever removed, remove this node's containers by hand",
+      { reason: messageOf(error) },
     );
   }
 }
@@ -183,10 +183,10 @@ async function removeLeftovers(
   const results = await Promise.allSettled([
     endAbandonedProcesses({ nodeId, directory, taskIds }),
     socketPath !== undefined && endAbandonedContainers({ nodeId, socketPath }),
-    releaseOverlay(nodeId, () => removeOverlayNetworks(logger)).then((isRemoved) => {
+    releaseOverlay(nodeId, () => removeLeftNetworks(logger)).then((isRemoved) => {
       if (!isRemoved) throw new Error("its overlay networks are still there");
     }),
   ]);
   for (const result of results) if (result.status === "rejected") throw result.reason;
-  logger.info({ nodeId }, "nothing is left of an earlier node of this data directory");
+  logger.info("nothing is left of an earlier node of this data directory", { nodeId });
 }

@@ -1,21 +1,20 @@
-import { rm } from "node:fs/promises";
 import { isIPv6 } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
-import { createHostNetwork, HostNetworkError, isHostNetworkError } from "@waggle/host-network";
+import { HostNetworkError, isHostNetworkError } from "@waggle/host-network";
 import type { HostNetwork, HostNetworkOptions } from "@waggle/host-network";
 import { ExecutorError, type NetworkUpdate } from "@waggle/swarm-agent";
 import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
 import { directNetworkOf } from "@waggle/swarm-state";
 import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@waggle/swarm-state";
+import { sleep } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
-import type { NodeProgram } from "../../system/program.ts";
+import type { NodeProgram } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
+import type { Platform } from "../../base/platform.ts";
 import { LOOPBACK_NETWORK_MTU, NETWORK_CHANGES_WAIT_MS, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { NetworkMetrics } from "../network-metrics.ts";
 import type { Family } from "../../base/registry.ts";
 import { ChangeQueue } from "./change-queue.ts";
-import { readHostRoutes, readIpv6HostRoutes } from "../../system/host-routes.ts";
 import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
 import { OverlayMarker } from "./overlay-marker.ts";
@@ -26,6 +25,7 @@ export interface NodeNetworksOptions {
   readonly nodeId: string;
   readonly dataDirectory: string;
   readonly program: NodeProgram;
+  readonly platform: Platform;
   /** This node's advertised address, without port. */
   readonly address: string;
   /** UDP port of the swarm's networks. Default 4789. */
@@ -34,6 +34,11 @@ export interface NodeNetworksOptions {
   readonly usesOverlay?: boolean | undefined;
   /** Gets the problems of the networks. */
   readonly conditions?: Pick<Conditions, "set">;
+  readonly logger: Logger;
+}
+
+interface HostContext {
+  readonly platform: Pick<Platform, "hostNetwork">;
   readonly logger: Logger;
 }
 
@@ -76,11 +81,11 @@ export interface NodeNetworks extends TaskNetworks {
 
 /** If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
-  const marker = new OverlayMarker(options.dataDirectory, options.logger);
+  const marker = new OverlayMarker(options);
   const standIn = standInOf(options);
   if (options.usesOverlay === false) {
-    await rm(standIn.file, { force: true }).catch(() => undefined);
-    if (marker.exists && (await removeOverlayNetworks(options.logger))) await marker.set(false);
+    await options.platform.disk.remove(standIn.file).catch(() => undefined);
+    if ((await marker.exists()) && (await removeOverlayNetworks(options))) await marker.set(false);
     return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
   }
   try {
@@ -90,7 +95,7 @@ export async function openNodeNetworks(options: NodeNetworksOptions): Promise<No
   } catch (error) {
     if (!isHostNetworkError(error)) throw error;
     const reason = error.message;
-    options.logger.info({ reason }, "this node does not support overlay networks");
+    options.logger.info("this node does not support overlay networks", { reason });
     if (process.platform !== "linux")
       return withoutOverlay({ reason: "They need Linux.", isExpected: true });
     return withoutOverlay({ reason, isExpected: process.getuid?.() !== 0 });
@@ -101,17 +106,17 @@ export async function openNodeNetworks(options: NodeNetworksOptions): Promise<No
  * Removes the devices and rules that an earlier process left on this machine. Those of a running node stay.
  * @returns False if it failed. The log then has the reason.
  */
-export async function removeOverlayNetworks(logger: Logger): Promise<boolean> {
+export async function removeOverlayNetworks({ platform, logger }: HostContext): Promise<boolean> {
   try {
     // Any address of this host will do, and the advertised one may be gone.
-    const host = await createCapableHostNetwork({ address: "127.0.0.1", logger });
+    const host = await createCapableHostNetwork({ address: "127.0.0.1", platform, logger });
     await host.close({ keep: false });
-    logger.info({}, "removed the overlay networks of an earlier run");
+    logger.info("removed the overlay networks of an earlier run");
     return true;
   } catch (error) {
     if (isHostNetworkError(error) && error.code === "in-use") return true;
     const message = "could not remove earlier overlay networks; the next start tries again";
-    logger.warn({ error: messageOf(error) }, message);
+    logger.warn(message, { error: messageOf(error) });
     return false;
   }
 }
@@ -121,18 +126,17 @@ async function createCapableHostNetwork({
   address,
   dataPathPort,
   standIn,
+  platform,
   logger,
-}: Pick<NodeNetworksOptions, "address" | "dataPathPort" | "logger"> &
+}: Pick<NodeNetworksOptions, "address" | "dataPathPort"> &
+  HostContext &
   Pick<HostNetworkOptions, "standIn">): Promise<HostNetwork> {
-  const host = await createHostNetwork({
+  const host = await platform.hostNetwork.open({
     underlayAddress: address,
     partial: true,
     ...(standIn && { standIn }),
     ...(dataPathPort !== undefined && { vxlanPort: dataPathPort }),
-    logger: {
-      info: (message, fields = {}) => logger.info(fields, message),
-      warn: (message, fields = {}) => logger.warn(fields, message),
-    },
+    logger,
   });
   const { overlay, reason = "" } = host.capabilities;
   if (overlay) return host;
@@ -170,6 +174,7 @@ class HostNodeNetworks implements NodeNetworks {
   readonly wireGuardKey: string | undefined;
   readonly #host: HostNetwork;
   readonly #marker: OverlayMarker;
+  readonly #platform: Platform;
   readonly #logger: Logger;
   readonly #translator;
   readonly #changes: ChangeQueue;
@@ -180,8 +185,9 @@ class HostNodeNetworks implements NodeNetworks {
   constructor(
     host: HostNetwork,
     marker: OverlayMarker,
-    { nodeId, address, conditions, logger }: NodeNetworksOptions,
+    { nodeId, address, conditions, platform, logger }: NodeNetworksOptions,
   ) {
+    this.#platform = platform;
     this.#marker = marker;
     this.#host = host;
     this.#logger = logger;
@@ -189,7 +195,7 @@ class HostNodeNetworks implements NodeNetworks {
     this.drivers = [isIPv6(address) ? "overlay-over-ipv6" : "overlay", ...(ipv6 ? ["ipv6"] : [])];
     this.wireGuardKey = publicKey;
     if (reason !== undefined)
-      logger.info({ reason }, "this node does not support encrypted networks");
+      logger.info("this node does not support encrypted networks", { reason });
     this.#translator = createNetworkTranslator({
       ownNodeId: nodeId,
       mtu: address.startsWith("127.") || address === "::1" ? LOOPBACK_NETWORK_MTU : undefined,
@@ -197,7 +203,7 @@ class HostNodeNetworks implements NodeNetworks {
     this.#metrics = new NetworkMetrics(host);
     this.#changes = new ChangeQueue(host, (error) => {
       this.#metrics.failures += 1;
-      logger.warn({ error: messageOf(error) }, "network change not applied yet; it is retried");
+      logger.warn("network change not applied yet; it is retried", { error: messageOf(error) });
     });
     this.#report = (list) => {
       this.#conditions = list;
@@ -206,7 +212,7 @@ class HostNodeNetworks implements NodeNetworks {
     host.subscribe(() => {
       this.#report(networkConditions(host, (id) => this.#translator.network(id)?.spec.name));
       const waiting = host.obstacles.filter(({ kind }) => kind === "member" || kind === "service");
-      if (waiting.length > 0) logger.warn({ waiting }, "parts of networks are not in effect yet");
+      if (waiting.length > 0) logger.warn("parts of networks are not in effect yet", { waiting });
     });
   }
 
@@ -227,10 +233,10 @@ class HostNodeNetworks implements NodeNetworks {
   hostChanged(host: string, isLost: boolean): void {
     const done = isLost ? this.#host.hostLost(host) : this.#host.hostReturned(host);
     done.catch((error: unknown) => {
-      this.#logger.warn(
-        { host, error: messageOf(error) },
-        "the tasks of a failed or returned node may get wrong connections",
-      );
+      this.#logger.warn("the tasks of a failed or returned node may get wrong connections", {
+        host,
+        error: messageOf(error),
+      });
     });
   }
 
@@ -256,8 +262,7 @@ class HostNodeNetworks implements NodeNetworks {
   describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes"> {
     return {
       overlayMtu: this.#host.capabilities.mtu,
-      hostRoutes: readHostRoutes(),
-      ipv6HostRoutes: readIpv6HostRoutes(),
+      ...this.#platform.hostNetwork.routes(),
     };
   }
 
@@ -303,7 +308,8 @@ class HostNodeNetworks implements NodeNetworks {
    * The managers remove the task from load balancing on all nodes when they stop it. Waits until that has taken effect.
    */
   async leave(task: Task, { signal }: { readonly signal: AbortSignal }): Promise<void> {
-    if (task.addresses !== undefined) await sleep(TRAFFIC_DRAIN_MS, undefined, { signal });
+    if (task.addresses !== undefined)
+      await sleep(this.#platform.clock, TRAFFIC_DRAIN_MS, { signal });
   }
 
   async close(options: { readonly keep: boolean }): Promise<void> {
@@ -314,10 +320,10 @@ class HostNodeNetworks implements NodeNetworks {
   /** @throws ExecutorError `temporary` if the programs of the host hang. */
   #untilApplied(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => {
+      const cancel = this.#platform.clock.setTimer(NETWORK_CHANGES_WAIT_MS, () => {
         reject(new ExecutorError("temporary", "this node is still changing its networks"));
-      }, NETWORK_CHANGES_WAIT_MS);
-      void this.#changes.applied.then(resolve).finally(() => clearTimeout(timer));
+      });
+      void this.#changes.applied.then(resolve).finally(cancel);
     });
   }
 }

@@ -1,9 +1,7 @@
-import { readFile } from "node:fs/promises";
 import * as z from "zod";
-import { replaceFile } from "../../system/data-directory/replace-file.ts";
 import { codeOf, messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
-import { PortClaims } from "../../system/port-claims.ts";
+import type { Disk, Platform, PortClaims } from "../../base/platform.ts";
 
 /** A port of a service, as the tasks of some networks name it. The service need not exist. */
 export interface Destination {
@@ -25,6 +23,8 @@ export interface Reservation {
   readonly links: readonly Link[];
 }
 
+type PortsPlatform = Pick<Platform, "disk" | "hostNetwork">;
+
 const port = z.number().int().min(1).max(65_535);
 const fileSchema = z.record(
   z.string(),
@@ -41,16 +41,24 @@ export function keyOf({ networkIds, name, port }: Destination): string {
 }
 
 /** Reads the ports that an earlier process has reserved. A damaged file counts as empty. */
-export async function openLocalPorts(file: string, logger: Logger): Promise<LocalPorts> {
+export async function openLocalPorts(
+  platform: PortsPlatform,
+  file: string,
+  logger: Logger,
+): Promise<LocalPorts> {
   try {
-    return new LocalPorts(file, fileSchema.parse(JSON.parse(await readFile(file, "utf8"))));
+    return new LocalPorts(
+      platform,
+      file,
+      fileSchema.parse(JSON.parse(await platform.disk.read(file))),
+    );
   } catch (error) {
     if (codeOf(error) !== "ENOENT")
       logger.warn(
-        { file, error: messageOf(error) },
         "the ports of running tasks are unknown, so these get no traffic: replace them with docker service update --force",
+        { file, error: messageOf(error) },
       );
-    return new LocalPorts(file, {});
+    return new LocalPorts(platform, file, {});
   }
 }
 
@@ -62,12 +70,19 @@ export class LocalPorts {
   readonly #links = new Map<string, Link>();
   /** The number of tasks that use each port. */
   readonly #users = new Map<number, number>();
-  readonly #claims = new PortClaims();
+  readonly #claims: PortClaims;
+  readonly #disk: Disk;
   #choosing: Promise<unknown> = Promise.resolve();
   #writing: Promise<unknown> = Promise.resolve();
   #nextWrite: Promise<void> | undefined;
 
-  constructor(file: string, stored: Readonly<Record<string, Reservation>>) {
+  constructor(
+    { disk, hostNetwork }: PortsPlatform,
+    file: string,
+    stored: Readonly<Record<string, Reservation>>,
+  ) {
+    this.#disk = disk;
+    this.#claims = hostNetwork.claimPorts();
     this.#file = file;
     for (const [taskId, reservation] of Object.entries(stored)) this.#add(taskId, reservation);
   }
@@ -171,7 +186,7 @@ export class LocalPorts {
     if (this.#nextWrite !== undefined) return this.#nextWrite;
     const written = this.#writing.then(() => {
       this.#nextWrite = undefined;
-      return replaceFile(this.#file, JSON.stringify(Object.fromEntries(this.#ofTask)));
+      return this.#disk.replace(this.#file, JSON.stringify(Object.fromEntries(this.#ofTask)));
     });
     this.#nextWrite = written;
     this.#writing = written.catch(() => undefined);

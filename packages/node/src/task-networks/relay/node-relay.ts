@@ -1,14 +1,14 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Relay, RelayChange } from "@waggle/relay";
 import { ExecutorError } from "@waggle/swarm-agent";
 import type { Agent, LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@waggle/swarm-agent";
 import { STACK_LABEL, type Task, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
+import { type Clock, sleep } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
 import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
-import { LOOPBACK } from "../../system/port-claims.ts";
+import { LOOPBACK } from "../../base/ip-address.ts";
 import { PortConditions } from "./port-conditions.ts";
 import { type Overlay, PublishedPorts } from "./published-ports.ts";
 import { type LocalTask, Routes, type RoutesOptions } from "./routes.ts";
@@ -19,6 +19,7 @@ export interface NodeRelayOptions extends Pick<RoutesOptions, "nodeId" | "hasOve
   readonly conditions: Pick<Conditions, "set">;
   readonly ports: LocalPorts;
   readonly overlay: Overlay;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -49,7 +50,7 @@ export class NodeRelay implements TaskRelay {
     const { ports, relay } = this.#options;
     const known = this.#routes?.index.services;
     if (update.changed.some(({ kind, id }) => kind === "endpoint" && known?.has(id) !== true))
-      this.#serviceAddedAtMs = performance.now();
+      this.#serviceAddedAtMs = this.#options.clock.awake();
     const routes = (update.complete ? undefined : this.#routes) ?? this.#newRoutes();
     this.#routes = routes;
     routes.update(update);
@@ -151,7 +152,8 @@ export class NodeRelay implements TaskRelay {
 
   /** The managers remove the task from load balancing on all nodes when they stop it. Waits until that has taken effect. */
   async leave(task: Task, { signal }: StepOptions): Promise<void> {
-    if (task.targetPorts !== undefined) await sleep(TRAFFIC_DRAIN_MS, undefined, { signal });
+    if (task.targetPorts !== undefined)
+      await sleep(this.#options.clock, TRAFFIC_DRAIN_MS, { signal });
   }
 
   #newRoutes(): Routes {
@@ -199,12 +201,12 @@ export class NodeRelay implements TaskRelay {
 
   /** `docker stack deploy` creates its services one after the other. Waits until no more arrive. */
   async #untilQuiet(signal: AbortSignal): Promise<void> {
-    const deadlineMs = performance.now() + STACK_WAIT_MS_MAX;
+    const deadlineMs = this.#options.clock.awake() + STACK_WAIT_MS_MAX;
     for (;;) {
       const leftMs =
-        Math.min(this.#serviceAddedAtMs + STACK_QUIET_MS, deadlineMs) - performance.now();
+        Math.min(this.#serviceAddedAtMs + STACK_QUIET_MS, deadlineMs) - this.#options.clock.awake();
       if (leftMs <= 0) return;
-      await sleep(leftMs, undefined, { signal });
+      await sleep(this.#options.clock, leftMs, { signal });
     }
   }
 
@@ -216,7 +218,7 @@ export class NodeRelay implements TaskRelay {
   async #follow(applied: Promise<void>, { listeners }: RelayChange): Promise<void> {
     const error = await applied.then(() => undefined, messageOf);
     if (error !== undefined)
-      this.#options.logger.warn({ error }, "a change of the relay is not in effect");
+      this.#options.logger.warn("a change of the relay is not in effect", { error });
     if (listeners === undefined) return;
     this.#conditions.note(listeners, error);
     this.#report();

@@ -5,7 +5,7 @@ import type { NetworkMember, NetworkService, TargetPort } from "@waggle/swarm-st
 import { Declared } from "./declared.ts";
 import type { Link } from "./local-ports.ts";
 import { NetworkIndex } from "./network-index.ts";
-import { LOOPBACK } from "../../system/port-claims.ts";
+import { LOOPBACK } from "../../base/ip-address.ts";
 import { idOf, planService, type ServicePlan } from "./service-plan.ts";
 
 export interface LocalTask {

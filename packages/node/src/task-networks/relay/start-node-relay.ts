@@ -1,8 +1,8 @@
-import { rm } from "node:fs/promises";
-import { networkInterfaces } from "node:os";
+import { isIPv6 } from "node:net";
 import { join } from "node:path";
 import type { Relay } from "@waggle/relay";
 import { parseAddress } from "@waggle/transport";
+import type { Disk, Platform } from "../../base/platform.ts";
 import type { NodeNetworks } from "../overlay/node-networks.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { NodeContext } from "../../base/context.ts";
@@ -23,22 +23,23 @@ export interface RunningRelay {
 }
 
 export async function startNodeRelay(
-  { dataDirectory, program, logger, conditions, stopsTasks = false }: NodeContext,
+  { dataDirectory, program, platform, logger, conditions, stopsTasks = false }: NodeContext,
   identity: IdentityStore,
   networks: NodeNetworks,
 ): Promise<RunningRelay> {
   const { nodeId, listenAddress } = identity.current;
   const file = join(dataDirectory, PORTS_FILE);
-  const ports = await openLocalPorts(file, logger);
+  const ports = await openLocalPorts(platform, file, logger);
   const relay = await openRelay({
     dataDirectory,
     program,
+    platform,
     identity,
     logger,
     endsWithNode: stopsTasks,
   });
   const hasOverlay = networks.drivers.length > 0;
-  const host = publishedHost(parseAddress(listenAddress).host);
+  const host = publishedHost(platform, parseAddress(listenAddress).host);
   const routing = new NodeRelay({
     nodeId,
     hasOverlay,
@@ -47,11 +48,12 @@ export async function startNodeRelay(
     ports,
     overlay: networks,
     conditions,
+    clock: platform.clock,
     logger,
   });
   // On most hosts, this spares the relay's process.
   const stopWatching =
-    hasOverlay && host === "::" ? whenHostHasIpv6(() => routing.serveIpv6()) : undefined;
+    hasOverlay && host === "::" ? whenHostHasIpv6(platform, () => routing.serveIpv6()) : undefined;
   return {
     relay,
     routing,
@@ -60,23 +62,21 @@ export async function startNodeRelay(
       await relay.close(options);
       conditions.set("relay", []);
       ports.close();
-      if (!options.keep) await rm(file, { force: true });
+      if (!options.keep) await platform.disk.remove(file);
     },
   };
 }
 
 /** Ends the relay of a node that has not started it. A relay ends when its folder is deleted. */
-export async function endRelay(dataDirectory: string): Promise<void> {
-  for (const name of ["relay", PORTS_FILE])
-    await rm(join(dataDirectory, name), { recursive: true, force: true });
+export async function endRelay(disk: Disk, dataDirectory: string): Promise<void> {
+  for (const name of ["relay", PORTS_FILE]) await disk.remove(join(dataDirectory, name));
 }
 
 /**
  * Published ports are open on all addresses, as in Docker. A node that listens on loopback keeps them there: it may
  * share its machine with other nodes, and is not meant to be reached from outside.
  */
-function publishedHost(listenHost: string): string {
+function publishedHost({ network }: Platform, listenHost: string): string {
   if (listenHost.startsWith("127.") || listenHost === "::1") return listenHost;
-  const addresses = Object.values(networkInterfaces()).flat();
-  return addresses.some((address) => address?.family === "IPv6") ? "::" : "0.0.0.0";
+  return network.addresses().some(({ address }) => isIPv6(address)) ? "::" : "0.0.0.0";
 }

@@ -9,6 +9,8 @@ import {
   readIdentity,
 } from "../../../src/base/identity/identity-file.ts";
 import { createLogKey, type Identity } from "../../../src/base/identity/identity.ts";
+import { systemDisk } from "../../../src/system/disk.ts";
+import { systemPlatform } from "../../../src/system/platform.ts";
 import { nodeId } from "../../support/local-store.ts";
 import { credentialsOf, ROOT, TRUST } from "../../support/test-authority.ts";
 
@@ -23,7 +25,7 @@ const credentials = {
 const MANAGER: Identity = {
   version: 2,
   nodeId: nodeId(1),
-  manager: { raftId: 12, logKey: createLogKey() },
+  manager: { raftId: 12, logKey: createLogKey(systemPlatform.random) },
   credentials,
   trust: TRUST,
   listenAddress: "127.0.0.1:2377",
@@ -40,7 +42,8 @@ async function setup() {
   const directory = await mkdtemp(join(tmpdir(), "waggle-identity-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const path = join(directory, "identity.json");
-  const read = (text: string) => writeFile(path, text).then(() => readIdentity(directory));
+  const read = (text: string) =>
+    writeFile(path, text).then(() => readIdentity(systemDisk, directory));
   return { directory, path, read };
 }
 
@@ -84,6 +87,6 @@ test("without a checksum, a changed id, key, certificate or root is noticed", as
 test("the file of an earlier release is read, and gets a checksum", async () => {
   const { directory, path, read } = await setup();
   expect(await read(ofEarlierRelease(MANAGER))).toEqual(MANAGER);
-  await addChecksum(directory, MANAGER);
+  await addChecksum(systemDisk, directory, MANAGER);
   expect(JSON.parse(await readFile(path, "utf8"))).toHaveProperty("checksum");
 });

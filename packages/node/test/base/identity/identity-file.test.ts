@@ -10,6 +10,7 @@ import {
 } from "../../../src/base/identity/identity-file.ts";
 import type { Identity } from "../../../src/base/identity/identity.ts";
 import { IDENTITY_FILE_BYTES_MAX } from "../../../src/base/limits.ts";
+import { systemDisk } from "../../../src/system/disk.ts";
 
 const WORKER: Identity = {
   version: 1,
@@ -40,8 +41,8 @@ describe("the identity file", () => {
   const modeOf = async (file: string): Promise<number> => (await stat(file)).mode & 0o777;
 
   it("does not exist on a node without a swarm", async () => {
-    expect(await readIdentity(directory)).toBeUndefined();
-    expect(await readIdentity(join(directory, "missing"))).toBeUndefined();
+    expect(await readIdentity(systemDisk, directory)).toBeUndefined();
+    expect(await readIdentity(systemDisk, join(directory, "missing"))).toBeUndefined();
   });
 
   it.each([
@@ -49,8 +50,8 @@ describe("the identity file", () => {
     ["manager", MANAGER],
     ["manager of an earlier release", EARLIER_MANAGER],
   ])("is read as it was written: a %s", async (_what, identity) => {
-    await writeIdentity(directory, identity);
-    expect(await readIdentity(directory)).toEqual(identity);
+    await writeIdentity(systemDisk, directory, identity);
+    expect(await readIdentity(systemDisk, directory)).toEqual(identity);
     expect(await readdir(directory)).toEqual(["identity.json"]);
   });
 
@@ -60,31 +61,33 @@ describe("the identity file", () => {
       raftId: Number.MAX_SAFE_INTEGER - index,
       address: "a".repeat(300),
     }));
-    await writeIdentity(directory, { ...MANAGER, managers });
-    expect(unlockIdentity((await readIdentity(directory))!).managers).toHaveLength(1_000);
+    await writeIdentity(systemDisk, directory, { ...MANAGER, managers });
+    expect(unlockIdentity((await readIdentity(systemDisk, directory))!).managers).toHaveLength(
+      1_000,
+    );
   });
 
   it("is replaced as a whole", async () => {
-    await writeIdentity(directory, MANAGER);
-    await writeIdentity(directory, WORKER);
-    expect(await readIdentity(directory)).toEqual(WORKER);
+    await writeIdentity(systemDisk, directory, MANAGER);
+    await writeIdentity(systemDisk, directory, WORKER);
+    expect(await readIdentity(systemDisk, directory)).toEqual(WORKER);
   });
 
   it("can be read only by its owner, also if an old unfinished file had other rights", async () => {
     await writeFile(`${path}.new`, "half of an iden", { mode: 0o644 });
     await chmod(`${path}.new`, 0o644);
-    await writeIdentity(directory, MANAGER);
+    await writeIdentity(systemDisk, directory, MANAGER);
     expect(await modeOf(path)).toBe(0o600);
-    await writeIdentity(directory, WORKER);
+    await writeIdentity(systemDisk, directory, WORKER);
     expect(await modeOf(path)).toBe(0o600);
   });
 
   it("can be written after a crash left an unfinished file", async () => {
-    await writeIdentity(directory, WORKER);
+    await writeIdentity(systemDisk, directory, WORKER);
     await writeFile(`${path}.new`, '{"version":1,');
-    expect(await readIdentity(directory)).toEqual(WORKER);
-    await writeIdentity(directory, MANAGER);
-    expect(await readIdentity(directory)).toEqual(MANAGER);
+    expect(await readIdentity(systemDisk, directory)).toEqual(WORKER);
+    await writeIdentity(systemDisk, directory, MANAGER);
+    expect(await readIdentity(systemDisk, directory)).toEqual(MANAGER);
     expect(await readdir(directory)).toEqual(["identity.json"]);
   });
 
@@ -98,7 +101,7 @@ describe("the identity file", () => {
     ["too large", JSON.stringify(plain()) + " ".repeat(IDENTITY_FILE_BYTES_MAX)],
   ])("that is %s is refused as damaged, and not changed", async (_what, text) => {
     await writeFile(path, text);
-    await expect(readIdentity(directory)).rejects.toMatchObject({
+    await expect(readIdentity(systemDisk, directory)).rejects.toMatchObject({
       name: "NodeError",
       code: "damaged",
       message: expect.stringContaining(path) as string,
@@ -108,15 +111,15 @@ describe("the identity file", () => {
 
   it("that cannot be read is refused as damaged", async () => {
     await mkdir(path);
-    await expect(readIdentity(directory)).rejects.toMatchObject({ code: "damaged" });
+    await expect(readIdentity(systemDisk, directory)).rejects.toMatchObject({ code: "damaged" });
   });
 
   it("is removed with all keys, including an unfinished file", async () => {
-    await writeIdentity(directory, MANAGER);
+    await writeIdentity(systemDisk, directory, MANAGER);
     await writeFile(`${path}.new`, "with the swarm's secret in it");
-    await removeIdentity(directory);
+    await removeIdentity(systemDisk, directory);
     expect(await readdir(directory)).toEqual([]);
-    await removeIdentity(directory);
+    await removeIdentity(systemDisk, directory);
   });
 });
 

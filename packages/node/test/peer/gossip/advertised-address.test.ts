@@ -3,6 +3,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { formatAddress } from "@waggle/transport";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { followName } from "../../../src/peer/gossip/advertised-address.ts";
+import { systemPlatform } from "../../../src/system/platform.ts";
 
 const listening = { host: "127.0.0.1", port: 1 };
 
@@ -30,6 +31,7 @@ async function announcedFor(host: string, answers: readonly string[][]): Promise
   const announced: string[] = [];
   await followName(
     {
+      platform: systemPlatform,
       advertise: { host, port: 2 },
       listening,
       first: listening,

@@ -5,6 +5,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { startGossip } from "../../../src/peer/gossip/gossip-network.ts";
 import { PROTOCOLS } from "../../../src/peer/network/protocols.ts";
 import type { NodeNetwork } from "../../../src/peer/network/node-network.ts";
+import { systemPlatform } from "../../../src/system/platform.ts";
 import { createSilentLogger } from "../../support/silent-logger.ts";
 import { credentialsOf, openTestNetwork, TRUST } from "../../support/test-authority.ts";
 
@@ -41,6 +42,7 @@ it("starts before its advertised name is resolved, and announces the address lat
   const [network, peerNetwork] = [await open(), await open()];
   const peer = startPeer(peerNetwork);
   const gossip = await startGossip({
+    platform: systemPlatform,
     nodeId: "node",
     advertise: { host: "node.example", port: network.address.port },
     network,

@@ -1,6 +1,7 @@
 import type { Member } from "@waggle/gossip-swim";
 import { expect, test } from "vitest";
 import { LoadExchange } from "../../../src/peer/gossip/load-exchange.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 
 const load = { CPU: 0.5, Load1: 1, MemoryUsedBytes: 1, MemoryTotalBytes: 2 };
 
@@ -32,6 +33,7 @@ test("callers share one round of questions; only valid answers of the asked node
       },
     },
     () => Promise.resolve(load),
+    systemClock,
   );
   const [loads] = await Promise.all([exchange.loads(), exchange.loads()]);
   expect(loads).toMatchObject([

@@ -2,6 +2,7 @@ import type { Address, Connection } from "@waggle/transport";
 import { expect, test } from "vitest";
 import { dialMoved } from "../../../src/peer/network/dial-moved.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 
 const stored: Address = { host: "10.0.0.1", port: 1 };
 const announced: Address = { host: "10.0.0.2", port: 1 };
@@ -21,7 +22,9 @@ function setup(answers: Readonly<Record<string, "accepts" | "refuses" | "late">>
     return Promise.reject(new Error(`${to.host} refuses`));
   };
   const run = (addresses: Parameters<typeof dialMoved>[1]): Promise<string> =>
-    dialMoved({ dial }, addresses, "session/1", {}).then(({ remote }) => remote.host);
+    dialMoved({ dial, clock: systemClock }, addresses, "session/1", {}).then(
+      ({ remote }) => remote.host,
+    );
   return { dialled, destroyed, run, answerLate: (host: string) => late.resolve(connect(host)) };
 }
 

@@ -8,6 +8,7 @@ import { STRANGER_FRAME_BYTES_MAX } from "../../../src/peer/limits.ts";
 import { createJoinDialer } from "../../../src/protocols/join/dialer.ts";
 import { PROTOCOLS } from "../../../src/peer/network/protocols.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";
+import { systemNetwork } from "../../../src/system/network.ts";
 import { nodeId } from "../../support/local-store.ts";
 import { frameReader } from "../../support/memory-pair.ts";
 import {
@@ -147,7 +148,11 @@ describe("a node's network", () => {
     const manager = await open(asManager);
     const accepted = withResolvers<Connection>();
     manager.serve(PROTOCOLS.join.name, (connection) => accepted.resolve(connection));
-    const dialer = createJoinDialer({ fingerprint: "", secret: "", pinsAuthority: true });
+    const dialer = createJoinDialer(systemNetwork, {
+      fingerprint: "",
+      secret: "",
+      pinsAuthority: true,
+    });
     const connection = await dialer.dial(manager.address, new AbortController().signal);
     await connection.send(new Uint8Array(STRANGER_FRAME_BYTES_MAX + 1));
     expect(await (await accepted.promise).closed).toMatchObject({ code: "frame-too-large" });

@@ -6,6 +6,7 @@ import { createRpcClient, type RpcClient } from "../../../src/peer/rpc/client.ts
 import { encodeRpc } from "../../../src/peer/rpc/messages.ts";
 import { serveRpc } from "../../../src/peer/rpc/server.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryServer, frameReader, settle } from "../../support/memory-pair.ts";
 
 const never = new Promise<never>(() => undefined);
@@ -28,7 +29,7 @@ describe("an RPC client", () => {
       createRpcClient(() => {
         dials += 1;
         return server.dial();
-      }),
+      }, systemClock),
     );
     return { server, client, dials: () => dials };
   }
@@ -66,7 +67,7 @@ describe("an RPC client", () => {
       createRpcClient(() => {
         dials += 1;
         return dials === 1 ? Promise.reject(new NodeError("unavailable", "away")) : server.dial();
-      }),
+      }, systemClock),
     );
     await expect(client.call("echo", 1)).rejects.toMatchObject({
       name: "RpcLostError",
@@ -137,7 +138,7 @@ describe("an RPC client", () => {
 
   it("refuses calls above the limit, which includes calls that wait for the connection", async () => {
     const dialled = withResolvers<Connection>();
-    const client: RpcClient = createRpcClient(() => dialled.promise);
+    const client: RpcClient = createRpcClient(() => dialled.promise, systemClock);
     const calls = Array.from({ length: RPC_CALLS_IN_FLIGHT_MAX }, () => client.call("hang", null));
     const waiting = Promise.allSettled(calls);
     await expect(client.call("one too many", null)).rejects.toMatchObject({ code: "unavailable" });
@@ -168,7 +169,7 @@ describe("an RPC client", () => {
   it("closes a connection that opens after it was closed", async () => {
     const server = own(await createMemoryServer());
     const gate = withResolvers<undefined>();
-    const client = createRpcClient(() => gate.promise.then(() => server.dial()));
+    const client = createRpcClient(() => gate.promise.then(() => server.dial()), systemClock);
     const call = expect(client.call("late", null)).rejects.toMatchObject({ name: "RpcLostError" });
     client.close();
     gate.resolve(undefined);

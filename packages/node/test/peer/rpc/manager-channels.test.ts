@@ -8,6 +8,7 @@ import {
   createManagerChannels,
 } from "../../../src/peer/rpc/manager-channels.ts";
 import { serveRpc } from "../../../src/peer/rpc/server.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryServer, type MemoryServer, settle } from "../../support/memory-pair.ts";
 
 describe("the channels to other managers", () => {
@@ -31,7 +32,7 @@ describe("the channels to other managers", () => {
       dialled.push(to);
       return state.dial();
     };
-    channels = createManagerChannels({ dial: dialTo, dialAddress: dialTo });
+    channels = createManagerChannels({ clock: systemClock, dial: dialTo, dialAddress: dialTo });
     return { channels, state, dialled, accepted };
   }
 

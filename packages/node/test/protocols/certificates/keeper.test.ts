@@ -4,6 +4,8 @@ import { CertificateKeeper } from "../../../src/protocols/certificates/keeper.ts
 import { IdentityStore } from "../../../src/base/identity/identity-store.ts";
 import type { Identity } from "../../../src/base/identity/identity.ts";
 import { IDENTITY_RETRY_MS } from "../../../src/base/limits.ts";
+import { systemClock } from "../../../src/system/clock.ts";
+import { systemPlatform } from "../../../src/system/platform.ts";
 import { nodeId } from "../../support/local-store.ts";
 import { createSilentLogger } from "../../support/silent-logger.ts";
 import { credentialsOf, DAY_MS, gossipRing, ROOT, TRUST } from "../../support/test-authority.ts";
@@ -23,9 +25,10 @@ const WAIT = { timeout: 30_000 };
 /** Runs the keeper of a worker whose certificate is due. `onRequest` returns the leader's time. */
 function keep(onRequest: (identity: IdentityStore, keyHash: string) => number) {
   const logger = createSilentLogger();
-  const identity = new IdentityStore(worker, () => Promise.resolve(), logger);
+  const identity = new IdentityStore(worker, () => Promise.resolve(), logger, systemClock);
   const stopped = new AbortController();
   const keeper = new CertificateKeeper({
+    platform: systemPlatform,
     identity,
     local: () => [],
     remote: () => [
@@ -92,7 +95,7 @@ it("a certificate counts as stored only after a write has succeeded, which is tr
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const write = vi.fn(() => Promise.resolve()).mockRejectedValueOnce(new Error("disk full"));
-  const identity = new IdentityStore(worker, write, createSilentLogger());
+  const identity = new IdentityStore(worker, write, createSilentLogger(), systemClock);
   const credentials = credentialsOf("worker");
   await expect(identity.update({ credentials })).rejects.toThrow("disk full");
   expect(identity.stored.credentials).toBe(due);

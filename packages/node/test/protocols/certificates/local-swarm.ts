@@ -22,7 +22,9 @@ import {
 import { onTestFinished } from "vitest";
 import { authorityCrypto } from "../../../src/protocols/certificates/crypto.ts";
 import { describeNode } from "../../../src/roles/describe-node.ts";
+import { installedProgram } from "../../../src/system/program.ts";
 import type { Credentials } from "../../../src/base/identity/identity.ts";
+import { systemPlatform } from "../../../src/system/platform.ts";
 import { nodeId } from "../../support/local-store.ts";
 import { createMemoryPair, settle } from "../../support/memory-pair.ts";
 
@@ -31,14 +33,13 @@ export const MANAGER_ID = nodeId(1);
 /** A node's key with its certificate. */
 export type Holder = SessionPeer & { readonly type: "member"; readonly credentials: Credentials };
 
-const described = describeNode({
-  version: "0.0.0",
-  hostname: "n",
-  address: "127.0.0.1:1",
-  networks: [],
-  genericResources: [],
-  labels: {},
-});
+const described = describeNode(
+  { hostname: "n", program: installedProgram(), platform: systemPlatform },
+  {
+    address: "127.0.0.1:1",
+    networks: [],
+  },
+);
 
 /** One manager with real cryptography, without Raft and network. Its timers run in virtual time. */
 export class LocalSwarm {
@@ -67,7 +68,7 @@ export class LocalSwarm {
         probeNow: () => undefined,
       },
       channels: { call: () => Promise.resolve(), probe: () => Promise.resolve() },
-      crypto: authorityCrypto,
+      crypto: authorityCrypto(systemPlatform),
       sharedSecret,
       newId: createObjectId,
       newRaftId: () => 2,

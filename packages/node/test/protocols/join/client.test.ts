@@ -42,6 +42,7 @@ async function setup(
   const joiner = network.transport("joiner");
   const abort = new AbortController();
   const options = (...hosts: string[]): JoinOptions => ({
+    now: Date.now,
     remotes: hosts.map((host) => ({ host, port: 1 })),
     dial: (to, signal) => joiner.dial(to, { protocol: "join/1", signal }),
     parseAddress,

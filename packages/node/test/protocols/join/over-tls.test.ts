@@ -12,6 +12,8 @@ import {
 import { createJoinServer } from "../../../src/protocols/join/server.ts";
 import { JOIN_CONVERSATIONS_MAX } from "../../../src/protocols/limits.ts";
 import { PROTOCOLS } from "../../../src/peer/network/protocols.ts";
+import { systemClock } from "../../../src/system/clock.ts";
+import { systemNetwork } from "../../../src/system/network.ts";
 import { LocalSwarm, MANAGER_ID } from "../certificates/local-swarm.ts";
 import { frameReader } from "../../support/memory-pair.ts";
 import {
@@ -31,6 +33,7 @@ async function setup() {
   const trust = manager.certificates.trustOf(MANAGER_ID)!;
   const network = await openTestNetwork({ credentials, trust });
   const serve = createJoinServer({
+    clock: systemClock,
     manager,
     cluster: () => swarm.cluster,
     swarmSecret: undefined,
@@ -43,7 +46,7 @@ async function setup() {
     secret: swarm.cluster.joinSecrets.worker,
     pinsAuthority: true,
   };
-  const { dial, close } = createJoinDialer(token);
+  const { dial, close } = createJoinDialer(systemNetwork, token);
   onTestFinished(close);
   const request = {
     ...JOIN,
@@ -52,6 +55,7 @@ async function setup() {
   };
   const join = (to: Address, secret = token.secret) =>
     requestJoin({
+      now: Date.now,
       remotes: [to],
       dial,
       parseAddress,

@@ -11,6 +11,7 @@ import { createJoinServer } from "../../../src/protocols/join/server.ts";
 import { JOIN_TIMEOUT_MS } from "../../../src/protocols/limits.ts";
 import { nodeKeyOf } from "../../../src/peer/network/shared-keys.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryPair, frameReader } from "../../support/memory-pair.ts";
 import { ACCEPTED_MANAGER, ACCEPTED_WORKER, JOIN } from "./messages.ts";
 
@@ -56,6 +57,7 @@ async function setup(
   };
   const managers = () => ACCEPTED_MANAGER.managers;
   const served = createJoinServer({
+    clock: systemClock,
     manager: { joins, managers, certificates: {} as never },
     cluster: () => ({ joinSecrets: { worker: "w".repeat(25), manager: "m".repeat(25) } }),
     isThisMachine: () => false,

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import type { StreamedLine } from "../../../src/protocols/logs/messages.ts";
 import { followResumed } from "../../../src/protocols/logs/resume.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 
 const line = (text: string, timestampMs: number): StreamedLine => ({
   stream: "stdout",
@@ -30,7 +31,14 @@ async function follow(logs: readonly (readonly Part[] | Error)[], newFor = 0) {
     return read(log);
   };
   try {
-    for await (const lines of followResumed({ open, isNew, hasEnded, signal, delayMs: 0 })) {
+    for await (const lines of followResumed({
+      clock: systemClock,
+      open,
+      isNew,
+      hasEnded,
+      signal,
+      delayMs: 0,
+    })) {
       texts.push(...lines.map(({ text }) => Buffer.from(text).toString()));
     }
     return { opened, texts, error: undefined };

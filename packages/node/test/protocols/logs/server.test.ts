@@ -14,6 +14,7 @@ import {
 } from "../../../src/protocols/logs/messages.ts";
 import { createLogServer, type TaskLogSource } from "../../../src/protocols/logs/server.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryPair, frameReader, settle } from "../../support/memory-pair.ts";
 
 const REQUEST: LogRequest = { taskId: "t".repeat(25), stdout: true, stderr: true, follow: false };
@@ -63,7 +64,7 @@ describe("a log server", () => {
     [true, "a=b"],
     [undefined, undefined],
   ])("sends attributes only to a client that reads them: %s", async (attributes, expected) => {
-    const server = createLogServer(async function* () {
+    const server = createLogServer(systemClock, async function* () {
       yield await Promise.resolve({ ...line("one"), attributes: "a=b" });
     });
     const { near, accepted, read } = await open(server);
@@ -75,7 +76,7 @@ describe("a log server", () => {
 
   it("sends the requested lines and closes the connection", async () => {
     const requests: LogRequest[] = [];
-    const server = createLogServer((request, options) => {
+    const server = createLogServer(systemClock, (request, options) => {
       requests.push(request);
       return lines("one", "two")(request, options);
     });
@@ -89,7 +90,7 @@ describe("a log server", () => {
   });
 
   it("sends the reason if a stream failed", async () => {
-    const server = createLogServer(() => {
+    const server = createLogServer(systemClock, () => {
       throw new TypeError("no such task");
     });
     const { near, read } = await open(server);
@@ -100,7 +101,7 @@ describe("a log server", () => {
   });
 
   it("refuses an invalid request", async () => {
-    const { near, read } = await open(createLogServer(lines()));
+    const { near, read } = await open(createLogServer(systemClock, lines()));
     await near.send(Buffer.from("garbage"));
     const frame = await read();
     expect(() => decodeLogMessage(frame!)).toThrow("an invalid log request");
@@ -108,7 +109,7 @@ describe("a log server", () => {
 
   it("stops reading the output when the client disconnects", async () => {
     const { source, ended } = endless();
-    const { near, accepted, read } = await open(createLogServer(source));
+    const { near, accepted, read } = await open(createLogServer(systemClock, source));
     await near.send(encodeLogRequest(REQUEST));
     await read();
     near.destroy();
@@ -117,7 +118,7 @@ describe("a log server", () => {
   });
 
   it("serves a limited number of streams at the same time", async () => {
-    const server = createLogServer(lines("served"));
+    const server = createLogServer(systemClock, lines("served"));
     const idle = await Promise.all(Array.from({ length: LOG_STREAMS_MAX }, () => open(server)));
     const refused = await open(server);
     const frame = await refused.read();
@@ -137,7 +138,7 @@ describe("a log server", () => {
 
   it("disconnects a client that sends no request, and accepts another one", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-    const { near, accepted } = await open(createLogServer(lines()));
+    const { near, accepted } = await open(createLogServer(systemClock, lines()));
     vi.advanceTimersByTime(LOG_REQUEST_TIMEOUT_MS);
     await accepted;
     expect(await near.closed).toMatchObject({ code: "broken" });
@@ -145,7 +146,7 @@ describe("a log server", () => {
 
   it("has no timeout for streams with `follow`", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-    const { near, accepted, read } = await open(createLogServer(endless().source));
+    const { near, accepted, read } = await open(createLogServer(systemClock, endless().source));
     await near.send(encodeLogRequest(REQUEST));
     await read();
     expect(vi.getTimerCount()).toBe(0);
@@ -156,7 +157,7 @@ describe("a log server", () => {
   it("sends lines together, and waits for a slow client", async () => {
     const size = LOG_BATCH_BYTES / 4;
     let given = 0;
-    const server = createLogServer(async function* (_request, { onBacklog }) {
+    const server = createLogServer(systemClock, async function* (_request, { onBacklog }) {
       onBacklog?.(40);
       for (; given < 40; given += 1) yield await Promise.resolve(line("x".repeat(size)));
     });
@@ -177,7 +178,7 @@ describe("a log server", () => {
 
   it("splits long lines for managers that read one line per frame", async () => {
     const text = "x".repeat(LOG_SINGLE_LINE_BYTES_MAX) + "y";
-    const { near, read } = await open(createLogServer(lines(text, "")));
+    const { near, read } = await open(createLogServer(systemClock, lines(text, "")));
     await near.send(encodeLogRequest(REQUEST));
     expect(textsOf(await read())).toEqual([text.slice(0, -1)]);
     expect(textsOf(await read())).toEqual(["y"]);

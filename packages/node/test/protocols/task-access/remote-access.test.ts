@@ -11,6 +11,7 @@ import {
 import { Channel } from "../../../src/protocols/task-access/channel.ts";
 import { createRemoteAccess } from "../../../src/protocols/task-access/client.ts";
 import { createAccessServer } from "../../../src/protocols/task-access/server.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryPair, createMemoryServer, settle } from "../../support/memory-pair.ts";
 import { createSilentLogger } from "../../support/silent-logger.ts";
 
@@ -25,6 +26,7 @@ const FRAME = new Uint8Array(ACCESS_FRAME_BYTES);
 async function connect(task: Partial<TaskAccess>) {
   const signals: AbortSignal[] = [];
   const node = createAccessServer({
+    clock: systemClock,
     taskAccess: (_taskId, signal) => {
       signals.push(signal);
       return Promise.resolve(task as TaskAccess);

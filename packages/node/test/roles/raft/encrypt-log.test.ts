@@ -8,6 +8,9 @@ import type { Identity } from "../../../src/base/identity/identity.ts";
 import { encryptLog } from "../../../src/roles/raft/encrypt-log.ts";
 import { openLog } from "../../../src/roles/raft/open-log.ts";
 import { filesWith } from "@waggle/test-hosts";
+import { systemClock } from "../../../src/system/clock.ts";
+import { systemDisk } from "../../../src/system/disk.ts";
+import { systemPlatform } from "../../../src/system/platform.ts";
 import { createSilentLogger } from "../../support/silent-logger.ts";
 
 it("an unencrypted log is replaced whole, also if the first attempt is interrupted", async () => {
@@ -21,12 +24,12 @@ it("an unencrypted log is replaced whole, also if the first attempt is interrupt
     data,
   }));
   const hardState = { term: term(3), vote: raftId(7), commit: logIndex(4) };
-  const plain = await openLog(join(dataDirectory, "raft"), () => ({}));
+  const plain = await openLog(systemDisk, join(dataDirectory, "raft"), () => ({}));
   await plain.append({ hardState, entries, sync: true });
   await plain.close();
-  const context = { dataDirectory, logger: createSilentLogger() };
+  const context = { dataDirectory, platform: systemPlatform, logger: createSilentLogger() };
   const start = (write: () => Promise<void>) =>
-    new IdentityStore({ manager: { raftId: 7 } } as Identity, write, context.logger);
+    new IdentityStore({ manager: { raftId: 7 } } as Identity, write, context.logger, systemClock);
 
   const crashing = start(() => Promise.reject(new Error("crash")));
   await expect(encryptLog(context, crashing)).rejects.toThrow("crash");
@@ -37,7 +40,11 @@ it("an unencrypted log is replaced whole, also if the first attempt is interrupt
   await encryptLog(context, identity);
   expect(await readdir(dataDirectory)).toEqual([identity.stored.manager?.logFolder]);
   expect(await filesWith(dataDirectory, "clear text")).toEqual([]);
-  const log = await openLog(join(dataDirectory, "raft-0"), () => identity.stored.manager!);
+  const log = await openLog(
+    systemDisk,
+    join(dataDirectory, "raft-0"),
+    () => identity.stored.manager!,
+  );
   const stored = log.initial();
   await log.close();
   expect(stored.hardState).toEqual(hardState);

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { findLaterLog } from "../../../src/roles/raft/log-position.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 
 const own = { term: 5, index: 40, unconfirmed: 0 };
 const managers = [2, 3, 4].map((raftId) => ({
@@ -14,7 +15,7 @@ async function latest(...answers: unknown[]): Promise<number | undefined> {
     const answer = answers[raftId - 2];
     return answer === undefined ? Promise.reject(new Error("down")) : Promise.resolve(answer);
   };
-  return (await findLaterLog(own, managers, { call }))?.raftId;
+  return (await findLaterLog(own, managers, { call }, systemClock))?.raftId;
 }
 
 it("finds the latest log of the managers that answer: the last term counts before the index", async () => {

@@ -3,7 +3,7 @@ import { createLogRoom } from "../../../src/roles/raft/log-room.ts";
 
 test("changes are refused while the disk has no room for the log, with the missing space", async () => {
   let free = 3e6;
-  const room = createLogRoom("/data/raft", () => Promise.resolve(free));
+  const room = createLogRoom({ freeBytes: () => Promise.resolve(free) }, "/data/raft");
   await room.check();
   room.reportFull();
   const refusal = /\/data\/raft needs 4 MB and has 3 MB\. Nothing was changed\./;

@@ -2,8 +2,9 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { systemPlatform } from "../../../src/system/platform.ts";
 import { type LocalPorts, openLocalPorts } from "../../../src/task-networks/relay/local-ports.ts";
-import { PortClaims } from "../../../src/system/port-claims.ts";
+import { LockedPorts } from "../../../src/system/port-claims.ts";
 import { createSilentLogger } from "../../support/silent-logger.ts";
 
 const DB = { networkIds: ["back"], name: "db", port: 5432 };
@@ -19,14 +20,14 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 async function open(): Promise<LocalPorts> {
-  const ports = await openLocalPorts(file, createSilentLogger());
+  const ports = await openLocalPorts(systemPlatform, file, createSilentLogger());
   onTestFinished(() => ports.close());
   return ports;
 }
 
 /** Whether another node, which tries this port first, chooses it. */
 async function isChosenByOther(port: number): Promise<boolean> {
-  const other = new PortClaims(port);
+  const other = new LockedPorts(port);
   const chosen = await other.claimFree();
   other.close();
   return chosen === port;
@@ -50,7 +51,7 @@ test("other nodes avoid the ports of a task until it has ended, also after a res
   first.close();
   const next = await open();
   expect(await chosenByOthers()).toEqual([false, false]);
-  const release = vi.spyOn(PortClaims.prototype, "release");
+  const release = vi.spyOn(LockedPorts.prototype, "release");
   onTestFinished(() => release.mockRestore());
   next.release("a");
   expect(release.mock.calls).toEqual([[ports[0]!.localPort], [links[0]!.localPort]]);

@@ -3,6 +3,7 @@ import type { AgentListener } from "@waggle/swarm-agent";
 import type { NodeCondition, TaskStatus } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import type { Logger } from "../../../src/base/logger.ts";
+import { systemClock } from "../../../src/system/clock.ts";
 import type { LocalPorts } from "../../../src/task-networks/relay/local-ports.ts";
 import { NodeRelay } from "../../../src/task-networks/relay/node-relay.ts";
 import { relayed, service } from "./samples.ts";
@@ -25,6 +26,7 @@ function setup(failure?: Error) {
   };
   let conditions: readonly NodeCondition[] = [];
   const routing = new NodeRelay({
+    clock: systemClock,
     nodeId: "n1",
     hasOverlay: false,
     host: "::",

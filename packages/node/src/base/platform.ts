@@ -1,0 +1,118 @@
+import type { SystemInfo } from "@waggle/engine-api";
+import type { HostNetwork, HostNetworkOptions, NameStandInOptions } from "@waggle/host-network";
+import type { FileStoreOptions } from "@waggle/raft-storage/file";
+import type { Relay, RelayOptions } from "@waggle/relay";
+import type { Executor, RecordFiles } from "@waggle/swarm-agent";
+import type { DockerExecutor, DockerExecutorOptions } from "@waggle/swarm-agent/docker";
+import type { Entropy } from "@waggle/swarm-identity";
+import type { NodeDescription } from "@waggle/swarm-state";
+import type { Address, Transport } from "@waggle/transport";
+import type { TlsTransport, TlsTransportOptions } from "@waggle/transport/tls";
+import type { Host } from "./addresses.ts";
+import type { Clock } from "./clock.ts";
+import type { NodeContext, Tenancy } from "./context.ts";
+
+/** Everything that a node uses of its machine. `system/` is the real one, `testing/` a simulated one. */
+export interface Platform {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly disk: Disk;
+  readonly network: NetworkPort;
+  readonly executors: ExecutorPort;
+  readonly hostNetwork: HostNetworkPort;
+  readonly machine: Machine;
+  /** Waits for an `import()`. A simulation stops its clock meanwhile. */
+  readonly load: <T>(code: Promise<T>) => Promise<T>;
+}
+
+/** Nonces and salts do not come from here: they change nothing that a node does. */
+export interface Random extends Entropy {
+  /** A number from 0 to less than 1. Not for secrets. */
+  readonly next: () => number;
+}
+
+/** Errors have the `code` of the system. */
+export interface Disk {
+  /** Rejects with `EFBIG` if the file is larger than `bytesMax`. */
+  read(path: string, bytesMax?: number): Promise<string>;
+  /** Replaces a file atomically and syncs it. Only its owner can read it. A crash can leave `PATH.new` behind. */
+  replace(path: string, text: string): Promise<void>;
+  /** Removes a file, or a folder with its content, if it exists. */
+  remove(path: string): Promise<void>;
+  list(folder: string): Promise<readonly string[]>;
+  /** Makes the names in a folder durable. */
+  sync(folder: string): Promise<void>;
+  freeBytes(folder: string): Promise<number>;
+  /** How Raft logs use the disk. Default: as on a real one. */
+  readonly log?: Pick<FileStoreOptions, "vfs" | "segmentBytes" | "idleMarkMs" | "nowMs">;
+  /** The same for the agent's records. */
+  readonly records?: RecordFiles;
+}
+
+export interface NetworkPort extends Host {
+  /** Creates two transports that can listen on the same port. */
+  createTransports(
+    options: Pick<
+      TlsTransportOptions,
+      "authorize" | "connectionsMax" | "connectTimeoutMs" | "answerTimeoutMs"
+    >,
+  ): { readonly plain: Transport; readonly tls: Omit<TlsTransport, "stats" | "bind"> };
+  /** Opens a TCP connection and closes it. Rejects with the system's error, or with `ETIMEDOUT`. */
+  probe(address: Address): Promise<void>;
+}
+
+export interface ExecutorPort {
+  create(context: NodeContext, options: ExecutorOptions): readonly Executor[];
+  /** Removes the containers of a node that has left its swarm, and their networks in the Docker Engine. Never rejects. */
+  removeContainers(context: NodeContext, nodeId: string): Promise<void>;
+}
+
+export interface ExecutorOptions extends Pick<DockerExecutorOptions, "nodeId" | "relay"> {
+  readonly networks: NonNullable<DockerExecutorOptions["networks"]>;
+  /** Called when there is an executor for containers. */
+  readonly onDocker: (executor: DockerExecutor) => void;
+}
+
+/** The networks of tasks on the machine. */
+export interface HostNetworkPort {
+  open(options: HostNetworkOptions): Promise<HostNetwork>;
+  routes(): Pick<NodeDescription, "hostRoutes" | "ipv6HostRoutes">;
+  startNameStandIn(options: NameStandInOptions): void;
+  openRelay(options: RelayOptions): Promise<Relay>;
+  claimPorts(): PortClaims;
+}
+
+/** Local ports on which other processes will listen later. */
+export interface PortClaims {
+  /** Claims a port that is free for TCP and UDP. @throws if there is none. */
+  claimFree(): Promise<number>;
+  /** Claims a port that was chosen earlier. */
+  keep(port: number): void;
+  release(port: number): void;
+  /** Releases all ports. */
+  close(): void;
+}
+
+export interface Machine {
+  facts(): MachineFacts;
+  load(): Promise<MachineLoad>;
+  /** Whether the machine shuts down, so that no task will survive. Never rejects. */
+  isStopping(): Promise<boolean>;
+  /** Absent: nothing of earlier nodes is removed. */
+  openTenancy?(
+    context: Pick<NodeContext, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">,
+  ): Promise<Tenancy>;
+}
+
+export type MachineFacts = Pick<
+  SystemInfo,
+  "operatingSystem" | "osType" | "architecture" | "kernelVersion" | "cpus" | "memoryBytes"
+>;
+
+/** How busy a machine is; see `LoadJson`. */
+export interface MachineLoad {
+  readonly CPU: number;
+  readonly Load1: number;
+  readonly MemoryUsedBytes: number;
+  readonly MemoryTotalBytes: number;
+}

@@ -1,0 +1,40 @@
+import { uptime } from "node:os";
+import type { Clock } from "../base/clock.ts";
+
+/** How often {@link createMonotonicClock} checks whether the machine was suspended. */
+const SUSPENSION_CHECK_MS = 1_000;
+
+/**
+ * Returns milliseconds that only grow, and include the time while the machine was suspended. `performance.now()` stands
+ * still then.
+ */
+export function createMonotonicClock(
+  awakeMs: () => number = () => performance.now(),
+  uptimeMs: () => number = () => uptime() * 1_000,
+): () => number {
+  const offsetMs = uptimeMs() - awakeMs();
+  let checkedAtMs = awakeMs();
+  let suspendedMs = 0;
+  return () => {
+    const nowMs = awakeMs();
+    if (nowMs - checkedAtMs >= SUSPENSION_CHECK_MS) {
+      checkedAtMs = nowMs;
+      const apartMs = uptimeMs() - nowMs - offsetMs;
+      // Some systems give the uptime in whole seconds.
+      if (apartMs - suspendedMs > 2_000) suspendedMs = apartMs;
+    }
+    return nowMs + suspendedMs;
+  };
+}
+
+export const systemClock: Clock = {
+  now: () => Date.now(),
+  monotonic: createMonotonicClock(),
+  awake: () => performance.now(),
+  setTimer: (delayMs, call, options) => {
+    const timer = setTimeout(call, delayMs);
+    if (options?.ref === false) timer.unref();
+    return () => clearTimeout(timer);
+  },
+  soon: (call) => void setImmediate(call),
+};

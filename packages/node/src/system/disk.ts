@@ -1,0 +1,34 @@
+import { open, readdir, readFile, rename, rm, stat, statfs } from "node:fs/promises";
+import { dirname } from "node:path";
+import type { Disk } from "../base/platform.ts";
+
+export const systemDisk: Disk = {
+  read: async (path, bytesMax = Infinity) => {
+    if ((await stat(path)).size <= bytesMax) return readFile(path, "utf8");
+    throw Object.assign(new Error(`it has more than ${bytesMax} bytes`), { code: "EFBIG" });
+  },
+  replace: async (path, text) => {
+    const temporary = `${path}.new`;
+    const file = await open(temporary, "w", 0o600);
+    try {
+      // An existing file keeps its old mode.
+      await file.chmod(0o600);
+      await file.writeFile(text);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    await rename(temporary, path);
+    await systemDisk.sync(dirname(path));
+  },
+  remove: (path) => rm(path, { recursive: true, force: true }),
+  list: (folder) => readdir(folder),
+  sync: async (folder) => {
+    const handle = await open(folder, "r");
+    await handle.sync().finally(() => handle.close());
+  },
+  freeBytes: async (folder) => {
+    const { bavail, bsize } = await statfs(folder);
+    return bavail * bsize;
+  },
+};

@@ -1,0 +1,47 @@
+import { join } from "node:path";
+import type { Executor } from "@waggle/swarm-agent";
+import { createDockerExecutor } from "@waggle/swarm-agent/docker";
+import { createProcessExecutor } from "@waggle/swarm-agent/process";
+import { engineSocketOf } from "../base/context.ts";
+import { messageOf } from "../base/errors.ts";
+import type { ExecutorPort } from "../base/platform.ts";
+import { lateExecutor } from "./late-executor.ts";
+
+/** Processes, and containers if the node has a Docker Engine. */
+export const systemExecutors: ExecutorPort = {
+  create: (context, { nodeId, networks, relay, onDocker }) => {
+    const { dataDirectory, hostname, lateEngine, apiSockets, logger } = context;
+    const common = { nodeHostname: hostname, networks, relay };
+    const dockerAt = (socketPath: string): Executor => {
+      const directory = join(dataDirectory, "agent");
+      const options = { ...common, nodeId, socketPath, apiSockets, directory, logger };
+      const executor = createDockerExecutor(options);
+      onDocker(executor);
+      return executor;
+    };
+    const engineSocket = engineSocketOf(context);
+    const docker =
+      engineSocket === undefined
+        ? lateEngine && lateExecutor(lateEngine.found, dockerAt)
+        : dockerAt(engineSocket);
+    const processes = createProcessExecutor({
+      ...common,
+      directory: join(dataDirectory, "processes"),
+      onHeld: async () => context.tenancy?.recordTasks(nodeId),
+    });
+    return docker === undefined ? [processes] : [processes, docker];
+  },
+  // No later agent would know them, and their subnets would conflict with those of the next swarm.
+  removeContainers: async (context, nodeId) => {
+    const socketPath = engineSocketOf(context);
+    if (socketPath === undefined) return;
+    const docker = createDockerExecutor({ nodeId, socketPath });
+    try {
+      for (const taskId of (await docker.heldTaskIds?.()) ?? []) await docker.discard?.(taskId);
+      await docker.removeUnused?.();
+    } catch (error) {
+      const reason = messageOf(error);
+      context.logger.info("could not remove the containers of tasks, if any", { reason });
+    }
+  },
+};

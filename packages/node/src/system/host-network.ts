@@ -1,0 +1,20 @@
+import { createHostNetwork, startNameStandIn } from "@waggle/host-network";
+import { createRelay } from "@waggle/relay";
+import { type Logger, silentLogger } from "../base/logger.ts";
+import type { HostNetworkPort } from "../base/platform.ts";
+import { removeOverlayNetworks } from "../task-networks/overlay/node-networks.ts";
+import { readHostRoutes, readIpv6HostRoutes } from "./host-routes.ts";
+import { LockedPorts } from "./port-claims.ts";
+
+export const systemHostNetwork: HostNetworkPort = {
+  open: createHostNetwork,
+  routes: () => ({ hostRoutes: readHostRoutes(), ipv6HostRoutes: readIpv6HostRoutes() }),
+  startNameStandIn,
+  openRelay: createRelay,
+  claimPorts: () => new LockedPorts(),
+};
+
+/** Removes the devices and rules that an ended node left on this machine. Resolves to false, and logs why, if it failed. */
+export function removeLeftNetworks(logger: Logger = silentLogger): Promise<boolean> {
+  return removeOverlayNetworks({ platform: { hostNetwork: systemHostNetwork }, logger });
+}
