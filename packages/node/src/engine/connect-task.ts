@@ -1,7 +1,7 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { Task, TaskAccess } from "@waggle/swarm-state";
-import { parseAddress } from "@waggle/transport";
 import { messageOf } from "../base/errors.ts";
+import { dialNode } from "../peer/network/dial-node.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import { createRemoteAccess } from "../protocols/task-access/client.ts";
@@ -15,21 +15,20 @@ export function connectTask({ member }: NodeState, task: Task, signal: AbortSign
       `the task's node ${task.nodeId} is down or was removed`,
     );
   }
-  const { hostname, address, engine } = node.description;
+  const { hostname, engine } = node.description;
   if (engine.features?.includes(PROTOCOLS.taskAccess.name) !== true) {
     const message = `node ${hostname} has a release without exec and cp for tasks: update it`;
     throw new TaskAccessError("unimplemented", message);
   }
-  const options = { nodeId: node.id, signal };
   return createRemoteAccess({
     taskId: task.id,
     signal,
     dial: () =>
-      member.network
-        .dial(parseAddress(address), PROTOCOLS.taskAccess.name, options)
-        .catch((cause: unknown) => {
+      dialNode(member.network, node, PROTOCOLS.taskAccess.name, { signal }).catch(
+        (cause: unknown) => {
           const message = `cannot reach the task's node ${hostname}, so nothing changed: ${messageOf(cause)}`;
           throw new TaskAccessError("unavailable", message, { cause });
-        }),
+        },
+      ),
   });
 }

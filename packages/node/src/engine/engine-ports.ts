@@ -1,9 +1,9 @@
 import type { EnginePorts, LogLine, LogOptions } from "@waggle/engine-api";
 import type { Task } from "@waggle/swarm-state";
-import { taskStateRank } from "@waggle/swarm-state";
-import { parseAddress } from "@waggle/transport";
+import { hasEnded, taskStateRank } from "@waggle/swarm-state";
 import type { Clock } from "../base/clock.ts";
 import { NodeError } from "../base/errors.ts";
+import { dialNode } from "../peer/network/dial-node.ts";
 import { readTaskLogs } from "../protocols/logs/client.ts";
 import { followResumed } from "../protocols/logs/resume.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
@@ -99,19 +99,14 @@ function openTaskLogs(
 ): AsyncIterable<readonly LogLine[]> {
   const { member } = state;
   const node = member?.manager?.store.view().get("node", task.nodeId);
-  const address = node?.description?.address;
-  if (member === undefined || node === undefined || address === undefined) {
+  if (member === undefined || node?.description === undefined) {
     throw new NodeError("unavailable", `node ${task.nodeId} is not available`);
   }
   if (node.status.state === "down") {
     throw new NodeError("unavailable", `node ${task.nodeId} is not available: it is down`);
   }
   return readTaskLogs(
-    (signal) =>
-      member.network.dial(parseAddress(address), PROTOCOLS.logs.name, {
-        nodeId: node.id,
-        signal,
-      }),
+    (signal) => dialNode(member.network, node, PROTOCOLS.logs.name, { signal }),
     {
       taskId: task.id,
       stdout: options.stdout,
@@ -127,6 +122,6 @@ function openTaskLogs(
 function countTasks(state: NodeState): { readonly running: number; readonly stopped: number } {
   const statuses = state.member?.agent.taskStatuses() ?? [];
   const running = statuses.filter(({ status }) => status.state === "running").length;
-  const stopped = statuses.filter(({ status }) => taskStateRank(status.state) >= ENDED).length;
+  const stopped = statuses.filter(hasEnded).length;
   return { running, stopped };
 }

@@ -1,14 +1,13 @@
 import { parseAddress } from "@waggle/transport";
-import * as z from "zod";
 import { timeoutSignal } from "../base/clock.ts";
 import type { NodeContext } from "../base/context.ts";
 import { messageOf } from "../base/errors.ts";
 import type { Identity } from "../base/identity/identity.ts";
+import { clientOf, overNewConnection } from "../peer/rpc/calls.ts";
 import { HOLDER_ANSWER_MS, HOLDER_CHECK_MS } from "../protocols/holder/limits.ts";
 import { type NodeNetwork, openNodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
-import { createRpcClient } from "../peer/rpc/client.ts";
-import { FIND_HOLDER_CALL, identify } from "../protocols/holder/calls.ts";
+import { HOLDER_CALLS, identify } from "../protocols/holder/calls.ts";
 
 /**
  * Returns the address at which another process runs with this identity, if there is one. It asks at the identity's own
@@ -51,16 +50,12 @@ function ask(
   );
   const others = managers.filter((manager) => manager.nodeId !== nodeId);
   const ofManagers = others.map(async ({ address }) => {
-    const client = createRpcClient(
-      () => network.dial(parseAddress(address), PROTOCOLS.holder.name, { signal }),
-      network.clock,
-    );
-    const options = { timeoutMs: HOLDER_CHECK_MS, signal: done };
-    const answer = client.call(FIND_HOLDER_CALL, null, options).finally(() => client.close());
-    return z
-      .string()
-      .nullable()
-      .parse(await answer);
+    const dial = () => network.dial(parseAddress(address), PROTOCOLS.holder.name, { signal });
+    const send = overNewConnection(dial, network.clock, {
+      timeoutMs: HOLDER_CHECK_MS,
+      signal: done,
+    });
+    return clientOf(HOLDER_CALLS, send)["find-holder"](null);
   });
   return [direct, ...ofManagers];
 }

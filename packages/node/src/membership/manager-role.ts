@@ -2,8 +2,8 @@ import { createRaftId } from "@waggle/swarm-identity";
 import type { EndReason } from "@waggle/swarm-manager";
 import { STATE_VERSION } from "@waggle/swarm-state";
 import type { Platform } from "../base/platform.ts";
+import { askAnyManager } from "../peer/rpc/ask-managers.ts";
 import type { AskManager, AuthorityAnswer } from "../protocols/certificates/calls.ts";
-import { askAny } from "../protocols/certificates/client.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import type { Peer } from "../peer/network/peer.ts";
 import type { Dashboard } from "../roles/dashboard/dashboard.ts";
@@ -255,7 +255,7 @@ export class ManagerRole {
     const { identity, otherManagers } = this.#options;
     let keys: Identity["manager"] = identity.current.manager;
     if (keys === undefined) {
-      const { trust, managers } = await askAny(otherManagers(), { type: "refresh" });
+      const { trust, managers } = await askAnyManager(otherManagers(), { type: "refresh" });
       identity.adoptTrust(trust);
       if (!this.#isPromoted()) return;
       keys = newKeys(identity.current, this.#options.context.platform);
@@ -272,7 +272,10 @@ export class ManagerRole {
       address: identity.current.advertiseAddress,
       stateVersion: STATE_VERSION,
     };
-    const answer = await askAny(otherManagers(), { type: "complete-promotion", ...promotion });
+    const answer = await askAnyManager(otherManagers(), {
+      type: "complete-promotion",
+      ...promotion,
+    });
     identity.adoptTrust(answer.trust);
   }
 

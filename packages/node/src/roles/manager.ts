@@ -16,10 +16,11 @@ import {
   type PeerDirectory,
 } from "@waggle/swarm-manager";
 import {
+  type Availability,
+  clusterOf,
+  type ClusterSpec,
   createSwarmStore,
   defaultClusterSpec,
-  type Availability,
-  type ClusterSpec,
   type SwarmStore,
 } from "@waggle/swarm-state";
 import { type Connection, parseAddress } from "@waggle/transport";
@@ -323,7 +324,7 @@ function isKnownManager(peer: Identity["managers"][number]): peer is KnownManage
 
 /** The swarm's current settings, or the defaults in a new swarm. */
 function clusterSpec(store: SwarmStore): ClusterSpec {
-  const [cluster] = store.view().list("cluster");
+  const cluster = clusterOf(store.view());
   return cluster?.spec ?? defaultClusterSpec();
 }
 

@@ -1,19 +1,20 @@
 import type { RaftNode } from "@waggle/raft";
 import { ControlError, type Manager } from "@waggle/swarm-manager";
-import type { SwarmStore, View } from "@waggle/swarm-state";
+import { clusterOf, type SwarmStore, type View } from "@waggle/swarm-state";
+import { createServer, type Server } from "@waggle/swarm-state/calls";
 import { FRAME_BYTES_MAX_DEFAULT, parseAddress } from "@waggle/transport";
 import type { Platform } from "../base/platform.ts";
 import { serveAttachments } from "../protocols/attachments/server.ts";
 import { serveRenewal } from "../protocols/certificates/server.ts";
 import { createJoinServer } from "../protocols/join/server.ts";
+import { RAFT_CALLS } from "./manager-calls.ts";
 import type { ManagerMonitor } from "./monitoring/manager-monitor.ts";
-import { RAFT_REPORT_CALL } from "./monitoring/raft-reports.ts";
-import { PROTOCOLS } from "../peer/network/protocols.ts";
-import type { NodeNetwork } from "../peer/network/node-network.ts";
+import { type ProtocolName, PROTOCOLS } from "../peer/network/protocols.ts";
+import type { ConnectionHandler, NodeNetwork } from "../peer/network/node-network.ts";
 import type { Peer } from "../peer/network/peer.ts";
 import { isUnspecified } from "../base/ip-address.ts";
 import { isOwn } from "../peer/network/member-addresses.ts";
-import { LOG_POSITION_CALL, logPosition } from "./raft/log-position.ts";
+import { logPosition } from "./raft/log-position.ts";
 import { serveRpc } from "../peer/rpc/server.ts";
 
 export interface ServeManagerOptions {
@@ -27,15 +28,6 @@ export interface ServeManagerOptions {
   readonly swarmSecret: Uint8Array | undefined;
 }
 
-const RAFT_PROTOCOLS = [PROTOCOLS.raft.name, PROTOCOLS.raftSnapshot.name] as const;
-const OTHER_PROTOCOLS = [
-  PROTOCOLS.managerCalls.name,
-  PROTOCOLS.session.name,
-  PROTOCOLS.renew.name,
-  PROTOCOLS.attach.name,
-  PROTOCOLS.join.name,
-] as const;
-
 /** A manager's protocols on the node's port. They stop in two steps. */
 export interface ManagerService {
   /** Stops those for agents, calls of other managers, and joining nodes. */
@@ -48,29 +40,7 @@ export interface ManagerService {
 export function serveManager(options: ServeManagerOptions): ManagerService {
   const { network, raft, store, manager, swarmSecret, platform } = options;
   const { clock } = platform;
-  for (const protocol of RAFT_PROTOCOLS) {
-    network.serve(protocol, (connection) => raft.accept(connection));
-  }
-  network.serve(PROTOCOLS.managerCalls.name, (connection, peer) => {
-    void serveRpc(connection, async (method, params) => {
-      if (method === LOG_POSITION_CALL) return logPosition(raft);
-      if (peer !== undefined) assertManager(store.view(), peer);
-      if (method === RAFT_REPORT_CALL) return options.monitor.raftReport();
-      return manager.answer(method, params);
-    });
-  });
-  network.serve(PROTOCOLS.session.name, (connection, peer) => {
-    const isMember = peer !== undefined && store.view().get("node", peer.nodeId) !== undefined;
-    if (isMember) connection.setFrameBytesMax?.(FRAME_BYTES_MAX_DEFAULT);
-    manager.acceptSession(connection, peer);
-  });
-  network.serve(PROTOCOLS.renew.name, (connection, peer) => {
-    void serveRenewal(connection, peer ?? "shared-secret", manager, clock);
-  });
-  network.serve(PROTOCOLS.attach.name, (connection, peer) => {
-    void serveAttachments(connection, peer, { store, control: manager.control, clock });
-  });
-  const cluster = () => [...store.view().list("cluster")][0];
+  const cluster = () => clusterOf(store.view());
   const serveJoin = createJoinServer({
     manager,
     cluster,
@@ -79,7 +49,24 @@ export function serveManager(options: ServeManagerOptions): ManagerService {
     probe: (address) => platform.network.probe(parseAddress(address)),
     isThisMachine: (host) => isUnspecified(network.address.host) && isOwn(host, platform.network),
   });
-  network.serve(PROTOCOLS.join.name, (connection) => void serveJoin(connection));
+  const endRaft = serveAll(network, {
+    [PROTOCOLS.raft.name]: (connection) => raft.accept(connection),
+    [PROTOCOLS.raftSnapshot.name]: (connection) => raft.accept(connection),
+  });
+  const endOthers = serveAll(network, {
+    [PROTOCOLS.managerCalls.name]: (connection, peer) =>
+      void serveRpc(connection, managerServer(options, peer)),
+    [PROTOCOLS.session.name]: (connection, peer) => {
+      const isMember = peer !== undefined && store.view().get("node", peer.nodeId) !== undefined;
+      if (isMember) connection.setFrameBytesMax?.(FRAME_BYTES_MAX_DEFAULT);
+      manager.acceptSession(connection, peer);
+    },
+    [PROTOCOLS.renew.name]: (connection, peer) =>
+      serveRenewal(connection, peer ?? "shared-secret", manager, clock),
+    [PROTOCOLS.attach.name]: (connection, peer) =>
+      serveAttachments(connection, peer, { store, control: manager.control, clock }),
+    [PROTOCOLS.join.name]: (connection) => void serveJoin(connection),
+  });
   const useKeys = (): void => network.setJoinSecrets(cluster()?.joinSecrets);
   const unsubscribe = store.subscribe(({ changes, restored }) => {
     if (restored || changes.some(({ object }) => object.kind === "cluster")) useKeys();
@@ -88,11 +75,37 @@ export function serveManager(options: ServeManagerOptions): ManagerService {
   return {
     endCalls: () => {
       unsubscribe();
-      for (const protocol of OTHER_PROTOCOLS) network.stopServing(protocol);
+      endOthers();
     },
-    endRaft: () => {
-      for (const protocol of RAFT_PROTOCOLS) network.stopServing(protocol);
-    },
+    endRaft,
+  };
+}
+
+/** Returns a function that stops serving these protocols. */
+function serveAll(
+  network: NodeNetwork,
+  handlers: Partial<Record<ProtocolName, ConnectionHandler>>,
+): () => void {
+  const entries = Object.entries(handlers) as [ProtocolName, ConnectionHandler][];
+  for (const [protocol, handler] of entries) network.serve(protocol, handler);
+  return () => {
+    for (const [protocol] of entries) network.stopServing(protocol);
+  };
+}
+
+/** Answers `manager/1`. Only `getLogPosition` is open to a manager that the state does not have. */
+function managerServer(
+  { raft, store, manager, monitor }: ServeManagerOptions,
+  peer: Peer | undefined,
+): Server {
+  const handlers = {
+    getLogPosition: () => logPosition(raft),
+    getRaftReport: () => monitor.raftReport(),
+  };
+  const own = createServer(RAFT_CALLS, handlers, ControlError);
+  return async (method, params) => {
+    if (peer !== undefined && method !== "getLogPosition") assertManager(store.view(), peer);
+    return Object.hasOwn(RAFT_CALLS, method) ? own(method, params) : manager.answer(method, params);
   };
 }
 

@@ -1,3 +1,4 @@
+import { clusterOf } from "@waggle/swarm-state";
 import { NodeError } from "../../base/errors.ts";
 import { encodeIdentity } from "../../base/identity/identity-file.ts";
 import { parseUnlockKey } from "../../base/identity/lock.ts";
@@ -20,7 +21,7 @@ export async function makeBackup(
   if (member === undefined || manager === undefined || keys === undefined)
     throw new NodeError("not-manager", "This node is not a swarm manager.");
   const view = manager.store.view();
-  const [cluster] = view.list("cluster");
+  const cluster = clusterOf(view);
   const key = givenKey === "" ? cluster?.keys?.unlock : parseUnlockKey(givenKey);
   if (key === undefined) {
     throw new NodeError(

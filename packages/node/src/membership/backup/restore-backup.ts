@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { SwarmRestore, SwarmRestoreRequest } from "@waggle/engine-api";
 import { createRaftId } from "@waggle/swarm-identity";
 import { otherManagers, restoreCluster } from "@waggle/swarm-manager";
-import { hostnameOf, isStoreError, STATE_VERSION, type View } from "@waggle/swarm-state";
+import { clusterOf, hostnameOf, isStoreError, STATE_VERSION, type View } from "@waggle/swarm-state";
 import { formatAddress, parseAddress } from "@waggle/transport";
 import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
@@ -119,7 +119,7 @@ function contentOf({ state, identity, createdAtMs }: LoadedBackup): Omit<SwarmRe
 }
 
 function unlockKeyOf(view: View): string | undefined {
-  const [cluster] = view.list("cluster");
+  const cluster = clusterOf(view);
   return cluster?.keys?.unlock;
 }
 

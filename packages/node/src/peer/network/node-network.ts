@@ -24,7 +24,7 @@ import { type PeerKind, type ProtocolName, PROTOCOLS, ruleOf } from "./protocols
 import { acceptsSharedKey, sealedKeysOf } from "./shared-keys.ts";
 
 /** `peer` is `undefined` for a joining machine, and for a connection with a shared key. */
-type ConnectionHandler = (connection: Connection, peer: Peer | undefined) => void;
+export type ConnectionHandler = (connection: Connection, peer: Peer | undefined) => void;
 type DatagramHandler = (from: Address, data: Uint8Array) => void;
 type NetworkContext = Pick<NodeContext, "platform" | "logger">;
 type NetworkIdentity = Partial<

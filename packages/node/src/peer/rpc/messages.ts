@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
+import { decodeJson } from "../json.ts";
 import { RPC_MESSAGE_BYTES_MAX } from "../limits.ts";
 
 /** A call between managers. */
@@ -42,18 +43,9 @@ export function encodeRpc(message: RpcRequest | RpcResponse): Uint8Array {
 }
 
 export function decodeRpcRequest(frame: Uint8Array): RpcRequest {
-  return decode(frame, requestSchema);
+  return decodeJson(frame, requestSchema, "message", RPC_MESSAGE_BYTES_MAX);
 }
 
 export function decodeRpcResponse(frame: Uint8Array): RpcResponse {
-  return decode(frame, responseSchema);
-}
-
-function decode<T>(frame: Uint8Array, schema: z.ZodType<T>): T {
-  if (frame.length > RPC_MESSAGE_BYTES_MAX) throw new NodeError("protocol", "oversized message");
-  try {
-    return schema.parse(JSON.parse(Buffer.from(frame).toString("utf8")));
-  } catch (cause) {
-    throw new NodeError("protocol", "another node sent an invalid message", { cause });
-  }
+  return decodeJson(frame, responseSchema, "message", RPC_MESSAGE_BYTES_MAX);
 }

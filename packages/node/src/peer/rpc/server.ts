@@ -1,3 +1,4 @@
+import type { Clock } from "../../base/clock.ts";
 import { codeOf, messageOf } from "../../base/errors.ts";
 import { RPC_CALLS_IN_FLIGHT_MAX } from "../limits.ts";
 import type { RpcConnection } from "./client.ts";
@@ -31,6 +32,17 @@ export async function serveRpc(connection: RpcConnection, handler: RpcHandler): 
   } catch {
     connection.destroy();
   }
+}
+
+/** As {@link serveRpc}, but closes the connection after `timeoutMs`. */
+export function serveRpcFor(
+  connection: RpcConnection,
+  clock: Clock,
+  timeoutMs: number,
+  handler: RpcHandler,
+): void {
+  const cancel = clock.setTimer(timeoutMs, () => connection.destroy(), { ref: false });
+  void serveRpc(connection, handler).then(cancel);
 }
 
 async function answer(request: RpcRequest, handler: RpcHandler): Promise<RpcResponse> {

@@ -1,13 +1,14 @@
 import type { AttachmentStore } from "@waggle/swarm-agent/docker";
 import { type FullControlApi, ControlError } from "@waggle/swarm-manager";
-import { attachmentSchema, list } from "@waggle/swarm-state/schema";
-import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
+import { messageOf, NodeError } from "../../base/errors.ts";
+import { askAnyManager, reachManagers } from "../../peer/rpc/ask-managers.ts";
+import { clientOf } from "../../peer/rpc/calls.ts";
 import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
-import { dialMoved, type NodeAddresses } from "../../peer/network/dial-moved.ts";
+import type { NodeAddresses } from "../../peer/network/dial-moved.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { createRpcClient, RemoteError } from "../../peer/rpc/client.ts";
-import { answerAttachmentCall, type AttachmentCall } from "./calls.ts";
+import { RemoteError } from "../../peer/rpc/client.ts";
+import { ATTACH_CALLS, attachmentServer } from "./calls.ts";
 
 export interface ManagerStoreOptions {
   readonly nodeId: string;
@@ -24,53 +25,45 @@ const PASSING = new Set(["no-leader", "unavailable", "unknown-outcome"]);
 
 /** This node's attachments, as the managers store them. */
 export function createManagerStore(options: ManagerStoreOptions): AttachmentStore {
-  const call = (method: AttachmentCall, params: object): Promise<unknown> => {
+  const calls = clientOf(ATTACH_CALLS, (method, params) => {
     const control = options.control();
     return control === undefined
       ? callAny(options, method, params)
-      : answerAttachmentCall(control, options.nodeId, { method, params });
-  };
+      : attachmentServer(control, options.nodeId)(method, params);
+  });
   return {
-    list: async () => list(attachmentSchema, Infinity).read(await call("list", {}), "list"),
-    create: async (id, wanted) => {
-      const answer = await call("create", { ...wanted, id });
-      return answer === null ? null : attachmentSchema.read(answer, "attachment");
-    },
+    list: () => calls.list({}),
+    create: (id, wanted) => calls.create({ ...wanted, id }),
     update: async (id, container) => {
-      await call("update", { id, container });
+      await calls.update({ id, container });
     },
     remove: async (id) => {
-      await call("remove", { id });
+      await calls.remove({ id });
     },
   };
 }
 
-/** Asks one manager after the other, beginning with a random one. */
 async function callAny(
-  { network, managers: known, signal }: ManagerStoreOptions,
-  method: AttachmentCall,
-  params: object,
+  { network, managers, signal }: ManagerStoreOptions,
+  method: string,
+  params: unknown,
 ): Promise<unknown> {
-  const managers = known();
-  const first = Math.floor(network.random.next() * managers.length);
-  let reason = "none is known";
-  for (const addresses of [...managers.slice(first), ...managers.slice(0, first)]) {
-    const client = createRpcClient(
-      () => dialMoved(network, addresses, PROTOCOLS.attach.name, { signal }),
-      network.clock,
+  const options = { signal, timeoutMs: ATTACH_CALL_TIMEOUT_MS };
+  const senders = reachManagers(network, managers(), PROTOCOLS.attach.name, options);
+  const isFinal = (error: unknown): boolean =>
+    error instanceof RemoteError && !PASSING.has(error.code);
+  try {
+    return await askAnyManager(
+      senders.map((send) => () => send(method, params)),
+      null,
+      undefined,
+      isFinal,
     );
-    try {
-      return await client.call(method, params, { signal, timeoutMs: ATTACH_CALL_TIMEOUT_MS });
-    } catch (error) {
-      if (error instanceof RemoteError && !PASSING.has(codeOf(error)))
-        throw ControlError.fromJSON(error);
-      reason = messageOf(error);
-    } finally {
-      client.close();
-    }
+  } catch (error) {
+    if (isFinal(error)) throw ControlError.fromJSON(error);
+    throw new NodeError(
+      "unavailable",
+      `no manager answered (${messageOf(error)}). Try again later. Managers of earlier releases must be updated first`,
+    );
   }
-  throw new NodeError(
-    "unavailable",
-    `no manager answered (${reason}). Try again later. Managers of earlier releases must be updated first`,
-  );
 }

@@ -4,6 +4,7 @@ import { messageOf, NodeError } from "../../base/errors.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { Credentials } from "../../base/identity/identity.ts";
 import type { Platform, Random } from "../../base/platform.ts";
+import { askAnyManager } from "../../peer/rpc/ask-managers.ts";
 import {
   CERTIFICATE_CHECK_MS,
   RENEWAL_RETRY_MS_MAX,
@@ -13,7 +14,6 @@ import {
 } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { AskManager } from "./calls.ts";
-import { askAny } from "./client.ts";
 import { explainRefusal } from "./explain-refusal.ts";
 import {
   contentOf,
@@ -104,7 +104,7 @@ export class CertificateKeeper {
     // First, because other managers may wait for this one to have a valid certificate.
     await this.#getProvisional();
     if ((isDoubted || this.problem !== "") && remote().length > 0) {
-      identity.adoptTrust((await askAny(remote(), { type: "refresh" })).trust);
+      identity.adoptTrust((await askAnyManager(remote(), { type: "refresh" })).trust);
       await this.#getProvisional();
     }
     const { credentials, trust } = identity.current;
@@ -128,7 +128,7 @@ export class CertificateKeeper {
     )
       return;
     const { request, key } = createCertificateRequest(credentials.key, this.#random);
-    const { certificate } = await askAny(
+    const { certificate } = await askAnyManager(
       [...local(), ...remote()],
       { type: "refresh", request },
       (answer) => {
@@ -161,7 +161,7 @@ export class CertificateKeeper {
     // Other managers cannot know who asks for the first certificate of a manager.
     const managers = [...local(), ...(reason === "first" && manager !== undefined ? [] : remote())];
     const known = identity.current.trust;
-    const answer = await askAny(managers, { type: "issue", nodeId, request });
+    const answer = await askAnyManager(managers, { type: "issue", nodeId, request });
     if (answer.certificate === undefined) throw new TypeError("the answer has no certificate");
     const credentials = { ...answer.certificate, key, isProvisional: false };
     if (contentOf(credentials).notAfterMs < this.#clock.now())

@@ -4,7 +4,7 @@ import type { Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { JOIN_TIMEOUT_MS } from "../limits.ts";
 import type { Peer } from "../../peer/network/peer.ts";
-import { serveRpc } from "../../peer/rpc/server.ts";
+import { serveRpcFor } from "../../peer/rpc/server.ts";
 import { type AuthorityAnswer, type AuthorityCall, authorityCallSchema } from "./calls.ts";
 
 type Authority = Pick<Manager, "certificates" | "managers">;
@@ -13,20 +13,18 @@ type Authority = Pick<Manager, "certificates" | "managers">;
 export type Caller = Peer | "new" | "shared-secret";
 
 /** Serves one connection of `renew/1`. It allows one call, so that a node cannot keep the manager busy with signatures. */
-export async function serveRenewal(
+export function serveRenewal(
   connection: Connection,
   caller: Caller,
   manager: Authority,
   clock: Clock,
-): Promise<void> {
-  const cancelTimer = clock.setTimer(JOIN_TIMEOUT_MS, () => connection.destroy());
+): void {
   let isUsed = false;
-  await serveRpc(connection, (_method, params) => {
+  serveRpcFor(connection, clock, JOIN_TIMEOUT_MS, (_method, params) => {
     if (isUsed) throw new NodeError("protocol", "each call needs a new connection");
     isUsed = true;
     return answerAuthorityCall(manager, caller, authorityCallSchema.parse(params));
   });
-  cancelTimer();
 }
 
 /** @throws ControlError, as `CertificateService` does. */

@@ -43,7 +43,7 @@ export async function checkDirection(direction: Direction): Promise<Finding[]> {
 
 function checkTcp({ from, to }: Direction): Promise<Outcome[]> {
   const check = async (name: string, purpose: string, port: number): Promise<Outcome> => {
-    const failure = await from.call("connect", { host: to.address.host, port });
+    const failure = await from.calls.connect({ host: to.address.host, port });
     const message = `TCP port ${port} (${purpose}) is blocked: ${failure}`;
     const problem = failure === "" ? undefined : { message, fix: openPort(to, "tcp", port) };
     return { check: name, what: `TCP ${port}`, problem };
@@ -145,12 +145,12 @@ async function exchange(
   datagrams: Datagram[],
 ): Promise<ReadonlySet<Datagram>> {
   const probes = { token: randomInt(2 ** 32), datagrams };
-  await to.call("expect", probes);
+  await to.calls.expect(probes);
   let arrived: readonly boolean[] = [];
   for (const waitMs of ROUND_WAITS_MS) {
-    await from.call("send", probes);
+    await from.calls.send(probes);
     await sleep(waitMs);
-    arrived = await to.call("arrived", null);
+    arrived = await to.calls.arrived(null);
     if (arrived.every(Boolean)) break;
   }
   return new Set(datagrams.filter((_, index) => arrived[index] === true));

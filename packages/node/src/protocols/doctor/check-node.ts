@@ -93,7 +93,7 @@ async function checkAsMember(
   if (chosen === undefined) return undefined;
   const { network, address } = chosen;
   const isOutside = otherHost !== undefined && isIPv4(otherHost) && otherHost !== node.address.host;
-  const { resolves, forwards } = await node.call("probeAsMember", {
+  const { resolves, forwards } = await node.calls.probeAsMember({
     network: { networkId: network.id, address },
     outside: isOutside && !network.spec.internal ? otherHost : undefined,
   });

@@ -1,5 +1,5 @@
 import { VXLAN_PORT_DEFAULT } from "@waggle/host-network";
-import type { Node } from "@waggle/swarm-state";
+import { clusterOf, type Node } from "@waggle/swarm-state";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import type { Finding } from "../../base/finding.ts";
 import { checkDirection } from "./check-direction.ts";
@@ -24,7 +24,7 @@ export async function checkPath(
   const peerOf = (node: CheckedNode): CheckedNode | undefined =>
     nodes.find((each) => each !== node);
   const networks = [...view.list("network")];
-  const vxlanPort = [...view.list("cluster")][0]?.dataPathPort ?? VXLAN_PORT_DEFAULT;
+  const vxlanPort = clusterOf(view)?.dataPathPort ?? VXLAN_PORT_DEFAULT;
   const findings = await Promise.all([
     ...nodes.map((node) =>
       checkNode(node, networks, peerOf(node)?.address.host).catch(notChecked(node.name)),

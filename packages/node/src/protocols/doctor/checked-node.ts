@@ -1,13 +1,16 @@
 import { hostnameOf, type Network, type Node, type View } from "@waggle/swarm-state";
+import type { Client } from "@waggle/swarm-state/calls";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { codeOf, messageOf } from "../../base/errors.ts";
+import { dialNode } from "../../peer/network/dial-node.ts";
+import { clientOf } from "../../peer/rpc/calls.ts";
 import { DOCTOR_NETWORKS_MAX, DOCTOR_PROGRAM_TIMEOUT_MS } from "../limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { createRpcClient } from "../../peer/rpc/client.ts";
 import type { Finding } from "../../base/finding.ts";
 import { type FixedNode, openPort } from "./fixes.ts";
-import { CALLS, type Facts, type Method, type Params, type Result } from "./messages.ts";
+import { DOCTOR_CALLS, type Facts } from "./messages.ts";
 import { tryConnect } from "./try-connect.ts";
 
 /** A node that takes part in a check, as the manager sees it. */
@@ -17,7 +20,7 @@ export interface CheckedNode extends FixedNode {
   readonly facts: Facts;
   /** Some of its overlay networks, each with the node's address in it. */
   readonly networks: readonly { readonly network: Network; readonly address: string }[];
-  call<M extends Method>(method: M, params: Params<M>): Promise<Result<M>>;
+  readonly calls: Client<typeof DOCTOR_CALLS>;
   close(): void;
 }
 
@@ -51,20 +54,19 @@ export async function reachNode(
     };
   const address = parseAddress(node.description.address);
   const client = createRpcClient(
-    () => checker.network.dial(address, PROTOCOLS.doctor.name, { nodeId: node.id }),
+    () => dialNode(checker.network, node, PROTOCOLS.doctor.name),
     checker.network.clock,
   );
-  const call: CheckedNode["call"] = async (method, params) =>
-    CALLS[method].result.parse(
-      await client.call(method, params, { timeoutMs: DOCTOR_PROGRAM_TIMEOUT_MS }),
-    ) as Result<typeof method>;
+  const calls = clientOf(DOCTOR_CALLS, (...call) =>
+    client.call(...call, { timeoutMs: DOCTOR_PROGRAM_TIMEOUT_MS }),
+  );
   const networks = networksOf(checker.view, node, other);
   try {
-    const facts = await call("describe", {
+    const facts = await calls.describe({
       networks: networks.map((own) => ({ networkId: own.network.id, address: own.address })),
     });
     const { firewall } = facts;
-    return { name, node, address, facts, firewall, networks, call, close: () => client.close() };
+    return { name, node, address, facts, firewall, networks, calls, close: () => client.close() };
   } catch (error) {
     client.close();
     const cause = error instanceof Error ? (error.cause ?? error) : error;

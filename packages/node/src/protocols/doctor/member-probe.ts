@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
+import type { AnswerOf } from "@waggle/swarm-state/calls";
 import { DOCTOR_PROBE_TIMEOUT_MS } from "../limits.ts";
-import type { Result } from "./messages.ts";
+import type { DOCTOR_CALLS } from "./messages.ts";
 import { countPackets } from "./packet-counters.ts";
 import { runProgram } from "./run-program.ts";
 
@@ -40,7 +41,7 @@ const PROBE = `
 export async function probeAsMember(
   { bridge, gateway }: { readonly bridge: string; readonly gateway: string },
   outside: string | undefined,
-): Promise<Result<"probeAsMember">> {
+): Promise<AnswerOf<typeof DOCTOR_CALLS.probeAsMember>> {
   // Any address of the network may belong to a task. This range is reserved for tests (RFC 2544).
   const [third, fourth] = [randomInt(256), randomInt(1, 127) * 2];
   const [own, neighbour] = [`198.18.${third}.${fourth}`, `198.18.${third}.${fourth + 1}`];

@@ -57,25 +57,21 @@ export type Datagrams = z.output<typeof datagrams>;
 const networkAddress = z.object({ networkId: text, address: z.ipv4() });
 
 /** The calls of a manager to a node that it checks. */
-export const CALLS = {
+export const DOCTOR_CALLS = {
   describe: {
-    params: z.object({ networks: z.array(networkAddress).max(DOCTOR_NETWORKS_MAX) }),
-    result: factsSchema,
+    request: z.object({ networks: z.array(networkAddress).max(DOCTOR_NETWORKS_MAX) }),
+    answer: factsSchema,
   },
   /** Sends from a temporary member of a network: a DNS query, and datagrams that the host must forward. */
   probeAsMember: {
-    params: z.object({ network: networkAddress, outside: z.ipv4().optional() }),
-    result: z.object({ resolves: z.boolean(), forwards: z.boolean() }),
+    request: z.object({ network: networkAddress, outside: z.ipv4().optional() }),
+    answer: z.object({ resolves: z.boolean(), forwards: z.boolean() }),
   },
-  /** Opens a TCP connection. The result is the error, or empty. */
-  connect: { params: address, result: text },
+  /** Opens a TCP connection. The answer is the error, or empty. */
+  connect: { request: address, answer: text },
   /** Starts to count these datagrams, until the next such call or the end of the connection. */
-  expect: { params: datagrams, result: z.null() },
-  send: { params: datagrams, result: z.null() },
+  expect: { request: datagrams },
+  send: { request: datagrams },
   /** Whether each expected datagram has arrived. */
-  arrived: { params: z.null(), result: z.array(z.boolean()).max(DOCTOR_PROBES_MAX) },
+  arrived: { answer: z.array(z.boolean()).max(DOCTOR_PROBES_MAX) },
 } as const;
-
-export type Method = keyof typeof CALLS;
-export type Params<M extends Method> = z.output<(typeof CALLS)[M]["params"]>;
-export type Result<M extends Method> = z.output<(typeof CALLS)[M]["result"]>;

@@ -1,4 +1,5 @@
 import { networkInterfaces } from "node:os";
+import { createServer, type Handlers, type RequestOf } from "@waggle/swarm-state/calls";
 import type { Connection } from "@waggle/transport";
 import type { Platform } from "../../base/platform.ts";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
@@ -8,7 +9,7 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { serveRpc } from "../../peer/rpc/server.ts";
 import { expectDatagrams, sendDatagrams } from "./datagram-probes.ts";
 import { probeAsMember } from "./member-probe.ts";
-import { CALLS, type Facts, type Method, type Params } from "./messages.ts";
+import { DOCTOR_CALLS, type Facts } from "./messages.ts";
 import type { PacketCounters } from "./packet-counters.ts";
 import { readFirewall } from "./read-firewall.ts";
 import { runProgram } from "./run-program.ts";
@@ -29,38 +30,28 @@ export async function serveProbes(connection: Connection, node: ProbedNode): Pro
   const forget = async (): Promise<void> => {
     await (await expected?.catch(() => undefined))?.remove();
   };
-  await serveRpc(connection, async (method, params) => {
-    switch (method as Method) {
-      case "describe":
-        return describe(node, CALLS.describe.params.parse(params));
-      case "probeAsMember": {
-        const { network, outside } = CALLS.probeAsMember.params.parse(params);
-        const [found] = await node.containerNetworks.networksAt([network]);
-        if (found === undefined) throw new NodeError("unavailable", "it has no overlay networks");
-        return probeAsMember(found, outside);
-      }
-      case "connect":
-        return tryConnect(CALLS.connect.params.parse(params));
-      case "expect": {
-        const datagrams = CALLS.expect.params.parse(params);
-        expected = forget().then(() => expectDatagrams(node.network, datagrams));
-        await expected;
-        return null;
-      }
-      case "send":
-        return sendDatagrams(node.network, CALLS.send.params.parse(params));
-      case "arrived":
-        return (await expected)?.read() ?? [];
-      default:
-        throw new NodeError("invalid-argument", `this node does not know the probe ${method}`);
-    }
-  });
+  const handlers: Handlers<typeof DOCTOR_CALLS> = {
+    describe: (request) => describe(node, request),
+    probeAsMember: async ({ network, outside }) => {
+      const [found] = await node.containerNetworks.networksAt([network]);
+      if (found === undefined) throw new NodeError("unavailable", "it has no overlay networks");
+      return probeAsMember(found, outside);
+    },
+    connect: tryConnect,
+    expect: async (datagrams) => {
+      expected = forget().then(() => expectDatagrams(node.network, datagrams));
+      await expected;
+    },
+    send: (datagrams) => sendDatagrams(node.network, datagrams),
+    arrived: async () => (await expected)?.read() ?? [],
+  };
+  await serveRpc(connection, createServer(DOCTOR_CALLS, handlers, NodeError));
   await forget();
 }
 
 async function describe(
   { host, platform, containerNetworks }: ProbedNode,
-  { networks }: Params<"describe">,
+  { networks }: RequestOf<typeof DOCTOR_CALLS.describe>,
 ): Promise<Facts> {
   const { noOverlay, noEncryption, portProblems } = containerNetworks.diagnose();
   const mtus: Facts["mtus"] = {};

@@ -4,24 +4,28 @@ import * as z from "zod";
 import { timeoutSignal } from "../../base/clock.ts";
 import { codeOf } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
+import { clientOf, overNewConnection } from "../../peer/rpc/calls.ts";
 import { HOLDER_ANSWER_MS, HOLDER_ATTEMPTS_MAX } from "./limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { createRpcClient, RpcLostError } from "../../peer/rpc/client.ts";
-
-/** To a node: which process holds its identity? The parameter is a {@link Claim}. */
-export const IDENTIFY_CALL = "identify";
-/** To a manager: where does the caller's node run already? Returns an address, or `null`. */
-export const FIND_HOLDER_CALL = "find-holder";
+import { RpcLostError } from "../../peer/rpc/client.ts";
 
 /** A process that wants to act as a node. */
-export const claimSchema = z.object({
+const claimSchema = z.object({
   /** Empty for a process that has no membership running yet, or is of an earlier release. */
   runId: z.string().max(64),
   /** Where its connection comes from. Absent: it is the caller. */
   host: z.string().max(64).optional(),
 });
 export type Claim = z.output<typeof claimSchema>;
+
+/** The calls of `holder/1`. */
+export const HOLDER_CALLS = {
+  /** To a node: which process holds its identity? The answer is the id of its run. */
+  identify: { request: claimSchema, answer: z.string() },
+  /** To a manager: at which address does the caller's node run already? */
+  "find-holder": { answer: z.string().nullable() },
+};
 
 type Dialer = Pick<NodeNetwork, "dial" | "clock">;
 
@@ -35,21 +39,17 @@ export async function identify(
   claim: Claim,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const client = createRpcClient(
-    () => network.dial(address, PROTOCOLS.holder.name, { nodeId, signal }),
-    network.clock,
-  );
+  const dial = () => network.dial(address, PROTOCOLS.holder.name, { nodeId, signal });
+  const send = overNewConnection(dial, network.clock, { signal });
   try {
-    return z.string().parse(await client.call(IDENTIFY_CALL, claim, { signal }));
+    return await clientOf(HOLDER_CALLS, send).identify(claim);
   } catch (error) {
-    if (!(error instanceof RpcLostError) || codeOf(error.cause) !== "refused") return undefined;
+    if (codeOf(error instanceof RpcLostError ? error.cause : error) !== "refused") return undefined;
     // An earlier release refuses the protocol, but proves its node id in any other.
     const other = network.dial(address, PROTOCOLS.gossip.name, { nodeId, signal });
     const connection = await other.catch(() => undefined);
     connection?.destroy();
     return connection && "";
-  } finally {
-    client.close();
   }
 }
 

@@ -1,13 +1,14 @@
 import { createObjectId } from "@waggle/swarm-identity";
 import type { Node } from "@waggle/swarm-state";
+import { createServer, type Handlers } from "@waggle/swarm-state/calls";
 import type { Conditions } from "../../base/conditions.ts";
 import { NodeError } from "../../base/errors.ts";
 import { COPY_FORGOTTEN_MS, HOLDER_CHECK_MS } from "./limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import type { Peer } from "../../peer/network/peer.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { serveRpc } from "../../peer/rpc/server.ts";
-import { claimSchema, FIND_HOLDER_CALL, findHolder, type HolderSearch } from "./calls.ts";
+import { serveRpcFor } from "../../peer/rpc/server.ts";
+import { findHolder, HOLDER_CALLS, type HolderSearch } from "./calls.ts";
 
 export interface HolderServerOptions extends HolderSearch {
   readonly nodeId: string;
@@ -38,17 +39,16 @@ export function serveHolder(options: HolderServerOptions): string {
   signal.addEventListener("abort", forgetCopy, { once: true });
   network.serve(PROTOCOLS.holder.name, (connection, peer) => {
     const { host } = connection.remote;
-    const cancelTimer = network.clock.setTimer(HOLDER_CHECK_MS, () => connection.destroy(), {
-      ref: false,
-    });
-    const served = serveRpc(connection, async (method, params) => {
-      if (method === FIND_HOLDER_CALL) return addressOfHolder(options, peer, host);
-      const claim = claimSchema.parse(params);
-      const isTrusted = peer?.role === "manager" || peer?.nodeId === nodeId;
-      if (isTrusted && claim.runId !== runId && !signal.aborted) reportCopy(claim.host ?? host);
-      return runId;
-    });
-    void served.then(cancelTimer);
+    const handlers: Handlers<typeof HOLDER_CALLS> = {
+      "find-holder": async () => (await addressOfHolder(options, peer, host)) ?? null,
+      identify: (claim) => {
+        const isTrusted = peer?.role === "manager" || peer?.nodeId === nodeId;
+        if (isTrusted && claim.runId !== runId && !signal.aborted) reportCopy(claim.host ?? host);
+        return runId;
+      },
+    };
+    const server = createServer(HOLDER_CALLS, handlers, NodeError);
+    serveRpcFor(connection, network.clock, HOLDER_CHECK_MS, server);
   });
   return runId;
 }

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { NodeError } from "../../base/errors.ts";
 import { grantSchema, knownManagersSchema } from "../../base/identity/identity.ts";
+import { decodeJson } from "../../peer/json.ts";
 import { JOIN_MESSAGE_BYTES_MAX } from "../limits.ts";
 
 const address = z.string().min(3).max(300);
@@ -63,10 +63,5 @@ export function encodeJoinMessage(message: JoinMessage): Uint8Array {
 
 /** @throws NodeError `protocol` */
 export function decodeJoinMessage(frame: Uint8Array): JoinMessage {
-  try {
-    if (frame.length > JOIN_MESSAGE_BYTES_MAX) throw new RangeError("too large");
-    return schema.parse(JSON.parse(Buffer.from(frame).toString("utf8")));
-  } catch (cause) {
-    throw new NodeError("protocol", "a peer sent a join message that is none", { cause });
-  }
+  return decodeJson(frame, schema, "join message", JOIN_MESSAGE_BYTES_MAX);
 }

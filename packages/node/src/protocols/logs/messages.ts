@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
+import { decodeJson } from "../../peer/json.ts";
 import { LOG_FRAME_BYTES_MAX, LOG_FRAMES_IN_FLIGHT_MAX } from "../limits.ts";
 
 const requestSchema = z.object({
@@ -36,11 +37,7 @@ export function encodeLogRequest(request: LogRequest): Uint8Array {
 
 /** @throws NodeError `protocol` */
 export function decodeLogRequest(frame: Uint8Array): LogRequest {
-  try {
-    return requestSchema.parse(JSON.parse(Buffer.from(frame).toString("utf8")));
-  } catch (cause) {
-    throw new NodeError("protocol", "another node sent an invalid log request", { cause });
-  }
+  return decodeJson(frame, requestSchema, "log request");
 }
 
 /*

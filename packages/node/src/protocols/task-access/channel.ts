@@ -2,6 +2,7 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { ExecOutput } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import type * as z from "zod";
+import { decodeJson } from "../../peer/json.ts";
 import { ACCESS_FRAME_BYTES, ACCESS_FRAMES_IN_FLIGHT, ACCESS_MESSAGES_MAX } from "../limits.ts";
 import { withResolvers } from "../../base/with-resolvers.ts";
 import { invalidMessage } from "./messages.ts";
@@ -54,7 +55,7 @@ export class Channel {
   async nextMessage<T>(schema: z.ZodType<T>): Promise<T> {
     await this.#until(() => this.#messages.length > 0);
     try {
-      return schema.parse(JSON.parse(String(this.#messages.shift())));
+      return decodeJson(this.#messages.shift() ?? new Uint8Array(), schema, "message");
     } catch (cause) {
       throw invalidMessage(cause);
     }

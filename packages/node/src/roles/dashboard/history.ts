@@ -1,8 +1,8 @@
 import type { History } from "./protocol.ts";
-import type { SwarmStore, Task } from "@waggle/swarm-state";
+import { hasEnded, type SwarmStore, type Task } from "@waggle/swarm-state";
 import { inBatches } from "./in-batches.ts";
 import { HISTORY_TASKS_MAX, HISTORY_VERSIONS_MAX } from "./limits.ts";
-import { hasEnded, taskRow } from "./rows.ts";
+import { taskRow } from "./rows.ts";
 
 /** The ended tasks of a service, and the versions of its task spec that stored tasks have. */
 export async function readHistory(

@@ -2,7 +2,7 @@ import { EventEmitter, once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { LiveMessage, Server } from "./protocol.ts";
-import type { ChangeEvent } from "@waggle/swarm-state";
+import { type ChangeEvent, hasEnded } from "@waggle/swarm-state";
 import type { DashboardSource } from "./dashboard.ts";
 import { inBatches } from "./in-batches.ts";
 import {
@@ -12,7 +12,7 @@ import {
   MEASURE_INTERVAL_MS,
   ROWS_PER_TURN,
 } from "./limits.ts";
-import { addRow, emptyRows, hasEnded, type Shown } from "./rows.ts";
+import { addRow, emptyRows, type Shown } from "./rows.ts";
 import { tokenOf } from "./token.ts";
 
 export interface LiveOptions {

@@ -2,19 +2,17 @@ import type { NodeRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
 import {
   conditionsOf,
   executorFor,
+  hasEnded,
   hostnameOf,
   type Node,
   replicaNumber,
   type Service,
   type Task,
-  taskStateRank,
 } from "@waggle/swarm-state";
 import { ROW_TEXT_LENGTH_MAX } from "./limits.ts";
 
 /** The objects that the page follows. */
 export type Shown = Node | Service | Task;
-
-const ENDED = taskStateRank("complete");
 
 export function emptyRows(): Rows {
   return { nodes: [], services: [], tasks: [], deleted: [] };
@@ -24,10 +22,6 @@ export function addRow(rows: Rows, object: Shown): void {
   if (object.kind === "node") rows.nodes.push(nodeRow(object));
   else if (object.kind === "service") rows.services.push(serviceRow(object));
   else rows.tasks.push(taskRow(object));
-}
-
-export function hasEnded({ status }: Task): boolean {
-  return taskStateRank(status.state) >= ENDED;
 }
 
 function nodeRow(node: Node): NodeRow {

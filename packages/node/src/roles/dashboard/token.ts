@@ -1,13 +1,13 @@
 import { createHash, createHmac, timingSafeEqual } from "node:crypto";
 import type { Server } from "./protocol.ts";
-import type { View } from "@waggle/swarm-state";
+import { clusterOf, type View } from "@waggle/swarm-state";
 
 /**
  * The token of the dashboard. It is derived from the join token for managers, so it is valid at every manager and changes
  * with that one. `undefined` until this manager has the state of the swarm.
  */
 export function tokenOf(view: View): string | undefined {
-  const [cluster] = view.list("cluster");
+  const cluster = clusterOf(view);
   if (cluster === undefined) return undefined;
   const mac = createHmac("sha256", cluster.joinSecrets.manager).update("waggle dashboard");
   return mac.digest("hex").slice(0, 32);

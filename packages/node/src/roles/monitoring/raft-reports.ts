@@ -1,6 +1,7 @@
 import type { RaftJson } from "@waggle/engine-api";
 import { type Clock, sleep } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
+import { clientOf } from "../../peer/rpc/calls.ts";
 import { RAFT_REPORT_TIMEOUT_MS } from "../limits.ts";
 import {
   createRpcClient,
@@ -8,9 +9,7 @@ import {
   type RpcClient,
   type RpcConnection,
 } from "../../peer/rpc/client.ts";
-
-/** A call to another manager that returns its {@link RaftJson}. */
-export const RAFT_REPORT_CALL = "getRaftReport";
+import { RAFT_CALLS } from "../manager-calls.ts";
 
 /** The report of a manager, or why there is none. */
 export interface RaftAnswer {
@@ -38,9 +37,10 @@ export class RaftReports {
       const timeoutMs = RAFT_REPORT_TIMEOUT_MS;
       // The timeout of a call does not include the time to connect.
       const timeout = sleep(this.#clock, timeoutMs, { ref: false }).then(() => null);
-      const report = await Promise.race([client.call(RAFT_REPORT_CALL, null), timeout]);
+      const calls = clientOf(RAFT_CALLS, (...call) => client.call(...call));
+      const report = await Promise.race([calls.getRaftReport(null), timeout]);
       return {
-        Raft: report as RaftJson | null,
+        Raft: report,
         Error: report === null ? `no answer within ${timeoutMs} ms` : "",
       };
     } catch (error) {

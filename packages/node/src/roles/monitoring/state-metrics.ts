@@ -1,4 +1,5 @@
 import {
+  clusterOf,
   conditionsOf,
   hostnameOf,
   type Node,
@@ -122,7 +123,7 @@ function nodeMetrics(store: Store): Family[] {
       "root_certificate_expiry_timestamp_seconds",
       "End of the swarm's root certificate",
       () => {
-        const [cluster] = store.view().list("cluster");
+        const cluster = clusterOf(store.view());
         const endMs = cluster?.authority?.root.notAfterMs;
         return endMs === undefined ? undefined : endMs / 1_000;
       },

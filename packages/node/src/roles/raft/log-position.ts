@@ -1,8 +1,9 @@
 import type { RaftNode } from "@waggle/raft";
 import type { KnownManager, ManagerChannels } from "@waggle/swarm-manager";
-import * as z from "zod";
 import { type Clock, timeoutSignal } from "../../base/clock.ts";
+import { clientOf } from "../../peer/rpc/calls.ts";
 import { LOG_POSITION_ANSWER_MS } from "../limits.ts";
+import { RAFT_CALLS } from "../manager-calls.ts";
 
 /** How far a manager's Raft log goes. */
 export interface LogPosition {
@@ -12,11 +13,6 @@ export interface LogPosition {
   /** Entries at the end that are not known to be committed. */
   readonly unconfirmed: number;
 }
-
-/** A call to another manager that returns its {@link LogPosition}. */
-export const LOG_POSITION_CALL = "getLogPosition";
-
-const answerSchema = z.object({ term: z.number(), index: z.number() });
 
 export function logPosition(raft: Pick<RaftNode, "status">): LogPosition {
   const { lastTerm, lastIndex, commit } = raft.status().core;
@@ -37,8 +33,10 @@ export async function findLaterLog(
   const answers = await Promise.all(
     others.map(async (manager) => {
       try {
-        const answer = await channels.call(manager.raftId, LOG_POSITION_CALL, null, { signal });
-        return { manager, ...answerSchema.parse(answer) };
+        const calls = clientOf(RAFT_CALLS, (...call) =>
+          channels.call(manager.raftId, ...call, { signal }),
+        );
+        return { manager, ...(await calls.getLogPosition(null)) };
       } catch {
         // It is down, or has an earlier release.
         return undefined;

@@ -1,7 +1,7 @@
 import type { Relay, RelayChange } from "@waggle/relay";
 import { ExecutorError } from "@waggle/swarm-agent";
 import type { Agent, LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@waggle/swarm-agent";
-import { STACK_LABEL, type Task, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
+import { hasEnded, STACK_LABEL, type Task, type TaskStatus } from "@waggle/swarm-state";
 import { type Clock, sleep } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
@@ -102,10 +102,10 @@ export class NodeRelay implements TaskRelay {
     });
   }
 
-  #taskChanged(taskId: string, { state, container }: TaskStatus): void {
-    const hasEnded = taskStateRank(state) > taskStateRank("running");
+  #taskChanged(taskId: string, status: TaskStatus): void {
+    const { container } = status;
     const pid = container?.containerId === taskId && container.pid > 0 ? container.pid : undefined;
-    this.#localTasks.set(taskId, { hasEnded, pid });
+    this.#localTasks.set(taskId, { hasEnded: hasEnded({ status }), pid });
     if (this.#routes === undefined) return;
     this.#routes.taskChanged(taskId);
     const { targets } = this.#routes.take();
