@@ -50,6 +50,10 @@ test("a node serves the dashboard while it is a manager, and never logs the toke
   const read = async (): Promise<unknown> =>
     (await fetch(`${address}/api/nodes/${await swarm.nodeIdOf(worker)}`, { headers })).json();
   await expect.poll(read).toMatchObject({ ManagerStatus: { Reachability: "reachable" } });
+  // The report of the other manager passes the check of its caller.
+  const errors = async () =>
+    (await manager.client.swarm.managers()).Managers.map((one) => one.Error);
+  await expect.poll(errors).toEqual(["", ""]);
   const log = await readFile(worker.logFile, "utf8");
   expect(log).toContain(`dashboard: ${address} (\`swarm-node dashboard\` prints`);
   expect(log).not.toContain(token);
