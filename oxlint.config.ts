@@ -3,26 +3,32 @@ import {
   allowedImports,
   coreFolders,
   nodeLayers,
+  notSimulated,
   restrictedImports,
   testingImports,
+  USE_PLATFORM,
 } from "./scripts/import-rules.ts";
 import { rules } from "./scripts/lint-rules.ts";
 
-const coreGlobals = [
-  "Date",
-  "process",
-  "Buffer",
+const timeGlobals = [
   "setTimeout",
   "setInterval",
   "setImmediate",
   "clearTimeout",
   "clearInterval",
-  "queueMicrotask",
   "performance",
+  "globalThis",
+];
+
+const coreGlobals = [
+  ...timeGlobals,
+  "Date",
+  "process",
+  "Buffer",
+  "queueMicrotask",
   "crypto",
   "console",
   "fetch",
-  "globalThis",
 ].map((name) => ({ name, message: "A core has no platform: take a port or an argument instead." }));
 
 /** What the sources of a package may import, and what its cores may use. */
@@ -51,6 +57,30 @@ function limitsOf(name: string): OxlintOverride[] {
   ];
 }
 
+/** What a layer of the node may import, and that it takes time, randomness, disk and network from its platform. */
+function limitsOfLayer(layer: string): OxlintOverride[] {
+  const files = [`packages/node/src/${layer}/**/*.ts`];
+  const place = { core: false, layer };
+  const message = USE_PLATFORM;
+  return [
+    { files, rules: { "no-restricted-imports": restrictedImports("node", place) } },
+    {
+      files,
+      excludeFiles: notSimulated.map((file) => `packages/node/src/${file}`),
+      rules: {
+        "no-restricted-imports": restrictedImports("node", { ...place, simulated: true }),
+        "no-restricted-globals": ["error", ...timeGlobals.map((name) => ({ name, message }))],
+        "no-restricted-properties": [
+          "error",
+          { object: "Date", property: "now", message },
+          { object: "Math", property: "random", message },
+          { object: "AbortSignal", property: "timeout", message },
+        ],
+      },
+    },
+  ];
+}
+
 export default defineConfig({
   options: { typeAware: true, reportUnusedDisableDirectives: "error" },
   plugins: ["typescript", "import", "oxc"],
@@ -73,10 +103,7 @@ export default defineConfig({
       },
     },
     ...Object.keys(allowedImports).flatMap(limitsOf),
-    ...nodeLayers.map((layer): OxlintOverride => ({
-      files: [`packages/node/src/${layer}/**/*.ts`],
-      rules: { "no-restricted-imports": restrictedImports("node", { core: false, layer }) },
-    })),
+    ...nodeLayers.flatMap(limitsOfLayer),
     {
       files: ["**/{test,benchmarks,examples}/**/*.ts", "scripts/**/*.ts"],
       rules: { "max-lines-per-function": "off", "typescript/no-non-null-assertion": "off" },

@@ -58,6 +58,27 @@ export const nodeLayers: readonly string[] = [
   "membership",
 ];
 
+/** The files in `nodeLayers` that use the real machine without a port. A simulation never runs them. */
+export const notSimulated: readonly string[] = [
+  // The dashboard.
+  "roles/dashboard/in-batches.ts",
+  "roles/dashboard/live-stream.ts",
+  // The doctor's probes.
+  "protocols/doctor/check-direction.ts",
+  "protocols/doctor/datagram-probes.ts",
+  "protocols/doctor/read-firewall.ts",
+  "protocols/doctor/serve-probes.ts",
+  "protocols/doctor/try-connect.ts",
+  // Scrapes of metrics.
+  "task-networks/network-metrics.ts",
+  "task-networks/relay-metrics.ts",
+];
+
+export const USE_PLATFORM =
+  "A simulation runs this code: use the node's platform (base/platform.ts) instead.";
+
+const PLATFORM_MODULES = ["fs", "timers", "os", "dgram", "dns", "perf_hooks"];
+
 const NODE_TOP = [
   "engine",
   "metrics",
@@ -101,12 +122,14 @@ interface Place {
   readonly more?: readonly string[];
   /** One of `nodeLayers`. */
   readonly layer?: string;
+  /** Whether it must use the node's platform for time, disk and network. */
+  readonly simulated?: boolean;
 }
 
 /** Returns the setting of the lint rule `no-restricted-imports` for one package. */
 export function restrictedImports(
   name: string,
-  { core, more = [], layer }: Place,
+  { core, more = [], layer, simulated = false }: Place,
 ): ["error", { patterns: Pattern[] }] {
   const { values: always, types } = allowedImports[name] ?? { values: [], types: [] };
   const values = [...always, ...more];
@@ -127,6 +150,12 @@ export function restrictedImports(
     patterns.push({
       group: above.map((path) => `../**/${path}${path.endsWith(".ts") ? "" : "/**"}`),
       message: `${layer}/ may import only the folders below it: see docs/ARCHITECTURE.md.`,
+    });
+  }
+  if (simulated) {
+    patterns.push({
+      group: PLATFORM_MODULES.flatMap((module) => [`node:${module}`, `node:${module}/*`]),
+      message: USE_PLATFORM,
     });
   }
   if (core) {

@@ -1,15 +1,16 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import config from "../../oxlint.config.ts";
-import { allowedImports } from "../import-rules.ts";
+import { allowedImports, notSimulated } from "../import-rules.ts";
 
 const root = resolve(import.meta.dirname, "..", "..");
 
 const IMPORTS = "eslint(no-restricted-imports)";
 const GLOBALS = "eslint(no-restricted-globals)";
+const PROPERTIES = "eslint(no-restricted-properties)";
 
 const value = (from: string, name = "x"): string => `export { ${name} } from "${from}";`;
 const type = (from: string): string => `import type { X } from "${from}"; export type Y = X;`;
@@ -32,10 +33,25 @@ const CASES = [
   ["raft-core/src", using("Date.now()"), GLOBALS],
   ["raft-core/src", using("setTimeout(() => undefined, 1)"), GLOBALS],
   ["raft-core/src", using("process.pid"), GLOBALS],
-  ["raft-core/src", using("Math.random()"), "eslint(no-restricted-properties)"],
+  ["raft-core/src", using("Math.random()"), PROPERTIES],
+  ["node/src/base", using("setTimeout(() => undefined, 1)"), GLOBALS],
+  ["node/src/peer/gossip", using("performance.now()"), GLOBALS],
+  ["node/src/roles", using("Date.now()"), PROPERTIES],
+  ["node/src/roles", using("new Date(0)"), "no rule"],
+  ["node/src/membership", using("Math.random()"), PROPERTIES],
+  ["node/src/protocols/doctor", using("AbortSignal.timeout(1)"), PROPERTIES],
+  ["node/src/task-networks", value("node:fs/promises", "readFile"), IMPORTS],
+  ["node/src/roles", value("node:timers/promises", "scheduler"), IMPORTS],
+  ["node/src/base", value("node:os", "hostname"), IMPORTS],
+  ["node/src/peer", value("node:dgram", "createSocket"), IMPORTS],
+  ["node/src/peer", value("node:dns", "lookup"), IMPORTS],
+  ["node/src/system", value("node:os", "hostname"), "no rule"],
+  ["node/src/roles/dashboard/live-stream.ts", using("Date.now()"), "no rule"],
+  ["node/src/protocols/doctor/read-firewall.ts", value("node:fs", "openSync"), "no rule"],
+  ["node/src/task-networks/relay-metrics.ts", value("../roles/manager.ts"), IMPORTS],
   ["raft/src", value("node:zlib", "crc32"), "n(no-unsupported-features/node-builtins)"],
-].map(([folder, source, rule], at) => ({
-  file: `packages/${folder}/${at}.ts`,
+].map(([path, source, rule], at) => ({
+  file: path!.endsWith(".ts") ? `packages/${path}` : `packages/${path}/${at}.ts`,
   source: source!,
   rule,
 }));
@@ -66,4 +82,9 @@ test("the table contains all packages that it refers to", () => {
   for (const { values, types } of Object.values(allowedImports)) {
     for (const name of [...values, ...types]) expect(Object.keys(allowedImports)).toContain(name);
   }
+});
+
+test("each file that may use the machine without a port exists", () => {
+  const missing = notSimulated.filter((file) => !existsSync(join(root, "packages/node/src", file)));
+  expect(missing).toEqual([]);
 });
