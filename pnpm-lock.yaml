@@ -43,12 +43,6 @@ importers:
       '@waggle/dashboard':
         specifier: workspace:^
         version: link:../dashboard
-      '@waggle/engine-api':
-        specifier: workspace:^
-        version: link:../../packages/engine-api
-      '@waggle/gossip-swim':
-        specifier: workspace:^
-        version: link:../../packages/gossip-swim
       '@waggle/host-network':
         specifier: workspace:^
         version: link:../../packages/host-network
@@ -58,30 +52,15 @@ importers:
       '@waggle/node':
         specifier: workspace:^
         version: link:../../packages/node
-      '@waggle/raft':
-        specifier: workspace:^
-        version: link:../../packages/raft
-      '@waggle/raft-core':
-        specifier: workspace:^
-        version: link:../../packages/raft-core
-      '@waggle/raft-storage':
-        specifier: workspace:^
-        version: link:../../packages/raft-storage
       '@waggle/relay':
         specifier: workspace:^
         version: link:../../packages/relay
-      '@waggle/simkit':
-        specifier: workspace:^
-        version: link:../../packages/simkit
       '@waggle/swarm-agent':
         specifier: workspace:^
         version: link:../../packages/swarm-agent
       '@waggle/swarm-identity':
         specifier: workspace:^
         version: link:../../packages/swarm-identity
-      '@waggle/swarm-manager':
-        specifier: workspace:^
-        version: link:../../packages/swarm-manager
       '@waggle/swarm-state':
         specifier: workspace:^
         version: link:../../packages/swarm-state

@@ -32,7 +32,7 @@ export function sampleServer(): string {
 /** Reads the built files of the dashboard. The sources have only a module that builds them. */
 export async function loadDashboardPage(): Promise<ReadonlyMap<string, Uint8Array>> {
   if (isSource) {
-    const builder = new URL("../../dashboard/build.mjs", import.meta.url).href;
+    const builder = import.meta.resolve("@waggle/dashboard/build.mjs");
     const built = (await import(builder)) as { buildInMemory: typeof loadDashboardPage };
     return built.buildInMemory();
   }

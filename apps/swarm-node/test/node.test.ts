@@ -2,9 +2,8 @@ import { mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join as path } from "node:path";
 import { type Client, createClient } from "@waggle/client";
+import { startNode } from "@waggle/node";
 import { describe, expect, it, vi } from "vitest";
-import { startNode } from "../../../packages/node/src/node.ts";
-import { createSilentLogger } from "../../../packages/node/test/support/silent-logger.ts";
 import { HOST } from "../../../packages/node/test/support/test-authority.ts";
 
 interface TestNode {
@@ -34,7 +33,6 @@ async function setup(onTestFinished: OnFinished) {
       socketPath,
       listenAddress,
       engineSocket: undefined,
-      logger: createSilentLogger(),
     });
     const client = createClient({ socketPath });
     const started: TestNode = {

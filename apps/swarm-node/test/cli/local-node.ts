@@ -1,9 +1,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { startNode } from "@waggle/node";
 import { beforeAll } from "vitest";
-import { startNode } from "../../../../packages/node/src/node.ts";
-import { createSilentLogger } from "../../../../packages/node/test/support/silent-logger.ts";
 import { createProgram } from "../../src/cli/program.ts";
 import { splitWords } from "../../src/cli/split-words.ts";
 
@@ -34,7 +33,6 @@ export function useLocalNode() {
       engineSocket: undefined,
       usesOverlay: false,
       stopsTasks: true,
-      logger: createSilentLogger(),
     });
     await cli("init --restart-wait=2m");
     return async () => {

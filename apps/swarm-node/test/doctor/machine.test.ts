@@ -4,16 +4,13 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type ManagerProbe, probeManager } from "@waggle/node/maintenance";
 import { expect, onTestFinished, test } from "vitest";
 import { checkMtu, checkNames } from "../../src/doctor/machine/addresses.ts";
 import { checkCertificates } from "../../src/doctor/machine/certificates.ts";
 import { checkClock } from "../../src/doctor/machine/clock.ts";
 import { checkDisk, judgeLatency, judgeSpace } from "../../src/doctor/machine/disk.ts";
 import { checkFreePort, checkManagerPort, checkPort } from "../../src/doctor/machine/ports.ts";
-import {
-  type ManagerProbe,
-  probeManager,
-} from "../../../../packages/node/src/system/probe-manager.ts";
 import { checkPrograms } from "../../src/doctor/machine/programs.ts";
 import { checkEngine, checkVersions } from "../../src/doctor/machine/software.ts";
 import { askSocket, readSubject, type SocketAnswer } from "../../src/doctor/machine/subject.ts";

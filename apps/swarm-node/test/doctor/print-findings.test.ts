@@ -1,5 +1,5 @@
+import type { Finding } from "@waggle/node/host";
 import { expect, it } from "vitest";
-import type { Finding } from "../../../../packages/node/src/base/finding.ts";
 import { printFindings } from "../../src/doctor/print-findings.ts";
 
 const fine: Finding = { level: "ok", check: "mtu", subject: "a", message: "packets arrive" };

@@ -6,13 +6,10 @@ import {
   startCommand,
   swarmNodeProgram,
 } from "@waggle/local-swarm/testing";
+import { type Identity, readIdentity } from "@waggle/node/maintenance";
+import { systemDisk } from "@waggle/node/host";
 import { expect } from "vitest";
-import {
-  readIdentity,
-  unlockIdentity,
-} from "../../../../packages/node/src/base/identity/identity-file.ts";
-import type { Identity } from "../../../../packages/node/src/base/identity/identity.ts";
-import { systemDisk } from "../../../../packages/node/src/system/disk.ts";
+import { unlockIdentity } from "../../../../packages/node/src/base/identity/identity-file.ts";
 
 /** Runs the docker command line with a node. The words are separated by spaces. Rejects with the error output. */
 export async function docker(node: LocalNode, words: string, input?: string): Promise<string> {

@@ -12,8 +12,8 @@ import {
 } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeJson, TaskJson } from "@waggle/client";
+import { isDataDirectoryLocked } from "@waggle/node/host";
 import { z } from "zod";
-import { isDataDirectoryLocked } from "../../../../../packages/node/src/system/data-directory/lock.ts";
 
 const [NODE, ...PROGRAM] = swarmNodeProgram();
 

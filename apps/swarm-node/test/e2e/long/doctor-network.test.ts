@@ -10,9 +10,9 @@ import {
   startCommand,
   swarmNodeProgram,
 } from "@waggle/local-swarm/testing";
+import type { Finding } from "@waggle/node/host";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
 
 const tags = ["hosts", "docker", "nft", "conntrack", "setpriv", "wg", "wireguard-go"];
 

@@ -1,6 +1,6 @@
 import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
+import type { Finding } from "@waggle/node/host";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Finding } from "../../../../../packages/node/src/base/finding.ts";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
 
 let swarm: TestSwarm;

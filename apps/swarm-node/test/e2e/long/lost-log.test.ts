@@ -7,12 +7,10 @@ import {
   type TestSwarm,
   waitUntil,
 } from "@waggle/local-swarm/testing";
+import { readIdentity } from "@waggle/node/maintenance";
+import { systemDisk } from "@waggle/node/host";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import {
-  readIdentity,
-  unlockIdentity,
-} from "../../../../../packages/node/src/base/identity/identity-file.ts";
-import { systemDisk } from "../../../../../packages/node/src/system/disk.ts";
+import { unlockIdentity } from "../../../../../packages/node/src/base/identity/identity-file.ts";
 import { isRunning } from "../processes.ts";
 
 const LOST = /has lost its Raft log.*It does not vote/;
