@@ -69,7 +69,7 @@ describe.each(["esm", "cjs"] as const)("in a bundle of the format %s", (format) 
 
   test("a node asks for the option `program`", async () => {
     const program = `
-      import { installedProgram } from "./src/base/program.ts";
+      import { installedProgram } from "./src/system/program.ts";
       try { installedProgram(); } catch (error) { console.log(error.message); }`;
     expect(await runBundled("packages/node", format, program)).toMatch(/bundle.*`program`/);
   });
