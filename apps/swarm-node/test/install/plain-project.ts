@@ -1,7 +1,12 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
-import { type CommandResult, type RunningCommand, startCommand } from "@waggle/local-swarm/testing";
+// By its path: vitest loads this file for the global setup, without the condition that selects sources.
+import {
+  type CommandResult,
+  type RunningCommand,
+  startCommand,
+} from "../../../../packages/local-swarm/src/testing/run-command.ts";
 
 /** Beside real swarms, npm can take ten times as long as alone. */
 const INSTALL_TIMEOUT_MS = 480_000;
