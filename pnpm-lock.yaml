@@ -168,6 +168,9 @@ importers:
       '@waggle/relay':
         specifier: workspace:^
         version: link:../relay
+      '@waggle/simkit':
+        specifier: workspace:^
+        version: link:../simkit
       '@waggle/swarm-agent':
         specifier: workspace:^
         version: link:../swarm-agent
@@ -187,9 +190,6 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
     devDependencies:
-      '@waggle/simkit':
-        specifier: workspace:^
-        version: link:../simkit
       '@waggle/test-hosts':
         specifier: workspace:^
         version: link:../test-hosts

@@ -1,5 +1,5 @@
-import { Machine } from "../../packages/node/test/simulation/machine.ts";
-import { RecordDisk } from "../../packages/node/test/simulation/record-disk.ts";
+import { SimulatedDisk } from "../../packages/node/src/testing/disk.ts";
+import { SimulatedTasks } from "../../packages/node/src/testing/tasks.ts";
 import { createRandom } from "../../packages/simkit/src/index.ts";
 import { type AgentOptions, createAgent } from "../../packages/swarm-agent/src/index.ts";
 import { parseAddress } from "../../packages/transport/src/index.ts";
@@ -35,13 +35,14 @@ function optionsOf({ nodeId, managers, description, dial }: FleetNode, seed: num
     const timer = setTimeout(run, delayMs);
     return () => clearTimeout(timer);
   };
-  const machine = new Machine({ random, setTimer, isTroubled: () => false });
-  const disk = new RecordDisk({ random, sleep: () => Promise.resolve() });
+  const tasks = new SimulatedTasks({ random, setTimer, isTroubled: () => false });
+  const call = <T>(work: () => T): Promise<T> => Promise.resolve(work());
+  const files = new SimulatedDisk(random).byHand();
   return {
     nodeId,
     directory: "/agent",
-    recordFiles: disk.open(),
-    executors: [machine.executor],
+    recordFiles: { ...files, makeFolder: () => Promise.resolve(), removeFolder: files.remove },
+    executors: tasks.executors({ call }).slice(0, 1),
     dial: ({ address }, { signal }) => dial(address, signal),
     initialManagers: () => managers,
     describe: () => description,

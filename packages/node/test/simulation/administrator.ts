@@ -5,12 +5,15 @@ import {
   constrained,
   drawService,
   forced,
+  inNetwork,
   isUnlimited,
+  networkSpec,
   scaled,
   unlimited,
   updated,
+  withSecret,
 } from "./service-specs.ts";
-import type { SimulatedSwarm } from "./swarm.ts";
+import type { SimulatedSwarm } from "../../src/testing/index.ts";
 
 const SERVICES_MAX = 4;
 
@@ -75,12 +78,16 @@ export class Administrator {
     if (control === undefined) return false;
     const writes = { count: 0 };
     const isDone = await this.#try(control, async () => {
-      const hosts = new Set(this.#options.swarm.hosts.map(({ identity }) => identity?.nodeId));
+      const hosts = new Set(this.#options.swarm.hosts.map(({ nodeId }) => nodeId));
       for (const { node } of await control.listNodes()) {
         const isKnown = hosts.has(node.id);
         const { availability, labels: known } = node.spec;
         if (isKnown && availability === "active" && known["zone"] === "a") continue;
         writes.count += 1;
+        if (!isKnown && node.spec.role === "manager") {
+          await this.#updateNode(control, node, { role: "worker" });
+          continue;
+        }
         if (!isKnown) {
           await control.removeNode({ id: node.id, force: true });
           continue;
@@ -145,11 +152,26 @@ export class Administrator {
     const number = (this.#writes += 1);
     const { random } = this.#options;
     const mayBeLarge = number === 1 && random.chance(0.5);
-    const drawn = drawService({ random, number, mayBeLarge });
+    const drawn = await this.#equip(control, drawService({ random, number, mayBeLarge }));
     const spec = { ...drawn, labels: { write: String(number) } };
     this.#options.count(`create: ${spec.mode.type}`);
     const { id } = await control.createService({ spec });
     this.#acknowledge(id, number);
+  }
+
+  /** Gives some services a secret of their own, and some one of two networks. */
+  async #equip(control: FullControlApi, spec: ServiceSpec): Promise<ServiceSpec> {
+    const { random } = this.#options;
+    let equipped = spec;
+    if (random.chance(0.5)) {
+      const data = Buffer.from(`the secret of ${spec.name}.`).toString("base64");
+      const secret = await control.createSecret({ spec: { name: spec.name, labels: {}, data } });
+      equipped = withSecret(equipped, secret);
+    }
+    if (random.chance(0.3)) return equipped;
+    const name = random.pick(["front", "back"]);
+    const known = (await control.listNetworks()).find((network) => network.spec.name === name);
+    return inNetwork(equipped, known ?? (await control.createNetwork({ spec: networkSpec(name) })));
   }
 
   /** Another user may have updated the service before its creation was acknowledged. */

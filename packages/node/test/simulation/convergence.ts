@@ -1,11 +1,12 @@
 import type { JobStatus, Service, View } from "@waggle/swarm-state";
+import { findEndpointDifference } from "./endpoints.ts";
 import { hasEnded, hasSpecOf, isAllowedOn, isWanted, replicaOf, replicasOf } from "./facts.ts";
-import type { SimulatedSwarm } from "./swarm.ts";
+import type { SimulatedSwarm } from "../../src/testing/index.ts";
 
 /** Returns why the swarm is not yet as its services want it, or `undefined` if it is. */
 export function findDifference(swarm: SimulatedSwarm): string | undefined {
   const { leader } = swarm;
-  const view = leader?.store?.view();
+  const view = leader?.manager?.store.view();
   if (leader === undefined || view === undefined) return "there is no leader";
   for (const { id, status } of view.list("node")) {
     if (status.state !== "ready") return `node ${id} is ${status.state}: ${status.message}`;
@@ -14,7 +15,12 @@ export function findDifference(swarm: SimulatedSwarm): string | undefined {
     const difference = findServiceDifference(view, service);
     if (difference !== undefined) return `${service.spec.name}: ${difference}`;
   }
-  return findLeftover(view) ?? findHostDifference(swarm, view);
+  return (
+    findLeftover(view) ??
+    findHostDifference(swarm, view) ??
+    findRoleDifference(swarm, view) ??
+    findEndpointDifference(swarm, view)
+  );
 }
 
 /** Each replica of the current run must have completed once. */
@@ -68,18 +74,43 @@ function findServiceDifference(view: View, service: Service): string | undefined
 
 /** Each host must run exactly the tasks that the state gives it. */
 function findHostDifference(swarm: SimulatedSwarm, view: View): string | undefined {
-  for (const { identity, machine, number } of swarm.hosts) {
+  for (const { nodeId, tasks, number } of swarm.hosts) {
     const assigned =
-      identity === undefined
+      nodeId === undefined
         ? []
-        : [...view.tasksOfNode(identity.nodeId)]
+        : [...view.tasksOfNode(nodeId)]
             .filter((task) => isWanted(task) && !hasEnded(task))
             .map(({ id }) => id);
-    const running = machine.running();
+    const running = tasks.running();
     const surplus = running.find((id) => !assigned.includes(id));
     if (surplus !== undefined) return `host ${number} runs task ${surplus}, which it should not`;
     const missing = assigned.find((id) => !running.includes(id));
     if (missing !== undefined) return `host ${number} does not run task ${missing}`;
   }
+  return undefined;
+}
+
+/** Each node must have the role, the root and the lock that the state gives it. */
+function findRoleDifference(swarm: SimulatedSwarm, view: View): string | undefined {
+  const [cluster] = view.list("cluster");
+  if (cluster?.authority?.rotation !== undefined) return "the root is still being replaced";
+  for (const { name, nodeId = "", member } of swarm.hosts) {
+    const node = view.get("node", nodeId);
+    if (node === undefined) continue;
+    if (member === undefined) return `${name} is locked or down`;
+    const { trust, manager: keys } = member.storedIdentity;
+    const isManager = node.spec.role === "manager";
+    if (
+      isManager !== (member.manager?.raftStatus().role !== undefined) ||
+      isManager !== (keys !== undefined)
+    )
+      return `${name} is no ${node.spec.role}: ${member.problem}`;
+    if (isManager && member.manager?.hasLeader() !== true) return `${name} has no leader`;
+    if (trust?.root !== cluster?.authority?.root.certificate) return `${name} trusts another root`;
+    if (isManager && keys?.unlockKey !== cluster?.keys?.unlock) return `${name} has another lock`;
+  }
+  const { voters, learners } = swarm.leader!.manager!.raftStatus();
+  const managers = [...view.list("node")].filter(({ spec }) => spec.role === "manager").length;
+  if (voters !== managers || learners > 0) return `${voters} of ${managers} managers vote`;
   return undefined;
 }

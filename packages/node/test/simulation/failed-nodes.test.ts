@@ -159,7 +159,7 @@ describe("a node that returns", () => {
     await run.advance(20_000);
     expect(run.processes()).toHaveLength(5);
     await run.heal();
-    expect(run.host(4).machine.running()).toEqual([]);
+    expect(run.host(4).tasks.running()).toEqual([]);
   });
 });
 
@@ -212,7 +212,7 @@ describe("an orderly stop", () => {
     if (command === "drain") await run.changeNode(2, { availability: "drain" });
     else await run.settle(run.control.removeNode({ id: run.node(2).id, force: false }));
     await run.advance(2_000);
-    expect(run.host(1).machine.running()).toHaveLength(2);
+    expect(run.host(1).tasks.running()).toHaveLength(2);
   });
 
   test("is assumed for a node with the label, which announces nothing", async () => {

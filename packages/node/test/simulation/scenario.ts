@@ -1,4 +1,3 @@
-import { createRandom } from "@waggle/simkit";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import {
   type ClusterSpec,
@@ -11,9 +10,9 @@ import {
 } from "@waggle/swarm-state";
 import { expect, onTestFinished, vi } from "vitest";
 import { findDifference } from "./convergence.ts";
-import type { Host } from "./host.ts";
+import type { SimulatedHost } from "../../src/testing/index.ts";
 import { StateChecker } from "./state-checker.ts";
-import { createSimulatedSwarm, type SimulatedSwarm } from "./swarm.ts";
+import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
 
 /** A simulated swarm with one service, in which only the test makes trouble. */
 export class Scenario {
@@ -32,22 +31,22 @@ export class Scenario {
   }
 
   /** Hosts count from 1, managers first. */
-  host(number: number): Host {
+  host(number: number): SimulatedHost {
     return this.swarm.hosts[number - 1]!;
   }
 
   node(number: number): Node {
-    return this.swarm.leader!.store!.view().get("node", this.host(number).identity!.nodeId)!;
+    return this.swarm.leader!.manager!.store.view().get("node", this.host(number).nodeId!)!;
   }
 
   tasks(): Task[] {
-    return [...this.swarm.leader!.store!.view().list("task")];
+    return [...this.swarm.leader!.manager!.store.view().list("task")];
   }
 
   /** The tasks that really run, as `host:id`. */
   processes(): string[] {
-    return this.swarm.hosts.flatMap(({ number, machine }) =>
-      machine.running().map((id) => `${number}:${id}`),
+    return this.swarm.hosts.flatMap(({ number, tasks }) =>
+      tasks.running().map((id) => `${number}:${id}`),
     );
   }
 
@@ -89,12 +88,7 @@ export class Scenario {
 
   /** Cuts these hosts off from all others until `heal`. */
   cutOff(...numbers: number[]): void {
-    for (const { number: other } of this.swarm.hosts) {
-      for (const number of numbers.includes(other) ? [] : numbers) {
-        this.swarm.network.cut(number, other);
-        this.swarm.network.cut(other, number);
-      }
-    }
+    this.swarm.cutOff(...numbers.map((number) => this.host(number)));
   }
 
   /** Ends all cuts, and expects that the swarm becomes as its service wants it. */
@@ -105,11 +99,11 @@ export class Scenario {
   }
 
   advance(ms: number): Promise<void> {
-    return this.swarm.cluster.advance(ms);
+    return this.swarm.advance(ms);
   }
 
   settle<T>(promise: Promise<T>): Promise<T> {
-    return this.swarm.cluster.settle(promise);
+    return this.swarm.settle(promise);
   }
 
   /** Returns the virtual time until `isTrue`. */
@@ -131,21 +125,16 @@ export async function startScenario(managers: number, workers: number): Promise<
   const seed = Number(process.env["TEST_SEED"] ?? 1);
   const swarm = await createSimulatedSwarm({
     seed,
-    random: createRandom(seed),
-    isTroubled: () => false,
-    onApplied: (event) => {
-      checker.onApplied(event);
+    managers,
+    workers,
+    onApplied: (event, view) => {
+      checker.onApplied(event, view);
       for (const { object } of event.changes)
         if (object.kind === "node" && object.status.state === "down") everDown.add(object.id);
     },
   });
-  onTestFinished(async () => {
-    await swarm.cluster[Symbol.asyncDispose]();
+  onTestFinished(() => {
     expect(violations).toEqual([]);
   });
-  await swarm.cluster.settle(swarm.init());
-  for (let at = 1; at < managers + workers; at += 1)
-    await swarm.cluster.settle(swarm.join(swarm.addHost(), at < managers ? "manager" : "worker"));
-  await swarm.cluster.advance(2_000);
   return new Scenario(swarm, everDown);
 }

@@ -3,6 +3,9 @@ import {
   DEFAULT_UPDATE_CONFIG,
   defaultServiceSpec,
   defaultTaskSpec,
+  type Network,
+  type NetworkSpec,
+  type Secret,
   type ServiceMode,
   type ServiceSpec,
   type UpdateConfig,
@@ -27,7 +30,7 @@ export function drawService({ random, number, mayBeLarge }: DrawServiceOptions):
   const isJob = mode.type === "replicated-job" || mode.type === "global-job";
   const isLarge = mayBeLarge && mode.type === "replicated";
   const task = defaultTaskSpec({
-    image: "process",
+    image: random.pick(["process", "nginx"]),
     stopGracePeriodMs: random.pick([1_000, 5_000]),
   });
   const restart = {
@@ -43,7 +46,12 @@ export function drawService({ random, number, mayBeLarge }: DrawServiceOptions):
     mode,
     update: isJob ? undefined : drawUpdate(random, isLarge),
     rollback: isJob || random.chance(0.5) ? undefined : drawUpdate(random, isLarge),
-    endpoint: mode.type === "global" && random.chance(0.5) ? hostPort(8_000 + number) : undefined,
+    endpoint:
+      mode.type === "global" && random.chance(0.5)
+        ? hostPort(8_000 + number)
+        : random.chance(0.3)
+          ? ingressPort(9_000 + number)
+          : undefined,
   });
   const maxReplicasPerNode = mode.type === "replicated" ? random.pick([0, 0, 2]) : 0;
   return constrained(
@@ -84,6 +92,25 @@ function drawUpdate(random: Random, isLarge: boolean): UpdateConfig {
 function hostPort(publishedPort: number): ServiceSpec["endpoint"] {
   const port = { name: "", protocol: "tcp", targetPort: 80, publishMode: "host" } as const;
   return { mode: "dnsrr", ports: [{ ...port, publishedPort }] };
+}
+
+function ingressPort(publishedPort: number): ServiceSpec["endpoint"] {
+  const port = { name: "", protocol: "tcp", targetPort: 80, publishMode: "ingress" } as const;
+  return { mode: "vip", ports: [{ ...port, publishedPort }] };
+}
+
+export function networkSpec(name: string): NetworkSpec {
+  const driver = { name: "overlay", options: {} } as const;
+  return { name, labels: {}, driver, internal: false, attachable: false, ingress: false };
+}
+
+export function inNetwork(spec: ServiceSpec, { id }: Network): ServiceSpec {
+  return withTask(spec, { networks: [{ networkId: id, aliases: [] }] });
+}
+
+export function withSecret(spec: ServiceSpec, { id, spec: { name } }: Secret): ServiceSpec {
+  const secrets = [{ id, name, file: { name, uid: "0", gid: "0", mode: 0o444 } }];
+  return withTask(spec, { container: { ...spec.task.container, secrets } });
 }
 
 function withTask(spec: ServiceSpec, change: Partial<ServiceSpec["task"]>): ServiceSpec {

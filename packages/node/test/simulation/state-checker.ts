@@ -5,6 +5,7 @@ import {
   type Service,
   type Task,
   taskStateRank,
+  type View,
 } from "@waggle/swarm-state";
 import { isAssigned, hasEnded, hasSpecOf, isAllowedOn, isWanted, replicaOf } from "./facts.ts";
 
@@ -19,6 +20,8 @@ export class StateChecker {
   readonly #updating = new Map<string, Set<string>>();
   readonly #record: (what: string) => void;
   readonly #fail: (text: string) => void;
+  /** Changes of tasks and services so far. */
+  workChanges = 0;
   #index = 0;
 
   constructor(options: {
@@ -34,9 +37,10 @@ export class StateChecker {
     return this.#index;
   }
 
-  onApplied({ index, changes }: ChangeEvent): void {
+  onApplied({ index, changes, restored }: ChangeEvent, view: View): void {
     if (index <= this.#index) return;
     this.#index = index;
+    if (restored) this.#restart(view);
     for (const change of changes) this.#take(change);
     // An entry is one transaction, so rules between objects hold after all of its changes.
     for (const { type, object } of changes) {
@@ -44,8 +48,18 @@ export class StateChecker {
     }
   }
 
+  /** A recovery and a restore change the state outside of the log. */
+  #restart(view: View): void {
+    for (const objects of [this.#tasks, this.#nodes, this.#services, this.#updating])
+      objects.clear();
+    for (const task of view.list("task")) keep(this.#tasks, task, false);
+    for (const node of view.list("node")) keep(this.#nodes, node, false);
+    for (const service of view.list("service")) keep(this.#services, service, false);
+  }
+
   #take({ type, object }: Change): void {
     const isDeleted = type === "delete";
+    if (object.kind === "task" || object.kind === "service") this.workChanges += 1;
     if (object.kind === "node") keep(this.#nodes, object, isDeleted);
     else if (object.kind === "service") {
       if (this.#services.get(object.id)?.specVersion !== object.specVersion) {

@@ -1,15 +1,18 @@
 import { createRandom, type Random, type SeedOutcome } from "@waggle/simkit";
 import { Administrator } from "./administrator.ts";
 import { findDifference } from "./convergence.ts";
+import { Operator } from "./operator.ts";
 import { StateChecker } from "./state-checker.ts";
-import { createSimulatedSwarm, type SimulatedSwarm } from "./swarm.ts";
+import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
 import { Troublemaker } from "./troublemaker.ts";
+import { Wiretap } from "./wiretap.ts";
 
 /** Virtual time with faults, and the longest time until every service runs after them. */
 const TROUBLE_MS = 15_000;
 const CONVERGENCE_MS = 240_000;
-/** After that, nothing may change for this time. */
+/** After that, the state must come to rest for this time, within the time for new keys. */
 const QUIET_MS = 10_000;
+const NEW_KEYS_MS = 120_000;
 const POLL_MS = 500;
 const REPAIR_INTERVAL_MS = 2_000;
 /** After that, users try another manager: one that has crashed or stopped never answers. */
@@ -33,6 +36,7 @@ class Run {
   readonly #checker: StateChecker;
   readonly #administrator: Administrator;
   readonly #troublemaker: Troublemaker;
+  readonly #operator: Operator;
   readonly #state: RunState;
 
   constructor(swarm: SimulatedSwarm, random: Random, state: RunState) {
@@ -42,55 +46,54 @@ class Run {
     this.#checker = state.checker;
     const count = (what: string): void => {
       this.coverage.set(what, (this.coverage.get(what) ?? 0) + 1);
-      swarm.cluster.record("run", what);
+      swarm.record("run", what);
     };
     const { fail } = state;
     this.#administrator = new Administrator({ swarm, count, fail, random: random.fork("users") });
     this.#troublemaker = new Troublemaker({ swarm, count, random: random.fork("trouble") });
+    this.#operator = new Operator({ ...state, swarm, count, random: random.fork("operator") });
   }
 
   async go(): Promise<void> {
-    const { cluster } = this.#swarm;
-    await this.#start();
     this.#state.isTroubled = true;
     void this.#repeat(1_500, () => this.#administrator.act());
     void this.#repeat(2_500, () => this.#troublemaker.act());
+    void this.#repeat(4_000, () => this.#operator.act());
+    void this.#repeat(3_000, () => this.#operator.unlock());
     await this.#advance(TROUBLE_MS);
     this.#state.isTroubled = false;
-    cluster.record("run", "the faults end");
+    this.#swarm.record("run", "the faults end");
     void this.#troublemaker.mend().catch((error: unknown) => this.#state.fail(String(error)));
     await this.#converge();
-    const { index } = this.#checker;
-    await this.#advance(QUIET_MS);
-    if (this.#checker.index !== index) throw new Violation("the state changes without a reason");
+    await this.#awaitQuiet();
     const difference = findDifference(this.#swarm);
     if (difference !== undefined) throw new Violation(`no longer converged: ${difference}`);
-    this.#administrator.check([...this.#swarm.leader!.store!.view().list("service")]);
+    this.#administrator.check([...this.#swarm.leader!.manager!.store.view().list("service")]);
     await this.#advance(0);
   }
 
-  async #start(): Promise<void> {
-    const { cluster } = this.#swarm;
-    await cluster.settle(this.#swarm.init());
-    const managers = this.#random.pick([1, 1, 3, 3, 3, 3, 3, 5]);
-    const workers = 1 + this.#random.integer(3);
-    for (let at = 1; at < managers + workers; at += 1) {
-      const role = at < managers ? "manager" : "worker";
-      await cluster.settle(this.#swarm.join(this.#swarm.addHost(), role));
+  /** Keys and certificates may still be replaced. Tasks and services must stay as they are. */
+  async #awaitQuiet(): Promise<void> {
+    const { workChanges } = this.#checker;
+    for (let waitedMs = 0; waitedMs < NEW_KEYS_MS; waitedMs += QUIET_MS) {
+      const { index } = this.#checker;
+      await this.#advance(QUIET_MS);
+      if (this.#checker.workChanges !== workChanges) break;
+      if (this.#checker.index === index) return;
     }
+    throw new Violation("the state changes without a reason");
   }
 
   /** Starts actions at random times while there is trouble, without waiting for their end. */
   async #repeat(averageMs: number, act: () => Promise<void>): Promise<void> {
     while (this.#state.isTroubled) {
       act().catch((error: unknown) => this.#state.fail((error as Error).stack ?? String(error)));
-      await this.#swarm.cluster.sleep(this.#random.range(0, 2 * averageMs));
+      await this.#swarm.sleep(this.#random.range(0, 2 * averageMs));
     }
   }
 
   async #advance(ms: number): Promise<void> {
-    await this.#swarm.cluster.advance(ms);
-    this.#swarm.cluster.check();
+    await this.#swarm.advance(ms);
     const [first] = this.#state.violations;
     if (first !== undefined) throw new Violation(first);
   }
@@ -100,8 +103,7 @@ class Run {
    * requests are answered, the swarm will still change.
    */
   async #converge(): Promise<void> {
-    const { cluster } = this.#swarm;
-    const endMs = cluster.nowMs + CONVERGENCE_MS;
+    const endMs = this.#swarm.nowMs + CONVERGENCE_MS;
     const repairs = { isOver: false, isDone: false };
     void this.#repair(repairs).catch((error: unknown) => this.#state.fail(String(error)));
     for (;;) {
@@ -109,7 +111,7 @@ class Run {
       const isSettled = repairs.isDone && this.#administrator.isIdle;
       const difference = isSettled ? findDifference(this.#swarm) : "users still change it";
       if (difference === undefined) break;
-      if (cluster.nowMs <= endMs) continue;
+      if (this.#swarm.nowMs <= endMs) continue;
       const seconds = CONVERGENCE_MS / 1_000;
       throw new Violation(`not converged ${seconds} s after the faults: ${difference}`);
     }
@@ -117,11 +119,11 @@ class Run {
   }
 
   async #repair(repairs: { readonly isOver: boolean; isDone: boolean }): Promise<void> {
-    const { cluster } = this.#swarm;
     while (!repairs.isOver) {
-      const timeout = cluster.sleep(REPAIR_TIMEOUT_MS).then(() => false);
+      void this.#operator.unlock();
+      const timeout = this.#swarm.sleep(REPAIR_TIMEOUT_MS).then(() => false);
       repairs.isDone = await Promise.race([this.#administrator.repair(), timeout]);
-      await cluster.sleep(REPAIR_INTERVAL_MS);
+      await this.#swarm.sleep(REPAIR_INTERVAL_MS);
     }
   }
 }
@@ -129,11 +131,12 @@ class Run {
 interface RunState {
   isTroubled: boolean;
   readonly checker: StateChecker;
+  readonly unlockKeys: Set<string>;
   readonly violations: string[];
   readonly fail: (text: string) => void;
 }
 
-/** Runs one seed: a whole swarm of production code, with faults, until all services run as they should. */
+/** Runs one seed: a swarm of real nodes, with faults, until all services run as they should. */
 export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
   const random = createRandom(seed).fork("swarm");
   const violations: string[] = [];
@@ -143,15 +146,23 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
   };
   let record: (what: string) => void = () => undefined;
   const checker = new StateChecker({ record: (what) => record(what), fail });
-  const state: RunState = { isTroubled: false, checker, violations, fail };
+  const state: RunState = { isTroubled: false, checker, unlockKeys: new Set(), violations, fail };
+  const wiretap = new Wiretap(fail);
   const swarm = await createSimulatedSwarm({
     seed,
-    random: random.fork("hosts"),
+    managers: random.pick([1, 1, 3, 3, 3, 3, 3, 5]),
+    workers: 1 + random.integer(3),
     isTroubled: () => state.isTroubled,
-    onApplied: (event) => checker.onApplied(event),
+    onApplied: (event, view) => {
+      checker.onApplied(event, view);
+      wiretap.onApplied(event);
+      for (const { object } of event.changes)
+        if (object.kind === "cluster" && object.keys?.unlock !== undefined)
+          state.unlockKeys.add(object.keys.unlock);
+    },
   });
-  const { cluster } = swarm;
-  record = (what) => cluster.record("state", what);
+  swarm.network.onFrame = (frame) => wiretap.onFrame(frame);
+  record = (what) => swarm.record("state", what);
   const run = new Run(swarm, random, state);
   let violation: string | undefined;
   try {
@@ -160,8 +171,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     if (!(error instanceof Error)) throw error;
     violation = error instanceof Violation ? error.message : (error.stack ?? error.message);
   }
-  const facts = { digest: cluster.digest(), coverage: run.coverage, trace: cluster.trace() };
-  await cluster[Symbol.asyncDispose]();
+  const facts = { digest: swarm.digest(), coverage: run.coverage, trace: swarm.trace };
   if (violation !== undefined) return { ok: false, violation, facts };
   return { ok: true, events: checker.index, facts };
 }

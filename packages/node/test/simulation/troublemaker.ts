@@ -1,8 +1,7 @@
 import type { Random } from "@waggle/simkit";
-import type { Host } from "./host.ts";
-import type { SimulatedSwarm } from "./swarm.ts";
+import type { SimulatedHost } from "../../src/testing/index.ts";
+import type { SimulatedSwarm } from "../../src/testing/index.ts";
 
-const HOSTS_MAX = 6;
 const MINUTE_MS = 60_000;
 const CLOCK_JUMPS_MS = [1, -1, 10, -10, 60, -60, 24 * 60, -24 * 60, 5 * 24 * 60].map(
   (minutes) => minutes * MINUTE_MS,
@@ -14,7 +13,7 @@ export interface TroublemakerOptions {
   readonly count: (what: string) => void;
 }
 
-/** Makes trouble for hosts, their clocks and their network. */
+/** Makes trouble for hosts, their disks, their clocks and their network. */
 export class Troublemaker {
   readonly #options: TroublemakerOptions;
   readonly #troubles: readonly (readonly [string, () => Promise<void> | void])[];
@@ -33,9 +32,9 @@ export class Troublemaker {
       ["heal", () => options.swarm.network.heal()],
       ["set a clock", () => this.#setClock()],
       ["set a clock", () => this.#setClock()],
-      ["join", () => this.#join(random.chance(0.3) ? "manager" : "worker")],
-      ["remove by force", () => this.#removeWorker()],
-      ["demote", () => this.#demote()],
+      ["freeze", () => this.#freeze(this.#pick())],
+      ["full disk", () => this.#fillDisk(this.#pick())],
+      ["suspend all hosts", () => options.swarm.suspend(random.range(1, 180) * MINUTE_MS)],
     ];
   }
 
@@ -51,15 +50,18 @@ export class Troublemaker {
   async mend(): Promise<void> {
     const { swarm } = this.#options;
     swarm.network.heal();
-    for (const host of swarm.hosts) host.clockAheadMs = 0;
+    for (const host of swarm.hosts) {
+      host.clockAheadMs = 0;
+      host.disk.isFull = false;
+    }
     await Promise.all(swarm.hosts.map((host) => this.#startIfDown(host)));
   }
 
-  #pick(): Host {
+  #pick(): SimulatedHost {
     return this.#options.random.pick(this.#options.swarm.hosts);
   }
 
-  async #crash(host: Host, kind: "process" | "power"): Promise<void> {
+  async #crash(host: SimulatedHost, kind: "process" | "power"): Promise<void> {
     if (!host.isRunning) return;
     host.crash(kind);
     await this.#startLater(host);
@@ -70,20 +72,20 @@ export class Troublemaker {
     await Promise.all(managers.map((host) => this.#crash(host, "power")));
   }
 
-  async #restart(host: Host): Promise<void> {
+  async #restart(host: SimulatedHost): Promise<void> {
     if (!host.isRunning) return;
     await host.stop();
     await this.#startLater(host);
   }
 
-  async #startLater(host: Host): Promise<void> {
+  async #startLater(host: SimulatedHost): Promise<void> {
     const { random, swarm } = this.#options;
-    await swarm.cluster.sleep(random.range(100, random.chance(0.5) ? 2_000 : 15_000));
+    await swarm.sleep(random.range(100, random.chance(0.5) ? 2_000 : 15_000));
     await this.#startIfDown(host);
   }
 
-  async #startIfDown(host: Host): Promise<void> {
-    if (host.identity !== undefined && !host.isStarted) await host.start();
+  async #startIfDown(host: SimulatedHost): Promise<void> {
+    if (!host.isStarted) await host.start();
   }
 
   #partition(): void {
@@ -91,7 +93,7 @@ export class Troublemaker {
     const side = new Set(swarm.hosts.filter(() => random.chance(0.3)));
     for (const a of swarm.hosts) {
       for (const b of swarm.hosts) {
-        if (side.has(a) !== side.has(b)) swarm.network.cut(a.number, b.number);
+        if (side.has(a) !== side.has(b)) swarm.network.cut(a, b);
       }
     }
   }
@@ -100,17 +102,17 @@ export class Troublemaker {
     const { random, swarm } = this.#options;
     const from = this.#pick();
     for (const to of swarm.hosts) {
-      if (to !== from && random.chance(0.5)) swarm.network.cut(from.number, to.number);
+      if (to !== from && random.chance(0.5)) swarm.network.cut(from, to);
     }
   }
 
   #slowLinks(): void {
     const { swarm } = this.#options;
     const slow = this.#pick();
-    for (const { number } of swarm.hosts) {
-      if (number === slow.number) continue;
-      swarm.network.slow(slow.number, number, [50, 400]);
-      swarm.network.slow(number, slow.number, [50, 400]);
+    for (const other of swarm.hosts) {
+      if (other === slow) continue;
+      swarm.network.slow(slow, other, [50, 400]);
+      swarm.network.slow(other, slow, [50, 400]);
     }
   }
 
@@ -118,57 +120,19 @@ export class Troublemaker {
     const { random, swarm } = this.#options;
     const host = random.chance(0.5) ? (swarm.leader ?? this.#pick()) : this.#pick();
     host.clockAheadMs = random.pick(CLOCK_JUMPS_MS);
-    await swarm.cluster.sleep(random.range(100, 20_000));
+    await swarm.sleep(random.range(100, 20_000));
     if (random.chance(0.5)) host.clockAheadMs = 0;
   }
 
-  async #join(role: "worker" | "manager"): Promise<void> {
-    const { swarm } = this.#options;
-    const free = swarm.hosts.find(({ identity }) => identity === undefined);
-    if (free === undefined && swarm.hosts.length >= HOSTS_MAX) return;
-    await this.#try(() => swarm.join(free ?? swarm.addHost(), role));
+  #freeze(host: SimulatedHost): void {
+    const { random } = this.#options;
+    host.freeze(random.range(100, random.chance(0.5) ? 3_000 : 20_000));
   }
 
-  async #removeWorker(): Promise<void> {
+  async #fillDisk({ disk }: SimulatedHost): Promise<void> {
     const { random, swarm } = this.#options;
-    const workers = swarm.hosts.filter(
-      ({ identity }) => identity !== undefined && identity.raftId === undefined,
-    );
-    if (workers.length < 2) return;
-    const host = random.pick(workers);
-    const { nodeId } = host.identity!;
-    const control = swarm.leader?.manager?.control;
-    if (control === undefined) return;
-    await this.#try(async () => {
-      await control.removeNode({ id: nodeId, force: true });
-      // Without its user's help, the node must stop its tasks when it learns of the removal.
-      if (random.chance(0.5)) return;
-      await swarm.cluster.sleep(random.range(0, 5_000));
-      if (host.identity?.nodeId === nodeId) host.wipe();
-    });
-  }
-
-  async #demote(): Promise<void> {
-    const { random, swarm } = this.#options;
-    const managers = swarm.hosts.filter(({ manager }) => manager !== undefined);
-    const control = swarm.leader?.manager?.control;
-    if (managers.length < 3 || control === undefined) return;
-    await this.#try(async () => {
-      const { node } = await control.getNode(random.pick(managers).identity!.nodeId);
-      await control.updateNode({
-        id: node.id,
-        version: node.version,
-        spec: { ...node.spec, role: "worker" },
-      });
-    });
-  }
-
-  /** A swarm in trouble refuses some requests. */
-  async #try(run: () => Promise<void>): Promise<void> {
-    try {
-      await run();
-    } catch (error) {
-      this.#options.count(`refused: ${error instanceof Error ? error.message : String(error)}`);
-    }
+    disk.isFull = true;
+    await swarm.sleep(random.range(100, 15_000));
+    disk.isFull = false;
   }
 }

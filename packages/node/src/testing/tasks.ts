@@ -1,7 +1,8 @@
-import type { Controller, Executor } from "@waggle/swarm-agent";
+import type { Controller, Executor, TaskContext } from "@waggle/swarm-agent";
+import type { TaskNetworks } from "@waggle/swarm-agent/docker";
 import { ExecutorError } from "@waggle/swarm-agent";
 import type { Random } from "@waggle/simkit";
-import type { Task } from "@waggle/swarm-state";
+import { PROCESS_IMAGE, type Task } from "@waggle/swarm-state";
 
 /** How a task behaves, decided when it starts. */
 interface Fate {
@@ -19,22 +20,29 @@ interface Process {
   readonly waiting: Set<() => void>;
 }
 
-export interface MachineOptions {
+export interface TasksOptions {
   readonly random: Random;
   readonly setTimer: (delayMs: number, run: () => void) => () => void;
   /** Whether tasks fail, hang and ignore signals now. */
   readonly isTroubled: () => boolean;
 }
 
+/** The agent that uses the executors. */
+export interface AgentSide {
+  readonly networks?: TaskNetworks;
+  /** Does the work, unless the agent's process has ended. */
+  readonly call: <T>(work: () => T) => Promise<T>;
+}
+
 const HEALTHY: Fate = { endsAfterMs: Infinity, exitCode: 0, ignoresStop: false };
 
 /** Runs the tasks of one host. They go on while the agent is restarted, and end with the power. */
-export class Machine {
-  readonly #options: MachineOptions;
+export class SimulatedTasks {
+  readonly #options: TasksOptions;
   readonly #processes = new Map<string, Process>();
-  readonly #prepared = new Set<string>();
+  readonly #prepared = new Map<string, Task>();
 
-  constructor(options: MachineOptions) {
+  constructor(options: TasksOptions) {
     this.#options = options;
   }
 
@@ -47,18 +55,26 @@ export class Machine {
     for (const process of this.#processes.values()) finish(process, "interrupted");
   }
 
-  readonly executor: Executor = {
-    name: "process",
-    supports: () => true,
-    controller: (task) => Promise.resolve(this.#controllerOf(task)),
-    heldTaskIds: () => Promise.resolve([...this.#prepared]),
-    discard: async (taskId) => {
-      await this.#sleep(5, new AbortController().signal);
-      this.#remove(taskId);
-    },
-  };
+  /** One for processes and one for containers. Neither runs a program. */
+  executors(agent: AgentSide): readonly Executor[] {
+    return ["process", "docker"].map((name): Executor => {
+      const supports = (task: Task): boolean => isProcess(task) === (name === "process");
+      return {
+        name,
+        supports,
+        describe: () => ({ features: ["process-files"] }),
+        controller: (task, context) => agent.call(() => this.#controllerOf(task, agent, context)),
+        heldTaskIds: () =>
+          Promise.resolve([...this.#prepared.values()].filter(supports).map(({ id }) => id)),
+        discard: async (taskId) => {
+          await this.#sleep(5, new AbortController().signal);
+          await agent.call(() => this.#remove(taskId));
+        },
+      };
+    });
+  }
 
-  #controllerOf(task: Task): Controller {
+  #controllerOf(task: Task, { networks, call }: AgentSide, context?: TaskContext): Controller {
     const { id } = task;
     const killed = { exitCode: 137 };
     return {
@@ -67,13 +83,16 @@ export class Machine {
         this.#maybeFail("image-unavailable", 0.03);
         this.#maybeFail("temporary", 0.1);
         if (this.#isUnlucky(0.03)) await this.#sleep(20_000, signal);
-        this.#prepared.add(id);
+        for (const { id: secretId } of task.spec.container.secrets ?? [])
+          await context?.files.get("secret", secretId, { signal });
+        await networks?.join(task, { signal });
+        await call(() => this.#prepared.set(id, task));
       },
       start: async ({ signal }) => {
         if (this.#processes.has(id)) return;
         await this.#sleep(this.#options.random.range(1, 100), signal);
         this.#maybeFail("start-failed", 0.05);
-        this.#start(task);
+        await call(() => this.#start(task));
       },
       wait: async ({ signal }) => {
         const process = this.#processes.get(id);
@@ -85,21 +104,19 @@ export class Machine {
       shutdown: async ({ signal }) => {
         const process = this.#processes.get(id);
         if (process?.end !== undefined || process === undefined) return;
+        await networks?.leave(task, { signal });
         const { stopGracePeriodMs } = task.spec.container;
         const { ignoresStop } = process.fate;
         const delayMs = ignoresStop ? stopGracePeriodMs : this.#options.random.range(1, 500);
         await this.#sleep(delayMs, signal);
         finish(process, ignoresStop ? killed : { exitCode: 0 });
       },
-      terminate: () => {
-        const process = this.#processes.get(id);
-        if (process !== undefined) finish(process, killed);
-        return Promise.resolve();
-      },
-      remove: () => {
-        this.#remove(id);
-        return Promise.resolve();
-      },
+      terminate: () =>
+        call(() => {
+          const process = this.#processes.get(id);
+          if (process !== undefined) finish(process, killed);
+        }),
+      remove: () => call(() => this.#remove(id)),
       release: () => Promise.resolve(),
       status: () => {
         const end = this.#processes.get(id)?.end;
@@ -173,6 +190,10 @@ export class Machine {
       signal.addEventListener("abort", onAbort, { once: true });
     });
   }
+}
+
+function isProcess({ spec }: Task): boolean {
+  return spec.container.image === PROCESS_IMAGE;
 }
 
 /** Tasks of jobs end by themselves. */

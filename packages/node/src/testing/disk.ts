@@ -1,0 +1,103 @@
+import { dirname } from "node:path/posix";
+import type { Vfs } from "@waggle/raft-storage/file";
+import { createFaultVfs, type FaultVfs, type FaultVfsOptions } from "@waggle/raft-storage/testing";
+import type { Random } from "@waggle/simkit";
+import { type Clock, sleep } from "../base/clock.ts";
+import type { Disk } from "../base/platform.ts";
+
+/** Smaller than on a real disk, because each new segment is filled with zeros. */
+const SEGMENT_BYTES = 128 * 1024;
+
+/** The disk of a host. A power loss keeps only some of what was not synced. */
+export class SimulatedDisk {
+  /** While it is set, writes fail with `ENOSPC`. */
+  isFull = false;
+  readonly #random: Random;
+  #files: FaultVfs;
+
+  constructor(random: Random) {
+    this.#random = random;
+    this.#files = createFaultVfs(this.#optionsFor());
+  }
+
+  /** The disk for the next process. Each sync takes some time of its clock. */
+  open(clock: Pick<Clock, "now" | "setTimer">, call: (work: () => void) => Promise<void>): Disk {
+    const delay: FaultVfsOptions["delay"] = (operation) =>
+      operation.startsWith("sync")
+        ? sleep(clock, this.#random.range(0.1, 2))
+        : call(() => undefined);
+    const files = (this.#files = this.#files.restart({ ...this.#optionsFor(), delay }));
+    const disk = filesOn(files);
+    return {
+      ...disk,
+      freeBytes: () => Promise.resolve(this.isFull ? 0 : 2 ** 40),
+      log: { vfs: logFilesOn(files), segmentBytes: SEGMENT_BYTES, idleMarkMs: 0, nowMs: clock.now },
+      records: { ...disk, makeFolder: () => Promise.resolve(), removeFolder: disk.remove },
+    };
+  }
+
+  powerLoss(): void {
+    this.#files = this.#files.reboot(this.#optionsFor());
+  }
+
+  /** Removes all files. No process may use the disk. */
+  wipe(): void {
+    this.#files = createFaultVfs(this.#optionsFor());
+  }
+
+  /** The files as a user sees them while no process uses the disk. */
+  byHand(): Files {
+    this.#files = this.#files.restart({ random: () => this.#random.next() });
+    return filesOn(this.#files);
+  }
+
+  #optionsFor(): FaultVfsOptions {
+    return {
+      random: () => this.#random.next(),
+      sectorBytes: 4_096,
+      fault: (operation) => (this.isFull && operation === "create" ? "ENOSPC" : undefined),
+    };
+  }
+}
+
+type Files = { readonly [Name in "read" | "replace" | "remove" | "list" | "sync"]: Disk[Name] };
+
+/** A `FaultVfs` has no folders: it lists all paths with a prefix. */
+function filesOn(files: Vfs): Files {
+  return {
+    read: async (path) => {
+      const file = await files.open(path, "read");
+      const content = Buffer.alloc(await file.size());
+      await file.read(content, 0);
+      return content.toString();
+    },
+    replace: async (path, text) => {
+      const file = await files.open(`${path}.new`, "create");
+      await file.writeDurably(Buffer.from(text), 0);
+      await files.rename(`${path}.new`, path);
+      await files.syncDirectory(dirname(path));
+    },
+    remove: async (path) => {
+      const folder = dirname(path);
+      for (const name of await files.list(folder))
+        if (`${folder}/${name}/`.startsWith(`${path}/`)) await files.remove(`${folder}/${name}`);
+    },
+    list: async (folder) => [
+      ...new Set((await files.list(folder)).map((name) => name.replace(/\/.*/, ""))),
+    ],
+    sync: (folder) => files.syncDirectory(folder),
+  };
+}
+
+/** A `FaultVfs` has one lock, and a recovery opens two logs. */
+function logFilesOn(files: Vfs): Vfs {
+  return {
+    makeDirectory: (path) => files.makeDirectory(path),
+    list: filesOn(files).list,
+    open: (path, mode) => files.open(path, mode),
+    rename: (from, to) => files.rename(from, to),
+    remove: (path) => files.remove(path),
+    syncDirectory: (folder) => files.syncDirectory(folder),
+    lock: () => Promise.resolve(() => Promise.resolve()),
+  };
+}

@@ -1,0 +1,118 @@
+import type {
+  Changes,
+  HostNetwork,
+  Member,
+  NetworkChange,
+  NetworkService,
+  OverlayNetwork,
+} from "@waggle/host-network";
+import type { Relay } from "@waggle/relay";
+import type { HostNetworkPort } from "../base/platform.ts";
+import { LOCAL_PORT_MIN } from "../task-networks/limits.ts";
+import type { SimulatedProcess } from "./process.ts";
+
+const MTU = 1_450;
+
+/** What a node has told the kernel of its host about overlay networks. It carries no traffic. */
+export class NetworkTables {
+  readonly networks = new Map<string, OverlayNetwork>();
+  readonly members = new Map<string, Member>();
+  readonly services = new Map<string, NetworkService>();
+  /** Addresses of hosts whose tasks get no connections. */
+  readonly lostHosts = new Set<string>();
+
+  clear(): void {
+    for (const table of [this.networks, this.members, this.services]) table.clear();
+  }
+
+  /** The host's networks as one process sees them. */
+  portOf(process: SimulatedProcess): HostNetworkPort {
+    let lastPort = LOCAL_PORT_MIN;
+    return {
+      open: () => process.call(() => this.#open(process)),
+      routes: () => ({}),
+      startNameStandIn: ignore,
+      openRelay: () => Promise.resolve(idleRelay),
+      claimPorts: () => ({
+        claimFree: () => Promise.resolve((lastPort += 2)),
+        keep: ignore,
+        release: ignore,
+        close: ignore,
+      }),
+    };
+  }
+
+  #open(process: SimulatedProcess): HostNetwork {
+    // Only the process knew them.
+    this.lostHosts.clear();
+    return {
+      capabilities: { overlay: true, mtu: MTU },
+      problems: [],
+      obstacles: [],
+      subscribe: () => ignore,
+      apply: (change) => process.call(() => this.#apply(change)),
+      replaceAll: ({ networks, members, services }) =>
+        process.call(() => {
+          this.clear();
+          this.#apply({
+            networks: { put: networks },
+            members: { put: members },
+            services: { put: services },
+          });
+        }),
+      bridgeOf: (id) => {
+        const network = this.networks.get(id);
+        return (
+          network && { ...network, bridge: id, gateway: network.address, mtu: MTU, dnsServers: [] }
+        );
+      },
+      containerStarted: done,
+      keepClientAddresses: done,
+      hostLost: (host) => process.call(() => void this.lostHosts.add(host)),
+      hostReturned: (host) => process.call(() => void this.lostHosts.delete(host)),
+      close: ({ keep }) => process.call(() => (keep ? undefined : this.clear())),
+    };
+  }
+
+  #apply({ networks, members, services }: NetworkChange): void {
+    change(this.networks, networks);
+    change(this.members, members);
+    change(this.services, services);
+  }
+}
+
+function change<T extends { readonly id: string }>(
+  table: Map<string, T>,
+  { put = [], remove = [] }: Changes<T> = {},
+): void {
+  for (const id of remove) table.delete(id);
+  for (const item of put) table.set(item.id, item);
+}
+
+function ignore(): void {
+  // A simulated host has nothing to do here.
+}
+
+function done(): Promise<void> {
+  return Promise.resolve();
+}
+
+/** All simulated hosts have overlay networks, so no traffic needs a relay. */
+const idleRelay: Relay = {
+  peerPort: undefined,
+  problems: [],
+  portOf: () => undefined,
+  apply: done,
+  replaceAll: done,
+  setCredentials: done,
+  subscribe: () => ignore,
+  stats: () =>
+    Promise.resolve({
+      processes: 0,
+      connectionsTotal: 0,
+      connectionsFailedTotal: 0,
+      connectionsOpen: 0,
+      targetFailuresTotal: 0,
+    }),
+  close: done,
+};

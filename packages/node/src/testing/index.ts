@@ -1,0 +1,7 @@
+/**
+ * Whole swarms of real nodes on simulated hosts, in virtual time.
+ * @packageDocumentation
+ */
+export { DATA_DIRECTORY, type SimulatedHost } from "./host.ts";
+export type { SentFrame, SimulatedNetwork } from "./network.ts";
+export { createSimulatedSwarm, type SimulatedSwarm, type SimulatedSwarmOptions } from "./swarm.ts";

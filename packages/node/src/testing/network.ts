@@ -1,0 +1,170 @@
+import { isIP } from "node:net";
+import type { Random } from "@waggle/simkit";
+import { type Address, type Connection, type Transport, TransportError } from "@waggle/transport";
+import { createMemoryNetwork, type MemoryNetwork } from "@waggle/transport/memory";
+import { sleep } from "../base/clock.ts";
+import { codeOf } from "../base/errors.ts";
+import { isLoopback, isUnspecified } from "../base/ip-address.ts";
+import type { NetworkPort } from "../base/platform.ts";
+import { DIAL_TIMEOUT_MS } from "../peer/limits.ts";
+import { CertificateChannels } from "./channel.ts";
+import type { SimulatedProcess } from "./process.ts";
+import type { VirtualTime } from "./time.ts";
+
+/** As in the real transport, a connection ends after this time without data. */
+const IDLE_TIMEOUT_MS = 15_000;
+const LATENCY_MS = [0.2, 1] as const;
+
+/** A host, as the network knows it. */
+export interface Endpoint {
+  readonly ip: string;
+}
+
+/** A frame of a connection with certificates, as its sender has written it. */
+export interface SentFrame {
+  /** The node in the receiver's certificate. Empty if it has shown none. */
+  readonly toNodeId: string;
+  readonly protocol: string;
+  readonly bytes: Uint8Array;
+}
+
+/** The links between all hosts. */
+export class SimulatedNetwork {
+  /** Sees each frame. */
+  onFrame: ((frame: SentFrame) => void) | undefined;
+  readonly #time: VirtualTime;
+  /** A real port tells the two kinds of connections apart by their first byte. */
+  readonly #plain: MemoryNetwork;
+  readonly #secure: MemoryNetwork;
+  readonly #cut = new Set<string>();
+  readonly #silent = new Set<string>();
+  readonly #latencies = new Map<string, readonly [number, number]>();
+  /** Each end of a connection, with its host, and the timer that runs while it hears nothing. */
+  readonly #ends = new Map<
+    Connection,
+    { readonly ip: string; cancel?: (() => void) | undefined }
+  >();
+
+  constructor(time: VirtualTime, random: Random) {
+    this.#time = time;
+    const options = {
+      timers: { schedule: (delayMs: number, run: () => void) => void time.setTimer(delayMs, run) },
+      latencyMs: (from: string, to: string) =>
+        random.range(...(this.#latencies.get(`${from}>${to}`) ?? LATENCY_MS)),
+      isUp: (from: string, to: string) => this.#isUp(from, to),
+    };
+    this.#plain = createMemoryNetwork(options);
+    this.#secure = createMemoryNetwork(options);
+  }
+
+  /** Cuts one direction until `heal`. Datagrams are lost, and frames wait. */
+  cut(from: Endpoint, to: Endpoint): void {
+    this.#time.record("network", `cut ${from.ip} → ${to.ip}`);
+    this.#cut.add(`${from.ip}>${to.ip}`);
+    this.#linksChanged();
+  }
+
+  /** Gives one direction a latency in this range until `heal`. */
+  slow(from: Endpoint, to: Endpoint, latencyMs: readonly [number, number]): void {
+    this.#latencies.set(`${from.ip}>${to.ip}`, latencyMs);
+  }
+
+  heal(): void {
+    this.#time.record("network", "heal");
+    this.#cut.clear();
+    this.#latencies.clear();
+    this.#linksChanged();
+  }
+
+  /** A host without power, or with a frozen node, neither sends nor answers. */
+  setSilent({ ip }: Endpoint, isSilent: boolean): void {
+    if (isSilent) this.#silent.add(ip);
+    else this.#silent.delete(ip);
+    this.#linksChanged();
+  }
+
+  /** The network as one process of a host sees it. */
+  portOf({ ip }: Endpoint, process: SimulatedProcess): NetworkPort {
+    const open = (network: MemoryNetwork): Transport => this.#transport(network, ip, process);
+    const probes = [open(this.#secure), open(this.#plain)];
+    return {
+      addresses: () => [
+        { interfaceName: "lo", address: "127.0.0.1" },
+        { interfaceName: "eth0", address: ip },
+      ],
+      lookUp: (name) => Promise.resolve(isIP(name) === 0 ? [] : [name]),
+      sourceTowards: () => Promise.resolve(ip),
+      createTransports: ({ authorize }) => ({
+        plain: open(this.#plain),
+        tls: new CertificateChannels(open(this.#secure), {
+          clock: process.clock,
+          authorize,
+          onFrame: (frame) => this.onFrame?.(frame),
+        }),
+      }),
+      probe: async (address) => {
+        const dials = probes.map(async (transport) =>
+          (await transport.dial(address, { protocol: "probe/1" })).destroy(),
+        );
+        await Promise.any(dials).catch(() => dials[0]);
+      },
+    };
+  }
+
+  #transport(network: MemoryNetwork, ip: string, process: SimulatedProcess): Transport {
+    const inner = network.transport(ip);
+    process.onEnd(() => {
+      for (const [end, owner] of this.#ends) if (owner.ip === ip) end.destroy();
+      void inner.close();
+    });
+    const own = ({ host, port }: Address): Address => ({
+      host: isLoopback(host) || isUnspecified(host) ? ip : host,
+      port,
+    });
+    const watch = (end: Connection): Connection => {
+      this.#ends.set(end, { ip });
+      void end.closed.then(() => this.#ends.delete(end));
+      return end;
+    };
+    return {
+      dial: async (to, options) => {
+        const deadlineMs = this.#time.nowMs + DIAL_TIMEOUT_MS;
+        // As TCP does, it tries again while the link is cut.
+        while (this.#time.nowMs < deadlineMs) {
+          try {
+            return watch(await process.call(() => inner.dial(own(to), options)));
+          } catch (error) {
+            if (codeOf(error) !== "unreachable") throw error;
+          }
+          await sleep(process.clock, 1_000, options).catch(() => undefined);
+        }
+        throw new TransportError("timeout", `no answer from ${to.host}`, { address: to });
+      },
+      listen: ({ address, onConnection }) =>
+        process.call(() =>
+          inner.listen({ address: own(address), onConnection: (end) => onConnection(watch(end)) }),
+        ),
+      bind: (options) =>
+        process.call(() => inner.bind({ ...options, address: own(options.address) })),
+      close: () => inner.close(),
+    };
+  }
+
+  #isUp(from: string, to: string): boolean {
+    return !this.#silent.has(from) && !this.#silent.has(to) && !this.#cut.has(`${from}>${to}`);
+  }
+
+  #linksChanged(): void {
+    for (const [end, state] of this.#ends) {
+      if (this.#isUp(end.remote.host, state.ip)) {
+        state.cancel?.();
+        state.cancel = undefined;
+      } else {
+        const error = new TransportError("timeout", "the peer has sent nothing for too long");
+        state.cancel ??= this.#time.setTimer(IDLE_TIMEOUT_MS, () => end.destroy(error));
+      }
+    }
+    this.#plain.heal();
+    this.#secure.heal();
+  }
+}

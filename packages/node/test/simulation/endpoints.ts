@@ -1,0 +1,63 @@
+import type { View } from "@waggle/swarm-state";
+import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
+import { hasEnded, isWanted } from "./facts.ts";
+
+/** Each host must balance over exactly the running tasks of its networks. Independent of the dispatcher. */
+export function findEndpointDifference(swarm: SimulatedSwarm, view: View): string | undefined {
+  for (const host of swarm.hosts) {
+    const [wanted, found] = [endpointsInState(swarm, view, host), endpointsOnHost(host)];
+    const surplus = found.find((line) => !wanted.includes(line));
+    if (surplus !== undefined) return `${host.name} has ${surplus}, which the state has not`;
+    const missing = wanted.find((line) => !found.includes(line));
+    if (missing !== undefined) return `${host.name} lacks ${missing}`;
+  }
+  return undefined;
+}
+
+function endpointsInState(
+  swarm: SimulatedSwarm,
+  view: View,
+  { nodeId = "" }: SimulatedHost,
+): string[] {
+  const node = view.get("node", nodeId);
+  if (node === undefined) return [];
+  const running = [...view.list("task")].filter((task) => isWanted(task) && !hasEnded(task));
+  const needed = running.flatMap((task) => (task.nodeId === nodeId ? (task.addresses ?? []) : []));
+  const ingress = [...view.list("network")].filter(({ spec }) => spec.ingress);
+  const networks = new Set(
+    [...needed, ...(node.addresses ?? [])]
+      .map(({ networkId }) => networkId)
+      .concat(ingress.map(({ id }) => id)),
+  );
+  const ofTasks = running.flatMap(({ id, nodeId: at, addresses = [] }) => {
+    const ip = swarm.hosts.find((host) => host.nodeId === at)?.ip;
+    return addresses
+      .filter(({ networkId }) => networks.has(networkId))
+      .map(({ address }) => `task ${id} at ${address} on ${ip}`);
+  });
+  const ofServices = [...view.list("service")].flatMap(({ id, endpoint }) =>
+    (endpoint?.virtualAddresses ?? [])
+      .filter(({ networkId }) => networks.has(networkId))
+      .map(({ address }) => `service ${id} at ${address}`),
+  );
+  return [...ofTasks, ...ofServices];
+}
+
+function endpointsOnHost({ ip, tables }: SimulatedHost): string[] {
+  const isHere = ({ networkId }: { readonly networkId: string }): boolean =>
+    tables.networks.has(networkId);
+  const ofTasks = [...tables.members.values()].flatMap(
+    ({ id, host = ip, addresses, ready, serviceId }) =>
+      ready && serviceId !== undefined && !tables.lostHosts.has(host)
+        ? addresses.filter(isHere).map(({ address }) => `task ${id} at ${address} on ${host}`)
+        : [],
+  );
+  const ofServices = [...tables.services.values()].flatMap(({ id, addresses }) =>
+    addresses
+      .filter(isHere)
+      .flatMap(({ virtualIp }) =>
+        virtualIp === undefined ? [] : [`service ${id} at ${virtualIp}`],
+      ),
+  );
+  return [...ofTasks, ...ofServices];
+}
