@@ -36,6 +36,10 @@ export default defineConfig({
   esbuild: { target: "node20" },
   test: {
     ...common,
+    setupFiles: [
+      common.setupFiles ?? [],
+      resolve(import.meta.dirname, "scripts/reset-stat.ts"),
+    ].flat(),
     // The default leaves one core free.
     maxWorkers: availableParallelism(),
     // Beside real swarms, a test can take ten times as long as alone.

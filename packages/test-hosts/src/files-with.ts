@@ -1,4 +1,4 @@
-import { readdir, readFile } from "node:fs/promises";
+import { lstat, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 
 /** Encrypted data contains a shorter text by chance. */
@@ -19,11 +19,10 @@ export async function filesWith(directory: string, text: string): Promise<readon
 }
 
 async function search(directory: string, text: string): Promise<readonly string[]> {
-  const entries = await readdir(directory, { recursive: true, withFileTypes: true });
   const found: string[] = [];
-  for (const entry of entries) {
-    const path = join(entry.parentPath, entry.name);
-    if (entry.isFile() && (await readFile(path)).includes(text)) found.push(path);
+  for (const name of await readdir(directory, { recursive: true })) {
+    const path = join(directory, name);
+    if ((await lstat(path)).isFile() && (await readFile(path)).includes(text)) found.push(path);
   }
   return found;
 }

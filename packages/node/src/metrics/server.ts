@@ -71,7 +71,10 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<Metri
   const { port } = server.address() as AddressInfo;
   return {
     url: `http://${formatAddress({ host: address.host, port })}/metrics`,
-    close: () => server.close().closeAllConnections(),
+    close: () => {
+      server.close();
+      server.closeAllConnections();
+    },
   };
 }
 

@@ -53,7 +53,7 @@ test("the socket of a node is never taken for an Engine", async () => {
   await symlink(at("node.sock"), at("usual.sock"));
   const env = { DOCKER_HOST: `unix://${at("node.sock")}` };
   expect(await find(env)).toBeUndefined();
-  await once(node.close(), "close");
+  await new Promise((resolve) => node.close(resolve));
   expect(await find(env)).toBeUndefined();
   await serve("run/docker.sock");
   expect(await find(env)).toBe(at("run/docker.sock"));
@@ -62,7 +62,7 @@ test("the socket of a node is never taken for an Engine", async () => {
 test("a usual socket that does not answer counts only if there is no other Engine", async () => {
   const crashed = await serve("crashed.sock");
   await link(at("crashed.sock"), at("usual.sock"));
-  await once(crashed.close(), "close");
+  await new Promise((resolve) => crashed.close(resolve));
   expect(await find()).toBe(at("usual.sock"));
   expect(await find({}, at("usual.sock"))).toBeUndefined();
   await serve("run/docker.sock");

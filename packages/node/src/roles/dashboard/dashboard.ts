@@ -72,7 +72,9 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
     },
     close: async () => {
       unsubscribe();
-      const closed = once(server.close(), "close");
+      // On Node 20.8, `close` returns nothing.
+      const closed = once(server, "close");
+      server.close();
       server.closeAllConnections();
       await closed;
     },

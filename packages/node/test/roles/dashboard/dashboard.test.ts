@@ -73,7 +73,8 @@ async function serve(monitor = MONITOR): Promise<Served> {
   const dashboard = await openDashboard(options);
   onTestFinished(async () => {
     await dashboard.close();
-    api.close().closeAllConnections();
+    api.close();
+    api.closeAllConnections();
     await rm(directory, { recursive: true });
   });
   expect(() => dashboard.link()).toThrow("no state yet");
