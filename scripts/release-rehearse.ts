@@ -10,7 +10,7 @@ import { type PublishedPackage, readPublishedPackages } from "./release/manifest
 import { type Commands, createCommands } from "./release/rehearsal-commands.ts";
 import { type Registry, startRegistry } from "./release/rehearsal-registry.ts";
 import { createRehearsalRepository } from "./release/rehearsal-repository.ts";
-import { useApp, useOtherRuntimes, useRaft } from "./release/rehearsal-users.ts";
+import { useApp, useNode, useOtherRuntimes, useRaft } from "./release/rehearsal-users.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const APP = "@waggle/swarm-node";
@@ -97,6 +97,9 @@ async function rehearse(commands: Commands, home: string): Promise<void> {
   const user = { repository: repository.folder, npmrc: registry.npmrc };
   await step("Installing @waggle/raft and running its documented programs", () =>
     useRaft(commands, { ...user, folder: join(home, "raft-user") }),
+  );
+  await step("Embedding and simulating a node", () =>
+    useNode(commands, { ...user, folder: join(home, "node-user") }),
   );
   await step("Running the programs of READMEs on Bun and Deno", () =>
     useOtherRuntimes(commands, { ...user, folder: join(home, "runtimes-user") }),

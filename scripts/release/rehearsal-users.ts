@@ -32,14 +32,32 @@ export interface UserProject {
 
 /** Installs `@waggle/raft` in a plain project, compiles the programs of its README and docs there, and runs them. */
 export async function useRaft(commands: Commands, project: UserProject): Promise<void> {
-  const { folder, repository } = project;
+  const { folder } = project;
   await install(commands, project, ["@waggle/raft"]);
   if (existsSync(join(folder, "node_modules", "@waggle", "simkit"))) {
     throw new Error("@waggle/raft installs the simulator, which only its tests need.");
   }
-  const pages = ["README.md", "docs/three-members.md", "docs/testing.md"];
+  await runPages(commands, project, "raft", [
+    "README.md",
+    "docs/three-members.md",
+    "docs/testing.md",
+  ]);
+}
+
+/** The same for an embedded node, and for the simulation. */
+export async function useNode(commands: Commands, project: UserProject): Promise<void> {
+  await install(commands, project, ["@waggle/node", "@waggle/client"]);
+  await runPages(commands, project, "node", ["README.md"]);
+}
+
+async function runPages(
+  commands: Commands,
+  { folder, repository }: UserProject,
+  name: string,
+  pages: readonly string[],
+): Promise<void> {
   const programs = pages.flatMap((page) =>
-    extractPrograms(join(repository, "packages", "raft", page)),
+    extractPrograms(join(repository, "packages", name, page)),
   );
   const names = programs.map(({ file }, index) => {
     cpSync(file, join(folder, `program-${index}.ts`));
@@ -48,10 +66,12 @@ export async function useRaft(commands: Commands, project: UserProject): Promise
   const compiler = join(repository, "node_modules", "typescript7", "bin", "tsc");
   const types = ["--types", "node", "--typeRoots", join(repository, "node_modules", "@types")];
   const options = ["--strict", "--module", "nodenext", "--target", "es2023", ...types];
-  const files = names.map((name) => `${name}.ts`);
+  const files = names.map((file) => `${file}.ts`);
   await commands.run(process.execPath, [compiler, ...options, ...files], { cwd: folder });
-  for (const name of names) {
-    await commands.run("node", [`${name}.js`], { cwd: folder });
+  for (const [index, { place, prints }] of programs.entries()) {
+    const output = await commands.run("node", [`program-${index}.js`], { cwd: folder });
+    if (prints.length > 0 && output.trim() !== prints.join("\n"))
+      throw new Error(`${place} printed:\n${output}`);
   }
 }
 
