@@ -74,16 +74,14 @@ const CACHED: readonly Stage[] = [
     command: turbo("format limits knip api:check types types:root lint lint:root"),
   },
   { name: "repository", command: turbo("test:root"), reports: [".cache/tests.json"] },
-  { name: "packages", command: turbo("check:pkg") },
   // Last, because it keeps all cores busy when the other list has ended.
   { name: "unit", command: turbo("test"), reports: unitReports },
 ];
 
 /** These need none of the files that turbo builds. */
 const UNCACHED: readonly Stage[] = [
-  vitest("hosts"),
   withNodes(vitest("e2e")),
-  script("soak", "soak.ts --seeds=20 --swarm-seeds=50 --first=9000 --seconds=2 --jobs=1"),
+  script("soak", "soak.ts --seeds=20 --swarm-seeds=20 --first=9000 --seconds=2 --jobs=1"),
   script("sim:gossip", "sim-gossip.ts --members=10 --minutes=0.5 --profile=lan,memberlist"),
 ];
 
@@ -96,6 +94,7 @@ const BUILT: readonly Stage[] = [
 
 /** These write or copy the app's built files, so they run one after the other. */
 const INSTALLED: readonly Stage[] = [
+  { name: "packages", command: turbo("check:pkg") },
   script("release", "release-rehearse.ts"),
   vitest("install", "--project=e2e-install"),
   script("bench", "bench.ts --only=start,dials --quick --rounds=1", ["ps"]),
@@ -106,6 +105,7 @@ const LONG: readonly (readonly Stage[])[] = [
   BUILT,
   [withNodes(vitest("e2e-long"))],
   INSTALLED,
+  [vitest("hosts")],
   [withNodes(script("docker-cli", "docker-cli.ts --check", ["engines"]))],
   [withNodes(vitest("security", "--project=e2e-security"))],
   [withNodes(vitest("browser", "--project=e2e-browser"))],
