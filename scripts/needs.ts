@@ -10,8 +10,6 @@ export interface Missing {
   readonly remedy: string;
 }
 
-const LIBRARIES = `/usr/lib/${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux-gnu`;
-
 /** The Debian package of each program. */
 const PROGRAMS: Readonly<Record<string, string>> = {
   bash: "bash",
@@ -35,7 +33,6 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   iperf3: "iperf3",
   iptables: "iptables",
   jq: "jq",
-  libfaketime: "libfaketime",
   "mkfs.ext4": "e2fsprogs",
   mount: "mount",
   nft: "nftables",
@@ -71,7 +68,6 @@ const CONDA_PROGRAMS: readonly string[] = ["traefik"];
 /** Where those are that the PATH does not have. */
 const FILES: Readonly<Record<string, string | undefined>> = {
   chromium: process.env["CHROMIUM"],
-  libfaketime: `${LIBRARIES}/faketime/libfaketimeMT.so.1`,
   "nginx-stream": "/usr/lib/nginx/modules/ngx_stream_module.so",
   sshd: "/usr/sbin/sshd",
   systemd: "/usr/lib/systemd/systemd",

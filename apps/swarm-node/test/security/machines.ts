@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -19,46 +19,30 @@ export interface Machine extends LocalNode {
   readonly address: string;
   /** Starts a program on this machine. */
   run(...words: string[]): RunningCommand;
-  /** Sets the clock of the node, relative to the real one, such as `+365d`. Needs the option `ownClocks`. */
-  setClock(offset: string): void;
 }
 
-/** Creates machines for the tests of one file. Own clocks need the tag `libfaketime`. */
+/** Creates machines for the tests of one file. */
 export function createMachines<const Name extends string>(
   names: readonly Name[],
-  { ownClocks = false } = {},
 ): Record<Name, Machine> & { readonly directory: string } {
   const directory = join(tmpdir(), `waggle-security-${randomUUID().slice(0, 8)}`);
   const machines = names.map((name, index): Machine => {
     const { launcher, listenAddress: address } = labHost(index);
-    const clock = join(directory, `${name}.clock`);
-    const setClock = (offset: string): void => {
-      writeFileSync(`${clock}.new`, offset);
-      renameSync(`${clock}.new`, clock);
-    };
-    const faketime = [
-      "env",
-      "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1",
-      `FAKETIME_TIMESTAMP_FILE=${clock}`,
-      "FAKETIME_CACHE_DURATION=1",
-      "FAKETIME_DONT_FAKE_MONOTONIC=1",
-    ];
     const node = createTestNode({
       name,
       directory,
-      launcher: [...launcher, ...(ownClocks ? faketime : [])],
+      launcher,
       listenAddress: "",
       engine: "none",
       logLevel: "debug",
     });
     const run = (...words: string[]) =>
       startCommand(launcher[0]!, [...launcher.slice(1), ...words], { timeoutMs: 180_000 });
-    return Object.assign(node, { address, run, setClock });
+    return Object.assign(node, { address, run });
   });
   beforeAll(() => {
     mkdirSync(directory, { mode: 0o700 });
     const lab = createNetworkLab(names.length);
-    for (const machine of machines) machine.setClock("+0");
     return async () => {
       await Promise.all(machines.map((machine) => machine.stop()));
       killLeftTasks(directory);

@@ -51,6 +51,21 @@ export class SimulatedDisk {
     return filesOn(this.#files);
   }
 
+  /** The names in a folder, also while a process uses the disk. */
+  list(folder: string): Promise<readonly string[]> {
+    return filesOn(this.#files).list(folder);
+  }
+
+  /** Copies the files of a folder, while no process uses the disk. */
+  async copy(from: string, to: string): Promise<void> {
+    this.byHand();
+    for (const name of await this.#files.list(from)) {
+      const content = await bytesOf(this.#files, `${from}/${name}`);
+      await (await this.#files.open(`${to}/${name}`, "create")).writeDurably(content, 0);
+    }
+    await this.#files.syncDirectory(to);
+  }
+
   #optionsFor(): FaultVfsOptions {
     return {
       random: () => this.#random.next(),
@@ -62,15 +77,17 @@ export class SimulatedDisk {
 
 type Files = { readonly [Name in "read" | "replace" | "remove" | "list" | "sync"]: Disk[Name] };
 
+async function bytesOf(files: Vfs, path: string): Promise<Buffer> {
+  const file = await files.open(path, "read");
+  const content = Buffer.alloc(await file.size());
+  await file.read(content, 0);
+  return content;
+}
+
 /** A `FaultVfs` has no folders: it lists all paths with a prefix. */
 function filesOn(files: Vfs): Files {
   return {
-    read: async (path) => {
-      const file = await files.open(path, "read");
-      const content = Buffer.alloc(await file.size());
-      await file.read(content, 0);
-      return content.toString();
-    },
+    read: async (path) => (await bytesOf(files, path)).toString(),
     replace: async (path, text) => {
       const file = await files.open(`${path}.new`, "create");
       await file.writeDurably(Buffer.from(text), 0);

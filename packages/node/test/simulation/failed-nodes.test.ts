@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { replicas, type Scenario, startScenario } from "./scenario.ts";
 
-const replicas = (count: number) => ({ mode: { type: "replicated", replicas: count } }) as const;
 const isDown = (run: Scenario, host: number) => () => run.node(host).status.state === "down";
 const isReplaced = (run: Scenario, host: number) => () =>
   run.tasks().some(({ movedFrom }) => movedFrom?.nodeId === run.node(host).id);

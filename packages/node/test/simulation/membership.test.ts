@@ -80,16 +80,6 @@ test("with autolock, a restarted manager needs the key, and its tasks continue",
   expect(run.processes()).toEqual(before);
 });
 
-test("a manager that has lost its log rejoins with a new Raft id", async () => {
-  const run = await startScenario(3, 0);
-  const { raftId } = run.host(3).member!.identity.manager!;
-  run.host(3).crash("process");
-  await run.host(3).disk.byHand().remove(`${DATA_DIRECTORY}/raft`);
-  await run.settle(run.host(3).start());
-  await run.heal();
-  expect(run.host(3).member!.identity.manager!.raftId).not.toBe(raftId);
-});
-
 test("a removed node stops its tasks and forgets its networks", async () => {
   const run = await startScenario(1, 1);
   const port = {
@@ -104,18 +94,6 @@ test("a removed node stops its tasks and forgets its networks", async () => {
   await run.settle(run.control.removeNode({ id: run.node(2).id, force: true }));
   await run.heal();
   expect([stateOf(run, 2), run.host(2).tables.networks.size]).toEqual(["error", 0]);
-});
-
-test("one manager recovers the swarm after the others are lost, and the worker keeps its tasks", async () => {
-  const run = await startScenario(3, 1);
-  await run.serve(SIX);
-  const kept = run.host(4).tasks.running();
-  for (const host of [1, 2]) run.host(host).wipe();
-  await run.advance(10_000);
-  const recovery = run.host(3).membership.recover!({ ...AS_STARTED, dryRun: false });
-  expect((await run.settle(recovery)).removedManagers).toHaveLength(2);
-  await run.heal();
-  expect(run.host(4).tasks.running()).toEqual(expect.arrayContaining([...kept]));
 });
 
 test("a backup restores the swarm on an empty disk, and the worker returns to it", async () => {

@@ -1,3 +1,4 @@
+import type { Client } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import {
   type ClusterSpec,
@@ -13,6 +14,9 @@ import { findDifference } from "./convergence.ts";
 import type { SimulatedHost } from "../../src/testing/index.ts";
 import { StateChecker } from "./state-checker.ts";
 import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
+
+export const replicas = (count: number) =>
+  ({ mode: { type: "replicated", replicas: count } }) as const;
 
 /** A simulated swarm with one service, in which only the test makes trouble. */
 export class Scenario {
@@ -52,7 +56,7 @@ export class Scenario {
 
   /** Creates the service, and waits until it runs. Returns its processes. */
   async serve(change: Partial<ServiceSpec>, constraints: string[] = []): Promise<string[]> {
-    const plain = defaultTaskSpec({ image: "process" });
+    const plain = defaultTaskSpec({ image: "process", args: ["true"] });
     const task = { ...plain, placement: { ...plain.placement, constraints } };
     const spec = defaultServiceSpec({ name: "app", task, ...change });
     this.#serviceId = (await this.settle(this.control.createService({ spec }))).id;
@@ -86,6 +90,61 @@ export class Scenario {
     return (await this.settle(explanation)).findings.map(({ cause }) => cause);
   }
 
+  /** Calls a host's Engine API. */
+  call<T>(number: number, request: (client: Client) => Promise<T>): Promise<T> {
+    return this.settle(request(this.host(number).client));
+  }
+
+  /** The swarm's part of `docker info`. */
+  async info(number: number) {
+    return (await this.call(number, (client) => client.info())).Swarm;
+  }
+
+  logOf(number: number): string {
+    return this.swarm.trace.filter((line) => line.includes(` host-${number}: `)).join("\n");
+  }
+
+  kill(...numbers: number[]): void {
+    for (const number of numbers) this.host(number).crash("process");
+  }
+
+  async start(...numbers: number[]): Promise<void> {
+    await this.settle(Promise.all(numbers.map((number) => this.host(number).start())));
+  }
+
+  async restart(...numbers: number[]): Promise<void> {
+    this.kill(...numbers);
+    await this.start(...numbers);
+  }
+
+  /** Writes through one manager, and expects that the others read it. */
+  async write(through: number, ...readers: number[]): Promise<void> {
+    const Labels = { mark: String(this.swarm.nowMs) };
+    await this.call(through, ({ swarm }) => swarm.update((spec) => ({ ...spec, Labels })));
+    for (const reader of readers)
+      expect((await this.call(reader, ({ swarm }) => swarm.inspect())).Spec.Labels).toEqual(Labels);
+  }
+
+  /** Waits until a new global service runs on this many hosts, which proves a session of each. */
+  async untilServing(through: number, hosts: number): Promise<void> {
+    await this.timeUntil(() => this.host(through).manager?.hasLeader() === true);
+    const Name = `global-${Math.floor(this.swarm.nowMs)}`;
+    const TaskTemplate = { ContainerSpec: { Image: "nginx" } };
+    const spec = { Name, TaskTemplate, Mode: { Global: {} } };
+    const { ID: id } = await this.call(through, ({ services }) => services.create(spec));
+    const running = () =>
+      this.tasks().filter(
+        ({ serviceId, status }) => serviceId === id && status.state === "running",
+      );
+    await this.timeUntil(() => running().length === hosts);
+  }
+
+  /** Waits until the swarm is as its services want it. */
+  async converge(): Promise<void> {
+    await this.timeUntil(() => findDifference(this.swarm) === undefined).catch(() => undefined);
+    expect(findDifference(this.swarm)).toBeUndefined();
+  }
+
   /** Cuts these hosts off from all others until `heal`. */
   cutOff(...numbers: number[]): void {
     this.swarm.cutOff(...numbers.map((number) => this.host(number)));
@@ -107,10 +166,10 @@ export class Scenario {
   }
 
   /** Returns the virtual time until `isTrue`. */
-  async timeUntil(isTrue: () => boolean): Promise<number> {
-    for (let ms = 0; ms < 300_000; ms += 100) {
-      if (isTrue()) return ms;
-      await this.advance(100);
+  async timeUntil(isTrue: () => boolean | Promise<boolean>, stepMs = 100): Promise<number> {
+    for (let ms = 0; ms < 300_000; ms += stepMs) {
+      if (await isTrue()) return ms;
+      await this.advance(stepMs);
     }
     throw new Error("not true within 5 minutes");
   }

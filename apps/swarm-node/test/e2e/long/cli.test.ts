@@ -256,6 +256,19 @@ describe("service", () => {
   });
 });
 
+test("service rebalance shows the moves, and makes them", async () => {
+  await on(manager, "node", "update", "--availability=drain", worker.name);
+  const id = await swarm.createService("uneven", 2);
+  await swarm.running(id, 2);
+  await on(manager, "node", "update", "--availability=active", worker.name);
+  expect(await on(manager, "service", "rebalance", "--dry-run")).toMatch(
+    /^TASK +FROM +TO +REASON\nuneven\.\d +manager-1 +worker-1 +manager-1 has 2 tasks of the service.*\n$/,
+  );
+  await on(manager, "service", "rebalance", "uneven");
+  expect(await on(manager, "service", "rebalance")).toMatch(/No task would be better placed/);
+  await on(manager, "service", "rm", "uneven");
+});
+
 describe("membership", () => {
   const address = async (): Promise<string> =>
     (await manager.client.info()).Swarm.RemoteManagers![0]!.Addr;
@@ -355,7 +368,9 @@ describe("run", () => {
     }
   });
 
-  test("an election timeout outside its range is refused", async () => {
+  test("an election timeout is used, and refused outside its range", async () => {
+    // From WAGGLE_ELECTION_TIMEOUT.
+    expect((await manager.client.info()).Swarm.Raft?.ElectionTimeoutMs).toBe(1_500);
     const run = await cli("run", "--data-dir", swarm.directory, "--election-timeout=3s");
     expect(run.stderr).toContain("It must be from 500ms to 2s.");
   });

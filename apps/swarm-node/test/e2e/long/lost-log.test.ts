@@ -7,32 +7,12 @@ import {
   type TestSwarm,
   waitUntil,
 } from "@waggle/local-swarm/testing";
-import { readIdentity } from "@waggle/node/maintenance";
-import { systemDisk } from "@waggle/node/host";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { unlockIdentity } from "../../../../../packages/node/src/base/identity/identity-file.ts";
-import { isRunning } from "../processes.ts";
-
-const LOST = /has lost its Raft log.*It does not vote/;
 
 const logOf = (node: LocalNode): string => join(node.dataDirectory, "raft");
 
 async function errorOf(node: LocalNode): Promise<string> {
   return (await node.client.info()).Swarm.Error;
-}
-
-async function raftIdOf(node: LocalNode): Promise<number | undefined> {
-  return unlockIdentity((await readIdentity(systemDisk, node.dataDirectory))!).manager?.raftId;
-}
-
-/** Repeats the request until a leader has confirmed it. */
-function createSecret(node: LocalNode, name: string): Promise<true> {
-  return waitUntil(`the secret ${name}`, async () => {
-    await node.client.secrets
-      .inspect(name)
-      .catch(() => node.client.secrets.create({ Name: name, Data: "a2V5" }));
-    return true as const;
-  });
 }
 
 /** Returns their names. Each has 500 kB. */
@@ -51,73 +31,13 @@ function untilWorking(node: LocalNode): Promise<true> {
   );
 }
 
-async function untilRejoined(node: LocalNode, formerId: number | undefined): Promise<void> {
-  await waitUntil("a new Raft id", async () => (await raftIdOf(node)) !== formerId || undefined);
-  await untilWorking(node);
-  await waitUntil("three voters", async () => {
-    const { Raft: raft } = (await node.client.info()).Swarm;
-    return (raft?.Voters === 3 && raft.Learners === 0) || undefined;
-  });
-}
-
-describe("one of three managers", () => {
-  let swarm: TestSwarm;
-  let [first, damaged, third] = [] as unknown as [LocalNode, LocalNode, LocalNode];
-  beforeAll(async () => {
-    swarm = await startSwarm({ managers: 3, workers: 0 });
-    [first, damaged, third] = swarm.managers as [LocalNode, LocalNode, LocalNode];
-  });
-  afterAll(() => swarm.stop());
-
-  test("does not vote with an older copy of its log, keeps its task, and rejoins when there is a quorum", async () => {
-    const constraint = [`node.id==${await swarm.nodeIdOf(damaged)}`];
-    const [task] = await swarm.running(await swarm.createService("pinned", 1, { constraint }), 1);
-    const [formerId, copy] = [await raftIdOf(damaged), join(swarm.directory, "copy")];
-    await swarm.kill(third);
-    await createSecret(first, "earlier");
-    damaged.signal("SIGSTOP");
-    await cp(logOf(damaged), copy, { recursive: true });
-    damaged.signal("SIGCONT");
-    await createSecret(first, "confirmed");
-    await createSecret(first, "later");
-    await Promise.all([swarm.kill(first), swarm.kill(damaged)]);
-    await rm(logOf(damaged), { recursive: true });
-    await rename(copy, logOf(damaged));
-
-    await Promise.all([damaged.start(), third.start()]);
-    expect(await errorOf(damaged)).toMatch(LOST);
-    expect(await errorOf(damaged)).not.toContain("force-new-cluster");
-    await expect(damaged.client.secrets.list()).rejects.toThrow(LOST);
-    await expect(damaged.client.swarm.recover()).rejects.toThrow(/cannot be recovered here/);
-    await expect(third.client.secrets.list()).rejects.toThrow(/does not have a leader/);
-    expect(isRunning(task!.Status.ContainerStatus!.PID)).toBe(true);
-
-    await first.start();
-    await untilRejoined(damaged, formerId);
-    for (const node of swarm.managers) await node.client.secrets.inspect("confirmed");
-  });
-
-  test("rejoins after its log was deleted, also without a witness", async () => {
-    const formerId = await raftIdOf(damaged);
-    await swarm.kill(damaged);
-    for (const name of await readdir(damaged.dataDirectory)) {
-      if (/^(raft|witness)/.test(name))
-        await rm(join(damaged.dataDirectory, name), { recursive: true });
-    }
-    await damaged.start();
-    await untilRejoined(damaged, formerId);
-    await swarm.kill(first);
-    await createSecret(damaged, "with-its-vote");
-  });
-});
-
 describe("the only manager", () => {
   let swarm: TestSwarm;
   let node: LocalNode;
   beforeAll(async () => {
     swarm = await startSwarm({ managers: 1, workers: 0 });
     node = swarm.managers[0]!;
-    await createSecret(node, "kept");
+    await node.client.secrets.create({ Name: "kept", Data: "a2V5" });
   });
   afterAll(() => swarm.stop());
 
