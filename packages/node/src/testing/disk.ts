@@ -10,7 +10,7 @@ const SEGMENT_BYTES = 128 * 1024;
 
 /** The disk of a host. A power loss keeps only some of what was not synced. */
 export class SimulatedDisk {
-  /** While it is set, writes fail with `ENOSPC`. */
+  /** While it is set, no file can be created. A Raft log still fills the segment that it has. */
   isFull = false;
   readonly #random: Random;
   #files: FaultVfs;

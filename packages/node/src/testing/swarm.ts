@@ -17,7 +17,7 @@ const AS_STARTED = { listenAddress: "", advertiseAddress: "", availability: "act
 export interface SimulatedSwarmOptions {
   /** The same seed and the same calls give the same run. Default 1. */
   readonly seed?: number;
-  /** Default 1. With 0, no swarm is created. */
+  /** At least 1, which is the default. */
   readonly managers?: number;
   /** Default 0. */
   readonly workers?: number;
@@ -124,6 +124,7 @@ export async function createSimulatedSwarm(
   options: SimulatedSwarmOptions = {},
 ): Promise<SimulatedSwarm> {
   const { managers = 1, workers = 0 } = options;
+  if (!(managers >= 1)) throw new NodeError("invalid-argument", "a swarm needs a manager");
   const swarm = new SimulatedSwarm(options);
   for (let at = 0; at < managers + workers; at += 1) {
     const host = swarm.addHost();

@@ -1,6 +1,6 @@
-import type { Controller, Executor, TaskContext } from "@waggle/swarm-agent";
-import type { TaskNetworks } from "@waggle/swarm-agent/docker";
+import type { Controller, Executor, FileContents, TaskContext } from "@waggle/swarm-agent";
 import { ExecutorError } from "@waggle/swarm-agent";
+import type { TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { Random } from "@waggle/simkit";
 import { PROCESS_IMAGE, type Task } from "@waggle/swarm-state";
 
@@ -41,6 +41,7 @@ export class SimulatedTasks {
   readonly #options: TasksOptions;
   readonly #processes = new Map<string, Process>();
   readonly #prepared = new Map<string, Task>();
+  #files: FileContents | undefined;
 
   constructor(options: TasksOptions) {
     this.#options = options;
@@ -51,12 +52,22 @@ export class SimulatedTasks {
     return [...this.#processes].flatMap(([id, { end }]) => (end === undefined ? [id] : []));
   }
 
+  /** Whether the agent has this secret in its memory. Only an agent that has had a task can be asked. */
+  async holdsSecret(id: string): Promise<boolean> {
+    const asked = new AbortController();
+    const content = this.#files?.get("secret", id, { signal: asked.signal });
+    // Otherwise it would wait for the secret.
+    asked.abort();
+    return (await content?.catch(() => undefined)) !== undefined;
+  }
+
   powerLoss(): void {
     for (const process of this.#processes.values()) finish(process, "interrupted");
   }
 
   /** One for processes and one for containers. Neither runs a program. */
   executors(agent: AgentSide): readonly Executor[] {
+    this.#files = undefined;
     return ["process", "docker"].map((name): Executor => {
       const supports = (task: Task): boolean => isProcess(task) === (name === "process");
       return {
@@ -76,6 +87,7 @@ export class SimulatedTasks {
 
   #controllerOf(task: Task, { networks, call }: AgentSide, context?: TaskContext): Controller {
     const { id } = task;
+    this.#files = context?.files;
     const killed = { exitCode: 137 };
     return {
       prepare: async ({ signal }) => {

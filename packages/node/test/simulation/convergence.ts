@@ -114,3 +114,19 @@ function findRoleDifference(swarm: SimulatedSwarm, view: View): string | undefin
   if (voters !== managers || learners > 0) return `${voters} of ${managers} managers vote`;
   return undefined;
 }
+
+/** Each agent must hold only the secrets of its present tasks. */
+export async function findSurplusSecret(swarm: SimulatedSwarm): Promise<string | undefined> {
+  const view = swarm.leader!.manager!.store.view();
+  for (const { name, nodeId, tasks } of swarm.hosts) {
+    if (nodeId === undefined) continue;
+    const needed = [...view.tasksOfNode(nodeId)]
+      .filter((task) => !hasEnded(task))
+      .flatMap(({ spec }) => spec.container.secrets ?? []);
+    for (const { id } of view.list("secret")) {
+      if (!needed.some((secret) => secret.id === id) && (await tasks.holdsSecret(id)))
+        return `${name} holds the secret ${id}, and has no task that uses it`;
+    }
+  }
+  return undefined;
+}

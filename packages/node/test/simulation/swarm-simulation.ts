@@ -1,6 +1,6 @@
 import { createRandom, type Random, type SeedOutcome } from "@waggle/simkit";
 import { Administrator } from "./administrator.ts";
-import { findDifference } from "./convergence.ts";
+import { findDifference, findSurplusSecret } from "./convergence.ts";
 import { Operator } from "./operator.ts";
 import { StateChecker } from "./state-checker.ts";
 import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
@@ -68,6 +68,8 @@ class Run {
     await this.#awaitQuiet();
     const difference = findDifference(this.#swarm);
     if (difference !== undefined) throw new Violation(`no longer converged: ${difference}`);
+    const surplus = await findSurplusSecret(this.#swarm);
+    if (surplus !== undefined) throw new Violation(surplus);
     this.#administrator.check([...this.#swarm.leader!.manager!.store.view().list("service")]);
     await this.#advance(0);
   }
