@@ -7,10 +7,12 @@ import type { TableReader } from "./tables/table.ts";
 /** The speculative state: the committed tables plus all transactions in flight. */
 export class Head {
   readonly tables: TablesOf<Overlay>;
+  readonly #committed: TablesOf<TableReader>;
   /** For each object written in flight: the last change, and the token of its transaction. */
   readonly #writers = new Map<string, { readonly change: Change; readonly token: number }>();
 
   constructor(committed: TablesOf<TableReader>) {
+    this.#committed = committed;
     this.tables = overlayTables(committed);
   }
 
@@ -27,10 +29,21 @@ export class Head {
   /** Removes the changes of an applied transaction, except where a later one wrote the object again. */
   release(token: number, changes: readonly Change[]): void {
     for (const change of changes) {
-      if (this.#writers.get(keyOf(change))?.token !== token) continue;
-      this.tables[change.object.kind].clear(change.object.id);
-      this.#writers.delete(keyOf(change));
+      if (this.#writers.get(keyOf(change))?.token === token) {
+        this.tables[change.object.kind].clear(change.object.id);
+        this.#writers.delete(keyOf(change));
+      } else {
+        this.#resolveSpecIndex(change, token);
+      }
     }
+  }
+
+  /** The later change may have kept the spec of this transaction, which has its index now. */
+  #resolveSpecIndex({ object: { kind, id } }: Change, token: number): void {
+    const later = this.tables[kind].get(id);
+    if (later?.specIndex !== -token) return;
+    const specIndex = this.#committed[kind].get(id)?.version;
+    this.tables[kind].put(Object.freeze({ ...later, specIndex }));
   }
 
   /** Removes all changes. */

@@ -110,6 +110,25 @@ test("an object records the entry that last changed its spec, also after other c
   expect(versions()).toEqual([9, undefined]);
 });
 
+test("a committed spec has its index in transactions, while a later change is still in flight", async () => {
+  const proposed: Uint8Array[] = [];
+  const propose = (data: Uint8Array): Promise<number> => new Promise(() => proposed.push(data));
+  const store = createSwarmStore({ proposer: { propose }, now: () => 0 });
+  const read = (tx: Transaction): Node => tx.get("node", idOf("n1"))!;
+  store.startLeading();
+  void store.update((tx) => tx.create(nodeDraft("n1")));
+  void store.update((tx) => tx.update({ ...read(tx), spec: { ...read(tx).spec, role: "worker" } }));
+  void store.update((tx) => tx.update({ ...read(tx), manager: { raftId: 9, address: "" } }));
+  store.apply(1, proposed[0]!);
+  store.apply(2, proposed[1]!);
+  let specIndex: number | undefined;
+  void store.update((tx) => void ({ specIndex } = read(tx)));
+  expect(specIndex).toBe(2);
+  store.apply(3, proposed[2]!);
+  await Promise.resolve();
+  expect(store.view().get("node", idOf("n1"))).toMatchObject({ version: 3, specIndex: 2 });
+});
+
 test("names, existence and shape are checked at once, and a failed transaction changes nothing", async () => {
   const { store, entries } = setup();
   void store.update((tx) => tx.create(serviceDraft("s1", "web")));
