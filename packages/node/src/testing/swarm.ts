@@ -17,7 +17,7 @@ const AS_STARTED = { listenAddress: "", advertiseAddress: "", availability: "act
 export interface SimulatedSwarmOptions {
   /** The same seed and the same calls give the same run. Default 1. */
   readonly seed?: number;
-  /** At least 1, which is the default. */
+  /** Default 1. With 0, the swarm has no hosts. */
   readonly managers?: number;
   /** Default 0. */
   readonly workers?: number;
@@ -124,7 +124,8 @@ export async function createSimulatedSwarm(
   options: SimulatedSwarmOptions = {},
 ): Promise<SimulatedSwarm> {
   const { managers = 1, workers = 0 } = options;
-  if (!(managers >= 1)) throw new NodeError("invalid-argument", "a swarm needs a manager");
+  if (managers < 1 && workers > 0)
+    throw new NodeError("invalid-argument", "workers need a manager to join");
   const swarm = new SimulatedSwarm(options);
   for (let at = 0; at < managers + workers; at += 1) {
     const host = swarm.addHost();
