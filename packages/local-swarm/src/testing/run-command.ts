@@ -22,6 +22,8 @@ export interface RunningCommand {
   readonly process: ChildProcess;
   /** The standard output until now. */
   output(): string;
+  /** The standard error until now. */
+  errors(): string;
   readonly result: Promise<CommandResult>;
 }
 
@@ -62,5 +64,5 @@ export function startCommand(
       resolve({ code, stdout, stderr });
     });
   });
-  return { process: child, output: () => stdout, result };
+  return { process: child, output: () => stdout, errors: () => stderr, result };
 }

@@ -241,7 +241,7 @@ describe("service", () => {
       ],
       { WAGGLE_SOCKET: manager.socketPath },
     );
-    await waitUntil("the id", () => (waiting.output() === "" ? undefined : true));
+    await waitUntil("its progress", () => (waiting.errors() === "" ? undefined : true));
     waiting.process.kill("SIGINT");
     const ended = await waiting.result;
     expect(ended.code).toBe(0);

@@ -47,7 +47,7 @@ describe("jobs", () => {
     expect(await replicas("batch")).toBe("0/2 (5/5 completed)\n");
     const id = lines(created)[0]!;
     const first = await swarm.tasks(id);
-    expect(first.map((task) => `${task.Slot} ${task.Status.State}`)).toEqual(
+    expect(first.map((task) => `${task.Slot ?? 0} ${task.Status.State}`)).toEqual(
       [0, 1, 2, 3, 4].map((slot) => `${slot} complete`),
     );
     expect(concurrency(first)).toBe(2);
