@@ -20,7 +20,7 @@ function ofPlatform(address: string): string {
   return new SocketAddress({ address, family: address.includes(":") ? "ipv6" : "ipv4" }).address;
 }
 
-test("bytes of either width become text that the platform reads as the same address", () => {
+test("addresses of 4 and 16 bytes become text that the platform parses to the same address", () => {
   fc.assert(
     fc.property(v4, (bytes) => {
       const text = ipText(bytes);
@@ -40,7 +40,7 @@ test("bytes of either width become text that the platform reads as the same addr
   );
 });
 
-test("text is an address exactly when the platform says so, and the same one", () => {
+test("text is parsed as an address exactly as the platform does", () => {
   const piece = fc.constantFrom(
     ..."0 1 9 01 10 255 256 1f ffff FFFF 0db8 fffff g : :: : . . 1.2.3.4 ::ffff: - % ١".split(" "),
     " ",
@@ -79,7 +79,7 @@ test("the longest run of zeros is abbreviated, and a single zero is not", () => 
   }
 });
 
-test("an address with a zone, a name and nothing are no addresses", () => {
+test("an address with a zone, a host name and an empty text are refused", () => {
   for (const text of ["fe80::1%eth0", "localhost", "", "1".repeat(1_000_000)]) {
     expect(ipBytes(text)).toBeUndefined();
   }

@@ -29,7 +29,7 @@ describe("the benchmark", { timeout: 60_000 }, () => {
     );
   });
 
-  test("takes a part of the rows, and the processor's time", () => {
+  test("can run selected rows, and measure CPU time", () => {
     const flags = ["--json", "--cpu", "--time-ms", "1", "--filter", "batches of 1"];
     const out = execFileSync(process.execPath, [...NODE, ...flags], { encoding: "utf8" });
     expect(JSON.parse(out)).toMatchObject({
@@ -50,7 +50,7 @@ describe("the benchmark", { timeout: 60_000 }, () => {
     },
   );
 
-  test("says how it is used", () => {
+  test("prints its usage", () => {
     expect(refusal("--help")).toMatchObject({
       status: 0,
       stderr: "",

@@ -217,7 +217,7 @@ describe("refused, with nothing changed:", () => {
   });
 });
 
-test("a change without a node id is allowed: an application uses it to refuse a change", () => {
+test("a change without a node id is allowed, because applications use it to refuse a change", () => {
   const single = leading();
   expect(single.core.applyConfChange(change([["remove", 0]]))).toMatchObject({
     voters: [1, 2, 3],

@@ -43,7 +43,7 @@ test("a folder imports only the folders below it", () => {
   expect(upward).toEqual([]);
 });
 
-test("no file imports itself by way of others", () => {
+test("there are no import cycles", () => {
   const done = new Set<string>();
   expect([...imports.keys()].map((file) => cycleFrom(file, done)).find(Boolean)).toBeUndefined();
   expect(done.size).toBe(imports.size);

@@ -25,7 +25,7 @@ const dropped = (seen: readonly RaftTrace[]): unknown[] =>
   seen.flatMap((event) => (event.type === "proposal-dropped" ? [event.reason] : []));
 
 describe("forgetting a leader", () => {
-  test("lets a follower vote in the same term's lease", () => {
+  test("lets a follower vote during the lease of the same term", () => {
     const { single, seen } = traced({ checkQuorum: true });
     single.from(2, "heartbeat", { term: 2 }).take();
     single.from(3, "vote", { term: 3, index: 1, logTerm: 1 });
@@ -66,13 +66,13 @@ describe("lease reads", () => {
     ]);
   });
 
-  test("need the quorum check", () => {
+  test("need checkQuorum", () => {
     expect(codeOf(() => new Single([1], { readMode: "lease" }))).toBe("invalid-option");
   });
 });
 
 describe("proposals", () => {
-  test("are not forwarded when that is switched off", () => {
+  test("are not forwarded when forwarding is disabled", () => {
     const { single, seen } = traced({ forwardProposals: false });
     single.from(2, "heartbeat", { term: 2 }).take();
     expect(codeOf(() => single.propose("x"))).toBe("not-leader");
@@ -81,7 +81,7 @@ describe("proposals", () => {
     expect(dropped(seen)).toEqual(["not-forwarded", "not-forwarded"]);
   });
 
-  test("that go nowhere are told of", () => {
+  test("are traced when they are dropped", () => {
     const { single, seen } = traced({ maxUncommittedBytes: 30 });
     expect(codeOf(() => single.propose("x"))).toBe("no-leader");
     single.lead().propose("first");
@@ -91,7 +91,7 @@ describe("proposals", () => {
     expect(dropped(seen)).toEqual(["no-leader", "uncommitted-limit", "transfer-in-progress"]);
   });
 
-  test("of any kind: a change that cannot be made becomes an empty entry", () => {
+  test("with an invalid membership change become an empty entry", () => {
     const { single, seen } = traced();
     single.lead().ack(2);
     const data = encodeConfChange(change());
@@ -103,14 +103,14 @@ describe("proposals", () => {
     );
   });
 
-  test("of nothing, or of what is no change, are refused", () => {
+  test("are refused if they are empty or contain a malformed change", () => {
     const { core } = new Single().lead();
     expect(codeOf(() => core.proposeEntries([]))).toBe("invalid-argument");
     const broken = { kind: "conf-change-v2", data: Uint8Array.of(0xff) } as const;
     expect(codeOf(() => core.proposeEntries([broken]))).toBe("invalid-argument");
   });
 
-  test("of changes are taken unseen when that is asked for", () => {
+  test("of changes are not validated when validation is disabled", () => {
     const single = new Single([1, 2, 3], { validateChanges: false }).lead().ack(2);
     single.core.proposeConfChange(change("v4"));
     single.core.proposeConfChange(change("v5"));
@@ -119,14 +119,14 @@ describe("proposals", () => {
   });
 });
 
-describe("a leader that is removed", () => {
+describe("a removed leader", () => {
   test("steps down", () => {
     const single = new Single().lead().ack(2);
     single.core.applyConfChange(change("r1"));
     expect(single.core.status()).toMatchObject({ role: "follower", leader: 0 });
   });
 
-  test("or leads on without counting itself, and takes no proposals", () => {
+  test("can be configured to keep leading; it does not count itself and accepts no proposals", () => {
     const single = new Single([1, 2, 3], { stepDownOnRemoval: false }).lead().ack(2);
     single.propose("x").ack(2);
     single.propose("y");
@@ -140,9 +140,9 @@ describe("a leader that is removed", () => {
   });
 });
 
-describe("answers of strangers", () => {
+describe("responses from non-members", () => {
   test.each(["append-response", "vote-response", "heartbeat-response"] as const)(
-    "%s is not taken, and its term is not believed",
+    "%s is refused, and its term is ignored",
     (type) => {
       const { single, seen } = traced();
       single.lead().from(9, type, { term: 7 });
@@ -152,7 +152,7 @@ describe("answers of strangers", () => {
   );
 });
 
-test("status tells how a peer is held back", () => {
+test("status reports why a peer is paused", () => {
   const single = new Single([1, 2, 3], { maxInflightAppends: 1 }).lead().ack(2);
   single.propose("x");
   const peers = Object.fromEntries(single.core.status().peers.map((peer) => [peer.id, peer]));
@@ -161,7 +161,7 @@ test("status tells how a peer is held back", () => {
   expect(peers[1]).toMatchObject({ paused: false, pendingSnapshot: 0 });
 });
 
-test("a start is told in full", () => {
+test("the start is traced with the full state", () => {
   const { seen } = traced();
   expect(seen.map(({ type }) => type)).toEqual(["members", "role", "started"]);
   expect(seen[2]).toEqual({

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Single } from "./paper/single.ts";
 
-test("ready and advance take turns", () => {
+test("ready and advance must alternate", () => {
   const { core } = new Single();
   expect(() => core.advance()).toThrow(expect.objectContaining({ code: "out-of-turn" }));
   core.ready();

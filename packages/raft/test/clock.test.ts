@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { atMost } from "../src/clock.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
-it("work that ends or fails in time leaves no timer behind", async () => {
+it("atMost leaves no timer when the work ends or fails in time", async () => {
   const clock = new VirtualClock();
   expect(await atMost(clock, 1_000, Promise.resolve("done"))).toBe(true);
   expect(clock.pending).toBe(0);
@@ -11,7 +11,7 @@ it("work that ends or fails in time leaves no timer behind", async () => {
   expect(clock.pending).toBe(0);
 });
 
-it("work that hangs is waited for until its time has passed, and not before", async () => {
+it("atMost waits for hanging work exactly until the timeout", async () => {
   const clock = new VirtualClock();
   let isOver = false;
   const waiting = atMost(clock, 1_000, new Promise(() => undefined));

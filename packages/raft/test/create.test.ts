@@ -27,7 +27,7 @@ async function write(cluster: Cluster): Promise<void> {
   for (let at = 0; at < 10; at += 1) await cluster.finish(node.propose(text(`line ${at}`)));
 }
 
-it("lets go of the log that it read at its start, once that is compacted", async () => {
+it("releases the log that it read at its start after a compaction", async () => {
   const vfs = createFaultVfs({ random: randomOf(1) });
   const open = () => openFileStore({ directory: "/raft", segmentBytes: 65_536, vfs });
   {

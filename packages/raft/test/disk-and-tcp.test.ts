@@ -123,7 +123,7 @@ class RealCluster {
 }
 
 describe("members on disk and TCP", () => {
-  it("survive each other's stops and their own restarts", async () => {
+  it("keep their state when members stop and restart", async () => {
     const cluster = await RealCluster.start();
     try {
       const lines = Array.from({ length: 300 }, (_, at) => `line ${at}`);
@@ -146,7 +146,7 @@ describe("members on disk and TCP", () => {
     }
   });
 
-  it("go on when all of them come back in other places, without a change of the members", async () => {
+  it("continue without a membership change when all restart at other addresses", async () => {
     const cluster = await RealCluster.start();
     const squatters: Server[] = [];
     try {

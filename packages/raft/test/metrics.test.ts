@@ -27,7 +27,7 @@ describe("the metrics of a node", () => {
     expect([...metrics.names].sort()).toEqual([...new Set(listed)].sort());
   });
 
-  it("are not asked for when the options are wrong, so that the next try finds them free", async () => {
+  it("are not registered when the options are invalid, so that a retry can register them", async () => {
     await using cluster = new Cluster();
     const metrics = new Registry();
     const wrong = cluster.add(1, { diskStallMs: 0, metrics });
@@ -35,7 +35,7 @@ describe("the metrics of a node", () => {
     expect(metrics.names).toEqual(new Set());
   });
 
-  it("count elections, leaderships and the leaders that a node heard of", async () => {
+  it("count elections, leaderships and leader changes", async () => {
     await using cluster = new Cluster();
     const registries = await startMeasured(cluster);
     const first = await cluster.elect();
@@ -56,7 +56,7 @@ describe("the metrics of a node", () => {
     expect(sumOf("raft_has_leader")).toBe(ids.length);
   });
 
-  it("count every election of a member that nobody answers", async () => {
+  it("count every election of a member that gets no answer", async () => {
     await using cluster = new Cluster();
     const metrics = new Registry();
     const { node } = await cluster.add(1, { core: { ...core, preVote: false }, metrics });
@@ -68,7 +68,7 @@ describe("the metrics of a node", () => {
     expect(metrics.read("raft_has_leader")).toBe(0);
   });
 
-  it("show what waits, and for how long it did", async () => {
+  it("show pending work and its waiting time", async () => {
     const metrics = new Registry();
     const gates: Gates = {};
     await using cluster = await Cluster.start([1], { storage: createGatedStore(gates), metrics });
@@ -92,7 +92,7 @@ describe("the metrics of a node", () => {
     expect(metrics.read("raft_applied_index")).toBe(metrics.read("raft_commit_index"));
   });
 
-  it("show when the group has committed, whatever the leader's own disk does", async () => {
+  it("measure the commit time independently of the leader's disk", async () => {
     await using cluster = new Cluster();
     const parts = new Map<number, { gates: Gates; metrics: Registry }>(
       ids.map((id) => [id, { gates: {}, metrics: new Registry() }]),
@@ -113,7 +113,7 @@ describe("the metrics of a node", () => {
     expect(metrics.observed("raft_proposal_result_seconds")[0]).toBeGreaterThanOrEqual(1);
   });
 
-  it("may throw, which is logged and disturbs nothing", async () => {
+  it("may throw; the error is logged and the node continues", async () => {
     const refuse = () => {
       throw new RangeError("on purpose");
     };
@@ -129,7 +129,7 @@ describe("the metrics of a node", () => {
     expect(warnings.filter((fields) => Reflect.get(fields!, "name") === name)).toHaveLength(1);
   });
 
-  it("whose names are taken leave no node behind that runs", async () => {
+  it("fail the start and leave no running node when a name is taken", async () => {
     await using cluster = new Cluster();
     const metrics = new Registry();
     metrics.gauge("raft_is_leader", "the application's own", () => 0);
@@ -137,7 +137,7 @@ describe("the metrics of a node", () => {
     expect(cluster.clock.pending).toBe(0);
   });
 
-  it("count the snapshots that a node takes, and say that a stopped one leads nobody", async () => {
+  it("count snapshots, and report that a stopped node is not the leader", async () => {
     const metrics = new Registry();
     const snapshots = { intervalEntries: 10 };
     await using cluster = await Cluster.start([1], { snapshots, metrics });

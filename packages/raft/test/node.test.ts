@@ -5,7 +5,7 @@ import { Cluster, hostOf } from "./cluster.ts";
 import { createGatedStore, type Gates } from "./gated-store.ts";
 import { text } from "./register.ts";
 
-describe("a node alone", () => {
+describe("a single node", () => {
   it("leads, applies and reads", async () => {
     await using cluster = await Cluster.start([1]);
     const { node, register, events } = await cluster.elect();
@@ -16,7 +16,7 @@ describe("a node alone", () => {
     expect(events.map(({ type }) => type)).toContain("leading");
   });
 
-  it("leads from the first tick on, at first and again, however its group came to be of one", async () => {
+  it("leads at the first tick, also after a restart and after its group shrank to one", async () => {
     await using cluster = await Cluster.start([1]);
     const tickMs = 50;
     const { node } = await cluster.elect();
@@ -42,7 +42,7 @@ describe("a node alone", () => {
     expect(register.lines).toHaveLength(100);
   });
 
-  it("finds its state again", async () => {
+  it("restores its state after a restart", async () => {
     await using cluster = await Cluster.start([1]);
     const first = await cluster.elect();
     for (const line of ["a", "b", "c"]) await cluster.finish(first.node.propose(text(line)));
@@ -52,7 +52,7 @@ describe("a node alone", () => {
     expect(second.register.lines).toEqual(["a", "b", "c"]);
   });
 
-  it("finds its state again from a snapshot and the log after it", async () => {
+  it("restores its state from a snapshot and the later entries", async () => {
     await using cluster = await Cluster.start([1], {
       snapshots: { intervalEntries: 10, trailingEntries: 3 },
     });
@@ -67,7 +67,7 @@ describe("a node alone", () => {
     expect(second.register.restoredAt).toHaveLength(1);
   });
 
-  it("refuses what it cannot take", async () => {
+  it("refuses invalid and excess proposals", async () => {
     await using cluster = await Cluster.start([1], { limits: { pendingProposalsMax: 3 } });
     const { node, register } = await cluster.elect();
     await expect(node.propose(new Uint8Array(0))).rejects.toMatchObject({
@@ -86,7 +86,7 @@ describe("a node alone", () => {
     expect(register.lines).toEqual(["a", "b", "c"]);
   });
 
-  it("gives up what its caller aborts, and says whether it may still happen", async () => {
+  it("rejects an aborted proposal, and reports whether it may still be applied", async () => {
     await using cluster = await Cluster.start([1]);
     const { node, register } = await cluster.elect();
     const early = AbortSignal.abort();
@@ -129,13 +129,13 @@ describe("a node alone", () => {
     await expect(store.openSnapshot()).rejects.toMatchObject({ code: "closed" });
   });
 
-  it("refuses limits with which one turn could bring more than a store writes at once", async () => {
+  it("refuses limits that allow a batch larger than the store accepts", async () => {
     const limits = { pendingBytesMax: 100_000_000 };
     const starting = Cluster.start([1], { limits });
     await expect(starting).rejects.toMatchObject({ code: "invalid-argument" });
   });
 
-  it("stops although its disk stands still and its transport throws, and settles all calls", async () => {
+  it("stops and settles all calls although its disk is stalled and its transport throws", async () => {
     const gates: Gates = {};
     const stuck = new Promise<void>(() => undefined);
     const transport = {
@@ -154,7 +154,7 @@ describe("a node alone", () => {
     expect(await call).toMatchObject({ code: "stopped-in-flight", place: { index: 3 } });
   });
 
-  it("settles everything when it stops", async () => {
+  it("settles all calls when it stops", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { node } = await cluster.elect();
     cluster.network.partition([[hostOf(node.id)]]);
@@ -176,7 +176,7 @@ describe("a node alone", () => {
 });
 
 describe("a group of three", () => {
-  it("elects one leader and applies the same everywhere", async () => {
+  it("elects one leader and applies the same entries on all members", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { node } = await cluster.elect();
     const lines = Array.from({ length: 50 }, (_, at) => `line ${at}`);
@@ -199,7 +199,7 @@ describe("a group of three", () => {
     });
   });
 
-  it("reads on any member what was written before", async () => {
+  it("reads earlier writes on any member", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const leader = await cluster.elect();
     for (const line of ["a", "b"]) {
@@ -211,7 +211,7 @@ describe("a group of three", () => {
     }
   });
 
-  it("goes on without its leader, who catches up when he is back", async () => {
+  it("continues without its leader, which catches up when it returns", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const first = await cluster.elect();
     await cluster.finish(first.node.propose(text("a")));
@@ -225,7 +225,7 @@ describe("a group of three", () => {
     expect(back.register.restoredAt).toEqual([]);
   });
 
-  it("catches up by snapshot who is too far behind", async () => {
+  it("sends a snapshot to a member that is too far behind", async () => {
     const options = { snapshots: { intervalEntries: 20, trailingEntries: 5 } };
     await using cluster = await Cluster.start([1, 2, 3], options);
     const { node } = await cluster.elect();
@@ -243,7 +243,7 @@ describe("a group of three", () => {
     await cluster.until(() => back.register.lines.at(-1) === "after");
   });
 
-  it("asks for the interval of its snapshots, if that may change", async () => {
+  it("accepts a function as the snapshot interval", async () => {
     let intervalEntries = 1_000;
     const options = {
       snapshots: {
@@ -260,7 +260,7 @@ describe("a group of three", () => {
     await cluster.until(() => node.status().core.firstIndex > 20);
   });
 
-  it("decides nothing without a quorum, and loses nothing by it", async () => {
+  it("commits nothing and loses nothing without a quorum", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const old = await cluster.elect();
     await cluster.finish(old.node.propose(text("a")));
@@ -280,7 +280,7 @@ describe("a group of three", () => {
     expect(old.register.lines).toEqual(["a", "b"]);
   });
 
-  it("carries a read over a change of leaders", async () => {
+  it("completes a read across a change of leader", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const old = await cluster.elect();
     const others = [1, 2, 3].filter((id) => id !== old.node.id);
@@ -305,7 +305,7 @@ describe("a group of three", () => {
     await cluster.until(() => slow.register.lines.length === 100);
   });
 
-  it("hands leadership over when asked to, and when its leader stops", async () => {
+  it("transfers leadership on request, and when its leader stops", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const first = await cluster.elect();
     const target = [1, 2, 3].find((id) => id !== first.node.id)!;

@@ -19,8 +19,8 @@ async function start(cluster: Cluster, gates: Gates) {
   return { slow, leader: await cluster.electOtherThan(3) };
 }
 
-describe("a member that does not read for want of a disk", () => {
-  it("hears heartbeats past the entries that wait for it", async () => {
+describe("a member that stops reading because its disk is stalled", () => {
+  it("receives heartbeats while appends wait", async () => {
     const gates: Gates = {};
     await using cluster = new Cluster();
     const { slow, leader } = await start(cluster, gates);
@@ -38,7 +38,7 @@ describe("a member that does not read for want of a disk", () => {
     expect(leader.node.status().core).toMatchObject({ term, role: "leader" });
   });
 
-  it("hears heartbeats past a snapshot that it cannot write yet", async () => {
+  it("receives heartbeats while a snapshot waits", async () => {
     const gates: Gates = {};
     await using cluster = new Cluster();
     const { slow, leader } = await start(cluster, gates);
@@ -61,7 +61,7 @@ describe("a member that does not read for want of a disk", () => {
     await cluster.until(() => slow.register.lines.length === 50);
   });
 
-  it("finds the entries after a snapshot that it took in under load", async () => {
+  it("gets the entries after a snapshot that it received under load", async () => {
     const gates: Gates = {};
     await using cluster = new Cluster();
     const { slow, leader } = await start(cluster, gates);

@@ -3,7 +3,7 @@ import { parseArguments } from "../../src/cli/arguments.ts";
 
 const parse = (text: string) => parseArguments(text.split(" "));
 
-test("everything that can be said", () => {
+test("parses all options", () => {
   expect(
     parse(
       "--bind 127.0.0.2:1 --name a --join b.example:2 --join [::1]:3 --join ::1 --tag k=v=w --tag x= --serf --key K --label L --profile wan",
@@ -21,7 +21,7 @@ test("everything that can be said", () => {
   });
 });
 
-test("what is left out", () => {
+test("uses defaults for missing options", () => {
   expect(parse("--bind 127.0.0.2 --name a")).toEqual({
     listen: { host: "127.0.0.2", port: 7946 },
     ...{ name: "a", seeds: [], tags: {}, isSerf: false, profile: "lan" },
@@ -41,7 +41,7 @@ test.each([
   ["--bind 127.0.0.1 --name a --profile fast", "local, lan, wan"],
   ["--bind 127.0.0.1 --name a --port 1", "--port"],
   ["--bind 127.0.0.1 --name a b", "'b'"],
-])("%s is refused with a word about %s", (text, reason) => {
+])("%s is refused with a message about %s", (text, reason) => {
   expect(() => parse(text)).toThrow(
     expect.objectContaining({
       name: "UsageError",

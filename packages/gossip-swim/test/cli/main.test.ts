@@ -3,7 +3,7 @@ import { startSerfMember } from "../../src/serf/index.ts";
 import { startOurs } from "../interop/our-agent.ts";
 import { eventually } from "../node/open-sockets.ts";
 
-test("a second SIGINT ends an agent that still leaves", async () => {
+test("a second SIGINT ends an agent that is still leaving", async () => {
   const listen = { host: "127.0.0.1", port: 0 };
   const peer = await startSerfMember({ name: "a", listen });
   onTestFinished(() => peer.close());

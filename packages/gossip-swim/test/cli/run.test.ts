@@ -31,7 +31,7 @@ function run(text: string, ...commands: string[]) {
 const key = Buffer.alloc(16).toString("base64");
 
 test.each(["", " --serf", ` --key ${key} --label L`])(
-  "members%s print each other's life as lines of JSON",
+  "members%s print each other's events as lines of JSON",
   async (mode) => {
     const a = run(`--bind 127.0.0.1:0 --name a --profile local --tag k=v${mode}`);
     const address = await a.addressOf();
@@ -55,7 +55,7 @@ test.each(["", " --serf", ` --key ${key} --label L`])(
   },
 );
 
-test("lines of input change the tags; others are explained", async () => {
+test("lines of input change the tags; invalid lines get a message", async () => {
   const commands = ['{"tags":{"x":"1"}}', "hello", '{"tags":{"x":1}}'];
   const a = run("--bind 127.0.0.1:0 --name a --profile local --serf", ...commands);
   const address = await a.addressOf();
@@ -66,7 +66,7 @@ test("lines of input change the tags; others are explained", async () => {
   );
 });
 
-test("wrong use is 2, and says where help is", async () => {
+test("wrong usage exits with 2 and points to the help", async () => {
   for (const text of [
     "--bind 127.0.0.1",
     "--bind 127.0.0.1:0 --name a --key short",
@@ -102,7 +102,7 @@ test.each([
   [`--key ${key}`, "--profile lan", "the message is encrypted, but this node has no keys"],
   ["--profile lan", `--key ${key}`, "this node accepts only encrypted messages"],
   ["--label one", "--label two", "another label"],
-])("who joins %s with %s is told why nobody answers", async (theirs, ours, why) => {
+])("a member that joins %s with %s is told why nobody answers", async (theirs, ours, why) => {
   const address = await run(`--bind 127.0.0.1:0 --name a ${theirs}`).addressOf();
   const b = run(`--bind 127.0.0.1:0 --name b --join ${address} ${ours}`);
   await eventually(() => b.err).toEqual([expect.stringContaining(why)]);

@@ -27,6 +27,6 @@ test.each(streamCaptures)("sends the same bytes on a stream: $what", (capture) =
   expect(encodeStream(message, { compress })).toEqual(capture.bytes);
 });
 
-test("reads lengths with a sign, as newer versions of Go's encoder write them", () => {
+test("reads signed lengths, as newer versions of Go's encoder write them", () => {
   expect(readStream(signedAnswer.bytes)).toEqual(signedAnswer.message);
 });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { sharedCopyOf } from "../../src/codec/shared-bytes.ts";
 
-test("gives what was asked for, whatever was asked for before", () => {
+test("returns the requested bytes, independently of earlier requests", () => {
   const fields = fc.array(fc.uint8Array({ maxLength: 70, max: 2 }), {
     minLength: 1,
     maxLength: 50,

@@ -18,7 +18,7 @@ test("UTF-8 is read and written as the platform does it", () => {
   );
 });
 
-test("any bytes are text, and come back as they were", () => {
+test("any bytes decode to text that encodes to the same bytes", () => {
   const telling = fc.constantFrom(0x41, 0x80, 0xbf, 0xc0, 0xc3, 0xe0, 0xed, 0xa0, 0xb2, 0xf0, 0xf4);
   fc.assert(
     fc.property(fc.array(fc.oneof(telling, fc.nat(255))), (list) => {

@@ -18,7 +18,7 @@ import {
   told,
 } from "./one-core.ts";
 
-test("transcript: a probe goes direct, then through others, then makes suspect, then failed", () => {
+test("transcript: direct probe, indirect probe, suspect, failed", () => {
   const node = setup({ indirectProbes: 2, suspicionConfirmations: 0, lastPing: false });
   node.receive("b", alive("b"), alive("c"));
   // Let the rumours run out, with everybody answering.
@@ -37,7 +37,7 @@ test("transcript: a probe goes direct, then through others, then makes suspect, 
   expect(node.core.member("c")!.state).toBe("dead");
 });
 
-test("an ack that arrives late, or twice, or with a wrong number changes nothing; a timely one clears", () => {
+test("a late, repeated or wrongly numbered ack changes nothing; a timely one ends the probe", () => {
   const node = setup();
   node.receive("b", alive("b"));
   const probe = node.run((core, now) => core.probeNow("b", now));
@@ -50,7 +50,7 @@ test("an ack that arrives late, or twice, or with a wrong number changes nothing
   expect(node.core.member("b")!.state).toBe("alive");
 });
 
-test("timers that were given up are ignored", () => {
+test("cancelled timers are ignored", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"));
   node.run((core, now) => core.probeNow("b", now));
@@ -96,7 +96,7 @@ test("an exchange with itself and an unrequested answer are ignored", () => {
   expect(node.core.handleStreamAnswer(ids[0]!, answer, 0)).toBe(false);
 });
 
-test("a peer of another make may name this node first, which it knows from before", () => {
+test("accepts a state from another implementation that lists this node first", () => {
   const node = setup();
   let ids: number[] = [];
   node.run((core, now) => (ids = core.join([addressOf("b")], now)));
@@ -104,7 +104,7 @@ test("a peer of another make may name this node first, which it knows from befor
   expect(node.core.handleStreamAnswer(ids[0]!, answer, 0)).toBe(true);
 });
 
-test("after standing still: probes in flight give no verdict, suspects get the time back", () => {
+test("after a stall, running probes accuse nobody, and suspicions are extended", () => {
   const node = setup({ suspicionConfirmations: 0, lastPing: false });
   node.receive("b", alive("b"), alive("c"), alive("d"));
   node.run((core, now) => core.probeNow("b", now));
@@ -134,7 +134,7 @@ test("a leave reaches the others, and old gossip does not bring the node back", 
   expect(sent(node.receive("b", ping("a", "b")))).toContain("b < ack");
 });
 
-test("packets stay within their limit however much there is to tell", () => {
+test("packets stay within their limit with any amount of gossip", () => {
   const node = setup();
   const meta = new Uint8Array(512);
   for (let n = 0; n < 50; n += 1) node.receive("b", alive(`${"x".repeat(120)}${n}`, 1, { meta }));
@@ -143,7 +143,7 @@ test("packets stay within their limit however much there is to tell", () => {
     if (effect.type === "send-packet") expect(effect.bytes.length).toBeLessThanOrEqual(1400);
 });
 
-test("messages of the application are spread beside rumours, a newer one in the place of an older", () => {
+test("application messages are spread with rumours, and a newer one replaces an older one", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"));
   node.run((core, now) => {
@@ -161,7 +161,7 @@ test("messages of the application are spread beside rumours, a newer one in the 
   ]);
 });
 
-test("a large message of the application finds room however much there is to say of members", () => {
+test("a large application message is sent even when many membership rumours wait", () => {
   const node = setup();
   for (let n = 0; n < 200; n += 1) node.receive("b", alive(`one of many newcomers, ${n}`));
   node.run((core, now) => core.broadcast(new Uint8Array(1000), {}, now));
@@ -189,7 +189,7 @@ test("a message under a key is reported once it was sent often enough", () => {
   expect(told(effects).filter((type) => type === "message-spread")).toHaveLength(1);
 });
 
-test("meta belongs to the node from the start, whatever becomes of the caller's bytes", () => {
+test("meta is copied at the start", () => {
   const meta = Buffer.of(1);
   const core = createSwim({ name: "a", address: addressOf("a"), random: createRandom(1), meta });
   meta[0] = 9;
@@ -245,7 +245,7 @@ test("options are checked at once", () => {
   }
 });
 
-test("a stall is as long as the timers were late, also when packets that waited came in first", () => {
+test("a stall is measured by the delay of timers, even if queued packets are handled first", () => {
   const node = setup({ suspicionConfirmations: 0 });
   node.receive("b", alive("b"), alive("c"));
   node.pass(100);

@@ -64,7 +64,7 @@ test("an application may refuse the cluster that it joins", async () => {
   expect(statesAt(picky)).toEqual({ picky: "alive" });
 });
 
-test("join ends at its signal", async () => {
+test("join ends when its signal aborts", async () => {
   const { b } = await startThree();
   network.silence("a");
   const abort = new AbortController();
@@ -89,7 +89,7 @@ test("a silent member becomes suspect, then dead; probeNow makes it quick", asyn
   expect(a.probeNow("c")).toBe(false);
 });
 
-test("members that no packet reaches are pinged over streams, and stay", async () => {
+test("members that receive no packets are pinged over streams, and stay alive", async () => {
   const noPackets = { datagrams: { send: () => undefined } };
   const [a, b] = [network.add("a", noPackets), network.add("b", noPackets)];
   const events: string[] = [];
@@ -114,7 +114,7 @@ test("meta reaches the others", async () => {
   expect(() => a.update({ meta: new Uint8Array(1024 * 1024 + 1) })).toThrow("meta exceeds");
 });
 
-test("leave waits until the goodbye is spread; the others then hold the member as left", async () => {
+test("leave waits until the leave message is spread; the others then list the member as left", async () => {
   const { a, b, c } = await startThree();
   let isDone = false;
   const leaving = c.leave().then(() => (isDone = true));
@@ -129,7 +129,7 @@ test("leave waits until the goodbye is spread; the others then hold the member a
   expect(await codeOf(c.leave())).toBe("not-running");
 });
 
-test("leaving alone is quick; among others it ends after its time, or at its signal", async () => {
+test("leave is immediate for a single member; otherwise it ends at its timeout or signal", async () => {
   const alone = network.add("alone");
   alone.start();
   expect(await codeOf(alone.leave())).toBe("resolved");
@@ -266,7 +266,7 @@ test("a kind of request has one handler, which others cannot remove", async () =
   expect(await request).toEqual(Uint8Array.of(2));
 });
 
-test("stop ends every timer and stream; what comes later is ignored or refused", async () => {
+test("stop ends every timer and stream; later input is ignored or refused", async () => {
   const { a, b, c } = await startThree();
   for (const driver of [a, b, c]) driver.stop();
   a.stop();
@@ -277,7 +277,7 @@ test("stop ends every timer and stream; what comes later is ignored or refused",
   expect(() => a.start()).toThrow("already started");
 });
 
-test("stop settles what still waits for others", async () => {
+test("stop settles all pending calls", async () => {
   const { a } = await startThree();
   network.silence("b");
   const request = a.request("b", 16, Uint8Array.of(1));

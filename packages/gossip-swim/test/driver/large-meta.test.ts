@@ -6,7 +6,7 @@ afterEach(() => {
   network.stopAll();
 });
 
-test("large meta reaches everybody, also those whose first attempt to fetch it failed", async () => {
+test("large meta reaches all members, also those whose first fetch failed", async () => {
   const names = ["a", "b", "c"];
   const [a, b, c] = names.map((name) => network.add(name));
   for (const driver of [a!, b!, c!]) driver.start();

@@ -23,7 +23,7 @@ function createRegistry() {
   return { metrics, read: (name: string) => values.get(name)?.() };
 }
 
-test("a registry sees what a member holds, sends and learns", async () => {
+test("metrics report members, sent messages and events", async () => {
   const registry = createRegistry();
   const a = network.add("a", { metrics: registry.metrics });
   const b = network.add("b");

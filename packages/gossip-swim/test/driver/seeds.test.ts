@@ -16,7 +16,7 @@ function resolveWith(lookup: (host: string) => Promise<unknown>): void {
   });
 }
 
-test("a name stands for all its addresses, one that is not known for none", async () => {
+test("a host name resolves to all its addresses, and an unknown one to none", async () => {
   const answers = [
     { address: "192.0.2.1", family: 4 },
     { address: "2001:db8::1", family: 6 },
@@ -35,7 +35,7 @@ test("a name stands for all its addresses, one that is not known for none", asyn
   ]);
 });
 
-test("a join that waits for a resolver ends with the driver", async () => {
+test("a join that waits for a resolver ends when the driver stops", async () => {
   resolveWith(() => new Promise(() => undefined));
   const driver = createMemoryNetwork().add("a");
   driver.start();
@@ -46,7 +46,7 @@ test("a join that waits for a resolver ends with the driver", async () => {
   await join;
 });
 
-test("a seed whose name is slow to look up holds up no other", async () => {
+test("a slow lookup of one seed does not delay the others", async () => {
   resolveWith(() => new Promise(() => undefined));
   const network = createMemoryNetwork();
   const [a, b] = [network.add("a"), network.add("b")];
@@ -61,7 +61,7 @@ test("a seed whose name is slow to look up holds up no other", async () => {
   network.stopAll();
 });
 
-test("a seed is found at last, although its name was not known, and then led elsewhere", async () => {
+test("a seed is joined after its name was first unknown and then had a wrong address", async () => {
   const network = createMemoryNetwork();
   const [a, b] = [network.add("a"), network.add("b")];
   const { host: moved, port } = network.addressOf("b");
@@ -80,7 +80,7 @@ test("a seed is found at last, although its name was not known, and then led els
   network.stopAll();
 });
 
-test("a resolver that is slow to answer is asked one thing at a time", async () => {
+test("a slow resolver gets one lookup at a time", async () => {
   const network = createMemoryNetwork();
   const a = network.add("a");
   let asked = 0;

@@ -51,7 +51,7 @@ function silentStream(): StreamConnection & { isCut: boolean } {
   return stream;
 }
 
-test("so many streams are served at once; silent ones are cut in time and make room", async () => {
+test("concurrent streams are limited; silent ones time out and free their slot", async () => {
   const { driver, pass } = setup();
   const streams = Array.from({ length: acceptedStreamsMax + 1 }, silentStream);
   for (const stream of streams) driver.acceptStream(stream);
@@ -68,7 +68,7 @@ test("so many streams are served at once; silent ones are cut in time and make r
   expect(later.isCut).toBe(true);
 });
 
-test("a dial that succeeds after its time leaves no stream open", async () => {
+test("a dial that succeeds after its timeout leaves no stream open", async () => {
   const dialed = withResolvers<StreamConnection>();
   const { driver, pass } = setup({ dial: () => dialed.promise });
   const outcome = expect(driver.join([{ host: "10.0.0.2", port: 1 }])).rejects.toMatchObject({
@@ -110,7 +110,7 @@ test("the sender of an invalid message gets the reason", async () => {
   driver.stop();
 });
 
-test("members that make no sense in the state of a peer are counted, and the others taken", async () => {
+test("invalid members in a peer's state are counted, and the others are accepted", async () => {
   const { driver, pass } = setup();
   const state = pushPull(held("alive", "b"), held("alive", "x".repeat(129)));
   driver.acceptStream(streamOf(encodeStream(state, { compress: false })));

@@ -61,7 +61,7 @@ function record(node: Node): string[] {
 const lineOf = (change: TableChange): string =>
   change.type === "put" ? `${change.key}=${text(change.value)}` : `-${change.key}`;
 
-test("a value is everywhere in a moment, and so is its end", async () => {
+test("a write and a deletion reach all members quickly", async () => {
   const [a, b, c] = await openThree();
   const seen = record(c);
   const value = Buffer.from("1");
@@ -77,7 +77,7 @@ test("a value is everywhere in a moment, and so is its end", async () => {
   expect(seen).toEqual(["k=1", "-k"]);
 });
 
-test("a value too large for a packet comes with the next comparisons", async () => {
+test("a value too large for a packet arrives with the next comparisons", async () => {
   const [a, b, c] = await openThree();
   a.tables.put("t", "k", new Uint8Array(5000));
   await network.advance(8000);
@@ -86,7 +86,7 @@ test("a value too large for a packet comes with the next comparisons", async () 
   expect(() => a.tables.put("", "k", bytes("1"))).toThrow("topic");
 });
 
-test("NetworkDB: what a failed member wrote is hidden, not lost, and back with it at once", async () => {
+test("NetworkDB: entries of a failed member are hidden, and reappear when it returns", async () => {
   const [a, b, c] = await openThree();
   const seen = record(b);
   c.tables.put("t", "k", bytes("1"));
@@ -113,7 +113,7 @@ test("entries of a suspected member are hidden until it refutes", async () => {
   expect(seen).toEqual(["k=1", "-k", "k=1"]);
 });
 
-test("a second bearer of a name is outbid once per comparison, not at the speed of gossip", async () => {
+test("a write by a second member with the same name is overridden once per comparison", async () => {
   const [a, b, c] = await openThree();
   a.tables.put("t", "k", bytes("mine"));
   for (const time of [10, 20, 30])
@@ -123,7 +123,7 @@ test("a second bearer of a name is outbid once per comparison, not at the speed 
   expect([a, b, c].map((node) => see(node))).toEqual(["mine", "mine", "mine"]);
 });
 
-test("what was written since stands, although an earlier life of the member waits to be corrected", async () => {
+test("a later write of another member wins over entries from the owner's earlier run", async () => {
   const [a, b, c] = await openThree();
   a.tables.put("t", "k", bytes("mine"));
   for (const time of [10, 20])
@@ -149,7 +149,7 @@ test("NetworkDB: a member's entries are deleted permanently when it leaves", asy
 
 const entryOf = (key: string) => ({ topic: "t", key, owner: "b", time: 9, value: bytes("1") });
 
-test("news that come while a member leaves are taken, and not spread", async () => {
+test("updates that arrive while a member leaves are accepted, and not spread", async () => {
   const errors: unknown[] = [];
   const a = open("a", { onListenerError: (error) => errors.push(error) });
   const b = network.add("b");
@@ -170,7 +170,7 @@ test("news that come while a member leaves are taken, and not spread", async () 
   expect(errors).toEqual([]);
 });
 
-test("a member that does not run writes nothing, not even here", () => {
+test("a stopped member writes nothing, not even locally", () => {
   const { driver, tables } = open("a");
   tables.put("t", "k", bytes("1"));
   driver.stop();
@@ -209,7 +209,7 @@ test("NetworkDB: an older value that arrives late replaces nothing", async () =>
   ]);
 });
 
-test("NetworkDB: a restarted member whose clock begins anew is believed all the same", async () => {
+test("NetworkDB: writes of a restarted member are accepted although its clock restarts", async () => {
   const [a, b, c] = await openThree();
   for (let n = 1; n <= 20; n += 1) c.tables.put("t", "k", bytes(`old ${n}`));
   c.tables.put("t", "gone", bytes("old"));
@@ -225,7 +225,7 @@ test("NetworkDB: a restarted member whose clock begins anew is believed all the 
   expect([a, b].map((node) => see(node, "gone"))).toEqual([undefined, undefined]);
 });
 
-test("NetworkDB: two writes of the same time end up as one everywhere", async () => {
+test("NetworkDB: two writes with the same time converge to one value", async () => {
   const [a, b, c] = await openThree();
   a.tables.put("t", "k", bytes("by a"));
   b.tables.put("t", "k", bytes("by b"));
@@ -233,7 +233,7 @@ test("NetworkDB: two writes of the same time end up as one everywhere", async ()
   expect([a, b, c].map((node) => see(node))).toEqual(["by b", "by b", "by b"]);
 });
 
-test("NetworkDB: a watcher gets what is there first, then each change once, however slow it is", async () => {
+test("NetworkDB: a watcher gets the present entries, then each change once, even if it is slow", async () => {
   const [a, b] = await openThree();
   a.tables.put("t", "k", bytes("0"));
   await network.advance(600);
@@ -254,7 +254,7 @@ test("NetworkDB: a watcher gets what is there first, then each change once, howe
   expect((await watcher.next()).done).toBe(true);
 });
 
-test("a watcher that is asked twice at once answers both", async () => {
+test("a watcher answers two concurrent calls of next", async () => {
   const [a] = await openThree();
   const watcher = a.tables.watch("t");
   const both = [watcher.next(), watcher.next(), watcher.next()];
@@ -273,7 +273,7 @@ async function heldAt({ driver }: Node, asker: Node): Promise<readonly string[]>
   return decodeEntries((await answer)!.subarray(32), 0).map(({ key }) => key);
 }
 
-test("deletions are forgotten by all, while other entries come and go", async () => {
+test("deletions are forgotten by all members while other entries change", async () => {
   const [a, b, c] = await openThree({ retentionMs: 10_000 });
   for (let n = 0; n < 300; n += 1) a.tables.put("t", `${n}`, bytes("1"));
   for (let n = 0; n < 300; n += 1) a.tables.delete("t", `${n}`);
@@ -291,7 +291,7 @@ test("deletions are forgotten by all, while other entries come and go", async ()
     expect((await heldAt(node, asker)).filter((key) => !key.startsWith("large"))).toEqual([]);
 });
 
-test("more entries than one comparison carries arrive all the same", async () => {
+test("all entries arrive, even if they exceed one comparison", async () => {
   const [a, b] = [open("a"), open("b")];
   const total = 2000;
   for (let n = 0; n < total; n += 1) a.tables.put("t", `${n}`, new Uint8Array(4000));
@@ -301,7 +301,7 @@ test("more entries than one comparison carries arrive all the same", async () =>
   expect(b.tables.list("t").length).toBe(total);
 });
 
-test("where streams carry little, a comparison brings as much as fits", async () => {
+test("with a small stream limit, a comparison carries as many entries as fit", async () => {
   const config = { streamBytesMax: 8192 };
   const [a, b] = [open("a", { config }), open("b", { config })];
   for (let n = 0; n < 30; n += 1) a.tables.put("t", `${n}`, new Uint8Array(1500));
@@ -313,7 +313,7 @@ test("where streams carry little, a comparison brings as much as fits", async ()
   expect(b.tables.list("t").length).toBe(30);
 });
 
-test("tables end with the member that they are on", async () => {
+test("tables close when their member stops", async () => {
   const { driver, tables } = open("a");
   const change = tables.watch("t").next();
   driver.stop();
@@ -322,13 +322,13 @@ test("tables end with the member that they are on", async () => {
   expect(network.timersPending()).toBe(0);
 });
 
-test("a watch that begins after the end of the tables is over", async () => {
+test("a watch on closed tables ends at once", async () => {
   const { tables } = open("a");
   tables.stop();
   expect((await tables.watch("t").next()).done).toBe(true);
 });
 
-test("a value that is written again as it was is no change, here or elsewhere", async () => {
+test("writing the same value again is not a change, on any member", async () => {
   const [a, b] = await openThree();
   const seen = [record(a), record(b)];
   for (const value of ["1", "1", "2"]) {
@@ -353,7 +353,7 @@ test.each([{ syncIntervalMs: 0 }, { syncIntervalMs: NaN }, { retentionMs: -1 }])
   },
 );
 
-test("a watch ends with its signal, and with the tables", async () => {
+test("a watch ends when its signal aborts or the tables close", async () => {
   const [a] = await openThree();
   const abort = new AbortController();
   const watches = [a.tables.watch("t", { signal: abort.signal }), a.tables.watch("t")];
@@ -364,7 +364,7 @@ test("a watch ends with its signal, and with the tables", async () => {
   expect(await ends[1]).toBe(true);
 });
 
-test("NetworkDB: what comes late from a member that has left brings nothing back", async () => {
+test("NetworkDB: a late update from a member that has left restores nothing", async () => {
   const [a, b, c] = await openThree();
   c.tables.put("t", "k", bytes("1"));
   await network.advance(600);
@@ -380,7 +380,7 @@ test("NetworkDB: what comes late from a member that has left brings nothing back
   expect(seen).toEqual([]);
 });
 
-test("NetworkDB: what a member wrote before it joined is spread by the join", async () => {
+test("NetworkDB: entries that a member wrote before it joined are spread by the join", async () => {
   const [a, b] = await openThree();
   const late = open("d");
   late.tables.put("t", "k", bytes("1"));
@@ -391,7 +391,7 @@ test("NetworkDB: what a member wrote before it joined is spread by the join", as
   expect([see(a), see(b)]).toEqual(["1", "1"]);
 });
 
-test("NetworkDB: exchanges at the same time take nothing from each other", async () => {
+test("NetworkDB: concurrent exchanges lose no entries", async () => {
   const nodes = await openThree();
   // Too large for gossip: only exchanges carry them.
   for (const { driver, tables } of nodes) tables.put("t", driver.name, new Uint8Array(5000));
@@ -399,7 +399,7 @@ test("NetworkDB: exchanges at the same time take nothing from each other", async
   for (const { tables } of nodes) expect(tables.list("t")).toHaveLength(3);
 });
 
-test("NetworkDB: a flood of what others wrote does not hold up what a member writes", async () => {
+test("NetworkDB: a flood of updates from others does not delay a member's own writes", async () => {
   const [a, b, c] = await openThree();
   for (let n = 0; n < 5000; n += 1) {
     hear(a, { topic: "flood", key: `${n}`, owner: "b", time: n + 1, value: new Uint8Array(100) });

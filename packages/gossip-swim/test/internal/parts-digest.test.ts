@@ -5,7 +5,7 @@ import { isInParts, PartsDigest } from "../../src/internal/parts-digest.ts";
 
 const things = fc.uniqueArray(fc.nat(10_000), { maxLength: 20 });
 
-test("exactly the parts differ in which one node holds what the other does not", () => {
+test("exactly those parts differ in which the nodes have different entries", () => {
   fc.assert(
     fc.property(things, things, (left, right) => {
       const [one, two] = [left, right].map((hashes) => {

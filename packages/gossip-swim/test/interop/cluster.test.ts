@@ -33,7 +33,7 @@ test(
 );
 
 test(
-  "an agent that was halted, and held for failed, is back as soon as it goes on",
+  "a paused agent that was declared failed is alive again as soon as it continues",
   { timeout: 60_000 },
   async () => {
     const { serf, ours } = await startPair(undefined, "ours");

@@ -36,7 +36,7 @@ const eventsIn = (events: readonly SerfEvent[]) => () =>
     event.type === "user" ? [`${event.name} ${Buffer.from(event.payload).toString()}`] : [],
   );
 
-test("events travel both ways, and none of those before a member came", async () => {
+test("events travel both ways, except those from before a member joined", async () => {
   const serf = await startSerf({ name: "s", at: "127.0.0.31" });
   const first = await startMember("w1", serf);
   await serf.run("event", "early", "v0");
@@ -52,17 +52,21 @@ test("events travel both ways, and none of those before a member came", async ()
   expect(member.malformed()).toBe(0);
 });
 
-test("queries are answered by those whom they are meant for", { timeout: 60_000 }, async () => {
-  const serf = await startSerf({ name: "s", at: "127.0.0.31" });
-  await startMember("w", serf);
-  const toWeb = ["query", "-tag=role=^w.b$", "-relay-factor=1", "echo", "hello"] as const;
-  const answer = await insist(serf, toWeb, "Response from 'w': hello");
-  expect(answer).toContain("Ack from 'w'");
-  const others = await serf.run("query", "-tag=role=^db$", "echo", "hello");
-  expect(others).toContain("Total Acks: 0");
-  // Asks all members for an ack.
-  await insist(serf, ["reachability"], "Successfully contacted all live nodes");
-});
+test(
+  "queries are answered by the members that their filters select",
+  { timeout: 60_000 },
+  async () => {
+    const serf = await startSerf({ name: "s", at: "127.0.0.31" });
+    await startMember("w", serf);
+    const toWeb = ["query", "-tag=role=^w.b$", "-relay-factor=1", "echo", "hello"] as const;
+    const answer = await insist(serf, toWeb, "Response from 'w': hello");
+    expect(answer).toContain("Ack from 'w'");
+    const others = await serf.run("query", "-tag=role=^db$", "echo", "hello");
+    expect(others).toContain("Total Acks: 0");
+    // Asks all members for an ack.
+    await insist(serf, ["reachability"], "Successfully contacted all live nodes");
+  },
+);
 
 test("agents answer our queries, and so do their handlers", { timeout: 60_000 }, async () => {
   const handler = "query:where=echo $SERF_SELF_NAME";
@@ -102,7 +106,7 @@ test("our nodes tell a second member with the same name about the conflict, and 
   expect(member.member("s")?.address.host).toBe("127.0.0.31");
 });
 
-test("a failed member that an operator removes has left", async () => {
+test("a failed member that an operator removes becomes left", async () => {
   const serf = await startSerf({ name: "s", at: "127.0.0.31" });
   const [{ member, events }, { member: lost }] = [
     await startMember("w1", serf),

@@ -83,7 +83,7 @@ test("a key is replaced in step with a serf agent", async () => {
   expect(listed.match(/\S+==?(?= )/g)).toEqual(ring.list());
 });
 
-test("a serf agent without keys is spoken to in the clear", async () => {
+test("a serf agent without keys gets unencrypted messages", async () => {
   const { socket: address } = await startPlain();
   await isAnswered(address, createSecurity());
 });

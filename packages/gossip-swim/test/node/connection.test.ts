@@ -83,7 +83,7 @@ test("leaving a loop over the bytes does not end the stream", async () => {
   expect(await readAll(a.connections[0]!)).toBe("two");
 });
 
-test("a stream that takes too long is cut on either side", async () => {
+test("a stream that times out is closed on either side", async () => {
   const a = await openSockets({ streamTimeoutMs: 30 });
   const silent = await serve(() => undefined);
   // With real timers, the time could be over before the dial is.
@@ -100,7 +100,7 @@ test("a stream that takes too long is cut on either side", async () => {
   await expect(read(a.connections[0]!)).rejects.toMatchObject({ code: "timeout" });
 });
 
-test("a peer that never closes does not keep a closed stream", async () => {
+test("a closed stream is released even if the peer never closes it", async () => {
   const stubborn = await serve((socket) => void socket.resume());
   const { sockets } = await openSockets();
   const stream = await sockets.dial(stubborn);
@@ -109,7 +109,7 @@ test("a peer that never closes does not keep a closed stream", async () => {
   await expect(stream.send(bytes("x"))).rejects.toMatchObject({ name: "SocketError" });
 });
 
-test("a peer that cuts the stream has broken it", async () => {
+test("a stream that the peer resets is reported as broken", async () => {
   const rude = await serve((socket) => socket.resetAndDestroy());
   const { sockets } = await openSockets();
   // The cut may come before the dial is over.
@@ -117,7 +117,7 @@ test("a peer that cuts the stream has broken it", async () => {
   await expect(outcome).rejects.toMatchObject({ code: "broken" });
 });
 
-test("a dial says why it failed", async () => {
+test("a failed dial reports the reason", async () => {
   const { sockets } = await openSockets();
   const gone = await openSockets();
   await gone.sockets.close();
@@ -126,7 +126,7 @@ test("a dial says why it failed", async () => {
   await expect(wrong).rejects.toMatchObject({ code: "invalid-argument" });
 });
 
-test("a dial ends with the caller's signal, before and after it began", async () => {
+test("a dial ends when the caller's signal aborts, before and after it began", async () => {
   const { sockets, address } = await openSockets();
   const cause = new Error("enough");
   const before = sockets.dial(address, { signal: AbortSignal.abort(cause) });

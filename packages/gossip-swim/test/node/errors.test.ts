@@ -20,7 +20,7 @@ test("the error of each address of a host is reported", () => {
   expect(toSocketError(cause)).toMatchObject({ code: "refused", message });
 });
 
-test("an error of this package stays as it is", () => {
+test("an error of this package is not wrapped", () => {
   const error = new SocketError("closed", "why");
   expect(toSocketError(error)).toBe(error);
   expect(isSocketError(toSocketError("no error"))).toBe(true);

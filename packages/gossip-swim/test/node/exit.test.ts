@@ -15,7 +15,7 @@ const script = `
   console.log("closed");
 `;
 
-test("after closing, nothing of the sockets keeps the process", async () => {
+test("closed sockets do not keep the process alive", async () => {
   const args = ["--conditions=@waggle/source", "--input-type=module", "--eval", script];
   const cwd = import.meta.dirname;
   // A process that does not end by itself is killed, and the test fails.

@@ -25,7 +25,7 @@ test.each([
   ["no keys there", withKey(), {}, "accepts only encrypted messages"],
   ["other keys", withKey(), withKey(), "no key of this node decrypts"],
   ["another label", { label: "x" }, { label: "y" }, "another label"],
-])("who cannot join hears why: %s", async (_, own, others, reason) => {
+])("a member that cannot join gets the reason: %s", async (_, own, others, reason) => {
   const other = await start(others);
   // An attempt in the background would be refused and counted, too.
   const member = await start({ name: "b", config: { reconnectIntervalMs: Infinity }, ...own });

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { createCounts } from "../../src/node/counts.ts";
 import { growReceiveBuffer, PacketSocket } from "../../src/node/packet-socket.ts";
 
-test("a receive buffer of 2 MiB is asked for, and half as much until the system agrees", () => {
+test("a receive buffer of 2 MiB is requested, and halved until the system accepts it", () => {
   const asked: number[] = [];
   const allow = (bytesMax: number) => ({
     setRecvBufferSize: (bytes: number): void => {
@@ -18,7 +18,7 @@ test("a receive buffer of 2 MiB is asked for, and half as much until the system 
   expect(asked.at(-1)).toBe(1024);
 });
 
-test("an error of the system while packets come in is counted", async () => {
+test("a system error while receiving packets is counted", async () => {
   const socket = createSocket("udp4").bind(0, "127.0.0.1");
   await once(socket, "listening");
   const counts = createCounts();

@@ -9,7 +9,7 @@ import { eventually, hasIpv6, HOST, openSockets, readAll } from "./open-sockets.
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const ignore = { onPacket: () => undefined, onConnection: () => undefined };
 
-test("packets and streams reach each other on one port", async () => {
+test("packets and streams use the same port", async () => {
   const a = await openSockets();
   const b = await openSockets();
   // Packets may be lost, also here.
@@ -50,7 +50,7 @@ test.runIf(hasIpv6).each(["127.0.0.1", "::1"])(
   },
 );
 
-test("a port that is taken, by packets or by streams, is refused, and nothing stays open", async () => {
+test("a port that is in use for packets or streams is refused, and nothing stays open", async () => {
   const server = createServer().listen(0, HOST);
   onTestFinished(() => void server.close());
   await once(server, "listening");
@@ -95,12 +95,12 @@ test.each([
   await expect(createSwimSockets(options)).rejects.toMatchObject({ code: "invalid-argument" });
 });
 
-test("an address that this machine has not is said to be so", async () => {
+test("an address that is not local is reported as such", async () => {
   const options = { host: "192.0.2.1", port: 0, ...ignore };
   await expect(createSwimSockets(options)).rejects.toMatchObject({ code: "address-unavailable" });
 });
 
-test("packets that cannot leave are counted, whatever is wrong with them", async () => {
+test("packets that cannot be sent are counted, for any reason", async () => {
   const { sockets, address } = await openSockets();
   const wrong = [
     { ...address, port: 0 },
@@ -134,7 +134,7 @@ test("an error of a handler is reported, and the next call is served", async () 
   expect(errors.length).toBeGreaterThan(told);
 });
 
-test("others may open so many streams, and a closed one makes room", async () => {
+test("inbound streams are limited in number, and a closed one frees its slot", async () => {
   const a = await openSockets({ inboundConnectionsMax: 2 });
   const b = await openSockets();
   await b.sockets.dial(a.address);
@@ -152,7 +152,7 @@ test("others may open so many streams, and a closed one makes room", async () =>
   }).toBe(3);
 });
 
-test("the streams of others may bring so much together, and a closed one makes room", async () => {
+test("inbound streams share a byte limit, and a closed one frees its share", async () => {
   const a = await openSockets({ inboundBytesMax: 100 });
   const b = await openSockets();
   const send = async (length: number): Promise<string> => {
@@ -173,7 +173,7 @@ test("the streams of others may bring so much together, and a closed one makes r
   expect(a.sockets.counts().connectionsTooBusy).toBeGreaterThan(0);
 });
 
-test("closing cuts streams and dials under way, and frees the port", async () => {
+test("close ends open streams and running dials, and frees the port", async () => {
   const a = await openSockets();
   const b = await openSockets();
   const stream = await b.sockets.dial(a.address);

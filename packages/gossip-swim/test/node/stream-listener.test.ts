@@ -13,7 +13,7 @@ async function listening() {
   return { server, listener, errors: () => errors };
 }
 
-test("after an error of the system a server stands still, then listens at the same port", async () => {
+test("after a system error, a server pauses and then listens on the same port", async () => {
   const { server, errors } = await listening();
   const { port } = server.address() as AddressInfo;
   for (let error = 1; error <= 3; error += 1) {
@@ -27,7 +27,7 @@ test("after an error of the system a server stands still, then listens at the sa
   expect(String(await once(peer, "data"))).toBe("served");
 });
 
-test("when the port was taken meanwhile, it is tried until it is free", async () => {
+test("if the port was taken meanwhile, listening is retried until it is free", async () => {
   const { server, errors } = await listening();
   const { port } = server.address() as AddressInfo;
   server.emit("error", new Error("accept ENOBUFS"));

@@ -8,7 +8,7 @@ const b = new Uint8Array(24).fill(2);
 const c = new Uint8Array(32).fill(3);
 const text = (key: Uint8Array): string => Buffer.from(key).toString("base64");
 
-test("a key is added at the end, and used at the front", () => {
+test("a new key is added last, and the primary key moves to the front", () => {
   const ring = createKeyRing([a, b]);
   ring.add(c);
   ring.add(b);
@@ -33,7 +33,7 @@ test("only a key of the ring can be used", () => {
   expect(ring.list()).toEqual([text(a)]);
 });
 
-test("keys are given as serf writes them too", () => {
+test("keys are also accepted in serf's format", () => {
   const ring = createKeyRing([text(a), `${text(c)}\n`]);
   expect(ring.list()).toEqual([a, c].map(text));
   ring.use(text(c));
@@ -41,7 +41,7 @@ test("keys are given as serf writes them too", () => {
 });
 
 test.each([new Uint8Array(0), new Uint8Array(17), "", "AAAA", "not base64", `${text(a)}=`, "é"])(
-  "%s is no key",
+  "%s is refused as a key",
   (key) => {
     expect(() => createKeyRing([key])).toThrow(
       expect.objectContaining({ code: "invalid-argument" }),
@@ -49,7 +49,7 @@ test.each([new Uint8Array(0), new Uint8Array(17), "", "AAAA", "not base64", `${t
   },
 );
 
-test("a ring has from one key to its limit", () => {
+test("a ring has at least one key and at most its limit", () => {
   expect(() => createKeyRing([])).toThrow(expect.objectContaining({ code: "invalid-argument" }));
   const ring = createKeyRing(
     Array.from({ length: ringKeysMax }, (_, at) => new Uint8Array(16).fill(at)),
@@ -59,7 +59,7 @@ test("a ring has from one key to its limit", () => {
   expect(ring.keys).toHaveLength(ringKeysMax);
 });
 
-test("a ring does not show its keys when it is printed, and keeps them when the caller's bytes change", () => {
+test("a ring hides its keys when it is printed, and copies the caller's bytes", () => {
   const bytes = c.slice();
   const ring = createKeyRing([bytes]);
   bytes.fill(0);

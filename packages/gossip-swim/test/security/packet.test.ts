@@ -18,7 +18,7 @@ const plain = Buffer.from("a packet");
 const bare = createSecurity();
 const anyPlain = fc.uint8Array({ minLength: 1, maxLength: 1500 });
 
-test.each(packets)("$name: as others write it, both ways", (vector) => {
+test.each(packets)("$name: is sealed and opened like in other implementations", (vector) => {
   const security = withKnownNonce(vector.security);
   const sealed = sealPacket(vector.plain, security);
   expect(Buffer.from(sealed)).toEqual(vector.sealed);
@@ -29,7 +29,7 @@ test.each(received)("$name is opened", ({ security, sealed, plain }) => {
   expect(openPacket(sealed, security)).toEqual(plain);
 });
 
-test("without keys and label a packet is its own envelope", () => {
+test("without keys and label, a packet is sent unchanged", () => {
   expect(sealPacket(plain, bare)).toBe(plain);
   expect(openPacket(plain, bare)).toBe(plain);
   expect(packetOverheadBytes(bare)).toBe(0);
@@ -107,7 +107,7 @@ test("a running cluster gets keys in stages without losing a packet", () => {
   expect(openPacket(sealPacket(plain, bare), stages[3]!)).toBe("undecryptable");
 });
 
-test("behind something that removes labels, packets have none but prove it", () => {
+test("behind a proxy that removes labels, packets have no label but authenticate it", () => {
   const keyRing = createKeyRing([key16]);
   const behind = createSecurity({ keyRing, label: "lab", skipInboundLabelCheck: true });
   const sealed = sealPacket(plain, labelled16);
@@ -115,7 +115,7 @@ test("behind something that removes labels, packets have none but prove it", () 
   expect(openPacket(sealed.subarray(5), behind)).toEqual(plain);
 });
 
-test("no bytes at all make opening fail, and none pass unproved", () => {
+test("opening never throws, and damaged packets are refused", () => {
   const all = [of32, labelled16, createSecurity({ label: "lab" }), bare];
   const damaged = fc
     .tuple(anyPlain, fc.constantFrom(of32, labelled16), fc.nat())
@@ -165,7 +165,7 @@ test("padding from other implementations is checked and removed", () => {
     expect(openPadded(hex(wrong)), wrong).toBe("undecryptable");
 });
 
-test("an empty packet is a fault, and is not made", () => {
+test("an empty packet is invalid, and is not created", () => {
   expect(openPacket(new Uint8Array(0), bare)).toBe("empty");
   const labelled = createSecurity({ label: "lab" });
   expect(openPacket(labelled.labelHeader, labelled)).toBe("empty");

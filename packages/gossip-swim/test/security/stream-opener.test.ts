@@ -35,13 +35,13 @@ interface OpenOptions {
 
 const code = (expected: string): Error => expect.objectContaining({ code: expected }) as Error;
 
-test.each(streams)("$name: as others write it, both ways", (vector) => {
+test.each(streams)("$name: is sealed and opened like in other implementations", (vector) => {
   const security = withKnownNonce(vector.security);
   expect(Buffer.from(sealStream(vector.plain, security, "dialer"))).toEqual(vector.sealed);
   expect(open(vector.sealed, { security })).toEqual(vector.plain);
 });
 
-test("the label stands before what the dialer writes only, and is proved both ways", () => {
+test("only the dialer sends the label, and both directions authenticate it", () => {
   const answer = sealStream(plain, labelled16, "acceptor");
   expect(answer[0]).toBe(10);
   expect(open(answer, { security: labelled16, from: "acceptor" })).toEqual(plain);
@@ -73,7 +73,7 @@ test("a sealed stream opens from any chunks, and trailing bytes are ignored", ()
   );
 });
 
-test("a plain stream is handed on as it comes", () => {
+test("a plain stream is passed on as it arrives", () => {
   const opener = createStreamOpener(labelled, "dialer");
   expect(opener.push(hex("f4036c"))).toBeUndefined();
   expect(opener.push(hex("6162"))).toBeUndefined();
@@ -82,7 +82,7 @@ test("a plain stream is handed on as it comes", () => {
   expect(opener.push(chunk)).toBe(chunk);
 });
 
-test("an encrypted stream gives nothing before its end", () => {
+test("an encrypted stream yields nothing until it is complete", () => {
   const sealed = sealStream(plain, of32, "dialer");
   expect(open(sealed.subarray(0, -1), { security: of32 })).toBeUndefined();
 });
@@ -113,7 +113,7 @@ test.each([
   expect(() => open(stream, { security, pieces: [1000] })).toThrow(code(expected));
 });
 
-test("the staged options let plain streams in, and leave plain", () => {
+test("the options for a staged change accept and send plain streams", () => {
   const keyRing = createKeyRing([key32]);
   const first = createSecurity({ keyRing, verifyIncoming: false, verifyOutgoing: false });
   const second = createSecurity({ keyRing, verifyIncoming: false });
@@ -125,7 +125,7 @@ test("the staged options let plain streams in, and leave plain", () => {
   expect(open(sealStream(plain, second, "dialer"), { security: of32 })).toEqual(plain);
 });
 
-test("behind something that removes labels, a stream has none but proves it", () => {
+test("behind a proxy that removes labels, a stream has no label but authenticates it", () => {
   const keyRing = createKeyRing([key16]);
   const security = createSecurity({ keyRing, label: "lab", skipInboundLabelCheck: true });
   const sealed = sealStream(plain, labelled16, "dialer");
@@ -142,7 +142,7 @@ test("the largest message passes, and a larger one is not sent", () => {
   expect(() => sealStream(larger, of32, "dialer")).toThrow(code("too-large"));
 });
 
-test("no bytes make an opener fail otherwise than with its own errors", () => {
+test("an opener throws only its own errors for any bytes", () => {
   const start = fc.constantFrom("", "f4036c6162", "0a", "0a00000020", "f4036c61620a00000001");
   fc.assert(
     fc.property(start, fc.uint8Array({ maxLength: 60 }), (head, rest) => {

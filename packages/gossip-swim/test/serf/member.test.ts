@@ -48,7 +48,7 @@ test("a single member leaves without waiting", async () => {
   expect(() => member.setTags({})).toThrow(error);
 });
 
-test("a leave that is given up goes on", async () => {
+test("a leave continues after its caller aborts", async () => {
   const { member: a } = await start("a");
   const { member: b } = await start("b");
   await b.join([a.address]);
@@ -97,7 +97,7 @@ test("a query yields responses until its timeout, or until its reader stops", as
   ]);
 });
 
-test("a query ends with its signal and with its member, and none begins after that", async () => {
+test("a query ends when its signal aborts or its member stops, and later ones are refused", async () => {
   const { member } = await start("a");
   const ack = [{ type: "ack", from: "a" }];
   const options = { timeoutMs: 1e9 };
@@ -111,7 +111,7 @@ test("a query ends with its signal and with its member, and none begins after th
   );
 });
 
-test("a query that is given up before its first answer is read is over", async () => {
+test("a query that is closed before its first response is read ends", async () => {
   const { member } = await start("a");
   const { signal } = new AbortController();
   const answers = member.query("x", undefined, { timeoutMs: 1e9, signal });
@@ -136,7 +136,7 @@ test("an error of a listener is reported, and other listeners still get the even
   ]);
 });
 
-test("the answer of a ping says where the member is", async () => {
+test("the ack of a ping carries the member's coordinate", async () => {
   const { member } = await start("a");
   const payloads: Uint8Array[] = [];
   const other = await startSwimMember({

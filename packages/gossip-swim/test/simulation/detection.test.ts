@@ -19,7 +19,7 @@ function startFive(options: ClusterOptions): Cluster {
 const allHold = (cluster: Cluster, name: string, state: string) =>
   five.every((at) => at === name || cluster.stateAt(at, name) === state);
 
-test("lan, five nodes: a crashed one is dead everywhere within about six seconds, without help", () => {
+test("lan, five nodes: a crashed one is declared dead everywhere within about six seconds", () => {
   const times: number[] = [];
   for (let seed = 1; seed <= 60; seed += 1) {
     const cluster = startFive({ seed });

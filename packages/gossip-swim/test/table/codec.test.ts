@@ -13,7 +13,7 @@ const entry = fc.record({
   value: fc.option(fc.uint8Array({ maxLength: 50 }), { nil: undefined }),
 });
 
-test("entries survive the way, behind whatever stands before them", () => {
+test("entries are equal after encoding and decoding, at any offset", () => {
   fc.assert(
     fc.property(fc.array(entry, { maxLength: 5 }), fc.nat(40), (entries, headBytes) => {
       const bytes = encodeEntries(entries, 50, headBytes);
@@ -46,13 +46,13 @@ test("any bytes are entries or a CodecError", () => {
   );
 });
 
-test("a name that is no UTF-8 is the one by which its member is known", () => {
+test("an owner's name that is not UTF-8 decodes to its member's name", () => {
   const owner = decodeText(Uint8Array.of(0x61, 0xff), 0, 2);
   const written = { topic: "t", key: "k", owner, time: 1, value: Uint8Array.of(1) };
   expect(decodeEntries(encodeEntries([written], 0), 0)).toEqual([written]);
 });
 
-test("a deletion keeps its age on the way, though clocks differ", () => {
+test("a deletion keeps its age although clocks differ", () => {
   const deleted = { topic: "t", key: "k", owner: "a", time: 1, value: undefined, deletedMs: 100 };
   const [heard] = decodeEntries(encodeEntries([deleted], 700), 9000);
   expect(heard).toEqual({ ...deleted, deletedMs: 8400 });

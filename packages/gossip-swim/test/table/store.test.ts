@@ -67,7 +67,7 @@ test("deletions and the entries of departed members are forgotten after a while"
   expect([store.size, store.digest.encode().every((byte) => byte === 0)]).toEqual([0, true]);
 });
 
-test("an owner that lost its memory and says something else at the same time is found by comparison", () => {
+test("digests differ for different values with the same owner and time", () => {
   const [one, two] = [new TableStore(() => undefined), new TableStore(() => undefined)];
   const said = { topic: "t", key: "k", owner: "a", time: 1 };
   one.merge({ ...said, value: Uint8Array.of(1) });
@@ -75,7 +75,7 @@ test("an owner that lost its memory and says something else at the same time is 
   expect(one.digest.encode()).not.toEqual(two.digest.encode());
 });
 
-test("an entry from a far future does not use up the time for all others", () => {
+test("an entry with a time far in the future does not exhaust the clock", () => {
   const store = new TableStore(() => undefined);
   const heard = { topic: "t", key: "k", owner: "z", value: Uint8Array.of(1) };
   expect(store.merge({ ...heard, time: Number.MAX_SAFE_INTEGER })).toBe(false);

@@ -24,7 +24,7 @@ function codeOf(run: () => unknown): unknown {
   }
 }
 
-describe("writing asynchronously", () => {
+describe("asynchronous writes", () => {
   test("responses to peers wait for the write; the next Ready does not", () => {
     const node = new Asynchronous();
     node.from(2, "append", { term: 2, index: 1, logTerm: 1, entries: [entry(2, 2)] });
@@ -82,7 +82,7 @@ describe("writing asynchronously", () => {
     expect(node.core.status().commit).toBe(2);
   });
 
-  test("hands out for applying only what is durable here", () => {
+  test("hands out only locally durable entries for applying", () => {
     const node = new Asynchronous();
     node.from(2, "append", { term: 2, index: 1, logTerm: 1, entries: [entry(2, 2)], commit: 2 });
     expect(node.applies).toEqual([]);
@@ -95,7 +95,7 @@ describe("writing asynchronously", () => {
     expect(node.core.status().applied).toBe(2);
   });
 
-  test("limits what is being applied over all requests", () => {
+  test("limits the bytes being applied across all requests", () => {
     const node = new Asynchronous({ maxCommittedBytesPerReady: 16 });
     const entries = [2, 3, 4, 5].map((index) => entry(index, 2));
     node.from(2, "append", { term: 2, index: 1, logTerm: 1, entries, commit: 5 }).write();
@@ -108,7 +108,7 @@ describe("writing asynchronously", () => {
 });
 
 describe("a write that is overtaken (ABA)", () => {
-  test("is not believed although the same entry came back", () => {
+  test("does not mark an entry as durable, even if the same entry was appended again", () => {
     const node = new Asynchronous();
     const same = { index: 1, logTerm: 1, entries: [entry(2, 2)] };
     node.from(2, "append", { term: 2, ...same });
@@ -128,7 +128,7 @@ describe("a write that is overtaken (ABA)", () => {
     expect(node.state.log.unstable.from).toBe(3);
   });
 
-  test("is asked for again by every write, so that none is waited for in vain", () => {
+  test("is followed by a new response with every write, so that no entry waits forever", () => {
     const node = new Asynchronous();
     node.from(2, "append", { term: 2, index: 1, logTerm: 1, entries: [entry(2, 2)] });
     node.from(3, "heartbeat", { term: 3 });
@@ -142,8 +142,8 @@ describe("a write that is overtaken (ABA)", () => {
   });
 });
 
-describe("a snapshot that comes in while entries are applied", () => {
-  test("lets them end among the members of their time", () => {
+describe("a snapshot that arrives while entries are applied", () => {
+  test("lets these entries finish with their own configuration", () => {
     const node = new Asynchronous();
     const change = { ...entry(2, 2), kind: "conf-change-v2", data: addVoter };
     node.from(2, "append", { term: 2, index: 1, logTerm: 1, entries: [change], commit: 2 }).write();
@@ -167,7 +167,7 @@ describe("a snapshot that comes in while entries are applied", () => {
     expect(node.core.status().applied).toBe(10);
   });
 
-  test("is written with the request, and answered along with it", () => {
+  test("is written and acknowledged with its request", () => {
     const node = new Asynchronous();
     node.from(2, "snapshot", { term: 2, ...snapshotAt(9, 2) });
     expect(node.appends).toMatchObject([
@@ -187,14 +187,14 @@ describe("a snapshot that comes in while entries are applied", () => {
 });
 
 describe("misuse", () => {
-  test("there is nothing to advance", () => {
+  test("advance is refused", () => {
     const node = new Asynchronous();
     node.core.campaign();
     node.run();
     expect(codeOf(() => node.core.advance())).toBe("out-of-turn");
   });
 
-  test("local messages are for this mode, and for this node", () => {
+  test("local messages are refused in the other mode and for another node", () => {
     const answer = {
       from: nodeId(2),
       to: nodeId(1),

@@ -63,7 +63,7 @@ const decoders = [
 
 const formats = [{ profile: "standard" }, { profile: "gogo" }] as const;
 
-describe("messages come back as they went", () => {
+describe("messages are equal after encoding and decoding", () => {
   test.each(formats)("$profile", (format) => {
     fc.assert(
       fc.property(fc.oneof(anyMessage(5), anyMessage(BIG)), (message) => {
@@ -77,8 +77,8 @@ describe("messages come back as they went", () => {
   });
 });
 
-describe("decoding is total", () => {
-  test("of random bytes", () => {
+describe("decoding returns a value or throws CodecError", () => {
+  test("for random bytes", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         for (const decode of decoders) total(decode, bytes);
@@ -87,7 +87,7 @@ describe("decoding is total", () => {
     );
   });
 
-  test("of messages with changed, cut, repeated and strange bytes", () => {
+  test("for messages with changed, removed, repeated and inserted bytes", () => {
     const edit = fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 }), fc.nat(3));
     fc.assert(
       fc.property(
@@ -111,7 +111,7 @@ describe("decoding is total", () => {
     );
   });
 
-  test("a message that is cut off inside a field is none", () => {
+  test("for a message that is cut off inside a field", () => {
     fc.assert(
       fc.property(anyMessage(BIG), fc.nat(), (message, place) => {
         const bytes = encodeMessage(message);
@@ -124,7 +124,7 @@ describe("decoding is total", () => {
     );
   });
 
-  test("of what was decoded, nothing but numbers that are exact", () => {
+  test("for numbers of 64 bits, and accepts only safe integers", () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), (value) => {
         const bytes = Uint8Array.from([0x08, ...varint(value)]);
@@ -193,7 +193,7 @@ describe("decoding is total", () => {
     expect(thrown).toThrow(expect.objectContaining({ name: "CodecError", code }));
   });
 
-  test("passes over unknown fields of any wire type", () => {
+  test("skips unknown fields of any wire type", () => {
     const known = encodeHardState({ term: 5, vote: 2, commit: 10 } as unknown as HardState);
     const unknown = [
       0xf8, 1, 0x80, 1, 0xfa, 1, 1, 7, 0xf9, 1, 1, 2, 3, 4, 5, 6, 7, 8, 0xfd, 1, 1, 2, 3, 4,
@@ -204,13 +204,13 @@ describe("decoding is total", () => {
     expect(decodeHardState(bytes)).toEqual({ term: 5, vote: 2, commit: 10 });
   });
 
-  test("passes over what a member does not need of a message", () => {
+  test("skips fields that a member does not need", () => {
     const bytes = [0x08, 14, 0x10, 1, 0x68, 9, 0x72, 2, 0x08, 3, 0x18, 2, 0x20, 1];
     const message = { type: "timeout-now", to: 1, from: 2, term: 1 };
     expect(decodeMessage(Uint8Array.from(bytes))).toEqual(message);
   });
 
-  test("takes fields in any order, the last of a number, and nested parts together", () => {
+  test("accepts fields in any order, uses the last of repeated numbers, and merges nested parts", () => {
     expect(decodeHardState(Uint8Array.from([0x18, 1, 0x08, 2, 0x18, 3]))).toMatchObject({
       term: 2,
       commit: 3,
@@ -249,7 +249,7 @@ describe("decoding is total", () => {
     expect(() => decodeConfState(Uint8Array.from([0x0a, 1, 0x80, 1]))).toThrow("beyond its");
   });
 
-  test("makes all messages of a kind alike, with the fields in one order", () => {
+  test("gives all messages of a type the same fields in the same order", () => {
     const shapes = new Map<string, string>();
     fc.assert(
       fc.property(anyMessage(BIG), fc.constantFrom(...formats), (message, format) => {
@@ -262,12 +262,12 @@ describe("decoding is total", () => {
     );
   });
 
-  test("takes a hint for what it is only with a refusal", () => {
+  test("reads a reject hint only in a rejection", () => {
     const hinted = decodeMessage(Uint8Array.of(0x08, 4, 0x28, 3, 0x30, 9, 0x58, 5));
     expect(hinted).toMatchObject({ index: 9, reject: false, rejectHint: 0, logTerm: 0 });
   });
 
-  test("keeps lists short", () => {
+  test("limits the length of lists", () => {
     const entries = new Uint8Array(2 + 2 * (ENTRIES_PER_MESSAGE_MAX + 1));
     for (let at = 0; at < entries.byteLength; at += 2) entries[at] = 0x3a;
     entries.set([0x08, 3]);

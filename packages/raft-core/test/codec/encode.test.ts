@@ -47,7 +47,7 @@ describe.each(formats)("sizes are exact, $profile", (format) => {
     );
   });
 
-  test("at the edges of what a number of bytes can hold", () => {
+  test("at the boundaries of varint lengths", () => {
     for (let bits = 1; bits <= 53; bits += 1) {
       for (const term of [2 ** bits - 2, 2 ** bits - 1, Math.min(2 ** bits, BIG)]) {
         const entry = { kind: "normal", term, index: term, data: new Uint8Array(3) } as never;
@@ -76,7 +76,7 @@ test("entries of any length are copied whole", () => {
 });
 
 describe.each(formats)("an encoder, $profile", (format) => {
-  test("gives what a buffer each would hold, and leaves it alone", () => {
+  test("returns the same bytes as encodeMessage, and does not overwrite them later", () => {
     const large = { kind: "normal", data: new Uint8Array(ENCODER_BLOCK_BYTES / 3) };
     const propose = { type: "propose", from: 1, to: 2, term: 0 };
     const some = fc.constantFrom(
@@ -109,7 +109,7 @@ test("an encoder's blocks hold many small messages and no large one", () => {
   expect(encoder.encode(message).buffer).toBe(first.buffer);
 });
 
-test("snapshot metadata come back as they went", () => {
+test("snapshot metadata is equal after encoding and decoding", () => {
   const number = fc.nat(BIG);
   fc.assert(
     fc.property(anyConfState(BIG), number, number, (confState, index, term) => {
@@ -120,20 +120,20 @@ test("snapshot metadata come back as they went", () => {
   );
 });
 
-describe("who owns the bytes", () => {
+describe("ownership of bytes", () => {
   const entry = { kind: "normal", term: 1, index: 1, data: Uint8Array.of(1, 2, 3) } as never;
   const append = {
     ...{ type: "append", from: 1, to: 2, term: 1, index: 0, logTerm: 0, commit: 0 },
     entries: [entry, entry],
   } as never;
 
-  test("an encoded message has a buffer of its own", () => {
+  test("an encoded message has its own buffer", () => {
     const bytes = encodeMessage(append);
     expect(bytes.buffer.byteLength).toBe(bytes.byteLength);
     expect(bytes.buffer).not.toBe(encodeMessage(append).buffer);
   });
 
-  test("decoded data are views of what they are decoded from, and plain ones", () => {
+  test("decoded data is a plain view of the input", () => {
     const bytes = Buffer.from(encodeMessage(append));
     const message = decodeMessage(bytes);
     if (message.type !== "append") throw new Error("not what was sent");
@@ -144,7 +144,7 @@ describe("who owns the bytes", () => {
     }
   });
 
-  test("empty data that are there stay there", () => {
+  test("a present but empty data field stays present", () => {
     const { data } = decodeEntry(Uint8Array.of(0x10, 1, 0x22, 0));
     expect(data).toBe(PRESENT_EMPTY);
     expect(decodeEntry(Uint8Array.of(0x10, 1)).data).not.toBe(PRESENT_EMPTY);

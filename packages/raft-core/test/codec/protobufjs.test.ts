@@ -77,7 +77,7 @@ describe("protobufjs writes the same bytes and reads the same values", () => {
     );
   });
 
-  test("changes of the members", () => {
+  test("membership changes", () => {
     const single = fc.record({ type: fc.constantFrom(...TYPES), node: number });
     const context = fc.uint8Array({ maxLength: 5 });
     const change = fc.record({

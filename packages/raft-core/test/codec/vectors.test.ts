@@ -301,16 +301,16 @@ describe.each(kinds)("raftpb %s", (_kind, { decode, encode }, vectors) => {
   });
 });
 
-test("the vectors are all 29", () => {
+test("all 29 vectors are present", () => {
   const numbers = kinds.flatMap(([, , vectors]) => vectors.map(({ name }) => parseInt(name)));
   expect(numbers.sort((a, b) => a - b)).toEqual(Array.from({ length: 29 }, (_, at) => at + 1));
 });
 
-test("no bytes are a change, too, and leave the joint configuration", () => {
+test("empty bytes decode to a change that leaves the joint configuration", () => {
   expect(decodeConfChange(NONE)).toEqual(changesV2.at(-1)?.value);
 });
 
-test("a snapshot may be left out, or hold nothing at all", () => {
+test("a snapshot may be missing or empty", () => {
   expect(decodeSnapshot(NONE)).toEqual(snapshots.at(-1)?.value);
 });
 

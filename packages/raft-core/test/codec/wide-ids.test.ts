@@ -31,7 +31,7 @@ const confState = {
 const vote = "080510cdd2918bd2b881cf8e0118c89c94ed9fef88a1fd01200828063014";
 
 describe("ids of 64 bits", () => {
-  test("are refused without a port", () => {
+  test("are refused without an id mapping", () => {
     const refused: unknown = expect.objectContaining({
       name: "CodecError",
       code: "unsafe-integer",
@@ -42,7 +42,7 @@ describe("ids of 64 bits", () => {
     expect(() => decodeConfState(encodeConfState(confState, { ids }))).toThrow(refused);
   });
 
-  test("are refused when nobody knows them", () => {
+  test("are refused when the mapping does not know them", () => {
     const refused: unknown = expect.objectContaining({ name: "CodecError", code: "unknown-value" });
     expect(() => decodeMessage(fromHex(vote), { ids })).toThrow(refused);
     expect(() => encodeHardState({ term: 1, vote: 3, commit: 1 } as never, { ids })).toThrow(
@@ -60,7 +60,7 @@ describe("ids of 64 bits", () => {
     expect(decodeMessage(encodeMessage(message, format), format)).toEqual(message);
   });
 
-  test("are in changes of the members", () => {
+  test("are mapped in membership changes", () => {
     const changes = [{ type: "add-learner" as const, node: TWO }];
     const change = { transition: "auto" as const, changes, context: NONE };
     const v2 = { kind: "conf-change-v2" as const, data: encodeConfChange(change, { ids }) };
@@ -71,18 +71,18 @@ describe("ids of 64 bits", () => {
     expect(() => confChangeOf(v1)).toThrow("safe integers");
   });
 
-  test("nobody is 0, and the port is not asked", () => {
+  test("keep 0 for no node, without asking the mapping", () => {
     const hardState = { term: 1, vote: 0, commit: 1 } as never;
     expect(decodeHardState(encodeHardState(hardState, { ids }), { ids })).toEqual(hardState);
   });
 
-  test("a change of an application's own number of 64 bits needs no port", () => {
+  test("are not needed for the application's own 64-bit id of a change", () => {
     const change = { id: 2n ** 63n, type: "remove" as const, node: ONE, context: NONE };
     const entry = { kind: "conf-change" as const, data: encodeConfChangeV1(change) };
     expect(confChangeOf(entry)?.changes).toEqual([{ type: "remove", node: 1 }]);
   });
 
-  test("a port that answers with something else is found out", () => {
+  test("are refused when the mapping returns a value out of range", () => {
     const wrong = { toWire: (): bigint => 2n ** 64n, fromWire: (): undefined => undefined };
     const hardState = { term: 1, vote: 1, commit: 1 } as never;
     expect(() => encodeHardState(hardState, { ids: wrong })).toThrow("not an id of 64 bits");
@@ -90,7 +90,7 @@ describe("ids of 64 bits", () => {
 });
 
 describe("a table of ids", () => {
-  test("takes each id once", () => {
+  test("accepts each id once", () => {
     const table = createWideIdTable([[ONE, 7n]]);
     table.add(ONE, 7n);
     expect(() => table.add(ONE, 8n)).toThrow(RangeError);

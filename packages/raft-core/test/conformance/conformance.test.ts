@@ -22,7 +22,7 @@ for (const file of files)
   });
 
 describe("the grammar of data-driven files", () => {
-  test("a case has a directive, an input, and what it answers", () => {
+  test("a case has a directive, an input and an expected output", () => {
     const text =
       "# why\n\nrun 1 a=b c=(1, (2,3), 4) d= \\\n  e=()\nin  \n put\n----\n  out\nmore\n\nnext\n";
     expect(parseCases(text)).toEqual([
@@ -53,7 +53,7 @@ describe("the grammar of data-driven files", () => {
     ]);
   });
 
-  test("a doubled separator lets blank lines into the answer", () => {
+  test("a doubled separator allows blank lines in the output", () => {
     const text = "one\n----\n----\na\n\nb\n----\n----\n\ntwo\r\n----\r\nok\r\n";
     expect(parseCases(text).map(({ expected }) => expected)).toEqual(["a\n\nb\n", "ok\n"]);
     expect(() => parseCases("one\n----\n----\na\n")).toThrow("without its end");
@@ -67,7 +67,7 @@ describe("the grammar of data-driven files", () => {
   });
 });
 
-describe("a difference is found", () => {
+describe("a difference is reported", () => {
   test.each<[string, string, object]>([
     [
       "in a line",
@@ -94,7 +94,7 @@ describe("a difference is found", () => {
     expect(runFile(text)).toEqual(difference);
   });
 
-  test("and a file that agrees passes", () => {
+  test("only if there is one", () => {
     expect(
       runFile(
         "add-nodes 1\n----\nINFO 1 switched to configuration voters=()\nINFO 1 became follower at term 0\nINFO newRaft 1 [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]\n",

@@ -26,7 +26,7 @@ function run(...names: string[]): number {
   return runFolders(names, { start: folder, print: note, complain: note });
 }
 
-test("files in all folders and below are run, in order; what is hidden or left over is not", () => {
+test("runs the files of all folders and subfolders in order, except hidden and leftover ones", () => {
   write("a/deep/er/vote.txt", GOOD);
   write("a/zero.txt", "# nothing but a comment\n");
   write("b/crlf.txt", GOOD.replaceAll("\n", "\r\n"));
@@ -43,7 +43,7 @@ test("files in all folders and below are run, in order; what is hidden or left o
   ]);
 });
 
-test("a file that fails says where, and the next one is run", () => {
+test("reports where a file fails, and runs the next one", () => {
   write("a.txt", "\nwaggle 1\n----\nok\n");
   write("b.txt", "campaign 1 x=(2\n----\nok\n");
   write("c.txt", "add-nodes 1 index=1\n----\nok\n");
@@ -58,12 +58,12 @@ test("a file that fails says where, and the next one is run", () => {
   ]);
 });
 
-test("no file at all is no success", () => {
+test("fails if there is no file", () => {
   expect(run(".")).toBe(STATUS.failed);
   expect(lines).toEqual(["0 passed, 0 failed"]);
 });
 
-test("no folder, and one that cannot be read, are called wrong uses", () => {
+test("reports a missing or unreadable folder as wrong usage", () => {
   expect(run()).toBe(STATUS.usage);
   write("file.txt", GOOD);
   expect(run("file.txt")).toBe(STATUS.usage);

@@ -34,13 +34,13 @@ function acknowledge(single: Single, index: number, term = 2): void {
 const indexes = ({ entries }: AppendMessage): number[] => entries.map(({ index }) => index);
 
 describe("appends to a peer that is behind", () => {
-  test("leave one by one unless batching is asked for", () => {
+  test("are sent one by one unless batching is enabled", () => {
     const single = leader({ batchAppends: false });
     propose(single, 3);
     expect(appendsTo(single, 2).map(indexes)).toEqual([[3], [4], [5]]);
   });
 
-  test("are joined while they wait, and count as one in flight", () => {
+  test("are merged while they wait, and count as one in flight", () => {
     const single = leader();
     propose(single, 3);
     expect(single.core.status().peers[1]).toMatchObject({ next: 6, inflightAppends: 1 });
@@ -62,7 +62,7 @@ describe("appends to a peer that is behind", () => {
     expect(handedOut).toEqual(before);
   });
 
-  test("take the newest commit index with them, also when no entry comes along", () => {
+  test("carry the newest commit index, also without a new entry", () => {
     const single = leader();
     propose(single, 1);
     appendsTo(single, 2);
@@ -74,7 +74,7 @@ describe("appends to a peer that is behind", () => {
     expect(appendsTo(single.from(3, "append-response", { index: 3 }), 3)).toEqual([]);
   });
 
-  test("begin with an empty one, when that only tells the commit index", () => {
+  test("are merged into an empty append that only carries the commit index", () => {
     const single = leader();
     propose(single, 1);
     appendsTo(single, 3);
@@ -86,7 +86,7 @@ describe("appends to a peer that is behind", () => {
     ]);
   });
 
-  test("do not follow on an empty one once the peer turned out to be further on", () => {
+  test("are not merged into an empty append after the peer acknowledged later entries", () => {
     const single = leader({ maxBytesPerAppend: COST });
     propose(single, 3);
     appendsTo(single, 2);
@@ -107,7 +107,7 @@ describe("appends to a peer that is behind", () => {
     expect(sent).toMatchObject([{ index: 5, entries: [{ index: 6 }] }]);
   });
 
-  test("do not follow on those of an earlier term", () => {
+  test("are not merged into appends of an earlier term", () => {
     const single = leader();
     propose(single, 1);
     appendsTo(single, 2);
@@ -122,20 +122,20 @@ describe("appends to a peer that is behind", () => {
     expect(terms.at(-1)).toEqual([4, 1]);
   });
 
-  test("stay below the size of one append", () => {
+  test("stay within the size limit of one append", () => {
     const single = leader({ maxBytesPerAppend: 2 * COST });
     propose(single, 5);
     expect(appendsTo(single, 2).map(indexes)).toEqual([[3, 4], [5, 6], [7]]);
   });
 
-  test("stop at a full window, of which a joined append fills one place", () => {
+  test("stop at a full window, in which a merged append counts as one", () => {
     const single = leader({ maxInflightAppends: 2, maxBytesPerAppend: 2 * COST });
     propose(single, 9);
     // The second append fills the window, so no more entries join it.
     expect(appendsTo(single, 2).map(indexes)).toEqual([[3, 4], [5]]);
   });
 
-  test("to a probed peer go out one at a time", () => {
+  test("are sent one at a time to a probed peer", () => {
     const single = leader();
     single.core.reportUnreachable(nodeId(2));
     propose(single, 3);
@@ -143,7 +143,7 @@ describe("appends to a peer that is behind", () => {
     expect(appendsTo(single.from(2, "heartbeat-response"), 2).map(indexes)).toEqual([[3, 4, 5]]);
   });
 
-  test("are not joined to what was given up in between", () => {
+  test("are not merged into an append that is no longer in flight", () => {
     const single = leader();
     propose(single, 2);
     single.core.reportUnreachable(nodeId(2));

@@ -25,8 +25,8 @@ function acknowledged(single: Single, index: number): Single {
   return single.from(2, "append-response", { index });
 }
 
-describe("limits of what is in flight to one peer", () => {
-  test("shrink to 1: nothing leaves until all but none of it is acknowledged", () => {
+describe("in-flight limits of one peer", () => {
+  test("when lowered to 1, nothing is sent until all appends are acknowledged", () => {
     const single = leader();
     propose(single, 3);
     single.core.setInflightLimits(TWO, { appends: 1 });
@@ -42,7 +42,7 @@ describe("limits of what is in flight to one peer", () => {
     expect(peer(single, 3)).toMatchObject({ next: 7, inflightAppends: 4 });
   });
 
-  test("grow: what did not fit leaves at once", () => {
+  test("when raised, waiting entries are sent at once", () => {
     const single = leader();
     propose(single, 6);
     expect(peer(single)).toMatchObject({ next: 7, inflightAppends: 4, paused: true });
@@ -50,7 +50,7 @@ describe("limits of what is in flight to one peer", () => {
     expect(peer(single)).toMatchObject({ next: 9, inflightAppends: 5, paused: true });
   });
 
-  test("bytes are limited likewise, and appends left as they were", () => {
+  test("setting the byte limit keeps the limit of appends", () => {
     const single = leader();
     single.core.setInflightLimits(TWO, { appends: 3 });
     single.core.setInflightLimits(TWO, { bytes: 100 });
@@ -62,7 +62,7 @@ describe("limits of what is in flight to one peer", () => {
     expect(peer(single)).toMatchObject({ inflightAppends: 3, inflightFull: true });
   });
 
-  test("last over elections, on whichever node they were set", () => {
+  test("survive elections, on any node where they were set", () => {
     const single = new Single([1, 2, 3], { maxInflightAppends: 4 });
     single.core.setInflightLimits(TWO, { appends: 2 });
     single.lead().ack(2).take();
@@ -70,7 +70,7 @@ describe("limits of what is in flight to one peer", () => {
     expect(peer(single)).toMatchObject({ inflightAppends: 2, inflightFull: true });
   });
 
-  test("end when the peer leaves the group, and do nothing for a stranger", () => {
+  test("end when the peer leaves the group, and are ignored for a non-member", () => {
     const single = leader();
     single.core.setInflightLimits(TWO, { appends: 1 });
     single.core.setInflightLimits(nodeId(9), { appends: 1 });

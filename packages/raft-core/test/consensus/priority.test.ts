@@ -25,7 +25,7 @@ function cut(group: Group, id: number): void {
 }
 
 describe("election priority", () => {
-  test("travels in both kinds of requests", () => {
+  test("is sent in vote and pre-vote requests", () => {
     const single = new Single([1, 2], { priority: 7, preVote: true });
     expect(single.core.status().priority).toBe(7);
     single.core.campaign();
@@ -35,19 +35,22 @@ describe("election priority", () => {
     expect(single.take()).toMatchObject([{ type: "vote", priority: 8 }]);
   });
 
-  test.each(["vote", "pre-vote"] as const)("refuses a %s of lower rank, and says why", (type) => {
-    const seen: RaftTrace[] = [];
-    const single = new Single([1, 2, 3], { priority: 2, trace: (event) => seen.push(event) });
-    const ask = (priority: number): unknown => {
-      single.from(2, type, { term: 2, index: 1, logTerm: 1, priority });
-      return single.take().at(-1);
-    };
-    expect(ask(1)).toMatchObject({ type: `${type}-response`, reject: true });
-    expect(seen).toContainEqual(
-      expect.objectContaining({ type: "vote-answered", granted: false, refusal: "priority" }),
-    );
-    expect(ask(2)).toMatchObject({ reject: false });
-  });
+  test.each(["vote", "pre-vote"] as const)(
+    "refuses a %s of lower priority, and gives the reason",
+    (type) => {
+      const seen: RaftTrace[] = [];
+      const single = new Single([1, 2, 3], { priority: 2, trace: (event) => seen.push(event) });
+      const ask = (priority: number): unknown => {
+        single.from(2, type, { term: 2, index: 1, logTerm: 1, priority });
+        return single.take().at(-1);
+      };
+      expect(ask(1)).toMatchObject({ type: `${type}-response`, reject: true });
+      expect(seen).toContainEqual(
+        expect.objectContaining({ type: "vote-answered", granted: false, refusal: "priority" }),
+      );
+      expect(ask(2)).toMatchObject({ reject: false });
+    },
+  );
 
   test.each([
     ["more entries", { index: 2, logTerm: 1 }],
@@ -58,19 +61,19 @@ describe("election priority", () => {
     expect(single.take()).toMatchObject([{ type: "vote-response", reject: false }]);
   });
 
-  test("does not make up for a log that is behind", () => {
+  test("does not outweigh a log that is behind", () => {
     const single = new Single([1, 2, 3]);
     single.from(2, "vote", { term: 2, index: 0, logTerm: 0, priority: 9 });
     expect(single.take()).toMatchObject([{ type: "vote-response", reject: true }]);
   });
 
-  test("does not count in an election that the leader asked for", () => {
+  test("does not count in an election for a leadership transfer", () => {
     const single = new Single([1, 2, 3], { priority: 9 });
     single.from(2, "vote", { term: 2, index: 1, logTerm: 1, transfer: true });
     expect(single.take()).toMatchObject([{ type: "vote-response", reject: false }]);
   });
 
-  test("is not held up by one that may not campaign itself", () => {
+  test("is not used to refuse a vote by a member that cannot campaign", () => {
     const single = new Single([1, 2, 3], { priority: 9 });
     single.core.applyConfChange({
       transition: "auto",
@@ -81,20 +84,23 @@ describe("election priority", () => {
     expect(single.take()).toMatchObject([{ type: "vote-response", reject: false }]);
   });
 
-  test.each([true, false])("of two voters lets the higher lead, pre-vote %s", (preVote) => {
+  test.each([true, false])("lets the higher of two voters lead, pre-vote %s", (preVote) => {
     const group = ranked([1, 5], { preVote });
     group.tick(80);
     expect(leaderOf(group)).toBe(2);
   });
 
-  test.each([true, false])("a group elects while its highest is down, pre-vote %s", (preVote) => {
-    const group = ranked([1, 5, 3], { preVote });
-    cut(group, 2);
-    group.tick(80);
-    expect(leaderOf(group)).toBe(3);
-  });
+  test.each([true, false])(
+    "allows an election while the highest member is down, pre-vote %s",
+    (preVote) => {
+      const group = ranked([1, 5, 3], { preVote });
+      cut(group, 2);
+      group.tick(80);
+      expect(leaderOf(group)).toBe(3);
+    },
+  );
 
-  test.each([true, false])("one that lags holds nobody up, pre-vote %s", (preVote) => {
+  test.each([true, false])("of a lagging member blocks no election, pre-vote %s", (preVote) => {
     const group = ranked([1, 5, 3], { preVote });
     cut(group, 2);
     group.tick(80);
@@ -106,7 +112,7 @@ describe("election priority", () => {
     expect(group.texts(2)).toEqual(["x"]);
   });
 
-  test("a transfer goes to a lower rank too", () => {
+  test("allows a transfer to a member with lower priority", () => {
     const group = ranked([9, 0, 0]);
     group.elect(1);
     group.core(1).transferLeadership(nodeId(3));
@@ -114,7 +120,7 @@ describe("election priority", () => {
     expect(leaderOf(group)).toBe(3);
   });
 
-  test("must be whole and in range, when set and when changed", () => {
+  test("must be an integer in range, when set and when changed", () => {
     for (const priority of [-1, 0.5, 2 ** 31, Number.NaN]) {
       expect(() => new Single([1], { priority })).toThrow(
         expect.objectContaining({ code: "invalid-option", option: "priority" }),

@@ -45,7 +45,7 @@ function apply(single: Single, what: ConfChange): Single {
   return single.run();
 }
 
-describe("a read that waits is checked again", () => {
+describe("a waiting read is checked again", () => {
   test("when the group shrinks to its leader", () => {
     const single = read(leading({ voters: [1, 2] }));
     expect(answered(single)).toEqual([]);
@@ -70,14 +70,14 @@ describe("a read that waits is checked again", () => {
     expect(answered(apply(single, change("")))).toEqual(["a"]);
   });
 
-  test("and answered to a peer", () => {
+  test("and its answer is sent to the peer that asked", () => {
     const single = leading({ voters: [1, 2], learners: [3] });
     single.from(3, "read-index", { term: 0, context: bytes("r") });
     expect(responses(single)).toEqual([]);
     expect(responses(apply(single, change("r2")))).toMatchObject([{ to: 3, index: 2 }]);
   });
 
-  test("but not answered with the confirmation of a former voter", () => {
+  test("but a confirmation from a former voter does not count", () => {
     const single = heard(read(leading({ voters: [1, 2, 3] })), 9, 1);
     heard(apply(single, change("v4 v5", "joint-explicit")), 2, 1);
     expect(answered(single)).toEqual([]);
@@ -97,7 +97,7 @@ describe("a read is not confirmed", () => {
     expect(answered(heard(single, 4, 1))).toEqual(["a"]);
   });
 
-  test("by what was said before it was asked, though its bytes are the same", () => {
+  test("by a response to an earlier read with the same context", () => {
     const single = heard(read(leading({ voters: [1, 2, 3] }), "same"), 2, 1);
     expect(answered(single)).toEqual(["same"]);
     heard(heard(read(single, "same"), 3, 1), 2, 1);
@@ -105,7 +105,7 @@ describe("a read is not confirmed", () => {
     expect(answered(heard(single, 3, 2))).toEqual(["same", "same"]);
   });
 
-  test("by a leader that steps down, and what waited is forgotten", () => {
+  test("by a leader that steps down, which drops its waiting reads", () => {
     const single = read(leading({ voters: [1, 2, 3] }));
     single.from(3, "read-index", { term: 0, context: bytes("r") }).take();
     single.from(2, "heartbeat", { term: 3 });
@@ -122,7 +122,7 @@ describe("a read is not confirmed", () => {
     expect(answered(heard(heard(single, 2, 1), 3, 1))).toEqual([]);
   });
 
-  test("by the word of a removed leader that leads on", () => {
+  test("by the own vote of a removed leader that still leads", () => {
     const single = leading({ voters: [1, 2, 3] }, { stepDownOnRemoval: false });
     apply(read(single), change("r1"));
     expect(answered(heard(single, 2, 1))).toEqual([]);
@@ -130,7 +130,7 @@ describe("a read is not confirmed", () => {
   });
 });
 
-describe("a leader that is all the quorum there is answers at once", () => {
+describe("a leader that is the only voter answers at once", () => {
   test.each([
     ["alone", { voters: [1] }],
     ["with learners", { voters: [1], learners: [2] }],
@@ -139,7 +139,7 @@ describe("a leader that is all the quorum there is answers at once", () => {
     expect(answered(read(leading(of)))).toEqual(["a"]);
   });
 
-  test("also to a learner that asks, without a round", () => {
+  test("also to a learner, without a heartbeat round", () => {
     const single = leading({ voters: [1], learners: [2] });
     single.take();
     single.from(2, "read-index", { term: 0, context: bytes("r") });
@@ -147,7 +147,7 @@ describe("a leader that is all the quorum there is answers at once", () => {
   });
 });
 
-test("the answer to an asker that was removed meanwhile is left out", () => {
+test("a read of a member that was removed meanwhile gets no answer", () => {
   const single = leading({ voters: [1, 2, 3] });
   single.from(3, "read-index", { term: 0, context: bytes("r") });
   apply(single, change("r3"));
@@ -167,7 +167,7 @@ test("reads from before the first commit of the term share one round", () => {
   expect(answered(heard(single, 3, 3))).toEqual(["a", "b", "c"]);
 });
 
-test("too many reads are refused here and left out for peers; nothing changes", () => {
+test("excess reads are refused locally and dropped for peers; nothing changes", () => {
   const single = leading({ voters: [1, 2] });
   for (let at = 0; at < READS_WAITING_MAX; at += 1) single.core.readIndex(bytes(""));
   single.run().take();
@@ -215,7 +215,7 @@ describe("a group with lease reads", () => {
     expect([last[0], last.at(-1)]).toEqual([1, expect.toBeOneOf([2, 3])]);
   });
 
-  test("asks its followers while leadership is handed over", () => {
+  test("confirms reads with a quorum during a leadership transfer", () => {
     const single = leading({ voters: [1, 2, 3] }, lease);
     expect(answered(read(single, "before"))).toEqual(["before"]);
     single.core.transferLeadership(nodeId(2));
@@ -236,7 +236,7 @@ describe("a group with lease reads", () => {
   });
 });
 
-test("a leader that was removed and comes back counts itself only for what is durable", () => {
+test("a leader that was removed and added again counts only its durable entries", () => {
   const single = leading({ voters: [1, 2, 3] }, { stepDownOnRemoval: false });
   single.core.propose([bytes("x")]);
   single.core.applyConfChange(change("r1"));

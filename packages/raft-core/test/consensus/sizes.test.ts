@@ -29,7 +29,7 @@ test("a joint configuration is left in spite of an oversized proposal", () => {
   });
 });
 
-test("an empty proposal of a user counts, so that many are bounded", () => {
+test("an empty proposal counts towards the limit of uncommitted bytes", () => {
   const single = new Single([1, 2, 3], { maxUncommittedBytes: 3 * 24 }).lead();
   const empty = (): void => single.core.propose([new Uint8Array(0)]);
   empty();
@@ -129,43 +129,46 @@ function between({ state }: Asynchronous, after: number, upTo: number): readonly
   return state.log.entriesFrom(from, Infinity)!.entries.filter(({ index }) => index <= upTo);
 }
 
-describe("what counts against the limits", () => {
-  test.each([false, true])("is never too much, and drains to zero (batchAppends %s)", (batch) => {
-    fc.assert(
-      fc.property(fc.array(step, { maxLength: 40, size: "max" }), (steps) => {
-        const node = new Asynchronous({
-          maxUncommittedBytes: 400,
-          maxBytesPerAppend: 150,
-          maxInflightBytes: 300,
-          maxInflightAppends: 3,
-          batchAppends: batch,
-        });
-        lead(node);
-        for (const one of steps) {
-          take(node, one);
-          const { state } = node;
-          const { applied, lastIndex } = state.log;
-          const waiting = entriesBytes(between(node, applied, lastIndex));
-          expect(state.uncommittedBytes).toBeLessThanOrEqual(waiting);
-          for (const { match, next, inflights } of state.progress.values())
-            expect(inflights.bytes).toBeLessThanOrEqual(
-              entriesBytes(between(node, match, next - 1)),
-            );
-        }
-        // A peer in state `probe` needs a heartbeat, and small windows need several rounds.
-        for (let round = 0; round < 40; round += 1)
-          for (const id of [2, 3]) {
-            node.from(id, "heartbeat-response");
-            take(node, { type: "acknowledge", peer: id, share: 1 });
-            node.settle();
+describe("the count of uncommitted and in-flight data", () => {
+  test.each([false, true])(
+    "stays within the limits, and returns to zero (batchAppends %s)",
+    (batch) => {
+      fc.assert(
+        fc.property(fc.array(step, { maxLength: 40, size: "max" }), (steps) => {
+          const node = new Asynchronous({
+            maxUncommittedBytes: 400,
+            maxBytesPerAppend: 150,
+            maxInflightBytes: 300,
+            maxInflightAppends: 3,
+            batchAppends: batch,
+          });
+          lead(node);
+          for (const one of steps) {
+            take(node, one);
+            const { state } = node;
+            const { applied, lastIndex } = state.log;
+            const waiting = entriesBytes(between(node, applied, lastIndex));
+            expect(state.uncommittedBytes).toBeLessThanOrEqual(waiting);
+            for (const { match, next, inflights } of state.progress.values())
+              expect(inflights.bytes).toBeLessThanOrEqual(
+                entriesBytes(between(node, match, next - 1)),
+              );
           }
-        const peers = node.core.status().peers.map(({ match }) => match);
-        expect(new Set(peers)).toEqual(new Set([node.state.log.lastIndex]));
-        expect(node.state.uncommittedBytes).toBe(0);
-        for (const { inflights } of node.state.progress.values())
-          expect(inflights).toMatchObject({ count: 0, bytes: 0 });
-      }),
-      { seed: 1, numRuns: 150 },
-    );
-  });
+          // A peer in state `probe` needs a heartbeat, and small windows need several rounds.
+          for (let round = 0; round < 40; round += 1)
+            for (const id of [2, 3]) {
+              node.from(id, "heartbeat-response");
+              take(node, { type: "acknowledge", peer: id, share: 1 });
+              node.settle();
+            }
+          const peers = node.core.status().peers.map(({ match }) => match);
+          expect(new Set(peers)).toEqual(new Set([node.state.log.lastIndex]));
+          expect(node.state.uncommittedBytes).toBe(0);
+          for (const { inflights } of node.state.progress.values())
+            expect(inflights).toMatchObject({ count: 0, bytes: 0 });
+        }),
+        { seed: 1, numRuns: 150 },
+      );
+    },
+  );
 });

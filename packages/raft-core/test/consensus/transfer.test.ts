@@ -11,7 +11,7 @@ function transferee(single: Single): number {
 }
 
 describe("a transfer without a target", () => {
-  test("goes to the voter that has most of the log", () => {
+  test("goes to the voter with the most complete log", () => {
     const single = new Single([1, 2, 3, 4]).tick(10);
     single.from(2, "vote-response").from(3, "vote-response").ack(2).ack(3).ack(4);
     single.propose("x").ack(2).ack(4).propose("y").ack(4).take();
@@ -19,7 +19,7 @@ describe("a transfer without a target", () => {
     expect(single.take()).toMatchObject([{ type: "timeout-now", to: 4 }]);
   });
 
-  test("takes the lowest of equals", () => {
+  test("chooses the lowest id among equal voters", () => {
     const single = new Single([1, 2, 3]).lead().ack(3).ack(2);
     expect(transferee(single)).toBe(2);
   });
@@ -42,7 +42,7 @@ describe("a transfer without a target", () => {
     expect(transferee(single)).toBe(3);
   });
 
-  test("leaves out learners, and voters that are about to go", () => {
+  test("skips learners and outgoing voters", () => {
     const single = new Single([1, 2, 3]).lead().ack(2).ack(3);
     single.core.applyConfChange(change("l3"));
     single.core.applyConfChange({
@@ -56,7 +56,7 @@ describe("a transfer without a target", () => {
     expect(transferee(single.run())).toBe(4);
   });
 
-  test("is refused where there is no other voter", () => {
+  test("is refused if there is no other voter", () => {
     const single = new Single([1]);
     single.core.campaign();
     single.run().core.applyConfChange(change("l2"));
@@ -65,7 +65,7 @@ describe("a transfer without a target", () => {
     }).toThrow(expect.objectContaining({ code: "no-transferee", retry: "later" }));
   });
 
-  test("is the leader's to decide", () => {
+  test("is allowed only on the leader", () => {
     const single = new Single().from(2, "heartbeat");
     expect(() => {
       single.core.transferLeadership();
@@ -73,12 +73,12 @@ describe("a transfer without a target", () => {
   });
 });
 
-describe("a transfer that cannot be", () => {
+describe("an impossible transfer", () => {
   test.each([
     [1, "already-leader"],
     [3, "learner"],
     [9, "not-a-member"],
-  ] as const)("to %i is refused: %s; the one that runs goes on", (to, reason) => {
+  ] as const)("to %i is refused: %s; the running transfer continues", (to, reason) => {
     const seen: RaftTrace[] = [];
     const single = new Single([1, 2, 3], { trace: (event) => seen.push(event) }).lead().ack(2);
     single.core.applyConfChange(change("l3"));
@@ -95,7 +95,7 @@ describe("a transfer that cannot be", () => {
     expect(seen).toContainEqual({ type: "transfer-ignored", to, term: 2, reason });
   });
 
-  test("that a peer asks for is ignored; one to the leader ends the one that runs", () => {
+  test("from a peer is ignored; a transfer to the leader cancels the running one", () => {
     const single = new Single([1, 2, 3]).lead().ack(2);
     single.core.applyConfChange(change("l3"));
     single.core.transferLeadership(nodeId(2));
@@ -107,7 +107,7 @@ describe("a transfer that cannot be", () => {
     expect(single.take()).toEqual([]);
   });
 
-  test("asked for twice goes on as it is", () => {
+  test("that repeats the running one changes nothing", () => {
     const single = new Single().lead();
     single.core.transferLeadership(nodeId(2));
     single.tick(5).core.transferLeadership(nodeId(2));

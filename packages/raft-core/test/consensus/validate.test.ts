@@ -37,8 +37,8 @@ function drain(group: Group): void {
   group.settle();
 }
 
-describe("whatever a peer sends", () => {
-  test.each(["new", "follower", "candidate", "leader"])("a %s stands it", (role) => {
+describe("messages from a faulty peer", () => {
+  test.each(["new", "follower", "candidate", "leader"])("a %s survives them", (role) => {
     const message = anyMessage(9).map((any) => ({ ...any, to: nodeId(1) }));
     fc.assert(
       fc.property(fc.array(message, { minLength: 1, maxLength: 12 }), (messages) => {

@@ -22,7 +22,7 @@ describe("a group", () => {
     expect(group.texts(1)).toEqual(["a", "b"]);
   });
 
-  test("of three elects by ticking, replicates, and all apply the same", () => {
+  test("of three elects a leader, replicates, and applies the same entries", () => {
     const group = new Group([1, 2, 3]);
     group.tick(25);
     const leaders = [1, 2, 3].filter((id) => group.core(id).status().role === "leader");
@@ -50,7 +50,7 @@ describe("a group", () => {
     expect(group.core(1).status()).toMatchObject({ role: "follower", leader: 3 });
   });
 
-  test("says why a proposal is refused", () => {
+  test("reports why a proposal is refused", () => {
     const group = new Group([1, 2, 3]);
     expect(codeOf(() => group.core(1).propose([bytes("x")]))).toBe("no-leader");
     expect(codeOf(() => group.core(1).readIndex(bytes("x")))).toBe("no-leader");
@@ -62,7 +62,7 @@ describe("a group", () => {
     expect(codeOf(() => group.core(1).propose([bytes("x")]))).toBe("transfer-in-progress");
   });
 
-  test("adds a joiner that starts empty, by snapshot and entries", () => {
+  test("adds an empty member with a snapshot and entries", () => {
     const group = new Group([1]);
     group.elect(1);
     group.core(1).propose([bytes("a")]);
@@ -78,7 +78,7 @@ describe("a group", () => {
     expect(group.texts(2)).toEqual(["a", "b"]);
   });
 
-  test("sends a snapshot when the entries are gone", () => {
+  test("sends a snapshot when the entries are compacted", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     group.drop = ({ from, to }) => from === 3 || to === 3;
@@ -113,7 +113,7 @@ describe("a group", () => {
     expect(group.core(1).status().role).toBe("follower");
   });
 
-  test("changes several voters by way of two quorums and leaves that state by itself", () => {
+  test("changes several voters with a joint configuration, and leaves it automatically", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     for (const id of [4, 5]) group.add(id);
@@ -132,7 +132,7 @@ describe("a group", () => {
     expect(group.core(3).status().role).toBe("follower");
   });
 
-  test("allows one change at a time and refuses what cannot be", () => {
+  test("allows one change at a time and refuses invalid ones", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     expect(codeOf(() => group.core(1).proposeConfChange(change()))).toBe("not-joint");

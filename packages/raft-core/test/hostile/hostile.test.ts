@@ -184,8 +184,8 @@ function actPlainly(victim: Victim, what: Plain): void {
   }
 }
 
-describe("nothing that a peer sends", () => {
-  test("reaches an invariant, in any role, log or configuration", () => {
+describe("arbitrary messages from a peer", () => {
+  test("violate no invariant, in any role, log or configuration", () => {
     const met = new Set<string>();
     fc.assert(
       fc.property(options, fc.array(step, { minLength: 10, maxLength: 60 }), (of, steps) => {

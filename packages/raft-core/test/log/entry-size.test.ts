@@ -6,7 +6,7 @@ import { encodedBytes, encodedBytesOf } from "../../src/log/entry-size.ts";
 const KINDS: readonly EntryKind[] = ["normal", "conf-change", "conf-change-v2"];
 const NUMBERS = [1, 127, 128, 16_383, 16_384, 2 ** 31, 2 ** 32, 2 ** 52];
 
-test("an entry counts what its encoding takes", () => {
+test("the size of an entry is that of its encoding", () => {
   const entries: Entry[] = [];
   for (const kind of KINDS)
     for (const number of NUMBERS)

@@ -29,14 +29,14 @@ function faultOf(run: () => unknown): string {
 }
 
 describe("starting from a store", () => {
-  test("a joiner knows nothing and waits", () => {
+  test("a joining node starts empty and waits", () => {
     const core = open({});
     for (let tick = 0; tick < 100; tick += 1) core.tick();
     expect(core.status()).toMatchObject({ role: "follower", term: 0, lastIndex: 0, firstIndex: 1 });
     expect(core.hasReady()).toBe(false);
   });
 
-  test("takes up term, vote, commit, and hands out what is to be applied again", () => {
+  test("restores term, vote and commit, and hands out unapplied entries again", () => {
     const hardState = { term: 4, vote: 2, commit: 3 };
     const core = open({ hardState, snapshot, entries: [entry(2, 3), entry(3, 4), entry(4, 4)] });
     expect(core.status()).toMatchObject({ term: 4, vote: 2, commit: 3, applied: 1, lastIndex: 4 });
@@ -45,7 +45,7 @@ describe("starting from a store", () => {
     expect(ready).toMatchObject({ hardState: undefined, entries: [], mustSync: false });
   });
 
-  test("keeps a margin before the snapshot, of which the first entry is the anchor", () => {
+  test("keeps entries before the snapshot only if the log contains the snapshot's entry", () => {
     const hardState = { term: 2, vote: 0, commit: 5 };
     const five = { ...snapshot, index: 5, term: 2 };
     const entries = [entry(3, 1), entry(4, 2), entry(5, 2), entry(6, 2)];
@@ -61,7 +61,7 @@ describe("starting from a store", () => {
     });
   });
 
-  test("bears a commit index that was not synced, and a torn write", () => {
+  test("tolerates a commit index that was not synced, and a torn write", () => {
     const entries = [entry(2, 1), entry(3, 5)];
     const hardState = { term: 2, vote: 3, commit: 1 };
     const core = open({ hardState, snapshot, entries }, { applied: 2 as never });
@@ -72,7 +72,7 @@ describe("starting from a store", () => {
     });
   });
 
-  test("replays the changes of the members that were applied after the snapshot", () => {
+  test("replays the membership changes that were applied after the snapshot", () => {
     const data = Uint8Array.from([0x12, 4, 8, 1, 16, 3]);
     const entries = [{ ...entry(2, 1), kind: "conf-change-v2", data }];
     const hardState = { term: 1, vote: 0, commit: 2 };
@@ -116,7 +116,7 @@ describe("starting from a store", () => {
     expect(faultOf(() => open({}, options))).toBe(`invalid-option ${option}`);
   });
 
-  test("a group starts with voters, each once", () => {
+  test("a new group needs voters, without duplicates", () => {
     expect(faultOf(() => bootstrapState([]))).toBe("invalid-option voters");
     expect(faultOf(() => bootstrapState([nodeId(1), nodeId(1)]))).toBe("invalid-option voters");
     expect(bootstrapState([3, 1].map(nodeId)).snapshot?.confState.voters).toEqual([1, 3]);

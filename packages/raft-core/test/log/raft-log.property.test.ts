@@ -282,7 +282,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   })),
 );
 
-test.each([false, true])("a log is an array of marked entries (durable only %s)", (durableOnly) => {
+test.each([false, true])("the log behaves like an array model (durable only %s)", (durableOnly) => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
       const log = new RaftLog({

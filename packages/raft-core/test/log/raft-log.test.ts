@@ -38,7 +38,7 @@ function termsOf(log: RaftLog): (Term | undefined)[] {
   return terms;
 }
 
-describe("appending what a leader sends (Raft paper, 5.3)", () => {
+describe("appending a leader's entries (Raft paper, 5.3)", () => {
   test.each([
     { name: "right after the end", after: [3, 3], entries: [4], result: 4, terms: [1, 2, 3, 4] },
     { name: "nothing", after: [3, 3], entries: [], result: 3, terms: [1, 2, 3] },
@@ -62,7 +62,7 @@ describe("appending what a leader sends (Raft paper, 5.3)", () => {
     expect(termsOf(log)).toEqual(terms);
   });
 
-  test("never replaces what is committed", () => {
+  test("never replaces committed entries", () => {
     const log = logOf([1, 1, 1], 2);
     expect(() => log.append([entry(2, 2)])).toThrow(expect.toSatisfy(isInvariantError));
     expect(() => log.append([entry(5, 2)])).toThrow(expect.toSatisfy(isInvariantError));
@@ -82,7 +82,7 @@ test("an unknown term is not term 0", () => {
   expect(log.entriesFrom(index(3), Infinity)?.entries).toHaveLength(1);
 });
 
-test("peers in step share a page, which is taken anew once the log or the question is another one", () => {
+test("peers at the same index share a page, until the log or the request changes", () => {
   const log = logOf([1, 1, 1, 1]);
   const page = log.entriesFrom(index(3), Infinity);
   expect(log.entriesFrom(index(3), Infinity)).toBe(page);
@@ -96,7 +96,7 @@ test("peers in step share a page, which is taken anew once the log or the questi
   expect(log.entriesFrom(index(3), Infinity)?.entries).toEqual([]);
 });
 
-describe("the search for the last agreement", () => {
+describe("the search for the last matching entry", () => {
   test.each([
     { terms: [1, 1, 4, 4, 5], at: 5, of: 4, found: 4 },
     { terms: [1, 1, 4, 4, 5], at: 5, of: 3, found: 2 },
@@ -108,7 +108,7 @@ describe("the search for the last agreement", () => {
   });
 });
 
-describe("what is durable", () => {
+describe("durability and applying", () => {
   test("entries are handed out once, and again when they were replaced", () => {
     const log = logOf([1]);
     expect(log.unwritten()).toEqual([]);
@@ -126,7 +126,7 @@ describe("what is durable", () => {
     expect(log.unstable.from).toBe(4);
   });
 
-  test("a restored snapshot stops the applying until it is installed", () => {
+  test("a restored snapshot pauses applying until it is installed", () => {
     const log = logOf([1, 1], 2);
     const metadata = { index: index(9), term: term(3), confState };
     log.restore({ metadata, data: new Uint8Array(0) });
@@ -142,7 +142,7 @@ describe("what is durable", () => {
   });
 });
 
-test("committed entries come in pages of at least one", () => {
+test("committed entries come in pages of at least one entry", () => {
   const indexes = (log: RaftLog): number[] => log.nextCommitted().entries.map((e) => e.index);
   const log = logOf([1, 1, 1, 1], 3, { applyingBytesMax: 1 });
   expect(indexes(log)).toEqual([1]);
@@ -153,7 +153,7 @@ test("committed entries come in pages of at least one", () => {
   expect(indexes(logOf([1, 1, 1, 1], 3, { applyingBytesMax: 8 }))).toEqual([1, 2]);
 });
 
-test("a page that was cut short stops the next one until something is applied", () => {
+test("a page at the byte limit blocks the next one until entries are applied", () => {
   const log = logOf([1, 1, 1, 1], 4, { applyingBytesMax: 10 });
   const batch = log.nextCommitted().entries;
   expect(batch).toHaveLength(2);
@@ -164,7 +164,7 @@ test("a page that was cut short stops the next one until something is applied", 
   expect(log.nextCommitted().entries.map((e) => e.index)).toEqual([3]);
 });
 
-test("hands out only what is durable here, when told so", () => {
+test("hands out only locally durable entries if that is configured", () => {
   const log = logOf([], 0, { durableOnly: true });
   log.append([entry(1, 1), entry(2, 1)]);
   log.commitTo(index(2));
@@ -174,7 +174,7 @@ test("hands out only what is durable here, when told so", () => {
   expect(log.nextCommitted().entries.map((e) => e.index)).toEqual([1]);
 });
 
-test("an answer about a write that is of no use any more is noted and ignored", () => {
+test("a stale response to a write is traced and ignored", () => {
   const seen: RaftTrace[] = [];
   const log = logOf([1, 1], 0, { trace: (event) => seen.push(event) });
   log.append([entry(2, 2)]);

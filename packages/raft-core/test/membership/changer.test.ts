@@ -26,7 +26,7 @@ function show(value: Configuration): string {
   ].join(" ");
 }
 
-describe("one step", () => {
+describe("simple changes", () => {
   test.each([
     ["v4", "1 2 3 4"],
     ["v3", "1 2 3"],
@@ -49,14 +49,14 @@ describe("one step", () => {
   });
 });
 
-describe("two quorums", () => {
+describe("joint configurations", () => {
   test("are entered and left", () => {
     const joint = applyChange(configuration([1, 2, 3]), change("v4 r2 l3"));
     expect(show(joint)).toBe("1 4 & 1 2 3 n3 auto");
     expect(show(applyChange(joint, change("")))).toBe("1 4 l3");
   });
 
-  test("of an explicit change are left by another change only", () => {
+  test("of an explicit change are left only by another change", () => {
     expect(show(applyChange(configuration([1]), change("v2", "joint-explicit")))).toBe("1 2 & 1");
     expect(show(applyChange(configuration([1]), change("v2", "joint-implicit")))).toBe(
       "1 2 & 1 auto",
@@ -64,7 +64,7 @@ describe("two quorums", () => {
   });
 });
 
-describe("refused", () => {
+describe("refused changes", () => {
   const joint = applyChange(configuration([1, 2]), change("v3 v4"));
   const unsupported = (reason: UnsupportedChange): RaftErrorDetails => ({
     code: "unsupported-change",
@@ -102,7 +102,7 @@ describe("refused", () => {
     expect(() => applyChange(from, what)).toThrow(expect.objectContaining({ details }));
   });
 
-  test("several voters in one step", () => {
+  test("several voters in one simple change", () => {
     const two = change("v4 v5").changes;
     expect(() => applySimpleChange(configuration([1]), two)).toThrow(
       expect.objectContaining({ details: unsupported("several-voters") }),

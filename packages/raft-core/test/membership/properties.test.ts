@@ -59,7 +59,7 @@ function holds(property: (changes: readonly ConfChange[]) => void, last = 6): vo
 }
 
 describe("any sequence of changes", () => {
-  test("has the same results as a naive twin, which refuses the same ones", () => {
+  test("has the same results and refusals as a naive model", () => {
     let taken = 0;
     let joint = 0;
     holds((changes) =>
@@ -89,7 +89,7 @@ describe("any sequence of changes", () => {
     );
   });
 
-  test("is restored from what a snapshot says of it", () => {
+  test("can be restored from the ConfState of a snapshot", () => {
     holds((changes) =>
       walk(changes, (next) => {
         const state = confStateOf(next);
@@ -101,7 +101,7 @@ describe("any sequence of changes", () => {
     );
   });
 
-  test("never lets two quorums without a common member decide, across any step", () => {
+  test("never allows two disjoint quorums across any step", () => {
     holds((changes) =>
       walk(changes, (_, { before, after }) => {
         expect(disjointQuorums(before, after)).toBeUndefined();
@@ -111,7 +111,7 @@ describe("any sequence of changes", () => {
     );
   });
 
-  test("does not change what it starts from", () => {
+  test("does not modify its input", () => {
     holds((changes) => {
       const start = configurationOf(members({ voters: [1, 2, 3], learners: [4] }));
       const before = structuredClone(start);
@@ -127,7 +127,7 @@ test("two quorums can be disjoint when two voters change in one step", () => {
   expect(disjointQuorums(twinOf([1, 2, 3]), twinOf([1, 2, 3, 4]))).toBeUndefined();
 });
 
-describe("which way a change takes", () => {
+describe("the choice between a simple and a joint change", () => {
   test.each([
     ["auto", "", "leave-joint", undefined],
     ["auto", "v4", "simple", undefined],
@@ -154,7 +154,7 @@ describe("which way a change takes", () => {
 describe("a leading core", () => {
   const settled = (twin: Twin): Twin => (twin.autoLeave ? changedTwin(twin, change())! : twin);
 
-  test("proposes exactly the changes that can be made, and all members come to the same ones", () => {
+  test("proposes exactly the valid changes, and all members reach the same configuration", () => {
     // Node 1 leads throughout, so it is never changed; the others start empty and are there from the beginning.
     const changes = fc.array(anyChange(2, 5), { minLength: 1, maxLength: 8 });
     fc.assert(

@@ -54,7 +54,7 @@ test("a change is written, applied and replayed with ids of 64 bits", () => {
   expect(() => createRaftCore({ ...narrow, initial: again, applied: index })).toThrow("safe");
 });
 
-test("a member takes such changes from its peers, and refuses those of nodes it does not know", () => {
+test("a member accepts such changes from peers, and refuses those with unknown nodes", () => {
   const single = new Single([1, 2, 3], { wideIds });
   const append = (entry: object): void => {
     const entries = [{ ...entry, term: 1, index: 2 }];

@@ -8,7 +8,7 @@ import { stored } from "../paper/stored.ts";
 const entries = (from: number, to: number): object[] =>
   Array.from({ length: to - from + 1 }, (_, at) => entry(from + at, 1));
 
-describe("committing on the leader", () => {
+describe("faults in committing on the leader", () => {
   test("an entry of an earlier term is committed by counting", () => {
     const single = new Single([], { initial: stored([1, 2]) }).lead();
     single.from(2, "append-response", { index: 2 });
@@ -49,7 +49,7 @@ describe("committing on the leader", () => {
     expect(single.core.status().commit).toBe(3);
   });
 
-  test("a leader that comes back counts its own copy before it is durable", () => {
+  test("a leader that was added again counts its own copy before it is durable", () => {
     const { core } = new Single([1, 2, 3], { stepDownOnRemoval: false }).lead().ack(2).ack(3);
     core.propose([Uint8Array.of(1)]);
     core.ready();
@@ -62,7 +62,7 @@ describe("committing on the leader", () => {
     expect(core.status().commit).toBe(3);
   });
 
-  test("a single voter is handed its entry as committed before that is durable", () => {
+  test("a single voter commits its entry before it is durable", () => {
     const single = new Single([1]);
     single.core.campaign();
     single.run().core.propose([Uint8Array.of(1)]);
@@ -72,7 +72,7 @@ describe("committing on the leader", () => {
     expect(single.core.ready().committedEntries).toMatchObject([{ index: 3 }]);
   });
 
-  test("a smaller quorum commits nothing by itself", () => {
+  test("a smaller quorum does not trigger a commit", () => {
     const single = new Single([1, 2, 3, 4]).tick(10);
     single.from(2, "vote-response").from(3, "vote-response").ack(2).take();
     single.core.applyConfChange(change("r4"));
@@ -81,8 +81,8 @@ describe("committing on the leader", () => {
   });
 });
 
-describe("telling and learning the commit index", () => {
-  test("a heartbeat names a commit that the peer may not have", () => {
+describe("faults in sending and learning the commit index", () => {
+  test("a heartbeat has a commit index that the peer may not have", () => {
     const single = new Single().lead().ack(2);
     single.take();
     expect(single.tick().take()).toMatchObject([
@@ -91,27 +91,27 @@ describe("telling and learning the commit index", () => {
     ]);
   });
 
-  test("a follower commits beyond what it knows to match", () => {
+  test("a follower commits beyond its matching entries", () => {
     const single = new Single([], { initial: stored([1, 1, 1]) });
     single.from(2, "append", { term: 2, index: 2, logTerm: 1, commit: 3 });
     expect(single.core.status().commit).toBe(2);
   });
 
-  test("the commit index goes back", () => {
+  test("the commit index decreases", () => {
     const single = new Single([], { initial: stored([1, 1, 1], { commit: 3 }) });
     single.from(2, "heartbeat", { commit: 2 });
     expect(single.core.status().commit).toBe(3);
     expect(single.readies.at(-1)?.hardState).toBeUndefined();
   });
 
-  test("a commit alone asks for a sync", () => {
+  test("a change of only the commit index requires a sync", () => {
     const single = new Single().from(2, "append", { index: 1, logTerm: 1, entries: entries(2, 3) });
     single.from(2, "heartbeat", { commit: 3 });
     const last = single.readies.at(-1);
     expect(last).toMatchObject({ hardState: { commit: 3 }, entries: [], mustSync: false });
   });
 
-  test("an acknowledgement leaves before its entries are durable", () => {
+  test("an acknowledgement is sent before its entries are durable", () => {
     const { core } = new Single();
     const append = { type: "append", from: 2, to: 1, term: 1, index: 1, logTerm: 1, commit: 1 };
     core.step({ ...append, entries: entries(2, 2) } as never);
@@ -121,7 +121,7 @@ describe("telling and learning the commit index", () => {
   });
 });
 
-describe("handing out for applying", () => {
+describe("faults in handing out entries for applying", () => {
   const applying = (node: Asynchronous): number[][] =>
     node.applies.map((request) => request.entries.map(({ index }) => index));
 
@@ -129,14 +129,14 @@ describe("handing out for applying", () => {
   const hundreds = (from: number, to: number): object[] =>
     entries(from, to).map((one) => ({ ...one, data: new Uint8Array(100) }));
 
-  test("what is not durable is handed out for applying with asynchronous writes", () => {
+  test("entries that are not durable are handed out for applying with asynchronous writes", () => {
     const node = new Asynchronous();
     node.from(2, "append", { index: 1, logTerm: 1, entries: entries(2, 2), commit: 2 });
     expect(applying(node)).toEqual([]);
     expect(applying(node.write())).toEqual([[2]]);
   });
 
-  test("applying goes on at the byte limit", () => {
+  test("applying continues at the byte limit", () => {
     const node = new Asynchronous({ maxCommittedBytesPerReady: 250 });
     node.from(2, "append", { index: 1, logTerm: 1, entries: hundreds(2, 6), commit: 6 });
     expect(applying(node.write())).toEqual([[2, 3]]);
@@ -144,7 +144,7 @@ describe("handing out for applying", () => {
     expect(applying(node.apply())).toEqual([[4, 5]]);
   });
 
-  test("the byte limit of applying holds for each Ready alone", () => {
+  test("the byte limit of applying counts each Ready separately", () => {
     const node = new Asynchronous({ maxCommittedBytesPerReady: 250 });
     node.from(2, "append", { index: 1, logTerm: 1, entries: hundreds(2, 6) }).write();
     for (const commit of [2, 3, 4, 5, 6]) node.from(2, "heartbeat", { commit });
@@ -152,7 +152,7 @@ describe("handing out for applying", () => {
     expect(applying(node.apply())).toEqual([[3], [4], [5]]);
   });
 
-  test("a Ready is handed out again before the last one was dealt with", () => {
+  test("a second Ready is handed out before advance", () => {
     const { core } = new Single();
     core.ready();
     expect(core.hasReady()).toBe(false);
@@ -160,7 +160,7 @@ describe("handing out for applying", () => {
   });
 });
 
-describe("bytes without a commit", () => {
+describe("faults in counting uncommitted bytes", () => {
   const code = (run: () => unknown): unknown => {
     try {
       return run();
@@ -174,12 +174,12 @@ describe("bytes without a commit", () => {
     return single.run();
   };
 
-  test("there is no limit to what waits for its commit", () => {
+  test("uncommitted bytes have no limit", () => {
     const single = full();
     expect(code(() => single.core.propose([new Uint8Array(90)]))).toBe("uncommitted-limit");
   });
 
-  test("a refused change counts by its own bytes, not by what takes its place", () => {
+  test("a refused change counts with its own size instead of the empty entry's", () => {
     const single = new Single([1, 2, 3], { maxUncommittedBytes: 200 }).lead().ack(2);
     const data = encodeConfChange({ ...change(), context: new Uint8Array(150) });
     single.from(3, "propose", { term: 0, entries: [{ kind: "conf-change-v2", data }] });
@@ -187,13 +187,13 @@ describe("bytes without a commit", () => {
     expect(code(() => single.core.propose([new Uint8Array(150)]))).toBeUndefined();
   });
 
-  test("committed bytes go on to count as waiting", () => {
+  test("committed bytes still count as uncommitted", () => {
     const single = full().ack(2);
     single.core.propose([new Uint8Array(90)]);
     expect(single.run().core.status().lastIndex).toBe(4);
   });
 
-  test("bytes of an earlier leadership go on to count as waiting", () => {
+  test("bytes of an earlier leadership still count as uncommitted", () => {
     const single = full().from(3, "heartbeat", { term: 5 }).lead();
     single.core.propose([new Uint8Array(90)]);
     expect(single.run().core.status()).toMatchObject({ role: "leader", term: 6, lastIndex: 5 });

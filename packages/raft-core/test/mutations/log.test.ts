@@ -15,14 +15,14 @@ const written = (single: Single): (readonly [number, number])[][] =>
     .filter(({ entries }) => entries.length > 0)
     .map(({ entries }) => entries.map(({ index, term }) => [index, term] as const));
 
-describe("receiving appends", () => {
-  test("an append from before the commit is not acknowledged with the commit", () => {
+describe("faults in receiving appends", () => {
+  test("an append below the commit index is not acknowledged with the commit index", () => {
     const single = new Single([], { initial: stored([1, 1, 1, 1], { commit: 4 }) });
     single.from(2, "append", append(1, 2, 1, entry(3, 1)));
     expect(single.take()).toMatchObject([{ type: "append-response", index: 4, reject: false }]);
   });
 
-  test("an append from before what is compacted is refused", () => {
+  test("an append below the compacted index is refused", () => {
     const single = new Single([], { initial: stored([1, 1, 1, 1], { commit: 4 }) }).run();
     const { confState } = single.core.status();
     single.core.compact({ index: 4, term: 1, confState } as never, 4 as never);
@@ -30,14 +30,14 @@ describe("receiving appends", () => {
     expect(single.take()).toMatchObject([{ type: "append-response", index: 4, reject: false }]);
   });
 
-  test("an append that repeats the middle of the log cuts off its end", () => {
+  test("an append that repeats the middle of the log truncates its end", () => {
     const single = new Single([], { initial: stored([1, 1, 1, 1]) });
     single.from(2, "append", append(1, 1, 1, entry(2, 1)));
     expect(single.take()).toMatchObject([{ index: 2, reject: false }]);
     expect(single.core.status().lastIndex).toBe(4);
   });
 
-  test("an append after an entry of another term is taken", () => {
+  test("an append with a wrong previous term is accepted", () => {
     const single = new Single([], { initial: stored([1, 1, 2]) });
     single.from(2, "append", append(3, 3, 1, entry(4, 3)));
     expect(single.take()).toMatchObject([{ index: 3, reject: true, rejectHint: 2, logTerm: 1 }]);
@@ -55,8 +55,8 @@ describe("receiving appends", () => {
   });
 });
 
-describe("what is being written", () => {
-  test("an overwritten middle counts as being written", () => {
+describe("faults in tracking unstable entries", () => {
+  test("overwritten entries count as being written", () => {
     const single = new Single();
     const { core } = single;
     const first = { type: "append", from: 2, to: 1, commit: 1 };
@@ -67,7 +67,7 @@ describe("what is being written", () => {
     expect(core.ready().entries).toMatchObject([{ index: 3, term: 3 }]);
   });
 
-  test("a write of entries that were overwritten since makes the new ones durable", () => {
+  test("the write of overwritten entries marks the new ones as durable", () => {
     const node = new Asynchronous();
     node.from(2, "append", append(2, 1, 1, entry(2, 2), entry(3, 2)));
     const { core } = new Single();
@@ -82,7 +82,7 @@ describe("what is being written", () => {
     ]);
   });
 
-  test("the answer to an earlier write counts although the same entries came back (ABA)", () => {
+  test("the response to an earlier write counts after the same entries were appended again (ABA)", () => {
     const node = new Asynchronous();
     const same = (term: number): object => append(term, 1, 1, entry(2, 2));
     node.from(2, "append", same(2));
@@ -93,7 +93,7 @@ describe("what is being written", () => {
     expect(node.write().applies).toMatchObject([{ entries: [{ index: 2, term: 2 }] }]);
   });
 
-  test("the end of the log is told only with entries", () => {
+  test("a write without entries does not report the last index", () => {
     const node = new Asynchronous().from(2, "append", append(2, 1, 1, entry(2, 2)));
     // The answer of the first write comes in a later term; that of the second one has to count instead.
     node.from(3, "heartbeat", { term: 3 });
@@ -102,7 +102,7 @@ describe("what is being written", () => {
     expect(node.applies).toMatchObject([{ entries: [{ index: 2 }] }]);
   });
 
-  test("what was handed out for writing is handed out again", () => {
+  test("entries are handed out for writing twice", () => {
     const single = new Single().from(2, "append", append(2, 1, 1, entry(2, 2)));
     single.from(2, "append", append(2, 2, 2, entry(3, 2)));
     expect(written(single)).toEqual([[[2, 2]], [[3, 2]]]);

@@ -18,7 +18,7 @@ function refusal(single: Single, what: ConfChange): string | undefined {
 const leading = (of: Parameters<typeof members>[0]): Single =>
   new Single([], { initial: stored([1], { members: members(of) }) }).lead();
 
-describe("proposing a change of the members", () => {
+describe("faults in proposing a membership change", () => {
   test("a change is proposed while another one is in flight", () => {
     const single = new Single().lead().ack(2);
     expect(refusal(single, change("v4"))).toBeUndefined();
@@ -30,7 +30,7 @@ describe("proposing a change of the members", () => {
     expect(written.slice(-2)).toEqual(["conf-change-v2", "normal"]);
   });
 
-  test("a new leader proposes a change before all from before its term is applied", () => {
+  test("a new leader proposes a change before it has applied the entries of earlier terms", () => {
     const single = new Single([], { initial: stored([1, 2, 2]) }).lead();
     expect(refusal(single, change("v4"))).toBe("change-in-flight");
     expect(refusal(single.ack(2), change("v4"))).toBeUndefined();
@@ -68,27 +68,27 @@ describe("proposing a change of the members", () => {
     expect(written.at(-1)?.data).toHaveLength(0);
   });
 
-  test("a joint configuration is not left by itself", () => {
+  test("a joint configuration is not left automatically", () => {
     const of = { voters: [1, 2], votersOutgoing: [1, 2, 3], autoLeave: true };
     const single = leading(of).ack(2);
     expect(single.readies.flatMap(({ entries }) => entries).at(-1)?.kind).toBe("conf-change-v2");
   });
 
-  test("a leader that is no member any more takes proposals", () => {
+  test("a removed leader accepts proposals", () => {
     const single = new Single([1, 2, 3], { stepDownOnRemoval: false }).lead().ack(2);
     single.core.applyConfChange(change("r1"));
     expect(() => single.propose("x")).toThrow(expect.objectContaining({ code: "not-a-member" }));
   });
 });
 
-describe("taking a change into force", () => {
-  test("a removed leader leads on", () => {
+describe("faults in applying a membership change", () => {
+  test("a removed leader keeps leading", () => {
     const single = new Single().lead().ack(2);
     single.core.applyConfChange(change("r1"));
     expect(single.core.status()).toMatchObject({ role: "follower", leader: 0 });
   });
 
-  test("a demoted leader leads on", () => {
+  test("a demoted leader keeps leading", () => {
     const single = new Single().lead().ack(2);
     single.core.applyConfChange(change("l1"));
     expect(single.core.status()).toMatchObject({ role: "follower", leader: 0 });
@@ -102,14 +102,14 @@ describe("taking a change into force", () => {
     expect(single.tick(10).core.status().role).toBe("follower");
   });
 
-  test("a new member is left alone until something is proposed", () => {
+  test("a new member is not probed until the next proposal", () => {
     const single = new Single().lead().ack(2).ack(3);
     single.take();
     single.core.applyConfChange(change("l4"));
     expect(single.run().take()).toMatchObject([{ type: "append", to: 4 }]);
   });
 
-  test("what is known of the members that stay is forgotten", () => {
+  test("the progress of the remaining members is lost", () => {
     const single = new Single().lead().ack(2);
     single.core.applyConfChange(change("l4"));
     expect(single.peer(2)).toMatchObject({ match: 2, state: "replicate" });
@@ -122,7 +122,7 @@ describe("taking a change into force", () => {
     expect(joint).toMatchObject({ votersOutgoing: [1, 2, 3], learners: [], learnersNext: [3] });
   });
 
-  test("learners to be are forgotten with the joint configuration", () => {
+  test("future learners are lost when the joint configuration is left", () => {
     const single = new Single().lead().ack(2);
     single.core.applyConfChange(change("l3 v4"));
     const left = single.core.applyConfChange(change());
@@ -130,14 +130,14 @@ describe("taking a change into force", () => {
   });
 });
 
-describe("starting again", () => {
-  test("a joint configuration does not outlive a restart", () => {
+describe("faults in restarting", () => {
+  test("a joint configuration is lost in a restart", () => {
     const both = { voters: [1, 2], votersOutgoing: [1, 3], learnersNext: [3], autoLeave: true };
     const single = new Single([], { initial: stored([1], { members: members(both) }) });
     expect(single.core.status().confState).toEqual(members(both));
   });
 
-  test("a change that was applied after the snapshot is forgotten by a restart", () => {
+  test("a change that was applied after the snapshot is lost in a restart", () => {
     const initial = stored([1, 1, 1], { commit: 3 });
     const data = encodeConfChange(change("v4"));
     const entries = initial.entries.map((entry) =>

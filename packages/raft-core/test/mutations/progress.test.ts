@@ -20,15 +20,15 @@ function toPeer(single: Single): object[] {
   return single.take().filter(({ to }) => to === peer);
 }
 
-describe("refusals", () => {
-  test("a refusal sends a replicating peer to its hint", () => {
+describe("faults in handling rejected appends", () => {
+  test("a rejection moves a replicating peer to its hint", () => {
     const progress = replicating(3);
     progress.sent(6, 60);
     expect(progress.refuse(logIndex(9), logIndex(7))).toBe(true);
     expect(progress.next).toBe(4);
   });
 
-  test("a refusal sends a peer back behind what matches", () => {
+  test("a rejection moves a peer below its match index", () => {
     const progress = replicating(3);
     progress.becomeSnapshot(logIndex(9));
     progress.becomeProbe();
@@ -36,7 +36,7 @@ describe("refusals", () => {
     expect(progress.next).toBe(4);
   });
 
-  test("a late refusal is taken from a replicating peer", () => {
+  test("a stale rejection from a replicating peer is accepted", () => {
     const single = new Single().lead().ack(2);
     single.take();
     single.from(2, "append-response", { index: 2, reject: true, rejectHint: 1, logTerm: 1 });
@@ -44,7 +44,7 @@ describe("refusals", () => {
     expect(single.peer(2)).toMatchObject({ state: "replicate", match: 2, next: 3 });
   });
 
-  test("a late refusal is taken from a peer that is probed", () => {
+  test("a stale rejection from a probed peer is accepted", () => {
     const single = new Single([], { initial: stored([1, 1, 1, 1]) }).lead();
     single.from(2, "append-response", { index: 4, reject: true, rejectHint: 3, logTerm: 1 });
     single.take();
@@ -53,14 +53,14 @@ describe("refusals", () => {
     expect(single.peer(2)).toMatchObject({ state: "probe", next: 4 });
   });
 
-  test("a refusal goes back entry by entry, though it names a term", () => {
+  test("a rejection with a term moves back one entry at a time", () => {
     const single = new Single([], { initial: stored([1, 1, 3, 3, 3]) }).lead();
     single.take();
     single.from(2, "append-response", { index: 5, reject: true, rejectHint: 4, logTerm: 2 });
     expect(toPeer(single)).toMatchObject([{ type: "append", index: 2, logTerm: 1 }]);
   });
 
-  test("a peer that refused goes on to be sent to ahead", () => {
+  test("a peer stays in replicate after a rejection", () => {
     const single = new Single().lead().ack(2).propose("x").propose("y");
     single.take();
     single.from(2, "append-response", { index: 3, reject: true, rejectHint: 2, logTerm: 2 });
@@ -69,7 +69,7 @@ describe("refusals", () => {
   });
 });
 
-describe("probes", () => {
+describe("faults in probing", () => {
   test("an empty append pauses a probe", () => {
     const single = new Single().lead().ack(2);
     single.core.reportUnreachable(peer);
@@ -79,12 +79,12 @@ describe("probes", () => {
     expect(toPeer(single.propose("x"))).toMatchObject([{ entries: [{ index: 3 }] }]);
   });
 
-  test("a probe sends on without an answer", () => {
+  test("a probe sends more appends without a response", () => {
     const single = new Single().lead();
     expect(toPeer(single.propose("x"))).toEqual([]);
   });
 
-  test("a probe is not tried again when the peer shows up", () => {
+  test("a probe is not repeated when the peer responds again", () => {
     const single = new Single().lead().propose("x");
     single.take();
     expect(toPeer(single.from(2, "heartbeat-response"))).toMatchObject([
@@ -92,31 +92,31 @@ describe("probes", () => {
     ]);
   });
 
-  test("an unreachable peer is sent to ahead", () => {
+  test("an unreachable peer stays in replicate", () => {
     const single = new Single().lead().ack(2);
     single.propose("x").core.reportUnreachable(peer);
     expect(single.peer(2)).toMatchObject({ state: "probe", next: 3 });
   });
 
-  test("a peer that has everything is not asked again after it was unreachable", () => {
+  test("an up-to-date peer is not probed after it was unreachable", () => {
     const single = new Single().lead().ack(2);
     single.core.reportUnreachable(peer);
     single.take();
     expect(toPeer(single.from(2, "heartbeat-response"))).toMatchObject([{ type: "append" }]);
   });
 
-  test("a peer that has everything stays in probe after it was unreachable", () => {
+  test("an up-to-date peer stays in probe after it was unreachable", () => {
     const single = new Single().lead().ack(2);
     single.core.reportUnreachable(peer);
     expect(single.ack(2).peer(2)).toMatchObject({ state: "replicate" });
   });
 });
 
-describe("the window", () => {
+describe("faults in the in-flight window", () => {
   const appends = (single: Single): object[] =>
     toPeer(single).filter((message) => "type" in message && message.type === "append");
 
-  test("a full window is sent into", () => {
+  test("appends are sent although the window is full", () => {
     const single = new Single([1, 2, 3], { maxInflightAppends: 2 }).lead().ack(2);
     single.take();
     for (const text of ["a", "b", "c"]) single.propose(text);
@@ -132,7 +132,7 @@ describe("the window", () => {
     expect(appends(single)).toMatchObject([{ entries: [{ index: 5 }] }]);
   });
 
-  test("bytes without an answer have no limit", () => {
+  test("in-flight bytes have no limit", () => {
     const limits = { maxBytesPerAppend: 60, maxInflightBytes: 60 };
     const single = new Single([1, 2, 3], limits).lead().ack(2);
     single.take();
@@ -140,7 +140,7 @@ describe("the window", () => {
     expect(appends(single)).toMatchObject([{ entries: [{ index: 3 }] }]);
   });
 
-  test("bytes without an answer stay counted when the window is emptied", () => {
+  test("in-flight bytes stay counted when the window is reset", () => {
     const limits = { maxBytesPerAppend: 60, maxInflightBytes: 60 };
     const single = new Single([1, 2, 3], limits).lead().ack(2).propose("a".repeat(60));
     expect(single.peer(2).inflightFull).toBe(true);
@@ -155,8 +155,8 @@ describe("the window", () => {
   });
 });
 
-describe("telling a peer of the commit", () => {
-  test("the commit that a heartbeat told is not noted", () => {
+describe("faults in sending the commit index", () => {
+  test("the commit index of a heartbeat is not recorded", () => {
     const single = new Single().lead().ack(2).ack(3).propose("x");
     // The commit of 3 goes out in an append to node 3; the heartbeat after it names 2, which it surely has.
     single.ack(2).tick().take();
@@ -164,7 +164,7 @@ describe("telling a peer of the commit", () => {
     expect(single.take()).toMatchObject([{ type: "append", to: 3, entries: [], commit: 3 }]);
   });
 
-  test("the commit is told only along with entries", () => {
+  test("the commit index is sent only with entries", () => {
     const single = new Single([1, 2, 3, 4, 5], { maxInflightAppends: 1 }).tick(10);
     single.from(3, "vote-response").from(4, "vote-response").ack(3).ack(4).take();
     // Node 2 acknowledges what was committed before: it has not yet been told so.
@@ -172,7 +172,7 @@ describe("telling a peer of the commit", () => {
     expect(toPeer(single)).toMatchObject([{ type: "append", entries: [], commit: 2 }]);
   });
 
-  test("the commit is told again and again", () => {
+  test("the same commit index is sent repeatedly", () => {
     const single = new Single().lead().ack(2).ack(3);
     single.take();
     expect(single.ack(2).ack(3).take()).toEqual([]);

@@ -11,8 +11,8 @@ const read = (single: Single, text: string): Single => {
 };
 const answer = (text: string, index = 2): object => ({ index, context: bytes(text) });
 
-describe("reads on the leader", () => {
-  test("a read is answered before a quorum was heard", () => {
+describe("faults in reads on the leader", () => {
+  test("a read is answered before a quorum confirms it", () => {
     const single = new Single([1, 2, 3, 4, 5]).tick(10);
     for (const id of [2, 3]) single.from(id, "vote-response");
     single.ack(2).ack(3);
@@ -30,7 +30,7 @@ describe("reads on the leader", () => {
     expect(single.reads).toHaveLength(2);
   });
 
-  test("a heartbeat names no read", () => {
+  test("a heartbeat has no read context", () => {
     const single = read(new Single().lead().ack(2), "a");
     single.take();
     expect(single.tick().take()).toMatchObject([{ context: round(1) }, { context: round(1) }]);
@@ -68,7 +68,7 @@ describe("reads on the leader", () => {
     expect(read(single, "b").reads).toEqual([answer("a"), answer("b")]);
   });
 
-  test("a lease is trusted while leadership is handed over", () => {
+  test("a lease is trusted during a leadership transfer", () => {
     const single = new Single([1, 2, 3], { checkQuorum: true, readMode: "lease" }).lead().ack(2);
     single.core.transferLeadership(nodeId(2));
     expect(read(single, "a").reads).toEqual([]);
@@ -92,7 +92,7 @@ describe("reads on the leader", () => {
     expect(read(single.run(), "a").reads).toEqual([answer("a")]);
   });
 
-  test("reads go on waiting when the quorum shrank to those who answered", () => {
+  test("reads keep waiting after the quorum shrank to the members that answered", () => {
     const single = new Single([1, 2, 3, 4]).tick(10);
     single.from(2, "vote-response").from(3, "vote-response").ack(2).ack(3);
     read(single, "a").from(2, "heartbeat-response", { context: round(1) });
@@ -101,7 +101,7 @@ describe("reads on the leader", () => {
     expect(single.run().reads).toEqual([answer("a")]);
   });
 
-  test("reads outlive the leadership", () => {
+  test("reads survive the end of the leadership", () => {
     const single = read(new Single().lead().ack(2), "a").from(2, "heartbeat", { term: 5 });
     single
       .lead()
@@ -112,7 +112,7 @@ describe("reads on the leader", () => {
   });
 });
 
-describe("reads of others", () => {
+describe("faults in forwarded reads", () => {
   test("a read that is forwarded carries a term", () => {
     const single = new Single().from(2, "heartbeat", { term: 4 });
     single.take();
@@ -128,7 +128,7 @@ describe("reads of others", () => {
     expect(single.take()).toMatchObject([{ type: "heartbeat" }, { type: "heartbeat" }]);
   });
 
-  test("a leader without other voters keeps the answer to a learner's read", () => {
+  test("a leader without other voters does not answer a learner's read", () => {
     const initial = stored([1], { members: members({ voters: [1], learners: [2] }) });
     const single = new Single([], { initial });
     single.core.campaign();

@@ -28,7 +28,7 @@ function sent(): Single {
   return single;
 }
 
-describe("sending", () => {
+describe("faults in sending snapshots", () => {
   test("a snapshot is sent to a silent peer", () => {
     const single = compacted({ checkQuorum: true }, true);
     single.from(2, "heartbeat-response").tick(10).take();
@@ -41,14 +41,14 @@ describe("sending", () => {
     expect(single.take()).toContainEqual(expect.objectContaining({ type: "snapshot", to: 3 }));
   });
 
-  test("the term of a compacted entry passes for 0", () => {
+  test("the term of a compacted entry is read as 0", () => {
     const single = compacted().from(3, "heartbeat-response");
     expect(single.take()).toMatchObject([
       { type: "snapshot", to: 3, snapshot: { metadata: { index: 4, term: 2 } } },
     ]);
   });
 
-  test("a peer that waits for a snapshot is sent something else", () => {
+  test("a peer that waits for a snapshot is sent appends", () => {
     const single = sent().propose("c").from(3, "heartbeat-response");
     expect(single.take().filter(({ to }) => to === 3)).toEqual([]);
   });
@@ -64,34 +64,34 @@ describe("sending", () => {
     expect(single.peer(3)).toMatchObject({ state: "replicate", match: 4 });
   });
 
-  test("a snapshot that failed counts as arrived", () => {
+  test("a failed snapshot counts as delivered", () => {
     const single = sent();
     single.core.reportSnapshot(nodeId(3), "failed");
     expect(single.peer(3)).toMatchObject({ state: "probe", match: 0, next: 1 });
   });
 
-  test("a snapshot that arrived is sent again", () => {
+  test("a delivered snapshot is sent again", () => {
     const single = sent();
     single.core.reportSnapshot(nodeId(3), "finished");
     expect(single.peer(3)).toMatchObject({ state: "probe", match: 0, next: 5 });
   });
 
-  test("a peer whose snapshot was reported is sent to before it answers", () => {
+  test("a peer is sent appends after a snapshot report, before it responds", () => {
     const single = sent();
     single.core.reportSnapshot(nodeId(3), "failed");
     expect(single.propose("c").take()).not.toContainEqual(expect.objectContaining({ to: 3 }));
   });
 });
 
-describe("receiving", () => {
-  test("a snapshot of what the log holds replaces the log", () => {
+describe("faults in receiving snapshots", () => {
+  test("a snapshot of entries that the log has replaces the log", () => {
     const single = new Single([], { initial: stored([1, 1, 1, 1]) });
     single.from(2, "snapshot", at(3));
     expect(single.take()).toMatchObject([{ type: "append-response", index: 3, reject: false }]);
     expect(single.core.status()).toMatchObject({ commit: 3, firstIndex: 2, lastIndex: 4 });
   });
 
-  test("a snapshot from before the commit is taken", () => {
+  test("a snapshot below the commit index is accepted", () => {
     const single = new Single([], { initial: stored([1, 1, 1], { commit: 3 }) }).run();
     single.core.compact({ index: 3, term: 1, confState } as never, 3 as never);
     single.from(2, "snapshot", at(2));
@@ -99,7 +99,7 @@ describe("receiving", () => {
     expect(single.core.status()).toMatchObject({ commit: 3, firstIndex: 4 });
   });
 
-  test("a snapshot that does not name its receiver is refused", () => {
+  test("a snapshot that does not list its receiver is refused", () => {
     const single = new Single().from(2, "snapshot", at(9, 1, members({ voters: [2, 3] })));
     expect(single.core.status()).toMatchObject({ commit: 9, lastIndex: 9 });
   });
@@ -112,7 +112,7 @@ describe("receiving", () => {
     expect(messagesAfterPersist).toMatchObject([{ type: "append-response", index: 9 }]);
   });
 
-  test("a snapshot does not move the mark of what is durable", () => {
+  test("a snapshot does not advance the durable index", () => {
     const { core } = new Single();
     core.step({ type: "snapshot", from: 2, to: 1, term: 1, ...at(9) } as never);
     // More entries than lie between the old end and the snapshot, all in one Ready with it.
@@ -124,7 +124,7 @@ describe("receiving", () => {
     ]);
   });
 
-  test("the members of a snapshot are not taken over", () => {
+  test("the members of a snapshot are ignored", () => {
     const of = members({ voters: [1, 2], learners: [5] });
     const single = new Single().from(2, "snapshot", at(9, 1, of));
     expect(single.core.status().confState).toEqual(of);

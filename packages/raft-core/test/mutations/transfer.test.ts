@@ -14,13 +14,13 @@ function handingOver(to: number, single = new Single().lead()): Single {
 
 const urged = (single: Single): boolean => single.take().some(({ type }) => type === "timeout-now");
 
-describe("handing over leadership", () => {
+describe("faults in leadership transfer", () => {
   test("a transfer never ends", () => {
     const single = handingOver(3).tick(10);
     expect(() => single.propose("x")).not.toThrow();
   });
 
-  test("a transfer ends with the election period that it falls into", () => {
+  test("a transfer ends with the current election period", () => {
     const single = handingOver(3, new Single().lead().tick(9)).tick(9);
     expect(() => single.propose("x")).toThrow(busy);
   });
@@ -32,17 +32,17 @@ describe("handing over leadership", () => {
     expect(single.core.status().lastIndex).toBe(2);
   });
 
-  test("the target is urged at once although it lacks entries", () => {
+  test("timeout-now is sent at once although the target lacks entries", () => {
     expect(urged(handingOver(3))).toBe(false);
   });
 
-  test("the target is urged before it has the last entry", () => {
+  test("timeout-now is sent before the target has the last entry", () => {
     const single = handingOver(3, new Single().lead().ack(2).propose("x"));
     expect(urged(single.from(3, "append-response", { index: 2 }))).toBe(false);
     expect(urged(single.from(3, "append-response", { index: 3 }))).toBe(true);
   });
 
-  test("a target that has everything is not urged", () => {
+  test("timeout-now is not sent to an up-to-date target", () => {
     expect(urged(handingOver(2, new Single().lead().ack(2)))).toBe(true);
   });
 
@@ -65,7 +65,7 @@ describe("handing over leadership", () => {
   });
 
   test.each(["r3", "l3"])(
-    "a transfer goes on although its target is no voter any more (%s)",
+    "a transfer continues although its target is no longer a voter (%s)",
     (text) => {
       const single = handingOver(3, new Single().lead().ack(2));
       single.core.applyConfChange(change(text));
@@ -73,19 +73,19 @@ describe("handing over leadership", () => {
     },
   );
 
-  test("a transfer outlives the leadership", () => {
+  test("a transfer survives the end of the leadership", () => {
     const single = handingOver(3).from(2, "heartbeat", { term: 5 }).lead();
     expect(() => single.propose("x")).not.toThrow();
   });
 
-  test("a second target does not take the place of the first", () => {
+  test("a second target does not replace the first", () => {
     const single = handingOver(2, handingOver(3));
     expect(urged(single.ack(3))).toBe(false);
     expect(urged(single.ack(2))).toBe(true);
   });
 });
 
-describe("the target", () => {
+describe("faults on the target of a transfer", () => {
   test("the target asks for pre-votes", () => {
     const single = new Single([1, 2, 3], { preVote: true }).from(2, "heartbeat");
     single.take();

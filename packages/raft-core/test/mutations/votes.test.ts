@@ -16,7 +16,7 @@ function refused(single: Single): boolean {
   return answer.reject;
 }
 
-describe("voting", () => {
+describe("faults in voting", () => {
   test("a vote is granted although a leader is known in this term", () => {
     const single = new Single().from(2, "heartbeat", { term: 2 });
     single.take();
@@ -25,7 +25,7 @@ describe("voting", () => {
     expect(refused(single.from(3, "vote", { term: 2, index: 9, logTerm: 2 }))).toBe(false);
   });
 
-  test("a refused vote starts the election timer anew", () => {
+  test("a refused vote resets the election timer", () => {
     const single = new Single().from(2, "heartbeat").tick(9);
     single.take();
     expect(refused(single.from(3, "vote", request))).toBe(true);
@@ -51,7 +51,7 @@ describe("voting", () => {
     expect(refused(single.from(2, "vote", { ...request, term: 2 }))).toBe(false);
   });
 
-  test("the log of a candidate is not looked at", () => {
+  test("the candidate's log is not checked", () => {
     const single = new Single([], { initial: stored([1, 1, 2]) });
     expect(refused(single.from(2, "vote", { term: 3, index: 2, logTerm: 2 }))).toBe(true);
     expect(refused(single.from(3, "vote", { term: 3, index: 3, logTerm: 2 }))).toBe(false);
@@ -62,7 +62,7 @@ describe("voting", () => {
     expect(refused(single.from(2, "vote", { term: 3, index: 9, logTerm: 1 }))).toBe(true);
   });
 
-  test("a vote leaves before it is durable", () => {
+  test("a vote is sent before it is durable", () => {
     const { core } = new Single();
     core.step({
       type: "vote",
@@ -84,7 +84,7 @@ describe("voting", () => {
   });
 });
 
-describe("counting votes", () => {
+describe("faults in counting votes", () => {
   test("a second answer of a voter replaces its first", () => {
     const single = new Single([1, 2, 3, 4, 5]).tick(10);
     single.from(2, "vote-response", { reject: true }).from(2, "vote-response");
@@ -117,32 +117,32 @@ describe("counting votes", () => {
     expect(core.status().role).toBe("leader");
   });
 
-  test("a candidate that was removed meanwhile leads", () => {
+  test("a candidate that was removed meanwhile becomes the leader", () => {
     const single = new Single().tick(10);
     single.core.applyConfChange(change("r1"));
     single.from(2, "vote-response").from(3, "vote-response");
     expect(single.core.status()).toMatchObject({ role: "follower", term: 2 });
   });
 
-  test("an answer of a stranger is believed its term", () => {
+  test("the term in a response from a non-member is adopted", () => {
     const single = new Single().lead().from(9, "vote-response", { term: 7, reject: true });
     expect(single.core.status()).toMatchObject({ role: "leader", term: 2 });
   });
 });
 
-describe("the lease of a leader", () => {
+describe("faults in the leader's lease", () => {
   const near = (options = {}): Single => {
     const single = new Single([1, 2, 3], { checkQuorum: true, ...options });
     single.from(2, "heartbeat", { term: 2 }).take();
     return single;
   };
 
-  test("the lease holds against an election that the leader asked for", () => {
+  test("the lease blocks the election of a leadership transfer", () => {
     const single = near().from(3, "vote", { ...request, term: 3, transfer: true });
     expect(refused(single)).toBe(false);
   });
 
-  test("the lease does not hold against others", () => {
+  test("the lease does not block other elections", () => {
     const single = near()
       .tick(9)
       .from(3, "vote", { ...request, term: 3 });
@@ -155,12 +155,12 @@ describe("the lease of a leader", () => {
     expect(refused(single.from(3, "vote", { ...request, term: 3 }))).toBe(false);
   });
 
-  test("a leader that hears no quorum leads on", () => {
+  test("a leader that hears no quorum keeps leading", () => {
     const single = new Single([1, 2, 3], { checkQuorum: true }).lead().tick(10);
     expect(single.core.status()).toMatchObject({ role: "follower", term: 2, leader: 0 });
   });
 
-  test("an answer to the leader counts in every later period", () => {
+  test("one response counts in every later quorum check", () => {
     const single = new Single([1, 2, 3], { checkQuorum: true }).lead().tick(9);
     single.from(2, "heartbeat-response").tick(1);
     expect(single.core.status().role).toBe("leader");
@@ -175,7 +175,7 @@ describe("the lease of a leader", () => {
   });
 });
 
-describe("pre-vote", () => {
+describe("faults in pre-vote", () => {
   const asking = (voters = [1, 2, 3]): Single => new Single(voters, { preVote: true });
 
   test("a pre-vote of an earlier term is dropped instead of refused", () => {
@@ -192,7 +192,7 @@ describe("pre-vote", () => {
     expect(single.core.status()).toMatchObject({ term: 1, vote: 0 });
   });
 
-  test("a granted pre-vote names the voter's term instead of the one asked for", () => {
+  test("a granted pre-vote has the voter's term instead of the requested one", () => {
     const single = asking().from(2, "pre-vote", { ...request, term: 2 });
     expect(single.take()).toMatchObject([{ type: "pre-vote-response", term: 2, reject: false }]);
   });
@@ -205,7 +205,7 @@ describe("pre-vote", () => {
     );
   });
 
-  test("a pre-candidate keeps the answers to its last question", () => {
+  test("a pre-candidate keeps the responses of its previous round", () => {
     const single = asking([1, 2, 3, 4, 5]).tick(10).from(2, "pre-vote-response", { term: 2 });
     single.tick(10).from(3, "pre-vote-response", { term: 2 });
     expect(single.core.status().role).toBe("pre-candidate");
@@ -218,7 +218,7 @@ describe("pre-vote", () => {
   });
 });
 
-describe("priority", () => {
+describe("faults in election priority", () => {
   const asked = (options: object, fields: object): boolean => {
     const single = new Single([1, 2, 3], { priority: 5, ...options });
     return refused(single.from(2, "vote", { ...request, term: 2, priority: 1, ...fields }));
@@ -244,7 +244,7 @@ describe("priority", () => {
   });
 });
 
-describe("who campaigns, and when", () => {
+describe("faults in starting a campaign", () => {
   /** All that makes a member campaign, for longer than any timeout. */
   const urge = (single: Single): void => {
     single.core.campaign();
@@ -253,7 +253,7 @@ describe("who campaigns, and when", () => {
   };
 
   test.each(["conf-change", "conf-change-v2"])(
-    "a member campaigns with a committed change of the members that it did not apply (%s)",
+    "a member campaigns with a committed membership change that it has not applied (%s)",
     (kind) => {
       const single = new Single();
       const entries = [{ ...entry(2, 1), kind, data: new Uint8Array(0) }];

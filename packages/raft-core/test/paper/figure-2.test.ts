@@ -34,13 +34,13 @@ describe("Figure 2, State", () => {
     expect(ready.messagesAfterPersist).toMatchObject([{ type: "append-response" }]);
   });
 
-  test("persistent: a member that starts again has them", () => {
+  test("persistent: they survive a restart", () => {
     const initial = stored([1, 2, 2], { term: 5, vote: 3, commit: 2 });
     const status = new Single([], { initial }).core.status();
     expect(status).toMatchObject({ role: "follower", term: 5, vote: 3, lastIndex: 3, leader: 0 });
   });
 
-  test("volatile: commitIndex and lastApplied start at what is certain and only rise", () => {
+  test("volatile: commitIndex and lastApplied start at a safe value and only increase", () => {
     const single = new Single([], { initial: stored([1, 1, 1, 1]) });
     expect(single.core.status()).toMatchObject({ commit: 1, applied: 1 });
     for (const commit of [3, 2, 4, 1]) single.from(2, "heartbeat", { commit });
@@ -91,7 +91,7 @@ describe("Figure 2, AppendEntries RPC, receiver", () => {
     expect(append(single, { term: 3, index: 3, logTerm: 3 })).toMatchObject({ reject: false });
   });
 
-  test("3: but nothing when the entries are there already", () => {
+  test("3: deletes nothing if it already has the entries", () => {
     const single = follower();
     append(single, { term: 3, index: 1, logTerm: 1, entries: [entry(2, 1)] });
     expect(single.core.status().lastIndex).toBe(4);
@@ -144,7 +144,7 @@ describe("Figure 2, RequestVote RPC, receiver", () => {
     { index: 2, logTerm: 3, granted: true },
     { index: 2, logTerm: 2, granted: false },
     { index: 9, logTerm: 1, granted: false },
-  ])("2: and only to a log that is up to date ($index:$logTerm)", ({ granted, ...log }) => {
+  ])("2: grants only to a log that is up to date ($index:$logTerm)", ({ granted, ...log }) => {
     expect(vote(voter(), 2, { term: 4, ...log })).toMatchObject({ reject: !granted });
   });
 });
@@ -158,7 +158,7 @@ describe("Figure 2, Rules for Servers", () => {
   });
 
   test.each(["append", "heartbeat", "vote", "vote-response", "append-response"] as const)(
-    "all: a later term in %s makes a follower of everyone",
+    "all: a later term in %s converts any server to a follower",
     (type) => {
       for (const begin of [new Single(), new Single().tick(10), new Single().lead()]) {
         begin.from(2, type, { term: 9, index: 1, logTerm: 1 });
@@ -201,7 +201,7 @@ describe("Figure 2, Rules for Servers", () => {
     expect(single.tick().take()).toMatchObject([{ type: "heartbeat" }, { type: "heartbeat" }]);
   });
 
-  test("leaders: append what clients ask for, and hand it out once it is committed", () => {
+  test("leaders: append client commands, and hand them out once they are committed", () => {
     const single = new Single().lead().ack(2).propose("x");
     expect(single.core.status()).toMatchObject({ lastIndex: 3, applied: 2 });
     expect(single.ack(2).core.status()).toMatchObject({ commit: 3, applied: 3 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { Single, entry } from "./single.ts";
 import { drawn } from "./stored.ts";
 
-describe("Figure 4: the roles and what leads from one to the other", () => {
+describe("Figure 4: roles and their transitions", () => {
   const follower = (): Single => new Single();
   const candidate = (): Single => new Single().tick(10);
   const leader = (): Single => new Single().lead();

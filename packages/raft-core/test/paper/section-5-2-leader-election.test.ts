@@ -16,7 +16,7 @@ describe("5.2", () => {
     ]);
   });
 
-  test("a follower campaigns when it hears nothing: new term, own vote, requests to all", () => {
+  test("a follower campaigns after its election timeout: new term, own vote, requests to all", () => {
     const single = new Single().tick(9);
     expect(single.take()).toEqual([]);
     single.tick();
@@ -26,7 +26,7 @@ describe("5.2", () => {
     expect(single.take()).toEqual([2, 3].map((to) => ({ ...request, from: 1, to })));
   });
 
-  test("the vote is durable before anything that depends on it leaves", () => {
+  test("the vote is durable before messages that depend on it are sent", () => {
     const { core } = new Single();
     core.campaign();
     const ready = core.ready();
@@ -60,7 +60,7 @@ describe("5.2", () => {
     expect(single.core.status()).toMatchObject({ role, term: 2 });
   });
 
-  test("the first answer of a voter counts, and outsiders do not", () => {
+  test("only the first response of a voter counts, and non-members do not count", () => {
     const single = new Single([1, 2, 3, 4, 5]).tick(10);
     single.from(2, "vote-response", { reject: true }).from(2, "vote-response");
     single.from(3, "vote-response").from(8, "vote-response").from(9, "vote-response");
@@ -102,7 +102,7 @@ describe("5.2", () => {
     expect(single.core.status()).toMatchObject({ role: "follower", leader: 3, term: 2 });
   });
 
-  test("timeouts are random between one and two election timeouts, drawn anew for each", () => {
+  test("each election timeout is random, between one and two times the configured one", () => {
     for (const [random, ticks] of [
       [0, 10],
       [0.5, 15],
@@ -118,7 +118,7 @@ describe("5.2", () => {
     }
   });
 
-  test("a granted vote restarts the clock, a refused one does not", () => {
+  test("a granted vote resets the election timer, a refused one does not", () => {
     const granted = new Single().tick(9).from(2, "vote", { term: 2, index: 1, logTerm: 1 }).tick(9);
     expect(granted.core.status().role).toBe("follower");
     const refused = new Single().from(2, "heartbeat").tick(9);
@@ -127,15 +127,15 @@ describe("5.2", () => {
   });
 });
 
-describe("who may not campaign", () => {
-  test("one that is no voter", () => {
+describe("a member does not campaign", () => {
+  test("if it is not a voter", () => {
     const single = new Single([2, 3]);
     single.core.campaign();
     single.tick(30);
     expect(single.core.status()).toMatchObject({ role: "follower", term: 1 });
   });
 
-  test("one that has a change of the members to apply", () => {
+  test("if it has an unapplied membership change", () => {
     const single = new Single();
     const change = { ...entry(2, 1), kind: "conf-change-v2", data: Uint8Array.of(0x12, 2, 16, 4) };
     single.core.step({
@@ -155,7 +155,7 @@ describe("who may not campaign", () => {
     expect(single.core.status().role).toBe("candidate");
   });
 
-  test("one that is installing a snapshot", () => {
+  test("if it is installing a snapshot", () => {
     const single = new Single();
     const confState = single.core.status().confState;
     const metadata = { index: 9, term: 1, confState };

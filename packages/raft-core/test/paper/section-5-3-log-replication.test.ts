@@ -60,7 +60,7 @@ describe("Figure 7", () => {
     return { group, granted, refusals };
   }
 
-  test("the leader is elected by those whose logs are not ahead of its own", () => {
+  test("the leader gets the votes of members whose logs are not ahead of its own", () => {
     const { group, granted } = toPower();
     expect(group.core(1).status()).toMatchObject({ role: "leader", term: 8 });
     expect(granted).toEqual([2, 3, 6, 7]);
@@ -83,7 +83,7 @@ describe("Figure 7", () => {
 });
 
 describe("5.3", () => {
-  test("a leader sends entries to all at once and applies what a majority has", () => {
+  test("a leader sends entries to all in parallel, and applies those that a majority has", () => {
     const single = new Single().lead().ack(2);
     single.take();
     single.propose("x");
@@ -91,7 +91,7 @@ describe("5.3", () => {
     expect(single.ack(2).core.status().applied).toBe(3);
   });
 
-  test("it retries without end, also after it answered the client", () => {
+  test("a leader retries indefinitely, also after it answered the client", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     group.cut(3);
@@ -103,7 +103,7 @@ describe("5.3", () => {
     expect(group.texts(3)).toEqual(["x"]);
   });
 
-  test("a commit commits all before it, of earlier leaders, too", () => {
+  test("committing an entry commits all earlier ones, also of earlier leaders", () => {
     const single = new Single([], { initial: stored([1, 2, 3, 3]) }).lead().ack(2);
     const applied = single.readies.flatMap(({ committedEntries }) => committedEntries);
     expect(applied.map(({ index, term }) => [index, term])).toEqual([
@@ -126,13 +126,13 @@ describe("5.3", () => {
     { name: "a missing tail", index: 9, logTerm: 3, hint: 4, term: 3 },
     { name: "a conflicting term", index: 4, logTerm: 2, hint: 3, term: 2 },
     { name: "an earlier term than any", index: 3, logTerm: 1, hint: 1, term: 1 },
-  ])("a refusal names the term to try next: $name", ({ index, logTerm, hint, term }) => {
+  ])("a rejection has the term to try next: $name", ({ index, logTerm, hint, term }) => {
     const single = new Single([], { initial: stored([1, 2, 2, 3]) });
     single.from(3, "append", { term: 4, index, logTerm, entries: [entry(index + 1, 4)] });
     expect(single.take()).toMatchObject([{ reject: true, index, rejectHint: hint, logTerm: term }]);
   });
 
-  test("a leader goes back one refusal per term, not one per entry", () => {
+  test("a leader needs one rejection per conflicting term, not one per entry", () => {
     const long = (term: number): number[] => [1, ...Array<number>(30).fill(term)];
     const group = drawn({ 1: long(3), 2: [1], 3: long(2) }, { term: 3 });
     let refusals = 0;

@@ -76,7 +76,7 @@ describe("5.4.2, Figure 8: why a leader does not count replicas of entries of ea
     expect(commit).toBe(1);
   });
 
-  test("(d) so that it may be overwritten: S5 wins and replaces it everywhere", () => {
+  test("(d) it can be overwritten: S5 wins and replaces it everywhere", () => {
     const group = untilC();
     // S1 crashes. S5 starts again; its first election falls into term 4, in which the others have voted for S1.
     group.restart(5);
@@ -93,7 +93,7 @@ describe("5.4.2, Figure 8: why a leader does not count replicas of entries of ea
     ]);
   });
 
-  test("(e) but if S1 brings an entry of its own term to a majority, both are committed, and S5 cannot win", () => {
+  test("(e) if S1 replicates an entry of its own term to a majority, both are committed, and S5 cannot win", () => {
     const group = untilC();
     among(group, [1, 2, 3]).tick(3);
     expect(logs(group).slice(0, 3)).toEqual(Array(3).fill([1, 2, 4]));
@@ -116,7 +116,7 @@ describe("5.4.3, Figure 9: a later leader has every committed entry", () => {
     .filter(({ length }) => length >= 3);
 
   test.each(majorities.map((majority) => ({ majority })))(
-    "S1 commits with the copies of $majority: nobody else of five wins, whoever votes",
+    "S1 commits with the copies of $majority: no member without the entry can win",
     ({ majority }) => {
       for (const candidate of [2, 3, 4, 5]) {
         const group = drawn({ 1: [1], 2: [1], 3: [1], 4: [1], 5: [1] }, { term: 1 });

@@ -17,7 +17,7 @@ describe("5.5: follower and candidate crashes", () => {
     expect(group.terms(3)).toEqual(group.terms(1));
   });
 
-  test("a member that did what it was asked for, and crashed before it said so, does it once", () => {
+  test("a member that crashed before it acknowledged an append does not duplicate the entries", () => {
     const single = new Single();
     const append = { index: 1, logTerm: 1, entries: [entry(2, 1)] };
     single.from(2, "append", append).take();
@@ -26,7 +26,7 @@ describe("5.5: follower and candidate crashes", () => {
     expect(single.readies.flatMap(({ entries }) => entries)).toHaveLength(1);
   });
 
-  test("a vote that was cast before a crash holds after it", () => {
+  test("a vote survives a crash", () => {
     const group = new Group([1, 2, 3], { preVote: false, checkQuorum: false });
     group.drop = ({ type }) => type === "vote-response";
     group.elect(1);
@@ -40,7 +40,7 @@ describe("5.5: follower and candidate crashes", () => {
     expect(core.ready().messagesAfterPersist).toMatchObject([{ to: 2, reject: true }]);
   });
 
-  test("a candidate that crashes leaves its election to the others", () => {
+  test("the others elect a leader when a candidate crashes", () => {
     const group = new Group([1, 2, 3]);
     group.core(1).campaign();
     group.cut(1).tick(40);
@@ -50,7 +50,7 @@ describe("5.5: follower and candidate crashes", () => {
     expect(group.core(1).status()).toMatchObject({ role: "follower", leader: group.leaders[0] });
   });
 
-  test("a whole group that crashed goes on with what was committed", () => {
+  test("a group keeps its committed entries when all members crash", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     group.core(1).propose([bytes("a")]);

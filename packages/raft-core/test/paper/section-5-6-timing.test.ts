@@ -2,14 +2,14 @@ import { describe, expect, test } from "vitest";
 import { Group, bytes } from "../group/group.ts";
 
 describe("5.6: timing and availability", () => {
-  test("broadcast time ≪ election timeout: heartbeats keep a leader for ever", () => {
+  test("broadcast time ≪ election timeout: heartbeats keep the leader stable", () => {
     const group = new Group([1, 2, 3], { heartbeatTicks: 3, electionTicks: 10 });
     group.elect(1);
     group.tick(500);
     expect(group.core(1).status()).toMatchObject({ role: "leader", term: 2 });
   });
 
-  test("without it no leader lasts, but nothing that was agreed on is lost", () => {
+  test("with slower broadcasts no leader lasts, but no committed entry is lost", () => {
     const group = new Group([1, 2, 3], { preVote: false, checkQuorum: false });
     group.elect(1);
     group.core(1).propose([bytes("a")]);
@@ -27,7 +27,7 @@ describe("5.6: timing and availability", () => {
     }
   });
 
-  test("a group is without a leader for about an election timeout when it crashes", () => {
+  test("a group has no leader for about an election timeout after its leader crashes", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     group.cut(1);

@@ -6,7 +6,7 @@ import { Single } from "./single.ts";
 import { stored } from "./stored.ts";
 
 describe("Figure 10: switching directly from one configuration to another is unsafe", () => {
-  test("two majorities without a common member could decide, so the core does not do it", () => {
+  test("two disjoint majorities could decide, so the core refuses it", () => {
     // Three members are to become five: 1 and 2 are a majority of the old ones, 3, 4 and 5 of the new ones.
     const single = new Single().lead().ack(2);
     const joint = single.core.applyConfChange(change("v4 v5"));
@@ -64,7 +64,7 @@ describe("Figure 11: the timeline of a change by joint consensus", () => {
   test.each([
     { cut: [4, 5], what: "without C(new)" },
     { cut: [2, 3], what: "without C(old)" },
-  ])("while C(old,new) is in force, nothing is committed $what", ({ cut }) => {
+  ])("while C(old,new) is in effect, nothing is committed $what", ({ cut }) => {
     const group = begin();
     group.core(1).proposeConfChange(toNew);
     group.settle();
@@ -74,7 +74,7 @@ describe("Figure 11: the timeline of a change by joint consensus", () => {
     expect(group.texts(1)).toContain("x");
   });
 
-  test("while it is in force, the group serves its clients with both majorities", () => {
+  test("while C(old,new) is in effect, the group commits with both majorities", () => {
     const group = begin();
     group.core(1).proposeConfChange(toNew);
     group.settle();
@@ -99,7 +99,7 @@ describe("Figure 11: the timeline of a change by joint consensus", () => {
     expect(group.texts(leader!)).toContain("y");
   });
 
-  test("an automatic change leaves C(old,new) by itself once it is committed", () => {
+  test("an automatic change leaves C(old,new) once that is committed", () => {
     const group = begin();
     group.core(1).proposeConfChange(change("r2 v4 v5"));
     group.settle();
@@ -107,7 +107,7 @@ describe("Figure 11: the timeline of a change by joint consensus", () => {
       expect(confState(group, id)).toEqual(members({ voters: [1, 3, 4, 5] }));
   });
 
-  test("a new leader finishes what a crashed one began", () => {
+  test("a new leader completes the change of a crashed leader", () => {
     const group = begin();
     group.drop = ({ type, entries = [] }: { type: string; entries?: readonly unknown[] }) =>
       type === "append" && entries.length === 1 && group.core(1).status().confState.autoLeave;
@@ -122,8 +122,8 @@ describe("Figure 11: the timeline of a change by joint consensus", () => {
   });
 });
 
-describe("6: what else a change of the members needs", () => {
-  test("new members come without a log: they join as learners, which do not vote, until they have it", () => {
+describe("6: further rules for membership changes", () => {
+  test("new members join as learners, which do not vote, until they have the log", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     group.core(1).propose([bytes("a")]);
@@ -135,7 +135,7 @@ describe("6: what else a change of the members needs", () => {
     expect(group.texts(4)).toEqual(["a"]);
   });
 
-  test("the leader may be no member of C(new): it replicates on and does not count itself", () => {
+  test("a leader outside C(new) keeps replicating and does not count itself", () => {
     const single = new Single([1, 2, 3], { stepDownOnRemoval: false }).lead().ack(2).ack(3);
     single.propose("x").ack(2);
     single.core.applyConfChange(change("r1"));

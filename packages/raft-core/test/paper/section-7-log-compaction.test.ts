@@ -4,7 +4,7 @@ import { members } from "../membership/change-text.ts";
 import { Single, entry } from "./single.ts";
 import { stored } from "./stored.ts";
 
-describe("Figure 12: a snapshot takes the place of the committed entries before it", () => {
+describe("Figure 12: a snapshot replaces the committed entries before it", () => {
   const confState = members({ voters: [1, 2, 3] });
 
   /** Terms 1 1 1 2 3 3 3 of which 5 are committed and in the snapshot; its last entry is 5:3. */
@@ -23,7 +23,7 @@ describe("Figure 12: a snapshot takes the place of the committed entries before 
     expect(single.core.status()).toMatchObject({ lastIndex: 7, commit: 6 });
   });
 
-  test("a vote compares the same ends as before", () => {
+  test("votes compare the same last index and term as before", () => {
     const single = compacted();
     single.from(2, "vote", { term: 4, index: 6, logTerm: 3 });
     single.from(3, "vote", { term: 4, index: 7, logTerm: 3 });
@@ -53,7 +53,7 @@ describe("Figure 13, InstallSnapshot RPC, receiver", () => {
     expect(single.readies.every(({ snapshot }) => snapshot === undefined)).toBe(true);
   });
 
-  test("2 to 5: the driver brings the bytes and stores them before the snapshot is acknowledged", () => {
+  test("2 to 5: the driver transfers and stores the data before the snapshot is acknowledged", () => {
     const { core } = follower();
     core.step({ type: "snapshot", from: 2, to: 1, term: 3, ...install(9, 3) } as never);
     const ready = core.ready();
@@ -82,7 +82,7 @@ describe("Figure 13, InstallSnapshot RPC, receiver", () => {
   });
 });
 
-describe("7: sending snapshots", () => {
+describe("7: snapshots", () => {
   function compacted(): Single {
     const single = new Single().lead().ack(2);
     for (const text of ["a", "b"]) single.propose(text).ack(2);
@@ -92,7 +92,7 @@ describe("7: sending snapshots", () => {
     return single;
   }
 
-  test("are sent to an active peer whose entries are gone, and nothing else until it answers", () => {
+  test("are sent to an active peer that needs compacted entries; nothing else is sent until it responds", () => {
     const single = compacted();
     single.from(3, "heartbeat-response");
     const snapshot = { type: "snapshot", to: 3, snapshot: { metadata: { index: 4, term: 2 } } };
@@ -118,7 +118,7 @@ describe("7: sending snapshots", () => {
     expect(single.take().filter(({ to }) => to === 3)).toEqual([]);
   });
 
-  test("that failed are sent again after the next heartbeat", () => {
+  test("are sent again after the next heartbeat if they failed", () => {
     const single = compacted().from(3, "heartbeat-response");
     single.take();
     single.core.reportSnapshot(nodeId(3), "failed");
@@ -150,7 +150,7 @@ describe("7: sending snapshots", () => {
     expect(single.core.status()).toMatchObject({ applied: 9, firstIndex: 10, confState });
   });
 
-  test("older than the commit, or within the log, change no entries", () => {
+  test("change no entries if they are below the commit index or match the log", () => {
     const single = new Single();
     const confState = single.core.status().confState;
     const entries = [entry(2, 1), entry(3, 1), entry(4, 1)];
@@ -163,7 +163,7 @@ describe("7: sending snapshots", () => {
     expect(single.core.status()).toMatchObject({ commit: 3, lastIndex: 4, firstIndex: 2 });
   });
 
-  test("compaction keeps to what is applied", () => {
+  test("can compact only applied entries", () => {
     const single = compacted();
     const { confState } = single.core.status();
     for (const [index, term, through] of [

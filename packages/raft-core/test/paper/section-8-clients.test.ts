@@ -4,7 +4,7 @@ import { Group, bytes } from "../group/group.ts";
 import { Single, round } from "./single.ts";
 
 describe("8: client interaction", () => {
-  test("every member knows the leader, or forwards", () => {
+  test("every member knows the leader, and can forward to it", () => {
     const group = new Group([1, 2, 3], { forwardProposals: false });
     group.elect(1);
     expect(() => group.core(2).propose([bytes("x")])).toThrow(
@@ -18,7 +18,7 @@ describe("8: client interaction", () => {
     expect(other.texts(3)).toEqual(["x"]);
   });
 
-  test("a proposal that was made twice is in the log twice: telling them apart is the state machine's part", () => {
+  test("a repeated proposal is in the log twice; the state machine must detect that", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     for (let tries = 0; tries < 2; tries += 1) group.core(1).propose([bytes("serial 7")]);
@@ -26,7 +26,7 @@ describe("8: client interaction", () => {
     expect(group.texts(2)).toEqual(["serial 7", "serial 7"]);
   });
 
-  test("a leader may not yet know all that is committed: it commits an empty entry at its start", () => {
+  test("a new leader commits an empty entry to learn the commit index", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     group.core(1).propose([bytes("x")]);
@@ -50,7 +50,7 @@ describe("8: client interaction", () => {
     expect(single.take()).toEqual([2, 3].map((to) => ({ ...append, to, entries: [noop] })));
   });
 
-  test("a leader may have been deposed: it hears a majority before it answers a read", () => {
+  test("a leader confirms its leadership with a majority before it answers a read", () => {
     const group = new Group([1, 2, 3], { preVote: false, checkQuorum: false });
     group.elect(1);
     group.cut(1).elect(2);
@@ -66,7 +66,7 @@ describe("8: client interaction", () => {
     expect(group.member(2).reads).toEqual([{ index: 4, context: bytes("r") }]);
   });
 
-  test("the answer names a commit from after the question was asked", () => {
+  test("the read index is at least the commit index at the time of the request", () => {
     const single = new Single().lead().ack(2).propose("x");
     single.core.readIndex(bytes("before"));
     single.run().ack(2);
@@ -78,7 +78,7 @@ describe("8: client interaction", () => {
     ]);
   });
 
-  test("a read on a follower is answered for the follower", () => {
+  test("a read on a follower is answered to that follower", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     group.core(3).readIndex(bytes("r"));

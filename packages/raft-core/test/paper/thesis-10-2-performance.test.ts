@@ -3,7 +3,7 @@ import { nodeId } from "../../src/index.ts";
 import { Single, entry } from "./single.ts";
 
 describe("10.2.1 of the thesis: writing to the leader's disk in parallel", () => {
-  test("appends leave at once, acknowledgements only after the write", () => {
+  test("appends are sent at once, acknowledgements only after the write", () => {
     const { core } = new Single().lead().ack(2).ack(3);
     core.propose([Uint8Array.of(1)]);
     const ready = core.ready();
@@ -64,7 +64,7 @@ describe("10.2.2 of the thesis: batching and pipelining", () => {
     expect(single.take().map(({ type, to }) => [type, to])).toEqual([["append", 2]]);
   });
 
-  test("a window of appends without an answer; more when it opens", () => {
+  test("unacknowledged appends are limited by a window; more are sent when it opens", () => {
     const single = new Single([1, 2, 3], { maxInflightAppends: 2 }).lead().ack(2);
     single.take();
     for (const text of ["a", "b", "c", "d"]) single.propose(text);
@@ -75,7 +75,7 @@ describe("10.2.2 of the thesis: batching and pipelining", () => {
     expect(next).toMatchObject({ index: 4, entries: [{ index: 5 }, { index: 6 }] });
   });
 
-  test("appends are cut by size", () => {
+  test("appends are split by size", () => {
     const single = new Single([1, 2, 3], { maxBytesPerAppend: 60 }).lead().ack(2);
     single.take();
     single.core.propose([1, 2, 3].map((size) => new Uint8Array(size)));
@@ -100,7 +100,7 @@ describe("10.2.2 of the thesis: batching and pipelining", () => {
     expect(single.core.status().peers.find(({ id }) => id === 2)?.state).toBe("probe");
   });
 
-  test("proposals without a commit are bounded, one oversized one is let in", () => {
+  test("uncommitted proposals are limited, but one oversized proposal is accepted", () => {
     const single = new Single([1, 2, 3], { maxUncommittedBytes: 100 }).lead().ack(2);
     single.core.propose([new Uint8Array(500)]);
     const more = (): unknown => single.core.propose([new Uint8Array(1)]);
@@ -109,7 +109,7 @@ describe("10.2.2 of the thesis: batching and pipelining", () => {
     expect(more).not.toThrow();
   });
 
-  test("heartbeats never name a commit that the peer may not have", () => {
+  test("heartbeats never have a commit index that the peer may not have", () => {
     const single = new Single().lead().ack(2);
     single.take();
     const commits = single
@@ -123,15 +123,15 @@ describe("10.2.2 of the thesis: batching and pipelining", () => {
   });
 });
 
-describe("10.2.2 of the thesis: telling followers of the commit index", () => {
-  test("again when a heartbeat named a lower one", () => {
+describe("10.2.2 of the thesis: sending the commit index to followers", () => {
+  test("it is sent again if a heartbeat had a lower one", () => {
     const single = new Single().lead().ack(2).ack(3);
     single.propose("a").ack(2).tick().take();
     single.ack(3);
     expect(single.take()).toMatchObject([{ type: "append", to: 3, entries: [], commit: 3 }]);
   });
 
-  test("not when there is nothing new", () => {
+  test("it is not sent again if it has not changed", () => {
     const single = new Single([1, 2, 3, 4, 5]).tick(10);
     single.from(2, "vote-response").from(3, "vote-response").take();
     expect(single.ack(2).take()).toEqual([]);

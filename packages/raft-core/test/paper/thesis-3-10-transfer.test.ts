@@ -3,7 +3,7 @@ import { nodeId } from "../../src/index.ts";
 import { Single } from "./single.ts";
 
 describe("3.10 of the thesis: leadership transfer", () => {
-  test("at once to a peer that has everything; proposals wait; ends after an election timeout", () => {
+  test("starts at once for an up-to-date peer, blocks proposals, and ends after an election timeout", () => {
     const single = new Single().lead().ack(2);
     single.take();
     single.core.transferLeadership(nodeId(2));
@@ -27,7 +27,7 @@ describe("3.10 of the thesis: leadership transfer", () => {
     expect(single.ack(3).take()).toContainEqual({ type: "timeout-now", from: 1, to: 3, term: 2 });
   });
 
-  test("the target campaigns without asking first, and says why", () => {
+  test("the target campaigns without pre-vote, and marks its requests as a transfer", () => {
     const single = new Single([1, 2, 3], { preVote: true }).from(2, "heartbeat");
     single.take();
     single.from(2, "timeout-now");

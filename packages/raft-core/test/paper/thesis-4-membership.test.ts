@@ -5,14 +5,14 @@ import { change } from "../membership/change-text.ts";
 import { Single } from "./single.ts";
 
 describe("4.1 of the thesis: one change at a time", () => {
-  test("take effect when applied; a smaller quorum commits what it has", () => {
+  test("a change takes effect when applied, and a smaller quorum can then commit at once", () => {
     const single = new Single([1, 2]).lead();
     expect(single.core.status().commit).toBe(1);
     single.core.applyConfChange(change("r2"));
     expect(single.core.status().commit).toBe(2);
   });
 
-  test("a new leader waits until all before its term is applied", () => {
+  test("a new leader waits until it has applied the entries of earlier terms", () => {
     const single = new Single().lead();
     const propose = (): unknown => single.core.proposeConfChange(change("l4"));
     // The empty entry of its own term is not yet committed, but everything before it is applied.
@@ -30,7 +30,7 @@ describe("4.1 of the thesis: one change at a time", () => {
     );
   });
 
-  test("that a follower forwards and the leader cannot take become empty entries", () => {
+  test("a forwarded change that the leader cannot accept becomes an empty entry", () => {
     const single = new Single().lead().ack(2);
     single.core.proposeConfChange(change("l4"));
     const data = Uint8Array.of(0x12, 2, 16, 5);
@@ -55,7 +55,7 @@ describe("4.1 of the thesis: one change at a time", () => {
     expect(single.core.status().role).toBe("follower");
   });
 
-  test("a transfer to a removed member is given up", () => {
+  test("a transfer to a removed member is cancelled", () => {
     const single = new Single().lead().ack(2);
     single.core.transferLeadership(nodeId(3));
     single.run();
@@ -73,11 +73,14 @@ describe("4.1 of the thesis, figures 4.2 and 4.3: why one member at a time is sa
       ),
     ).filter(({ length }) => length * 2 > count);
 
-  test.each([1, 2, 3, 4, 5])("any majority of %i meets any majority of one more", (count) => {
-    for (const before of majorities(count))
-      for (const after of majorities(count + 1))
-        expect(before.some((id) => after.includes(id))).toBe(true);
-  });
+  test.each([1, 2, 3, 4, 5])(
+    "any majority of %i overlaps any majority of one more member",
+    (count) => {
+      for (const before of majorities(count))
+        for (const after of majorities(count + 1))
+          expect(before.some((id) => after.includes(id))).toBe(true);
+    },
+  );
 
   test("the core adds a member in one step and two in a joint configuration", () => {
     const single = new Single().lead().ack(2);
@@ -99,7 +102,7 @@ describe("4.2.1 of the thesis: new members catch up as learners first", () => {
     return group;
   }
 
-  test("figure 4.4: a new voter without a log may stand in the way of commits", () => {
+  test("figure 4.4: a new voter without a log can block commits", () => {
     const group = joining("v4");
     group
       .cut(3, 4)
@@ -109,7 +112,7 @@ describe("4.2.1 of the thesis: new members catch up as learners first", () => {
     expect(group.texts(1)).not.toContain("x");
   });
 
-  test("a learner does not count", () => {
+  test("a learner does not count towards the quorum", () => {
     const group = joining("l4");
     group
       .cut(3, 4)
@@ -119,7 +122,7 @@ describe("4.2.1 of the thesis: new members catch up as learners first", () => {
     expect(group.texts(1)).toContain("x");
   });
 
-  test("the leader knows how far it came, and promotes it with everything it needs", () => {
+  test("the leader tracks a learner's progress, and promotes it when it has all entries", () => {
     const group = joining("l4");
     const learner = (): unknown =>
       group
@@ -137,7 +140,7 @@ describe("4.2.1 of the thesis: new members catch up as learners first", () => {
 });
 
 describe("4.2.2 of the thesis: removing the leader", () => {
-  test("it commits the change without its own vote and steps down then", () => {
+  test("the leader commits the change without its own vote, then steps down", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     group.core(1).proposeConfChange(change("r1"));
@@ -161,7 +164,7 @@ describe("4.2.3 of the thesis: disruptive members", () => {
     return group;
   }
 
-  test("without pre-vote and lease they depose the leader again and again", () => {
+  test("without pre-vote and lease, they depose the leader repeatedly", () => {
     const group = removed({ preVote: false, checkQuorum: false });
     group.cut(3).tick(3);
     group.core(3).campaign();
@@ -185,7 +188,7 @@ describe("4.2.3 of the thesis: disruptive members", () => {
 });
 
 describe("4.3 of the thesis: any change by joint consensus", () => {
-  test("all members at once are replaced, while the group goes on", () => {
+  test("all members are replaced at once, and the group keeps committing", () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
     for (const id of [4, 5, 6]) group.add(id);

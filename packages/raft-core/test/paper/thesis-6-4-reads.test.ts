@@ -4,7 +4,7 @@ import { change } from "../membership/change-text.ts";
 import { Single, round } from "./single.ts";
 
 describe("6.4 of the thesis: reads without the log", () => {
-  test("need a quorum that was heard after they were asked", () => {
+  test("need a quorum that responded after the request", () => {
     const single = new Single().lead().ack(2);
     single.take();
     single.core.readIndex(bytes("a"));
@@ -20,7 +20,7 @@ describe("6.4 of the thesis: reads without the log", () => {
     ]);
   });
 
-  test("with equal bytes are told apart: an answer to the first does not confirm the second", () => {
+  test("with equal contexts are distinct: a response to the first does not confirm the second", () => {
     const single = new Single().lead().ack(2);
     single.core.readIndex(bytes("same"));
     single.core.readIndex(bytes("same"));
@@ -55,8 +55,8 @@ describe("6.4 of the thesis: reads without the log", () => {
   });
 });
 
-describe("6.4.1 of the thesis: reads by the lease", () => {
-  test("a follower in the lease votes for nobody, so that the leader may answer alone", () => {
+describe("6.4.1 of the thesis: lease reads", () => {
+  test("a follower grants no vote during the lease, so the leader can answer alone", () => {
     const group = new Group([1, 2, 3], { readMode: "lease", preVote: false });
     group.elect(1);
     group.tick(2);

@@ -4,7 +4,7 @@ import { Single } from "./single.ts";
 describe("9.6 and 6.2 of the thesis: pre-vote and check-quorum", () => {
   const both = { preVote: true, checkQuorum: true };
 
-  test("asking first changes nothing; an election follows when it could be won", () => {
+  test("a pre-vote changes no state; an election follows if it can be won", () => {
     const single = new Single([1, 2, 3], both).tick(10);
     expect(single.core.status()).toMatchObject({ role: "pre-candidate", term: 1, vote: 0 });
     expect(single.take()[0]).toMatchObject({ type: "pre-vote", term: 2 });
@@ -20,7 +20,7 @@ describe("9.6 and 6.2 of the thesis: pre-vote and check-quorum", () => {
     expect(single.core.status().role).toBe("pre-candidate");
   });
 
-  test("a refusal from a later term is believed", () => {
+  test("a rejection with a later term updates the term", () => {
     const single = new Single([1, 2, 3], both).tick(10);
     single.from(3, "pre-vote-response", { term: 9, reject: true });
     expect(single.core.status()).toMatchObject({ role: "follower", term: 9 });
@@ -35,7 +35,7 @@ describe("9.6 and 6.2 of the thesis: pre-vote and check-quorum", () => {
     ]);
   });
 
-  test("members near a leader ignore requests, unless the leader asked for the election", () => {
+  test("members that hear a leader ignore vote requests, except in a leadership transfer", () => {
     const single = new Single([1, 2, 3], both).from(2, "heartbeat");
     single.take();
     const request = { term: 9, index: 1, logTerm: 1 };

@@ -37,7 +37,7 @@ const step = fc.oneof(
   },
 );
 
-test("a window is a list of appends, however its limits change", () => {
+test("the in-flight window behaves like a list model when its limits change", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
       const naive = new NaiveWindow();

@@ -11,8 +11,8 @@ function progress(match: number, next: number, window = 2): Progress {
   return new Progress({ match: index(match), next: index(next), recentlyActive: false, inflights });
 }
 
-describe("the window of appends without an answer", () => {
-  test("is full by count or by bytes, and the append that crosses is let through", () => {
+describe("the in-flight window", () => {
+  test("is full by count or by bytes, and admits the append that crosses the limit", () => {
     const window = new Inflights({ appends: 3, bytes: 10 });
     window.add(index(1), 9);
     expect(window.full).toBe(false);
@@ -34,7 +34,7 @@ describe("the window of appends without an answer", () => {
 });
 
 describe("a probe", () => {
-  test("sends one append with entries, and as many empty ones as it likes", () => {
+  test("sends one append with entries, and any number of empty ones", () => {
     const peer = progress(0, 5);
     peer.sent(0, 0);
     expect(peer.paused).toBe(false);
@@ -75,7 +75,7 @@ describe("replicating", () => {
     expect(peer.acknowledge(index(6))).toBe(false);
   });
 
-  test("a refusal goes back to the match, whatever its hint; a stale one is nothing", () => {
+  test("a rejection resets next to the match index, whatever its hint; a stale one is ignored", () => {
     const peer = progress(4, 5);
     peer.becomeReplicate();
     peer.sent(3, 10);
@@ -85,8 +85,8 @@ describe("replicating", () => {
   });
 });
 
-describe("a snapshot on its way", () => {
-  test("stops everything; then probing starts after it, or at the match when it failed", () => {
+describe("a snapshot in flight", () => {
+  test("pauses appends; then probing starts after it, or at the match index if it failed", () => {
     const peer = progress(1, 2);
     peer.becomeSnapshot(index(10));
     expect(peer).toMatchObject({ paused: true, next: 11 });
@@ -100,7 +100,7 @@ describe("a snapshot on its way", () => {
   });
 });
 
-test("a commit index is told once, and only where it is of use", () => {
+test("a commit index is sent once, and only if the peer can use it", () => {
   const peer = progress(4, 8);
   expect(peer.canBumpCommit(index(3))).toBe(true);
   peer.sentCommit(index(3));

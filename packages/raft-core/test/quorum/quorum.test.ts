@@ -26,7 +26,7 @@ describe("majority", () => {
     expect([1, 2, 3, 4, 5, 6, 7].map(majorityOf)).toEqual([1, 2, 2, 3, 3, 4, 4]);
   });
 
-  test("index is as defined", () => {
+  test("the commit index matches its definition", () => {
     fc.assert(
       fc.property(ids, acks, (voters, acked) => {
         const naive = voters.size === 0 ? Infinity : naiveIndex(voters, acked);
@@ -36,7 +36,7 @@ describe("majority", () => {
     );
   });
 
-  test("index of many voters is the middle of what they acknowledged", () => {
+  test("the commit index of many voters is the median of their match indexes", () => {
     const acked = fc.array(fc.integer({ min: 0, max: 100 }), { minLength: 8, maxLength: 128 });
     fc.assert(
       fc.property(acked, (list) => {
@@ -48,7 +48,7 @@ describe("majority", () => {
     );
   });
 
-  test("vote is won, lost or pending as counting says", () => {
+  test("a vote is won, lost or pending by the count", () => {
     fc.assert(
       fc.property(ids, votes, (voters, given) => {
         const yes = [...voters].filter((id) => given.get(id) === true).length;
@@ -63,7 +63,7 @@ describe("majority", () => {
 });
 
 describe("joint", () => {
-  test("index is the lesser of both halves", () => {
+  test("the commit index is the lower one of both halves", () => {
     fc.assert(
       fc.property(ids, ids, acks, (incoming, outgoing, acked) => {
         const index = jointIndex({ incoming, outgoing }, (id) => acked[id]!);
@@ -74,7 +74,7 @@ describe("joint", () => {
     );
   });
 
-  test("vote needs both halves and is lost by either", () => {
+  test("a vote needs both halves, and is lost if either half refuses", () => {
     fc.assert(
       fc.property(ids, ids, votes, (incoming, outgoing, given) => {
         const both = [majorityVote(incoming, given), majorityVote(outgoing, given)];

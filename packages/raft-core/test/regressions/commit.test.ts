@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { Single, entry } from "../paper/single.ts";
 import { stored } from "../paper/stored.ts";
 
-test("the commit index that is written down never falls back to the page that is applied (etcd-io/raft 8ecce32)", () => {
+test("the stored commit index never decreases to the end of the applied page (etcd-io/raft 8ecce32)", () => {
   const terms = Array.from({ length: 5 }, () => 1);
   const initial = stored(terms, { commit: 5 });
   const single = new Single([], { initial, maxCommittedBytesPerReady: 1 });
@@ -15,7 +15,7 @@ test("the commit index that is written down never falls back to the page that is
   expect(written).toEqual([6]);
 });
 
-test("entries ask for a sync although neither term nor vote change (tikv/raft-rs 2f5d963)", () => {
+test("new entries require a sync although term and vote are unchanged (tikv/raft-rs 2f5d963)", () => {
   const single = new Single().from(2, "append", { index: 1, logTerm: 1, entries: [entry(2, 1)] });
   expect(single.readies.at(-1)).toMatchObject({ hardState: undefined, mustSync: true });
 });

@@ -6,14 +6,14 @@ import { drawn, stored } from "../paper/stored.ts";
 const request = { index: 1, logTerm: 1 };
 
 describe("votes", () => {
-  test("a vote is given again to whom it was cast for, although he leads by now (hashicorp/raft 32051c1)", () => {
+  test("a vote is granted again to the same candidate, although it is already the leader (hashicorp/raft 32051c1)", () => {
     const single = new Single().from(2, "vote", { ...request, term: 2 }).from(2, "heartbeat");
     single.take();
     single.from(2, "vote", request);
     expect(single.take()).toMatchObject([{ type: "vote-response", to: 2, reject: false }]);
   });
 
-  test("a learner may give its vote, which elects nobody (etcd-io/raft abb533c)", () => {
+  test("a learner may grant a vote, which does not count (etcd-io/raft abb533c)", () => {
     const of = members({ voters: [1, 2, 3], learners: [4, 5] });
     const single = new Single([], { initial: stored([1], { members: of }) }).tick(10);
     for (const id of [4, 5, 6, 7]) single.from(id, "vote-response");
@@ -34,7 +34,7 @@ describe("votes", () => {
   );
 });
 
-describe("a leader that lost its office", () => {
+describe("a deposed leader", () => {
   test("keeps its whole log (microsoft/CCF 5674)", () => {
     const single = new Single().lead().ack(2).propose("x").propose("y");
     expect(single.from(3, "heartbeat", { term: 5 }).core.status()).toMatchObject({
@@ -43,7 +43,7 @@ describe("a leader that lost its office", () => {
     });
   });
 
-  test("is elected again by whom still takes it for the leader (hashicorp/raft 605)", () => {
+  test("is elected again by a member that still considers it the leader (hashicorp/raft 605)", () => {
     const careful = { term: 1, preVote: true, checkQuorum: true };
     const group = drawn({ 1: [1], 8: [1], 9: [1] }, careful).cut(9);
     expect(group.elect(1).status().role).toBe("leader");
@@ -57,7 +57,7 @@ describe("a leader that lost its office", () => {
   });
 });
 
-test("a new leader looks at none of the entries before its own (etcd-io/raft 530b886)", () => {
+test("a new leader does not read the entries of earlier terms (etcd-io/raft 530b886)", () => {
   let seen = 0;
   const initial = stored(Array.from({ length: 2_000 }, () => 1));
   const entries = initial.entries.map((entry) => ({

@@ -31,7 +31,7 @@ describe("a heartbeat that overtakes appends", () => {
     expect(group.texts(3)).toEqual(group.texts(2));
   });
 
-  test("of an earlier term ends it: they are not taken any more (hashicorp/raft 695)", () => {
+  test("of an earlier term makes the follower reject them (hashicorp/raft 695)", () => {
     const single = new Single([1, 2, 3], { checkQuorum: true }).from(3, "heartbeat", { term: 3 });
     single.take();
     single.from(2, "append", { term: 2, index: 1, logTerm: 1, entries: [entry(2, 2)], commit: 2 });
@@ -39,7 +39,7 @@ describe("a heartbeat that overtakes appends", () => {
     expect(single.take()).toMatchObject([{ type: "append-response", to: 2, term: 3, index: 0 }]);
   });
 
-  test("finds after a restart all that was acknowledged, and commits no more (hashicorp/raft 695)", () => {
+  test("finds all acknowledged entries after a restart, and commits no others (hashicorp/raft 695)", () => {
     const group = drawn({ 1: [1], 2: [1], 3: [1] }, { term: 1 });
     const leader = group.elect(1);
     group.drop = isAppendTo3;
@@ -53,7 +53,7 @@ describe("a heartbeat that overtakes appends", () => {
 });
 
 describe("a heartbeat that is overtaken by appends", () => {
-  test("of a later term commits none of what they replaced (hashicorp/raft 695)", () => {
+  test("of a later term does not commit the entries that replaced its own (hashicorp/raft 695)", () => {
     const single = new Single([], { initial: stored([1, 2, 2], { commit: 1 }) });
     single.from(3, "append", { term: 3, index: 1, logTerm: 1, entries: [entry(2, 3)] });
     single.from(2, "heartbeat", { term: 2, commit: 2 });
@@ -62,7 +62,7 @@ describe("a heartbeat that is overtaken by appends", () => {
 });
 
 describe("a heartbeat of a later term", () => {
-  test("that meets a leader in the middle of a proposal moves no entry into its term (hashicorp/raft 695)", () => {
+  test("does not change the term of an entry that the leader is proposing (hashicorp/raft 695)", () => {
     const node = leading();
     node.core.propose([bytes("x")]);
     node.from(3, "heartbeat", { term: 3 }).settle();
@@ -77,7 +77,7 @@ describe("a heartbeat of a later term", () => {
     expect(new Set(appends.map(({ term }) => term))).toEqual(new Set([2]));
   });
 
-  test("that meets a vote on its way to the disk leaves it in the term that it was cast in (hashicorp/raft 695)", () => {
+  test("does not change the term of a vote that is being written (hashicorp/raft 695)", () => {
     const node = new Asynchronous();
     node.from(2, "vote", { term: 3, index: 1, logTerm: 1 }).from(3, "heartbeat", { term: 4 });
     expect(node.appends.map(({ hardState }) => hardState)).toMatchObject([

@@ -15,7 +15,7 @@ function isRefused(group: Group, message: Message): boolean {
   return false;
 }
 
-test("a member that lost what it acknowledged stops neither itself nor its leader, and is replaced (etcd-io/raft 372)", () => {
+test("a member that lost acknowledged entries crashes neither itself nor its leader, and can be replaced (etcd-io/raft 372)", () => {
   const group = new Group([1, 2, 3]);
   const leader = group.elect(1);
   for (const text of ["a", "b", "c"]) leader.propose([bytes(text)]);

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { Group, bytes } from "../group/group.ts";
 import { change } from "../membership/change-text.ts";
 
-test("a change of the members that the next leader's log replaces never takes effect (hashicorp/raft)", () => {
+test("a membership change that the next leader overwrites never takes effect (hashicorp/raft)", () => {
   const group = new Group([1, 2, 3], { preVote: false, checkQuorum: false });
   group.elect(1);
   group.cut(1).core(1).proposeConfChange(change("r3"));

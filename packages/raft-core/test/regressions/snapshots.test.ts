@@ -13,8 +13,8 @@ const snapshotOf = (metadata: object): object => ({
   snapshot: { metadata: { confState, ...metadata }, data: new Uint8Array(0) },
 });
 
-describe("a snapshot that ends within a log of other entries", () => {
-  test("replaces all of that log, and the next append follows on it (hashicorp/raft 697)", () => {
+describe("a snapshot that conflicts with the log", () => {
+  test("replaces the whole log, and the next append follows it (hashicorp/raft 697)", () => {
     const single = new Single([], { initial: stored([1, 1, 1, 1, 1, 1, 1]) });
     single.from(2, "snapshot", { term: 3, ...snapshotOf({ index: 4, term: 2 }) });
     expect(single.core.status()).toMatchObject({ firstIndex: 5, lastIndex: 4, commit: 4 });
@@ -24,14 +24,14 @@ describe("a snapshot that ends within a log of other entries", () => {
     expect(single.core.status()).toMatchObject({ lastIndex: 5, applied: 5 });
   });
 
-  test("does so too when a crash left both on the disk (hashicorp/raft 697)", () => {
+  test("replaces the log also when a crash left both on the disk (hashicorp/raft 697)", () => {
     const disk = stored([1, 1, 1, 1, 1, 1, 1]);
     const snapshot = { confState, index: 4, term: 2 } as SnapshotMetadata;
     const single = new Single([], { initial: { ...disk, snapshot } });
     expect(single.core.status()).toMatchObject({ firstIndex: 5, lastIndex: 4, commit: 4 });
   });
 
-  test("is sent once: the group goes on with appends (hashicorp/raft 697)", () => {
+  test("is sent once, and then appends continue (hashicorp/raft 697)", () => {
     const stale = [1, 1, 1, 1, 1, 1, 1, 1, 1];
     const group = drawn({ 1: [1, 2, 2], 2: [1, 2, 2], 3: stale }, { term: 2 }).cut(3);
     const leader = group.elect(1);
@@ -50,10 +50,10 @@ describe("a snapshot that ends within a log of other entries", () => {
   });
 });
 
-describe("a peer that took in a snapshot", () => {
+describe("a peer that installed a snapshot", () => {
   const outcomes = ["before", "after"] as const;
   test.each(outcomes)(
-    "is known to follow with nothing new to send, reported %s it answers (etcd-io/raft 769f8a0)",
+    "returns to replicate without new entries, if that is reported %s its response (etcd-io/raft 769f8a0)",
     (reported) => {
       const single = new Single().lead().ack(2);
       const { applied, term } = single.core.status();
@@ -72,7 +72,7 @@ describe("a peer that took in a snapshot", () => {
     },
   );
 
-  test("may be a voter of the outgoing half alone (etcd-io/raft a424e5b)", () => {
+  test("may be a voter of only the outgoing configuration (etcd-io/raft a424e5b)", () => {
     const of = members({ voters: [2, 3], votersOutgoing: [1, 2] });
     const single = new Single().from(
       2,
@@ -83,7 +83,7 @@ describe("a peer that took in a snapshot", () => {
   });
 });
 
-test("a refusal that leads back behind a compacted log is answered with the snapshot (etcd-io/raft 0c22de0)", () => {
+test("a rejection below the compacted index is answered with the snapshot (etcd-io/raft 0c22de0)", () => {
   const single = new Single([], { initial: stored([1, 2, 2, 2], { commit: 4 }) }).run();
   single.core.compact({ index: 4, term: 2, confState } as never, logIndex(4));
   single.lead();
@@ -93,7 +93,7 @@ test("a refusal that leads back behind a compacted log is answered with the snap
   ]);
 });
 
-test("what is sent stays as it is, since members may share it (etcd-io/raft 493b126)", () => {
+test("a sent message is never modified, because members may share it (etcd-io/raft 493b126)", () => {
   const shared = frozen(snapshotOf({ index: 9, term: 1 }));
   const receivers = [new Single(), new Single()].map((single) =>
     single.from(2, "snapshot", shared),

@@ -7,7 +7,7 @@ import { runRaftSeed, traceRaftSeed } from "./raft-simulation.ts";
 const SEEDS = 300;
 const REPLAY = "npm run soak -- --only raft --replay";
 
-test(`${SEEDS} seeds: safe under faults, alive after them, and nothing left out`, () => {
+test(`${SEEDS} seeds: safety under faults, progress after them, and full coverage`, () => {
   const failures: string[] = [];
   const coverage: Coverage = new Map();
   for (let seed = 0; seed < SEEDS; seed += 1) {
@@ -20,7 +20,7 @@ test(`${SEEDS} seeds: safe under faults, alive after them, and nothing left out`
   // Takes seconds on an idle core; the limit is for machines that do a lot else.
 }, 180_000);
 
-test("a seed gives the same run twice, event by event", () => {
+test("a seed gives the same events twice", () => {
   for (let seed = 1_000; seed < 1_000 + 2 * PROFILES.length; seed += 1) {
     const { profile, digest } = runRaftSeed(seed).facts;
     const again = runRaftSeed(seed).facts;

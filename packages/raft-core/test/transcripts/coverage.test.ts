@@ -25,7 +25,7 @@ describe("every log line of the reference", () => {
     },
   );
 
-  test("and there are no others", () => {
+  test("the list of log lines is complete", () => {
     const patterns = LOG_TEMPLATES.map(patternOf);
     const own = /ignoring conf change .*: [a-z -]+$/u;
     expect(

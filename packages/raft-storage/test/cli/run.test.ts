@@ -35,7 +35,7 @@ async function damage(directory: string, name: string, offset: number): Promise<
 }
 
 describe("raft-log", () => {
-  it("says how it is used", async () => {
+  it("prints its usage", async () => {
     const help = await raftLog("--help");
     expect(help).toMatchObject({ status: 0, err: "" });
     expect(help.out).toContain("raft-log truncate DIR");
@@ -82,7 +82,7 @@ describe("raft-log", () => {
       await store.close();
     }));
 
-  it("reads a log that is written to meanwhile", () =>
+  it("reads a log while it is being written", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, segmentBytes: 1_048_576 });
       const ending = new AbortController();
@@ -99,7 +99,7 @@ describe("raft-log", () => {
       await store.close();
     }));
 
-  it("tells of an unfinished write without calling it damage", () =>
+  it("reports an incomplete write, and not as damage", () =>
     withDirectory(async (directory) => {
       await filled(directory);
       const last = (await readdir(directory)).filter((name) => name.endsWith(".wal")).at(-1)!;
@@ -137,7 +137,7 @@ describe("raft-log", () => {
       await reopenedHolds(directory, entriesOf(1, Number(last)));
     }));
 
-  it("drops entries above an index, also all of a segment, and never everything", () =>
+  it("drops entries above an index, also a whole segment, but never the whole log", () =>
     withDirectory(async (directory) => {
       await filled(directory);
       expect((await raftLog("truncate", directory, "--after", "80")).status).toBe(2);

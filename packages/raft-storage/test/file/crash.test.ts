@@ -47,7 +47,7 @@ describe("file store under faults", () => {
     }
   });
 
-  it("never takes what is left of a lost write for a later one", async () => {
+  it("never reads the remains of a lost write as a later write", async () => {
     let torn = 0;
     for (let seed = 1; seed <= 100; seed += 1) {
       const random = randomOf(seed);
@@ -71,7 +71,7 @@ describe("file store under faults", () => {
     expect(torn).toBeGreaterThan(20);
   });
 
-  it("forgets what it refused for lack of room, even when all but zeros was written", async () => {
+  it("does not recover an append that was refused for a full disk, even if only zeros were missing", async () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       let full = false;
       const fault = (operation: VfsOperation): VfsFault | undefined => {

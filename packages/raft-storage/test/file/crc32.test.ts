@@ -3,7 +3,7 @@ import { crc32, findCrc32 } from "../../src/file/crc32.ts";
 import { crc32 as crc32InScript } from "../../src/internal/crc32.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
 
-it("computes what the one in plain JavaScript does, also in parts", () => {
+it("equals the plain JavaScript implementation, also in parts", () => {
   const random = randomOf(1);
   for (let length = 0; length < 600; length += 1) {
     const bytes = Uint8Array.from({ length }, () => Math.floor(random() * 256));
@@ -13,7 +13,7 @@ it("computes what the one in plain JavaScript does, also in parts", () => {
   }
 });
 
-it("is zlib's where the optional package is not installed, and ours where zlib has none", () => {
+it("uses zlib without the optional package, and plain JavaScript if zlib has no crc32", () => {
   const load = (name: string): never => {
     throw new Error(`cannot find ${name}`);
   };

@@ -5,7 +5,7 @@ import { TURN_INTERVAL_MS } from "../../src/limits.ts";
 beforeEach(() => vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => vi.useRealTimers());
 
-it("spares one that writes alone the turn of the event loop, but not for long", async () => {
+it("skips the event loop turn for a single writer, for a limited time", async () => {
   let turns = 0;
   const delay = new GroupCommitDelay(() => ((turns += 1), Promise.resolve()));
   const commit = async (calls: number): Promise<number> => {

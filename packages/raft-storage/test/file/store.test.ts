@@ -51,7 +51,7 @@ describe("file store", () => {
     }
   }
 
-  it("keeps a second one out until it is closed", () =>
+  it("locks out a second store until it is closed", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, segmentBytes: 4_096 });
       await refuses("locked", openFileStore({ directory }));
@@ -59,7 +59,7 @@ describe("file store", () => {
       await (await openFileStore({ directory })).close();
     }));
 
-  it("leaves nothing unfinished behind when it is closed", () =>
+  it("leaves no unfinished file when it is closed", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, segmentBytes: 4_096 });
       await store.append({ entries: entriesOf(1, 4), sync: true });
@@ -77,7 +77,7 @@ describe("file store", () => {
       await saved;
     }));
 
-  it("takes over the lock file of a process that is gone", () =>
+  it("takes over the lock file of a process that has ended", () =>
     withDirectory(async (directory) => {
       await writeFile(join(directory, "LOCK"), "4194305 12345\n");
       await (await openFileStore({ directory })).close();
@@ -85,7 +85,7 @@ describe("file store", () => {
       await (await openFileStore({ directory })).close();
     }));
 
-  it("shares one sync among all that is queued", () =>
+  it("shares one sync among all queued writes", () =>
     withDirectory(async (directory) => {
       const vfs = createNodeVfs();
       let syncs = 0;
@@ -130,7 +130,7 @@ describe("file store", () => {
       await reopened.close();
     }));
 
-  it("keeps snapshots by number and age, and those that are read", () =>
+  it("keeps snapshots by number and age, and those that are being read", () =>
     withDirectory(async (directory) => {
       let now = 1_000;
       const options = { directory, snapshotsMax: 3, snapshotAgeMsMax: 50, nowMs: () => now };
@@ -184,7 +184,7 @@ describe("file store", () => {
     await reopened.close();
   });
 
-  it("gives a staged snapshot up, and its room free, when the disk is full", async () => {
+  it("deletes a staged snapshot to free space when the disk is full", async () => {
     let full = false;
     const fault = (operation: VfsOperation): VfsFault | undefined =>
       full && operation === "write" ? "ENOSPC" : undefined;
@@ -200,7 +200,7 @@ describe("file store", () => {
     await store.close();
   });
 
-  it("takes a batch that is larger than a segment", () =>
+  it("accepts a batch that is larger than a segment", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, segmentBytes: 4_096 });
       await store.append({ entries: [entryAt(1, 1, 50_000)], sync: true });
@@ -257,7 +257,7 @@ describe("file store", () => {
       await reopenedHolds(directory, entriesOf(1, 200));
     }));
 
-  it("knows damage to the last record for damage once the log is marked", () =>
+  it("reports damage to the last record as corruption once the log is marked", () =>
     withDirectory(async (directory) => {
       const path = join(directory, "log-0000000000000001.wal");
       const damage = async () => {
@@ -295,7 +295,7 @@ describe("file store", () => {
       }));
   }
 
-  it("lets the event loop turn, also when it calls the disk on the spot", () =>
+  it("gives the event loop turns, also with blocking disk calls", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, diskCalls: "blocking" });
       let turns = 0;
@@ -361,7 +361,7 @@ describe("file store", () => {
       expect(outcomes.opened).toBeGreaterThan(10);
     }));
 
-  it("says what is intact before the damage", () =>
+  it("reports the intact part before the damage", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, segmentBytes: 4_096 });
       for (const entry of entriesOf(1, 120)) await store.append({ entries: [entry], sync: true });
@@ -386,7 +386,7 @@ describe("file store", () => {
       await refuses("corrupt", openFileStore({ directory }));
     }));
 
-  it("refuses a hole in the row of segments", () =>
+  it("refuses a missing segment", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, segmentBytes: 4_096 });
       for (const entry of entriesOf(1, 200)) await store.append({ entries: [entry], sync: false });

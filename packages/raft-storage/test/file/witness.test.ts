@@ -64,7 +64,7 @@ describe("a store with a witness", () => {
     }),
   );
 
-  it("opens a log that was written without it, or whose witness is invalid", () =>
+  it("opens a log that was written without a witness, or whose witness is invalid", () =>
     withDirectory(async (parent) => {
       const { witnessFile, ...without } = placeIn(parent);
       await append(parent, 1, 3);
@@ -91,7 +91,7 @@ describe("a store with a witness", () => {
     }
   });
 
-  it("does not take a power loss at any step for a lost log", async () => {
+  it("does not report a lost log after a power loss at any step", async () => {
     const work = async (vfs: Vfs): Promise<void> => {
       const store = await openFileStore({ ...placeIn("/"), vfs });
       await store.append({ hardState: VOTE, entries: entriesOf(1, 60), sync: true });

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { crc32, crc32OfU32 } from "../../src/internal/crc32.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
 
-it("computes what the platform does, also in parts", () => {
+it("equals the platform's CRC-32, also in parts", () => {
   const random = randomOf(1);
   for (let length = 0; length < 600; length += 1) {
     const bytes = Uint8Array.from({ length }, () => Math.floor(random() * 256));
@@ -13,7 +13,7 @@ it("computes what the platform does, also in parts", () => {
   }
 });
 
-it("takes a number for the four bytes that hold it", () => {
+it("gives a 32-bit number the checksum of its four bytes", () => {
   const random = randomOf(2);
   const bytes = new Uint8Array(4);
   for (const number of [0, 1, 2 ** 31, 2 ** 32 - 1, Math.floor(random() * 2 ** 32)]) {

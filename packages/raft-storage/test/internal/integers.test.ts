@@ -30,7 +30,7 @@ it("reads and writes as a DataView does, at any offset", () => {
   }
 });
 
-it("takes no number that it could not give exactly", () => {
+it("refuses numbers that it cannot represent exactly", () => {
   view.setBigUint64(0, BigInt(Number.MAX_SAFE_INTEGER) + 1n, true);
   expect(readU64(bytes, 0)).toBeUndefined();
   view.setBigUint64(0, 2n ** 64n - 1n, true);

@@ -9,7 +9,7 @@ describe("memory store", () => {
       it(testCase.name, () => testCase.run({ open: () => Promise.resolve(createMemoryStore()) }));
   }
 
-  it("refuses what exceeds its limit as a full disk would, and goes on", async () => {
+  it("refuses data above its limit with disk-full, and continues", async () => {
     const store = createMemoryStore({ bytesMax: 100 });
     await store.append({ entries: entriesOf(1, 5), sync: true });
     await refuses("disk-full", store.append({ entries: entriesOf(6, 7), sync: true }));
@@ -20,7 +20,7 @@ describe("memory store", () => {
     await refuses("disk-full", snapshot);
   });
 
-  it("refuses, with an append that has no room, all that were made in the belief that it is written", async () => {
+  it("refuses an append without space, and all appends that were queued after it", async () => {
     const store = createMemoryStore({ bytesMax: 100 });
     await store.append({ entries: entriesOf(1, 5), sync: true });
     await Promise.all([
@@ -44,7 +44,7 @@ describe("memory store", () => {
     await refuses("failed", store.append({ entries: [entryAt(2)], sync: true }));
   });
 
-  it("starts from what it is given", async () => {
+  it("starts from its initial state", async () => {
     const initial = { hardState: undefined, snapshot: metadataAt(3), entries: entriesOf(4, 5) };
     const store = createMemoryStore({ initial, initialSnapshot: new Uint8Array([1, 2]) });
     expect(store.initial()).toEqual(initial);

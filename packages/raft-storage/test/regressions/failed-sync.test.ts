@@ -13,8 +13,8 @@ function indexesOf(entries: readonly Entry[]): readonly number[] {
 
 // The page cache forgets, after a sync that failed, that it did not write (PostgreSQL's fsyncgate, 2018): pages read as
 // written, and later syncs succeed without them.
-describe("a process that starts again after its disk failed a sync", () => {
-  it("trusts nothing that only the cache holds: what it promises from then on outlives a loss of power", async () => {
+describe("a process that restarts after a failed sync", () => {
+  it("does not rely on data that is only in the cache, so later writes survive a power loss", async () => {
     for (let seed = 1; seed <= SEEDS; seed += 1) {
       const random = randomOf(seed);
       let fault: VfsFault | undefined;

@@ -23,8 +23,8 @@ async function written(count: number) {
   return disk.restart(options);
 }
 
-describe("a log that is opened again", () => {
-  it("is written on behind its last record, also in a segment that was only begun (etcd-io/etcd 4903)", async () => {
+describe("a reopened log", () => {
+  it("is appended after its last record, also in a segment that was only started (etcd-io/etcd 4903)", async () => {
     for (const isBegun of [true, false]) {
       const disk = createFaultVfs(options);
       const first = await openOn(disk);
@@ -39,7 +39,7 @@ describe("a log that is opened again", () => {
     }
   });
 
-  it("ends before a last record of which any part is missing (etcd-io/etcd 5230, bd9f1584d)", async () => {
+  it("ends before an incomplete last record (etcd-io/etcd 5230, bd9f1584d)", async () => {
     const path = segmentAt(1);
     const start = padded(endOf(await read(await written(2), path)));
     const whole = await read(await written(3), path);
@@ -57,7 +57,7 @@ describe("a log that is opened again", () => {
     }
   });
 
-  it("loses no good record when its end is mended, in whichever segment (etcd-io/etcd 3e9a033cd)", async () => {
+  it("loses no valid record when its end is repaired, in any segment (etcd-io/etcd 3e9a033cd)", async () => {
     const disk = await written(150);
     const names = (await disk.list("/raft")).filter((name) => name.endsWith(".wal"));
     const last = segmentAt(names.length);
@@ -74,7 +74,7 @@ describe("a log that is opened again", () => {
     expect(reports.map(({ torn }) => torn?.file)).toEqual([last, undefined]);
   });
 
-  it("keeps its last segment as it is, whatever size new ones have (etcd-io/etcd 5be39d2c8)", async () => {
+  it("keeps the size of its last segment when the segment size changes (etcd-io/etcd 5be39d2c8)", async () => {
     const disk = await written(3);
     const before = await read(disk, segmentAt(1));
     const store = await openOn(disk, { segmentBytes: 65_536 });
@@ -84,7 +84,7 @@ describe("a log that is opened again", () => {
   });
 });
 
-describe("a log that claims what cannot be", () => {
+describe("an invalid log", () => {
   it("is refused for an entry that leaves a gap (etcd-io/etcd 19038, oss-fuzz 44433)", async () => {
     const disk = await written(3);
     await forge(disk, segmentAt(1), bodyOf(entryAt(9)));

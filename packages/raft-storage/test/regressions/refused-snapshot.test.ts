@@ -4,7 +4,7 @@ import { createFaultVfs, type VfsFault, type VfsOperation } from "../../src/test
 import { randomOf } from "../../src/testing/seeded.ts";
 import { openOn } from "./disk-image.ts";
 
-it("a snapshot for whose record there was no room is not missed after a crash", async () => {
+it("the store opens after a crash when the disk was too full for a snapshot's record", async () => {
   for (let seed = 1; seed <= 20; seed += 1) {
     let isFull = false;
     const fault = (operation: VfsOperation, path: string): VfsFault | undefined =>

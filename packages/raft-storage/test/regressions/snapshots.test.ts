@@ -15,7 +15,7 @@ import { openOn } from "./disk-image.ts";
 
 const options = { random: randomOf(1) };
 
-it("a snapshot that ends within a log of other entries voids all of it (hashicorp/raft 697)", async () => {
+it("a snapshot that conflicts with the log discards the whole log (hashicorp/raft 697)", async () => {
   const disk = createFaultVfs(options);
   const store = await openOn(disk);
   for (const entry of entriesOf(1, 150)) await store.append({ entries: [entry], sync: true });
@@ -31,7 +31,7 @@ it("a snapshot that ends within a log of other entries voids all of it (hashicor
   expect(reopened.initial().entries).toEqual([entryAt(61, 3)]);
 });
 
-it("a log goes on behind a state that was put in by hand, without a gap (hashicorp/raft 1.4.0)", async () => {
+it("the log continues without a gap after a manually restored snapshot (hashicorp/raft 1.4.0)", async () => {
   const disk = createFaultVfs(options);
   const store = await openOn(disk);
   await store.append({ entries: entriesOf(1, 5), sync: true });
@@ -43,7 +43,7 @@ it("a log goes on behind a state that was put in by hand, without a gap (hashico
   expect(reopened.initial().entries[0]?.index).toBe(91);
 });
 
-it("closing waits until files are deleted that the log needs no more (etcd-io/etcd 11308)", async () => {
+it("close waits until unused files are deleted (etcd-io/etcd 11308)", async () => {
   const disk = createFaultVfs(options);
   const store = await openOn(disk);
   for (const entry of entriesOf(1, 150)) await store.append({ entries: [entry], sync: true });

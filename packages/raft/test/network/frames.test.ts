@@ -18,7 +18,7 @@ const messages: readonly Message[] = [
   { ...envelope, type: "timeout-now" },
 ];
 describe("frames", () => {
-  it("come back as they went", () => {
+  it("are equal after encoding and decoding", () => {
     const hello = { from: nodeId(Number.MAX_SAFE_INTEGER), to: nodeId(2) };
     expect(decodeHello(encodeHello(hello))).toEqual(hello);
     expect(
@@ -31,7 +31,7 @@ describe("frames", () => {
     }
   });
 
-  it("keep nothing of a larger buffer that they came in", () => {
+  it("keep no reference to a larger buffer that contained them", () => {
     const entries = [{ kind: "normal" as const, data: new Uint8Array(9) }];
     const propose: Message = { ...envelope, type: "propose", entries };
     const frame = encodeMessages([encodeMessage(propose)]);
@@ -61,7 +61,7 @@ describe("frames", () => {
     }
   });
 
-  it("never throw anything but an error of ours, whatever the bytes", () => {
+  it("throw only errors of this package for any bytes", () => {
     const outcome = (decode: () => unknown): unknown => {
       try {
         decode();

@@ -84,7 +84,7 @@ const attacks: readonly (readonly [string, string, readonly Uint8Array[]])[] = [
 
 describe("an inbound connection", () => {
   for (const [name, protocol, frames] of attacks) {
-    it(`ends alone with ${name}`, async () => {
+    it(`closes after ${name}, and the node continues`, async () => {
       await using cluster = await Cluster.start([1], { limits: { snapshotBytesMax: 1_000 } });
       const { node, register } = await cluster.elect();
       const attacker = cluster.network.transport(hostOf(me));
@@ -101,7 +101,7 @@ describe("an inbound connection", () => {
     });
   }
 
-  it("takes no room from other members, however many one of them opens, with a hello or without", async () => {
+  it("does not use up the limit of other members, with or without a hello", async () => {
     await using cluster = await Cluster.start([1, 2]);
     const { node } = await cluster.elect();
     const other = node.id === 1 ? 2 : 1;
@@ -118,7 +118,7 @@ describe("an inbound connection", () => {
     await flooder.close();
   });
 
-  it("may carry a read that was asked of another member, which is no sign of the asker's life", async () => {
+  it("may carry a forwarded read, which does not mark its origin as active", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { node } = await cluster.elect();
     const asker = nodeId([1, 2, 3].find((id) => id !== node.id)!);
@@ -142,7 +142,7 @@ describe("an inbound connection", () => {
     await member.close();
   });
 
-  it("tells a node that is no member so, once for each state of the group, and hears it all the same", async () => {
+  it("sends a non-member one verdict per applied index, and still handles its messages", async () => {
     await using cluster = await Cluster.start([1]);
     const { node } = await cluster.elect();
     const stranger = cluster.network.transport(hostOf(me));
@@ -169,7 +169,7 @@ describe("an inbound connection", () => {
     await reading;
   });
 
-  it("ends the members of a group whose state this node took over under a new id", async () => {
+  it("stops the members of a former group whose state this node took over under a new id", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     await cluster.elect();
     await cluster.crash(1);
@@ -196,7 +196,7 @@ describe("an inbound connection", () => {
     await transport.close();
   });
 
-  it("brings a member whose disk stands still only so many answers that wait for it", async () => {
+  it("queues a limited number of writes on a member whose disk is stalled", async () => {
     const gates: Gates = {};
     await using cluster = new Cluster();
     const core = { bootstrap: { voters: [victim, me] } };
@@ -219,7 +219,7 @@ describe("an inbound connection", () => {
     await leader.close();
   });
 
-  it("may bring a leader the snapshot of the next one, which ends what he proposed", async () => {
+  it("may bring a leader the next leader's snapshot, which rejects its pending proposals", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { node } = await cluster.elect();
     cluster.network.partition([[hostOf(node.id), hostOf(me)]]);

@@ -103,7 +103,7 @@ function turns(): Promise<void> {
 
 describe("a dial", () => {
   // An abort listener on a signal that depends on others keeps both alive until one of those aborts: a leak with each dial.
-  it("leaves nothing behind that holds it in memory, whatever comes of it", async () => {
+  it("leaves no reference that keeps it in memory, for every outcome", async () => {
     const signals: AbortSignal[] = [];
     const outcomes = [new SlowConnection(), new RangeError("nobody answers")];
     const links = linksOver((signal) => {
@@ -121,7 +121,7 @@ describe("a dial", () => {
 });
 
 describe("the links to the peers", () => {
-  it("let what waits leave before they close", async () => {
+  it("send queued messages before they close", async () => {
     const { links, connection } = await connected();
     let closed = false;
     const closing = links.close().then(() => (closed = true));
@@ -132,7 +132,7 @@ describe("the links to the peers", () => {
     expect(connection.seen).toEqual(["taken", "taken", "closed"]);
   });
 
-  it("bring what elections and reads depend on past entries that are not taken", async () => {
+  it("send heartbeats while appends are blocked", async () => {
     const entries = [
       { index: logIndex(1), term: term(1), kind: "normal" as const, data: new Uint8Array(999_999) },
     ];
@@ -170,7 +170,7 @@ describe("the links to the peers", () => {
     await links.close();
   });
 
-  it("bring word of a removal, and end when anything else comes that way", async () => {
+  it("deliver verdicts, and close on any other frame", async () => {
     const verdict = { index: logIndex(7), wasRemoved: true };
     const verdicts: unknown[] = [];
     for (const { answer, seen } of [
@@ -194,7 +194,7 @@ describe("the links to the peers", () => {
     expect(verdicts).toEqual([[peer, verdict]]);
   });
 
-  it("are cut when that takes too long, those to former members too", async () => {
+  it("are destroyed when closing takes too long, also those to former members", async () => {
     const { links, connection } = await connected();
     links.retainMembers(new Set());
     await turns();

@@ -8,8 +8,8 @@ import { Register } from "../register.ts";
 const signal = new AbortController().signal;
 const listen = { host: "a", port: 7_000 };
 
-describe("a transport of a node's own", () => {
-  it("asks before every dial where the peer is", async () => {
+describe("createPeerTransport", () => {
+  it("resolves the peer's address before every dial", async () => {
     const network = createMemoryNetwork();
     const taken: string[] = [];
     for (const host of ["b", "c"]) {

@@ -34,7 +34,7 @@ const answers: readonly SnapshotAnswer[] = [
 ];
 
 describe("a snapshot's frames", () => {
-  it("come back as they went", () => {
+  it("are equal after encoding and decoding", () => {
     expect(decodeSnapshotOffer(encodeSnapshotOffer(offer))).toEqual(offer);
     for (const answer of answers) {
       expect(decodeSnapshotAnswer(encodeSnapshotAnswer(answer))).toEqual(answer);
@@ -42,7 +42,7 @@ describe("a snapshot's frames", () => {
     expect(decodeSnapshotDigest(encodeSnapshotDigest(0xffff_fffe))).toBe(0xffff_fffe);
   });
 
-  it("are refused when cut off or longer than they should be", () => {
+  it("are refused when too short or too long", () => {
     for (const answer of answers) {
       const frame = encodeSnapshotAnswer(answer);
       expect(() => decodeSnapshotAnswer(frame.subarray(0, -1))).toThrow("invalid frame");
@@ -52,7 +52,7 @@ describe("a snapshot's frames", () => {
     expect(() => decodeSnapshotDigest(new Uint8Array(3))).toThrow("invalid frame");
   });
 
-  it("never throw anything but an error of ours, whatever the bytes", () => {
+  it("throw only errors of this package for any bytes", () => {
     const decoders = [decodeSnapshotOffer, decodeSnapshotAnswer, decodeSnapshotDigest];
     const outcome = (decode: () => unknown): unknown => {
       try {

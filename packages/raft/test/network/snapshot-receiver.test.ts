@@ -39,8 +39,8 @@ async function sendWhole(cluster: Cluster, message = snapshotFrom(9)) {
   return sender.answer();
 }
 
-describe("a member that is sent a snapshot", () => {
-  it("takes it to its store and goes on from there", async () => {
+describe("a member that receives a snapshot", () => {
+  it("stores it and continues from its index", async () => {
     await using cluster = await Cluster.start([1]);
     const { node, register } = await cluster.elect();
     expect(await sendWhole(cluster)).toEqual({ type: "taken" });
@@ -49,7 +49,7 @@ describe("a member that is sent a snapshot", () => {
     expect(node.status().core).toMatchObject({ commit: 50, role: "follower", term: 90 });
   });
 
-  it("goes on where it stopped when the same sender comes again, and with another anew", async () => {
+  it("resumes the transfer from the same sender, and restarts it for another sender", async () => {
     await using cluster = await Cluster.start([1]);
     const { node } = await cluster.elect();
     const first = await offer(cluster);
@@ -73,7 +73,7 @@ describe("a member that is sent a snapshot", () => {
     await cluster.until(() => node.status().applied === 50);
   });
 
-  it("says how far it is, and counts what took force", async () => {
+  it("reports its progress, and counts installed snapshots", async () => {
     const metrics = new Registry();
     await using cluster = await Cluster.start([1], { metrics });
     const { node } = await cluster.elect();
@@ -95,7 +95,7 @@ describe("a member that is sent a snapshot", () => {
     expect(metrics.read("raft_snapshot_received_bytes_total")).toBe(size);
   });
 
-  it("takes one at a time, that of the latest term first", async () => {
+  it("receives one at a time, and prefers the latest term", async () => {
     await using cluster = await Cluster.start([1]);
     await cluster.elect();
     const first = await offer(cluster);
@@ -109,7 +109,7 @@ describe("a member that is sent a snapshot", () => {
     expect(first.isClosed).toBe(true);
   });
 
-  it("refuses one larger than the limit, and one of an earlier term, before any byte", async () => {
+  it("refuses one that is too large or from an earlier term, before any data", async () => {
     await using cluster = await Cluster.start([1], { limits: { snapshotBytesMax: size } });
     await cluster.elect();
     expect(await (await offer(cluster, snapshotFrom(9), size + 1)).answer()).toEqual(
@@ -120,7 +120,7 @@ describe("a member that is sent a snapshot", () => {
     expect(await sendWhole(cluster)).toEqual({ type: "taken" });
   });
 
-  it("asks for no data of one that it has no need of", async () => {
+  it("requests no data of a snapshot that it does not need", async () => {
     await using cluster = await Cluster.start([1]);
     await cluster.elect();
     expect(await sendWhole(cluster)).toEqual({ type: "taken" });
@@ -128,7 +128,7 @@ describe("a member that is sent a snapshot", () => {
     expect(await again.answer()).toEqual({ type: "taken" });
   });
 
-  it("refuses bytes that are not those that were sent, and begins anew", async () => {
+  it("refuses data with a wrong checksum, and starts again", async () => {
     await using cluster = await Cluster.start([1]);
     const { node, register } = await cluster.elect();
     const sender = await offer(cluster);
@@ -142,7 +142,7 @@ describe("a member that is sent a snapshot", () => {
     expect(await again.answer()).toEqual(goOn(0));
   });
 
-  it("cuts who is silent or all but silent, and frees the room of what nobody goes on with", async () => {
+  it("closes a stalled or very slow transfer, and deletes data that is not resumed", async () => {
     await using cluster = await Cluster.start([1]);
     await cluster.elect();
     const silent = await offer(cluster);
@@ -165,7 +165,7 @@ describe("a member that is sent a snapshot", () => {
     expect(await (await offer(cluster)).answer()).toEqual(goOn(0));
   });
 
-  it("lets nothing come between a snapshot and its taking force", async () => {
+  it("refuses another snapshot while one is being installed", async () => {
     const gate = withResolvers<undefined>();
     const store = createGatedStore({ install: gate.promise });
     await using cluster = await Cluster.start([1], { storage: store });
@@ -178,7 +178,7 @@ describe("a member that is sent a snapshot", () => {
     expect(await whole).toEqual({ type: "taken" });
   });
 
-  it("drops one whose sender's term is over when it is complete", async () => {
+  it("drops a snapshot if the sender's term has ended when it is complete", async () => {
     const vfs = createFaultVfs({ random: randomOf(1) });
     const store = await openFileStore({ directory: "/raft", segmentBytes: 4_096, vfs });
     await using cluster = await Cluster.start([1], { storage: store });
@@ -237,7 +237,7 @@ describe("a member whose disk is full", () => {
     return Cluster.start([1], { storage: store, ...options });
   }
 
-  it("keeps the log until there is room for a snapshot of its own, and tries now and then", async () => {
+  it("keeps the log and retries until there is space for its own snapshot", async () => {
     let full = false;
     let tries = 0;
     await using cluster = await start(
@@ -259,7 +259,7 @@ describe("a member whose disk is full", () => {
     await cluster.until(() => node.status().core.firstIndex > 40);
   });
 
-  it("says so to the sender of a snapshot, goes on, and takes it once there is room", async () => {
+  it("reports that to the sender of a snapshot, and accepts it once there is space", async () => {
     let full = false;
     await using cluster = await start(
       (operation, path) => full && operation === "write" && path.includes("snapshot"),
@@ -274,7 +274,7 @@ describe("a member whose disk is full", () => {
     await cluster.until(() => node.status().applied === 50);
   });
 
-  it("waits for room to put it in force", async () => {
+  it("waits for space to install a snapshot", async () => {
     let full = false;
     let tries = 0;
     await using cluster = await start((operation) => {
@@ -292,8 +292,8 @@ describe("a member whose disk is full", () => {
   });
 });
 
-describe("a member whose disk breaks while it takes in a snapshot", () => {
-  it("ends itself, since it can promise nothing any more", async () => {
+describe("a member whose disk fails while it receives a snapshot", () => {
+  it("stops with a failure", async () => {
     let broken = false;
     const fault = (operation: string): VfsFault | undefined =>
       broken && operation === "write" ? "EIO" : undefined;
@@ -308,40 +308,45 @@ describe("a member whose disk breaks while it takes in a snapshot", () => {
   });
 });
 
-describe("a member that crashes while it takes in a snapshot", () => {
+describe("a member that crashes while it receives a snapshot", () => {
   // One run for each operation of the disk, until a run is through before its crash.
-  it.each(["in-order", "any"] as const)("is as before or after it (%s)", async (names) => {
-    const seen = new Set<number>();
-    for (let crashAt = 1; ; crashAt += 1) {
-      let count = -1;
-      const fault = (): VfsFault | undefined => {
-        if (count >= 0) count += 1;
-        return count === crashAt ? "crash" : undefined;
-      };
-      const vfs = createFaultVfs({ random: randomOf(crashAt), names, fault });
-      const open = (disk = vfs) =>
-        openFileStore({ directory: "/raft", segmentBytes: 4_096, vfs: disk });
-      const first = await Cluster.start([1], { storage: await open() });
-      const { node } = await first.elect();
-      await first.finish(node.propose(text("before")));
-      count = 0;
-      const answer = await sendWhole(first);
-      const through = count < crashAt;
-      await first[Symbol.asyncDispose]();
-      const disk = vfs.reboot({ random: randomOf(crashAt) });
-      const store = await open(disk);
-      const stored = store.initial().snapshot?.index ?? 0;
-      seen.add(stored);
-      expect([1, 50]).toContain(stored);
-      if (answer?.type === "taken") expect(stored).toBe(50);
-      await using second = new Cluster();
-      const again = await second.add(1, { storage: store });
-      expect(await sendWhole(second)).toEqual({ type: "taken" });
-      await second.until(() => again.node.status().applied === 50);
-      expect(again.register.lines).toEqual(lines);
-      expect((await disk.list("/raft")).filter((name) => /^snapshot.*tmp$/.test(name))).toEqual([]);
-      if (through) break;
-    }
-    expect(seen).toEqual(new Set([1, 50]));
-  });
+  it.each(["in-order", "any"] as const)(
+    "has either the old state or the snapshot's (%s)",
+    async (names) => {
+      const seen = new Set<number>();
+      for (let crashAt = 1; ; crashAt += 1) {
+        let count = -1;
+        const fault = (): VfsFault | undefined => {
+          if (count >= 0) count += 1;
+          return count === crashAt ? "crash" : undefined;
+        };
+        const vfs = createFaultVfs({ random: randomOf(crashAt), names, fault });
+        const open = (disk = vfs) =>
+          openFileStore({ directory: "/raft", segmentBytes: 4_096, vfs: disk });
+        const first = await Cluster.start([1], { storage: await open() });
+        const { node } = await first.elect();
+        await first.finish(node.propose(text("before")));
+        count = 0;
+        const answer = await sendWhole(first);
+        const through = count < crashAt;
+        await first[Symbol.asyncDispose]();
+        const disk = vfs.reboot({ random: randomOf(crashAt) });
+        const store = await open(disk);
+        const stored = store.initial().snapshot?.index ?? 0;
+        seen.add(stored);
+        expect([1, 50]).toContain(stored);
+        if (answer?.type === "taken") expect(stored).toBe(50);
+        await using second = new Cluster();
+        const again = await second.add(1, { storage: store });
+        expect(await sendWhole(second)).toEqual({ type: "taken" });
+        await second.until(() => again.node.status().applied === 50);
+        expect(again.register.lines).toEqual(lines);
+        expect((await disk.list("/raft")).filter((name) => /^snapshot.*tmp$/.test(name))).toEqual(
+          [],
+        );
+        if (through) break;
+      }
+      expect(seen).toEqual(new Set([1, 50]));
+    },
+  );
 });

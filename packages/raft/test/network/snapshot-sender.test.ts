@@ -96,7 +96,7 @@ const say = (connection: Connection, answer: SnapshotAnswer) =>
   connection.send(encodeSnapshotAnswer(answer));
 
 describe("a snapshot's sender", () => {
-  it("sends from where the peer stands, and the digest of everything", async () => {
+  it("sends from the peer's offset, then the checksum of the whole snapshot", async () => {
     const offset = chunkBytes + 1;
     const got: Uint8Array[] = [];
     let digest: number | undefined;
@@ -125,7 +125,7 @@ describe("a snapshot's sender", () => {
     expect(registry.read("raft_snapshots_sent_total")).toBe(0);
   });
 
-  it("says how far it is, and counts what has arrived", async () => {
+  it("reports its progress, and counts delivered snapshots", async () => {
     const gate = withResolvers<undefined>();
     const { recorder, registry, outcomes } = await setup(
       async (connection, frames) => {
@@ -156,7 +156,7 @@ describe("a snapshot's sender", () => {
     expect(registry.read("raft_snapshot_sent_bytes_total")).toBe(data.byteLength - 1_000);
   });
 
-  it("says why the peer refused, also in the middle of the data, and spares it the next for a while", async () => {
+  it("reports the peer's reason for a refusal, also during the data, and delays the next attempt", async () => {
     let tries = 0;
     const { sender, clock, outcomes, warnings, recorder, registry } = await setup(
       async (connection, frames) => {
@@ -186,7 +186,7 @@ describe("a snapshot's sender", () => {
     expect(clock.pending).toBe(0);
   });
 
-  it("reports every end there is", async () => {
+  it("reports a failure for every early end of a transfer", async () => {
     const ends: ((connection: Connection) => Promise<void>)[] = [
       (connection) => connection.close(),
       (connection) => {
@@ -208,7 +208,7 @@ describe("a snapshot's sender", () => {
     expect(outcomes).toEqual(["1 failed"]);
   });
 
-  it("hears why the peer refused also when it could not send any more", async () => {
+  it("reads the reason for a refusal also after sending failed", async () => {
     const answers = async function* (): AsyncGenerator<Uint8Array> {
       yield encodeSnapshotAnswer({ type: "go-on", offset: 0 });
       await turns();
@@ -241,7 +241,7 @@ describe("a snapshot's sender", () => {
     expect(outcomes).toEqual([]);
   });
 
-  it("gives up a peer, or a disk of its own, that does not go on", async () => {
+  it("gives up when the peer or its own disk stalls", async () => {
     const hangs = [
       await setup(() => Promise.resolve()),
       await setup(async (connection) => say(connection, { type: "go-on", offset: 0 })),

@@ -32,14 +32,14 @@ async function livesOf(intervalEntries: number) {
   return { lines, restoredAt, acknowledged };
 }
 
-describe("a member alone that loses power", () => {
-  it("has acknowledged nothing that was not on its disk (etcd-io/etcd 14370)", async () => {
+describe("a single member that loses power", () => {
+  it("has acknowledged only durable entries (etcd-io/etcd 14370)", async () => {
     const { lines, acknowledged } = await livesOf(10_000);
     expect(acknowledged.length).toBeGreaterThan(CRASHES);
     expect(acknowledged.filter((line) => !lines.includes(line))).toEqual([]);
   });
 
-  it("starts from a state and the very place in the log that it stands for (etcd-io/etcd 11651, 13766)", async () => {
+  it("restarts from a snapshot and its exact log position, and applies no entry twice (etcd-io/etcd 11651, 13766)", async () => {
     const { lines, restoredAt, acknowledged } = await livesOf(3);
     expect(restoredAt).toHaveLength(1);
     expect(lines).toEqual([...new Set(lines)]);
@@ -47,7 +47,7 @@ describe("a member alone that loses power", () => {
   });
 });
 
-it("a group that loses power before its first election knows its members again (etcd-io/raft 370)", async () => {
+it("a group that loses power before its first election still knows its members (etcd-io/raft 370)", async () => {
   await using cluster = await createTestCluster({ seed: 1, stateMachine: () => new Register() });
   for (const { id } of cluster.members) cluster.crash(id);
   for (const { id } of cluster.members) await cluster.start(id);

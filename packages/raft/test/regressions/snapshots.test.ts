@@ -40,7 +40,7 @@ async function lagging(cluster: Cluster, storeOf: (id: number) => RaftStore) {
 }
 
 describe("a follower that needs a snapshot", () => {
-  it("takes it once, although its own log goes on past it otherwise (hashicorp/raft 697)", async () => {
+  it("installs it once, although its own log has conflicting later entries (hashicorp/raft 697)", async () => {
     await using cluster = await createTestCluster({
       seed: 1,
       stateMachine: () => new Register(),
@@ -72,7 +72,7 @@ describe("a follower that needs a snapshot", () => {
     cluster.check();
   });
 
-  it("gets the newest, when that took the place of the one to be sent (etcd-io/raft 4481b79)", async () => {
+  it("gets the newest one if that replaced the one to be sent (etcd-io/raft 4481b79)", async () => {
     const gate = withResolvers<undefined>();
     await using cluster = new Cluster();
     const { node, write, late } = await lagging(cluster, () => createSlowReader(gate.promise));
@@ -87,7 +87,7 @@ describe("a follower that needs a snapshot", () => {
     await cluster.until(() => late.register.lines.length === 101);
   });
 
-  it("gives it to the state machine once it is on the disk, not before (etcd-io/etcd 3.1.17)", async () => {
+  it("restores the state machine only after the snapshot is durable (etcd-io/etcd 3.1.17)", async () => {
     const gate = withResolvers<undefined>();
     const gates: Gates = { install: gate.promise };
     await using cluster = new Cluster();

@@ -18,8 +18,8 @@ const at = (
   ...rest,
 });
 
-describe("the rounds of catching up (thesis, 4.2.1)", () => {
-  it("end with the first that takes less than an election timeout", () => {
+describe("catch-up rounds (thesis, 4.2.1)", () => {
+  it("end with the first round that takes less than an election timeout", () => {
     const rounds = new CatchUpRounds(ROUND_MS);
     expect(rounds.update(at(0, 0))).toBe("next-round");
     expect(rounds.update(at(400, 60))).toBe("waiting");
@@ -30,14 +30,14 @@ describe("the rounds of catching up (thesis, 4.2.1)", () => {
     expect(rounds.round).toBe(2);
   });
 
-  it("do not end while the member is silent, however much it has", () => {
+  it("do not end while the member is silent, even if it has all entries", () => {
     const rounds = new CatchUpRounds(ROUND_MS);
     expect(rounds.update(at(0, 100))).toBe("next-round");
     expect(rounds.update(at(10, 100, { heardMs: 0 }))).toBe("waiting");
     expect(rounds.update(at(20, 100, { heardMs: 15 }))).toBe("caught-up");
   });
 
-  it("are given up after a time without progress, which a snapshot is that gets further than before", () => {
+  it("fail after a time without progress; a snapshot transfer that gets further counts as progress", () => {
     const rounds = new CatchUpRounds(ROUND_MS);
     rounds.update(at(0, 0));
     const sentMs = 10 * CATCH_UP_STALL_MS;
@@ -51,7 +51,7 @@ describe("the rounds of catching up (thesis, 4.2.1)", () => {
     expect(rounds.update(at(3 * sentMs, 50, again))).toBe("waiting");
   });
 
-  it("are given up when entries come faster than the member takes them", () => {
+  it("fail when entries are appended faster than the member receives them", () => {
     const rounds = new CatchUpRounds(ROUND_MS);
     for (let round = 0; round < CATCH_UP_ROUNDS_MAX; round += 1) {
       const match = round * 100;
@@ -82,7 +82,7 @@ describe("a new member", () => {
     expect(rounds[0]!.lastIndex).toBeGreaterThan(20);
   });
 
-  it("costs the quorum nothing while it does not answer, and goes on where it stands", async () => {
+  it("does not affect the quorum while it is silent, and later continues to catch up", async () => {
     await using cluster = await Cluster.start([1]);
     const { node } = await cluster.elect();
     const startedMs = cluster.clock.now();
@@ -105,7 +105,7 @@ describe("a new member", () => {
     expect((await cluster.finish(node.promoteMember(nodeId(2)))).voters).toEqual([1, 2]);
   });
 
-  it("is promoted by the next leader when its own is gone", async () => {
+  it("is promoted by the next leader when the first one fails", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const first = await cluster.elect();
     const call = first.node.addMember(nodeId(4), text(""));
@@ -123,7 +123,7 @@ describe("a new member", () => {
     expect(voters).toEqual([1, 2, 3, 4]);
   });
 
-  it("that is removed meanwhile is not added again", async () => {
+  it("is not added again if it was removed meanwhile", async () => {
     await using cluster = await Cluster.start([1]);
     const { node } = await cluster.elect();
     const call = node.addMember(nodeId(2), text(""));
@@ -137,7 +137,7 @@ describe("a new member", () => {
     });
   });
 
-  it("that was caught up and is gone is not promoted", async () => {
+  it("is not promoted if it caught up and then failed", async () => {
     await using cluster = await Cluster.start([1]);
     const { node } = await cluster.elect();
     await cluster.add(2);
@@ -153,7 +153,7 @@ describe("a new member", () => {
     expect(voters).toEqual([1, 2]);
   });
 
-  it("that refuses its snapshot stays a learner", async () => {
+  it("stays a learner if it refuses its snapshot", async () => {
     const settings = { snapshots: { intervalEntries: 5, trailingEntries: 0 } };
     await using cluster = await Cluster.start([1], settings);
     const { node } = await cluster.elect();
@@ -165,7 +165,7 @@ describe("a new member", () => {
     });
   });
 
-  it("gets a snapshot first when the log does not reach back, and stops waiting when told to", async () => {
+  it("gets a snapshot first if the log is compacted, and the wait can be aborted", async () => {
     const settings = { snapshots: { intervalEntries: 5, trailingEntries: 0 } };
     await using cluster = await Cluster.start([1], settings);
     const { node, register } = await cluster.elect();

@@ -30,8 +30,8 @@ function typesOf(events: readonly RaftNodeEvent[]): readonly string[] {
   return events.map(({ type }) => type);
 }
 
-describe("a leader whose disk stands still", () => {
-  it("keeps leading, and the others go on committing, for as long as a disk may take", async () => {
+describe("a leader whose disk is stalled", () => {
+  it("stays the leader until diskStallMs, and the others still commit", async () => {
     await using cluster = new Cluster();
     const { leader, gates } = await start(cluster);
     const { term } = leader.node.status().core;
@@ -47,7 +47,7 @@ describe("a leader whose disk stands still", () => {
     expect(await cluster.finish(call)).toMatchObject({ result: "held up@3" });
   });
 
-  it("hands leadership over when that takes too long, and follows when the disk is back", async () => {
+  it("transfers leadership after diskStallMs, and follows when the disk recovers", async () => {
     await using cluster = new Cluster();
     const { leader: old, gates } = await start(cluster);
     const release = hold(gates.get(old.node.id)!);
@@ -69,7 +69,7 @@ describe("a leader whose disk stands still", () => {
     expect(next.node.status().core.role).toBe("leader");
   });
 
-  it("keeps it when nobody can take it, and goes on when the disk is back", async () => {
+  it("stays the leader if no voter can take over, and continues when the disk recovers", async () => {
     const gates: Gates = {};
     await using cluster = await Cluster.start([1], { storage: createGatedStore(gates) });
     const alone = await cluster.elect();
@@ -82,8 +82,8 @@ describe("a leader whose disk stands still", () => {
   });
 });
 
-describe("a group whose processes stood still, as on a machine that slept", () => {
-  it("takes the time that passed for no fault of its disks, and keeps its leader", async () => {
+describe("a group whose processes were paused, as on a suspended machine", () => {
+  it("does not count the pause as a disk stall, and keeps its leader", async () => {
     await using cluster = new Cluster();
     const { leader } = await start(cluster);
     const call = leader.node.propose(text("before"));
@@ -96,8 +96,8 @@ describe("a group whose processes stood still, as on a machine that slept", () =
   });
 });
 
-describe("a follower whose disk stands still", () => {
-  it("neither disturbs the others nor is believed to hold what it does not", async () => {
+describe("a follower whose disk is stalled", () => {
+  it("does not disturb the others, and acknowledges no entry that is not durable", async () => {
     await using cluster = new Cluster();
     const { leader, gates } = await start(cluster);
     const slow = ids.find((id) => id !== leader.node.id)!;

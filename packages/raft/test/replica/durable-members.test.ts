@@ -3,7 +3,7 @@ import { bootstrapState, createRaftCore, nodeId } from "@waggle/raft-core";
 import { expect, it } from "vitest";
 import { DurableMembers } from "../../src/replica/durable-members.ts";
 
-it("members are kept once the last write that was asked for is done", () => {
+it("the members are durable once the last requested write is complete", () => {
   const id = nodeId(1);
   const initial = bootstrapState([id]);
   const core = createRaftCore({ id, initial, random: () => 0 });

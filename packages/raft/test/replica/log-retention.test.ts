@@ -35,32 +35,32 @@ function through(
   return hold.deletableUpTo(wanted, { firstIndex: logIndex(firstIndex), behind });
 }
 
-describe("the hold on the log", () => {
+describe("log retention", () => {
   const snapshots = [
     [10, 1_000],
     [20, 1_000],
     [30, 1_000],
   ] as const;
 
-  it("keeps what the furthest behind of the living needs next", () => {
+  it("keeps the entries that the slowest alive member needs next", () => {
     expect(through(snapshots, [])).toBe(30);
     expect(through(snapshots, [peer({ match: logIndex(30) })])).toBe(30);
     const two = [peer({ match: logIndex(25) }), peer({ match: logIndex(12) })];
     expect(through(snapshots, two)).toBe(12);
   });
 
-  it("keeps what comes after a snapshot on its way, and after the one that arrived", () => {
+  it("keeps the entries after a snapshot that is being sent or has arrived", () => {
     const state = "snapshot" as const;
     expect(through(snapshots, [peer({ state, pendingSnapshot: logIndex(20) })])).toBe(20);
     expect(through(snapshots, [peer({ state: "probe", next: logIndex(21) })])).toBe(20);
   });
 
-  it("keeps nothing for whom the log does not reach any more", () => {
+  it("keeps nothing for a member that needs deleted entries", () => {
     expect(through(snapshots, [peer({ match: logIndex(9) })], 11)).toBe(30);
     expect(through(snapshots, [peer({ match: logIndex(10) })], 11)).toBe(10);
   });
 
-  it("ends above the limit, for those who are that far behind only", () => {
+  it("keeps nothing for a member that is more than the limit behind, but still for the others", () => {
     const large = [
       [10, 5],
       [20, LOG_HOLD_BYTES_MAX],
@@ -75,7 +75,7 @@ describe("the hold on the log", () => {
     expect(hold.deletableUpTo(9, { firstIndex: logIndex(1), behind })).toBe(9);
   });
 
-  it("weighs what is left after the log was cut", () => {
+  it("counts only the bytes that remain after a compaction", () => {
     const hold = new LogRetention();
     const behind = [peer({ match: logIndex(20) })];
     for (const index of [10, 20, 30]) {

@@ -5,8 +5,8 @@ import { createTestCluster } from "../../src/testing/index.ts";
 import { Cluster } from "../cluster.ts";
 import { Register, text } from "../register.ts";
 
-describe("members", () => {
-  it("grow from one to three, with what they need to know of each other", async () => {
+describe("membership changes", () => {
+  it("grow a group from one to three, and deliver each member's context", async () => {
     await using cluster = await Cluster.start([1]);
     const { node, register } = await cluster.elect();
     await cluster.finish(node.propose(text("a")));
@@ -25,7 +25,7 @@ describe("members", () => {
     expect(again.voters).toEqual([1, 2, 3]);
   });
 
-  it("are removed, and told so", async () => {
+  it("remove members and inform them", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { node } = await cluster.elect();
     const gone = [...cluster.members.values()].find((member) => member.node !== node)!;
@@ -36,7 +36,7 @@ describe("members", () => {
     expect((await cluster.finish(node.removeMember(gone.node.id))).voters).toEqual(voters);
   });
 
-  it("are not removed when that would cost the quorum", async () => {
+  it("refuse a removal that would lose the quorum", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { node } = await cluster.elect();
     const [dead, living] = [1, 2, 3].filter((id) => id !== node.id);
@@ -52,7 +52,7 @@ describe("members", () => {
     expect(voters).toHaveLength(2);
   });
 
-  it("are not removed when the present ones could not decide on it, and by a leader only", async () => {
+  it("refuse a removal without a quorum of the present members, and on a follower", async () => {
     await using cluster = await Cluster.start([1, 2], { core: { checkQuorum: false } });
     const { node } = await cluster.elect();
     const other = nodeId(3 - node.id);
@@ -68,7 +68,7 @@ describe("members", () => {
     );
   });
 
-  it("change one after the other when asked at once", async () => {
+  it("run one after the other when they are requested together", async () => {
     await using cluster = await Cluster.start([1]);
     const { node } = await cluster.elect();
     await cluster.add(2);
@@ -78,7 +78,7 @@ describe("members", () => {
     expect(node.status().core.confState.voters).toEqual([1, 2, 3]);
   });
 
-  it("are known to be as wanted only to a leader", async () => {
+  it("are refused on a follower, even if they would change nothing", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const leader = (await cluster.elect()).node.id;
     const { node } = cluster.get([1, 2, 3].find((id) => id !== leader)!);
@@ -93,7 +93,7 @@ describe("members", () => {
     }
   });
 
-  it("change from where the last leader left them, though the next one has not heard of that yet", async () => {
+  it("start from the last leader's changes, even if the new leader has not applied them yet", async () => {
     await using cluster = await createTestCluster({ seed: 5, stateMachine: () => new Register() });
     const first = await cluster.elected();
     const others = cluster.members.filter((member) => member !== first);

@@ -22,8 +22,8 @@ async function cutOff(cluster: TestCluster<Register>) {
   return { old, call };
 }
 
-describe("finding out what became of a proposal", () => {
-  it("says that it was applied, on any member", async () => {
+describe("outcomeOf", () => {
+  it("reports applied on any member", async () => {
     await using cluster = await createTestCluster({ seed: 1, stateMachine: () => new Register() });
     const leader = await cluster.elected();
     const giveUp = new AbortController();
@@ -37,7 +37,7 @@ describe("finding out what became of a proposal", () => {
     }
   });
 
-  it("says that it is lost once no leader can have it", async () => {
+  it("reports lost once no leader can commit the entry", async () => {
     await using cluster = await createTestCluster({ seed: 2, stateMachine: () => new Register() });
     const { old, call } = await cutOff(cluster);
     const { place } = await cluster.settle(call);
@@ -49,7 +49,7 @@ describe("finding out what became of a proposal", () => {
     expect(next.stateMachine.lines).toEqual(["b"]);
   });
 
-  it("waits while it can still be decided either way, and says so when that takes too long", async () => {
+  it("waits while the outcome is open, and times out", async () => {
     await using cluster = await createTestCluster({ seed: 3, stateMachine: () => new Register() });
     const leader = await cluster.elected();
     for (const { id } of cluster.members) if (id !== leader.id) cluster.network.cut(leader.id, id);
@@ -62,7 +62,7 @@ describe("finding out what became of a proposal", () => {
     expect(await cluster.settle(failureOf(asked))).toMatchObject({ code: "timeout" });
   });
 
-  it("does not ask on and on for what its term has not decided", async () => {
+  it("times out for an entry that its term has not decided, also on a single member", async () => {
     // Alone, so that no answer is ever waited for when the time is up.
     const stateMachine = () => new Register();
     await using cluster = await createTestCluster({ seed: 5, members: 1, stateMachine });
@@ -73,7 +73,7 @@ describe("finding out what became of a proposal", () => {
     expect(error).toMatchObject({ code: "timeout" });
   });
 
-  it("says that the log does not go back that far", async () => {
+  it("reports forgotten if the entry was compacted", async () => {
     await using cluster = await createTestCluster({
       seed: 4,
       snapshots: { intervalEntries: 5, trailingEntries: 0 },
@@ -88,7 +88,7 @@ describe("finding out what became of a proposal", () => {
 });
 
 describe("a stale read", () => {
-  it("says where the member is, and how long ago it heard of the leader", async () => {
+  it("returns the applied index and the time since the last message from the leader", async () => {
     await using cluster = await createTestCluster({ seed: 6, stateMachine: () => new Register() });
     const leader = await cluster.elected();
     expect(leader.node.readStale()).toEqual({ index: 2, leaderHeardMs: 0 });
@@ -102,8 +102,8 @@ describe("a stale read", () => {
   });
 });
 
-describe("a state machine that is slow", () => {
-  it("has a limited number of entries before it; more are refused until it has caught up", async () => {
+describe("a slow state machine", () => {
+  it("has a limited queue; further proposals are refused until it catches up", async () => {
     await using cluster = await createTestCluster({
       seed: 7,
       members: 1,

@@ -16,7 +16,7 @@ const limits = {
 
 const silent = recorderOf(new VirtualClock());
 
-it("proposals are settled also when handing them over breaks", async () => {
+it("proposals are settled also when the core throws", async () => {
   const proposals = new Proposals(limits, silent);
   const call = proposals.add(text("a"), undefined);
   const breaks = () =>
@@ -37,7 +37,7 @@ it("a proposal is refused when another entry was committed in its place", async 
   await expect(call).rejects.toMatchObject({ code: "leadership-lost", outcome: "refused" });
 });
 
-it("a proposal of unknown outcome says where it stands", async () => {
+it("a proposal with an unknown outcome reports its place", async () => {
   const proposals = new Proposals(limits, silent);
   const calls = ["a", "b"].map((each) => proposals.add(text(each), undefined));
   proposals.flush(() => ({ index: 5, term: term(2) }));
@@ -74,7 +74,7 @@ it("proposals are measured until they are committed and until they have their re
   expect(registry.observed("raft_proposal_result_seconds")).toEqual([0.01]);
 });
 
-it("proposals cost no look at the clock while nothing is measured", async () => {
+it("proposals do not read the clock when there are no metrics", async () => {
   const clock = new VirtualClock();
   const looks = vi.spyOn(clock, "now");
   const proposals = new Proposals(limits, recorderOf(clock));
@@ -87,7 +87,7 @@ it("proposals cost no look at the clock while nothing is measured", async () => 
 });
 
 // Clients with little patience would otherwise put any number of writes before a disk that stands still.
-it("a proposal whose caller gave it up counts until its entry is decided", async () => {
+it("an aborted proposal counts towards the limits until its entry is decided", async () => {
   const proposals = new Proposals({ ...limits, pendingProposalsMax: 1 }, silent);
   const giveUp = new AbortController();
   const call = proposals.add(text("a"), giveUp.signal);

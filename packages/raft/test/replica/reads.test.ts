@@ -7,7 +7,7 @@ import { Reads } from "../../src/replica/reads.ts";
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-it("does not hold on to reads that timed out while the state machine stands still", async () => {
+it("releases reads that timed out while the state machine hangs", async () => {
   const reads = new Reads({ random: () => 0, retryTicks: 10 });
   const signals: WeakRef<AbortSignal>[] = [];
   for (let nowMs = 0; nowMs < 20; nowMs += 1) {

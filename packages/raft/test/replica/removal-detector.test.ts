@@ -31,8 +31,8 @@ function setup(confState: ConfState, hearsLeader = true) {
   return { detector, seen, hear, verdictOn };
 }
 
-describe("the word that a node is no member", () => {
-  it("counts about an entry after which it was one, and not from who is behind that", () => {
+describe("a verdict that a node is not a member", () => {
+  it("counts only if its index is not below an entry at which the node was a member", () => {
     const { detector, seen, hear } = setup(confStateOf([1, 2, 3]));
     hear(2, 9);
     expect(detector.isRemoved).toBe(false);
@@ -42,7 +42,7 @@ describe("the word that a node is no member", () => {
     expect(seen).toEqual(["removed at 12", "probe 3"]);
   });
 
-  it("says nothing to a joiner that does not know of its addition, whoever the members are", () => {
+  it("is ignored by a joining node that does not know of its addition", () => {
     for (const confState of [confStateOf([]), confStateOf([2, 3])]) {
       const { detector, hear, verdictOn } = setup(confState);
       hear(2, 1_000);
@@ -56,7 +56,7 @@ describe("the word that a node is no member", () => {
     }
   });
 
-  it("counts for a joiner that a leader has sent entries, as of what that one had committed", () => {
+  it("counts for a joining node from the commit index of its first append", () => {
     const { detector, hear } = setup(confStateOf([2, 3]));
     detector.joinedBy(logIndex(50));
     hear(2, 49);
@@ -65,7 +65,7 @@ describe("the word that a node is no member", () => {
     expect(detector.isRemoved).toBe(true);
   });
 
-  it("counts for any joiner from who has seen it removed", () => {
+  it("counts for any joining node if the peer has seen its removal", () => {
     const { detector, verdictOn } = setup(confStateOf([1, 2]));
     detector.changed(logIndex(11), confStateOf([1, 2], { learners: [nodeId(3)] }));
     detector.changed(logIndex(12), confStateOf([1, 2]));
@@ -76,7 +76,7 @@ describe("the word that a node is no member", () => {
     expect(joiner.detector.isRemoved).toBe(true);
   });
 
-  it("is needed no more when the log says so; a joint change removes once it is over", () => {
+  it("is not needed when the log has the removal; a joint change removes when it is left", () => {
     const { detector, seen, verdictOn } = setup(confStateOf([1, 2, 3]));
     detector.changed(
       logIndex(11),
@@ -89,7 +89,7 @@ describe("the word that a node is no member", () => {
     expect(verdictOn(1)).toEqual({ index: 99, wasRemoved: true });
   });
 
-  it("is asked for, of voters and learners, by who hears no leader", () => {
+  it("is requested from voters and learners by a node that hears no leader", () => {
     const learner = confStateOf([2, 3], { learners: [me] });
     const voter = confStateOf([1, 2], { learners: [nodeId(3)] });
     for (const confState of [learner, voter]) {
@@ -124,7 +124,7 @@ async function untilEnded(cluster: TestCluster<Register>, { node, id }: TestMemb
 const refused = { code: "not-a-member", outcome: "refused" };
 
 describe("a removed member", () => {
-  it("ends as soon as the others know, and refuses calls from its removal on", async () => {
+  it("stops as soon as the others know of the removal, and refuses calls before that", async () => {
     await using cluster = await create(3);
     const leader = await cluster.elected();
     const gone = follower(cluster, leader);
@@ -145,7 +145,7 @@ describe("a removed member", () => {
     expect(gone.node.status().state).toBe("removed");
   });
 
-  it("that was cut off meanwhile is told by the others, voter or learner", async () => {
+  it("is informed by the others if it was partitioned, as a voter or learner", async () => {
     await using cluster = await create(3);
     const leader = await cluster.elected();
     const voter = follower(cluster, leader);
@@ -167,7 +167,7 @@ describe("a removed member", () => {
     expect(leader.node.status().core).toMatchObject({ role: "leader", term });
   });
 
-  it("that knows no voter any more is told by a learner", async () => {
+  it("is informed by a learner if it knows no remaining voter", async () => {
     await using cluster = await create(3);
     const leader = await cluster.elected();
     const [gone, other] = cluster.members.filter((member) => member !== leader);
@@ -185,7 +185,7 @@ describe("a removed member", () => {
     await untilEnded(cluster, gone!);
   });
 
-  it("that never got as far as its own addition is told by who has seen it go", async () => {
+  it("is informed by a peer that saw its removal, even if it never saw its own addition", async () => {
     await using cluster = await create(3);
     const leader = await cluster.elected();
     for (let count = 0; count < 30; count += 1) {
@@ -206,7 +206,7 @@ describe("a removed member", () => {
     await untilEnded(cluster, joiner);
   });
 
-  it("that leads gives its own removal a result, and the others their news", async () => {
+  it("resolves its own removal if it is the leader, and the others elect a new one", async () => {
     await using cluster = await create(3);
     const leader = await cluster.elected();
     const { voters } = await cluster.settle(leader.node.removeMember(leader.id));
@@ -216,7 +216,7 @@ describe("a removed member", () => {
     await cluster.settle(next.node.propose(text("a")));
   });
 
-  it("leaves only who can do without it, also after a loss of power", async () => {
+  it("stops only when the removal is durable on the remaining member", async () => {
     await using cluster = await create(2);
     const leader = await cluster.elected();
     const left = follower(cluster, leader);
@@ -227,7 +227,7 @@ describe("a removed member", () => {
     await cluster.elected();
   });
 
-  it("votes for those who would find no leader without it", async () => {
+  it("still votes for members that need it to elect a leader", async () => {
     await using cluster = await create(4);
     const leader = await cluster.elected();
     const [gone, ...others] = cluster.members.filter((member) => member !== leader);
@@ -246,7 +246,7 @@ describe("a removed member", () => {
     await untilEnded(cluster, gone!);
   });
 
-  it("that is started again ends again, by its log", async () => {
+  it("stops again after a restart, because its log has the removal", async () => {
     await using cluster = await create(3);
     const leader = await cluster.elected();
     const gone = follower(cluster, leader);

@@ -19,8 +19,8 @@ function confStates({ events }: Member): readonly ConfState[] {
   return events.flatMap((event) => (event.type === "members" ? [event.confState] : []));
 }
 
-describe("a new member in the place of another", () => {
-  it("takes over a dead one's vote, and the group has as many voters all the time", async () => {
+describe("replaceMember", () => {
+  it("replaces a dead voter, and the number of voters never changes", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { leader, dead, other } = await loseOne(cluster);
     const joined = await cluster.add(4);
@@ -40,7 +40,7 @@ describe("a new member in the place of another", () => {
     await cluster.finish(leader.node.propose(text("a")));
   });
 
-  it("is refused without a quorum, with the figures, and before anything has changed", async () => {
+  it("is refused without a quorum, names the numbers, and changes nothing", async () => {
     await using cluster = await Cluster.start([1, 2, 3], { core: { checkQuorum: false } });
     const { leader, dead, other } = await loseOne(cluster);
     await cluster.add(4);
@@ -52,7 +52,7 @@ describe("a new member in the place of another", () => {
     expect(leader.node.status().core).toMatchObject({ confState: { learners: [] } });
   });
 
-  it("is refused where that would change how many vote", async () => {
+  it("is refused if it would change the number of voters", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { node } = await cluster.elect();
     const other = nodeId([1, 2, 3].find((id) => id !== node.id)!);
@@ -63,7 +63,7 @@ describe("a new member in the place of another", () => {
     expect(node.status().core.confState).toMatchObject({ voters: [1, 2, 3], learners: [] });
   });
 
-  it("goes on with the next leader where the last one stood", async () => {
+  it("continues on the next leader", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { leader, dead, other } = await loseOne(cluster);
     const call = leader.node.replaceMember(dead, four);
@@ -81,7 +81,7 @@ describe("a new member in the place of another", () => {
     expect(await node.replaceMember(dead, four)).toMatchObject({ voters });
   });
 
-  it("is completed by the next leader when its own dies between the two groups", async () => {
+  it("is completed by the next leader when the leader fails in the joint configuration", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { leader, dead, other } = await loseOne(cluster);
     await cluster.add(4);
@@ -98,7 +98,7 @@ describe("a new member in the place of another", () => {
     await cluster.until(() => back.node.status().core.confState.votersOutgoing.length === 0);
   });
 
-  it("may take over from the leader, who steps down then", async () => {
+  it("can replace the leader, which then steps down", async () => {
     await using cluster = await Cluster.start([1, 2, 3]);
     const { node } = await cluster.elect();
     await cluster.add(4);

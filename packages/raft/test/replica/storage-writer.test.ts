@@ -62,8 +62,8 @@ function createBench() {
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-describe("writing without waiting", () => {
-  it("gives the store all that is asked for at once", () => {
+describe("the storage writer", () => {
+  it("passes all requests to the store without waiting", () => {
     const { writer, appends } = createBench();
     for (const index of [1, 2, 3]) writer.write(request({ entries: [entry(index)] }), true);
     expect(appends.map(({ batch }) => batch.entries[0]?.index)).toEqual([1, 2, 3]);
@@ -71,7 +71,7 @@ describe("writing without waiting", () => {
     expect(writer.pendingBytes).toBe(30);
   });
 
-  it("reports in the order of the requests, whatever ends first", async () => {
+  it("reports in the order of the requests, even if they complete in another order", async () => {
     const { writer, appends, done } = createBench();
     const requests = [1, 2, 3].map((index) => request({ entries: [entry(index)] }));
     for (const each of requests) writer.write(each, true);
@@ -85,7 +85,7 @@ describe("writing without waiting", () => {
     expect(writer.pendingBytes).toBe(0);
   });
 
-  it("holds answers that need no write of their own behind the writes before them", async () => {
+  it("holds responses that need no write until the earlier writes are complete", async () => {
     const { writer, appends, done } = createBench();
     const first = request({ entries: [entry(1)] });
     const answersOnly = request({});
@@ -98,7 +98,7 @@ describe("writing without waiting", () => {
     expect(done).toEqual([first, answersOnly]);
   });
 
-  it("puts a snapshot in force after all before it, and writes what follows only then", async () => {
+  it("installs a snapshot after all earlier writes and before all later ones", async () => {
     const { writer, appends, installs, done } = createBench();
     writer.write(request({ entries: [entry(1)] }), true);
     writer.write(request({ snapshot, hardState }), true);
@@ -121,7 +121,7 @@ describe("writing without waiting", () => {
     expect(done).toHaveLength(3);
   });
 
-  it("says how long the oldest write has been waiting for its sync", async () => {
+  it("reports how long the oldest write has waited for its sync", async () => {
     const { writer, clock, appends } = createBench();
     writer.write(request({ hardState }), false);
     clock.advance(100);
@@ -135,7 +135,7 @@ describe("writing without waiting", () => {
     expect(writer.waitingMs).toBe(0);
   });
 
-  it("measures each write from the moment that it was asked for", async () => {
+  it("measures each write from the time of its request", async () => {
     const { writer, clock, registry, appends } = createBench();
     writer.write(request({ entries: [entry(1), entry(2)] }), true);
     clock.advance(30);
@@ -149,7 +149,7 @@ describe("writing without waiting", () => {
     expect(registry.observed("raft_append_bytes")).toEqual([20, 10]);
   });
 
-  it("waits for room on the disk, and writes all again that relied on it, in the same order", async () => {
+  it("waits for disk space, and repeats the failed write and all later ones in order", async () => {
     const { writer, clock, appends, done, failures } = createBench();
     const [first, ...later] = [1, 2, 3, 4].map((index) => request({ entries: [entry(index)] }));
     for (const each of [first!, ...later]) writer.write(each, true);
@@ -174,7 +174,7 @@ describe("writing without waiting", () => {
     expect(writer.pendingRequests).toBe(0);
   });
 
-  it("waits for room also around a snapshot, which it puts in force once", async () => {
+  it("waits for disk space also around a snapshot, and installs it once", async () => {
     const { writer, clock, appends, installs, done, failures } = createBench();
     const requests = [
       request({ entries: [entry(1)] }),
@@ -202,7 +202,7 @@ describe("writing without waiting", () => {
     expect(failures).toEqual([]);
   });
 
-  it("tries nothing again once it is stopped", async () => {
+  it("does not retry after it is stopped", async () => {
     const { writer, clock, appends } = createBench();
     writer.write(request({ entries: [entry(1)] }), true);
     writer.stop();
@@ -211,7 +211,7 @@ describe("writing without waiting", () => {
     expect(clock.pending).toBe(0);
   });
 
-  it("reports nothing that comes after a write that failed", async () => {
+  it("reports no write that follows a failed one", async () => {
     const { writer, appends, done, failures } = createBench();
     writer.write(request({ entries: [entry(1)] }), true);
     writer.write(request({ entries: [entry(2)] }), true);

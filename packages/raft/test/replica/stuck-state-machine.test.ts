@@ -3,8 +3,8 @@ import { withResolvers } from "../../src/internal/with-resolvers.ts";
 import { createTestCluster } from "../../src/testing/index.ts";
 import { Register, text } from "../register.ts";
 
-describe("a member whose state machine is stuck while snapshots come in", () => {
-  it("leaves no proposal without an outcome that a snapshot goes past", async () => {
+describe("a member whose state machine hangs while snapshots arrive", () => {
+  it("settles every proposal that a snapshot covers", async () => {
     await using cluster = await createTestCluster({
       seed: 1,
       snapshots: { intervalEntries: 5, trailingEntries: 0 },

@@ -22,8 +22,8 @@ async function nextLeader(cluster: Cluster, old: Member): Promise<Member> {
   return cluster.get(cluster.leader!.id);
 }
 
-describe("a leader that stops in good order", () => {
-  it("brings what is proposed to its end, and the next one writes at once", async () => {
+describe("a leader that stops gracefully", () => {
+  it("completes pending proposals, and the next leader accepts writes at once", async () => {
     const traces: RaftTrace[] = [];
     await using cluster = await Cluster.start(ids, {
       core: { trace: (trace) => traces.push(trace) },
@@ -46,7 +46,7 @@ describe("a leader that stops in good order", () => {
     cluster.members.delete(leader.node.id);
   });
 
-  it("refuses what is proposed meanwhile, soundly, and takes it again if nobody took over", async () => {
+  it("refuses proposals during the transfer, and accepts them again if the transfer fails", async () => {
     await using cluster = await Cluster.start(ids);
     const leader = await cluster.elect();
     const others = ids.filter((id) => id !== leader.node.id);
@@ -70,7 +70,7 @@ describe("a leader that stops in good order", () => {
     expect(next.register.lines).toEqual(["kept", "taken again"]);
   });
 
-  it("goes without when there is nobody to hand over to, or nobody who answers", async () => {
+  it("stops without a transfer if no other voter exists or answers", async () => {
     await using alone = await Cluster.start([1]);
     const single = await alone.elect();
     const startedMs = alone.clock.now();

@@ -59,7 +59,7 @@ async function* inPieces(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
 }
 
 describe("client sessions", () => {
-  it("apply a command once, however often it is proposed, and answer as the first time", async () => {
+  it("apply a repeated command once, and return the first result", async () => {
     const line = new Line();
     const session = await openSession(line);
     const command = session.command(text("a"));
@@ -70,7 +70,7 @@ describe("client sessions", () => {
     expect(line.register.lines).toEqual(["a"]);
   });
 
-  it("do so also within one batch", async () => {
+  it("apply a command once that is repeated within one batch", async () => {
     const line = new Line();
     const session = await openSession(line);
     const { bytes } = session.command(text("a"));
@@ -90,7 +90,7 @@ describe("client sessions", () => {
     expect(line.register.lines).toEqual(["a", "b"]);
   });
 
-  it("keep no more results than they may, and take the command once there is room", async () => {
+  it("keep a limited number of results, and accept the command once there is room", async () => {
     const line = new Line({ resultsPerSessionMax: 2 });
     const session = await openSession(line);
     const commands = ["a", "b", "c"].map((each) => session.command(text(each)));
@@ -104,7 +104,7 @@ describe("client sessions", () => {
     expect(session.open).toBe(0);
   });
 
-  it("are held up by a command that nobody gives up, until somebody does", async () => {
+  it("stay full until the client gives up an open command", async () => {
     const line = new Line({ resultsPerSessionMax: 2 });
     const session = await openSession(line);
     const lost = session.command(text("lost"));
@@ -118,7 +118,7 @@ describe("client sessions", () => {
     await expect(lost.propose(line)).rejects.toMatchObject({ code: "result-discarded" });
   });
 
-  it("give every client a result of its own, which it may change", async () => {
+  it("give each client its own copy of a result", async () => {
     const machine = withSessions(answering(() => [{ total: 1 }]));
     const line: Proposer = {
       propose: async (data) => {
@@ -132,7 +132,7 @@ describe("client sessions", () => {
     expect(await command.propose(line)).toEqual({ total: 1 });
   });
 
-  it("answer null where JSON has no word for the result, and live on", async () => {
+  it("return null for a result that JSON cannot represent, and stay open", async () => {
     const results = [1n, () => 1, undefined, Number.NaN];
     const machine = withSessions(answering(() => [results.shift()]));
     const session = 7;
@@ -144,7 +144,7 @@ describe("client sessions", () => {
     }
   });
 
-  it("end the one that was used longest ago when there are too many", async () => {
+  it("close the least recently used session when there are too many", async () => {
     const line = new Line({ sessionsMax: 2 });
     const [first, second] = [await openSession(line), await openSession(line)];
     await first.command(text("a")).propose(line);
@@ -160,7 +160,7 @@ describe("client sessions", () => {
     expect(await third.command(text("e")).propose(line)).toBe("e@9");
   });
 
-  it("refuse what is no envelope, and a snapshot without sessions", async () => {
+  it("refuse an invalid envelope, and a snapshot without sessions", async () => {
     const line = new Line();
     const { result } = await line.propose(text("x"));
     expect(isRaftSessionError(result) && result.code).toBe("malformed");
@@ -168,7 +168,7 @@ describe("client sessions", () => {
     await expect(line.machine.restore(5, plain)).rejects.toMatchObject({ code: "malformed" });
   });
 
-  it("have envelopes that any bytes are, or are not", () => {
+  it("decode any bytes to an envelope that encodes to the same bytes, or to none", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         const envelope = decodeEnvelope(bytes);
@@ -192,7 +192,7 @@ const steps = fc.array(
 );
 
 describe("a state machine with sessions", () => {
-  it("has each command's effect once, whatever is proposed again and when it is restored", async () => {
+  it("applies each command once, with any retries and restores", async () => {
     await fc.assert(
       fc.asyncProperty(steps, async (script) => {
         const line = new Line();
@@ -230,7 +230,7 @@ describe("a state machine with sessions", () => {
 });
 
 describe("sessions in a group", () => {
-  it("make retries safe while leaders come and go", async () => {
+  it("make retries safe across changes of leader", async () => {
     for (const seed of [1, 2, 3]) {
       const registers = new Map<number, Register>();
       await using cluster = await createTestCluster({

@@ -49,7 +49,7 @@ const EXPECTED_COVERAGE = [
   "write: transfer-in-progress, refused",
 ];
 
-test(`${SEEDS} seeds: whole replicas keep their promises under faults, and live after them`, async () => {
+test(`${SEEDS} seeds: replicas are safe under faults, and make progress after them`, async () => {
   const failures: string[] = [];
   const coverage = new Set<string>();
   for (let seed = 1; seed <= SEEDS; seed += 1) {
@@ -62,7 +62,7 @@ test(`${SEEDS} seeds: whole replicas keep their promises under faults, and live 
   // Takes seconds on an idle core; the limit is for machines that do a lot else.
 }, 360_000);
 
-test("a seed gives the same run twice, event by event, however fast the machine is", async () => {
+test("a seed gives the same events twice, at any machine speed", async () => {
   let realMs = 0;
   let stepMs = 0;
   const now = vi.spyOn(performance, "now").mockImplementation(() => (realMs += stepMs));

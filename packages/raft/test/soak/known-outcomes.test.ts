@@ -30,7 +30,7 @@ function drawHistory(random: Random): ClientOperation[] {
   });
 }
 
-test("a history is linearizable with the outcomes that were found if and only if it was without", () => {
+test("a history is linearizable with the known outcomes exactly if it is without them", () => {
   const random = createRandom(1);
   const counts = { linearizable: 0, violation: 0, undecided: 0 };
   for (let count = 0; count < HISTORIES; count += 1) {
@@ -42,7 +42,7 @@ test("a history is linearizable with the outcomes that were found if and only if
   expect(Math.min(counts.linearizable, counts.violation)).toBeGreaterThan(HISTORIES / 10);
 });
 
-test("a lost write, a write out of nothing and a stale read are violations", () => {
+test("a lost write, a value that was never written and a stale read are violations", () => {
   const write = operation({ kind: "write", value: "a" }, true, [0, 1]);
   const maybe = operation({ kind: "write", value: "b" }, undefined, [2, 3]);
   const read = (found: string, at: number) => operation({ kind: "read" }, found, [at, at + 1]);
@@ -53,7 +53,7 @@ test("a lost write, a write out of nothing and a stale read are violations", () 
   expect(kindOf(write, maybe, read("b", 4), read("a", 6))).toBe("violation");
 });
 
-test("a compare-and-set that found something else has read it", () => {
+test("a failed compare-and-set counts as a read", () => {
   const write = operation({ kind: "write", value: "a" }, true, [0, 1]);
   const swap = (found: string) =>
     operation({ kind: "compare-and-set", expected: "x", value: "b" }, found, [2, 3]);

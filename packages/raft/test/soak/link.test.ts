@@ -33,7 +33,7 @@ async function setUp() {
   return { link, dial, until, close, got: () => got };
 }
 
-test("a cut link holds what is sent, also on new connections, and a healed one brings it", async () => {
+test("a cut link holds data, also on new connections, and delivers it when healed", async () => {
   const { link, dial, until, close, got } = await setUp();
   const first = await dial();
   first.write("1");
@@ -54,7 +54,7 @@ test("a cut link holds what is sent, also on new connections, and a healed one b
   close();
 });
 
-test("a reset breaks the connections, and new ones pass", async () => {
+test("a reset breaks open connections, and allows new ones", async () => {
   const { link, dial, until, close } = await setUp();
   const first = await dial();
   first.write("1");

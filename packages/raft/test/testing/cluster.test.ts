@@ -16,14 +16,14 @@ async function run(seed: number): Promise<{ digest: string; lines: readonly stri
 }
 
 describe("a simulated cluster", () => {
-  it("runs production code through crashes, the same to the bit for the same seed", async () => {
+  it("runs production code through crashes, identically for the same seed", async () => {
     const first = await run(7);
     expect(first.lines).toEqual(["a", "b", "c", "d"]);
     expect(await run(7)).toEqual(first);
     expect((await run(8)).digest).not.toBe(first.digest);
   });
 
-  it("hears nothing more of a process that crashed: no leader hands over then", async () => {
+  it("delivers nothing from a crashed process, so a crashed leader makes no transfer", async () => {
     await using cluster = await createTestCluster({ seed: 1, stateMachine: () => new Register() });
     const { id } = await cluster.elected();
     const crashedMs = cluster.nowMs;

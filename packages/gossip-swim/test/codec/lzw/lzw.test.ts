@@ -55,7 +55,7 @@ const anyBytes = fc
     });
   });
 
-test("compresses as the rules say, and back", () => {
+test("compresses as LZW specifies, and decompresses the result", () => {
   const short = fc.uint8Array({ maxLength: 50, max: 3 });
   fc.assert(
     fc.property(fc.oneof(short, anyBytes), (bytes) => {
@@ -82,7 +82,7 @@ test("decompresses up to a limit", () => {
   expect(decompressLzw(compressed, 4999)).toBe("too-large");
 });
 
-test("goes on without new strings when there is no clear code", () => {
+test("continues without new table entries when there is no clear code", () => {
   // 4 000 times the letter 0, then the last string that got a number; each in as many bits as are due.
   const bits: number[] = [];
   const put = (code: number, width: number) => {

@@ -28,7 +28,7 @@ test("writes what Go would write", () => {
   );
 });
 
-test("reads what it wrote, and refers to nothing in it", () => {
+test("reads what it wrote, and keeps no reference to the input", () => {
   fc.assert(
     fc.property(packetMessage, (message) => {
       const bytes = Buffer.from(encodeMessage(message));
@@ -40,7 +40,7 @@ test("reads what it wrote, and refers to nothing in it", () => {
   );
 });
 
-test("reads every form that Go's decoder takes", () => {
+test("reads every form that Go's decoder accepts", () => {
   const forms = structMessage
     .filter(isWhole)
     // What is ours is in maps only.
@@ -114,13 +114,13 @@ test.each([
   ["with nil for versions", "a356736e c0"],
   ["with versions of 0", "a356736e a6000000000000"],
   ["with more of them, and the first 0", "a356736e a700000000000001"],
-])("an announcement %s gets memberlist's own", (_, versions) => {
+])("an announcement %s gets memberlist's default versions", (_, versions) => {
   const body = `a441646472 a47f000001 ${key.node} a161 ${versions}`;
   const { messages } = decodePacket(hex(`04 8${versions === "" ? 2 : 3} ${body}`));
   expect(messages).toMatchObject([{ announcement: { versions: hex("010502000000") } }]);
 });
 
-test("of more versions than there are, the first count", () => {
+test("ignores extra version bytes", () => {
   const { messages } = decodePacket(
     hex(`04 83 a441646472 a47f000001 ${key.node} a161 a356736e a701050203040507`),
   );

@@ -33,7 +33,7 @@ const values = fc.letrec<{ any: Writable }>((tie) => ({
   ),
 })).any;
 
-test("any value comes back as it was, and ends where it ends", () => {
+test("any value is equal after encoding and decoding, and its length is exact", () => {
   fc.assert(
     fc.property(values, (value) => {
       const bytes = pack(value);
@@ -56,7 +56,7 @@ test("Go's other encodings are read, and unused fields are skipped", () => {
   expect(read("93d40102e0c0")).toEqual([undefined, undefined, undefined]);
 });
 
-test("any bytes are a value or a CodecError, however deep they claim to be", () => {
+test("any bytes give a value or a CodecError, at any nesting depth", () => {
   const error = expect.objectContaining({ name: "CodecError" }) as Error;
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {

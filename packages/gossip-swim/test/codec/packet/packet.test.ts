@@ -46,7 +46,7 @@ test("packs as many parts as one byte can count, and no more", () => {
   expect(() => packParts([nackBytes, new Uint8Array(0)])).toThrow("no bytes");
 });
 
-test("earlier packets stay as they are while later ones are made", () => {
+test("earlier packets are not overwritten by later ones", () => {
   const messages = Array.from({ length: 2000 }, (_, sequence): PacketMessage => ({
     type: "nack",
     sequence,
@@ -57,7 +57,7 @@ test("earlier packets stay as they are while later ones are made", () => {
   expect(packets.map((packet) => decodePacket(packet).messages[0])).toEqual(messages);
 });
 
-test("the checksum is that of the platform", () => {
+test("the checksum equals the platform's CRC-32", () => {
   fc.assert(
     fc.property(fc.uint8Array({ minLength: 1, maxLength: 100 }), (packet) => {
       const finished = finishPacket(packet, { crc: true, compress: false });
@@ -78,19 +78,19 @@ test.each([
   ["the last part is cut off", "07 03 0009 0009 000a", 2, 1],
   ["all but the first are cut off", "07 03 0009 ffff 0009", 1, 2],
   ["one is empty", "07 03 0009 0000 0009", 2, 1],
-])("takes the other parts when %s", (_, header, understood, dropped) => {
+])("keeps the other parts when %s", (_, header, understood, dropped) => {
   const packet = Uint8Array.of(...hex(header), ...nackBytes, ...nackBytes, ...nackBytes);
   const messages = Array.from({ length: understood }, () => nack);
   expect(decodePacket(packet)).toMatchObject({ messages, dropped });
 });
 
-test("an empty part does not spoil a compressed one behind it", () => {
+test("an empty part does not break a compressed part after it", () => {
   const user = compressed(userOf(1000));
   const packet = Uint8Array.of(7, 2, 0, 0, 0, user.length, ...user);
   expect(decodePacket(packet)).toMatchObject({ messages: [{ type: "user" }], dropped: 1 });
 });
 
-test("wrappers may stand in each other, but not without end", () => {
+test("wrappers can be nested to a limited depth", () => {
   const packet = packParts([nackBytes, userOf(2000)]);
   const [once, twice] = [compressed(packet), packParts([compressed(packet), nackBytes])];
   expect(decodePacket(once).messages).toHaveLength(2);
@@ -99,7 +99,7 @@ test("wrappers may stand in each other, but not without end", () => {
   expect(decodePacket(fourfold)).toMatchObject({ messages: [nack, nack, nack], dropped: 1 });
 });
 
-test("a checksum counts at the outermost place only", () => {
+test("a checksum is accepted only as the outermost wrapper", () => {
   const checked = finishPacket(nackBytes, { crc: true, compress: false });
   expect(decodePacket(packParts([checked, nackBytes]))).toMatchObject({
     messages: [nack],
@@ -111,7 +111,7 @@ test("a checksum counts at the outermost place only", () => {
   expect(() => decodePacket(checked.subarray(0, 5))).toThrow("checksum");
 });
 
-test("decompresses no more than a packet holds, all parts together", () => {
+test("limits the decompressed size of all parts of a packet together", () => {
   const half = compressed(userOf(packetInflatedBytesMax / 2 - 1));
   expect(decodePacket(packParts([half, half]))).toMatchObject({ dropped: 0 });
   expect(decodePacket(packParts([half, half, half, nackBytes]))).toMatchObject({ dropped: 1 });
@@ -123,7 +123,7 @@ test("decompresses no more than a packet holds, all parts together", () => {
   );
 });
 
-test("takes a limited number of messages, and counts the others", () => {
+test("accepts a limited number of messages, and counts the others", () => {
   const many = packParts(Array.from({ length: 255 }, () => nackBytes));
   const { messages, dropped } = decodePacket(packParts([many, many, many]));
   expect(messages).toHaveLength(packetMessagesMax);

@@ -56,7 +56,7 @@ test("a message is decoded from any chunks when its last byte arrives", () => {
   );
 });
 
-test("reads entries in every form that Go's decoder takes", () => {
+test("reads entries in every form that Go's decoder accepts", () => {
   const entry = entryOf("a\udc80", "suspect");
   const forms = fc.array(anyStruct(entryStruct(entry), { trailing: false }), { maxLength: 5 });
   fc.assert(
@@ -70,12 +70,12 @@ test("reads entries in every form that Go's decoder takes", () => {
   );
 });
 
-test("an extension is drawn right", () => {
+test("an extension is encoded as type, kind, length and body", () => {
   const message: StreamMessage = { type: "extension", kind: 3, body: ascii("hi") };
   expect(encodeStream(message, { compress: false })).toEqual(hex("d0 03 00000002 6869"));
 });
 
-test("passes over members that make no sense, and counts them", () => {
+test("skips invalid members, and counts them", () => {
   const bad = [
     entryOf(""),
     entryOf("x".repeat(129)),
@@ -95,7 +95,7 @@ test("passes over members that make no sense, and counts them", () => {
   expect(readInChunks(bytes, [50])?.reader.dropped).toBe(4);
 });
 
-test("ignores what follows the message, or an error", () => {
+test("ignores bytes after the message or after an error", () => {
   const bytes = encodeStream({ type: "user", payload: ascii("hello") }, { compress: false });
   const reader = createStreamReader({ bytesMax: bytes.length });
   expect(reader.push(Uint8Array.of(...bytes, ...bytes))).toEqual({
@@ -108,7 +108,7 @@ test("ignores what follows the message, or an error", () => {
   expect(failed.push(bytes)).toBeUndefined();
 });
 
-test("takes a message of just the allowed length, compressed or not", () => {
+test("accepts a message of exactly the maximum length, compressed or not", () => {
   for (const compress of [false, true]) {
     const bytes = encodeStream({ type: "user", payload: new Uint8Array(500) }, { compress });
     const plainLength = 1 + 1 + 11 + 3 + 500;
@@ -137,14 +137,14 @@ test.each([
   ["too long a reason", `0d81 a54572726f72 da1001 ${"61".repeat(4097)}`, "too-large"],
   ["another algorithm", `0982 a4416c676f01 ${hello}`, "unsupported"],
   ["a compressed message without an end", "0981 a3427566 a4 00010e08", "truncated"],
-])("refuses %s, as soon as it is there", (_, digits, code) => {
+])("refuses %s as soon as it arrives", (_, digits, code) => {
   const refusal = expect.objectContaining({ code }) as Error;
   expect(() => createStreamReader({ bytesMax: 2 * userBytesMax }).push(hex(digits))).toThrow(
     refusal,
   );
 });
 
-test("reads a large state in time that grows with its length only", () => {
+test("reads a large state in linear time", () => {
   const entries = Array.from({ length: 1000 }, (_, member) => entryOf(`node-${member}`));
   const userState = new Uint8Array(20_000).fill(7);
   const message: StreamMessage = {

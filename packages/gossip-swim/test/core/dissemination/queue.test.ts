@@ -12,14 +12,14 @@ function take(queue: BroadcastQueue, roomBytes: number, limit: number): Uint8Arr
   return parts;
 }
 
-test("how often each node sends a rumour", () => {
+test("the retransmit limit depends on the size of the cluster", () => {
   const limitsOf = (profile: SwimProfile) =>
     [2, 9, 10, 99, 100, 1000, 10_000].map((n) => retransmitLimit(n, profileConfig(profile)));
   expect(limitsOf("memberlist")).toEqual([4, 4, 8, 8, 12, 16, 20]);
   expect(limitsOf("lan")).toEqual([4, 4, 8, 8, 11, 13, 16]);
 });
 
-test("a newer rumour about the same member takes the place of the older", () => {
+test("a newer rumour about the same member replaces the older one", () => {
   const queue = new BroadcastQueue();
   queue.put("a", part(10, 1));
   take(queue, 100, 4);
@@ -28,7 +28,7 @@ test("a newer rumour about the same member takes the place of the older", () => 
   expect(queue.size).toBe(1);
 });
 
-test("those sent least often go first, and what does not fit is passed over", () => {
+test("rumours that were sent least often go first, and those that do not fit are skipped", () => {
   const queue = new BroadcastQueue();
   queue.put("old", part(10, 1));
   take(queue, 12, 4);

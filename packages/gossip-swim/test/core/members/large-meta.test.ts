@@ -43,7 +43,7 @@ test("large meta is announced by a digest, fetched from its owner, and reported 
   expect(other.core.member("owner")!.meta).toEqual(large);
 });
 
-test("large meta that did not come is asked for again, until it is there or no longer announced", () => {
+test("missing large meta is requested again until it arrives or is no longer announced", () => {
   const node = setup();
   const marker = announcedMeta(large);
   const [first] = fetches(node.receive("b", alive("b", 1, { meta: marker })));
@@ -71,7 +71,7 @@ function passAnswering(node: ReturnType<typeof setup>): Effect[] {
   return effects;
 }
 
-test("what comes of a member that is gone by now is kept, and no news of it", () => {
+test("large meta of a member that has left meanwhile is stored without an event", () => {
   const node = setup();
   const [fetch] = fetches(node.receive("b", alive("b", 1, { meta: announcedMeta(large) })));
   node.receive("b", { type: "dead", name: "b", incarnation: 1, from: "b" });
@@ -81,7 +81,7 @@ test("what comes of a member that is gone by now is kept, and no news of it", ()
   expect(node.core.member("b")!.meta).toEqual(large);
 });
 
-test("up to 512 bytes are announced as they are, for everybody to read", () => {
+test("meta of up to 512 bytes is announced directly", () => {
   const node = setup();
   const announced = (bytes: number): number => {
     node.run((core, now) => core.update({ meta: large.subarray(0, bytes) }, now));
@@ -91,7 +91,7 @@ test("up to 512 bytes are announced as they are, for everybody to read", () => {
   expect([512, 513].map(announced)).toEqual([512, 14]);
 });
 
-test("so many members are asked at once, the others when one has answered", () => {
+test("the number of concurrent fetches is limited; the others wait", () => {
   const node = setup();
   const meta = announcedMeta(large);
   const many = Array.from({ length: 12 }, (_, n) => alive(`m${n}`, 1, { meta }));

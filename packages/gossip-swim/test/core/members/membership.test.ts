@@ -9,7 +9,7 @@ const dead = (name: string, from: string, incarnation = 1) =>
 const suspect = (name: string, from: string, incarnation = 1) =>
   ({ type: "suspect", name, incarnation, from }) as const;
 
-test("a goodbye learned from an exchange counts at once; what a peer holds dead is only suspected", () => {
+test("a leave from a state exchange counts at once; a death from it is only a suspicion", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"), alive("d"));
   const answer = node.stream(
@@ -20,7 +20,7 @@ test("a goodbye learned from an exchange counts at once; what a peer holds dead 
   expect(states).toEqual(["left", "suspect", undefined, undefined]);
 });
 
-test("a refutation ends the suspicion, and says how long it lasted", () => {
+test("a refutation ends the suspicion, and reports its duration", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"));
   node.receive("b", suspect("c", "b"));
@@ -38,7 +38,7 @@ test("a refutation ends the suspicion, and says how long it lasted", () => {
   });
 });
 
-test("a suspicion is explained: accuser, confirmations, duration and outcome", () => {
+test("a suspicion reports accuser, confirmations, duration and outcome", () => {
   const node = setup({ lastPing: false, suspicionConfirmations: 2 });
   node.receive("b", alive("b"), alive("c"), alive("d"), alive("e"));
   expect(node.core.explain("c")).toBeUndefined();
@@ -94,7 +94,7 @@ test("an address may change with a newer announcement, never with an old one", (
   expect(sent(probe)[0]).toBe("new-b < ping b");
 });
 
-test("the same address in the other width is no other address, and is passed on as it came", () => {
+test("an address in 4 and in 16 bytes is the same address, and is forwarded as received", () => {
   const node = setup();
   node.receive("b", alive("b"));
   const { ip, ...rest } = says("b", 2);
@@ -143,7 +143,7 @@ test("newcomers beyond the limit are ignored, unless a dead member can make room
   expect(sent(node.pass(400)).filter((line) => line.includes("dead c"))).toEqual([]);
 });
 
-test("dead members are forgotten after their time", () => {
+test("dead members are forgotten after a timeout", () => {
   const node = setup({ deadRetentionMs: 10_000 });
   node.receive("b", alive("b"));
   node.receive("b", dead("b", "b"));
@@ -165,7 +165,7 @@ test("a member that rejoins through members that forgot it learns the incarnatio
   expect(told(node.receive("c", alive("c", 4)))).toEqual(["join"]);
 });
 
-test("an application may keep members out, one by one or a whole cluster", () => {
+test("an application can refuse single members or a whole cluster", () => {
   const node = setup(
     {},
     {
@@ -181,7 +181,7 @@ test("an application may keep members out, one by one or a whole cluster", () =>
   expect(new Set(node.core.members().map(({ name }) => name))).toEqual(new Set(["a", "b", "d"]));
 });
 
-test("the hook that accepts a member sees no meta that is still to be fetched", () => {
+test("the hook that accepts a member does not get meta that is not fetched yet", () => {
   const seen: Uint8Array[] = [];
   const decide = ({ name, meta }: Member): boolean => name === "b" || seen.push(meta) > 0;
   const hooks = {
@@ -195,7 +195,7 @@ test("the hook that accepts a member sees no meta that is still to be fetched", 
   expect(seen).toEqual([new Uint8Array(0), new Uint8Array(0), new Uint8Array(0)]);
 });
 
-test("a member known through a peer of another make is found to be one of ours once ours tell", () => {
+test("support for extensions is learned later for a member first reported by another implementation", () => {
   const node = setup();
   const isKin = () =>
     node.core.requestExtension("b", { kind: 16, body: Uint8Array.of(1) }, node.now()) !== undefined;
@@ -207,7 +207,7 @@ test("a member known through a peer of another make is found to be one of ours o
   expect(isKin()).toBe(true);
 });
 
-test("a member that restarted unnoticed is made to outbid what it said in its last life", () => {
+test("a member with other meta at the same incarnation is suspected, so that it raises its incarnation", () => {
   const node = setup();
   node.receive("b", alive("b", 1, { meta: Uint8Array.of(1) }), alive("c"));
   expect(sent(node.receive("c", alive("b", 1, { meta: Uint8Array.of(1) })))).toEqual([]);

@@ -12,7 +12,7 @@ function setup(seed: number, members: number): MemberOrder {
 const anybody = () => true;
 const nothing = () => undefined;
 
-test("every lap has each member once, in changing order", () => {
+test("every round has each member once, in changing order", () => {
   const order = setup(1, 8);
   const laps = Array.from({ length: 6 }, () =>
     Array.from({ length: 8 }, () => order.next(anybody, nothing)!),
@@ -30,7 +30,7 @@ test("with two members, the other one has every turn; a single member has no tar
   expect(setup(1, 0).next(anybody, nothing)).toBeUndefined();
 });
 
-test("a sample has different members, and all of them if asked for enough; so has what is taken in turn", () => {
+test("sample and take return distinct members, and all of them if the count is large enough", () => {
   fc.assert(
     fc.property(fc.nat(1000), fc.nat(40), fc.nat(25), (seed, members, count) => {
       const order = setup(seed, members);
@@ -43,7 +43,7 @@ test("a sample has different members, and all of them if asked for enough; so ha
   );
 });
 
-test("each lap has exactly the present members, after any joins and removals", () => {
+test("each round has exactly the present members, after any joins and removals", () => {
   const change = fc.record({ isAdded: fc.boolean(), at: fc.nat(30), turns: fc.nat(10) });
   fc.assert(
     fc.property(fc.nat(1000), fc.array(change, { maxLength: 40 }), (seed, changes) => {

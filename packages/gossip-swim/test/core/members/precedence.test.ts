@@ -13,7 +13,7 @@ const table: readonly (readonly [MemberState, "suspect" | "dead", string])[] = [
   ["left", "dead", "ignore ignore ignore"],
 ];
 
-test.each(table)("held %s, accused as %s: %s", (state, type, expected) => {
+test.each(table)("a member that is %s, accused as %s: %s", (state, type, expected) => {
   const verdicts = [4, 5, 6].map((incarnation) =>
     judgeAccusation({ state, incarnation: 5 }, { type, incarnation }),
   );

@@ -24,7 +24,7 @@ test("counts follow states and removals", () => {
   expect(roster.find("m0")).toBeDefined();
 });
 
-test("a slot is used again once nobody holds its name, also where rosters share a directory", () => {
+test("a slot is reused once no roster has its name, also when rosters share a directory", () => {
   const directory = new Directory();
   const [one, two] = [fill(directory), fill(directory)];
   const { end } = directory;
@@ -40,7 +40,7 @@ test("a slot is used again once nobody holds its name, also where rosters share 
   expect(directory.end).toBe(end);
 });
 
-test("two rosters have the same digest exactly when they hold the same living members", () => {
+test("two rosters have the same digest exactly if they have the same alive members", () => {
   const state = fc.constantFrom<MemberState>("alive", "suspect", "dead", "left");
   const change = fc.record({ at: fc.nat(3), state, incarnation: fc.integer({ min: 1, max: 3 }) });
   const changes = fc.array(change, { maxLength: 12 });
@@ -71,7 +71,7 @@ test("two rosters have the same digest exactly when they hold the same living me
   );
 });
 
-test("digests differ where a member is held with other meta under the same incarnation", () => {
+test("digests differ if a member has other meta at the same incarnation", () => {
   const [one, two] = [fill(), fill()];
   const renewed = says("m1", 1, { meta: Uint8Array.of(1) });
   one.setAnnouncement(one.find("m1")!, renewed);

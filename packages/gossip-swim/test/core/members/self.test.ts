@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { addressOf, alive, held, ping, pushPull, sent, setup, told } from "../one-core.ts";
 
-test("a node refutes suspicion and death with a higher incarnation, and repeats itself to the deaf", () => {
+test("a node refutes suspicion and death with a higher incarnation, and again after a stale accusation", () => {
   const node = setup();
   node.receive("b", alive("b"));
   const suspicion = { type: "suspect", name: "a", incarnation: 1, from: "b" } as const;
@@ -18,7 +18,7 @@ test("a node refutes suspicion and death with a higher incarnation, and repeats 
   expect(sent(node.pass(300))).toContain("b < alive a 10");
 });
 
-test("its own words in the mouths of others are no news; older or other ones are answered as they need", () => {
+test("a node ignores its own announcement, and refutes one with other meta or a higher incarnation", () => {
   const node = setup();
   node.receive("b", alive("b"));
   node.receive("b", alive("a", 1));
@@ -56,14 +56,14 @@ test("new meta and a new address are announced; the meta is copied", () => {
   expect(sent(node.pass(300))).toContain("b < alive a 2");
 });
 
-test("a ping over a stream is answered when it is for this node, or for nobody by name", () => {
+test("a ping over a stream is answered if it names this node or no node", () => {
   const node = setup();
   expect(node.stream(ping("", "b"))).toMatchObject({ type: "ack", sequence: 5 });
   expect(node.stream(ping("a", "b"))).toMatchObject({ type: "ack", sequence: 5 });
   expect(node.stream(ping("old-name", "b"))).toBeUndefined();
 });
 
-test("two bearers of one name: answers are rationed and the conflict is reported", () => {
+test("a name conflict is reported, and refutations are rate-limited", () => {
   const node = setup();
   let incarnation = 10;
   const events: string[] = [];
@@ -77,7 +77,7 @@ test("two bearers of one name: answers are rationed and the conflict is reported
   expect(conflicts).toBeLessThanOrEqual(11);
 });
 
-test("a peer that bears this node's name is reported when it joins", () => {
+test("a peer with this node's name is reported when it joins", () => {
   const node = setup();
   node.stream(pushPull(held("alive", "a")));
   expect(told(node.run(() => undefined))).toEqual([]);
@@ -95,7 +95,7 @@ test("a member that left ignores refutations, and declares no member dead", () =
   expect(sent(effects).filter((line) => / < ping | < dead c /.test(line))).toEqual([]);
 });
 
-test("a refutation comes with the answer to the accuser's ping, however much else waits", () => {
+test("a refutation is sent with the ack to the accuser, even if the queue is long", () => {
   const node = setup();
   for (let n = 0; n < 200; n += 1) node.receive("b", alive(`one of many newcomers, ${n}`));
   const suspicion = { type: "suspect", name: "a", incarnation: 1, from: "b" } as const;

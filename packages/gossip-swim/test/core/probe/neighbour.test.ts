@@ -5,7 +5,7 @@ import { Roster } from "../../../src/core/members/roster.ts";
 import { Neighbour } from "../../../src/core/probe/neighbour.ts";
 import { says } from "../one-core.ts";
 
-test("everybody has one neighbour, and is one's: a ring, whatever came and went", () => {
+test("neighbours form a ring after any joins and removals", () => {
   const change = fc.record({ at: fc.nat(9), isAlive: fc.boolean() });
   fc.assert(
     fc.property(fc.array(change, { maxLength: 30 }), (changes) => {

@@ -44,7 +44,7 @@ test("an accused member is probed at once, and gets the accusation first", () =>
   expect(lines.slice(0, 2)).toEqual(["c < suspect c 1 by a", "c < ping c"]);
 });
 
-test("a member is probed once at a time, and so many members at once", () => {
+test("a member has one probe at a time, and concurrent probes are limited", () => {
   const node = setup();
   const names = Array.from({ length: 70 }, (_, n) => `m${n}`);
   node.receive("m0", ...names.slice(0, 35).map((name) => alive(name)));
@@ -62,7 +62,7 @@ test("a member is probed once at a time, and so many members at once", () => {
   ]);
 });
 
-test("a verdict concerns the incarnation that was probed, none that came since", () => {
+test("the result of a probe applies only to the probed incarnation", () => {
   const node = setup();
   node.receive("b", alive("b"));
   node.run((core, now) => core.probeNow("b", now));
@@ -70,7 +70,7 @@ test("a verdict concerns the incarnation that was probed, none that came since",
   expect(told(node.pass(1000))).not.toContain("suspect");
 });
 
-test("a stream is tried when the ping is not answered: its ack counts, another's does not", () => {
+test("a stream is tried when a ping gets no ack; only the ack of that member counts", () => {
   for (const [offset, verdict] of [
     [0, "alive"],
     [1, "suspect"],
@@ -91,7 +91,7 @@ test("a stream is tried when the ping is not answered: its ack counts, another's
   }
 });
 
-test("a stream that is tried late has no time left, and not less than none", () => {
+test("a stream that is opened late gets a timeout of 0, not a negative one", () => {
   const node = setup({ streamProbe: true, stallMs: Infinity });
   node.receive("b", alive("b"));
   node.run((core, now) => core.probeNow("b", now));
@@ -100,7 +100,7 @@ test("a stream that is tried late has no time left, and not less than none", () 
   expect(tried).toMatchObject([{ to: addressOf("b"), timeoutMs: 0 }]);
 });
 
-test("a relay pings at the address it knows itself, passes an ack on once, or says that none came", () => {
+test("a relay pings the address that it knows, and forwards one ack or sends a nack", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"));
   const aimed = { ...helpPing("c", "b", 77), ip: says("victim").ip };
@@ -118,7 +118,7 @@ test("a relay pings at the address it knows itself, passes an ack on once, or sa
   expect(nacks).toEqual([{ type: "nack", sequence: 78 }]);
 });
 
-test("only for so many pings of others an ack is waited for", () => {
+test("the number of pending indirect pings is limited", () => {
   const node = setup();
   node.receive("b", alive("b"), alive("c"));
   const relayed = Array.from(
@@ -131,7 +131,7 @@ test("only for so many pings of others an ack is waited for", () => {
   expect(isPassedOn(relayed[1]!)).toBe(true);
 });
 
-test("silent helpers speak against this node's own health, those that say nack do not, also when they are late", () => {
+test("silent relays worsen this node's health score; nacks do not, even late ones", () => {
   const health = (nacksAfterMs: number | undefined): number => {
     const node = setup({ indirectProbes: 2 });
     node.receive("b", alive("b"), alive("c"), alive("d"));

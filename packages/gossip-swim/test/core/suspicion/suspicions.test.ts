@@ -27,7 +27,7 @@ test("independent accusers shorten the suspicion; repeated and anonymous ones do
   expect(timeToDeath(["b", "d", "e"], scaled)).toBe(3000);
 });
 
-test("members that are dead or left confirm nothing, and give a suspect no more time", () => {
+test("members that are dead or left do not extend the time of a suspicion", () => {
   const timeAmong = (gone: readonly string[]): number => {
     const node = setup({ confirmAtOnce: false, lastPing: false });
     node.receive("b", ...["b", "c", ...gone].map((name) => alive(name)));
@@ -80,7 +80,7 @@ test("a suspect gets a last ping; when it answers it is not declared dead", () =
   expect(node.core.member("c")!.state).toBe("dead");
 });
 
-test("an answer saves a suspect also when it comes after the verdict of its probe", () => {
+test("an ack clears a suspect even if it arrives after its probe has ended", () => {
   // Among so many, none but the probes made here are of the suspect.
   const known = Array.from({ length: 40 }, (_, n) => says(`m${n}`));
   const node = setup({ confirmAtOnce: false, suspicionConfirmations: 0 }, { known });
@@ -115,7 +115,7 @@ test("a member whose process is gone can be suspected at once, and may refute", 
   expect(node.core.member("c")!.state).toBe("alive");
 });
 
-test("many suspects at once: each that answers its last ping lives", () => {
+test("with many suspects, each one that answers its last ping stays alive", () => {
   const node = setup();
   const names = Array.from({ length: 150 }, (_, n) => `m${n}`);
   node.receive("x", ...names.map((name) => alive(name)));

@@ -8,7 +8,7 @@ test("the time falls with the logarithm of the confirmations (Lifeguard, section
   expect(times).toEqual([30_000, 16_000, 7810, 2000, 2000]);
 });
 
-test("bounds grow with the logarithm of the cluster; memberlist's are its own", () => {
+test("the bounds grow with the logarithm of the cluster size, and equal memberlist's in its profile", () => {
   const [lan, memberlist] = [profileConfig("lan"), profileConfig("memberlist")];
   expect(suspicionBounds(5, lan)).toEqual({ minMs: 4800, maxMs: 19_200, confirmationsMax: 2 });
   expect(suspicionBounds(10_000, lan)).toMatchObject({ minMs: 6000, maxMs: 24_000 });

@@ -20,7 +20,7 @@ test("a dead member is tried again, one that left is not", () => {
   expect(new Set(asked(node.pass(aWhileMs)))).toEqual(new Set(["b"]));
 });
 
-test("an address of join is tried again until a member is known there", () => {
+test("a join address is retried until a member is known there", () => {
   const node = setup(config);
   let ids: number[] = [];
   node.run((core, now) => (ids = core.join([addressOf("seed")], now)));
@@ -48,7 +48,7 @@ test("a host name is looked up again until its address belongs to a member", () 
   expect(new Set(lookedUp())).toEqual(new Set(["seed"]));
 });
 
-test("so many exchanges at once, so many addresses remembered, and each once", () => {
+test("concurrent exchanges and remembered addresses are limited, and addresses are not duplicated", () => {
   const node = setup({ ...config, reconnectIntervalMs: 100 });
   const join = (hosts: readonly string[]): number => {
     let ids: number[] = [];

@@ -10,7 +10,7 @@ const streams = (effects: readonly Effect[]) =>
 
 const quiet = { probeIntervalMs: 1e6, reconnectIntervalMs: Infinity, syncIntervalMs: 1000 };
 
-test("now and then states are exchanged with a living member", () => {
+test("states are exchanged periodically with an alive member", () => {
   const node = setup(quiet);
   node.receive("b", alive("b"), alive("c"));
   node.receive("b", { type: "dead", name: "c", incarnation: 1, from: "b" });
@@ -39,7 +39,7 @@ test("full state exchanges become rarer as the cluster grows", () => {
   expect(few / many).toBeLessThan(5.5);
 });
 
-test("members that make no sense in what a peer adds are counted, and the others taken", () => {
+test("invalid members in a peer's additions are counted, and the others are accepted", () => {
   const node = setup();
   const push = (body: Uint8Array) => node.stream({ type: "extension", kind: 3, body });
   const state = pushPull(held("alive", "b"), held("alive", "x".repeat(129)));
@@ -63,7 +63,7 @@ function compare(node: Node, other: Node): readonly StreamMessage[] {
   return said;
 }
 
-test("two of this package compare digests: nothing more is said when they agree, else what differs", () => {
+test("two nodes of this package compare digests, and exchange only the parts that differ", () => {
   const everybody = Array.from({ length: 300 }, (_, n) => says(`m${n}`));
   const known = [...everybody, says("peer", 1, { extensions: 1 })];
   const [node, other] = [setup(quiet, { known }), setup(quiet, { known })];
@@ -97,7 +97,7 @@ test("a state too large for a stream is sent in part, itself first", () => {
   expect(entries.length).toBeLessThan(300);
 });
 
-test("the application's state travels with the members'", () => {
+test("the application's state is exchanged with the members", () => {
   const merged: [Uint8Array, boolean][] = [];
   const node = setup(
     {},
@@ -113,7 +113,7 @@ test("the application's state travels with the members'", () => {
   expect(merged).toEqual([[Uint8Array.of(9), true]]);
 });
 
-test("what an application adds to states is exchanged with those of this package too", () => {
+test("the application's state is also exchanged between nodes of this package", () => {
   const known = [says("b", 1, { extensions: 1 })];
   const node = setup(quiet, { known, hooks: { userState: () => Uint8Array.of(7) } });
   const [exchange] = streams(node.pass(1200));

@@ -13,12 +13,12 @@ const at = (x: number, more: Partial<Coordinate> = {}): Coordinate => {
   return { ...origin, vector: [x, 0, 0, 0, 0, 0, 0, 0], ...more };
 };
 
-test("a new member is where Serf's agents begin, byte for byte", () => {
+test("the initial coordinate equals that of Serf, byte for byte", () => {
   expect(encodeCoordinate(origin)).toEqual(captured);
   expect(decodeCoordinate(captured)).toEqual(origin);
 });
 
-test("any coordinate arrives as it was", () => {
+test("any coordinate is equal after encoding and decoding", () => {
   const number = fc.double({ noNaN: true, noDefaultInfinity: true });
   const size = fc.double({ min: 0, noNaN: true, noDefaultInfinity: true });
   const vector = fc.array(number, { minLength: 8, maxLength: 8 });
@@ -30,7 +30,7 @@ test("any coordinate arrives as it was", () => {
   );
 });
 
-test("a distance is the way, both heights, and the adjustments unless they make it negative", () => {
+test("a distance adds both heights, and the adjustments unless they make it negative", () => {
   const a = at(0.01, { height: 0.002, adjustment: 0.001 });
   const b = at(-0.02, { height: 0.003 });
   expect(distance(a, b)).toBeCloseTo(0.036, 12);

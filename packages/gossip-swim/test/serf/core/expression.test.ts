@@ -37,7 +37,7 @@ const groupOf = (inner: fc.Arbitrary<string>): fc.Arbitrary<string> =>
 const atom = fc.constantFrom(...atoms);
 const expressions = rowOf(fc.oneof(atom, groupOf(rowOf(fc.oneof(atom, groupOf(rowOf(atom)))))));
 
-test("it finds what the platform's engine finds", () => {
+test("matches the same texts as the platform's engine", () => {
   const texts = fc.string({ unit: fc.constantFrom("a", "b", "é", ".", "-", "]"), maxLength: 5 });
   fc.assert(
     fc.property(expressions, fc.boolean(), texts, (inner, isWhole, text) => {
@@ -48,7 +48,7 @@ test("it finds what the platform's engine finds", () => {
   );
 });
 
-test("expressions on which others hang take a moment, or are given up", () => {
+test("expressions with catastrophic backtracking finish quickly or are given up", () => {
   const text = `${"a".repeat(500)}b`;
   expect(occursIn(text, "^(a+)+$")).toBe(false);
   expect(occursIn(text, "^(a|a)*(a|aa)*.*.*.*b$")).toBe(true);
@@ -59,7 +59,7 @@ test("expressions on which others hang take a moment, or are given up", () => {
   expect(() => occursIn(text, "(".repeat(9000))).toThrow(tooLarge);
 });
 
-test("what only Go knows, or nobody, is refused", () => {
+test("syntax that is invalid or specific to Go is refused", () => {
   for (const expression of [
     "(",
     ")",

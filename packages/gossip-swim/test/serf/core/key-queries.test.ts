@@ -60,14 +60,14 @@ test("an impossible call fails with a reason, and changes nothing", () => {
   expect(ring.list()).toEqual([base64(1)]);
 });
 
-test("a list of keys is cut where an answer ends", () => {
+test("a list of keys is truncated to the size of a response", () => {
   const ring = createKeyRing(Array.from({ length: 16 }, (_, n) => keyOf(n)));
   const cut = ask("_serf_list-keys", ring, undefined, 400);
   expect(cut).toMatchObject({ message: "truncated: the first 6 of 16 keys", primary: base64(0) });
   expect(cut?.keys).toEqual(ring.list().slice(0, 6));
 });
 
-test("other queries are not its business", () => {
+test("other queries are ignored", () => {
   expect(ask("_serf_ping", undefined)).toBeUndefined();
   expect(ask("toString", undefined)).toBeUndefined();
 });

@@ -57,7 +57,7 @@ test("an old Serf that sends no name is found by its address; an unknown sender 
   expect(ask({ SourceNode: "x" }).answers).toEqual([]);
 });
 
-test("filters let through whom they name, or whose tag they match", () => {
+test("filters select members by name or tag", () => {
   const through = (...Filters: Uint8Array[]) => ask({ Filters }).answers.toSorted();
   expect(through(filter(0, ["c", "x"]))).toEqual(["c hi"]);
   expect(through(filter(1, { Tag: "is", Expr: "^b$" }))).toEqual(["b hi"]);
@@ -66,7 +66,7 @@ test("filters let through whom they name, or whose tag they match", () => {
   expect(through(filter(9, ["b"]))).toEqual([]);
 });
 
-test("an answer also goes through others when that is asked for, and arrives as it was", () => {
+test("a response is also relayed unchanged through other members if that is requested", () => {
   const { answers } = ask({ RelayFactor: 2, Flags: IS_DIRECT }, ["a", "b", "c", "d"]);
   expect(answers).toEqual(["b hi", "b hi", "b hi"]);
 });
@@ -86,7 +86,7 @@ test("a query about a name is answered with the known member, unless it is about
   expect(about("x").answers).toEqual([]);
 });
 
-test("the ping of Serf wants an ack and no more; keys are listed, and their change is told", () => {
+test("Serf's ping query gets only an ack; keys are listed, and key changes are reported", () => {
   expect(ask({ Name: "_serf_ping", Flags: WANTS_ACK | IS_DIRECT }).answers).toEqual(["b ack"]);
   const keys = ask({ Name: "_serf_list-keys", Flags: IS_DIRECT });
   expect(keys.payload[0]).toBe(serfTypes.keyResponse);

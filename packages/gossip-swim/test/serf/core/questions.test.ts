@@ -33,14 +33,14 @@ test("all members answer, this one too, and each passes the query on once", () =
   expect(nodes["a"]!.passedOn).toBe(0);
 });
 
-test("only those answer whom it is for", () => {
+test("only members that match the filters answer", () => {
   expect(ask({ wantsAck: false, names: ["b", "x"] }).answers).toEqual(["b hi"]);
   const tags = { is: "^[ac]$" };
   expect(ask({ wantsAck: false, tags }).answers.toSorted()).toEqual(["a hi", "c hi"]);
   expect(ask({ wantsAck: false, tags, names: ["b", "c"] }).answers).toEqual(["c hi"]);
 });
 
-test("an answer that comes several ways counts once", () => {
+test("a response that arrives on several paths counts once", () => {
   const { answers } = ask({ relays: 2, names: ["b"] });
   expect(answers).toEqual(["b ack", "b hi"]);
 });

@@ -4,7 +4,7 @@ import { Recent } from "../../../src/serf/core/recent.ts";
 
 const recent = () => new Recent<string>((a, b) => a === b);
 
-test("a message counts once; another of the same time too", () => {
+test("a repeated message counts once; another message with the same time also counts", () => {
   const events = recent();
   expect([events.add(3, "a"), events.add(3, "a"), events.add(3, "b")]).toEqual([true, false, true]);
   expect(events.add(4, "a")).toBe(true);

@@ -22,7 +22,7 @@ test("a member that disappears has left if it announced that, and has failed oth
   expect([a.spread, c.spread]).toEqual([1, 1]);
 });
 
-test("a goodbye that was not announced is a failure, until the word comes after it", () => {
+test("a member that leaves unannounced is failed, and becomes left when its intent arrives", () => {
   const { a, b } = createSerfCluster("a", "b") as Record<"a" | "b", SerfNode>;
   const word = b.serf.leave();
   a.swim("leave", "b");
@@ -71,7 +71,7 @@ test("a member is leaving, whether a peer's state or the leave message arrives f
   expect(statusIn(a, "b")).toBe("leaving");
 });
 
-test("a restarted node learns that it had left, and says that it is back", () => {
+test("a restarted node learns that it had left, and announces its join", () => {
   const { a, b } = createSerfCluster("a", "b") as Record<"a" | "b", SerfNode>;
   a.serf.handleMessage(b.serf.leave(), 0);
   a.swim("leave", "b");
@@ -106,7 +106,7 @@ test("messages that are too large for gossip are handled, but not forwarded", ()
   expect(b.told).toEqual([]);
 });
 
-test("damaged messages and states are taken, or refused with a CodecError", () => {
+test("damaged messages and states are accepted, or refused with a CodecError", () => {
   const { a, b } = createSerfCluster("a", "b") as Record<"a" | "b", SerfNode>;
   const fields: WritableFields = {
     ...{ Addr: Uint8Array.of(10, 0, 0, 1), DestAddr: { IP: "abcd", Port: 7946 }, DestName: "b" },

@@ -52,7 +52,7 @@ test("an intent that comes before its member is applied to it", () => {
   expect(statuses.all).toEqual([["b", expect.objectContaining({ status: "leaving", time: 7 })]]);
 });
 
-test("a peer's state of the same time tells why a member is gone, and not that one is leaving", () => {
+test("a peer's leave of the same time turns failed into left, but does not affect an alive member", () => {
   const failed = heldAs("failed");
   expect(failed.handleStateIntent(intent("join", 5), 0)).toBe("old");
   expect(failed.handleStateIntent(intent("leave", 5), 0)).toBe("left");

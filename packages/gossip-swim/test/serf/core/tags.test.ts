@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { decodeTags, encodeTags, hasTags } from "../../../src/serf/core/tags.ts";
 import { hex } from "../../codec/captures.ts";
 
-test("tags are written as Serf has them, and read", () => {
+test("tags are written and read in Serf's format", () => {
   expect(encodeTags({ dc: "east" })).toEqual(hex("ff81a26463a465617374"));
   expect(encodeTags({})).toEqual(hex("ff80"));
   const many = Object.fromEntries(Array.from({ length: 20 }, (_, n) => [`tag${n}`, `é${n}`]));
@@ -12,7 +12,7 @@ test("tags are written as Serf has them, and read", () => {
   );
 });
 
-test("other meta is the role of an old Serf; damaged tags are none", () => {
+test("other meta is read as the role of an old Serf; damaged tags are empty", () => {
   expect(decodeTags(new TextEncoder().encode("web"))).toEqual({ role: "web" });
   expect(decodeTags(new Uint8Array(0))).toEqual({});
   for (const bad of ["ff", "ff81a26463", "ff01", "ff8101a161"]) {

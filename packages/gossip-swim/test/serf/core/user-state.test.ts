@@ -10,7 +10,7 @@ test("the state of HashiCorp's agent is read", () => {
   });
 });
 
-test("a state comes back as it was", () => {
+test("a state is equal after encoding and decoding", () => {
   const event = {
     type: "event",
     name: "deploy",

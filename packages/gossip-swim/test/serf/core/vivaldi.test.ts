@@ -8,7 +8,7 @@ const at = (x: number, more: Partial<Coordinate> = {}): Coordinate => {
 };
 const fixed = { next: () => 0.75 };
 
-test("the first measurement: half the trust, and a push by the formulas of Vivaldi", () => {
+test("the first measurement updates error and position by Vivaldi's formulas", () => {
   const place = new Vivaldi(createRandom(1));
   place.measure("b", 0.1, at(0.05));
   const [x = 0, ...others] = place.own.vector;
@@ -24,7 +24,7 @@ test("the first measurement: half the trust, and a push by the formulas of Vival
   expect(place.own.adjustment).toBeCloseTo(left / 40, 7);
 });
 
-test("a node at the same coordinate as its peer moves in any direction, but not higher", () => {
+test("a node at its peer's coordinate moves in a random direction, and keeps its height", () => {
   const place = new Vivaldi(fixed);
   place.measure("b", 0.1, origin);
   const { vector, height } = place.own;
@@ -51,7 +51,7 @@ test("one slow answer among quick ones does not move the coordinate", () => {
   expect(distance(jolted.own, at(0.1))).toBeGreaterThan(0.5);
 });
 
-test("impossible times teach nothing, and impossible places lead back to the origin", () => {
+test("invalid round-trip times are ignored, and an invalid coordinate resets to the origin", () => {
   const place = new Vivaldi(fixed);
   for (const seconds of [-1, 11, Number.NaN]) place.measure("b", seconds, at(0.1));
   expect(place.own).toEqual(origin);
@@ -61,7 +61,7 @@ test("impossible times teach nothing, and impossible places lead back to the ori
   expect(place.own).toEqual(origin);
 });
 
-test("members on a grid find out how far they are from each other, also those that never met", () => {
+test("members on a grid learn their distances, also those that never exchanged a ping", () => {
   const random = createRandom(7);
   const nodes = Array.from({ length: 25 }, (_, n) => ({
     name: `${n}`,

@@ -10,17 +10,17 @@ export const COMMIT: readonly Fault[] = [
     ],
   },
   {
-    name: "a smaller quorum commits nothing by itself",
+    name: "a smaller quorum does not trigger a commit",
     missedByGoldens: true,
     edits: [["consensus/switch-configuration.ts", "if (!advanceCommit(state))", ""]],
   },
   {
-    name: "what is not durable is handed out for applying with asynchronous writes",
+    name: "entries that are not durable are handed out for applying with asynchronous writes",
     missedByGoldens: true,
     edits: [["log/raft-log.ts", "if (!this.#durableOnly) return", "return"]],
   },
   {
-    name: "applying goes on at the byte limit",
+    name: "applying continues at the byte limit",
     missedByGoldens: true,
     edits: [
       [
@@ -59,7 +59,7 @@ export const COMMIT: readonly Fault[] = [
     ],
   },
   {
-    name: "a single voter is handed its entry as committed before that is durable",
+    name: "a single voter commits its entry before it is durable",
     edits: [
       [
         "consensus/propose.ts",
@@ -69,7 +69,7 @@ export const COMMIT: readonly Fault[] = [
     ],
   },
   {
-    name: "a heartbeat names a commit that the peer may not have",
+    name: "a heartbeat has a commit index that the peer may not have",
     edits: [
       [
         "consensus/replicate.ts",
@@ -79,27 +79,27 @@ export const COMMIT: readonly Fault[] = [
     ],
   },
   {
-    name: "a follower commits beyond what it knows to match",
+    name: "a follower commits beyond its matching entries",
     edits: [["consensus/receive.ts", "Math.min(message.commit, matched)", "message.commit"]],
   },
   {
-    name: "the commit index goes back",
+    name: "the commit index decreases",
     edits: [["log/raft-log.ts", "if (to <= this.#committed) return;", ""]],
   },
   {
-    name: "a commit alone asks for a sync",
+    name: "a change of only the commit index requires a sync",
     edits: [["ready-gate.ts", "|| this.#voteChanged(),", "|| this.#hardChanged(),"]],
   },
   {
-    name: "an acknowledgement leaves before its entries are durable",
+    name: "an acknowledgement is sent before its entries are durable",
     edits: [["consensus/outbox.ts", 'case "append-response":\n    ', ""]],
   },
   {
-    name: "the byte limit of applying holds for each Ready alone",
+    name: "the byte limit of applying counts each Ready separately",
     edits: [["log/raft-log.ts", "this.#applyingBytes += bytes;", "this.#applyingBytes = bytes;"]],
   },
   {
-    name: "a Ready is handed out again before the last one was dealt with",
+    name: "a second Ready is handed out before advance",
     edits: [
       [
         "ready-gate.ts",
@@ -109,7 +109,7 @@ export const COMMIT: readonly Fault[] = [
     ],
   },
   {
-    name: "there is no limit to what waits for its commit",
+    name: "uncommitted bytes have no limit",
     edits: [
       [
         "consensus/propose.ts",
@@ -119,7 +119,7 @@ export const COMMIT: readonly Fault[] = [
     ],
   },
   {
-    name: "committed bytes go on to count as waiting",
+    name: "committed bytes still count as uncommitted",
     edits: [
       [
         "ready-gate.ts",
@@ -129,11 +129,11 @@ export const COMMIT: readonly Fault[] = [
     ],
   },
   {
-    name: "bytes of an earlier leadership go on to count as waiting",
+    name: "bytes of an earlier leadership still count as uncommitted",
     edits: [["consensus/transitions.ts", "state.uncommittedBytes = 0;", ""]],
   },
   {
-    name: "a leader that comes back counts its own copy before it is durable",
+    name: "a leader that was added again counts its own copy before it is durable",
     edits: [
       [
         "consensus/switch-configuration.ts",
@@ -148,7 +148,7 @@ export const COMMIT: readonly Fault[] = [
     ],
   },
   {
-    name: "a refused change counts by its own bytes, not by what takes its place",
+    name: "a refused change counts with its own size instead of the empty entry's",
     edits: [
       [
         "consensus/propose.ts",

@@ -3,12 +3,12 @@ import type { Fault } from "../fault.ts";
 /** Faults that `log.test.ts` catches. */
 export const LOG: readonly Fault[] = [
   {
-    name: "an append from before the commit is not acknowledged with the commit",
+    name: "an append below the commit index is not acknowledged with the commit index",
     missedByGoldens: true,
     edits: [["consensus/receive.ts", "if (message.index < log.committed) {", "if (false) {"]],
   },
   {
-    name: "an overwritten middle counts as being written",
+    name: "overwritten entries count as being written",
     missedByGoldens: true,
     edits: [
       ["log/unstable.ts", "this.#unwrittenFrom = index(Math.min(this.#unwrittenFrom, first));", ""],
@@ -31,11 +31,11 @@ export const LOG: readonly Fault[] = [
     ],
   },
   {
-    name: "an append from before what is compacted is refused",
+    name: "an append below the compacted index is refused",
     edits: [["consensus/receive.ts", "if (message.index < log.committed) {", "if (false) {"]],
   },
   {
-    name: "an append that repeats the middle of the log cuts off its end",
+    name: "an append that repeats the middle of the log truncates its end",
     edits: [
       [
         "log/raft-log.ts",
@@ -45,7 +45,7 @@ export const LOG: readonly Fault[] = [
     ],
   },
   {
-    name: "an append after an entry of another term is taken",
+    name: "an append with a wrong previous term is accepted",
     edits: [
       [
         "log/raft-log.ts",
@@ -55,15 +55,15 @@ export const LOG: readonly Fault[] = [
     ],
   },
   {
-    name: "a write of entries that were overwritten since makes the new ones durable",
+    name: "the write of overwritten entries marks the new ones as durable",
     edits: [["log/raft-log.ts", 'this.matches(at, term) ? undefined : "other-term"', "undefined"]],
   },
   {
-    name: "the answer to an earlier write counts although the same entries came back (ABA)",
+    name: "the response to an earlier write counts after the same entries were appended again (ABA)",
     edits: [["ready-gate.ts", "if (messageTerm < term)", "if (false)"]],
   },
   {
-    name: "the end of the log is told only with entries",
+    name: "a write without entries does not report the last index",
     edits: [
       [
         "storage-requests.ts",
@@ -73,7 +73,7 @@ export const LOG: readonly Fault[] = [
     ],
   },
   {
-    name: "what was handed out for writing is handed out again",
+    name: "entries are handed out for writing twice",
     edits: [
       [
         "log/unstable.ts",

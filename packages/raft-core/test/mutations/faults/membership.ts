@@ -8,7 +8,7 @@ export const MEMBERSHIP: readonly Fault[] = [
     edits: [["consensus/propose.ts", "state.pendingChangeIndex = index;", ""]],
   },
   {
-    name: "a new leader proposes a change before all from before its term is applied",
+    name: "a new leader proposes a change before it has applied the entries of earlier terms",
     missedByGoldens: true,
     edits: [["consensus/transitions.ts", "state.pendingChangeIndex = state.log.lastIndex;", ""]],
   },
@@ -31,21 +31,21 @@ export const MEMBERSHIP: readonly Fault[] = [
     ],
   },
   {
-    name: "a joint configuration is not left by itself",
+    name: "a joint configuration is not left automatically",
     edits: [["ready-gate.ts", "proposeAutoLeave(state);", ""]],
   },
   {
-    name: "a leader that is no member any more takes proposals",
+    name: "a removed leader accepts proposals",
     edits: [["consensus/propose.ts", "if (!progress.has(id))", "if (false)"]],
   },
   {
-    name: "a removed leader leads on",
+    name: "a removed leader keeps leading",
     edits: [
       ["consensus/switch-configuration.ts", "if (state.options.stepDownOnRemoval)", "if (false)"],
     ],
   },
   {
-    name: "a demoted leader leads on",
+    name: "a demoted leader keeps leading",
     edits: [
       [
         "consensus/switch-configuration.ts",
@@ -61,11 +61,11 @@ export const MEMBERSHIP: readonly Fault[] = [
     ],
   },
   {
-    name: "a new member is left alone until something is proposed",
+    name: "a new member is not probed until the next proposal",
     edits: [["consensus/switch-configuration.ts", "maybeSendAppend(state, id, false);", "{}"]],
   },
   {
-    name: "what is known of the members that stay is forgotten",
+    name: "the progress of the remaining members is lost",
     edits: [["consensus/switch-configuration.ts", "known ?? freshProgress(", "freshProgress("]],
   },
   {
@@ -79,7 +79,7 @@ export const MEMBERSHIP: readonly Fault[] = [
     ],
   },
   {
-    name: "learners to be are forgotten with the joint configuration",
+    name: "future learners are lost when the joint configuration is left",
     edits: [
       [
         "membership/changer.ts",
@@ -89,7 +89,7 @@ export const MEMBERSHIP: readonly Fault[] = [
     ],
   },
   {
-    name: "a joint configuration does not outlive a restart",
+    name: "a joint configuration is lost in a restart",
     edits: [
       ["membership/restore.ts", "new Set(state.votersOutgoing)", "new Set()"],
       ["membership/restore.ts", "new Set(state.learnersNext)", "new Set()"],
@@ -97,7 +97,7 @@ export const MEMBERSHIP: readonly Fault[] = [
     ],
   },
   {
-    name: "a change that was applied after the snapshot is forgotten by a restart",
+    name: "a change that was applied after the snapshot is lost in a restart",
     edits: [["open-state.ts", "replayAppliedChanges(state, snapshot?.index ?? 0);", ""]],
   },
 ];

@@ -3,7 +3,7 @@ import type { Fault } from "../fault.ts";
 /** Faults that `progress.test.ts` catches. */
 export const PROGRESS: readonly Fault[] = [
   {
-    name: "a refusal sends a replicating peer to its hint",
+    name: "a rejection moves a replicating peer to its hint",
     missedByGoldens: true,
     edits: [
       [
@@ -14,7 +14,7 @@ export const PROGRESS: readonly Fault[] = [
     ],
   },
   {
-    name: "a refusal sends a peer back behind what matches",
+    name: "a rejection moves a peer below its match index",
     missedByGoldens: true,
     edits: [
       [
@@ -25,12 +25,12 @@ export const PROGRESS: readonly Fault[] = [
     ],
   },
   {
-    name: "a late refusal is taken from a replicating peer",
+    name: "a stale rejection from a replicating peer is accepted",
     missedByGoldens: true,
     edits: [["progress/progress.ts", "if (rejected <= this.#match) return false;", ""]],
   },
   {
-    name: "the commit that a heartbeat told is not noted",
+    name: "the commit index of a heartbeat is not recorded",
     missedByGoldens: true,
     edits: [
       [
@@ -52,33 +52,33 @@ export const PROGRESS: readonly Fault[] = [
     ],
   },
   {
-    name: "a late refusal is taken from a peer that is probed",
+    name: "a stale rejection from a probed peer is accepted",
     edits: [["progress/progress.ts", "if (rejected !== this.#next - 1) return false;", ""]],
   },
   {
-    name: "a refusal goes back entry by entry, though it names a term",
+    name: "a rejection with a term moves back one entry at a time",
     edits: [["consensus/responses.ts", "if (message.logTerm > 0)", "if (false)"]],
   },
   {
-    name: "a peer that refused goes on to be sent to ahead",
+    name: "a peer stays in replicate after a rejection",
     edits: [["consensus/responses.ts", 'if (peer.state === "replicate") peer.becomeProbe();', ""]],
   },
   {
-    name: "a probe sends on without an answer",
+    name: "a probe sends more appends without a response",
     edits: [["progress/progress.ts", "if (entryCount > 0) this.#flowPaused = true;", ""]],
   },
   {
-    name: "a probe is not tried again when the peer shows up",
+    name: "a probe is not repeated when the peer responds again",
     edits: [["consensus/responses.ts", "peer.resume();", ""]],
   },
   {
-    name: "an unreachable peer is sent to ahead",
+    name: "an unreachable peer stays in replicate",
     edits: [
       ["consensus/delivery-reports.ts", 'if (peer.state === "replicate") peer.becomeProbe();', ""],
     ],
   },
   {
-    name: "a peer that has everything is not asked again after it was unreachable",
+    name: "an up-to-date peer is not probed after it was unreachable",
     edits: [
       [
         "consensus/responses.ts",
@@ -88,7 +88,7 @@ export const PROGRESS: readonly Fault[] = [
     ],
   },
   {
-    name: "a peer that has everything stays in probe after it was unreachable",
+    name: "an up-to-date peer stays in probe after it was unreachable",
     edits: [
       [
         "consensus/responses.ts",
@@ -98,7 +98,7 @@ export const PROGRESS: readonly Fault[] = [
     ],
   },
   {
-    name: "a full window is sent into",
+    name: "appends are sent although the window is full",
     edits: [
       ["consensus/replicate.ts", 'peer.state === "replicate" && peer.inflights.full', "false"],
       [
@@ -113,11 +113,11 @@ export const PROGRESS: readonly Fault[] = [
     edits: [["consensus/responses.ts", "peer.inflights.freeTo(index);", ""]],
   },
   {
-    name: "bytes without an answer have no limit",
+    name: "in-flight bytes have no limit",
     edits: [["progress/inflights.ts", "|| this.#bytes >= this.#limits.bytes", ""]],
   },
   {
-    name: "bytes without an answer stay counted when the window is emptied",
+    name: "in-flight bytes stay counted when the window is reset",
     edits: [["progress/inflights.ts", "this.#bytes = 0;", ""]],
   },
   {
@@ -125,11 +125,11 @@ export const PROGRESS: readonly Fault[] = [
     edits: [["progress/progress.ts", "this.#next = index(Math.max(this.#next, match + 1));", ""]],
   },
   {
-    name: "the commit is told only along with entries",
+    name: "the commit index is sent only with entries",
     edits: [["consensus/responses.ts", "peer.canBumpCommit(state.log.committed)", "false"]],
   },
   {
-    name: "the commit is told again and again",
+    name: "the same commit index is sent repeatedly",
     edits: [
       [
         "progress/progress.ts",

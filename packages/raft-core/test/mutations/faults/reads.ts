@@ -13,7 +13,7 @@ export const READS: readonly Fault[] = [
     ],
   },
   {
-    name: "a read is answered before a quorum was heard",
+    name: "a read is answered before a quorum confirms it",
     edits: [
       [
         "consensus/serve-read.ts",
@@ -33,7 +33,7 @@ export const READS: readonly Fault[] = [
     ],
   },
   {
-    name: "a heartbeat names no read",
+    name: "a heartbeat has no read context",
     edits: [["consensus/replicate.ts", "encodeRound(state.reads.round)", "encodeRound(0)"]],
   },
   {
@@ -55,11 +55,11 @@ export const READS: readonly Fault[] = [
     ],
   },
   {
-    name: "reads go on waiting when the quorum shrank to those who answered",
+    name: "reads keep waiting after the quorum shrank to the members that answered",
     edits: [["consensus/switch-configuration.ts", "answerConfirmedReads(state);", ""]],
   },
   {
-    name: "reads outlive the leadership",
+    name: "reads survive the end of the leadership",
     edits: [["consensus/transitions.ts", "state.reads.clear();", ""]],
   },
   {
@@ -71,7 +71,7 @@ export const READS: readonly Fault[] = [
     edits: [["consensus/step.ts", 'message.type === "read-index" || message.term === 0', "false"]],
   },
   {
-    name: "a leader without other voters keeps the answer to a learner's read",
+    name: "a leader without other voters does not answer a learner's read",
     edits: [
       [
         "consensus/serve-read.ts",
@@ -95,7 +95,7 @@ export const READS: readonly Fault[] = [
     edits: [["consensus/serve-read.ts", " && isQuorumActive(state);", ";"]],
   },
   {
-    name: "a lease is trusted while leadership is handed over",
+    name: "a lease is trusted during a leadership transfer",
     edits: [
       [
         "consensus/serve-read.ts",

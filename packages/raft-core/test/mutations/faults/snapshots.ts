@@ -8,12 +8,12 @@ export const SNAPSHOTS: readonly Fault[] = [
     edits: [["consensus/replicate.ts", "if (!peer.recentlyActive) {", "if (false) {"]],
   },
   {
-    name: "a snapshot of what the log holds replaces the log",
+    name: "a snapshot of entries that the log has replaces the log",
     missedByGoldens: true,
     edits: [["consensus/receive.ts", "if (log.matches(index, term)) {", "if (false) {"]],
   },
   {
-    name: "the term of a compacted entry passes for 0",
+    name: "the term of a compacted entry is read as 0",
     edits: [
       [
         "log/raft-log.ts",
@@ -28,7 +28,7 @@ export const SNAPSHOTS: readonly Fault[] = [
     ],
   },
   {
-    name: "a peer that waits for a snapshot is sent something else",
+    name: "a peer that waits for a snapshot is sent appends",
     edits: [
       [
         "progress/progress.ts",
@@ -48,13 +48,13 @@ export const SNAPSHOTS: readonly Fault[] = [
     ],
   },
   {
-    name: "a snapshot that failed counts as arrived",
+    name: "a failed snapshot counts as delivered",
     edits: [
       ["consensus/delivery-reports.ts", 'if (outcome === "failed") peer.snapshotFailed();', ""],
     ],
   },
   {
-    name: "a snapshot that arrived is sent again",
+    name: "a delivered snapshot is sent again",
     edits: [
       [
         "progress/progress.ts",
@@ -64,15 +64,15 @@ export const SNAPSHOTS: readonly Fault[] = [
     ],
   },
   {
-    name: "a peer whose snapshot was reported is sent to before it answers",
+    name: "a peer is sent appends after a snapshot report, before it responds",
     edits: [["consensus/delivery-reports.ts", "peer.pause();", ""]],
   },
   {
-    name: "a snapshot from before the commit is taken",
+    name: "a snapshot below the commit index is accepted",
     edits: [["consensus/receive.ts", "if (index <= log.committed) return false;", ""]],
   },
   {
-    name: "a snapshot that does not name its receiver is refused",
+    name: "a snapshot that does not list its receiver is refused",
     edits: [
       [
         "consensus/receive.ts",
@@ -86,11 +86,11 @@ export const SNAPSHOTS: readonly Fault[] = [
     edits: [["consensus/outbox.ts", 'case "append-response":\n    ', ""]],
   },
   {
-    name: "a snapshot does not move the mark of what is durable",
+    name: "a snapshot does not advance the durable index",
     edits: [["log/unstable.ts", "this.#from = index(snapshot.metadata.index + 1);", ""]],
   },
   {
-    name: "the members of a snapshot are not taken over",
+    name: "the members of a snapshot are ignored",
     edits: [
       ["consensus/receive.ts", "switchConfiguration(state, configurationOf(confState));", ""],
     ],

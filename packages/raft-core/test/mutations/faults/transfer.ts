@@ -13,21 +13,21 @@ export const TRANSFER: readonly Fault[] = [
     edits: [["consensus/propose.ts", "if (transferee !== NO_NODE)", "if (false)"]],
   },
   {
-    name: "a transfer ends with the election period that it falls into",
+    name: "a transfer ends with the current election period",
     edits: [["consensus/transfer.ts", "state.electionElapsed = 0;", ""]],
   },
   {
-    name: "the target is urged at once although it lacks entries",
+    name: "timeout-now is sent at once although the target lacks entries",
     edits: [["consensus/transfer.ts", "if (peer.match === state.log.lastIndex)", "if (true)"]],
   },
   {
-    name: "the target is urged before it has the last entry",
+    name: "timeout-now is sent before the target has the last entry",
     edits: [
       ["consensus/transfer.ts", "if (state.progress.get(from)?.match === state.log.lastIndex)", ""],
     ],
   },
   {
-    name: "a target that has everything is not urged",
+    name: "timeout-now is not sent to an up-to-date target",
     edits: [["consensus/transfer.ts", "if (peer.match === state.log.lastIndex)", "if (false)"]],
   },
   {
@@ -39,15 +39,15 @@ export const TRANSFER: readonly Fault[] = [
     edits: [["consensus/transfer.ts", "if (!isVoter(state.configuration, to))", "if (false)"]],
   },
   {
-    name: "a transfer goes on although its target is no voter any more",
+    name: "a transfer continues although its target is no longer a voter",
     edits: [["consensus/switch-configuration.ts", "state.transferee !== NO_NODE &&", "false &&"]],
   },
   {
-    name: "a transfer outlives the leadership",
+    name: "a transfer survives the end of the leadership",
     edits: [["consensus/transitions.ts", "state.transferee = NO_NODE;", ""]],
   },
   {
-    name: "a second target does not take the place of the first",
+    name: "a second target does not replace the first",
     edits: [
       [
         "consensus/transfer.ts",

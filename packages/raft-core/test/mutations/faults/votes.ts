@@ -8,7 +8,7 @@ export const VOTES: readonly Fault[] = [
     edits: [["consensus/vote.ts", 'if (leader !== NO_NODE) return "leader-known";', ""]],
   },
   {
-    name: "the lease holds against an election that the leader asked for",
+    name: "the lease blocks the election of a leadership transfer",
     missedByGoldens: true,
     edits: [["consensus/step.ts", "message.transfer || !checkQuorum", "!checkQuorum"]],
   },
@@ -18,7 +18,7 @@ export const VOTES: readonly Fault[] = [
     edits: [["consensus/step.ts", "refuseEarlierPreVote(state, message);", ""]],
   },
   {
-    name: "a member campaigns with a committed change of the members that it did not apply",
+    name: "a member campaigns with a committed membership change that it has not applied",
     missedByGoldens: true,
     edits: [
       ["consensus/campaign.ts", 'if (state.log.hasUnappliedChange()) return "pending-change";', ""],
@@ -38,7 +38,7 @@ export const VOTES: readonly Fault[] = [
     edits: [["consensus/state.ts", "!state.configuration.learners.has(state.id)", "true"]],
   },
   {
-    name: "a refused vote starts the election timer anew",
+    name: "a refused vote resets the election timer",
     missedByGoldens: true,
     edits: [
       [
@@ -87,7 +87,7 @@ export const VOTES: readonly Fault[] = [
     ],
   },
   {
-    name: "the log of a candidate is not looked at",
+    name: "the candidate's log is not checked",
     edits: [
       [
         "consensus/vote.ts",
@@ -107,7 +107,7 @@ export const VOTES: readonly Fault[] = [
     ],
   },
   {
-    name: "a vote leaves before it is durable",
+    name: "a vote is sent before it is durable",
     edits: [["consensus/outbox.ts", 'case "vote-response":', ""]],
   },
   {
@@ -133,11 +133,11 @@ export const VOTES: readonly Fault[] = [
     ],
   },
   {
-    name: "an answer of a stranger is believed its term",
+    name: "the term in a response from a non-member is adopted",
     edits: [["consensus/validate.ts", "return !state.progress.has(from);", "return false;"]],
   },
   {
-    name: "the lease does not hold against others",
+    name: "the lease does not block other elections",
     edits: [
       ["consensus/step.ts", "return state.electionElapsed < electionTicks;", "return false;"],
     ],
@@ -153,11 +153,11 @@ export const VOTES: readonly Fault[] = [
     ],
   },
   {
-    name: "a leader that hears no quorum leads on",
+    name: "a leader that hears no quorum keeps leading",
     edits: [["consensus/tick.ts", "state.options.checkQuorum && !hearsQuorum(state)", "false"]],
   },
   {
-    name: "an answer to the leader counts in every later period",
+    name: "one response counts in every later quorum check",
     edits: [["consensus/tick.ts", "if (id !== state.id) peer.recentlyActive = false;", "{}"]],
   },
   {
@@ -175,7 +175,7 @@ export const VOTES: readonly Fault[] = [
     edits: [["consensus/vote.ts", "if (!reject && !pre) {", "if (!reject) {"]],
   },
   {
-    name: "a granted pre-vote names the voter's term instead of the one asked for",
+    name: "a granted pre-vote has the voter's term instead of the requested one",
     edits: [["consensus/vote.ts", "reject ? state.term : message.term", "state.term"]],
   },
   {
@@ -183,7 +183,7 @@ export const VOTES: readonly Fault[] = [
     edits: [["consensus/candidate.ts", "reject || term === state.term + 1", "true"]],
   },
   {
-    name: "a pre-candidate keeps the answers to its last question",
+    name: "a pre-candidate keeps the responses of its previous round",
     edits: [
       [
         "consensus/transitions.ts",
@@ -237,7 +237,7 @@ export const VOTES: readonly Fault[] = [
     edits: [["consensus/vote.ts", "message.transfer || message.priority", "message.priority"]],
   },
   {
-    name: "a candidate that was removed meanwhile leads",
+    name: "a candidate that was removed meanwhile becomes the leader",
     edits: [
       [
         "consensus/candidate.ts",

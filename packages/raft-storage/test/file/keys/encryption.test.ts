@@ -82,7 +82,7 @@ describe("encrypted file store", () => {
     for (let seed = 1; seed <= 30; seed += 1) await runCrashSeed({ open }, seed);
   });
 
-  it("leaves nothing readable on the disk", () =>
+  it("leaves no plaintext on the disk", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, keyProvider });
       const data = new TextEncoder().encode("the secret of the swarm");
@@ -120,7 +120,7 @@ describe("encrypted file store", () => {
       expect(await contents(directory)).toEqual(before);
     }));
 
-  it("rotates keys without stopping, and needs the old one no more", () =>
+  it("rotates keys while it runs, and then no longer needs the old key", () =>
     withDirectory(async (directory) => {
       let held: HeldKeys = { current: "old", keys: { old: key(1) } };
       const rotating = createKeyProvider(() => held);
@@ -148,7 +148,7 @@ describe("encrypted file store", () => {
       await refuses("wrong-key", openFileStore({ directory, keyProvider: rotating }));
     }));
 
-  it("forgets data keys that nothing is encrypted with any more", () =>
+  it("deletes data keys that are no longer used", () =>
     withDirectory(async (directory) => {
       const options = { directory, keyProvider, snapshotsMax: 1 };
       const store = await openFileStore(options);
@@ -171,7 +171,7 @@ describe("encrypted file store", () => {
       await reopened.close();
     }));
 
-  it("encrypts from now on what was plain, and knows tampering from a wrong key", () =>
+  it("starts to encrypt a plain log, and distinguishes tampering from a wrong key", () =>
     withDirectory(async (directory) => {
       const plain = await openFileStore({ directory, segmentBytes: 4_096 });
       await plain.append({ entries: entriesOf(1, 5), sync: true });
@@ -186,7 +186,7 @@ describe("encrypted file store", () => {
       await reopened.close();
     }));
 
-  it("refuses pieces of a snapshot that were swapped or left out", () =>
+  it("refuses a snapshot with swapped or missing pieces", () =>
     withDirectory(async (directory) => {
       await fill(directory);
       const name = (await readdir(directory)).find((found) => found.endsWith(".snap"))!;
@@ -223,7 +223,7 @@ describe("encrypted file store", () => {
       await store.close();
     }));
 
-  it("never seals two things under one key and number", async () => {
+  it("never reuses a nonce with the same key", async () => {
     const sealed = new Map<string, string>();
     for (let seed = 1; seed <= 30; seed += 1) {
       const random = randomOf(seed);

@@ -4,7 +4,7 @@ import { batchBytes, batchesBody } from "../../../src/file/segment/items.ts";
 import { writeRecord } from "../../../src/file/segment/writer.ts";
 import { entriesOf } from "../../../src/testing/case.ts";
 
-it("takes a record for one in its own place and segment only", () => {
+it("accepts a record only at its own offset and in its own segment", () => {
   const salt = new Uint8Array(8).fill(7);
   const batch = { entries: entriesOf(1, 2), sync: true };
   const body = batchesBody([{ batch, bodyBytes: batchBytes(batch) }]);

@@ -25,7 +25,7 @@ async function temporaries(vfs: FaultVfs): Promise<number> {
   return (await vfs.list(directory)).filter((name) => name.endsWith(".tmp")).length;
 }
 
-it("makes the next segment's file before it is needed, and leaves none behind", async () => {
+it("creates the next segment file in advance, and deletes an unused one", async () => {
   const { vfs, operations, store } = await opened(() => false);
   await store.append({ entries: [entryAt(1, 1, 1_500)], sync: true });
   expect(await temporaries(vfs)).toBe(0);
@@ -40,7 +40,7 @@ it("makes the next segment's file before it is needed, and leaves none behind", 
   expect(await temporaries(vfs)).toBe(0);
 });
 
-it("says that the disk is full while there is room left, and goes on once there is more", async () => {
+it("reports a full disk before all space is used, and continues when there is more", async () => {
   let full = false;
   const { vfs, told, store } = await opened(() => full);
   full = true;
@@ -63,7 +63,7 @@ it("says that the disk is full while there is room left, and goes on once there 
   await reopened.close();
 });
 
-it("makes files of whole blocks, so that no append makes one longer", async () => {
+it("allocates whole blocks, so that no append extends a file", async () => {
   const vfs = createFaultVfs({ random: randomOf(1) });
   const store = await openFileStore({ directory, segmentBytes: 4_104, idleMarkMs: 0, vfs });
   for (const [at, bytes] of [1_500, 1_500, 20_000, 1_500, 900, 1_500].entries()) {

@@ -7,7 +7,7 @@ import { randomOf } from "../../../src/testing/seeded.ts";
 import { endOf, openOn, read, replace, segmentAt } from "../../regressions/disk-image.ts";
 import { methodsOf } from "../../vfs.ts";
 
-it("finds no damage in a log whose writer overtakes the reader again and again", async () => {
+it("reports no damage when the writer repeatedly overtakes the reader", async () => {
   const disk = createFaultVfs({ random: randomOf(1) });
   const path = segmentAt(1);
   const store = await openOn(disk);

@@ -20,7 +20,7 @@ function fail(code: string): never {
   throw new SystemError(code, "injected", "");
 }
 
-it("writes in the background what the disk does not take on the spot", () =>
+it("writes in the background what a blocking call could not write", () =>
   withDirectory(async (directory) => {
     let calls = 0;
     const vfs = withCalls((file) => ({
@@ -38,7 +38,7 @@ it("writes in the background what the disk does not take on the spot", () =>
     await reopenedHolds(directory, entriesOf(1, 20));
   }));
 
-it("goes on in the background where the disk stopped", () =>
+it("continues a partial write in the background", () =>
   withDirectory(async (directory) => {
     let calls = 0;
     const vfs = withCalls((file) => ({
@@ -54,7 +54,7 @@ it("goes on in the background where the disk stopped", () =>
     await reopenedHolds(directory, entriesOf(1, 5));
   }));
 
-it("goes on after a full disk, which it meets on the spot and in the background", () =>
+it("continues after a full disk, with blocking and with background calls", () =>
   withDirectory(async (directory) => {
     let full = false;
     const vfs = withCalls((file) => ({
@@ -95,7 +95,7 @@ it("fails permanently after a sync that failed at once", () =>
     await store.close();
   }));
 
-it("writes what need not be durable with the next record that must be, or once there is much of it", () =>
+it("buffers records without sync until the next synced record or a size limit", () =>
   withDirectory(async (directory) => {
     let writes = 0;
     const vfs = withCalls((file) => ({
@@ -115,7 +115,7 @@ it("writes what need not be durable with the next record that must be, or once t
   }));
 
 // V8 keeps 8 GiB of addresses free around each.
-it("needs one aligned memory for all segments", () =>
+it("uses one aligned buffer for all segments", () =>
   withDirectory(async (directory) => {
     const wasm = Reflect.get(globalThis, "WebAssembly") as { Memory: new (size: object) => object };
     const { Memory } = wasm;

@@ -8,7 +8,7 @@ import { readFully } from "../../../src/file/vfs/vfs.ts";
 import { SystemError } from "../../../src/testing/system-error.ts";
 import { withDirectory } from "../../directory.ts";
 
-it("writes durably whole blocks and anything else, on the spot and in the background", () =>
+it("writes whole and partial blocks durably, blocking and in the background", () =>
   withDirectory(async (directory) => {
     const file = await createNodeVfs().open(join(directory, "file"), "create");
     const blocks = pageAligned(8_192).fill(1, 0, 8_192);
@@ -30,7 +30,7 @@ it("writes durably whole blocks and anything else, on the spot and in the backgr
     await file.close();
   }));
 
-it("writes through the cache when no descriptor is left for more", () =>
+it("writes through the cache when no file descriptor is left", () =>
   withDirectory(async (directory) => {
     const file = await createNodeVfs().open(join(directory, "file"), "create");
     const { openSync } = fs;

@@ -13,7 +13,7 @@ function feed(pace: Pace, tookMs: readonly number[], nowMs: number): void {
 const fast = Array.from({ length: BLOCKING_SAMPLES }, () => 0.2);
 const slow = Array.from({ length: BLOCKING_SAMPLES }, () => 2.5);
 
-it("stays as it is told", () => {
+it("keeps a fixed mode", () => {
   for (const mode of ["blocking", "background"] as const) {
     const pace = new Pace(mode);
     feed(pace, [...fast, ...slow, 100], 0);
@@ -21,7 +21,7 @@ it("stays as it is told", () => {
   }
 });
 
-it("calls a fast disk on the spot, and never a slow one", () => {
+it("uses blocking calls for a fast disk, and never for a slow one", () => {
   const pace = new Pace("auto");
   expect(pace.blocking).toBe(false);
   feed(pace, slow, 0);
@@ -33,7 +33,7 @@ it("calls a fast disk on the spot, and never a slow one", () => {
   expect(pace.blocking).toBe(true);
 });
 
-it("gives way at a stall, for longer each time, and forgets after a calm while", () => {
+it("pauses blocking calls after a stall, longer each time, and resets after a quiet period", () => {
   const pace = new Pace("auto");
   const stallAt = (nowMs: number): void => {
     feed(pace, fast, nowMs);
