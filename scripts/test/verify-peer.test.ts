@@ -34,7 +34,11 @@ test.each([
 ])("dial fails with the reason $reason from verifyPeer", async ({ reason, options, says }) => {
   const error = { reason, message: expect.stringContaining(says) as unknown };
   await expect(dial(options)).rejects.toMatchObject({ code: "refused", ...error });
-  await expect(dial({}, options)).rejects.toMatchObject({ code: "unauthenticated", ...error });
+  await expect(dial({}, options)).rejects.toMatchObject({
+    code: "unauthenticated",
+    cause: { code: reason },
+    ...error,
+  });
 });
 
 test("the client learns nothing about a wrong authority of the server", async () => {

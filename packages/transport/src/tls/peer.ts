@@ -23,7 +23,7 @@ export interface TlsPeer {
 /**
  * Decides whether a peer may use a protocol. Returns the `keyId` of the connection. To refuse the peer, it throws a
  * `TransportError`, or the error from `verifyPeer` of `@waggle/swarm-identity`. A refused dialer receives their reason and
- * message, and nothing of other errors.
+ * message, and nothing of other errors. Any return accepts the peer, so it must not be async, or return an error.
  */
 export type AuthorizePeer = (peer: TlsPeer, protocol: string) => string;
 
@@ -32,19 +32,12 @@ const identityBrand = Symbol.for("@waggle/swarm-identity.IdentityError");
 /** Codes of `@waggle/swarm-identity` that describe the peer's certificate. The others describe this node's settings. */
 const PEER_CODES = ["bad-certificate", "untrusted", "expired", "not-yet-valid", "wrong-peer"];
 
-/** Calls `authorize`. Only a string accepts the peer: a returned error or promise must not let everybody in. */
-export function authorizePeer(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
-  try {
-    const keyId: unknown = authorize(peer, protocol);
-    if (typeof keyId === "string") return keyId;
-    if (keyId instanceof Error) throw keyId;
-    throw new TypeError("`authorize` must return a string, and must not be async");
-  } catch (error) {
-    if (!(error instanceof Error && identityBrand in error && "code" in error)) throw error;
-    const reason = String(error.code);
-    if (!PEER_CODES.includes(reason)) throw error;
-    throw new TransportError("unauthenticated", error.message, { reason, cause: error });
-  }
+/** Converts an error of `verifyPeer` about the peer's certificate to a refusal with a reason. Returns other errors as they are. */
+export function refusalOf(error: unknown): unknown {
+  if (!(error instanceof Error && identityBrand in error && "code" in error)) return error;
+  const reason = String(error.code);
+  if (!PEER_CODES.includes(reason)) return error;
+  return new TransportError("unauthenticated", error.message, { reason, cause: error });
 }
 
 /**

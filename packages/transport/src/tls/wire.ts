@@ -9,7 +9,7 @@ import { TlsNodeConnection } from "./connection.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsSettings } from "./options.ts";
 import type { AuthorizePeer, TlsPeer } from "./peer.ts";
-import { authorizePeer, readPeer } from "./peer.ts";
+import { readPeer, refusalOf } from "./peer.ts";
 
 /** TLS between TCP and frames. */
 export class TlsWire implements Wire<TlsNodeConnection> {
@@ -83,11 +83,19 @@ export class TlsWire implements Wire<TlsNodeConnection> {
       identify: (socket): CreateConnection<TlsNodeConnection> => {
         const peer = readPeer(tlsSocket(socket), this.#credentials.roots);
         return (framed, settings, protocol) => {
-          const keyId = authorizePeer(authorize, peer, protocol);
+          const keyId = authorizeDialer(authorize, peer, protocol);
           return new TlsNodeConnection(framed, settings, { protocol, keyId, peer });
         };
       },
     };
+  }
+}
+
+function authorizeDialer(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
+  try {
+    return authorize(peer, protocol);
+  } catch (error) {
+    throw refusalOf(error);
   }
 }
 
@@ -99,9 +107,10 @@ function authorizeListener(
   address: Address,
 ): string {
   try {
-    return authorizePeer(authorize, peer, protocol);
+    return authorize(peer, protocol);
   } catch (error) {
-    const reason = isTransportError(error) ? error.reason : undefined;
+    const refusal = refusalOf(error);
+    const reason = isTransportError(refusal) ? refusal.reason : undefined;
     const text = error instanceof Error ? error.message : String(error);
     throw new TransportError("unauthenticated", `this node refused the peer: ${text}`, {
       address,

@@ -160,19 +160,18 @@ test("the application's reason reaches a refused dialer; what a bug throws does 
   expect(accepted).toHaveLength(1);
 });
 
-test.each([undefined, new Error("secret"), Promise.resolve("node")])(
-  "both sides refuse the peer if authorize returns %s",
-  async (result) => {
+test.each([
+  [undefined, ""],
+  [true, true],
+  [7, 7],
+])(
+  "both sides accept the peer if authorize in plain JavaScript returns %s",
+  async (result, keyId) => {
     const authorize = (): string => result as unknown as string;
     const { listener, accepted } = await listenOn(transportOf(good), { authorize });
-    const client = transportOf(good);
-    await expect(client.dial(listener.address, { protocol: "test/1" })).rejects.toMatchObject({
-      code: "refused",
-      message: "the peer refused this node: the peer may not use this protocol",
-    });
-    const dial = client.dial(listener.address, { protocol: "test/1", authorize });
-    await expect(dial).rejects.toMatchObject({ code: "unauthenticated" });
-    expect(accepted).toEqual([]);
+    const dial = transportOf(good).dial(listener.address, { protocol: "test/1", authorize });
+    expect((await dial).keyId).toBe(keyId);
+    expect(accepted.map((connection) => connection.keyId)).toEqual([keyId]);
   },
 );
 
