@@ -32,6 +32,7 @@ import {
 import { LeaderWatch } from "./replica/leader-watch.ts";
 import { addLearner, promoteMember, removeMember } from "./replica/member-changes.ts";
 import { outcomeOf } from "./replica/outcome.ts";
+import { propose } from "./replica/propose.ts";
 import { wasRemoved, wasStopped } from "./replica/refusals.ts";
 import { replaceMember } from "./replica/replace-member.ts";
 import { hasSuccessor, transferLeadership } from "./replica/transfer.ts";
@@ -80,7 +81,7 @@ export class RaftNodeImpl implements RaftNode {
   async propose(data: Uint8Array, options: CallOptions = {}): Promise<Applied> {
     this.#checkRunning();
     checkProposal(data);
-    return this.#replica.propose(data, options.signal);
+    return propose(this.#replica, data, options.signal);
   }
 
   async submit(data: Uint8Array, options: ReadOptions = {}): Promise<Applied> {
@@ -117,7 +118,7 @@ export class RaftNodeImpl implements RaftNode {
     if (leader === undefined) return { index, leaderHeardMs: undefined };
     if (leader === this.id) return { index, leaderHeardMs: 0 };
     // A member that just started may know the leader only from another member.
-    const heardMs = options.clock.now() - this.#replica.heardMs(leader);
+    const heardMs = options.clock.now() - this.#replica.inbox.heardMs(leader);
     return { index, leaderHeardMs: Number.isFinite(heardMs) ? heardMs : undefined };
   }
 
@@ -174,7 +175,10 @@ export class RaftNodeImpl implements RaftNode {
     const { state, leadership, options } = replica;
     const { tickMs, electionTicks, heartbeatTicks, preVote, checkQuorum } = options;
     const core = replica.core.status();
-    const peers = core.peers.map((peer) => ({ ...peer, recentlyActive: replica.isAlive(peer.id) }));
+    const peers = core.peers.map((peer) => ({
+      ...peer,
+      recentlyActive: replica.inbox.isAlive(peer.id),
+    }));
     return {
       id: core.id,
       state,
@@ -234,9 +238,9 @@ export class RaftNodeImpl implements RaftNode {
    */
   async #leave(): Promise<void> {
     this.#leaderWatch.end(wasRemoved());
-    const { removalDetector, applier, core, options } = this.#replica;
+    const { commits, applier, core, options } = this.#replica;
     const { clock, electionTicks, tickMs } = options;
-    const isOver = this.#until(() => !removalDetector.isUnconfirmed);
+    const isOver = this.#until(() => !commits.removalDetector.isUnconfirmed);
     const isApplied = this.#until(() => applier.applied >= core.status().applied);
     await Promise.all([
       atMost(clock, FAREWELL_ELECTIONS * electionTicks * tickMs, isOver),
@@ -281,7 +285,7 @@ export class RaftNodeImpl implements RaftNode {
   }
 
   #checkRunning(): void {
-    if (this.#replica.removalDetector.isRemoved) throw wasRemoved();
+    if (this.#replica.commits.removalDetector.isRemoved) throw wasRemoved();
     if (this.#stopping === undefined && this.#replica.state === "running") return;
     throw wasStopped();
   }

@@ -127,7 +127,7 @@ function progressOf(replica: Replica, id: NodeId): ReplicationProgress {
     nowMs: clock.now(),
     match: peer.match,
     lastIndex,
-    heardMs: replica.heardMs(id),
+    heardMs: replica.inbox.heardMs(id),
     sentBytes: transfer?.doneBytes ?? 0,
   };
 }

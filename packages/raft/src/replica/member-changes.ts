@@ -7,6 +7,7 @@ import { CHANGE_TIMEOUT_MS } from "../limits.ts";
 import { checkCall } from "./call.ts";
 import { notCaughtUp, untilCaughtUp } from "./catch-up.ts";
 import { membersOf, quorumOf } from "./members.ts";
+import { placeOf } from "./propose.ts";
 
 /** Adds a learner. Does nothing if the node is a learner or voter. */
 export async function addLearner(
@@ -42,7 +43,7 @@ export function checkLearner(replica: Replica, id: NodeId): void {
   if (!replica.confState.learners.includes(id)) {
     throw new RaftNodeError("unsupported-change", `node ${id} is no longer a learner`);
   }
-  if (!replica.isAlive(id)) throw notCaughtUp(replica, id, "silent");
+  if (!replica.inbox.isAlive(id)) throw notCaughtUp(replica, id, "silent");
 }
 
 /** Removes a member, unless the remaining voters would have no quorum. */
@@ -71,7 +72,7 @@ export async function removeMember(
  * Throws if too few of these voters are alive for a quorum. @throws RaftNodeError `quorum-at-risk`, with the numbers.
  */
 export function checkQuorum(replica: Replica, voters: readonly NodeId[], when: string): void {
-  const alive = voters.filter((voter) => replica.isAlive(voter)).length;
+  const alive = voters.filter((voter) => replica.inbox.isAlive(voter)).length;
   const needed = quorumOf(voters.length);
   if (alive >= needed) return;
   throw new RaftNodeError(
@@ -121,7 +122,7 @@ export async function changeMembers(
 /** Returns undefined while another change is in flight. */
 function tryPropose(replica: Replica, plan: Plan): Promise<unknown> | undefined {
   try {
-    const place = replica.proposeAtPosition(() => {
+    const place = placeOf(replica.core, () => {
       replica.core.proposeConfChange({ transition: "auto", ...plan });
     });
     return replica.proposals.track(place);

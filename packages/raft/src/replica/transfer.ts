@@ -8,7 +8,7 @@ import { refusalOf } from "./refusals.ts";
 /** Whether another voter is alive that could take over leadership. */
 export function hasSuccessor(replica: Replica): boolean {
   const { id } = replica.core;
-  return replica.confState.voters.some((voter) => voter !== id && replica.isAlive(voter));
+  return replica.confState.voters.some((voter) => voter !== id && replica.inbox.isAlive(voter));
 }
 
 /**

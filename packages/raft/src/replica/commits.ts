@@ -1,0 +1,114 @@
+import type {
+  ConfChange,
+  ConfState,
+  LogIndex,
+  NodeId,
+  Ready,
+  SnapshotMetadata,
+  StorageAppend,
+} from "@waggle/raft-core";
+import type { Verdict } from "../network/frames.ts";
+import type { Replica } from "./replica.ts";
+import { isRaftError } from "@waggle/raft-core";
+import { confChangeOf } from "@waggle/raft-core/codec";
+import { DurableMembers } from "./durable-members.ts";
+import { membersOf } from "./members.ts";
+import { wasRemoved } from "./refusals.ts";
+import { RemovalDetector } from "./removal-detector.ts";
+
+/** Passes committed entries and installed snapshots to the applier. Their membership changes take effect at once. */
+export class Commits {
+  readonly removalDetector: RemovalDetector;
+  readonly #replica: Replica;
+  readonly #durableMembers: DurableMembers;
+  #confState: ConfState;
+  #queuedIndex: LogIndex;
+
+  constructor(replica: Replica) {
+    const { core, options, leadership, inbox, links, reads, events } = replica;
+    const { confState, applied } = core.status();
+    this.#replica = replica;
+    this.#confState = confState;
+    this.#queuedIndex = applied;
+    this.#durableMembers = new DurableMembers(replica);
+    this.removalDetector = new RemovalDetector(
+      {
+        id: core.id,
+        electionTicks: options.electionTicks,
+        hearsLeader: () => leadership.leader !== undefined && inbox.isAlive(leadership.leader),
+        probeMembership: (peer) => links.probeMembership(peer),
+        onRemoved: (index) => {
+          options.logger.info("this node was removed from its group", { index });
+          reads.stop(wasRemoved());
+          events.emit({ type: "removed", index });
+        },
+      },
+      { index: applied, confState },
+    );
+  }
+
+  get confState(): ConfState {
+    return this.#confState;
+  }
+
+  /** Index of the last entry that was passed to the applier. Its proposals will be settled. */
+  get queuedIndex(): LogIndex {
+    return this.#queuedIndex;
+  }
+
+  queue({ committedEntries, storage }: Ready): void {
+    const { core, applier, options } = this.#replica;
+    for (const entry of committedEntries) {
+      const change = confChangeOf(entry);
+      if (change === undefined) continue;
+      try {
+        this.#setMembers(entry.index, core.applyConfChange(change), change);
+      } catch (error) {
+        // All members refuse it alike, because the result depends only on the members.
+        if (!isRaftError(error)) throw error;
+        options.logger.warn("refused a committed membership change", { error });
+      }
+    }
+    const last = committedEntries.at(-1);
+    if (last === undefined) return;
+    this.#queuedIndex = last.index;
+    if (committedEntries.some(({ kind }) => kind !== "normal")) this.#durableMembers.changed();
+    applier.apply(committedEntries, this.#confState);
+    // For Raft, queued entries count as applied: membership changes are applied immediately, and the applier keeps the
+    // order.
+    for (const request of storage) {
+      if (request.type !== "storage-apply") continue;
+      for (const response of request.responses) core.stepLocal(response);
+    }
+  }
+
+  /** Handles a completed write. */
+  written(request: StorageAppend): void {
+    if (this.#durableMembers.written(request)) this.#replica.inbound.refreshVerdicts();
+    if (request.snapshot !== undefined) this.#restore(request.snapshot.metadata);
+  }
+
+  /** The answer to a peer that is not a member. There is none until the present members are durable. */
+  verdictOn(peer: NodeId): Verdict | undefined {
+    return this.#durableMembers.areDurable
+      ? this.removalDetector.verdictOn(peer, this.#queuedIndex)
+      : undefined;
+  }
+
+  #restore(metadata: SnapshotMetadata): void {
+    const { proposals, inbound, applier } = this.#replica;
+    // Whether the snapshot includes proposals of this node is unknown.
+    proposals.onLeadershipLost(this.#queuedIndex);
+    this.#queuedIndex = metadata.index;
+    this.#setMembers(metadata.index, metadata.confState, undefined);
+    inbound.refreshVerdicts();
+    applier.restore(metadata);
+  }
+
+  #setMembers(index: LogIndex, confState: ConfState, change: ConfChange | undefined): void {
+    this.#confState = confState;
+    this.#replica.links.retainMembers(membersOf(confState));
+    this.#replica.events.emit({ type: "members", index, confState, change });
+    this.removalDetector.changed(index, confState);
+  }
+}

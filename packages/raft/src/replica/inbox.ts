@@ -1,0 +1,86 @@
+import type { Message, NodeId } from "@waggle/raft-core";
+import type { InboundFrame } from "../network/inbound.ts";
+import type { Replica } from "./replica.ts";
+import { isRaftError } from "@waggle/raft-core";
+import { FOLLOWER_WRITES_MAX } from "../limits.ts";
+import { laneOf } from "../network/lanes.ts";
+import { findLostLog } from "./lost-log.ts";
+
+/** Passes messages of peers to the core, no faster than disk and state machine take them. */
+export class Inbox {
+  readonly #replica: Replica;
+  readonly #heardMs = new Map<NodeId, number>();
+  /** Received since the last Ready. */
+  #bytes = 0;
+
+  constructor(replica: Replica) {
+    this.#replica = replica;
+  }
+
+  /** Whether a message from the peer arrived within an election timeout. */
+  isAlive(peer: NodeId): boolean {
+    if (peer === this.#replica.core.id) return true;
+    const { clock, electionTicks, tickMs } = this.#replica.options;
+    return clock.now() - this.heardMs(peer) <= electionTicks * tickMs;
+  }
+
+  /** Time of the last message from a peer, by the node's clock; minus infinity if there was none. */
+  heardMs(peer: NodeId): number {
+    return this.#heardMs.get(peer) ?? -Infinity;
+  }
+
+  /** Called for each Ready. From then on, the storage writer counts the received entries. */
+  taken(): void {
+    this.#bytes = 0;
+  }
+
+  /** Resolves when there is room for more. @throws RaftError if a message is invalid. */
+  async receive({ from, messages, byteLength }: InboundFrame): Promise<void> {
+    const replica = this.#replica;
+    const { limits, clock } = replica.options;
+    for (const message of messages) this.#admit(message);
+    // The connection's peer, not the message's sender, because some messages are forwarded.
+    this.#heardMs.set(from, clock.now());
+    replica.links.wake(from);
+    this.#bytes += byteLength;
+    replica.schedule();
+    // Entries must leave room for more urgent messages.
+    const isBulk = messages.some((message) => laneOf(message) === "bulk");
+    const bytesMax = isBulk ? limits.inboundBytesMax : 2 * limits.inboundBytesMax;
+    // Each completed write starts a turn.
+    while (replica.state === "running" && this.#bytes + replica.writer.pendingBytes > bytesMax) {
+      await replica.turn();
+    }
+  }
+
+  /** An invalid message is the peer's fault. Other errors are bugs or failures of this node. */
+  step(message: Message): void {
+    const replica = this.#replica;
+    try {
+      replica.core.step(message);
+    } catch (error) {
+      if (!isRaftError(error)) replica.fail(error);
+      const lost = findLostLog(replica.core.status(), message);
+      if (lost !== undefined) {
+        replica.writer.write(lost.record, true);
+        replica.fail(lost.error);
+      }
+      throw error;
+    }
+  }
+
+  #admit(message: Message): void {
+    if (this.#replica.state !== "running" || this.#isTooMuch(message)) return;
+    this.step(message);
+    // Leaders send entries only to members.
+    if (message.type === "append") this.#replica.commits.removalDetector.joinedBy(message.commit);
+  }
+
+  // Heartbeat responses and answers to empty appends wait for the disk, too.
+  #isTooMuch(message: Message): boolean {
+    if (message.type !== "append") return false;
+    const { writer, applier, options } = this.#replica;
+    if (writer.pendingRequests >= FOLLOWER_WRITES_MAX) return true;
+    return message.entries.length > 0 && applier.isFull(options.limits);
+  }
+}

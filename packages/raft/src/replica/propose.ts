@@ -1,0 +1,58 @@
+import type { RaftCore } from "@waggle/raft-core";
+import type { Offer } from "../network/forwarding.ts";
+import type { Applied, Place } from "./proposals.ts";
+import type { Replica } from "./replica.ts";
+import { RaftNodeError } from "../errors.ts";
+import { isCode } from "../internal/is-code.ts";
+import { refusalOf } from "./refusals.ts";
+
+/** Queues a proposal on the leader. @throws RaftNodeError `not-leader`, `overloaded`. */
+export function propose(
+  replica: Replica,
+  data: Uint8Array,
+  signal?: AbortSignal,
+  onPlaced?: (place: Place) => void,
+): Promise<Applied> {
+  const { leadership, applier } = replica;
+  // A cheap check, because this runs for every proposal. Raft refuses proposals that pass it wrongly.
+  if (leadership.leader !== replica.core.id) leadership.check();
+  if (applier.isFull(replica.options.limits)) {
+    const reason = `the state machine is too slow: ${applier.queuedEntries} entries (${applier.queuedBytes} bytes) wait to be applied`;
+    throw new RaftNodeError("overloaded", reason);
+  }
+  const applied = replica.proposals.add(data, signal, onPlaced);
+  replica.schedule();
+  return applied;
+}
+
+/**
+ * Takes the proposals of `submit`. Each gets its place in this turn, or is refused. A node cannot become the leader of a
+ * later term in between.
+ */
+export function createOffer(replica: Replica): Offer {
+  return (data, term, onAnswer) => {
+    let isPlaced = false;
+    const onPlaced = ({ index }: Place): void => {
+      isPlaced = true;
+      onAnswer(index);
+    };
+    const run = async (): Promise<void> => {
+      if (replica.state !== "running" || replica.leadership.term !== term) onAnswer("not-leader");
+      else await propose(replica, data, undefined, onPlaced);
+    };
+    run().catch((error: unknown) => {
+      if (!isPlaced) onAnswer(isCode(error, "overloaded") ? "overloaded" : "not-leader");
+    });
+  };
+}
+
+/** Calls `append`, which proposes to the core, and returns the position of the first new entry. @throws RaftNodeError. */
+export function placeOf(core: RaftCore, append: () => void): Place {
+  const { lastIndex, term } = core.status();
+  try {
+    append();
+  } catch (error) {
+    throw refusalOf(error);
+  }
+  return { index: lastIndex + 1, term };
+}
