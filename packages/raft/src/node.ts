@@ -120,7 +120,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   /**
    * Like `propose`, on any member: waits for a leader and forwards the data to it. Resolves after it was applied on this
    * node, with this node's result. It is sent again only if the earlier attempt is certainly lost, so one call is applied
-   * at most once. Concurrent calls may be applied in any order.
+   * at most once. Concurrent calls may be applied in any order. Do not modify the data afterwards.
    * @throws RaftNodeError. `outcome` is `unknown` for `leadership-lost` and `stopped-in-flight`, and for `timeout` and
    * `aborted` while the data is with a leader. It is `refused` otherwise, and for `overloaded`, `stopped`, `not-a-member`
    * and `invalid-argument`. `place` is set only if the leader's answer arrived.

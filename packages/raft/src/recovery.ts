@@ -9,7 +9,7 @@ import { systemClock } from "./clock.ts";
 import { RaftNodeError } from "./errors.ts";
 import { RECOVERY_GAP_DEFAULT, RECOVERY_TURN_MS } from "./limits.ts";
 import { checkInteger } from "./options.ts";
-import { restoreNewest } from "./replica/applier.ts";
+import { EMPTY_STATE_INDEX, restoreNewest } from "./replica/applier.ts";
 import { membersOf } from "./replica/members.ts";
 
 /** The index of a log entry, and its term. */
@@ -91,7 +91,7 @@ export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<
     await replay(stored, options);
     return log;
   });
-  const last = { index: found.last.index, term: highestTerm };
+  const last = { index: found.last.index + found.missingEntries, term: highestTerm };
   return { ...found, start: await restoreGroup({ ...options, last }) };
 }
 
@@ -103,7 +103,8 @@ export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<
 export async function restoreGroup<R>(options: RestoreGroupOptions<R>): Promise<LogPosition> {
   const { id, stateMachine, last } = options;
   const gap = checkOptions(options);
-  let index = logIndex(last.index + gap);
+  // A snapshot at the index of the empty state would never be restored.
+  let index = logIndex(Math.max(last.index, EMPTY_STATE_INDEX) + gap);
   await options.amend?.(async (data) => {
     const entry = { index: (index = logIndex(index + 1)), data };
     return { index: entry.index, result: await applyOne(stateMachine, entry) };

@@ -1,5 +1,7 @@
 import type { RaftStore } from "@waggle/raft-storage";
+import { bootstrapState, logIndex, NO_NODE, term } from "@waggle/raft-core";
 import { openFileStore } from "@waggle/raft-storage/file";
+import { createMemoryStore } from "@waggle/raft-storage/memory";
 import { createFaultVfs } from "@waggle/raft-storage/testing";
 import { describe, expect, it, vi } from "vitest";
 import { type Clock, nodeId, recoverGroup, restoreGroup } from "../src/index.ts";
@@ -97,6 +99,18 @@ describe("recoverGroup", () => {
     expect((await recoverGroup(await options())).last.index).toBe(6);
   });
 
+  it("starts above committed entries that the store has lost", async () => {
+    const hardState = { term: term(2), vote: NO_NODE, commit: logIndex(50) };
+    const report = await recoverGroup({
+      from: createMemoryStore({ initial: { ...bootstrapState([nodeId(1)]), hardState } }),
+      to: createMemoryStore,
+      id: nodeId(2),
+      stateMachine: new Register(),
+      gap: 10,
+    });
+    expect(report).toMatchObject({ missingEntries: 49, start: { index: 60, term: 12 } });
+  });
+
   it("gives the event loop a turn when entries take long", async () => {
     await using cluster = new Cluster();
     const { options } = await loseMajority(cluster);
@@ -130,4 +144,18 @@ it("restoreGroup starts a group from the state of a backup", async () => {
   const { node, register } = await cluster.elect();
   expect((await cluster.finish(node.propose(text("b")))).result).toBe("b@142");
   expect(register.lines).toEqual(["a", "b"]);
+});
+
+it("restoreGroup keeps a state that no group has written, also with the smallest gap", async () => {
+  await using cluster = new Cluster();
+  const open = createDisk();
+  await restoreGroup({
+    id: nodeId(9),
+    stateMachine: Object.assign(new Register(), { lines: ["imported"] }),
+    last: { index: 0, term: 0 },
+    gap: 1,
+    to: () => open("/new"),
+  });
+  const { register } = await cluster.add(9, { storage: await open("/new") });
+  expect(register.lines).toEqual(["imported"]);
 });

@@ -69,6 +69,8 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
   const { transport, listen, addresses: book, clock = systemClock } = options;
   const exchange = new AddressExchange(book, transport, clock);
   const inner = createPeerTransport({ transport, listen, resolve: book.get });
+  /** The owner's entry, if it came from the listener. It ends with that. */
+  let listened: Address | undefined;
   return {
     get address() {
       return inner.address;
@@ -88,11 +90,15 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
         if (connection.protocol === ADDRESS_PROTOCOL) exchange.accept(connection);
         else onConnection(connection);
       });
-      book.set(book.id, book.get(book.id) ?? inner.address ?? listen);
+      if (book.get(book.id) === undefined) {
+        book.set(book.id, inner.address ?? listen);
+        listened = book.get(book.id);
+      }
       exchange.start();
     },
     async close() {
       exchange.close();
+      if (book.get(book.id) === listened) book.delete(book.id);
       await inner.close?.();
     },
   };

@@ -6,6 +6,9 @@ import { isCode } from "../internal/is-code.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { LEADER_TIMEOUT_MS_DEFAULT } from "../limits.ts";
 
+/** A longer timer of Node fires at once. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
 type Ports = Pick<Replica, "core" | "events" | "leadership" | "options">;
 
 /** Waits for a leader, and runs work while this node is the leader. */
@@ -48,7 +51,7 @@ export class LeaderWatch {
   }
 
   async whileLeader(work: LeaderWork, { signal }: CallOptions): Promise<void> {
-    const { leadership, options } = this.#ports;
+    const { core, leadership, options } = this.#ports;
     for (;;) {
       await this.#until(() => leadership.isEstablished, { signal });
       if (this.#isOver(signal)) return;
@@ -61,6 +64,8 @@ export class LeaderWatch {
         await work({ signal: tenure.signal, token });
         await this.#until(hasEnded, { signal });
       } catch (error) {
+        // The core steps down a moment before the event reports it, and calls are refused from then on.
+        if (core.status().role !== "leader") await this.#until(hasEnded, { signal });
         if (tenure.signal.aborted) continue;
         tenure.abort();
         if (!isCode(error, "transfer-in-progress")) throw error;
@@ -88,7 +93,7 @@ export class LeaderWatch {
    * Returns a cancel function.
    */
   #watch(condition: () => boolean, options: ReadOptions, onDone: () => void): () => void {
-    const { signal, timeoutMs } = options;
+    const { signal, timeoutMs = Infinity } = options;
     const cancel = (): void => {
       this.#checks.delete(check);
       signal?.removeEventListener("abort", check);
@@ -102,7 +107,7 @@ export class LeaderWatch {
       if (this.#isOver(signal) || condition()) finish();
     };
     const { clock } = this.#ports.options;
-    const cancelTimer = timeoutMs === undefined ? undefined : clock.setTimer(timeoutMs, finish);
+    const cancelTimer = timeoutMs > TIMER_MS_MAX ? undefined : clock.setTimer(timeoutMs, finish);
     this.#checks.add(check);
     signal?.addEventListener("abort", check);
     check();

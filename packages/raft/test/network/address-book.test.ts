@@ -43,6 +43,18 @@ describe("an address book", () => {
     expect(members[0]!.addresses.get(3)).toEqual(at(3, 7_001));
   });
 
+  it("announces the new port when it is used for a second listener", async () => {
+    await using cluster = new Cluster();
+    const addresses = createAddressBook(nodeId(1));
+    for (const port of [7_000, 7_001]) {
+      const transport = cluster.network.transport(hostOf(1));
+      const peers = createPeerTransport({ transport, listen: at(1, port), addresses });
+      await peers.listen?.(() => undefined);
+      expect(addresses.get(1)).toEqual(at(1, port));
+      await peers.close?.();
+    }
+  });
+
   it("works beside members without a book", async () => {
     await using cluster = new Cluster();
     for (const id of [1, 2]) await cluster.add(id, { core });

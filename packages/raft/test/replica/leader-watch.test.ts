@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { Tenure } from "../../src/index.ts";
+import { type Clock, nodeId, type Tenure } from "../../src/index.ts";
+import { withResolvers } from "../../src/internal/with-resolvers.ts";
 import { createTestCluster, type TestMember } from "../../src/testing/index.ts";
+import { Cluster, hostOf } from "../cluster.ts";
 import { Register, text } from "../register.ts";
 
 const start = () => createTestCluster({ seed: 1, stateMachine: () => new Register() });
@@ -85,6 +87,32 @@ describe("whileLeader", () => {
     await expect(cluster.settle(failing)).rejects.toThrow("bug");
   });
 
+  it("ignores not-leader from a call that is made before the step-down is reported", async () => {
+    await using cluster = new Cluster();
+    let loop: Promise<unknown> = Promise.resolve();
+    const clock: Clock = {
+      now: () => cluster.clock.now(),
+      setTimer: (delayMs, run) => cluster.clock.setTimer(delayMs, run),
+      soon: (run) => void loop.then(run),
+    };
+    const core = { bootstrap: { voters: [1, 2].map(nodeId) } };
+    const { node } = await cluster.add(1, { core, clock });
+    await cluster.add(2, { core: { ...core, electionTicks: 100 } });
+    await cluster.elect();
+    const [call, nextTurn] = [withResolvers<undefined>(), withResolvers<undefined>()];
+    const done = node.whileLeader(() => call.promise.then(() => node.removeMember(nodeId(9))));
+    const outcome = done.catch((error: unknown) => error);
+
+    loop = nextTurn.promise;
+    cluster.network.partition([[hostOf(1)]]);
+    await cluster.until(() => node.status().core.role !== "leader");
+    call.resolve(undefined);
+    await cluster.breathe();
+    nextTurn.resolve(undefined);
+    await cluster.stop(1);
+    expect(await outcome).toBeUndefined();
+  });
+
   it("starts the work again if a transfer of leadership interrupts it and fails", async () => {
     await using cluster = await start();
     const leader = await cluster.elected();
@@ -106,6 +134,14 @@ describe("waitForLeader", () => {
     const found = await wait();
     const { id } = cluster.leader!;
     expect([...found, ...(await wait())]).toEqual(Array(6).fill(id));
+  });
+
+  it("waits without a limit if the timeout is infinite", async () => {
+    await using cluster = await start();
+    const found = await cluster.settle(
+      cluster.member(1).node.waitForLeader({ timeoutMs: Infinity }),
+    );
+    expect(found).toBe(cluster.leader!.id);
   });
 
   it("rejects at the timeout, an abort and a stop", async () => {
