@@ -1,4 +1,4 @@
-import { TransportError } from "./errors.ts";
+import { invalid } from "./internal/failures.ts";
 import { HOST_LENGTH_MAX } from "./limits.ts";
 import type { Address } from "./transport.ts";
 
@@ -44,8 +44,4 @@ export function checkAddress(address: Address, portMin: 0 | 1): Address {
   }
   if (host === "" || host.length > HOST_LENGTH_MAX) throw invalid("an address needs a host");
   return address;
-}
-
-function invalid(message: string): TransportError {
-  return new TransportError("invalid-argument", message);
 }

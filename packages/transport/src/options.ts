@@ -28,30 +28,17 @@ export interface TransportLimits {
  * @throws TransportError `invalid-argument` that names the limit.
  */
 export function resolveLimits(limits: Partial<TransportLimits> = {}): TransportLimits {
-  return {
-    frameBytesMax: checkInteger(
-      "frameBytesMax",
-      limits.frameBytesMax ?? FRAME_BYTES_MAX_DEFAULT,
-      FRAME_BYTES_MAX_CEILING,
-    ),
-    datagramBytesMax: checkInteger(
-      "datagramBytesMax",
-      limits.datagramBytesMax ?? DATAGRAM_BYTES_MAX_DEFAULT,
-      DATAGRAM_BYTES_MAX_CEILING,
-    ),
-    inboundFramesMax: checkInteger(
-      "inboundFramesMax",
-      limits.inboundFramesMax ?? INBOUND_FRAMES_MAX_DEFAULT,
-    ),
-    inboundBytesMax: checkInteger(
-      "inboundBytesMax",
-      limits.inboundBytesMax ?? INBOUND_BYTES_MAX_DEFAULT,
-    ),
-    outboundBytesMax: checkInteger(
-      "outboundBytesMax",
-      limits.outboundBytesMax ?? OUTBOUND_BYTES_MAX_DEFAULT,
-    ),
+  const defaults = {
+    frameBytesMax: FRAME_BYTES_MAX_DEFAULT,
+    datagramBytesMax: DATAGRAM_BYTES_MAX_DEFAULT,
+    inboundFramesMax: INBOUND_FRAMES_MAX_DEFAULT,
+    inboundBytesMax: INBOUND_BYTES_MAX_DEFAULT,
+    outboundBytesMax: OUTBOUND_BYTES_MAX_DEFAULT,
   };
+  return resolveIntegers(limits, defaults, {
+    frameBytesMax: FRAME_BYTES_MAX_CEILING,
+    datagramBytesMax: DATAGRAM_BYTES_MAX_CEILING,
+  });
 }
 
 /**
@@ -67,4 +54,16 @@ export function checkInteger(name: string, value: number, max: number = 2 ** 31 
     );
   }
   return value;
+}
+
+/** Fills in the defaults, and checks each value with {@link checkInteger}. */
+export function resolveIntegers<Name extends string>(
+  given: Partial<Record<NoInfer<Name>, number>>,
+  defaults: Record<Name, number>,
+  maxima: Partial<Record<NoInfer<Name>, number>> = {},
+): Record<Name, number> {
+  const values = { ...defaults };
+  for (const name in defaults)
+    values[name] = checkInteger(name, given[name] ?? defaults[name], maxima[name]);
+  return values;
 }

@@ -1,4 +1,5 @@
-import { TransportError } from "../errors.ts";
+import type { TransportError } from "../errors.ts";
+import { invalid } from "./failures.ts";
 import { type PromiseWithResolvers, withResolvers } from "./with-resolvers.ts";
 
 /** Limits of a {@link FrameQueue}. It is `full` when it reaches either one. */
@@ -82,10 +83,7 @@ export class FrameQueue implements AsyncIterable<Uint8Array> {
       return { done: true, value: undefined };
     }
     if (this.#waiter !== undefined) {
-      throw new TransportError(
-        "invalid-argument",
-        "the frames of a connection can have only one consumer at a time",
-      );
+      throw invalid("the frames of a connection can have only one consumer at a time");
     }
     this.#waiter = withResolvers();
     return this.#waiter.promise;

@@ -7,3 +7,10 @@ export function requireRoom(waitingBytes: number, frame: Uint8Array, limit: numb
   const message = `more than ${limit} bytes wait to be sent; await each send`;
   throw new TransportError("queue-full", message, { limit, actual });
 }
+
+/** @throws TransportError `frame-too-large`, `datagram-too-large`. */
+export function requireSize(kind: "frame" | "datagram", data: Uint8Array, limit: number): void {
+  if (data.length <= limit) return;
+  const message = `the ${kind} exceeds ${limit} bytes`;
+  throw new TransportError(`${kind}-too-large`, message, { limit, actual: data.length });
+}

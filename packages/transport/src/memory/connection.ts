@@ -1,6 +1,7 @@
 import { TransportError } from "../errors.ts";
 import { assert } from "../internal/assert.ts";
 import { FrameQueue } from "../internal/frame-queue.ts";
+import { requireSize } from "../internal/require-room.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import type { Address, Connection } from "../transport.ts";
 import type { Fabric } from "./fabric.ts";
@@ -37,13 +38,7 @@ export class MemoryConnection implements Connection {
   }
 
   async send(frame: Uint8Array): Promise<void> {
-    const limit = this.#fabric.limits.frameBytesMax;
-    if (frame.length > limit) {
-      throw new TransportError("frame-too-large", `the frame exceeds ${limit} bytes`, {
-        limit,
-        actual: frame.length,
-      });
-    }
+    requireSize("frame", frame, this.#fabric.limits.frameBytesMax);
     if (this.#over !== undefined) {
       throw this.#over.error ?? new TransportError("closed", "the connection is closed");
     }

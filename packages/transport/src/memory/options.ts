@@ -1,4 +1,4 @@
-import { TransportError } from "../errors.ts";
+import { invalid } from "../internal/failures.ts";
 import type { TransportLimits } from "../options.ts";
 
 /** Timers of a memory network. A simulation provides virtual ones. */
@@ -39,10 +39,10 @@ export interface PartitionOptions {
 export function checkMemoryOptions(options: MemoryNetworkOptions): void {
   const { lossRate = 0, latencyMs = 0 } = options;
   if (!(lossRate >= 0 && lossRate <= 1)) {
-    throw new TransportError("invalid-argument", `lossRate must be 0 to 1, not ${lossRate}`);
+    throw invalid(`lossRate must be 0 to 1, not ${lossRate}`);
   }
   if (typeof latencyMs === "number" && !(latencyMs >= 0 && latencyMs < Infinity)) {
-    throw new TransportError("invalid-argument", `latencyMs must be at least 0, not ${latencyMs}`);
+    throw invalid(`latencyMs must be at least 0, not ${latencyMs}`);
   }
 }
 

@@ -7,27 +7,19 @@ import type { Fabric } from "./fabric.ts";
 
 /** One direction of a memory connection: an ordered queue of frames until the receiver has space for them. */
 export class MemoryPipe {
-  readonly #fabric: Fabric;
-  readonly #from: string;
-  readonly #to: string;
-  readonly #inbox: FrameQueue;
-  readonly #onEnd: (kind: "goodbye" | "reset") => void;
+  readonly #ends: MemoryPipeEnds;
   #items: Item[] = [];
   #bytes = 0;
   #drained: PromiseWithResolvers<void> | undefined;
 
-  constructor(options: MemoryPipeOptions) {
-    this.#fabric = options.fabric;
-    this.#from = options.from;
-    this.#to = options.to;
-    this.#inbox = options.inbox;
-    this.#onEnd = options.onEnd;
-    this.#inbox.onSpace = () => this.pump();
+  constructor(ends: MemoryPipeEnds) {
+    this.#ends = ends;
+    ends.inbox.onSpace = () => this.pump();
   }
 
   /** Sends a copy of the frame. Resolves when few enough bytes are in transit. */
   async send(frame: Uint8Array): Promise<void> {
-    requireRoom(this.#bytes, frame, this.#fabric.limits.outboundBytesMax);
+    requireRoom(this.#bytes, frame, this.#ends.fabric.limits.outboundBytesMax);
     this.#bytes += frame.length;
     // `slice` of a Buffer would not copy.
     this.#post({ kind: "frame", frame: new Uint8Array(frame), arrived: false });
@@ -44,9 +36,7 @@ export class MemoryPipe {
 
   /** Ends immediately: frames in transit are lost, and the other side gets an error. */
   reset(error: TransportError): void {
-    this.#items = [];
-    this.#bytes = 0;
-    this.#drained?.reject(error);
+    this.drop(error);
     this.#post({ kind: "reset", arrived: false });
   }
 
@@ -59,18 +49,19 @@ export class MemoryPipe {
 
   /** Delivers frames that have arrived, as long as the receiver has space and the link is up. */
   pump(): void {
+    const { fabric, from, to, inbox, onEnd } = this.#ends;
     for (;;) {
       const item = this.#items[0];
-      if (!item?.arrived || !this.#fabric.isUp(this.#from, this.#to)) return;
+      if (!item?.arrived || !fabric.isUp(from, to)) return;
       if (item.kind !== "frame") {
         this.#items = [];
-        this.#onEnd(item.kind);
+        onEnd(item.kind);
         return;
       }
-      if (this.#inbox.full) return;
+      if (inbox.full) return;
       this.#items.shift();
       this.#bytes -= item.frame.length;
-      this.#inbox.push(item.frame);
+      inbox.push(item.frame);
       if (this.#bytes < OUTBOUND_BYTES_HIGH_WATER) {
         this.#drained?.resolve();
         this.#drained = undefined;
@@ -80,14 +71,14 @@ export class MemoryPipe {
 
   #post(item: Item): void {
     this.#items.push(item);
-    this.#fabric.afterLatency(this.#from, this.#to, () => {
+    this.#ends.fabric.afterLatency(this.#ends.from, this.#ends.to, () => {
       item.arrived = true;
       this.pump();
     });
   }
 }
 
-interface MemoryPipeOptions {
+interface MemoryPipeEnds {
   readonly fabric: Fabric;
   readonly from: string;
   readonly to: string;

@@ -1,5 +1,6 @@
 import { checkAddress, formatAddress } from "../address.ts";
 import { TransportError } from "../errors.ts";
+import { requireSize } from "../internal/require-room.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
@@ -126,13 +127,7 @@ export class MemoryTransport implements Transport {
   #sendDatagram(from: Address, to: Address, data: Uint8Array): void {
     checkAddress(to, 1);
     const { limits, counters, sockets } = this.#fabric;
-    const limit = limits.datagramBytesMax;
-    if (data.length > limit) {
-      throw new TransportError("datagram-too-large", `the datagram exceeds ${limit} bytes`, {
-        limit,
-        actual: data.length,
-      });
-    }
+    requireSize("datagram", data, limits.datagramBytesMax);
     const copy = new Uint8Array(data);
     const lost = this.#fabric.losesDatagram();
     this.#fabric.afterLatency(from.host, to.host, () => {

@@ -1,8 +1,9 @@
 import { TransportError } from "../errors.ts";
 import type { Frame } from "../framing/decode.ts";
 import { FrameKind } from "../framing/encode.ts";
+import { connectionBroke, connectionClosed } from "../internal/failures.ts";
 import { FrameQueue } from "../internal/frame-queue.ts";
-import { requireRoom } from "../internal/require-room.ts";
+import { requireRoom, requireSize } from "../internal/require-room.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import type { Address, Connection } from "../transport.ts";
 import type { FramedSocket, FramedSocketHandler } from "./framed-socket.ts";
@@ -49,18 +50,8 @@ export class NodeConnection implements Connection, FramedSocketHandler {
 
   async send(frame: Uint8Array): Promise<void> {
     const { frameBytesMax, outboundBytesMax } = this.#settings.limits;
-    if (frame.length > frameBytesMax) {
-      throw new TransportError("frame-too-large", `the frame exceeds ${frameBytesMax} bytes`, {
-        limit: frameBytesMax,
-        actual: frame.length,
-      });
-    }
-    if (this.#state !== "open") {
-      throw (
-        this.#reason ??
-        new TransportError("closed", "the connection is closed", { address: this.remote })
-      );
-    }
+    requireSize("frame", frame, frameBytesMax);
+    if (this.#state !== "open") throw this.#reason ?? connectionClosed(this.remote);
     requireRoom(this.#socket.outboundBytes, frame, outboundBytesMax);
     if (!this.#socket.write(FrameKind.data, frame)) await this.#socket.drained();
   }
@@ -115,14 +106,7 @@ export class NodeConnection implements Connection, FramedSocketHandler {
     clearTimeout(this.#closeTimer);
     clearInterval(this.#idleTimer);
     const clean = this.#state === "closing" && this.#socket.finished;
-    const reason =
-      this.#reason ??
-      (clean
-        ? undefined
-        : (error ??
-          new TransportError("broken", "the connection broke: the peer did not close it", {
-            address: this.remote,
-          })));
+    const reason = this.#reason ?? (clean ? undefined : (error ?? connectionBroke(this.remote)));
     this.#state = "gone";
     this.#reason = reason;
     this.frames.finish(reason);

@@ -1,8 +1,9 @@
 import { createSocket } from "node:dgram";
 import type { Socket } from "node:dgram";
+import { once } from "node:events";
 import { checkAddress } from "../address.ts";
 import { TransportError } from "../errors.ts";
-import { withResolvers } from "../internal/with-resolvers.ts";
+import { requireSize } from "../internal/require-room.ts";
 import type { Address, BindOptions, DatagramSocket } from "../transport.ts";
 import { DATAGRAM_QUEUE_BYTES_MAX } from "./limits.ts";
 import { mapError } from "./map-error.ts";
@@ -35,18 +36,14 @@ export async function bindNode(host: DatagramHost, options: BindOptions): Promis
   const socket = address.host.includes(":")
     ? createSocket({ type: "udp6", recvBufferSize, lookup: lookupMapped })
     : createSocket({ type: "udp4", recvBufferSize });
-  const { promise, resolve, reject } = withResolvers<undefined>();
-  socket.once("error", reject);
-  socket.bind({ address: address.host, port: address.port, exclusive: true }, () =>
-    resolve(undefined),
-  );
+  const listening = once(socket, "listening");
+  socket.bind({ address: address.host, port: address.port, exclusive: true });
   try {
-    await promise;
+    await listening;
   } catch (error) {
     socket.close();
     throw error instanceof Error ? mapError(error, address) : error;
   }
-  socket.off("error", reject);
   // After binding, errors are about single packets and count as losses.
   socket.on("error", () => (host.counters.datagramsDropped += 1));
   return new NodeDatagramSocket(socket, host, options);
@@ -78,13 +75,7 @@ class NodeDatagramSocket implements DatagramSocket {
 
   send(to: Address, data: Uint8Array): void {
     checkAddress(to, 1);
-    const limit = this.#host.settings.limits.datagramBytesMax;
-    if (data.length > limit) {
-      throw new TransportError("datagram-too-large", `the datagram exceeds ${limit} bytes`, {
-        limit,
-        actual: data.length,
-      });
-    }
+    requireSize("datagram", data, this.#host.settings.limits.datagramBytesMax);
     if (this.#closing !== undefined) {
       throw new TransportError("closed", "the datagram socket is closed");
     }

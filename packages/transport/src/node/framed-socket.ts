@@ -1,9 +1,10 @@
 import type { Socket } from "node:net";
-import { TransportError } from "../errors.ts";
+import type { TransportError } from "../errors.ts";
 import type { Frame, FrameDecoder } from "../framing/decode.ts";
 import { createFrameDecoder } from "../framing/decode.ts";
 import { FRAME_HEADER_BYTES, writeFrameHeader } from "../framing/encode.ts";
 import type { FrameKind } from "../framing/encode.ts";
+import { connectionClosed } from "../internal/failures.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import type { Address } from "../transport.ts";
 import { COALESCE_BYTES_MAX, CONTROL_BYTES_MAX } from "./limits.ts";
@@ -83,7 +84,7 @@ export class FramedSocket {
 
   /** Resolves when the system has accepted enough data. Rejects if the socket closes first. */
   async drained(): Promise<void> {
-    if (this.#gone) throw this.#error ?? closedError(this.remote);
+    if (this.#gone) throw this.#error ?? connectionClosed(this.remote);
     this.#drained ??= withResolvers();
     await this.#drained.promise;
   }
@@ -126,7 +127,7 @@ export class FramedSocket {
   #onClose(): void {
     if (this.#gone) return;
     this.#gone = true;
-    this.#drained?.reject(this.#error ?? closedError(this.remote));
+    this.#drained?.reject(this.#error ?? connectionClosed(this.remote));
     this.handler.onGone(this.#error);
   }
 
@@ -142,8 +143,4 @@ export class FramedSocket {
     this.#corked = false;
     this.#socket.uncork();
   }
-}
-
-function closedError(address: Address): TransportError {
-  return new TransportError("closed", "the connection is closed", { address });
 }

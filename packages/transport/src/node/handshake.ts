@@ -1,6 +1,7 @@
-import { isTransportError, TransportError } from "../errors.ts";
+import { TransportError } from "../errors.ts";
 import type { Frame } from "../framing/decode.ts";
 import { FrameKind } from "../framing/encode.ts";
+import { handshakeRefused } from "../internal/failures.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { isProtocolName } from "../protocol-name.ts";
 import type { NodeConnection } from "./connection.ts";
@@ -100,7 +101,8 @@ function awaitFirstFrame<C extends NodeConnection>(
     },
     onGone: (error) => {
       clearTimeout(timer);
-      outcome.reject(refusedIfBroken(error, socket));
+      const isBroken = error === undefined || error.code === "broken";
+      outcome.reject(isBroken ? handshakeRefused(socket.remote, error) : error);
     },
   };
   return outcome.promise;
@@ -109,14 +111,5 @@ function awaitFirstFrame<C extends NodeConnection>(
 function foreignPeer(socket: FramedSocket): TransportError {
   return new TransportError("protocol", "the peer does not use this protocol", {
     address: socket.remote,
-  });
-}
-
-/** A peer that closes the connection during the handshake has refused it: it is at a limit, or shutting down. */
-function refusedIfBroken(error: TransportError | undefined, socket: FramedSocket): TransportError {
-  if (isTransportError(error) && error.code !== "broken") return error;
-  return new TransportError("refused", "the peer closed the connection during the handshake", {
-    address: socket.remote,
-    cause: error,
   });
 }

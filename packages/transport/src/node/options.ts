@@ -40,15 +40,8 @@ export interface NodeTransportOptions {
 }
 
 /** Options with all defaults filled in. */
-export interface NodeSettings {
+export interface NodeSettings extends Required<Omit<NodeTransportOptions, "sharedPorts">> {
   readonly limits: TransportLimits;
-  readonly connectionsMax: number;
-  readonly pendingHandshakesMax: number;
-  readonly connectTimeoutMs: number;
-  readonly handshakeTimeoutMs: number;
-  readonly closeTimeoutMs: number;
-  readonly idlePingMs: number;
-  readonly idleTimeoutMs: number;
   readonly sharedPorts: SharedPorts | undefined;
 }
 

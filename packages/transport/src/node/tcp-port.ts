@@ -1,6 +1,6 @@
+import { once } from "node:events";
 import { createServer } from "node:net";
 import type { Socket } from "node:net";
-import { withResolvers } from "../internal/with-resolvers.ts";
 import type { Address } from "../transport.ts";
 import { KEEP_ALIVE_DELAY_MS } from "./limits.ts";
 import { LISTEN_BACKLOG } from "./limits.ts";
@@ -30,15 +30,11 @@ export async function openTcpPort(
     { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS },
     (socket) => receiver.onSocket(socket),
   );
-  const { promise, resolve, reject } = withResolvers<undefined>();
-  server.once("error", reject);
-  server.listen({ host, port, backlog: LISTEN_BACKLOG }, () => resolve(undefined));
   try {
-    await promise;
+    await once(server.listen({ host, port, backlog: LISTEN_BACKLOG }), "listening");
   } catch (error) {
     throw error instanceof Error ? mapError(error, { host, port }) : error;
   }
-  server.off("error", reject);
   // An accept error, for example without free file descriptors, affects one connection, not the listener.
   server.on("error", () => receiver.onAcceptError());
   const bound = server.address();

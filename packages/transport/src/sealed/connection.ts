@@ -1,5 +1,7 @@
 import { isTransportError, TransportError } from "../errors.ts";
+import { connectionBroke, connectionClosed } from "../internal/failures.ts";
 import { FrameQueue } from "../internal/frame-queue.ts";
+import { requireSize } from "../internal/require-room.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import type { Address, Connection } from "../transport.ts";
 import type { InnerConnection, Session } from "./handshake.ts";
@@ -39,19 +41,8 @@ export class SealedConnection implements Connection {
   }
 
   async send(frame: Uint8Array): Promise<void> {
-    const limit = this.#settings.limits.frameBytesMax;
-    if (frame.length > limit) {
-      throw new TransportError("frame-too-large", `the frame exceeds ${limit} bytes`, {
-        limit,
-        actual: frame.length,
-      });
-    }
-    if (this.#state !== "open") {
-      throw (
-        this.#reason ??
-        new TransportError("closed", "the connection is closed", { address: this.remote })
-      );
-    }
+    requireSize("frame", frame, this.#settings.limits.frameBytesMax);
+    if (this.#state !== "open") throw this.#reason ?? connectionClosed(this.remote);
     await this.#outbox.send(frame);
   }
 
@@ -83,12 +74,9 @@ export class SealedConnection implements Connection {
     });
     const [innerError] = await Promise.all([gone, this.#readAll()]);
     this.#state = "gone";
-    this.#reason ??= innerError ?? (this.#clean ? undefined : this.#truncated());
+    this.#reason ??= innerError ?? (this.#clean ? undefined : connectionBroke(this.remote));
     this.frames.finish(this.#reason);
-    this.#outbox.fail(
-      this.#reason ??
-        new TransportError("closed", "the connection is closed", { address: this.remote }),
-    );
+    this.#outbox.fail(this.#reason ?? connectionClosed(this.remote));
     return this.#reason;
   }
 
@@ -175,11 +163,5 @@ export class SealedConnection implements Connection {
     this.#outbox.fail(this.#reason);
     this.#inner.connection.destroy(this.#reason);
     this.#space?.resolve();
-  }
-
-  #truncated(): TransportError {
-    return new TransportError("broken", "the connection broke: the peer did not close it", {
-      address: this.remote,
-    });
   }
 }

@@ -1,6 +1,7 @@
-import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import { assert } from "../internal/assert.ts";
+import { decrypt, encrypt } from "./aead.ts";
 import { deriveDatagramKey } from "./key-schedule.ts";
 import type { KeySet } from "./keys.ts";
 import {
@@ -48,13 +49,7 @@ export class DatagramSealer {
     const counter = Buffer.alloc(DATAGRAM_COUNTER_BYTES);
     counter.writeUIntBE(sender.count, 2, 6);
     sender.count += 1;
-    const head = Buffer.concat([sender.head, counter]);
-    const cipher = createCipheriv("aes-256-gcm", sender.key, nonceOf(counter), {
-      authTagLength: TAG_BYTES,
-    });
-    cipher.setAAD(head);
-    const body = cipher.update(data);
-    return Buffer.concat([head, body, cipher.final(), cipher.getAuthTag()]);
+    return encrypt(sender.key, nonceOf(counter), Buffer.concat([sender.head, counter]), data);
   }
 }
 
@@ -79,7 +74,7 @@ export class DatagramOpener {
     const known = this.#senders.get(name);
     const sender =
       known?.secret === secret ? known : { secret, key: deriveDatagramKey(secret, parsed.salt) };
-    const data = decrypt(sender.key, datagram, parsed);
+    const data = decrypt(sender.key, nonceOf(parsed.counter), datagram, parsed.headBytes);
     if (data !== undefined) this.#remember(name, sender);
     return data;
   }
@@ -116,22 +111,6 @@ function parse(datagram: Uint8Array): Parsed | undefined {
     counter: datagram.subarray(counterAt, headBytes),
     headBytes,
   };
-}
-
-function decrypt(key: KeyObject, datagram: Uint8Array, parsed: Parsed): Uint8Array | undefined {
-  const tagAt = datagram.length - TAG_BYTES;
-  const decipher = createDecipheriv("aes-256-gcm", key, nonceOf(parsed.counter), {
-    authTagLength: TAG_BYTES,
-  });
-  decipher.setAAD(datagram.subarray(0, parsed.headBytes));
-  decipher.setAuthTag(datagram.subarray(tagAt));
-  const data = decipher.update(datagram.subarray(parsed.headBytes, tagAt));
-  try {
-    decipher.final();
-  } catch {
-    return undefined;
-  }
-  return data;
 }
 
 function nonceOf(counter: Uint8Array): Uint8Array {

@@ -2,6 +2,7 @@ import { randomBytes, timingSafeEqual } from "node:crypto";
 import { TransportError } from "../errors.ts";
 import type { Connection } from "../transport.ts";
 import type { SessionKeys } from "./key-schedule.ts";
+import { handshakeRefused } from "../internal/failures.ts";
 import { deriveSessionKeys } from "./key-schedule.ts";
 import type { KeySet } from "./keys.ts";
 import { HANDSHAKE_BYTES_MAX } from "./limits.ts";
@@ -98,11 +99,7 @@ export async function authenticateAccept(
 
 async function nextMessage(inner: InnerConnection): Promise<Uint8Array> {
   const result = await inner.frames.next();
-  if (result.done === true) {
-    throw new TransportError("refused", "the peer closed the connection during the handshake", {
-      address: inner.connection.remote,
-    });
-  }
+  if (result.done === true) throw handshakeRefused(inner.connection.remote);
   if (result.value.length > HANDSHAKE_BYTES_MAX) throw unauthenticated(inner);
   return result.value;
 }

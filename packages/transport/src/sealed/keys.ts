@@ -1,6 +1,6 @@
 import { createSecretKey, randomBytes } from "node:crypto";
 import type { KeyObject } from "node:crypto";
-import { TransportError } from "../errors.ts";
+import { invalid } from "../internal/failures.ts";
 import { KEY_ID_BYTES_MAX } from "../limits.ts";
 import { KEYS_MAX, SECRET_BYTES } from "./limits.ts";
 
@@ -66,8 +66,4 @@ export function resolveKeys(options: SealedKeys): KeySet {
   }
   const decoy = createSecretKey(randomBytes(SECRET_BYTES));
   return { defaultId: first.id, byId, acceptIds, datagramId, acceptDatagramIds, decoy };
-}
-
-function invalid(message: string): TransportError {
-  return new TransportError("invalid-argument", message);
 }

@@ -4,7 +4,7 @@ import {
   FRAME_BYTES_MAX_DEFAULT,
 } from "../limits.ts";
 import type { TransportLimits } from "../options.ts";
-import { checkInteger, resolveLimits } from "../options.ts";
+import { checkInteger, resolveIntegers, resolveLimits } from "../options.ts";
 import type { SealedKeys } from "./keys.ts";
 import {
   CLOSE_TIMEOUT_MS_DEFAULT,
@@ -32,11 +32,8 @@ export interface SealedTransportOptions extends SealedKeys {
 }
 
 /** Options without keys, with all defaults filled in. */
-export interface SealedSettings {
+export interface SealedSettings extends Required<Omit<SealedTransportOptions, keyof SealedKeys>> {
   readonly limits: TransportLimits;
-  readonly handshakeTimeoutMs: number;
-  readonly pendingHandshakesMax: number;
-  readonly closeTimeoutMs: number;
 }
 
 /** Validates the options without the keys. @throws TransportError `invalid-argument`. */
@@ -51,19 +48,10 @@ export function resolveSealedOptions(options: SealedTransportOptions): SealedSet
     limits.datagramBytesMax,
     DATAGRAM_BYTES_MAX_CEILING - DATAGRAM_OVERHEAD_BYTES_MAX,
   );
-  return {
-    limits,
-    handshakeTimeoutMs: checkInteger(
-      "handshakeTimeoutMs",
-      options.handshakeTimeoutMs ?? HANDSHAKE_TIMEOUT_MS_DEFAULT,
-    ),
-    pendingHandshakesMax: checkInteger(
-      "pendingHandshakesMax",
-      options.pendingHandshakesMax ?? PENDING_HANDSHAKES_MAX_DEFAULT,
-    ),
-    closeTimeoutMs: checkInteger(
-      "closeTimeoutMs",
-      options.closeTimeoutMs ?? CLOSE_TIMEOUT_MS_DEFAULT,
-    ),
+  const defaults = {
+    handshakeTimeoutMs: HANDSHAKE_TIMEOUT_MS_DEFAULT,
+    pendingHandshakesMax: PENDING_HANDSHAKES_MAX_DEFAULT,
+    closeTimeoutMs: CLOSE_TIMEOUT_MS_DEFAULT,
   };
+  return { limits, ...resolveIntegers(options, defaults) };
 }

@@ -1,5 +1,5 @@
-import { createCipheriv, createDecipheriv } from "node:crypto";
 import type { KeyObject } from "node:crypto";
+import { decrypt, encrypt } from "./aead.ts";
 import { deriveNextKey } from "./key-schedule.ts";
 import { BATCH_BYTES_MAX, REKEY_BYTES, REKEY_RECORDS, TAG_BYTES } from "./limits.ts";
 
@@ -64,12 +64,7 @@ export class RecordSealer {
 
   seal(kind: RecordKind, plaintext: Uint8Array): Uint8Array {
     const { key, nonce } = this.#keys.next(plaintext.length);
-    const cipher = createCipheriv("aes-256-gcm", key, nonce, { authTagLength: TAG_BYTES });
-    const head = Uint8Array.of(kind);
-    cipher.setAAD(head);
-    const body = cipher.update(plaintext);
-    const rest = cipher.final();
-    return Buffer.concat([head, body, rest, cipher.getAuthTag()]);
+    return encrypt(key, nonce, Uint8Array.of(kind), plaintext);
   }
 }
 
@@ -87,16 +82,8 @@ export class RecordOpener {
     const bodyBytes = record.length - 1 - TAG_BYTES;
     if (kind === undefined || bodyBytes < 0) return undefined;
     const { key, nonce } = this.#keys.next(bodyBytes);
-    const decipher = createDecipheriv("aes-256-gcm", key, nonce, { authTagLength: TAG_BYTES });
-    decipher.setAAD(record.subarray(0, 1));
-    decipher.setAuthTag(record.subarray(record.length - TAG_BYTES));
-    const plaintext = decipher.update(record.subarray(1, record.length - TAG_BYTES));
-    try {
-      decipher.final();
-    } catch {
-      return undefined;
-    }
-    return { kind, plaintext };
+    const plaintext = decrypt(key, nonce, record, 1);
+    return plaintext && { kind, plaintext };
   }
 }
 

@@ -1,5 +1,7 @@
 import { checkAddress } from "../address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
+import { handshakeRefused } from "../internal/failures.ts";
+import { requireSize } from "../internal/require-room.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
   Address,
@@ -158,13 +160,7 @@ class Sealed implements SealedTransport {
     return {
       address: socket.address,
       send: (to, data) => {
-        const limit = this.#settings.limits.datagramBytesMax;
-        if (data.length > limit) {
-          throw new TransportError("datagram-too-large", `the datagram exceeds ${limit} bytes`, {
-            limit,
-            actual: data.length,
-          });
-        }
+        requireSize("datagram", data, this.#settings.limits.datagramBytesMax);
         socket.send(to, sealer.seal(this.#keys, data));
       },
       close: () => socket.close(),
@@ -248,8 +244,5 @@ class Sealed implements SealedTransport {
 /** A peer that closes the connection during the handshake has refused it. */
 function handshakeError(error: unknown, address: Address): TransportError {
   if (isTransportError(error) && error.code !== "broken" && error.code !== "closed") return error;
-  return new TransportError("refused", "the peer closed the connection during the handshake", {
-    address,
-    cause: error,
-  });
+  return handshakeRefused(address, error);
 }

@@ -2,6 +2,7 @@ import { constants, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import type { SecureContext, SecureContextOptions } from "node:tls";
 import { TransportError } from "../errors.ts";
+import { invalid } from "../internal/failures.ts";
 import { ROOTS_MAX } from "./limits.ts";
 
 /** What a node shows to its peers, and whom it trusts. */
@@ -75,8 +76,4 @@ function parseRoot(pem: string): X509Certificate {
   } catch (error) {
     throw invalid("a root is not a certificate as PEM", error);
   }
-}
-
-function invalid(message: string, cause?: unknown): TransportError {
-  return new TransportError("invalid-argument", message, { cause });
 }

@@ -1,6 +1,6 @@
 import type { NodeSettings, NodeTransportOptions } from "../node/options.ts";
 import { resolveNodeOptions } from "../node/options.ts";
-import { checkInteger } from "../options.ts";
+import { resolveIntegers } from "../options.ts";
 import type { DialOptions, ListenOptions, Transport } from "../transport.ts";
 import type { TlsConnection } from "./connection.ts";
 import type { TlsCredentials } from "./credentials.ts";
@@ -59,13 +59,9 @@ export function resolveTlsOptions(options: TlsTransportOptions): TlsSettings {
       connectionsMax: options.connectionsMax ?? CONNECTIONS_MAX_DEFAULT,
       pendingHandshakesMax: options.pendingHandshakesMax ?? PENDING_HANDSHAKES_MAX_DEFAULT,
     }),
-    concurrentHandshakesMax: checkInteger(
-      "concurrentHandshakesMax",
-      options.concurrentHandshakesMax ?? CONCURRENT_HANDSHAKES_MAX_DEFAULT,
-    ),
-    answerTimeoutMs: checkInteger(
-      "answerTimeoutMs",
-      options.answerTimeoutMs ?? ANSWER_TIMEOUT_MS_DEFAULT,
-    ),
+    ...resolveIntegers(options, {
+      concurrentHandshakesMax: CONCURRENT_HANDSHAKES_MAX_DEFAULT,
+      answerTimeoutMs: ANSWER_TIMEOUT_MS_DEFAULT,
+    }),
   };
 }

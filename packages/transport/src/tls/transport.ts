@@ -1,8 +1,8 @@
-import { TransportError } from "../errors.ts";
 import type { NodeTransportStats } from "../node/transport.ts";
+import { invalid } from "../internal/failures.ts";
 import { TcpUdpTransport } from "../node/transport.ts";
-import type { Address, BindOptions, DatagramSocket, Listener, Transport } from "../transport.ts";
-import type { TlsConnection, TlsNodeConnection } from "./connection.ts";
+import type { Address, Listener, Transport } from "../transport.ts";
+import type { TlsConnection } from "./connection.ts";
 import type { TlsCredentials } from "./credentials.ts";
 import { resolveCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsTransportOptions } from "./options.ts";
@@ -32,68 +32,43 @@ export interface TlsTransport extends Transport {
  */
 export function createTlsTransport(options: TlsTransportOptions): TlsTransport {
   const settings = resolveTlsOptions(options);
-  const credentials = resolveCredentials(options.credentials);
-  const wire = new TlsWire(settings, credentials, options.authorize ?? requireValidCertificate);
-  return new Tls(new TcpUdpTransport(settings.node, wire), wire, options.datagrams);
-}
-
-class Tls implements TlsTransport {
-  readonly #streams: TcpUdpTransport<TlsNodeConnection>;
-  readonly #wire: TlsWire;
-  readonly #datagrams: Transport | undefined;
-
-  constructor(
-    streams: TcpUdpTransport<TlsNodeConnection>,
-    wire: TlsWire,
-    datagrams: Transport | undefined,
-  ) {
-    this.#streams = streams;
-    this.#wire = wire;
-    this.#datagrams = datagrams;
-  }
-
-  async dial(to: Address, options: TlsDialOptions): Promise<TlsConnection> {
-    if (options.keyId !== undefined) {
-      throw new TransportError("invalid-argument", "a TLS transport has only one key: omit keyId");
-    }
-    return this.#streams.dial(to, options);
-  }
-
-  async listen(options: TlsListenOptions): Promise<Listener> {
-    if (!this.#wire.credentials.hasCertificate) {
-      throw new TransportError("invalid-argument", "a TLS listener needs a certificate");
-    }
-    return this.#streams.listen(options);
-  }
-
-  async bind(options: BindOptions): Promise<DatagramSocket> {
-    if (this.#datagrams === undefined) {
-      throw new TransportError(
-        "invalid-argument",
-        "TLS has no datagrams: create the transport with the option `datagrams`",
-      );
-    }
-    return this.#datagrams.bind(options);
-  }
-
-  async close(): Promise<void> {
-    await Promise.all([this.#streams.close(), this.#datagrams?.close()]);
-  }
-
-  setCredentials(credentials: TlsCredentials): void {
-    const resolved = resolveCredentials(credentials);
-    if (this.#wire.credentials.hasCertificate && !resolved.hasCertificate) {
-      throw new TransportError(
-        "invalid-argument",
-        "a certificate can be replaced, but not removed: create another transport",
-      );
-    }
-    this.#wire.credentials = resolved;
-  }
-
-  stats(): TlsTransportStats {
-    const { connections, pendingHandshakes, connectionsRefused, handshakesFailed } =
-      this.#streams.stats();
-    return { connections, pendingHandshakes, connectionsRefused, handshakesFailed };
-  }
+  const initial = resolveCredentials(options.credentials);
+  const wire = new TlsWire(settings, initial, options.authorize ?? requireValidCertificate);
+  const streams = new TcpUdpTransport(settings.node, wire);
+  const { datagrams } = options;
+  return {
+    async dial(to, call) {
+      if (call.keyId !== undefined) {
+        throw invalid("a TLS transport has only one key: omit keyId");
+      }
+      return streams.dial(to, call);
+    },
+    async listen(call) {
+      if (!wire.credentials.hasCertificate) {
+        throw invalid("a TLS listener needs a certificate");
+      }
+      return streams.listen(call);
+    },
+    async bind(call) {
+      if (datagrams === undefined) {
+        throw invalid("TLS has no datagrams: create the transport with the option `datagrams`");
+      }
+      return datagrams.bind(call);
+    },
+    async close() {
+      await Promise.all([streams.close(), datagrams?.close()]);
+    },
+    setCredentials(credentials) {
+      const resolved = resolveCredentials(credentials);
+      if (wire.credentials.hasCertificate && !resolved.hasCertificate) {
+        throw invalid("a certificate can be replaced, but not removed: create another transport");
+      }
+      wire.credentials = resolved;
+    },
+    stats() {
+      const { connections, pendingHandshakes, connectionsRefused, handshakesFailed } =
+        streams.stats();
+      return { connections, pendingHandshakes, connectionsRefused, handshakesFailed };
+    },
+  };
 }
