@@ -86,3 +86,12 @@ export class RaftStoreError extends Error {
 export function isRaftStoreError(value: unknown): value is RaftStoreError {
   return typeof value === "object" && value !== null && Reflect.get(value, brand) === true;
 }
+
+/** The error for damaged data at a position. */
+export function corrupt(file: string, offset: number, message: string): RaftStoreError {
+  return new RaftStoreError("corrupt", `${file} at ${offset}: ${message}`, { file, offset });
+}
+
+export function invalid(message: string): RaftStoreError {
+  return new RaftStoreError("invalid-argument", message);
+}

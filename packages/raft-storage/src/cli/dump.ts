@@ -1,4 +1,5 @@
 import type { RaftLogArguments, RaftLogPorts } from "./run.ts";
+import { basename } from "node:path";
 import { recover } from "../file/recovery.ts";
 import { isEntry, type Item } from "../file/segment/items.ts";
 import { openPlace } from "./key-file.ts";
@@ -9,7 +10,7 @@ const SHOWN_BYTES = 16;
 export async function dump(given: RaftLogArguments, ports: RaftLogPorts): Promise<number> {
   const { from, to, json } = given;
   const isRange = from > 0 || to < Number.MAX_SAFE_INTEGER;
-  const { end, segments } = await recover(await openPlace(given, ports), (walked) => {
+  const { torn } = await recover(await openPlace(given, ports), (walked) => {
     const file = walked.segment.name;
     for (const item of walked.items) {
       if (isRange && !(isEntry(item) && inRange(item.index, from, to))) continue;
@@ -20,9 +21,8 @@ export async function dump(given: RaftLogArguments, ports: RaftLogPorts): Promis
       );
     }
   });
-  const name = segments.at(-1)?.name;
-  if (end?.torn === true && name !== undefined) {
-    ports.err(`${name} ${end.offset}  incomplete write; the next open removes it`);
+  if (torn !== undefined) {
+    ports.err(`${basename(torn.file)} ${torn.offset}  incomplete write; the next open removes it`);
   }
   return 0;
 }

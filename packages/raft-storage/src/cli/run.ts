@@ -62,28 +62,22 @@ export async function runRaftLog(
       );
     }
     if (!isRaftStoreError(error)) return FAILED;
-    const advice = adviceOn(error.code);
+    const advice = ADVICE[error.code];
     if (advice !== undefined) ports.err(advice);
     if (error.code === "locked") return LOCKED;
     return error.code === "corrupt" ? DAMAGED : FAILED;
   }
 }
 
-function adviceOn(code: RaftStoreErrorCode): string | undefined {
-  switch (code) {
-    case "locked":
-      return "Stop that process first.";
-    case "wrong-key":
-      return "Nothing was changed. Pass the keys of the store with --key-file FILE; see 'raft-log --help'.";
-    case "corrupt":
-      return [
-        "Nothing was changed. If the other members have a quorum, remove this member from the group, delete its directory,",
-        "and add it with a new id. 'raft-log --help' describes how to delete the damaged part, and the risks.",
-      ].join("\n");
-    default:
-      return undefined;
-  }
-}
+const ADVICE: Partial<Record<RaftStoreErrorCode, string>> = {
+  locked: "Stop that process first.",
+  "wrong-key":
+    "Nothing was changed. Pass the keys of the store with --key-file FILE; see 'raft-log --help'.",
+  corrupt: [
+    "Nothing was changed. If the other members have a quorum, remove this member from the group, delete its directory,",
+    "and add it with a new id. 'raft-log --help' describes how to delete the damaged part, and the risks.",
+  ].join("\n"),
+};
 
 interface Parsed extends Omit<RaftLogArguments, "provider"> {
   readonly command: keyof typeof COMMANDS;

@@ -8,7 +8,7 @@ import { openFileStore } from "../file/open.ts";
 import { recover } from "../file/recovery.ts";
 import { SEGMENT_HEADER_BYTES } from "../file/segment/format.ts";
 import { isEntry } from "../file/segment/items.ts";
-import { fillWithZeros } from "../file/vfs/vfs.ts";
+import { fillWithZeros, withFile } from "../file/vfs/vfs.ts";
 import { openPlace } from "./key-file.ts";
 import { UsageError } from "./usage-error.ts";
 
@@ -97,13 +97,10 @@ async function truncateFile(
       await vfs.syncDirectory(directory);
     }
     if (isWhole) {
-      const file = await vfs.open(join(directory, cut.name), "update");
-      try {
+      await withFile(vfs.open(join(directory, cut.name), "update"), async (file) => {
         await fillWithZeros(file, cut.offset, await file.size());
         await file.sync();
-      } finally {
-        await file.close();
-      }
+      });
     }
     await recover(place);
     out("done: the log is valid");

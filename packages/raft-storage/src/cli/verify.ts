@@ -1,6 +1,5 @@
 import type { RaftLogArguments, RaftLogPorts } from "./run.ts";
 import type { Recovered } from "../file/recovery.ts";
-import { join } from "node:path";
 import { recover } from "../file/recovery.ts";
 import { openPlace } from "./key-file.ts";
 import { openSnapshotFile } from "../file/snapshot/read.ts";
@@ -29,9 +28,7 @@ export async function verify(given: RaftLogArguments, ports: RaftLogPorts): Prom
   return 0;
 }
 
-function summaryOf(directory: string, { state, segments, end, obsolete }: Recovered) {
-  const name = segments.at(-1)?.name;
-  const isTorn = end?.torn === true && name !== undefined;
+function summaryOf(directory: string, { state, segments, torn, obsolete }: Recovered) {
   return {
     directory,
     segments: segments.length,
@@ -39,7 +36,7 @@ function summaryOf(directory: string, { state, segments, end, obsolete }: Recove
     firstIndex: state.entries[0]?.index,
     lastIndex: state.entries.at(-1)?.index,
     hardState: state.hardState,
-    torn: isTorn ? { file: join(directory, name), offset: end.offset } : undefined,
+    torn,
     obsolete,
   };
 }

@@ -1,4 +1,4 @@
-import type { FileStoreOptions, RecoveryReport, ResolvedOptions } from "./options.ts";
+import type { FileStoreOptions, ResolvedOptions } from "./options.ts";
 import type { LogEnd } from "./segment/walk.ts";
 import type { Recovered, SegmentSummary } from "./recovery.ts";
 import type { Vfs } from "./vfs/vfs.ts";
@@ -88,7 +88,8 @@ async function openLocked(
     await vfs.syncDirectory(directory);
     const used = [...log.segments, ...snapshots].map(({ keyId }) => keyId ?? 0);
     await keys?.keepOnly(new Set(used));
-    options.onRecovery(reportOf(directory, recovered, removed));
+    const { segments, state, torn } = recovered;
+    options.onRecovery({ segments: segments.length, entries: state.entries.length, torn, removed });
     if (witnessFile !== undefined) witness = await Witness.open(vfs, witnessFile, log.durable);
   } catch (error) {
     await log.close();
@@ -183,22 +184,4 @@ function reportDiskFull({ onDiskFull, directory }: ResolvedOptions, cause: unkno
   const message =
     "the disk is full: no space for the next log segment; appends continue until the current one is full";
   onDiskFull(new RaftStoreError("disk-full", message, { file: directory, cause }));
-}
-
-function reportOf(
-  directory: string,
-  recovered: Recovered,
-  removed: readonly string[],
-): RecoveryReport {
-  const name = recovered.segments.at(-1)?.name;
-  const torn =
-    recovered.end?.torn === true && name !== undefined
-      ? { file: join(directory, name), offset: recovered.end.offset }
-      : undefined;
-  return {
-    segments: recovered.segments.length,
-    entries: recovered.state.entries.length,
-    torn,
-    removed,
-  };
 }

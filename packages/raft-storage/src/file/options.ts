@@ -1,7 +1,7 @@
 import type { KeyProvider } from "./keys/provider.ts";
 import type { DiskCalls } from "./vfs/pace.ts";
 import type { Vfs } from "./vfs/vfs.ts";
-import { RaftStoreError } from "../errors.ts";
+import { invalid, type RaftStoreError } from "../errors.ts";
 import {
   IDLE_MARK_MS_DEFAULT,
   SEGMENT_BYTES_DEFAULT,
@@ -66,20 +66,11 @@ export interface FileStoreOptions {
 }
 
 /** Options with all defaults filled in. */
-export interface ResolvedOptions {
-  readonly directory: string;
+export interface ResolvedOptions extends Required<
+  Omit<FileStoreOptions, "witnessFile" | "keyProvider">
+> {
   readonly witnessFile: string | undefined;
-  readonly mustExist: boolean;
-  readonly segmentBytes: number;
-  readonly snapshotsMax: number;
-  readonly snapshotAgeMsMax: number;
-  readonly nowMs: () => number;
-  readonly diskCalls: DiskCalls;
-  readonly idleMarkMs: number;
-  readonly onDiskFull: (error: RaftStoreError) => void;
   readonly keyProvider: KeyProvider | undefined;
-  readonly onRecovery: (report: RecoveryReport) => void;
-  readonly vfs: Vfs;
 }
 
 /** @throws RaftStoreError `invalid-argument`. */
@@ -87,34 +78,23 @@ export function resolveOptions(options: FileStoreOptions): ResolvedOptions {
   const segmentBytes = options.segmentBytes ?? SEGMENT_BYTES_DEFAULT;
   const inRange = segmentBytes >= SEGMENT_BYTES_MIN && segmentBytes <= SEGMENT_BYTES_MAX;
   if (!inRange || segmentBytes % 8 !== 0) {
-    throw new RaftStoreError(
-      "invalid-argument",
+    throw invalid(
       `segmentBytes must be a multiple of 8, from ${SEGMENT_BYTES_MIN} to ${SEGMENT_BYTES_MAX}, not ${segmentBytes}`,
     );
   }
   const snapshotsMax = options.snapshotsMax ?? SNAPSHOTS_MAX_DEFAULT;
   if (!Number.isInteger(snapshotsMax) || snapshotsMax < 1 || snapshotsMax > SNAPSHOTS_MAX_LIMIT) {
-    throw new RaftStoreError(
-      "invalid-argument",
-      `snapshotsMax must be 1 to ${SNAPSHOTS_MAX_LIMIT}, not ${snapshotsMax}`,
-    );
+    throw invalid(`snapshotsMax must be 1 to ${SNAPSHOTS_MAX_LIMIT}, not ${snapshotsMax}`);
   }
   const snapshotAgeMsMax = options.snapshotAgeMsMax ?? SNAPSHOT_AGE_MS_MAX_DEFAULT;
   if (!(snapshotAgeMsMax >= 0)) {
-    throw new RaftStoreError(
-      "invalid-argument",
-      `snapshotAgeMsMax must be at least 0, not ${snapshotAgeMsMax}`,
-    );
+    throw invalid(`snapshotAgeMsMax must be at least 0, not ${snapshotAgeMsMax}`);
   }
   const idleMarkMs = options.idleMarkMs ?? IDLE_MARK_MS_DEFAULT;
   if (!(idleMarkMs >= 0 && idleMarkMs <= 2_147_483_647)) {
-    throw new RaftStoreError(
-      "invalid-argument",
-      `idleMarkMs must be 0 or a number of milliseconds, not ${idleMarkMs}`,
-    );
+    throw invalid(`idleMarkMs must be 0 or a number of milliseconds, not ${idleMarkMs}`);
   }
-  if (options.directory === "")
-    throw new RaftStoreError("invalid-argument", "directory must not be empty");
+  if (options.directory === "") throw invalid("directory must not be empty");
   return {
     directory: options.directory,
     witnessFile: options.witnessFile,

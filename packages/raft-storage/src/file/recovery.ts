@@ -4,12 +4,12 @@ import type { IntactPart } from "../errors.ts";
 import type { SnapshotMetadata } from "@waggle/raft-core";
 import type { StoredState } from "../store.ts";
 import { join } from "node:path";
-import { isRaftStoreError, RaftStoreError } from "../errors.ts";
+import { corrupt, isRaftStoreError, RaftStoreError } from "../errors.ts";
 import { classify, type NamedFile, snapshotName } from "./names.ts";
 import { SEGMENT_HEADER_BYTES } from "./segment/format.ts";
 import { isEntry } from "./segment/items.ts";
 import { LogReplay } from "./segment/replay.ts";
-import { corrupt, readHeaders, walkLog, type WalkedRecord } from "./segment/walk.ts";
+import { readHeaders, walkLog, type WalkedRecord } from "./segment/walk.ts";
 import { openSnapshotFile, readSnapshotHead } from "./snapshot/read.ts";
 
 /** A segment of the log, as tracked by the store. */
@@ -27,6 +27,8 @@ export interface Recovered {
   readonly segments: readonly SegmentSummary[];
   /** Undefined if there is no log yet. */
   readonly end: LogEnd | undefined;
+  /** The file and the offset of an incomplete write at the end. */
+  readonly torn: { readonly file: string; readonly offset: number } | undefined;
   /** Valid snapshots in ascending order, ending with the current one. */
   readonly snapshots: readonly SnapshotFile[];
   /** Files that are no longer needed. */
@@ -70,7 +72,9 @@ export async function recover(
       .filter(({ type, name }) => type === "temporary" || (type === "snapshot" && !known.has(name)))
       .map(({ name }) => name),
   ];
-  return { state, segments: reader.summaries, end, snapshots, obsolete };
+  const last = join(directory, reader.summaries.at(-1)?.name ?? "");
+  const torn = end?.torn === true ? { file: last, offset: end.offset } : undefined;
+  return { state, segments: reader.summaries, end, torn, snapshots, obsolete };
 }
 
 /** Reads records and counts the intact ones. */

@@ -13,7 +13,7 @@ import type { SegmentLog } from "./segment/log.ts";
 import type { SnapshotShelf } from "./snapshot/shelf.ts";
 import type { Witness } from "./witness.ts";
 import { join } from "node:path";
-import { isRaftStoreError, RaftStoreError } from "../errors.ts";
+import { invalid, isRaftStoreError, RaftStoreError } from "../errors.ts";
 import {
   initialState,
   checkBatch,
@@ -184,7 +184,7 @@ export class FileStore implements FileRaftStore {
   rotateKeys(): Promise<void> {
     return this.#exclusive(async () => {
       if (this.#keys === undefined) {
-        throw new RaftStoreError("invalid-argument", "the store has no key provider");
+        throw invalid("the store has no key provider");
       }
       await this.#keys.rotate();
       await this.#log.begin(this.#start());

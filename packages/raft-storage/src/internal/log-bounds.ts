@@ -1,6 +1,6 @@
 import type { AppendBatch, StoredState } from "../store.ts";
-import type { LogIndex, SnapshotMetadata } from "@waggle/raft-core";
-import { RaftStoreError } from "../errors.ts";
+import type { ConfState, LogIndex, NodeId, SnapshotMetadata } from "@waggle/raft-core";
+import { invalid, RaftStoreError } from "../errors.ts";
 import { MEMBERS_MAX, STAGE_IDENTITY_LENGTH_MAX } from "../limits.ts";
 
 /** The range of indexes in a log, and the rules for changing it. Used by both stores. */
@@ -13,10 +13,7 @@ export interface LogBounds {
 /** Returns the state at open, unless it was already released. @throws RaftStoreError `invalid-argument`. */
 export function initialState(initial: StoredState | undefined): StoredState {
   if (initial !== undefined) return initial;
-  throw new RaftStoreError(
-    "invalid-argument",
-    "what was there at open is gone: ask before the first write",
-  );
+  throw invalid("what was there at open is gone: ask before the first write");
 }
 
 /** Throws if a batch does not follow the log. @throws RaftStoreError `gap`, `compacted`. */
@@ -57,7 +54,7 @@ export function checkSnapshot(
   options: { readonly truncateLog: boolean },
 ): void {
   const { confState, index } = metadata;
-  if (index < 1) throw new RaftStoreError("invalid-argument", "a snapshot needs an index above 0");
+  if (index < 1) throw invalid("a snapshot needs an index above 0");
   const present = bounds.snapshot?.index ?? 0;
   if (index < present) {
     throw new RaftStoreError(
@@ -68,12 +65,7 @@ export function checkSnapshot(
   if (!options.truncateLog && index > bounds.last) {
     throw new RaftStoreError("gap", `snapshot ${index} lies beyond the log's end, ${bounds.last}`);
   }
-  for (const list of [
-    confState.voters,
-    confState.learners,
-    confState.votersOutgoing,
-    confState.learnersNext,
-  ]) {
+  for (const list of memberLists(confState)) {
     if (list.length > MEMBERS_MAX) {
       throw new RaftStoreError("too-large", `a list of ${list.length} members is too long`);
     }
@@ -85,7 +77,7 @@ export function checkSnapshot(
  */
 export function checkStage(bounds: LogBounds, metadata: SnapshotMetadata, identity: string): void {
   if (identity === "" || identity.length > STAGE_IDENTITY_LENGTH_MAX) {
-    throw new RaftStoreError("invalid-argument", `an identity of ${identity.length} characters`);
+    throw invalid(`an identity of ${identity.length} characters`);
   }
   checkSnapshot(bounds, metadata, { truncateLog: true });
 }
@@ -104,4 +96,9 @@ export function checkCompaction(bounds: LogBounds, through: LogIndex): void {
       `entries through ${through} are not covered by the snapshot at ${newest}`,
     );
   }
+}
+
+/** The lists of members, in the order in which they are stored. */
+export function memberLists(confState: ConfState): readonly (readonly NodeId[])[] {
+  return [confState.voters, confState.learners, confState.votersOutgoing, confState.learnersNext];
 }

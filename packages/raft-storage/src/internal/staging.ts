@@ -1,6 +1,6 @@
 import type { SnapshotDigest, SnapshotStage } from "../store.ts";
 import type { SnapshotMetadata } from "@waggle/raft-core";
-import { RaftStoreError } from "../errors.ts";
+import { invalid, RaftStoreError } from "../errors.ts";
 
 /** Receives the bytes of one staged snapshot. */
 export interface StageSink {
@@ -109,7 +109,7 @@ export class Staging<Sink extends StageSink> {
 
   async #write(slot: Slot<Sink>, chunk: Uint8Array): Promise<void> {
     if (slot !== this.#growing) {
-      throw new RaftStoreError("invalid-argument", "a complete snapshot takes no more bytes");
+      throw invalid("a complete snapshot takes no more bytes");
     }
     await this.#discardOnError(slot, () => slot.sink.write(chunk));
   }

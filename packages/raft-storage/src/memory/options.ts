@@ -1,6 +1,6 @@
 import type { StoredState } from "../store.ts";
 import { MEMORY_BYTES_MAX_DEFAULT } from "../limits.ts";
-import { RaftStoreError } from "../errors.ts";
+import { invalid } from "../errors.ts";
 
 /** Options of {@link createMemoryStore}. */
 export interface MemoryStoreOptions {
@@ -21,10 +21,10 @@ export interface MemoryStoreOptions {
 export function memoryBytesMax(options: MemoryStoreOptions): number {
   const bytesMax = options.bytesMax ?? MEMORY_BYTES_MAX_DEFAULT;
   if (!Number.isSafeInteger(bytesMax) || bytesMax < 1) {
-    throw new RaftStoreError("invalid-argument", `bytesMax is ${bytesMax}`);
+    throw invalid(`bytesMax is ${bytesMax}`);
   }
   if (options.initialSnapshot !== undefined && options.initial?.snapshot === undefined) {
-    throw new RaftStoreError("invalid-argument", "initialSnapshot needs initial.snapshot");
+    throw invalid("initialSnapshot needs initial.snapshot");
   }
   return bytesMax;
 }

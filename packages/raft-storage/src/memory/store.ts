@@ -5,15 +5,16 @@ import type {
   SnapshotStage,
   StoredState,
 } from "../store.ts";
-import type { Entry, HardState, LogIndex, SnapshotMetadata } from "@waggle/raft-core";
+import type { Entry, LogIndex, SnapshotMetadata } from "@waggle/raft-core";
 import type { MemoryStoreOptions } from "./options.ts";
 import { RaftStoreError } from "../errors.ts";
 import {
-  initialState,
   checkBatch,
   checkCompaction,
   checkSnapshot,
   checkStage,
+  initialState,
+  lastAfter,
   type LogBounds,
   notStaged,
 } from "../internal/log-bounds.ts";
@@ -34,7 +35,6 @@ class MemoryStore implements RaftStore {
   readonly #beforeAppend: (() => Promise<void> | void) | undefined;
   readonly #bounds: LogBounds;
   readonly #staging: Staging<SnapshotBuffer>;
-  #hardState: HardState | undefined;
   #entries: Entry[];
   #entryBytes: number;
   #snapshotData: Uint8Array;
@@ -53,7 +53,6 @@ class MemoryStore implements RaftStore {
     const initial: Partial<StoredState> = options.initial ?? {};
     const { hardState, snapshot, entries = [] } = initial;
     this.#initial = { hardState, snapshot, entries: [...entries] };
-    this.#hardState = hardState;
     this.#entries = [...entries];
     this.#entryBytes = bytesOf(this.#entries);
     this.#snapshotData = options.initialSnapshot ?? new Uint8Array(0);
@@ -85,8 +84,7 @@ class MemoryStore implements RaftStore {
       this.#truncateFrom(batch.entries[0]?.index);
       for (const entry of batch.entries) this.#entries.push(entry);
       this.#entryBytes += bytes;
-      this.#bounds.last = batch.entries.at(-1)?.index ?? this.#bounds.last;
-      this.#hardState = batch.hardState ?? this.#hardState;
+      this.#bounds.last = lastAfter(this.#bounds, batch);
       this.#initial = undefined;
     });
   }

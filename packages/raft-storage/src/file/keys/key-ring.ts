@@ -2,12 +2,12 @@ import type { KeyProvider, WrappedKey } from "./provider.ts";
 import type { Vfs } from "../vfs/vfs.ts";
 import { randomBytes, randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { isRaftStoreError, RaftStoreError } from "../../errors.ts";
+import { corrupt, isRaftStoreError, RaftStoreError } from "../../errors.ts";
 import { KEY_ID_BYTES_MAX, KEYS_MAX, WRAPPED_KEY_BYTES_MAX } from "../../limits.ts";
 import { KEYS_NAME, temporaryName } from "../names.ts";
-import { readFully, writeFully } from "../vfs/vfs.ts";
+import { readFully, withFile, writeFully } from "../vfs/vfs.ts";
 import { FileCipher, KEY_SALT_BYTES } from "./cipher.ts";
-import { decodeKeys, encodeKeys, KEYS_FILE_BYTES_MAX } from "./keys-file.ts";
+import { decodeKeys, encodeKeys, KEYS_FILE_BYTES_MAX, type StoredKey } from "./keys-file.ts";
 
 const DATA_KEY_BYTES = 32;
 
@@ -43,10 +43,11 @@ export class KeyRing {
     const keys = new Map<number, Uint8Array>();
     if (!(await vfs.list(directory)).includes(KEYS_NAME)) return new KeyRing(place, keys);
     const file = join(directory, KEYS_NAME);
-    const stored = decodeKeys(await readAll(vfs, file));
-    if (typeof stored === "string") {
-      throw new RaftStoreError("corrupt", `${file} at 0: ${stored}`, { file, offset: 0 });
-    }
+    const bytes = await withFile(vfs.open(file, "read"), async (opened) =>
+      readFully(opened, 0, Math.min(await opened.size(), KEYS_FILE_BYTES_MAX + 1)),
+    );
+    const stored = decodeKeys(bytes);
+    if (typeof stored === "string") throw corrupt(file, 0, stored);
     for (const { id, wrapped } of stored) {
       const key = await callProvider(() => provider.unwrap(wrapped), file);
       if (key.byteLength !== DATA_KEY_BYTES)
@@ -96,7 +97,7 @@ export class KeyRing {
   async #replace(keys: ReadonlyMap<number, Uint8Array>): Promise<void> {
     const { vfs, directory, provider } = this.#place;
     if (keys.size > KEYS_MAX) throw new RaftStoreError("too-large", `${keys.size} data keys`);
-    const stored = [];
+    const stored: StoredKey[] = [];
     for (const [id, key] of keys) {
       const wrapped = await callProvider(() => provider.wrap(key), directory);
       checkSize(wrapped);
@@ -104,13 +105,10 @@ export class KeyRing {
     }
     const path = join(directory, temporaryName("log", randomUUID()));
     try {
-      const file = await vfs.open(path, "create");
-      try {
+      await withFile(vfs.open(path, "create"), async (file) => {
         await writeFully(file, encodeKeys(stored), 0);
         await file.sync();
-      } finally {
-        await file.close();
-      }
+      });
       await vfs.rename(path, join(directory, KEYS_NAME));
     } catch (error) {
       await vfs.remove(path).catch(() => undefined);
@@ -143,13 +141,4 @@ function checkSize({ keyId, bytes }: WrappedKey): void {
     "too-large",
     "the key provider returned a wrapped key that is too long, or an invalid key id",
   );
-}
-
-async function readAll(vfs: Vfs, path: string): Promise<Uint8Array> {
-  const file = await vfs.open(path, "read");
-  try {
-    return await readFully(file, 0, Math.min(await file.size(), KEYS_FILE_BYTES_MAX + 1));
-  } finally {
-    await file.close();
-  }
 }

@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
-import { RaftStoreError } from "../../errors.ts";
+import { invalid, RaftStoreError } from "../../errors.ts";
 
 /** A data key as it is stored: encrypted with a key that is kept elsewhere. */
 export interface WrappedKey {
@@ -44,7 +44,7 @@ export function createKeyProvider(held: () => HeldKeys): KeyProvider {
     const key = Object.hasOwn(keys, id) ? keys[id] : undefined;
     if (key === undefined) throw new RaftStoreError("wrong-key", `key '${id}' is missing`);
     if (key.byteLength === KEY_BYTES) return key;
-    throw new RaftStoreError("invalid-argument", `key '${id}' has ${key.byteLength} bytes, not 32`);
+    throw invalid(`key '${id}' has ${key.byteLength} bytes, not 32`);
   };
   return {
     wrap: async (dataKey) => {

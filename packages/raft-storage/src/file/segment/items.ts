@@ -1,11 +1,4 @@
-import type {
-  ConfState,
-  Entry,
-  EntryKind,
-  HardState,
-  NodeId,
-  SnapshotMetadata,
-} from "@waggle/raft-core";
+import type { Entry, EntryKind, HardState, NodeId, SnapshotMetadata } from "@waggle/raft-core";
 import type { AppendBatch } from "../../store.ts";
 import { logIndex, NO_NODE, nodeId, term } from "@waggle/raft-core";
 import {
@@ -16,6 +9,7 @@ import {
   writeU32,
   writeU64,
 } from "../../internal/integers.ts";
+import { memberLists } from "../../internal/log-bounds.ts";
 import { MEMBERS_MAX } from "../../limits.ts";
 
 /**
@@ -179,7 +173,7 @@ export function readItems(body: Uint8Array): readonly Item[] | undefined {
 }
 
 export function metadataBytes(metadata: SnapshotMetadata): number {
-  return 17 + lists(metadata.confState).reduce((sum, list) => sum + 2 + 8 * list.length, 0);
+  return 17 + memberLists(metadata.confState).reduce((sum, list) => sum + 2 + 8 * list.length, 0);
 }
 
 export function writeMetadata(target: Uint8Array, start: number, metadata: SnapshotMetadata): void {
@@ -187,7 +181,7 @@ export function writeMetadata(target: Uint8Array, start: number, metadata: Snaps
   writeU64(target, start + 8, metadata.term);
   target[start + 16] = metadata.confState.autoLeave ? 1 : 0;
   let offset = start + 17;
-  for (const list of lists(metadata.confState)) {
+  for (const list of memberLists(metadata.confState)) {
     writeU16(target, offset, list.length);
     offset += 2;
     for (const id of list) {
@@ -253,10 +247,6 @@ function takeList(cursor: Cursor): readonly NodeId[] {
 
 function voteOf(value: number): NodeId {
   return value === 0 ? NO_NODE : nodeId(value);
-}
-
-function lists(confState: ConfState): readonly (readonly NodeId[])[] {
-  return [confState.voters, confState.learners, confState.votersOutgoing, confState.learnersNext];
 }
 
 // Reads beyond the end return 0 and are recorded as an error.

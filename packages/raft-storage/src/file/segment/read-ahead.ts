@@ -1,7 +1,7 @@
 import type { LogPlace, NamedSegment } from "./walk.ts";
 import { join } from "node:path";
 import { READ_AHEAD_SEGMENTS } from "../../limits.ts";
-import { readInto, type Vfs } from "../vfs/vfs.ts";
+import { readInto, type Vfs, withFile } from "../vfs/vfs.ts";
 
 /** A segment and its content. */
 export interface ReadSegment {
@@ -42,10 +42,5 @@ export async function* readAhead(
 
 /** Reads a file into `room`. Returns a shorter view if the file is shorter. */
 export async function readWhole(vfs: Vfs, path: string, room: Uint8Array): Promise<Uint8Array> {
-  const file = await vfs.open(path, "read");
-  try {
-    return await readInto(file, 0, room);
-  } finally {
-    await file.close();
-  }
+  return withFile(vfs.open(path, "read"), (file) => readInto(file, 0, room));
 }

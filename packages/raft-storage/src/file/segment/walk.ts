@@ -3,10 +3,10 @@ import type { FileCipher } from "../keys/cipher.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
 import type { Vfs } from "../vfs/vfs.ts";
 import { join } from "node:path";
-import { RaftStoreError } from "../../errors.ts";
+import { corrupt } from "../../errors.ts";
 import { SEGMENT_BYTES_MAX } from "../../limits.ts";
 import { segmentCipher } from "../keys/segment-cipher.ts";
-import { readFully } from "../vfs/vfs.ts";
+import { readFully, withFile } from "../vfs/vfs.ts";
 import {
   boundTo,
   decodeSegmentHeader,
@@ -196,8 +196,7 @@ async function readFront(
   vfs: Vfs,
   path: string,
 ): Promise<{ readonly front: Uint8Array; readonly fileBytes: number }> {
-  const file = await vfs.open(path, "read");
-  try {
+  return withFile(vfs.open(path, "read"), async (file) => {
     const fileBytes = await file.size();
     if (fileBytes > SEGMENT_BYTES_MAX) {
       throw corrupt(
@@ -207,12 +206,5 @@ async function readFront(
       );
     }
     return { front: await readFully(file, 0, SEGMENT_HEADER_BYTES), fileBytes };
-  } finally {
-    await file.close();
-  }
-}
-
-/** The error for damaged data at a position. */
-export function corrupt(file: string, offset: number, message: string): RaftStoreError {
-  return new RaftStoreError("corrupt", `${file} at ${offset}: ${message}`, { file, offset });
+  });
 }

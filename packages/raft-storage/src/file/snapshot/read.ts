@@ -6,10 +6,10 @@ import type { SnapshotReader } from "../../store.ts";
 import type { Vfs, VfsFile } from "../vfs/vfs.ts";
 import { join } from "node:path";
 import { crc32 } from "../crc32.ts";
-import { RaftStoreError } from "../../errors.ts";
+import { corrupt, RaftStoreError } from "../../errors.ts";
 import { SNAPSHOT_CHUNK_BYTES } from "../../limits.ts";
 import { snapshotName } from "../names.ts";
-import { readFully } from "../vfs/vfs.ts";
+import { readFully, withFile } from "../vfs/vfs.ts";
 import { SEAL_BYTES } from "../keys/cipher.ts";
 import {
   decodeSnapshotHead,
@@ -22,14 +22,11 @@ import {
 
 /** Reads the head of a snapshot file. Returns undefined if it is invalid. */
 export async function readSnapshotHead(vfs: Vfs, path: string): Promise<SnapshotHead | undefined> {
-  const file = await vfs.open(path, "read");
-  try {
+  return withFile(vfs.open(path, "read"), async (file) => {
     const front = await readFully(file, 0, SNAPSHOT_HEAD_BYTES + SNAPSHOT_METADATA_BYTES_MAX);
     const head = decodeSnapshotHead(front);
     return typeof head === "string" ? undefined : head;
-  } finally {
-    await file.close();
-  }
+  });
 }
 
 /** Opens the snapshot file that the log refers to. @throws RaftStoreError `corrupt`. */
@@ -39,19 +36,13 @@ export async function openSnapshotFile(
 ): Promise<SnapshotReader> {
   const path = join(directory, snapshotName(metadata));
   const file = await vfs.open(path, "read").catch((cause: unknown) => {
-    throw new RaftStoreError(
-      "corrupt",
-      `${path}: the log refers to this snapshot, but it cannot be read`,
-      {
-        file: path,
-        cause,
-      },
-    );
+    const message = `${path}: the log refers to this snapshot, but it cannot be read`;
+    throw new RaftStoreError("corrupt", message, { file: path, cause });
   });
   try {
     const head = await readHead(file);
     if (head.metadata.index !== metadata.index || head.metadata.term !== metadata.term) {
-      throw damaged(file, SNAPSHOT_HEAD_BYTES, "the file contains a different snapshot");
+      throw corrupt(file.path, SNAPSHOT_HEAD_BYTES, "the file contains a different snapshot");
     }
     const { seal } = head;
     const pieces =
@@ -67,10 +58,10 @@ export async function openSnapshotFile(
 async function readHead(file: VfsFile): Promise<SnapshotHead> {
   const front = await readFully(file, 0, SNAPSHOT_HEAD_BYTES + SNAPSHOT_METADATA_BYTES_MAX);
   const head = decodeSnapshotHead(front);
-  if (typeof head === "string") throw damaged(file, 0, head);
+  if (typeof head === "string") throw corrupt(file.path, 0, head);
   if ((await file.size()) !== head.dataOffset + storedDataBytes(head.dataBytes, head.seal)) {
-    throw damaged(
-      file,
+    throw corrupt(
+      file.path,
       16,
       `the file does not contain the expected ${head.dataBytes} bytes of data`,
     );
@@ -102,7 +93,7 @@ async function* readChunks(file: VfsFile, head: SnapshotHead): AsyncGenerator<Ui
     crc = crc32(chunk, crc);
     const atEnd = done === head.dataBytes;
     if (chunk.byteLength < wanted || (atEnd && crc !== head.dataCrc)) {
-      throw damaged(file, head.dataOffset, "the checksum of the data does not match");
+      throw corrupt(file.path, head.dataOffset, "the checksum of the data does not match");
     }
     yield chunk;
   }
@@ -122,14 +113,7 @@ async function* readPieces(
     const stored = await readFully(file, offset, Math.min(pieceBytes, end - offset));
     const kind = counter === count - 1 ? 1 : 0;
     const plain = sealed.cipher.open({ kind, counter }, new Uint8Array(0), stored);
-    if (plain === undefined) throw damaged(file, offset, "an encrypted piece was modified");
+    if (plain === undefined) throw corrupt(file.path, offset, "an encrypted piece was modified");
     if (plain.byteLength > 0) yield plain;
   }
-}
-
-function damaged(file: VfsFile, offset: number, message: string): RaftStoreError {
-  return new RaftStoreError("corrupt", `${file.path} at ${offset}: ${message}`, {
-    file: file.path,
-    offset,
-  });
 }

@@ -23,7 +23,7 @@ export function createNodeVfs(): Vfs {
 }
 
 async function openFile(path: string, mode: "read" | "update" | "create"): Promise<VfsFile> {
-  const descriptor = await openDescriptor(path, MODES[mode]);
+  const descriptor = await settle<number>((done) => fs.open(path, MODES[mode], 0o600, done));
   const file = fileOf(path, descriptor);
   const flags = directFlags(process.platform);
   return flags === undefined ? file : withDirectWrites(file, descriptor, flags);
@@ -84,22 +84,8 @@ function withDirectWrites(file: VfsFile, descriptor: number, flags: number): Vfs
   };
 }
 
-function openDescriptor(path: string, flags: string | number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    fs.open(path, flags, 0o600, (error, descriptor) => {
-      if (error === null) resolve(descriptor);
-      else reject(error);
-    });
-  });
-}
-
 function write(descriptor: number, data: Uint8Array, position: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    fs.write(descriptor, data, 0, data.byteLength, position, (error, written) => {
-      if (error === null) resolve(written);
-      else reject(error);
-    });
-  });
+  return settle((done) => fs.write(descriptor, data, 0, data.byteLength, position, done));
 }
 
 // Uses callbacks on the descriptor, which is a third faster per commit than file handles with promises.
@@ -109,12 +95,7 @@ function fileOf(path: string, descriptor: number): VfsFile {
     path,
     write: (data, position) => write(descriptor, data, position),
     read: (target, position) =>
-      new Promise((resolve, reject) => {
-        fs.read(descriptor, target, 0, target.byteLength, position, (error, count) => {
-          if (error === null) resolve(count);
-          else reject(error);
-        });
-      }),
+      settle((done) => fs.read(descriptor, target, 0, target.byteLength, position, done)),
     sync,
     writeDurably: async (data, position) => {
       const written = await write(descriptor, data, position);
@@ -130,13 +111,7 @@ function fileOf(path: string, descriptor: number): VfsFile {
       }
       return written;
     },
-    size: () =>
-      new Promise((resolve, reject) => {
-        fs.fstat(descriptor, (error, stats) => {
-          if (error === null) resolve(stats.size);
-          else reject(error);
-        });
-      }),
+    size: async () => (await settle<fs.Stats>((done) => fs.fstat(descriptor, done))).size,
     truncate: (bytes) => settle((done) => fs.ftruncate(descriptor, bytes, done)),
     close: () => closeDescriptor(descriptor),
   };
@@ -146,10 +121,12 @@ function closeDescriptor(descriptor: number): Promise<void> {
   return settle((done) => fs.close(descriptor, done));
 }
 
-function settle(start: (done: (error: Error | null) => void) => void): Promise<void> {
+function settle<T = void>(
+  start: (done: (error: Error | null, value?: T) => void) => void,
+): Promise<T> {
   return new Promise((resolve, reject) => {
-    start((error) => {
-      if (error === null) resolve();
+    start((error, value) => {
+      if (error === null) resolve(value as T);
       else reject(error);
     });
   });

@@ -61,6 +61,19 @@ export interface Vfs {
   lock(directory: string): Promise<() => Promise<void>>;
 }
 
+/** Passes an opened file to `use`, and closes it afterwards. */
+export async function withFile<T>(
+  opening: Promise<VfsFile>,
+  use: (file: VfsFile) => Promise<T>,
+): Promise<T> {
+  const file = await opening;
+  try {
+    return await use(file);
+  } finally {
+    await file.close();
+  }
+}
+
 /** Writes all of `data`, with as many calls as needed. */
 export async function writeFully(file: VfsFile, data: Uint8Array, position: number): Promise<void> {
   let written = 0;
