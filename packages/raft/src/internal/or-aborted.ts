@@ -1,13 +1,17 @@
 import { withResolvers } from "./with-resolvers.ts";
 
 /**
- * Returns the result of `work`, or rejects with the signal's reason as soon as it aborts. Then the result is ignored.
+ * Returns the result of `work`, or rejects as soon as the signal aborts. Then the result is ignored.
+ * @param toError - Converts the signal's reason. Default: rejects with the reason itself.
  */
-export async function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+export async function orAborted<T>(
+  work: Promise<T>,
+  signal: AbortSignal | undefined,
+  toError = (reason: unknown): unknown => reason,
+): Promise<T> {
+  if (signal === undefined) return work;
   const { promise, reject } = withResolvers<never>();
-  const abort = (): void => {
-    reject(signal.reason as Error);
-  };
+  const abort = (): void => reject(toError(signal.reason));
   if (signal.aborted) abort();
   else signal.addEventListener("abort", abort, { once: true });
   try {

@@ -1,10 +1,10 @@
 import type { NodeId } from "@waggle/raft-core";
 import type { PeerConnection } from "./connection.ts";
 import type { LinkPorts } from "./peer-link.ts";
-import { DIAL_TIMEOUT_MS, PROPOSAL_BYTES_MAX } from "../limits.ts";
+import { PROPOSAL_BYTES_MAX } from "../limits.ts";
 import { FORWARD_PROTOCOL } from "./connection.ts";
 import { encodeMessages, getU64, malformed, setU64, splitFrame, viewOf } from "./frames.ts";
-import { dialPeer } from "./peer-link.ts";
+import { dialPeer, firstFrame } from "./peer-link.ts";
 
 /**
  * Frames of `raft-forward/1`, after the hello frame. All numbers are little-endian.
@@ -114,9 +114,8 @@ export class ForwardLink {
     this.#connection = connection;
     stop.throwIfAborted();
     const frames = connection.frames[Symbol.asyncIterator]();
-    const cancel = this.#ports.options.clock.setTimer(DIAL_TIMEOUT_MS, () => this.destroy());
     // A member of an earlier release closes the connection instead.
-    const first = await frames.next().finally(cancel);
+    const first = await firstFrame(connection, frames, this.#ports.options.clock);
     if (first.done === true || first.value[0] !== READY) throw malformed("expected a ready frame");
     this.#becomeReady();
     for (;;) {

@@ -2,14 +2,11 @@ import type { Message, NodeId } from "@waggle/raft-core";
 import type { PeerConnection } from "./connection.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { RaftNodeError } from "../errors.ts";
-import {
-  HELLO_TIMEOUT_MS,
-  INBOUND_CONNECTIONS_MAX,
-  INBOUND_CONNECTIONS_PER_PEER_MAX,
-} from "../limits.ts";
+import { INBOUND_CONNECTIONS_MAX, INBOUND_CONNECTIONS_PER_PEER_MAX } from "../limits.ts";
 import { FORWARD_PROTOCOL, RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "./connection.ts";
 import { type Offer, serveForwarding } from "./forwarding.ts";
 import { decodeHello, decodeMessages, encodeVerdict, type Hello, type Verdict } from "./frames.ts";
+import { firstFrame } from "./peer-link.ts";
 import { SnapshotReceiver, type SnapshotReceiverPorts } from "./snapshot-receiver.ts";
 
 /** The messages of one frame and their connection. */
@@ -80,7 +77,7 @@ export class Inbound {
   async #serve(connection: PeerConnection): Promise<void> {
     try {
       const frames = connection.frames[Symbol.asyncIterator]();
-      const first = await this.#readHello(connection, frames);
+      const first = await firstFrame(connection, frames, this.#ports.options.clock);
       if (first.done !== true) {
         const hello = decodeHello(first.value);
         this.#makeRoom(connection, hello.from);
@@ -95,21 +92,6 @@ export class Inbound {
     } catch (error) {
       this.#ports.options.logger.debug("an inbound connection failed", { error });
       connection.destroy();
-    }
-  }
-
-  // Closes connections that send no hello frame in time, because they use up the limit.
-  async #readHello(
-    connection: PeerConnection,
-    frames: AsyncIterator<Uint8Array>,
-  ): Promise<IteratorResult<Uint8Array>> {
-    const cancel = this.#ports.options.clock.setTimer(HELLO_TIMEOUT_MS, () => {
-      connection.destroy();
-    });
-    try {
-      return await frames.next();
-    } finally {
-      cancel();
     }
   }
 

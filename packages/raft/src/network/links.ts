@@ -1,6 +1,6 @@
 import type { LinkPorts } from "./peer-link.ts";
 import type { Message, NodeId } from "@waggle/raft-core";
-import { type Lane, laneOf, LANES } from "./lanes.ts";
+import { type Lane, laneOf } from "./lanes.ts";
 import { PeerLink } from "./peer-link.ts";
 
 type PeerLanes = Readonly<Record<Lane, PeerLink>>;
@@ -17,18 +17,12 @@ export class PeerLinks {
   }
 
   get queuedBytes(): number {
-    let bytes = 0;
-    for (const { bulk, prompt } of this.#links.values())
-      bytes += bulk.queuedBytes + prompt.queuedBytes;
-    return bytes;
+    return this.#current().reduce((sum, link) => sum + link.queuedBytes, 0);
   }
 
   /** Peers with at least one open connection. */
   get connected(): readonly NodeId[] {
-    const peers = [...this.#links];
-    return peers
-      .filter(([, links]) => bothOf(links).some(({ connected }) => connected))
-      .map(([peer]) => peer);
+    return [...new Set(this.#current().flatMap((link) => (link.connected ? link.peer : [])))];
   }
 
   send(message: Message): void {
@@ -43,7 +37,7 @@ export class PeerLinks {
   wake(peer: NodeId): void {
     const links = this.#links.get(peer);
     if (links === undefined) return;
-    for (const link of bothOf(links)) link.wake();
+    for (const link of Object.values(links)) link.wake();
   }
 
   /** Closes the links to all other nodes. */
@@ -51,7 +45,7 @@ export class PeerLinks {
     for (const [peer, links] of this.#links) {
       if (members.has(peer)) continue;
       this.#links.delete(peer);
-      for (const link of bothOf(links)) {
+      for (const link of Object.values(links)) {
         this.#closing.add(link);
         void link.close().then(() => this.#closing.delete(link));
       }
@@ -78,11 +72,11 @@ export class PeerLinks {
     return links;
   }
 
-  #all(): readonly PeerLink[] {
-    return [...[...this.#links.values()].flatMap(bothOf), ...this.#closing];
+  #current(): readonly PeerLink[] {
+    return [...this.#links.values()].flatMap((links) => Object.values(links));
   }
-}
 
-function bothOf(links: PeerLanes): readonly PeerLink[] {
-  return LANES.map((lane) => links[lane]);
+  #all(): readonly PeerLink[] {
+    return [...this.#current(), ...this.#closing];
+  }
 }

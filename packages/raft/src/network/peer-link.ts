@@ -1,4 +1,5 @@
 import type { Message, NodeId } from "@waggle/raft-core";
+import type { Clock } from "../clock.ts";
 import type { PeerConnection } from "./connection.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { createMessageEncoder, encodedMessageSize } from "@waggle/raft-core/codec";
@@ -7,6 +8,7 @@ import { orAborted } from "../internal/or-aborted.ts";
 import {
   DIAL_TIMEOUT_MS,
   FRAME_BYTES_TARGET,
+  HELLO_TIMEOUT_MS,
   OUTBOUND_BYTES_MAX,
   REDIAL_MS_MAX,
   REDIAL_MS_MIN,
@@ -210,4 +212,13 @@ export class PeerLink {
   #now(): number {
     return this.#ports.options.clock.now();
   }
+}
+
+/** Reads the peer's first frame. Closes a connection that sends none in time, because it uses up a limit. */
+export function firstFrame(
+  connection: PeerConnection,
+  frames: AsyncIterator<Uint8Array>,
+  clock: Clock,
+): Promise<IteratorResult<Uint8Array>> {
+  return frames.next().finally(clock.setTimer(HELLO_TIMEOUT_MS, () => connection.destroy()));
 }

@@ -1,6 +1,6 @@
 import type { RaftCore, StorageAppend } from "@waggle/raft-core";
 import type { StorageWriter } from "./storage-writer.ts";
-import { APPEND_THREAD } from "@waggle/raft-core";
+import { hardStateWrite } from "./storage-writer.ts";
 
 /** What {@link DurableMembers} needs from the node. */
 export interface DurableMembersPorts {
@@ -30,15 +30,7 @@ export class DurableMembers {
   changed(): void {
     const { core, writer } = this.#ports;
     const { term, vote, commit } = core.status();
-    this.#write = {
-      type: "storage-append",
-      from: core.id,
-      to: APPEND_THREAD,
-      hardState: { term, vote, commit },
-      entries: [],
-      snapshot: undefined,
-      responses: [],
-    };
+    this.#write = hardStateWrite(core.id, { term, vote, commit });
     writer.write(this.#write, true);
   }
 

@@ -1,6 +1,7 @@
 import type { Message, RaftStatus, StorageAppend } from "@waggle/raft-core";
 import type { StoredState } from "@waggle/raft-storage";
 import { RaftNodeError } from "../errors.ts";
+import { hardStateWrite } from "./storage-writer.ts";
 
 /** A loss that a message of the leader has shown. */
 interface LostLog {
@@ -18,18 +19,7 @@ export function findLostLog(status: RaftStatus, message: Message): LostLog | und
   if (message.type !== "heartbeat" || message.to !== id || message.term < term) return undefined;
   const { commit } = message;
   if (commit <= lastIndex) return undefined;
-  return {
-    error: logLost(commit, lastIndex),
-    record: {
-      type: "storage-append",
-      from: id,
-      to: id,
-      hardState: { term, vote, commit },
-      snapshot: undefined,
-      entries: [],
-      responses: [],
-    },
-  };
+  return { error: logLost(commit, lastIndex), record: hardStateWrite(id, { term, vote, commit }) };
 }
 
 /** @throws RaftNodeError `log-lost` if the stored commit index is beyond the log. */

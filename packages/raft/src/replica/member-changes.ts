@@ -3,6 +3,7 @@ import type { ConfChange, ConfState, NodeId } from "@waggle/raft-core";
 import type { Replica } from "./replica.ts";
 import { isRaftError } from "@waggle/raft-core";
 import { RaftNodeError } from "../errors.ts";
+import { orAborted } from "../internal/or-aborted.ts";
 import { CHANGE_TIMEOUT_MS } from "../limits.ts";
 import { checkCall } from "./call.ts";
 import { notCaughtUp, untilCaughtUp } from "./catch-up.ts";
@@ -105,10 +106,8 @@ export async function changeMembers(
       const tracked = tryPropose(replica, change);
       if (tracked !== undefined) {
         replica.schedule();
-        await withSignal(
-          tracked.then(() => untilLeft(replica)),
-          options,
-        );
+        const done = tracked.then(() => untilLeft(replica));
+        await orAborted(done, options.signal, abortedInFlight);
         return replica.confState;
       }
     }
@@ -148,23 +147,7 @@ function isJoint({ votersOutgoing }: ConfState): boolean {
   return votersOutgoing.length > 0;
 }
 
-function withSignal<T>(call: Promise<T>, { signal }: CallOptions): Promise<T> {
-  if (signal === undefined) return call;
-  return new Promise((resolve, reject) => {
-    const abort = (): void => {
-      const cause: unknown = signal.reason;
-      const details = { outcome: "unknown", cause } as const;
-      reject(
-        new RaftNodeError(
-          "aborted",
-          "the caller aborted the change; it may still take effect",
-          details,
-        ),
-      );
-    };
-    signal.addEventListener("abort", abort, { once: true });
-    call.then(resolve, reject).finally(() => {
-      signal.removeEventListener("abort", abort);
-    });
-  });
+function abortedInFlight(cause: unknown): RaftNodeError {
+  const message = "the caller aborted the change; it may still take effect";
+  return new RaftNodeError("aborted", message, { outcome: "unknown", cause });
 }

@@ -1,7 +1,8 @@
 import type { AppendRecord } from "../telemetry/recorder.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
-import type { SnapshotMetadata, StorageAppend } from "@waggle/raft-core";
+import type { HardState, NodeId, SnapshotMetadata, StorageAppend } from "@waggle/raft-core";
+import { APPEND_THREAD } from "@waggle/raft-core";
 import { isCode } from "../internal/is-code.ts";
 import { DISK_FULL_RETRY_MS } from "../limits.ts";
 
@@ -163,4 +164,10 @@ export class StorageWriter {
     this.#startNext();
     this.#retry();
   }
+}
+
+/** A request that writes only the hard state, and has no responses. */
+export function hardStateWrite(from: NodeId, hardState: HardState): StorageAppend {
+  const nothing = { snapshot: undefined, entries: [], responses: [] };
+  return { type: "storage-append", from, to: APPEND_THREAD, hardState, ...nothing };
 }

@@ -1,3 +1,4 @@
+import type { Envelope } from "./envelope.ts";
 import type { RaftSessionErrorCode } from "./errors.ts";
 
 /** Limits of a session table. They must be the same on every member, or their states would differ. */
@@ -51,11 +52,7 @@ export class SessionTable {
     this.#sessions.delete(id);
   }
 
-  judge(command: {
-    readonly session: number;
-    readonly sequence: number;
-    readonly answered: number;
-  }): Judgement {
+  judge(command: Extract<Envelope, { readonly type: "command" }>): Judgement {
     const session = this.#sessions.get(command.session);
     if (session === undefined) return { type: "refuse", code: "session-expired" };
     this.#sessions.delete(command.session);

@@ -53,17 +53,17 @@ export class Recorder {
 
   /** Records that the group has committed a proposal of this node. */
   committed(proposedMs: number): void {
-    this.#instruments?.commitSeconds.observe(this.#secondsSince(proposedMs));
+    this.#instruments?.raft_proposal_commit_seconds(this.#secondsSince(proposedMs));
   }
 
   /** Records that a proposal was applied and has a result. */
   answered(proposedMs: number): void {
-    this.#instruments?.resultSeconds.observe(this.#secondsSince(proposedMs));
+    this.#instruments?.raft_proposal_result_seconds(this.#secondsSince(proposedMs));
   }
 
   /** Records a call of the state machine with at least one entry. */
   applied(entries: readonly Entry[], startedMs: number): void {
-    this.#instruments?.applySeconds.observe(this.#secondsSince(startedMs));
+    this.#instruments?.raft_apply_seconds(this.#secondsSince(startedMs));
     const channel = channels["waggle:raft:apply"];
     const last = entries.at(-1);
     if (!channel.hasSubscribers || last === undefined) return;
@@ -80,17 +80,17 @@ export class Recorder {
   appended({ request, sync, bytes, askedMs }: AppendRecord): void {
     const entries = request.entries.length;
     if (this.#instruments !== undefined) {
-      const { syncSeconds, appendEntries, appendBytes, electionsStarted } = this.#instruments;
-      if (sync) syncSeconds.observe(this.#secondsSince(askedMs));
+      const instruments = this.#instruments;
+      if (sync) instruments.raft_sync_seconds(this.#secondsSince(askedMs));
       if (entries > 0) {
-        appendEntries.observe(entries);
-        appendBytes.observe(bytes);
+        instruments.raft_append_entries(entries);
+        instruments.raft_append_bytes(bytes);
       }
       // A candidate votes for itself, and this vote is a response of a write.
       const isOwnVote = request.responses.some(
         ({ type, to }) => type === "vote-response" && to === this.#node,
       );
-      if (isOwnVote) electionsStarted.add(1);
+      if (isOwnVote) instruments.raft_elections_started_total(1);
     }
     const channel = channels["waggle:raft:append"];
     if (!channel.hasSubscribers) return;
@@ -100,7 +100,7 @@ export class Recorder {
 
   /** Records a snapshot of this node's own state. */
   snapshotTaken(index: LogIndex, startedMs: number): void {
-    this.#instruments?.snapshotsTaken.add(1);
+    this.#instruments?.raft_snapshots_taken_total(1);
     const channel = channels["waggle:raft:snapshot"];
     if (!channel.hasSubscribers) return;
     const durationMs = this.#clock.now() - startedMs;
@@ -116,9 +116,10 @@ export class Recorder {
 
   #roleChanged({ role, leader }: RaftNodeEvent & { readonly type: "role" }): void {
     const wasLeading = this.#role === "leader";
-    if (role === "leader" && !wasLeading) this.#instruments?.leadershipsWon.add(1);
-    if (role !== "leader" && wasLeading) this.#instruments?.leadershipsLost.add(1);
-    if (leader !== undefined && leader !== this.#leader) this.#instruments?.leaderChanges.add(1);
+    if (role === "leader" && !wasLeading) this.#instruments?.raft_leaderships_won_total(1);
+    if (role !== "leader" && wasLeading) this.#instruments?.raft_leaderships_lost_total(1);
+    if (leader !== undefined && leader !== this.#leader)
+      this.#instruments?.raft_leader_changes_total(1);
     this.#role = role;
     this.#leader = leader;
   }

@@ -37,17 +37,17 @@ export class SnapshotTransfers {
 
   begin(about: SnapshotTransfer): TransferRecord {
     const transfer = { ...about };
-    const instruments = this.#instruments?.[about.direction];
+    const verb = about.direction === "sending" ? "sent" : "received";
     this.#transfers.add(transfer);
     this.#publish("transfer-started", transfer);
     return {
       moved: (bytes) => {
         transfer.doneBytes += bytes;
-        instruments?.bytes.add(bytes);
+        this.#instruments?.[`raft_snapshot_${verb}_bytes_total`](bytes);
       },
       end: (outcome) => {
         if (!this.#transfers.delete(transfer)) return;
-        if (outcome === "finished") instruments?.finished.add(1);
+        if (outcome === "finished") this.#instruments?.[`raft_snapshots_${verb}_total`](1);
         this.#publish(`transfer-${outcome}`, transfer);
       },
     };
