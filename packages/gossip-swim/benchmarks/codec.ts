@@ -7,7 +7,7 @@ import { decodePacket } from "../src/codec/packet/decode-packet.ts";
 import { finishPacket } from "../src/codec/packet/finish-packet.ts";
 import { packParts } from "../src/codec/packet/pack-parts.ts";
 import { encodeStream } from "../src/codec/stream/encode-stream.ts";
-import { createStreamReader } from "../src/codec/stream/stream-reader.ts";
+import { StreamReader } from "../src/codec/stream/stream-reader.ts";
 import type { Announcement, PacketMessage, PushPullMessage } from "../src/codec/wire-messages.ts";
 
 const runMs = 500;
@@ -105,7 +105,7 @@ const stateBytes = encodeStream(state, { compress: false });
 const chunkBytes = 65_536;
 
 function readState(): unknown {
-  const reader = createStreamReader({ bytesMax: stateBytes.length });
+  const reader = new StreamReader({ bytesMax: stateBytes.length });
   for (let at = 0; at < stateBytes.length; at += chunkBytes) {
     const message = reader.push(stateBytes.subarray(at, at + chunkBytes));
     if (message !== undefined) return message;

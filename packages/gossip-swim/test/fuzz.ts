@@ -6,7 +6,7 @@ import { type DecodedPacket, decodePacket } from "../src/codec/packet/decode-pac
 import { finishPacket } from "../src/codec/packet/finish-packet.ts";
 import { packParts } from "../src/codec/packet/pack-parts.ts";
 import { encodeStream } from "../src/codec/stream/encode-stream.ts";
-import { createStreamReader } from "../src/codec/stream/stream-reader.ts";
+import { StreamReader } from "../src/codec/stream/stream-reader.ts";
 import type { StreamMessage } from "../src/codec/wire-messages.ts";
 import { isCodecError } from "../src/errors.ts";
 import { packetMessagesMax } from "../src/limits.ts";
@@ -130,7 +130,7 @@ function checkStream(input: Uint8Array, random: Random): boolean {
 }
 
 function read(chunks: readonly Uint8Array[]): StreamMessage | undefined {
-  const reader = createStreamReader({ bytesMax: streamBytesMax });
+  const reader = new StreamReader({ bytesMax: streamBytesMax });
   for (const chunk of chunks) {
     const message = reader.push(chunk);
     if (message !== undefined) return message;

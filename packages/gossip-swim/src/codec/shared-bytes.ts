@@ -1,3 +1,4 @@
+import { isAt } from "../internal/bytes.ts";
 import { copyOf, noBytes } from "./bytes.ts";
 
 /** Longer fields are rarely equal, and comparing them takes longer than copying. */
@@ -24,9 +25,4 @@ export function sharedCopyOf(bytes: Uint8Array, start: number, end: number): Uin
   const copy = copyOf(bytes, start, end);
   slots[slot] = copy;
   return copy;
-}
-
-function isAt(bytes: Uint8Array, start: number, expected: Uint8Array): boolean {
-  for (let n = 0; n < expected.length; n += 1) if (bytes[start + n] !== expected[n]) return false;
-  return true;
 }

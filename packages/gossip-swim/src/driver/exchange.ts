@@ -1,7 +1,7 @@
 import type { StreamMessage } from "../codec/wire-messages.ts";
 import type { ClockPort, StreamConnection } from "./ports.ts";
 import { encodeStream } from "../codec/stream/encode-stream.ts";
-import { createStreamReader } from "../codec/stream/stream-reader.ts";
+import { StreamReader } from "../codec/stream/stream-reader.ts";
 import { type CodecError, isCodecError, SwimError } from "../errors.ts";
 
 /** No answer came. `reason` is a text for users. */
@@ -15,7 +15,7 @@ async function readMessage(
   connection: StreamConnection,
   options: ExchangeOptions,
 ): Promise<StreamMessage | undefined> {
-  const reader = createStreamReader(options);
+  const reader = new StreamReader(options);
   const chunks = connection.frames[Symbol.asyncIterator]();
   for (;;) {
     const next = await chunks.next();

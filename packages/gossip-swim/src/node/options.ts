@@ -36,10 +36,7 @@ export type SwimSocketsSettings = {
 /** @throws SocketError `invalid-argument` */
 export function resolveSocketsOptions(options: SwimSocketsOptions): SwimSocketsSettings {
   const settings: SwimSocketsSettings = {
-    host: options.host,
-    port: options.port,
-    onPacket: options.onPacket,
-    onConnection: options.onConnection,
+    ...options,
     onHandlerError: options.onHandlerError ?? (() => undefined),
     streamTimeoutMs: options.streamTimeoutMs ?? streamTimeoutMsDefault,
     inboundConnectionsMax: options.inboundConnectionsMax ?? inboundConnectionsMaxDefault,

@@ -3,7 +3,7 @@ import type { Security } from "../security/security.ts";
 import type { StreamSide } from "../security/stream.ts";
 import { encodeStream } from "../codec/stream/encode-stream.ts";
 import { isSecurityError } from "../security/errors.ts";
-import { createStreamOpener } from "../security/stream-opener.ts";
+import { StreamOpener } from "../security/stream-opener.ts";
 import { sealStream } from "../security/stream.ts";
 
 /**
@@ -32,7 +32,7 @@ async function* openFrames(
   side: StreamSide,
   onRefused: () => void,
 ): AsyncGenerator<Uint8Array> {
-  const opener = createStreamOpener(security, side === "dialer" ? "acceptor" : "dialer");
+  const opener = new StreamOpener(security, side === "dialer" ? "acceptor" : "dialer");
   for await (const chunk of connection.frames) {
     let plain: Uint8Array | undefined;
     try {

@@ -1,4 +1,5 @@
 import { assert } from "../internal/assert.ts";
+import { isAt } from "../internal/bytes.ts";
 import { BOX_OVERHEAD_BYTES, openBox, writeBox } from "./box.ts";
 import { LABEL_MARK, sealingKey, type Security } from "./security.ts";
 
@@ -43,9 +44,5 @@ function withoutLabel(bytes: Uint8Array, security: Security): Uint8Array | undef
   const isLabelled = bytes[0] === LABEL_MARK;
   const { labelHeader, skipInboundLabelCheck } = security;
   if (skipInboundLabelCheck || labelHeader.length === 0) return isLabelled ? undefined : bytes;
-  if (bytes.length < labelHeader.length) return undefined;
-  for (let at = 0; at < labelHeader.length; at += 1) {
-    if (bytes[at] !== labelHeader[at]) return undefined;
-  }
-  return bytes.subarray(labelHeader.length);
+  return isAt(bytes, 0, labelHeader) ? bytes.subarray(labelHeader.length) : undefined;
 }

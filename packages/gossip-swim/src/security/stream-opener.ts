@@ -1,3 +1,4 @@
+import { ByteQueue } from "../codec/stream/byte-queue.ts";
 import { openBox } from "./box.ts";
 import { SecurityError } from "./errors.ts";
 import { encryptedStreamBytesMax } from "./limits.ts";
@@ -10,41 +11,35 @@ import {
   type StreamSide,
 } from "./stream.ts";
 
-/** Removes label and encryption from the bytes that one side of a stream writes. */
-export interface StreamOpener {
-  /**
-   * Returns the next decrypted bytes, if any. An encrypted message is returned whole at its end; bytes after it are
-   * ignored. After an error, the stream must be dropped.
-   * @throws SecurityError `wrong-label`, `not-encrypted`, `no-keys`, `undecryptable`, `too-large`
-   */
-  push(chunk: Uint8Array): Uint8Array | undefined;
-}
-
-/** Creates an opener for the bytes that the given side writes. */
-export function createStreamOpener(security: Security, from: StreamSide): StreamOpener {
-  return new Opener(security, from);
-}
-
 /**
+ * Removes label and encryption from the bytes that one side of a stream writes.
+ *
  * ```text
  * header ──► box ──► done
  *   └──────► plain
  * ```
  */
-class Opener implements StreamOpener {
+export class StreamOpener {
   readonly #security: Security;
   readonly #from: StreamSide;
   #step: "header" | "box" | "plain" | "done" = "header";
   /** The first bytes, until the header is complete: a few bytes and at most one chunk. */
   #held: Uint8Array = new Uint8Array(0);
   #additionalData: Uint8Array = new Uint8Array(0);
-  #box = new ByteAccumulator(0);
+  /** Grows with the bytes received. A peer that only announces a length cannot make this node allocate it. */
+  #box = new ByteQueue();
+  #boxBytes = 0;
 
   constructor(security: Security, from: StreamSide) {
     this.#security = security;
     this.#from = from;
   }
 
+  /**
+   * Returns the next decrypted bytes, if any. An encrypted message is returned whole at its end; bytes after it are
+   * ignored. After an error, the stream must be dropped.
+   * @throws SecurityError `wrong-label`, `not-encrypted`, `no-keys`, `undecryptable`, `too-large`
+   */
   push(chunk: Uint8Array): Uint8Array | undefined {
     switch (this.#step) {
       case "header":
@@ -78,15 +73,16 @@ class Opener implements StreamOpener {
     this.#step = "box";
     this.#held = new Uint8Array(0);
     this.#additionalData = streamData(header, this.#security);
-    this.#box = new ByteAccumulator(length);
+    this.#boxBytes = length;
     return this.#gather(message.subarray(ENCRYPTED_HEADER_BYTES));
   }
 
   #gather(chunk: Uint8Array): Uint8Array | undefined {
-    const box = this.#box.push(chunk);
-    if (box === undefined) return undefined;
+    this.#box.append(chunk.subarray(0, this.#boxBytes - this.#box.length));
+    if (this.#box.length < this.#boxBytes) return undefined;
+    const box = this.#box.bytes.subarray(0, this.#boxBytes);
     this.#step = "done";
-    this.#box = new ByteAccumulator(0);
+    this.#box = new ByteQueue();
     const plain = openBox(box, this.#security.keyRing?.keys ?? [], this.#additionalData);
     if (plain === undefined) {
       throw new SecurityError("undecryptable", "no key of this node decrypts the message");
@@ -118,36 +114,5 @@ function checkEncryption(isEncrypted: boolean, { keyRing, verifyIncoming }: Secu
   }
   if (!isEncrypted && keyRing !== undefined && verifyIncoming) {
     throw new SecurityError("not-encrypted", "this node accepts only encrypted messages");
-  }
-}
-
-/** Largest initial buffer. A peer that only announces a length cannot make this node allocate more. */
-const ACCUMULATOR_BYTES_FIRST = 64 * 1024;
-
-/** Joins chunks until `wanted` bytes are there. The buffer grows with the bytes received, not with the announced length. */
-class ByteAccumulator {
-  readonly #wanted: number;
-  #bytes: Buffer;
-  #length = 0;
-
-  constructor(wanted: number) {
-    this.#wanted = wanted;
-    this.#bytes = Buffer.allocUnsafe(Math.min(wanted, ACCUMULATOR_BYTES_FIRST));
-  }
-
-  /** Returns all bytes once they are complete. Ignores bytes beyond `wanted`. */
-  push(chunk: Uint8Array): Uint8Array | undefined {
-    const next = chunk.subarray(0, this.#wanted - this.#length);
-    const length = this.#length + next.length;
-    if (length > this.#bytes.length) {
-      const grown = Buffer.allocUnsafe(
-        Math.min(this.#wanted, Math.max(length, 2 * this.#bytes.length)),
-      );
-      grown.set(this.#bytes.subarray(0, this.#length));
-      this.#bytes = grown;
-    }
-    this.#bytes.set(next, this.#length);
-    this.#length = length;
-    return length === this.#wanted ? this.#bytes : undefined;
   }
 }

@@ -4,7 +4,7 @@ import { decodePacket } from "../../src/codec/packet/decode-packet.ts";
 import { finishPacket } from "../../src/codec/packet/finish-packet.ts";
 import { packParts } from "../../src/codec/packet/pack-parts.ts";
 import { encodeStream } from "../../src/codec/stream/encode-stream.ts";
-import { createStreamReader } from "../../src/codec/stream/stream-reader.ts";
+import { StreamReader } from "../../src/codec/stream/stream-reader.ts";
 import { packetCaptures, signedAnswer, streamCaptures } from "./captures.ts";
 
 test.each(packetCaptures)("reads what memberlist sent: $what", ({ bytes, messages }) => {
@@ -16,7 +16,7 @@ test.each(packetCaptures)("sends the same bytes: $what", ({ bytes, messages, for
   expect(finishPacket(packet, form)).toEqual(bytes);
 });
 
-const readStream = (bytes: Uint8Array) => createStreamReader({ bytesMax: 1000 }).push(bytes);
+const readStream = (bytes: Uint8Array) => new StreamReader({ bytesMax: 1000 }).push(bytes);
 
 test.each(streamCaptures)("reads what memberlist sent on a stream: $what", (capture) => {
   expect(readStream(capture.bytes)).toEqual(capture.message);

@@ -5,7 +5,7 @@ import { createSwimDriver, type StreamConnection } from "../../src/driver/index.
 import { messageTypes } from "../../src/codec/message-types.ts";
 import { encodeMessage } from "../../src/codec/message/encode-message.ts";
 import { encodeStream } from "../../src/codec/stream/encode-stream.ts";
-import { createStreamReader } from "../../src/codec/stream/stream-reader.ts";
+import { StreamReader } from "../../src/codec/stream/stream-reader.ts";
 import { withResolvers } from "../../src/internal/with-resolvers.ts";
 import { acceptedStreamsMax } from "../../src/limits.ts";
 import { held, pushPull } from "../core/one-core.ts";
@@ -104,7 +104,7 @@ test("the sender of an invalid message gets the reason", async () => {
   const stream = streamOf(new TextEncoder().encode("GET / HTTP/1.1"));
   driver.acceptStream(stream);
   await pass(1);
-  const answer = createStreamReader({ bytesMax: 1000 }).push(stream.sent[0]!);
+  const answer = new StreamReader({ bytesMax: 1000 }).push(stream.sent[0]!);
   expect(answer).toEqual({ type: "error", message: "message type 71 is not valid on a stream" });
   expect(driver.counts().malformed).toBe(1);
   driver.stop();

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { createKeyRing } from "../../src/security/key-ring.ts";
 import { encryptedStreamBytesMax } from "../../src/security/limits.ts";
 import { createSecurity, type Security } from "../../src/security/security.ts";
-import { createStreamOpener } from "../../src/security/stream-opener.ts";
+import { StreamOpener } from "../../src/security/stream-opener.ts";
 import { sealStream, type StreamSide } from "../../src/security/stream.ts";
 import { hex, key16, key32, labelled16, of32, streams, withKnownNonce } from "./vectors.ts";
 
@@ -16,7 +16,7 @@ function open(
   bytes: Uint8Array,
   { security, from = "dialer", pieces = [1] }: OpenOptions,
 ): Uint8Array | undefined {
-  const opener = createStreamOpener(security, from);
+  const opener = new StreamOpener(security, from);
   const opened: Uint8Array[] = [];
   for (let start = 0, turn = 0; start < bytes.length; turn += 1) {
     const end = start + pieces[turn % pieces.length]!;
@@ -74,7 +74,7 @@ test("a sealed stream opens from any chunks, and trailing bytes are ignored", ()
 });
 
 test("a plain stream is passed on as it arrives", () => {
-  const opener = createStreamOpener(labelled, "dialer");
+  const opener = new StreamOpener(labelled, "dialer");
   expect(opener.push(hex("f4036c"))).toBeUndefined();
   expect(opener.push(hex("6162"))).toBeUndefined();
   expect(opener.push(hex("0601"))).toEqual(hex("0601"));

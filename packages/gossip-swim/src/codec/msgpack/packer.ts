@@ -152,13 +152,7 @@ export class Packer {
 
   #length(length: number): void {
     if (length < 0x20) this.byte(0xa0 | length);
-    else if (length < 0x1_0000) {
-      this.byte(0xda);
-      this.u16(length);
-    } else {
-      this.byte(0xdb);
-      this.u32(length);
-    }
+    else this.#count(0xda, length);
   }
 
   #reserve(more: number): void {

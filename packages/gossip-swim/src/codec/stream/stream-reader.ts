@@ -4,24 +4,8 @@ import { ByteQueue } from "./byte-queue.ts";
 import type { Incremental } from "./byte-queue.ts";
 import { readMessage } from "./read-message.ts";
 
-/** Assembles the single message of a stream. */
-export interface StreamReader {
-  /**
-   * Accepts the next decrypted bytes; keeps no reference to them. Returns the message once it is complete. Later bytes
-   * are ignored.
-   * @throws CodecError if the message is invalid
-   */
-  push(chunk: Uint8Array): StreamMessage | undefined;
-  /** Number of invalid members in a push/pull so far. They are skipped. */
-  readonly dropped: number;
-}
-
-/** Creates a reader for one stream. A message of more than `bytesMax` bytes, compressed or not, is `too-large`. */
-export function createStreamReader(limits: { readonly bytesMax: number }): StreamReader {
-  return new MessageReader(limits.bytesMax);
-}
-
-class MessageReader implements StreamReader {
+/** Assembles the single message of a stream. A message of more than `bytesMax` bytes, compressed or not, is `too-large`. */
+export class StreamReader {
   readonly #bytesMax: number;
   readonly #queue = new ByteQueue();
   readonly #dropped = { entries: 0 };
@@ -29,15 +13,21 @@ class MessageReader implements StreamReader {
   #bytes = 0;
   #isOver = false;
 
-  constructor(bytesMax: number) {
+  constructor({ bytesMax }: { readonly bytesMax: number }) {
     this.#bytesMax = bytesMax;
     this.#reading = readMessage(this.#queue, bytesMax, this.#dropped);
   }
 
+  /** Number of invalid members in a push/pull so far. They are skipped. */
   get dropped(): number {
     return this.#dropped.entries;
   }
 
+  /**
+   * Accepts the next decrypted bytes; keeps no reference to them. Returns the message once it is complete. Later bytes
+   * are ignored.
+   * @throws CodecError if the message is invalid
+   */
   push(chunk: Uint8Array): StreamMessage | undefined {
     if (this.#isOver) return undefined;
     this.#isOver = true;

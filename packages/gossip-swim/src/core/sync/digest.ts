@@ -4,7 +4,7 @@ import type { Membership } from "../members/membership.ts";
 import type { Slot } from "../members/directory.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { encodeStream } from "../../codec/stream/encode-stream.ts";
-import { createStreamReader } from "../../codec/stream/stream-reader.ts";
+import { StreamReader } from "../../codec/stream/stream-reader.ts";
 import { isCodecError } from "../../errors.ts";
 import { isInParts } from "../../internal/parts-digest.ts";
 import { DIGEST_PARTS } from "../members/roster.ts";
@@ -75,7 +75,7 @@ export function mergeDifference(
 /** Decodes a push/pull inside one of this package's own messages. */
 export function decodeState(ctx: Context, bytes: Uint8Array): PushPullMessage | undefined {
   try {
-    const reader = createStreamReader({ bytesMax: ctx.config.streamBytesMax });
+    const reader = new StreamReader({ bytesMax: ctx.config.streamBytesMax });
     const message = reader.push(bytes);
     ctx.malformed += reader.dropped;
     if (message?.type === "push-pull") return message;

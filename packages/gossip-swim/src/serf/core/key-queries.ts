@@ -54,12 +54,8 @@ function encodeList(keys: readonly string[], bytesMax: number): Uint8Array {
   }
 }
 
-function encodeAnswer(answer: {
-  readonly Keys?: readonly string[];
-  readonly Message?: string;
-  readonly PrimaryKey?: string;
-  readonly Result?: boolean;
-}): Uint8Array {
-  const nothing = { Keys: [], Message: "", PrimaryKey: "", Result: false };
-  return encodeSerf(serfTypes.keyResponse, { ...nothing, ...answer });
+const emptyAnswer = { Keys: [] as readonly string[], Message: "", PrimaryKey: "", Result: false };
+
+function encodeAnswer(answer: Partial<typeof emptyAnswer>): Uint8Array {
+  return encodeSerf(serfTypes.keyResponse, { ...emptyAnswer, ...answer });
 }

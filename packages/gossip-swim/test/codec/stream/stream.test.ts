@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeStream } from "../../../src/codec/stream/encode-stream.ts";
-import { createStreamReader, type StreamReader } from "../../../src/codec/stream/stream-reader.ts";
+import { StreamReader } from "../../../src/codec/stream/stream-reader.ts";
 import type { StateEntry, StreamMessage } from "../../../src/codec/wire-messages.ts";
 import { isCodecError } from "../../../src/errors.ts";
 import { stateEntriesMax, userBytesMax } from "../../../src/limits.ts";
@@ -20,7 +20,7 @@ interface Read {
 
 /** What comes of the bytes, in chunks of such sizes, again and again. */
 function readInChunks(bytes: Uint8Array, sizes: readonly number[]): Read | undefined {
-  const reader = createStreamReader({ bytesMax });
+  const reader = new StreamReader({ bytesMax });
   for (let at = 0, turn = 0; at < bytes.length; turn += 1) {
     const next = at + sizes[turn % sizes.length]!;
     const chunk = Buffer.from(bytes.subarray(at, next));
@@ -97,13 +97,13 @@ test("skips invalid members, and counts them", () => {
 
 test("ignores bytes after the message or after an error", () => {
   const bytes = encodeStream({ type: "user", payload: ascii("hello") }, { compress: false });
-  const reader = createStreamReader({ bytesMax: bytes.length });
+  const reader = new StreamReader({ bytesMax: bytes.length });
   expect(reader.push(Uint8Array.of(...bytes, ...bytes))).toEqual({
     type: "user",
     payload: ascii("hello"),
   });
   expect(reader.push(bytes)).toBeUndefined();
-  const failed = createStreamReader({ bytesMax });
+  const failed = new StreamReader({ bytesMax });
   expect(() => failed.push(hex("ff"))).toThrow("255");
   expect(failed.push(bytes)).toBeUndefined();
 });
@@ -112,8 +112,8 @@ test("accepts a message of exactly the maximum length, compressed or not", () =>
   for (const compress of [false, true]) {
     const bytes = encodeStream({ type: "user", payload: new Uint8Array(500) }, { compress });
     const plainLength = 1 + 1 + 11 + 3 + 500;
-    expect(createStreamReader({ bytesMax: plainLength }).push(bytes)).toBeDefined();
-    expect(() => createStreamReader({ bytesMax: plainLength - 1 }).push(bytes)).toThrow(
+    expect(new StreamReader({ bytesMax: plainLength }).push(bytes)).toBeDefined();
+    expect(() => new StreamReader({ bytesMax: plainLength - 1 }).push(bytes)).toThrow(
       expect.objectContaining({ code: "too-large" }) as Error,
     );
   }
@@ -139,9 +139,7 @@ test.each([
   ["a compressed message without an end", "0981 a3427566 a4 00010e08", "truncated"],
 ])("refuses %s as soon as it arrives", (_, digits, code) => {
   const refusal = expect.objectContaining({ code }) as Error;
-  expect(() => createStreamReader({ bytesMax: 2 * userBytesMax }).push(hex(digits))).toThrow(
-    refusal,
-  );
+  expect(() => new StreamReader({ bytesMax: 2 * userBytesMax }).push(hex(digits))).toThrow(refusal);
 });
 
 test("reads a large state in linear time", () => {
