@@ -1,13 +1,4 @@
-/** A device in the output of `ip -d -j link show`. Fields that do not apply are absent. */
-interface Link {
-  readonly ifname?: string;
-  readonly ifalias?: string;
-  readonly master?: string;
-  readonly linkinfo?: {
-    readonly info_kind?: string;
-    readonly info_slave_data?: { readonly hairpin?: boolean };
-  };
-}
+import { parseLinks } from "./read-links.ts";
 
 /**
  * Lines for `ip` that set up the ports of members in bridges:
@@ -20,14 +11,14 @@ interface Link {
  * @param listing The output of `ip -d -j link show`.
  */
 export function portLines(listing: string, isWanted: (bridge: string) => boolean): string[] {
-  const links = JSON.parse(listing.trim() === "" ? "[]" : listing) as readonly Link[];
+  const links = parseLinks(listing);
   return links.flatMap(({ ifname = "", ifalias, master, linkinfo = {} }) => {
     const bridge = master ?? ifalias;
     if (bridge === undefined || !isWanted(bridge) || linkinfo.info_kind === "vxlan") return [];
     return [
       ...(master === undefined ? [`master ${bridge}`] : []),
       ...(ifalias === undefined ? [`alias ${bridge}`] : []),
-      ...(linkinfo.info_slave_data?.hairpin === true ? [] : ["type bridge_slave hairpin on"]),
+      ...(linkinfo.info_slave_data?.["hairpin"] === true ? [] : ["type bridge_slave hairpin on"]),
     ].map((setting) => `link set dev ${ifname} ${setting}`);
   });
 }

@@ -1,24 +1,16 @@
-import type { Changes, Member, NetworkChange, NetworkService, OverlayNetwork } from "../types.ts";
+import type { Changes, NetworkChange, OverlayNetwork } from "../types.ts";
 import { invalid } from "./check-values.ts";
 import type { Subnet } from "./ipv4.ts";
 import { isHostAddress, overlap, parseIpv4, parseSubnet } from "./ipv4.ts";
 import { overlapIpv6, parseIpv6Subnet } from "./ipv6.ts";
-import type { Multimap } from "./multimap.ts";
+import type { NetworkModel } from "./model.ts";
 import type { Steps } from "./steps.ts";
-
-interface State {
-  readonly networks: ReadonlyMap<string, OverlayNetwork>;
-  readonly members: ReadonlyMap<string, Member>;
-  readonly services: ReadonlyMap<string, NetworkService>;
-  readonly membersByNetwork: Multimap;
-  readonly servicesByNetwork: Multimap;
-}
 
 /**
  * Checks that networks do not overlap, and that addresses of members and services are in their networks.
  * @throws HostNetworkError for the first error in the change.
  */
-export function* checkReferences(state: State, change: NetworkChange): Steps<void> {
+export function* checkReferences(state: NetworkModel, change: NetworkChange): Steps<void> {
   const networkOf = lookUp(state.networks, change.networks);
   const members = new Map(change.members?.put?.map((member) => [member.id, member]));
   const services = new Map(change.services?.put?.map((service) => [service.id, service]));

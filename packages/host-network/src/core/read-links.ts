@@ -4,13 +4,17 @@ import type { Resource } from "./resource.ts";
 import type { Steps } from "./steps.ts";
 
 /** A device in the output of `ip -d -j link show`. Fields that do not apply are absent. */
-interface Link {
+export interface Link {
   readonly ifname?: string;
+  readonly ifalias?: string;
+  readonly link_type?: string;
   readonly flags?: readonly string[];
   readonly mtu?: number;
   readonly master?: string;
   readonly address?: string;
+  readonly addr_info?: readonly { readonly local?: string; readonly prefixlen?: number }[];
   readonly linkinfo?: {
+    readonly info_kind?: string;
     readonly info_data?: {
       readonly id?: number;
       readonly port?: number;
@@ -21,11 +25,6 @@ interface Link {
     };
     readonly info_slave_data?: Readonly<Record<string, unknown>>;
   };
-}
-
-interface AddressedLink {
-  readonly ifname?: string;
-  readonly addr_info?: readonly { readonly local?: string; readonly prefixlen?: number }[];
 }
 
 interface Neighbour {
@@ -64,17 +63,15 @@ export function* readLinks(listings: LinkListings, config: HostConfig): Steps<Re
   const isBridge = startsWith(`${config.devicePrefix}-`);
   const isTunnel = startsWith(`${config.devicePrefix}x-`);
   const resources: Resource[] = [];
-  for (const link of parse(listings.bridges) as readonly Link[]) {
+  for (const link of parseLinks(listings.bridges)) {
     if (isBridge(link.ifname)) resources.push(bridge(link));
     yield;
   }
-  for (const link of parse(listings.tunnels) as readonly Link[]) {
+  for (const link of parseLinks(listings.tunnels)) {
     if (isTunnel(link.ifname)) resources.push(tunnel(link));
     yield;
   }
-  for (const { ifname = "", addr_info = [] } of parse(
-    listings.addresses,
-  ) as readonly AddressedLink[]) {
+  for (const { ifname = "", addr_info = [] } of parseLinks(listings.addresses)) {
     if (!isBridge(ifname)) continue;
     for (const { local, prefixlen = 32 } of addr_info) {
       // The kernel adds a link-local address itself.
@@ -84,28 +81,24 @@ export function* readLinks(listings: LinkListings, config: HostConfig): Steps<Re
       yield;
     }
   }
-  for (const { dst = "", dev = "", lladdr = "" } of parse(
+  for (const { dst = "", dev = "", lladdr = "" } of parseListing(
     listings.neighbours,
   ) as readonly Neighbour[]) {
     if (!isBridge(dev)) continue;
     resources.push({ kind: "neighbour", device: dev, address: dst, mac: lladdr });
     yield;
   }
-  for (const { dst = "", dev = "" } of parse(listings.proxies) as readonly Neighbour[]) {
+  for (const { dst = "", dev = "" } of parseListing(listings.proxies) as readonly Neighbour[]) {
     if (isBridge(dev)) resources.push({ kind: "proxy", device: dev, address: dst });
     yield;
   }
-  const entries = parse(listings.paths) as readonly ForwardingEntry[];
+  const entries = parseListing(listings.paths) as readonly ForwardingEntry[];
   yield* readPaths(entries, isTunnel, resources);
   return resources;
 }
 
 /** A value that no wanted resource has, so that the resource is replaced. */
 const DAMAGED = "damaged";
-
-function parse(listing: string): unknown {
-  return listing.trim() === "" ? [] : JSON.parse(listing);
-}
 
 function startsWith(prefix: string): (name: string | undefined) => boolean {
   return (name) => name?.startsWith(prefix) === true;
@@ -157,4 +150,13 @@ function* readPaths(
     const host = behindTunnel.has(keyOf(entry)) ? dst : DAMAGED;
     resources.push({ kind: "path", device: ifname, mac, host, via: entry.viaIf });
   }
+}
+
+/** Parses the output of `ip -j` or `bridge -j`, which is empty if there is nothing to list. */
+export function parseListing(listing: string): readonly unknown[] {
+  return listing.trim() === "" ? [] : (JSON.parse(listing) as readonly unknown[]);
+}
+
+export function parseLinks(listing: string): readonly Link[] {
+  return parseListing(listing) as readonly Link[];
 }

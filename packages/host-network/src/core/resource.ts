@@ -1,28 +1,7 @@
-/** Sets and maps of the nftables table whose elements depend on the state. `table.ts` describes each. */
-export type TableSet = Ipv4Set | `${Ipv4Set}6`;
+import type { Ipv4Set } from "./table.ts";
 
-/** The table for IPv6 has the same sets, with a `6` at the end of their names. */
-type Ipv4Set =
-  | "vips"
-  | "ports"
-  | "vip_targets"
-  | "tcp_targets"
-  | "udp_targets"
-  | "gateways"
-  | "gateway_addresses"
-  | "gateway_bridges"
-  | "vip_addresses"
-  | "published"
-  | "taken"
-  | "overlays"
-  | "bridged"
-  | "internal"
-  | "outbound"
-  | "vxlan_ids"
-  | "peers"
-  | "direct"
-  | "lost"
-  | "unrouted";
+/** Sets and maps of the nftables table whose elements depend on the state. The table for IPv6 adds `6` to their names. */
+export type TableSet = Ipv4Set | `${Ipv4Set}6`;
 
 /** An object in the kernel that this package manages. Each has a unique identity. */
 export type Resource =

@@ -22,7 +22,7 @@ export interface TableOptions {
 }
 
 /** Definitions of the sets and maps. */
-const SETS: readonly string[] = [
+export const SETS = [
   // Interface and address → what to do with the connection. With the interface, other networks cannot use the address.
   "map vips { type ifname . ipv4_addr : verdict; }",
   "map ports { type inet_proto . inet_service : verdict; }",
@@ -54,7 +54,11 @@ const SETS: readonly string[] = [
   "set lost { type ipv4_addr; }",
   // Interfaces between which packets must not be forwarded, because this host did not do so before.
   "set unrouted { type ifname; }",
-];
+] as const;
+
+export type Ipv4Set = (typeof SETS)[number] extends `${string} ${infer Name} {${string}`
+  ? Name
+  : never;
 
 /** No other program listens at the destination. */
 const NOT_TAKEN = "ip daddr . meta l4proto . th dport != @taken";

@@ -1,29 +1,11 @@
 import { wireGuardPrefix } from "./encryption.ts";
 import type { TableDefinition, TableOptions } from "./table.ts";
-import { CONNECTION_MARK, frameRules, resetPriority } from "./table.ts";
+import { CONNECTION_MARK, frameRules, resetPriority, SETS } from "./table.ts";
 
-/** Each has the same purpose as the set without `6` in `table.ts`. */
-const SETS: readonly string[] = [
-  "map vips6 { type ifname . ipv6_addr : verdict; }",
-  "map ports6 { type inet_proto . inet_service : verdict; }",
-  "map vip_targets6 { type ipv6_addr . classid : ipv6_addr; }",
-  "map tcp_targets6 { type inet_service . classid : ipv6_addr . inet_service; }",
-  "map udp_targets6 { type inet_service . classid : ipv6_addr . inet_service; }",
-  "map gateways6 { type ifname : ipv6_addr; }",
-  "set gateway_addresses6 { type ipv6_addr; }",
-  "set gateway_bridges6 { type ifname . ipv6_addr; }",
-  "set vip_addresses6 { type ipv6_addr; }",
-  "set published6 { type inet_proto . inet_service; }",
-  "set taken6 { type ipv6_addr . inet_proto . inet_service; }",
-  "set overlays6 { type ifname; }",
-  "set bridged6 { type ifname . ifname; }",
-  "set internal6 { type ifname; }",
-  "set outbound6 { type ipv6_addr; flags interval; }",
-  "map vxlan_ids6 { typeof @th,96,24 : meta priority; }",
-  "set peers6 { type ipv6_addr . classid; }",
-  "set lost6 { type ipv6_addr; }",
-  "set unrouted6 { type ifname; }",
-];
+/** The sets of `table.ts`, for IPv6. Direct answers exist only for IPv4. */
+const SETS6 = SETS.filter((set) => !set.startsWith("set direct ")).map((set) =>
+  set.replace(" {", "6 {").replaceAll("ipv4_addr", "ipv6_addr"),
+);
 
 const NOT_TAKEN = "ip6 daddr . meta l4proto . th dport != @taken6";
 
@@ -100,5 +82,5 @@ export function ipv6Table(
       "oifname @overlays6 icmpv6 type nd-redirect drop",
     ],
   };
-  return { family: "ip6", table, sets: SETS, chains };
+  return { family: "ip6", table, sets: SETS6, chains };
 }

@@ -1,12 +1,7 @@
+import { type Link, parseLinks } from "../core/read-links.ts";
 import type { HostSystem } from "../system.ts";
 
 const IP_FORWARD = "net/ipv4/ip_forward";
-
-interface Link {
-  readonly ifname?: string;
-  readonly link_type?: string;
-  readonly linkinfo?: { readonly info_kind?: string };
-}
 
 /**
  * Enables IP forwarding on this host, which members need as their gateway.
@@ -40,5 +35,5 @@ export async function stopForwarding(
 
 async function listLinks(system: HostSystem): Promise<readonly Link[]> {
   const { output } = await system.run("ip", ["-d", "-j", "link", "show"]);
-  return JSON.parse(output === "" ? "[]" : output) as readonly Link[];
+  return parseLinks(output);
 }

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { createServer, type ListenOptions } from "node:net";
 import { HostNetworkError } from "../errors.ts";
 
 /**
@@ -9,10 +9,8 @@ import { HostNetworkError } from "../errors.ts";
  * @throws HostNetworkError `in-use`.
  */
 export async function lockTable(table: string): Promise<() => Promise<void>> {
-  const server = createServer((socket) => socket.destroy());
   try {
-    server.listen({ path: `\0@waggle/host-network/${table}` });
-    await once(server, "listening");
+    return await holdAddress({ path: `\0@waggle/host-network/${table}` });
   } catch (cause) {
     throw new HostNetworkError(
       "in-use",
@@ -20,6 +18,12 @@ export async function lockTable(table: string): Promise<() => Promise<void>> {
       { cause },
     );
   }
+}
+
+/** Listens only to keep others from the address. Resolves to a release function. */
+export async function holdAddress(address: ListenOptions): Promise<() => Promise<void>> {
+  const server = createServer((socket) => socket.destroy());
+  await once(server.listen(address), "listening");
   return async () => {
     server.close();
     await once(server, "close");

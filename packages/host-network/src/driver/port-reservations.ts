@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { holdAddress } from "./lock.ts";
 import type { PublishedPort } from "../types.ts";
 
 type Port = Pick<PublishedPort, "protocol" | "publishedPort">;
@@ -42,18 +42,8 @@ export class PortReservations {
   }
 }
 
-async function holdTcp(port: number, host: string): Promise<(() => Promise<void>) | undefined> {
-  const server = createServer((socket) => socket.destroy());
-  try {
-    server.listen({ host, port, exclusive: true });
-    await once(server, "listening");
-  } catch {
-    return undefined;
-  }
-  return async () => {
-    server.close();
-    await once(server, "close");
-  };
+function holdTcp(port: number, host: string): Promise<(() => Promise<void>) | undefined> {
+  return holdAddress({ host, port, exclusive: true }).catch(() => undefined);
 }
 
 async function holdUdp(port: number, address: string): Promise<(() => Promise<void>) | undefined> {

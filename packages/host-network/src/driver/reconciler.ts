@@ -2,7 +2,7 @@ import { compare, withLosses } from "../core/compare.ts";
 import type { HostConfig } from "../core/config.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { planOf } from "../core/plan.ts";
-import { identityOf } from "../core/resource.ts";
+import { element, identityOf } from "../core/resource.ts";
 import type { Resource } from "../core/resource.ts";
 import type { ResourceChange, ResourceSet } from "../core/resource-set.ts";
 import { HostNetworkError } from "../errors.ts";
@@ -205,9 +205,7 @@ export class Reconciler {
     await keepHalfClosed(system);
     const unrouted = await startForwarding(system);
     if (unrouted.length > 0) {
-      const elements = unrouted.map(
-        (device) => ({ kind: "element", set: "unrouted", key: device, value: "" }) as const,
-      );
+      const elements = unrouted.map((device) => element("unrouted", device));
       resources.replace(FORWARDING, elements);
     }
     const uplinks = await findUplinks(system, underlay);

@@ -1,11 +1,6 @@
-import { HostNetworkError } from "../errors.ts";
+import { invalid } from "../core/check-values.ts";
+import { parseLinks, parseListing } from "../core/read-links.ts";
 import type { HostSystem } from "../system.ts";
-
-interface AddressedLink {
-  readonly ifname?: string;
-  readonly mtu?: number;
-  readonly addr_info?: readonly { readonly local?: string }[];
-}
 
 /** The network device that leads to the other hosts. */
 export interface Underlay {
@@ -19,13 +14,10 @@ export interface Underlay {
  */
 export async function findUnderlay(system: HostSystem, address: string): Promise<Underlay> {
   const { output } = await system.run("ip", ["-j", "addr", "show"]);
-  const links = JSON.parse(output === "" ? "[]" : output) as readonly AddressedLink[];
+  const links = parseLinks(output);
   const own = links.find(({ addr_info = [] }) => addr_info.some(({ local }) => local === address));
   if (own?.ifname === undefined || own.mtu === undefined) {
-    throw new HostNetworkError(
-      "invalid-argument",
-      `underlayAddress must be an address of this host, not ${address}; nothing was changed`,
-    );
+    throw invalid(`underlayAddress must be an address of this host, not ${address}`);
   }
   return { device: own.ifname, mtu: own.mtu };
 }
@@ -37,6 +29,6 @@ export async function findUplinks(
   family: "-4" | "-6" = "-4",
 ): Promise<string[]> {
   const { output } = await system.run("ip", ["-j", family, "route", "show", "default"]);
-  const routes = JSON.parse(output === "" ? "[]" : output) as readonly { readonly dev?: string }[];
+  const routes = parseListing(output) as readonly { readonly dev?: string }[];
   return [...new Set([device, ...routes.flatMap(({ dev }) => (dev === undefined ? [] : [dev]))])];
 }

@@ -2,6 +2,7 @@ import type { HostConfig } from "../core/config.ts";
 import { isKey, tunnelAddress, wireGuardPrefix } from "../core/encryption.ts";
 import type { Resource } from "../core/resource.ts";
 import type { ResourceChange } from "../core/resource-set.ts";
+import { parseLinks } from "../core/read-links.ts";
 import { WIREGUARD_KEEPALIVE_SECONDS, WIREGUARD_PEERS_AT_ONCE_MAX } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
 import type { KeyPair } from "./wireguard-key.ts";
@@ -9,13 +10,6 @@ import { keyPairOf } from "./wireguard-key.ts";
 
 type Device = Extract<Resource, { readonly kind: "wireguard" }>;
 type Peer = Extract<Resource, { readonly kind: "peer" }>;
-
-interface Link {
-  readonly ifname?: string;
-  readonly flags?: readonly string[];
-  readonly mtu?: number;
-  readonly addr_info?: readonly { readonly local?: string; readonly prefixlen?: number }[];
-}
 
 /**
  * The keys of the device that an earlier process left, or new ones. The private key is only in memory and in the
@@ -143,8 +137,4 @@ async function listDevices(system: HostSystem, devicePrefix: string): Promise<st
   return parseLinks(output).flatMap(({ ifname = "" }) =>
     ifname.startsWith(prefix) ? [ifname] : [],
   );
-}
-
-function parseLinks(output: string): readonly Link[] {
-  return JSON.parse(output === "" ? "[]" : output) as readonly Link[];
 }
