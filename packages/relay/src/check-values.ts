@@ -1,14 +1,7 @@
 import { isIP } from "node:net";
 import { RelayError } from "./errors.ts";
 import { ID_LENGTH_MAX } from "./limits.ts";
-import type { Address, Listener, Peer, RelayChange, Target } from "./types.ts";
-
-/** @throws RelayError `invalid-argument` that names the first invalid value. */
-export function checkChange({ listeners, targets, peers }: RelayChange): void {
-  for (const listener of listeners?.put ?? []) checkListener(listener);
-  for (const target of targets?.put ?? []) checkTarget(target);
-  for (const peer of peers?.put ?? []) checkPeer(peer);
-}
+import type { Address, Listener, Peer, Target } from "./types.ts";
 
 export function checkListener({ id, protocol, host, port, pool, proxyProtocol }: Listener): void {
   checkId("the id of a listener", id);

@@ -1,5 +1,3 @@
-import { invalid } from "./check-values.ts";
-import { LISTENERS_MAX, PEERS_MAX, TARGETS_MAX } from "./limits.ts";
 import type { Changes, Listener, Peer, RelayChange, RelayState, Target } from "./types.ts";
 
 interface Item {
@@ -34,13 +32,6 @@ export class Model {
       peers: replacing(this.peers, peers),
     };
   }
-
-  /** @throws RelayError `invalid-argument` if the change would exceed a limit. */
-  checkSizes({ listeners, targets, peers }: RelayChange): void {
-    checkSize("listeners", sizeAfter(this.listeners, listeners), LISTENERS_MAX);
-    checkSize("targets", sizeAfter(this.targets, targets), TARGETS_MAX);
-    checkSize("peers", sizeAfter(this.peers, peers), PEERS_MAX);
-  }
 }
 
 /** Ids of all items that the changes remove or put. */
@@ -56,14 +47,4 @@ function applyTo<T extends Item>(items: Map<string, T>, changes: Changes<T> = {}
 function replacing<T extends Item>(items: Map<string, T>, put: readonly T[]): Changes<T> {
   const kept = changedIds({ put });
   return { put, remove: [...items.keys()].filter((id) => !kept.has(id)) };
-}
-
-function sizeAfter<T extends Item>(items: Map<string, T>, changes: Changes<T> = {}): number {
-  let size = items.size + changedIds({ put: changes.put ?? [] }).size;
-  for (const id of changedIds(changes)) if (items.has(id)) size--;
-  return size;
-}
-
-function checkSize(name: string, size: number, max: number): void {
-  if (size > max) throw invalid(`a relay can have at most ${max} ${name}, not ${size}`);
 }

@@ -69,7 +69,7 @@ test("with too many flows, a new client replaces the one that has been silent lo
   serveUdp(socket, { listener: () => UDP, balancer, flows });
   const [busy, silent, late] = [await udpSocket(), await udpSocket(), await udpSocket()];
   for (const client of [busy, silent, busy, late, busy]) await ask(client, socket.address().port);
-  expect([balancer.connectionsTotal, flows.size]).toEqual([3, 2]);
+  expect([balancer.counts.connectionsTotal, flows.size]).toEqual([3, 2]);
   await ask(silent, socket.address().port);
-  expect([balancer.connectionsTotal, flows.size]).toEqual([4, 2]);
+  expect([balancer.counts.connectionsTotal, flows.size]).toEqual([4, 2]);
 });

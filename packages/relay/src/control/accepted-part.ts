@@ -17,7 +17,8 @@ export function acceptedPart(
     max: number,
   ): Changes<T> => {
     const removed = new Set(remove.filter((id) => model[name].has(id)));
-    let room = max - model[name].size + removed.size;
+    const room = max - model[name].size + removed.size;
+    const added = new Set<string>();
     const accepted = put.filter((item) => {
       try {
         check(item);
@@ -25,7 +26,9 @@ export function acceptedPart(
         refusal ??= messageOf(error);
         return false;
       }
-      if ((model[name].has(item.id) && !removed.has(item.id)) || room-- > 0) return true;
+      if (model[name].has(item.id) && !removed.has(item.id)) return true;
+      if (added.size < room) added.add(item.id);
+      if (added.has(item.id)) return true;
       refusal ??= `a relay can have at most ${max} ${name}`;
       return false;
     });

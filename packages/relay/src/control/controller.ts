@@ -1,5 +1,5 @@
 import { createSecureContext } from "node:tls";
-import { checkChange, invalid } from "../check-values.ts";
+import { invalid } from "../check-values.ts";
 import { isRelayError, messageOf, RelayError } from "../errors.ts";
 import { contextOptions } from "../forward/tls-options.ts";
 import { RETRY_MS } from "../limits.ts";
@@ -139,13 +139,8 @@ class Controller implements Relay {
   }
 
   async #change(wanted: RelayChange): Promise<void> {
-    if (!this.#isPartial) {
-      checkChange(wanted);
-      this.#model.checkSizes(wanted);
-    }
-    const { change, refusal } = this.#isPartial
-      ? acceptedPart(wanted, this.#model)
-      : { change: wanted, refusal: undefined };
+    const { change, refusal } = acceptedPart(wanted, this.#model);
+    if (refusal !== undefined && !this.#isPartial) throw invalid(refusal);
     this.#model.apply(change);
     this.#isDeclared = true;
     this.#isNeeded ||=

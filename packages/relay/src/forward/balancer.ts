@@ -14,9 +14,7 @@ type Upstream = SocketStream | TargetFlow | TunnelStream;
 export class Balancer {
   readonly pools: Pools;
   readonly tunnels: Tunnels;
-  connectionsTotal = 0;
-  connectionsFailedTotal = 0;
-  targetFailuresTotal = 0;
+  readonly counts = { connectionsTotal: 0, connectionsFailedTotal: 0, targetFailuresTotal: 0 };
   readonly #model: Model;
 
   constructor(model: Model) {
@@ -39,7 +37,7 @@ export class Balancer {
    * so it is safe to try the next one. Resolves with the target.
    */
   async serve(listener: Listener, client: Stream, header?: Buffer): Promise<Target | undefined> {
-    this.connectionsTotal++;
+    this.counts.connectionsTotal++;
     const attempts = Math.min(ATTEMPTS_MAX, this.pools.sizeOf(listener));
     const tried: string[] = [];
     while (tried.length < ATTEMPTS_MAX) {
@@ -53,11 +51,11 @@ export class Balancer {
         Stream.join(client, upstream);
         return target;
       }
-      this.targetFailuresTotal++;
+      this.counts.targetFailuresTotal++;
       this.pools.markFailed(target.id, performance.now());
       if (client.isBroken) break;
     }
-    this.connectionsFailedTotal++;
+    this.counts.connectionsFailedTotal++;
     client.abort();
     return undefined;
   }

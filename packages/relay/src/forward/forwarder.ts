@@ -20,15 +20,8 @@ export class Forwarder {
   readonly #flows = new Flows(FLOWS_MAX);
 
   get stats(): RelayStats {
-    const { connectionsTotal, connectionsFailedTotal, targetFailuresTotal } = this.#balancer;
     const connectionsOpen = this.#clients + this.#flows.size;
-    return {
-      processes: 1,
-      connectionsTotal,
-      connectionsFailedTotal,
-      connectionsOpen,
-      targetFailuresTotal,
-    };
+    return { processes: 1, ...this.#balancer.counts, connectionsOpen };
   }
 
   apply(change: RelayChange): void {
