@@ -148,11 +148,7 @@ export interface ResolvedOptions extends Required<
 
 function wholeAtLeast(name: string, value: number, minimum: number): number {
   if (Number.isSafeInteger(value) && value >= minimum) return value;
-  throw new RaftOptionsError(
-    "invalid-option",
-    name,
-    `${value} is not a whole number of at least ${minimum}`,
-  );
+  throw invalid(name, `${value} is not a whole number of at least ${minimum}`);
 }
 
 /** True for a valid election priority: a whole number from 0 to `PRIORITY_MAX`. */
@@ -188,17 +184,13 @@ export function resolveOptions(options: RaftOptions): ResolvedOptions {
   };
   checkRanges(resolved);
   if (resolved.readMode === "lease" && !resolved.checkQuorum)
-    throw new RaftOptionsError("invalid-option", "readMode", "lease needs checkQuorum");
+    throw invalid("readMode", "lease needs checkQuorum");
   return resolved;
 }
 
 function checkRanges(resolved: ResolvedOptions): void {
   if (!isMemberId(resolved.id))
-    throw new RaftOptionsError(
-      "invalid-option",
-      "id",
-      `${resolved.id} is not a positive whole number`,
-    );
+    throw invalid("id", `${resolved.id} is not a positive whole number`);
   wholeAtLeast("heartbeatTicks", resolved.heartbeatTicks, 1);
   wholeAtLeast("electionTicks", resolved.electionTicks, resolved.heartbeatTicks + 1);
   wholeAtLeast("maxBytesPerAppend", resolved.maxBytesPerAppend, 1);
@@ -207,10 +199,13 @@ function checkRanges(resolved: ResolvedOptions): void {
   wholeAtLeast("maxUncommittedBytes", resolved.maxUncommittedBytes, 1);
   wholeAtLeast("maxCommittedBytesPerReady", resolved.maxCommittedBytesPerReady, 1);
   if (!isPriority(resolved.priority))
-    throw new RaftOptionsError(
-      "invalid-option",
+    throw invalid(
       "priority",
       `${resolved.priority} is not a whole number from 0 to ${PRIORITY_MAX}`,
     );
   if (resolved.applied !== undefined) wholeAtLeast("applied", resolved.applied, 0);
+}
+
+function invalid(option: string, reason: string): RaftOptionsError {
+  return new RaftOptionsError("invalid-option", option, reason);
 }

@@ -98,18 +98,7 @@ export function readConfState(
 }
 
 function listOf(draft: ConfStateDraft, field: number): NodeId[] | undefined {
-  switch (field) {
-    case 1:
-      return draft.voters;
-    case 2:
-      return draft.learners;
-    case 3:
-      return draft.votersOutgoing;
-    case 4:
-      return draft.learnersNext;
-    default:
-      return undefined;
-  }
+  return [draft.voters, draft.learners, draft.votersOutgoing, draft.learnersNext][field - 1];
 }
 
 function readPacked(list: NodeId[], reader: WireReader, ids: WideIds | undefined): void {
