@@ -1,5 +1,6 @@
 import type { Clock } from "./clock.ts";
 import type { NodeId, RaftTracer } from "@waggle/raft-core";
+import type { ElectionSettings } from "./node.ts";
 import type { Dial, RaftTransport } from "./transport.ts";
 import type { Metrics } from "./metrics.ts";
 import type { RaftStore } from "@waggle/raft-storage";
@@ -128,7 +129,7 @@ export interface RaftNodeOptions<R = unknown> {
 }
 
 /** Options with all defaults filled in. */
-export interface ResolvedOptions {
+export interface ResolvedOptions extends ElectionSettings {
   readonly id: NodeId;
   readonly formerIds: readonly NodeId[];
   readonly stateMachine: StateMachine;
@@ -137,11 +138,6 @@ export interface ResolvedOptions {
   readonly soon: (run: () => void) => void;
   readonly random: () => number;
   readonly bootstrap: { readonly voters: readonly NodeId[] } | undefined;
-  readonly tickMs: number;
-  readonly electionTicks: number;
-  readonly heartbeatTicks: number;
-  readonly preVote: boolean;
-  readonly checkQuorum: boolean;
   readonly trace: RaftTracer | undefined;
   readonly snapshotIntervalEntries: () => number;
   readonly trailingEntries: () => number;

@@ -1,12 +1,6 @@
-import type { HostConfig } from "../core/config.ts";
-import type { HostNetworkLogger } from "../options.ts";
-import type { HostSystem } from "../system.ts";
+import type { HostNetworkParts } from "./host-network-driver.ts";
 
-interface Parts {
-  readonly system: HostSystem;
-  readonly config: HostConfig;
-  readonly logger: HostNetworkLogger;
-}
+type Parts = Pick<HostNetworkParts, "system" | "config" | "logger">;
 
 /** A chain in the output of `nft -j`. */
 interface Chain {

@@ -1,15 +1,11 @@
-import { bridgeName, type HostConfig } from "../core/config.ts";
+import { bridgeName } from "../core/config.ts";
 import { mtuOf } from "../core/mtu.ts";
 import { ATTEMPTS_MAX } from "../limits.ts";
-import type { HostNetworkLogger } from "../options.ts";
 import type { HostSystem } from "../system.ts";
 import type { OverlayNetwork } from "../types.ts";
+import type { HostNetworkParts } from "./host-network-driver.ts";
 
-interface Parts {
-  readonly system: HostSystem;
-  readonly config: HostConfig;
-  readonly logger: HostNetworkLogger;
-}
+type Parts = Pick<HostNetworkParts, "system" | "config" | "logger">;
 
 interface Link {
   readonly ifindex: number;

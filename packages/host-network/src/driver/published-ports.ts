@@ -5,16 +5,12 @@ import type { NetworkModel } from "../core/model.ts";
 import type { Multimap } from "../core/multimap.ts";
 import { ALL_ADDRESSES, readListeners } from "../core/read-listeners.ts";
 import type { HostNetworkProblem } from "../host-network.ts";
-import type { HostNetworkLogger } from "../options.ts";
-import type { HostSystem } from "../system.ts";
 import type { PublishedPort } from "../types.ts";
+import type { HostNetworkParts } from "./host-network-driver.ts";
 import { nameOf, PortReservations } from "./port-reservations.ts";
 import { runInSlices } from "./run-in-slices.ts";
 
-interface Parts {
-  readonly system: HostSystem;
-  readonly logger: HostNetworkLogger;
-}
+type Parts = Pick<HostNetworkParts, "system" | "logger">;
 
 /** A port that could not be reserved. It is served at all addresses but these. */
 interface SharedPort {

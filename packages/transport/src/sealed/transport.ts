@@ -146,14 +146,11 @@ class Sealed implements SealedTransport {
       address: options.address,
       onDatagram: ({ from, data }) => {
         const opened = opener.open(this.#keys, data);
-        if (opened === undefined) {
-          this.#dropDatagram();
-          return;
-        }
         try {
-          options.onDatagram({ from, data: opened });
+          if (opened === undefined) this.#counters.datagramsDropped += 1;
+          else options.onDatagram({ from, data: opened });
         } catch {
-          this.#dropDatagram();
+          this.#counters.datagramsDropped += 1;
         }
       },
     });
@@ -234,10 +231,6 @@ class Sealed implements SealedTransport {
     } finally {
       clearTimeout(timer);
     }
-  }
-
-  #dropDatagram(): void {
-    this.#counters.datagramsDropped += 1;
   }
 }
 

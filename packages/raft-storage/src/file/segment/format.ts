@@ -39,7 +39,7 @@ export const RECORD_ITEMS = 1;
 
 /** Start of the part of a record that its checksum covers. */
 const CHECKED_FROM = 8;
-const MAGIC = "WAGGLWAL";
+const MAGIC = new TextEncoder().encode("WAGGLWAL");
 const VERSION_PLAIN = 1;
 const VERSION_SEALED = 2;
 const FLAG_RESET = 1;
@@ -67,7 +67,7 @@ export interface RecordView {
 
 export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   const bytes = new Uint8Array(SEGMENT_HEADER_BYTES);
-  for (let at = 0; at < MAGIC.length; at += 1) bytes[at] = MAGIC.charCodeAt(at);
+  bytes.set(MAGIC);
   writeU32(bytes, 8, header.key === undefined ? VERSION_PLAIN : VERSION_SEALED);
   writeU32(bytes, 12, header.reset ? FLAG_RESET : 0);
   writeU64(bytes, 16, header.sequence);
@@ -84,10 +84,8 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
 /** Returns the header, or a text that describes the error. */
 export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | string {
   if (bytes.byteLength < SEGMENT_HEADER_BYTES) return "the file is shorter than its header";
-  for (let at = 0; at < MAGIC.length; at += 1) {
-    if (bytes[at] !== MAGIC.charCodeAt(at))
-      return "the file does not start with the expected magic bytes";
-  }
+  if (MAGIC.some((byte, at) => bytes[at] !== byte))
+    return "the file does not start with the expected magic bytes";
   if (readU32(bytes, 60) !== crc32(bytes.subarray(0, 60)))
     return "the checksum of the header does not match";
   const version = readU32(bytes, 8);

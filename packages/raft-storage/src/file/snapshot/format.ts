@@ -33,7 +33,7 @@ export const SNAPSHOT_HEAD_BYTES = 64;
 /** Maximum size of the metadata: four full lists. */
 export const SNAPSHOT_METADATA_BYTES_MAX = 262_144;
 
-const MAGIC = "WAGGSNAP";
+const MAGIC = new TextEncoder().encode("WAGGSNAP");
 const VERSION = 2;
 
 /** Everything before the data. */
@@ -71,7 +71,7 @@ export function snapshotCipher(
 ): FileCipher {
   if (keys === undefined) throw wrongKey(file, "the snapshot is encrypted, but no key was given");
   const bound = new Uint8Array(MAGIC.length + 4 + metadataBytes(metadata));
-  for (let at = 0; at < MAGIC.length; at += 1) bound[at] = MAGIC.charCodeAt(at);
+  bound.set(MAGIC);
   writeU32(bound, MAGIC.length, seal.pieceBytes);
   writeMetadata(bound, MAGIC.length + 4, metadata);
   return keys.cipher(file, seal.key, bound);
@@ -87,7 +87,7 @@ export function encodeSnapshotHead(
   data: Pick<SnapshotHead, "dataBytes" | "dataCrc" | "takenAtMs" | "seal">,
 ): Uint8Array {
   const bytes = new Uint8Array(dataOffsetOf(metadata));
-  for (let at = 0; at < MAGIC.length; at += 1) bytes[at] = MAGIC.charCodeAt(at);
+  bytes.set(MAGIC);
   writeU32(bytes, 8, VERSION);
   writeU32(bytes, 12, bytes.byteLength - SNAPSHOT_HEAD_BYTES);
   writeU64(bytes, 16, data.dataBytes);
@@ -106,10 +106,8 @@ export function encodeSnapshotHead(
 /** Decodes the head. Returns a text that describes the error if it is invalid. */
 export function decodeSnapshotHead(front: Uint8Array): SnapshotHead | string {
   if (front.byteLength < SNAPSHOT_HEAD_BYTES) return "the file is shorter than its header";
-  for (let at = 0; at < MAGIC.length; at += 1) {
-    if (front[at] !== MAGIC.charCodeAt(at))
-      return "the file does not start with the expected magic bytes";
-  }
+  if (MAGIC.some((byte, at) => front[at] !== byte))
+    return "the file does not start with the expected magic bytes";
   const version = readU32(front, 8);
   if (version !== VERSION) return `unknown format version ${version}`;
   const dataOffset = SNAPSHOT_HEAD_BYTES + readU32(front, 12);
