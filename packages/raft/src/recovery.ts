@@ -6,7 +6,7 @@ import type { AppliedEntry, StateMachine } from "./state-machine.ts";
 import { logIndex, NO_NODE, term } from "@waggle/raft-core";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import { systemClock } from "./clock.ts";
-import { RaftNodeError } from "./errors.ts";
+import { isRaftNodeError, RaftNodeError } from "./errors.ts";
 import { RECOVERY_GAP_DEFAULT, RECOVERY_TURN_MS } from "./limits.ts";
 import { checkInteger } from "./options.ts";
 import { EMPTY_STATE_INDEX, restoreNewest } from "./replica/applier.ts";
@@ -160,7 +160,12 @@ async function replay<R>(
   { snapshot, entries }: StoredState,
   { from: store, stateMachine, clock = systemClock }: RecoverGroupOptions<R>,
 ): Promise<void> {
-  const restored = snapshot && (await restoreNewest({ store, stateMachine }, snapshot));
+  const onError = (error: unknown): never => {
+    if (!isRaftNodeError(error) || error.code !== "state-machine") throw error;
+    throw machineFailed("to restore the snapshot", error.cause);
+  };
+  const restored =
+    snapshot && (await restoreNewest({ store, stateMachine }, snapshot).catch(onError));
   let turnEndMs = clock.now() + RECOVERY_TURN_MS;
   for (const { index, kind, data } of entries) {
     if (index <= (restored?.index ?? 0) || kind !== "normal" || data.byteLength === 0) continue;
@@ -178,9 +183,13 @@ async function applyOne<R>(stateMachine: StateMachine<R>, entry: AppliedEntry): 
   try {
     return (await stateMachine.apply([entry]))[0] as R;
   } catch (cause) {
-    const message = `the state machine failed at entry ${entry.index}, and nothing was written: ${String(cause)}`;
-    throw new RaftNodeError("state-machine", message, { cause });
+    throw machineFailed(`at entry ${entry.index}`, cause);
   }
+}
+
+function machineFailed(where: string, cause: unknown): RaftNodeError {
+  const message = `the state machine failed ${where}, and nothing was written: ${String(cause)}`;
+  return new RaftNodeError("state-machine", message, { cause });
 }
 
 async function closing<T>(store: RaftStore, use: () => Promise<T>): Promise<T> {

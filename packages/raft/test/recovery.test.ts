@@ -99,6 +99,19 @@ describe("recoverGroup", () => {
     expect((await recoverGroup(await options())).last.index).toBe(6);
   });
 
+  it("reports that nothing was written if the snapshot cannot be restored", async () => {
+    await using cluster = new Cluster();
+    const { options } = await loseMajority(cluster);
+    const broken = Object.assign(new Register(), {
+      restore: () => Promise.reject(new Error("bug")),
+    });
+    await expect(recoverGroup(await options(broken))).rejects.toMatchObject({
+      outcome: "refused",
+      message:
+        "the state machine failed to restore the snapshot, and nothing was written: Error: bug",
+    });
+  });
+
   it("starts above committed entries that the store has lost", async () => {
     const hardState = { term: term(2), vote: NO_NODE, commit: logIndex(50) };
     const report = await recoverGroup({
