@@ -136,6 +136,11 @@ export interface SwimOptions {
    * larger ones.
    */
   readonly meta?: Uint8Array | undefined;
+  /**
+   * The first incarnation. If it is higher after each restart, late news that the node has left or failed is ignored.
+   * Otherwise the node must refute that news first. Default 1.
+   */
+  readonly incarnation?: number | undefined;
   readonly random: RandomSource;
   /** Default `lan`. */
   readonly profile?: SwimProfile | undefined;
@@ -165,6 +170,7 @@ export interface ResolvedSwimOptions {
   readonly name: string;
   readonly address: Address;
   readonly meta: Uint8Array;
+  readonly incarnation: number;
   readonly random: RandomSource;
   readonly config: SwimConfig;
   readonly versions: Uint8Array;
@@ -204,6 +210,9 @@ export function resolveSwimOptions(options: SwimOptions): ResolvedSwimOptions {
   const meta = options.meta ?? new Uint8Array(0);
   validateMeta(meta, config);
   validateAddress(options.address);
+  const { incarnation = 1 } = options;
+  // The upper half is left for refutations.
+  requireInteger(incarnation, "incarnation", [1, 2 ** 31]);
   const applicationVersions = options.applicationVersions ?? [0, 0, 0];
   for (const version of applicationVersions)
     requireInteger(version, "applicationVersions", [0, 255]);
@@ -213,6 +222,7 @@ export function resolveSwimOptions(options: SwimOptions): ResolvedSwimOptions {
     name: options.name,
     address: { host: options.address.host, port: options.address.port },
     meta: new Uint8Array(meta),
+    incarnation,
     random: options.random,
     config,
     versions,

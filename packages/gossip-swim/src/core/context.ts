@@ -91,12 +91,11 @@ export class Context {
 }
 
 function announcementOf(options: ResolvedSwimOptions): Announcement {
-  const { name, address, meta, versions } = options;
+  const { name, address, meta, versions, incarnation } = options;
   const ip = ipBytes(address.host);
   assert(ip !== undefined, "the address was checked");
   return {
-    ...{ name, ip, versions, port: address.port },
-    incarnation: 1,
+    ...{ name, ip, versions, incarnation, port: address.port },
     meta: announcedMeta(meta),
     extensions: 1,
   };

@@ -64,7 +64,7 @@ export const ping = (target: string, from: string, sequence = 5) => {
   return { type: "ping", sequence, target, source: { name, ip, port } } as const;
 };
 
-interface Setup extends Pick<SwimOptions, "profile" | "known"> {
+interface Setup extends Pick<SwimOptions, "profile" | "known" | "incarnation"> {
   readonly hooks?: SwimHooks;
 }
 

@@ -66,3 +66,21 @@ test("a worker that is frozen for 2 s is never down, and no task moves", async (
   expect(run.everDown.size).toBe(0);
   expect(run.processes()).toEqual(before);
 });
+
+// The seed decides which manager leads, and which the workers reach first.
+test.each([1, 2, 3, 4])(
+  "a restarted manager stays ready if the leader hears late that it had left (seed %d)",
+  async (seed) => {
+    const run = await startScenario(2, 2, seed);
+    await run.advance(3_000);
+    await run.settle(run.host(2).stop());
+    // Only the workers remember that host 2 left. They declare host 1 dead, and contact it later.
+    run.host(1).crash("power");
+    await run.advance(12_000);
+    run.cutOff(1, 2);
+    await run.start(1, 2);
+    await run.advance(2_000);
+    await run.heal();
+    expect(run.everDown).not.toContain(run.host(2).nodeId);
+  },
+);

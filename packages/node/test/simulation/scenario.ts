@@ -176,12 +176,15 @@ export class Scenario {
 }
 
 /** Starts a swarm for the present test. The test fails if the checker of the state finds a violation. */
-export async function startScenario(managers: number, workers: number): Promise<Scenario> {
+export async function startScenario(
+  managers: number,
+  workers: number,
+  seed = Number(process.env["TEST_SEED"] ?? 1),
+): Promise<Scenario> {
   const violations: string[] = [];
   const everDown = new Set<string>();
   const fail = (text: string): void => void violations.push(text);
   const checker = new StateChecker({ record: () => undefined, fail });
-  const seed = Number(process.env["TEST_SEED"] ?? 1);
   const swarm = await createSimulatedSwarm({
     seed,
     managers,

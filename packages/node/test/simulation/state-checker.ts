@@ -74,7 +74,9 @@ export class StateChecker {
       if (before !== undefined) this.#checkProgress(before, object);
       this.#followUpdate(before, object);
     }
-    if (object.kind !== "task") this.#record(`${type} ${object.kind} ${object.id}`);
+    if (object.kind === "task") return;
+    const details = object.kind === "node" ? `: ${describeNode(object)}` : "";
+    this.#record(`${type} ${object.kind} ${object.id}${details}`);
   }
 
   #checkProgress(before: Task, after: Task): void {
@@ -216,6 +218,10 @@ function keep<T extends { readonly id: string }>(
 ): void {
   if (isDeleted) objects.delete(object.id);
   else objects.set(object.id, object);
+}
+
+function describeNode({ spec, status }: Node): string {
+  return `${spec.role}, ${spec.availability}, ${status.state}, ${JSON.stringify(spec.labels)}`;
 }
 
 function describeTask(task: Task): string {

@@ -103,3 +103,13 @@ test("a refutation is sent with the ack to the accuser, even if the queue is lon
   node.pass(200);
   expect(sent(node.receive("b", suspicion, ping("a", "b")))).toContain("b < alive a 2");
 });
+
+test("a node starts with the given incarnation, so news of an earlier run needs no refutation", () => {
+  const node = setup({}, { incarnation: 100 });
+  node.receive("b", alive("b"));
+  const left = { type: "dead", name: "a", incarnation: 99, from: "a" } as const;
+  expect(told(node.receive("b", left))).toEqual([]);
+  expect(sent(node.pass(300))).toContain("b < alive a 100");
+  for (const incarnation of [0, 1.5, 2 ** 31 + 1])
+    expect(() => setup({}, { incarnation })).toThrow("incarnation must be an integer from 1 to");
+});

@@ -45,6 +45,12 @@ export interface GossipNetwork extends GossipPort {
   stop(): void;
 }
 
+/** Seconds since 2020. So a restarted node outranks the news that it has left, which others may still pass on. */
+function incarnationAt(nowMs: number): number {
+  const seconds = Math.floor((nowMs - Date.UTC(2020, 0)) / 1_000);
+  return Math.min(Math.max(seconds, 1), 2 ** 31);
+}
+
 export async function startGossip(options: GossipNetworkOptions): Promise<GossipNetwork> {
   const { network, logger, nodeId, platform } = options;
   const { clock } = platform;
@@ -54,6 +60,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
   const driver = createSwimDriver({
     name: nodeId,
     address: first,
+    incarnation: incarnationAt(clock.now()),
     config: SWARM_GOSSIP,
     metrics,
     // The driver needs timers that are never early. Those of Node count whole milliseconds.
