@@ -62,11 +62,13 @@ export interface HolderSearch {
 /**
  * Returns the id of the run that answers as this node at its stored address, as {@link identify} does. A holder that is
  * only slow must not lose its identity, so it gets more time while gossip sees it alive there.
+ * @param unwanted - Ends the search.
  */
 export async function findHolder(
   { network, gossip }: HolderSearch,
   { id: nodeId, description, status }: Node,
   claim: Claim,
+  unwanted?: AbortSignal,
 ): Promise<string | undefined> {
   if (description === undefined) return undefined;
   const address = parseAddress(description.address);
@@ -76,10 +78,11 @@ export async function findHolder(
   };
   if (status.state === "down" && gossip.addressOf(nodeId) === undefined) return undefined;
   for (let attempt = 1; ; attempt++) {
-    const signal = timeoutSignal(network.clock, HOLDER_ANSWER_MS);
+    const timeout = timeoutSignal(network.clock, HOLDER_ANSWER_MS);
+    const signal = unwanted ? AbortSignal.any([timeout, unwanted]) : timeout;
     const runId = await identify(network, { nodeId, address }, claim, signal);
     if (runId !== undefined) return runId;
-    if (!signal.aborted || !isAliveThere() || attempt === HOLDER_ATTEMPTS_MAX) return undefined;
+    if (!timeout.aborted || !isAliveThere() || attempt === HOLDER_ATTEMPTS_MAX) return undefined;
     gossip.probeNow(nodeId);
   }
 }

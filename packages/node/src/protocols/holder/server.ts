@@ -39,8 +39,11 @@ export function serveHolder(options: HolderServerOptions): string {
   signal.addEventListener("abort", forgetCopy, { once: true });
   network.serve(PROTOCOLS.holder.name, (connection, peer) => {
     const { host } = connection.remote;
+    // A caller that has stopped waiting may run at the node's address now, and would take itself for a copy.
+    const gone = new AbortController();
+    void connection.closed.then(() => gone.abort());
     const handlers: Handlers<typeof HOLDER_CALLS> = {
-      "find-holder": async () => (await addressOfHolder(options, peer, host)) ?? null,
+      "find-holder": async () => (await addressOfHolder(options, peer, host, gone.signal)) ?? null,
       identify: (claim) => {
         const isTrusted = peer?.role === "manager" || peer?.nodeId === nodeId;
         if (isTrusted && claim.runId !== runId && !signal.aborted) reportCopy(claim.host ?? host);
@@ -57,9 +60,10 @@ async function addressOfHolder(
   options: HolderServerOptions,
   peer: Peer | undefined,
   host: string,
+  gone: AbortSignal,
 ): Promise<string | undefined> {
   const node = peer && options.nodeOf(peer.nodeId);
   if (node === undefined) throw new NodeError("unavailable", "this node does not know the caller");
-  const runId = await findHolder(options, node, { runId: "", host });
+  const runId = await findHolder(options, node, { runId: "", host }, gone);
   return runId === undefined ? undefined : node.description?.address;
 }
