@@ -12,6 +12,8 @@ const SEGMENT_BYTES = 128 * 1024;
 export class SimulatedDisk {
   /** While it is set, no file can be created. A Raft log still fills the segment that it has. */
   isFull = false;
+  /** While it is set, only reading works. */
+  isReadOnly = false;
   readonly #random: Random;
   #files: FaultVfs;
 
@@ -70,7 +72,10 @@ export class SimulatedDisk {
     return {
       random: () => this.#random.next(),
       sectorBytes: 4_096,
-      fault: (operation) => (this.isFull && operation === "create" ? "ENOSPC" : undefined),
+      fault: (operation) => {
+        if (this.isReadOnly && operation !== "read") return "EIO";
+        return this.isFull && operation === "create" ? "ENOSPC" : undefined;
+      },
     };
   }
 }

@@ -14,6 +14,8 @@ import type { VirtualTime } from "./time.ts";
 /** As in the real transport, a connection ends after this time without data. */
 const IDLE_TIMEOUT_MS = 15_000;
 const LATENCY_MS = [0.2, 1] as const;
+/** TCP sends a lost segment again after this time. */
+const RESEND_MS = 200;
 
 /** A host, as the network knows it. */
 export interface Endpoint {
@@ -33,12 +35,14 @@ export class SimulatedNetwork {
   /** Sees each frame. */
   onFrame: ((frame: SentFrame) => void) | undefined;
   readonly #time: VirtualTime;
+  readonly #random: Random;
   /** A real port tells the two kinds of connections apart by their first byte. */
   readonly #plain: MemoryNetwork;
   readonly #secure: MemoryNetwork;
   readonly #cut = new Set<string>();
   readonly #silent = new Set<string>();
   readonly #latencies = new Map<string, readonly [number, number]>();
+  readonly #losses = new Map<string, number>();
   /** Each end of a connection, with its host, and the timer that runs while it hears nothing. */
   readonly #ends = new Map<
     Connection,
@@ -47,10 +51,14 @@ export class SimulatedNetwork {
 
   constructor(time: VirtualTime, random: Random) {
     this.#time = time;
+    this.#random = random;
     const options = {
       timers: { schedule: (delayMs: number, run: () => void) => void time.setTimer(delayMs, run) },
-      latencyMs: (from: string, to: string) =>
-        random.range(...(this.#latencies.get(`${from}>${to}`) ?? LATENCY_MS)),
+      latencyMs: (from: string, to: string) => {
+        let ms = random.range(...(this.#latencies.get(`${from}>${to}`) ?? LATENCY_MS));
+        while (this.#isLost(from, to)) ms += RESEND_MS;
+        return ms;
+      },
       isUp: (from: string, to: string) => this.#isUp(from, to),
     };
     this.#plain = createMemoryNetwork(options);
@@ -69,10 +77,16 @@ export class SimulatedNetwork {
     this.#latencies.set(`${from.ip}>${to.ip}`, latencyMs);
   }
 
+  /** Loses this share of the packets in one direction until `heal`. Frames arrive late. For all packets, use `cut`. */
+  lose(from: Endpoint, to: Endpoint, share: number): void {
+    this.#losses.set(`${from.ip}>${to.ip}`, Math.min(share, 0.99));
+  }
+
   heal(): void {
     this.#time.record("network", "heal");
     this.#cut.clear();
     this.#latencies.clear();
+    this.#losses.clear();
     this.#linksChanged();
   }
 
@@ -144,10 +158,22 @@ export class SimulatedNetwork {
         process.call(() =>
           inner.listen({ address: own(address), onConnection: (end) => onConnection(watch(end)) }),
         ),
-      bind: (options) =>
-        process.call(() => inner.bind({ ...options, address: own(options.address) })),
+      bind: ({ address, onDatagram }) =>
+        process.call(() =>
+          inner.bind({
+            address: own(address),
+            onDatagram: (datagram) => {
+              if (!this.#isLost(datagram.from.host, ip)) onDatagram(datagram);
+            },
+          }),
+        ),
       close: () => inner.close(),
     };
+  }
+
+  #isLost(from: string, to: string): boolean {
+    const share = this.#losses.get(`${from}>${to}`);
+    return share !== undefined && this.#random.chance(share);
   }
 
   #isUp(from: string, to: string): boolean {

@@ -2,7 +2,7 @@ import type { Controller, Executor, FileContents, TaskContext } from "@waggle/sw
 import { ExecutorError } from "@waggle/swarm-agent";
 import type { TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { Random } from "@waggle/simkit";
-import { PROCESS_IMAGE, type Task } from "@waggle/swarm-state";
+import { executorFor, type Task } from "@waggle/swarm-state";
 
 /** How a task behaves, decided when it starts. */
 interface Fate {
@@ -42,6 +42,7 @@ export class SimulatedTasks {
   readonly #processes = new Map<string, Process>();
   readonly #prepared = new Map<string, Task>();
   #files: FileContents | undefined;
+  #isEngineDown = false;
 
   constructor(options: TasksOptions) {
     this.#options = options;
@@ -65,6 +66,24 @@ export class SimulatedTasks {
     for (const process of this.#processes.values()) finish(process, "interrupted");
   }
 
+  /** The Docker Engine does not answer for this time. After `kill`, it ends all containers when it starts again. */
+  stopEngine(kind: "freeze" | "kill", durationMs: number): void {
+    this.#isEngineDown = true;
+    this.#options.setTimer(durationMs, () => {
+      this.#isEngineDown = false;
+      if (kind === "freeze") return;
+      for (const process of this.#processes.values())
+        if (!isProcess(process.task)) finish(process, { exitCode: 255 });
+    });
+  }
+
+  /** Removes the containers that do not run, as `docker system prune` does. */
+  prune(): void {
+    const running = this.running();
+    for (const task of this.#prepared.values())
+      if (!isProcess(task) && !running.includes(task.id)) this.#remove(task.id);
+  }
+
   /** One for processes and one for containers. Neither runs a program. */
   executors(agent: AgentSide): readonly Executor[] {
     this.#files = undefined;
@@ -78,7 +97,7 @@ export class SimulatedTasks {
         heldTaskIds: () =>
           Promise.resolve([...this.#prepared.values()].filter(supports).map(({ id }) => id)),
         discard: async (taskId) => {
-          await this.#sleep(5, new AbortController().signal);
+          await this.#sleep(5);
           await agent.call(() => this.#remove(taskId));
         },
       };
@@ -89,9 +108,13 @@ export class SimulatedTasks {
     const { id } = task;
     this.#files = context?.files;
     const killed = { exitCode: 137 };
+    const work = async (ms: number, signal: AbortSignal): Promise<void> => {
+      await this.#sleep(ms, signal);
+      while (this.#isEngineDown && !isProcess(task)) await this.#sleep(100, signal);
+    };
     return {
       prepare: async ({ signal }) => {
-        await this.#sleep(this.#options.random.range(1, 300), signal);
+        await work(this.#options.random.range(1, 300), signal);
         this.#maybeFail("image-unavailable", 0.03);
         this.#maybeFail("temporary", 0.1);
         if (this.#isUnlucky(0.03)) await this.#sleep(20_000, signal);
@@ -102,7 +125,7 @@ export class SimulatedTasks {
       },
       start: async ({ signal }) => {
         if (this.#processes.has(id)) return;
-        await this.#sleep(this.#options.random.range(1, 100), signal);
+        await work(this.#options.random.range(1, 100), signal);
         this.#maybeFail("start-failed", 0.05);
         await call(() => this.#start(task));
       },
@@ -120,7 +143,7 @@ export class SimulatedTasks {
         const { stopGracePeriodMs } = task.spec.container;
         const { ignoresStop } = process.fate;
         const delayMs = ignoresStop ? stopGracePeriodMs : this.#options.random.range(1, 500);
-        await this.#sleep(delayMs, signal);
+        await work(delayMs, signal);
         finish(process, ignoresStop ? killed : { exitCode: 0 });
       },
       terminate: () =>
@@ -191,21 +214,21 @@ export class SimulatedTasks {
   }
 
   /** Rejects when `signal` is aborted. */
-  #sleep(ms: number, signal: AbortSignal): Promise<void> {
+  #sleep(ms: number, signal?: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       const cancel = this.#options.setTimer(ms, resolve);
       const onAbort = (): void => {
         cancel();
         reject(new ExecutorError("temporary", "the step was cancelled"));
       };
-      if (signal.aborted) onAbort();
-      signal.addEventListener("abort", onAbort, { once: true });
+      if (signal?.aborted === true) onAbort();
+      signal?.addEventListener("abort", onAbort, { once: true });
     });
   }
 }
 
 function isProcess({ spec }: Task): boolean {
-  return spec.container.image === PROCESS_IMAGE;
+  return executorFor(spec.container.image) === "process";
 }
 
 /** Tasks of jobs end by themselves. */

@@ -38,6 +38,8 @@ export class Operator {
       ["demote", () => this.#setRole(this.#takeManager("demotion"), "worker")],
       ["remove by force", () => this.#remove(this.#take("worker"))],
       ["leave and rejoin", () => this.#rejoin(this.#take("worker"))],
+      ["remove and rejoin", () => this.#removeAndRejoin(this.#take("worker"))],
+      ["lost data of a manager", () => this.#loseData(this.#takeManager("lost log"))],
       ["lost data", () => this.#loseData(this.#take("worker"))],
       ["lost log", () => this.#loseLog(this.#takeManager("lost log"))],
       [
@@ -129,6 +131,13 @@ export class Operator {
   async #rejoin(host: SimulatedHost): Promise<void> {
     await host.membership.leave({ force: false });
     await this.#options.swarm.join(host, "worker");
+  }
+
+  async #removeAndRejoin(host: SimulatedHost): Promise<void> {
+    const { swarm, random } = this.#options;
+    await this.#remove(host);
+    await swarm.sleep(random.range(0, 3_000));
+    await this.#rejoin(host);
   }
 
   async #loseData(host: SimulatedHost): Promise<void> {

@@ -30,7 +30,7 @@ export function drawService({ random, number, mayBeLarge }: DrawServiceOptions):
   const isJob = mode.type === "replicated-job" || mode.type === "global-job";
   const isLarge = mayBeLarge && mode.type === "replicated";
   const task = defaultTaskSpec({
-    image: random.pick(["process", "nginx"]),
+    image: random.pick(["process", "process:latest", "nginx", "nginx"]),
     stopGracePeriodMs: random.pick([1_000, 5_000]),
   });
   const restart = {

@@ -7,8 +7,11 @@ import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/ind
 import { Troublemaker } from "./troublemaker.ts";
 import { Wiretap } from "./wiretap.ts";
 
-/** Virtual time with faults, and the longest time until every service runs after them. */
+/** Virtual time in which faults begin. */
 const TROUBLE_MS = 15_000;
+/** In some runs, the faults that remain then last longer than every timeout. */
+const LONG_FAULTS_MS = 45_000;
+/** The longest time until every service runs after the faults. */
 const CONVERGENCE_MS = 240_000;
 /** After that, the state must come to rest for this time, within the time for new keys. */
 const QUIET_MS = 10_000;
@@ -62,6 +65,7 @@ class Run {
     void this.#repeat(3_000, () => this.#operator.unlock());
     await this.#advance(TROUBLE_MS);
     this.#state.isTroubled = false;
+    if (this.#random.chance(0.1)) await this.#advance(LONG_FAULTS_MS);
     this.#swarm.record("run", "the faults end");
     void this.#troublemaker.mend().catch((error: unknown) => this.#state.fail(String(error)));
     await this.#converge();
@@ -158,9 +162,14 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     onApplied: (event, view) => {
       checker.onApplied(event, view);
       wiretap.onApplied(event);
-      for (const { object } of event.changes)
+      for (const { object } of event.changes) {
         if (object.kind === "cluster" && object.keys?.unlock !== undefined)
           state.unlockKeys.add(object.keys.unlock);
+        const conditions = object.kind === "node" ? object.description?.conditions : [];
+        const alarm = conditions?.find(({ kind }) => kind === "identity");
+        if (alarm !== undefined)
+          fail(`no node has a copy, but ${object.id} says: ${alarm.message}`);
+      }
     },
   });
   swarm.network.onFrame = (frame) => wiretap.onFrame(frame);

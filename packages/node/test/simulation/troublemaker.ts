@@ -1,6 +1,5 @@
 import type { Random } from "@waggle/simkit";
-import type { SimulatedHost } from "../../src/testing/index.ts";
-import type { SimulatedSwarm } from "../../src/testing/index.ts";
+import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 
 const MINUTE_MS = 60_000;
 const CLOCK_JUMPS_MS = [1, -1, 10, -10, 60, -60, 24 * 60, -24 * 60, 5 * 24 * 60].map(
@@ -21,6 +20,7 @@ export class Troublemaker {
   constructor(options: TroublemakerOptions) {
     this.#options = options;
     const { random } = options;
+    const { network } = options.swarm;
     this.#troubles = [
       ["crash", () => this.#crash(this.#pick(), "process")],
       ["power loss", () => this.#crash(this.#pick(), "power")],
@@ -28,12 +28,20 @@ export class Troublemaker {
       ["restart", () => this.#restart(this.#pick())],
       ["partition", () => this.#partition()],
       ["one-way partition", () => this.#cutOneWay()],
-      ["slow links", () => this.#slowLinks()],
-      ["heal", () => options.swarm.network.heal()],
+      ["slow links", () => this.#worsenLinks((from, to) => network.slow(from, to, [50, 400]))],
+      [
+        "packet loss",
+        () => this.#worsenLinks((from, to) => network.lose(from, to, random.range(0.05, 0.5))),
+      ],
+      ["heal", () => network.heal()],
       ["set a clock", () => this.#setClock()],
       ["set a clock", () => this.#setClock()],
       ["freeze", () => this.#freeze(this.#pick())],
       ["full disk", () => this.#fillDisk(this.#pick())],
+      ["read-only disk", () => this.#breakDisk(this.#pick())],
+      ["dead Engine", () => this.#pick().tasks.stopEngine("kill", random.range(100, 5_000))],
+      ["frozen Engine", () => this.#pick().tasks.stopEngine("freeze", random.range(100, 15_000))],
+      ["prune", () => this.#pick().tasks.prune()],
       ["suspend all hosts", () => options.swarm.suspend(random.range(1, 180) * MINUTE_MS)],
     ];
   }
@@ -54,6 +62,7 @@ export class Troublemaker {
       host.clockAheadMs = 0;
       host.disk.isFull = false;
     }
+    await Promise.all(swarm.hosts.map((host) => this.#repairDisk(host)));
     await Promise.all(swarm.hosts.map((host) => this.#startIfDown(host)));
   }
 
@@ -85,7 +94,7 @@ export class Troublemaker {
   }
 
   async #startIfDown(host: SimulatedHost): Promise<void> {
-    if (!host.isStarted) await host.start();
+    if (!host.isStarted && !host.disk.isReadOnly) await host.start();
   }
 
   #partition(): void {
@@ -106,13 +115,12 @@ export class Troublemaker {
     }
   }
 
-  #slowLinks(): void {
-    const { swarm } = this.#options;
-    const slow = this.#pick();
-    for (const other of swarm.hosts) {
-      if (other === slow) continue;
-      swarm.network.slow(slow, other, [50, 400]);
-      swarm.network.slow(other, slow, [50, 400]);
+  #worsenLinks(worsen: (from: SimulatedHost, to: SimulatedHost) => void): void {
+    const host = this.#pick();
+    for (const other of this.#options.swarm.hosts) {
+      if (other === host) continue;
+      worsen(host, other);
+      worsen(other, host);
     }
   }
 
@@ -127,6 +135,22 @@ export class Troublemaker {
   #freeze(host: SimulatedHost): void {
     const { random } = this.#options;
     host.freeze(random.range(100, random.chance(0.5) ? 3_000 : 20_000));
+  }
+
+  /** As with a real disk, only a reboot ends it. */
+  async #breakDisk(host: SimulatedHost): Promise<void> {
+    const { random, swarm } = this.#options;
+    if (!host.isRunning) return;
+    host.disk.isReadOnly = true;
+    await swarm.sleep(random.range(100, 15_000));
+    await this.#repairDisk(host);
+  }
+
+  async #repairDisk(host: SimulatedHost): Promise<void> {
+    if (!host.disk.isReadOnly) return;
+    host.disk.isReadOnly = false;
+    host.crash("power");
+    await host.start();
   }
 
   async #fillDisk({ disk }: SimulatedHost): Promise<void> {
