@@ -1,43 +1,43 @@
-import { readdirSync } from "node:fs";
 import { afterEach, expect, test, vi } from "vitest";
-import type { Codec } from "../../packages/engine-api/src/json/codec.ts";
-import type { RecordCodec } from "../../packages/engine-api/src/json/record.ts";
+import { tables as allTables } from "../../packages/engine-api/src/json/record.ts";
+import { fileSpecs } from "../../packages/engine-api/src/objects/file-spec.ts";
+import { networkSpec } from "../../packages/engine-api/src/objects/network-spec.ts";
+import { nodeSpec } from "../../packages/engine-api/src/objects/node.ts";
+import { serviceSpec } from "../../packages/engine-api/src/objects/service-spec.ts";
+import * as requests from "../../packages/engine-api/src/objects/swarm-requests.ts";
+import { readOwnRoot } from "../../packages/engine-api/src/objects/swarm-spec.ts";
+import "../../packages/engine-api/src/index.ts";
 import { compare, flatten } from "../compare/facts.ts";
 import { judge, parseList } from "../compare/list.ts";
 import { merge, serviceWith } from "../compare/objects.ts";
 import * as samples from "../compare/samples.ts";
 
 /** Docker Swarm has no such requests. */
-const NOT_OF_SWARM = /^(exec|recovery)/;
+const NOT_OF_SWARM = /^(Exec|Recovery|Backup|Plan|Rebalance)/;
 
 afterEach(() => vi.restoreAllMocks());
 
-test("each field of the API's tables has a sample", async () => {
-  const folder = new URL("../../packages/engine-api/src/objects/", import.meta.url);
-  const codecs: Record<string, Codec<unknown> | RecordCodec<unknown>> = {};
-  for (const file of readdirSync(folder)) Object.assign(codecs, await import(folder.href + file));
-  const tables = Object.entries(codecs).flatMap(([name, codec]) =>
-    typeof codec === "object" && "outcomes" in codec && !NOT_OF_SWARM.test(name)
-      ? [{ name, codec, read: vi.spyOn(codec, "read") }]
-      : [],
-  );
+test("each field of the API's tables has a sample", () => {
+  const tables = allTables
+    .filter(({ name }) => !NOT_OF_SWARM.test(name))
+    .map((codec) => ({ name: codec.name, codec, read: vi.spyOn(codec, "read") }));
   const single = (kind: keyof typeof samples.SINGLE, base = {}) =>
     Object.entries(samples.SINGLE[kind]).map(([path, value]) => merge(base, { [path]: value }));
-  const requests = {
-    serviceSpec: [...samples.SERVICES, ...single("service", serviceWith("single"))],
-    networkSpec: [...samples.NETWORKS, samples.INGRESS, ...single("network")],
-    secretSpec: [...samples.FILES, ...single("secret")],
-    configSpec: samples.FILES,
-    nodeSpec: [samples.NODE],
-    swarmFields: single("swarm"),
-    initRequest: [samples.INIT, samples.RECOVER],
-    joinRequest: [samples.JOIN],
-    unlockRequest: [samples.UNLOCK],
-  };
-  for (const [name, bodies] of Object.entries(requests)) {
+  const sent = [
+    [serviceSpec, [...samples.SERVICES, ...single("service", serviceWith("single"))]],
+    [networkSpec, [...samples.NETWORKS, samples.INGRESS, ...single("network")]],
+    [fileSpecs.secret, [...samples.FILES, ...single("secret")]],
+    [fileSpecs.config, samples.FILES],
+    [nodeSpec, [samples.NODE]],
+    [{ read: readOwnRoot }, single("swarm")],
+    [requests.initRequest, [samples.INIT, samples.RECOVER]],
+    [requests.joinRequest, [samples.JOIN]],
+    [requests.unlockRequest, [samples.UNLOCK]],
+  ] as const;
+  for (const [codec, bodies] of sent) {
     for (const body of bodies) {
       try {
-        codecs[name]!.read(body, "");
+        codec.read(body, "");
       } catch (error) {
         expect(error).toHaveProperty("status");
       }

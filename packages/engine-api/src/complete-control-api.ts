@@ -9,7 +9,7 @@ import { hostnameOf, shownDesiredState, taskName } from "@waggle/swarm-state";
 import type { Labels, Service, Task } from "@waggle/swarm-state";
 import { unimplemented } from "./errors.ts";
 import { matchesLabels } from "./filters.ts";
-import { objectsCalled } from "./lookup.ts";
+import { type Named, objectsCalled } from "./lookup.ts";
 
 type OptionalMethod = {
   [Name in keyof ControlApi]-?: undefined extends ControlApi[Name] ? Name : never;
@@ -35,8 +35,7 @@ const fallbacks: Fallbacks = {
     return { nodes: nodes.length, managers: managers.length };
   },
   async findIds({ kind, text }) {
-    const by = { id: ({ id }: Named) => id, name: ({ name }: Named) => name };
-    return objectsCalled(await listNames(this, kind), text, by).map(by.id);
+    return objectsCalled(await listNames(this, kind), text).map(({ id }) => id);
   },
   listNetworks: none,
   listSecrets: none,
@@ -138,11 +137,6 @@ function isUpToDate(task: Task, service: Service | undefined): boolean {
   );
 }
 
-interface Named {
-  readonly id: string;
-  readonly name: string;
-}
-
 /** Applies the filters that all kinds of objects have, and the page. */
 function select<T>(
   objects: readonly T[],
@@ -174,22 +168,14 @@ function hasLabels(labels: Labels, wanted: readonly string[] = []): boolean {
 }
 
 async function listNames(api: FullControlApi, kind: ObjectName["kind"]): Promise<readonly Named[]> {
-  const named = ({ id, spec }: { id: string; spec: { name: string } }): Named => ({
-    id,
-    name: spec.name,
-  });
-  switch (kind) {
-    case "node":
-      return (await api.listNodes()).map(({ node }) => ({ id: node.id, name: hostnameOf(node) }));
-    case "task":
-      return (await api.listTasks()).map((task) => ({ id: task.id, name: taskName(task) }));
-    case "service":
-      return (await api.listServices()).map(({ service }) => named(service));
-    case "network":
-      return (await api.listNetworks()).map(named);
-    case "secret":
-      return (await api.listSecrets()).map(named);
-    case "config":
-      return (await api.listConfigs()).map(named);
-  }
+  if (kind === "node")
+    return (await api.listNodes()).map(({ node }) => ({ id: node.id, name: hostnameOf(node) }));
+  if (kind === "task")
+    return (await api.listTasks()).map((task) => ({ id: task.id, name: taskName(task) }));
+  const lists = { network: "listNetworks", secret: "listSecrets", config: "listConfigs" } as const;
+  const objects =
+    kind === "service"
+      ? (await api.listServices()).map(({ service }) => service)
+      : await api[lists[kind]]();
+  return objects.map(({ id, spec }) => ({ id, name: spec.name }));
 }

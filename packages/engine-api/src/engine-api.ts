@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { chmod, lstat, mkdir, rm } from "node:fs/promises";
 import type { RequestListener, Server } from "node:http";
 import type { Socket } from "node:net";
@@ -47,7 +48,9 @@ export function createEngineApi(ports: EnginePorts): EngineApi {
       try {
         await mkdir(dirname(socketPath), { recursive: true });
         await removeOldSocket(socketPath);
-        await bind(bound, socketPath);
+        await once(bound.listen(socketPath), "listening");
+        // A failed `accept`, e.g. without free file descriptors, affects only that client.
+        bound.on("error", () => undefined);
         await chmod(socketPath, 0o660);
       } catch (error) {
         server = undefined;
@@ -71,16 +74,4 @@ export function createEngineApi(ports: EnginePorts): EngineApi {
 async function removeOldSocket(path: string): Promise<void> {
   const found = await lstat(path).catch(() => undefined);
   if (found?.isSocket() === true) await rm(path, { force: true });
-}
-
-async function bind(server: Server, path: string): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(path, () => {
-      server.off("error", reject);
-      // A failed `accept`, e.g. without free file descriptors, affects only that client.
-      server.on("error", () => undefined);
-      resolve();
-    });
-  });
 }

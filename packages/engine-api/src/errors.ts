@@ -75,7 +75,7 @@ const taskAccessStatuses: ReadonlyMap<string, number> = new Map([
 /** Converts anything that a route throws to an error response. */
 export function toApiError(error: unknown): EngineApiError {
   if (isEngineApiError(error)) return error;
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   const code = codeOf(error);
   if (error instanceof Error && error.name === "ControlError" && code !== undefined) {
     const known = controlStatuses.get(code) ?? { rpc: "Internal", status: 500 };
@@ -92,6 +92,10 @@ export function toApiError(error: unknown): EngineApiError {
 /** Whether the managers are busy or have no leader, so that the same request may succeed soon. */
 export function isTemporary({ status, cause }: EngineApiError): boolean {
   return status === 503 && cause instanceof Error && cause.name === "ControlError";
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }
 
 function codeOf(error: unknown): string | undefined {

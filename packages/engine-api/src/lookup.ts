@@ -3,34 +3,28 @@ import type { NetworkAddress } from "@waggle/swarm-state";
 import { EngineApiError } from "./errors.ts";
 import { type NetworksById, networksById } from "./objects/network.ts";
 
+/** What users call an object. */
+export interface Named {
+  readonly id: string;
+  readonly name: string;
+}
+
 /**
  * Finds an object by full id, else by exact name, else by a unique prefix of its id.
  * @throws EngineApiError 404 if nothing matches, 400 if several objects do.
  */
-export function lookUp<T>(
-  objects: readonly T[],
-  wanted: string,
-  by: {
-    readonly kind: string;
-    readonly id: (object: T) => string;
-    readonly name: (object: T) => string;
-  },
-): T {
-  return onlyOne(objectsCalled(objects, wanted, by), by.kind, wanted);
+export function lookUp<T extends Named>(objects: readonly T[], kind: string, wanted: string): T {
+  return onlyOne(objectsCalled(objects, wanted), kind, wanted);
 }
 
 /** The object with this full id, else those with this name, else those whose id starts so. */
-export function objectsCalled<T>(
-  objects: readonly T[],
-  wanted: string,
-  by: { readonly id: (object: T) => string; readonly name: (object: T) => string },
-): readonly T[] {
-  const exact = objects.find((object) => by.id(object) === wanted);
+export function objectsCalled<T extends Named>(objects: readonly T[], wanted: string): T[] {
+  const exact = objects.find(({ id }) => id === wanted);
   if (exact !== undefined) return [exact];
   // An empty string matches neither objects without a name nor every id.
   const candidates = wanted === "" ? [] : objects;
-  const named = candidates.filter((object) => by.name(object) === wanted);
-  return named.length > 0 ? named : candidates.filter((object) => by.id(object).startsWith(wanted));
+  const named = candidates.filter(({ name }) => name === wanted);
+  return named.length > 0 ? named : candidates.filter(({ id }) => id.startsWith(wanted));
 }
 
 /**

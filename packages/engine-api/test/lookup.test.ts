@@ -1,12 +1,6 @@
 import { expect, test } from "vitest";
 import { lookUp } from "../src/lookup.ts";
 
-const by = {
-  kind: "thing",
-  id: (thing: { readonly id: string }) => thing.id,
-  name: (thing: { readonly name: string }) => thing.name,
-};
-
 const things = [
   { id: "abc1", name: "abd" },
   { id: "abd2", name: "abc1" },
@@ -20,7 +14,7 @@ test.each([
   ["abd", "abc1", "a name goes before the start of an id"],
   ["xyz", "xyz3", "the start of one id only"],
 ])("%s finds %s: %s", (wanted, id) => {
-  expect(lookUp(things, wanted, by).id).toBe(id);
+  expect(lookUp(things, "thing", wanted).id).toBe(id);
 });
 
 test.each([
@@ -29,5 +23,7 @@ test.each([
   ["none", 404, "thing none not found"],
   ["", 404, "thing  not found"],
 ])("%j is refused with %d", (wanted, status, message) => {
-  expect(() => lookUp(things, wanted, by)).toThrow(expect.objectContaining({ status, message }));
+  expect(() => lookUp(things, "thing", wanted)).toThrow(
+    expect.objectContaining({ status, message }),
+  );
 });

@@ -1,9 +1,8 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
-import { EngineApiError } from "../errors.ts";
 import { ENGINE_ANSWER_BYTES_MAX, ENGINE_TIMEOUT_MS } from "../limits.ts";
-import type { EnginePorts, LocalEngine } from "../ports.ts";
+import type { EnginePorts } from "../ports.ts";
 import { requestHeaders } from "./headers.ts";
-import { requestEngine } from "./request-engine.ts";
+import { answerOf, requestEngine } from "./request-engine.ts";
 
 /** A request without a body. The whole response is buffered. */
 export interface EngineQuestion {
@@ -17,7 +16,6 @@ export interface EngineQuestion {
 }
 
 export interface EngineAnswer {
-  readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
 }
@@ -28,45 +26,46 @@ export interface EngineAnswer {
  */
 export async function askEngine(
   ports: Pick<EnginePorts, "engine">,
-  question: EngineQuestion,
+  {
+    method = "GET",
+    path,
+    headers = requestHeaders(),
+    timeoutMs = ENGINE_TIMEOUT_MS,
+  }: EngineQuestion,
 ): Promise<EngineAnswer | undefined> {
   const engine = ports.engine?.();
   if (engine === undefined) return undefined;
-  const answer = await ask(engine, question).catch(() => undefined);
-  return answer !== undefined && answer.status >= 200 && answer.status < 300 ? answer : undefined;
-}
-
-function ask(engine: LocalEngine, question: EngineQuestion): Promise<EngineAnswer> {
-  const { method = "GET", path, headers = requestHeaders() } = question;
-  const { timeoutMs = ENGINE_TIMEOUT_MS } = question;
-  return new Promise((resolve, reject) => {
+  let timer: NodeJS.Timeout | undefined;
+  try {
     const sent = requestEngine(engine, { method, path, headers });
-    const giveUp = (): void => void sent.destroy(new Error("no answer in time"));
-    const timer = setTimeout(giveUp, timeoutMs);
-    sent.once("close", () => clearTimeout(timer));
-    sent.on("error", reject);
-    sent.on("response", (answer) => {
-      const chunks: Buffer[] = [];
-      let length = 0;
-      answer.on("data", (chunk: Buffer) => {
-        length += chunk.length;
-        if (length > ENGINE_ANSWER_BYTES_MAX) answer.destroy(new Error("the answer is too large"));
-        else chunks.push(chunk);
-      });
-      answer.on("error", reject);
-      answer.on("end", () => {
-        const text = Buffer.concat(chunks).toString("utf8");
-        resolve({ status: answer.statusCode ?? 0, headers: answer.headers, text });
-      });
-    });
-    sent.end();
-  });
+    timer = setTimeout(() => sent.destroy(new Error("no answer in time")), timeoutMs);
+    const answer = await answerOf(sent.end());
+    const text = await readWhole(answer.setEncoding("utf8"));
+    return (answer.statusCode ?? 500) < 300 ? { headers: answer.headers, text } : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
-/** The error for a forwarded request that failed. */
-export function engineFailure(error: unknown): EngineApiError {
-  const reason = error instanceof Error ? error.message : String(error);
-  return new EngineApiError(503, `the container engine of this node does not answer: ${reason}`, {
-    cause: error,
-  });
+/** Like {@link askEngine}, for a `GET` that is answered with JSON. */
+export async function askForJson<T>(
+  ports: Pick<EnginePorts, "engine">,
+  path: string,
+): Promise<T | undefined> {
+  const answer = await askEngine(ports, { path });
+  return answer && (JSON.parse(answer.text) as T);
+}
+
+/** @throws if the answer is too large. */
+export async function readWhole(parts: AsyncIterable<string>): Promise<string> {
+  let all = "";
+  let bytes = 0;
+  for await (const part of parts) {
+    bytes += Buffer.byteLength(part);
+    if (bytes > ENGINE_ANSWER_BYTES_MAX) throw new Error("the answer is too large");
+    all += part;
+  }
+  return all;
 }

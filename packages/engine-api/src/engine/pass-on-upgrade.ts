@@ -4,10 +4,9 @@ import { pipeline } from "node:stream/promises";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { releaseConnection } from "../http/upgrade-response.ts";
 import type { LocalEngine } from "../ports.ts";
-import { engineFailure } from "./ask-engine.ts";
 import { requestHeaders } from "./headers.ts";
 import { passBack } from "./pass-on.ts";
-import { requestEngine } from "./request-engine.ts";
+import { engineFailure, requestEngine } from "./request-engine.ts";
 import { readUpgradeBody } from "./upgrade-body.ts";
 
 /**

@@ -1,10 +1,9 @@
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { ClientRequest, IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import type { LocalEngine } from "../ports.ts";
-import { engineFailure } from "./ask-engine.ts";
 import { answerHeaders, hasBody, requestHeaders } from "./headers.ts";
-import { requestEngine } from "./request-engine.ts";
+import { answerOf, engineFailure, requestEngine } from "./request-engine.ts";
 
 /** How a forwarded request and its response differ from the originals. */
 export interface Changes {
@@ -19,22 +18,44 @@ export interface Changes {
  * Forwards a request to the node's Docker Engine and streams the response back, with back-pressure.
  * @throws EngineApiError 503 if the Engine does not answer.
  */
-export function passOn(
+export async function passOn(
   engine: LocalEngine,
   { request, response }: Pick<Exchange, "request" | "response">,
   { body, path = request.url, rewrite }: Changes = {},
 ): Promise<Reply> {
-  const { method } = request;
-  const headers = requestHeaders(request);
-  return new Promise((resolve, reject) => {
-    const passed = requestEngine(engine, { method, path, headers });
-    passed.on("error", (error) => reject(engineFailure(error)));
-    passed.on("response", (answer) => resolve(passBack(answer, response, rewrite)));
-    // If the client disconnects, end its request too, e.g. a stream of logs.
-    response.on("close", () => passed.destroy());
-    if (body === undefined && hasBody(request)) request.pipe(passed);
-    else passed.end(body);
+  const passed = requestEngine(engine, {
+    method: request.method,
+    path,
+    headers: requestHeaders(request),
   });
+  // If the client disconnects, end its request too, e.g. a stream of logs.
+  response.on("close", () => passed.destroy());
+  if (body === undefined && hasBody(request)) request.pipe(passed);
+  else passed.end(body);
+  return passBack(await requireAnswer(passed), response, rewrite);
+}
+
+/**
+ * Forwards a request with another body, and by default with its own path. It is not cancelled if the client disconnects, so
+ * the caller always learns when the Engine is done.
+ * @throws EngineApiError 503 if the Engine does not answer.
+ */
+export function passOnChanged(
+  engine: LocalEngine,
+  { request }: Pick<Exchange, "request">,
+  { body, path = request.url }: { readonly body: object; readonly path?: string | undefined },
+): Promise<IncomingMessage> {
+  const bytes = Buffer.from(JSON.stringify(body));
+  const headers = {
+    ...requestHeaders(request),
+    "content-type": "application/json",
+    "content-length": bytes.length,
+  };
+  return requireAnswer(requestEngine(engine, { method: request.method, path, headers }).end(bytes));
+}
+
+function requireAnswer(passed: ClientRequest): Promise<IncomingMessage> {
+  return answerOf(passed).catch((error: unknown) => Promise.reject(engineFailure(error)));
 }
 
 /** Streams a response of the Engine to the client. If it breaks off, the client's connection is closed as well. */

@@ -1,9 +1,15 @@
-import { type ClientRequest, type OutgoingHttpHeaders, request } from "node:http";
+import {
+  type ClientRequest,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  request,
+} from "node:http";
 import { createConnection } from "node:net";
+import { EngineApiError, messageOf } from "../errors.ts";
 import type { LocalEngine } from "../ports.ts";
 
 /** A request to the Engine. */
-export interface EngineRequest {
+interface EngineRequest {
   readonly method: string | undefined;
   /** Includes the API version and the query. */
   readonly path: string | undefined;
@@ -28,4 +34,19 @@ export function requestEngine(
     answer.once("close", () => socket.destroy());
   });
   return sent;
+}
+
+/** Resolves when the response begins. */
+export function answerOf(sent: ClientRequest): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    sent.on("error", reject);
+    // Its reader handles errors later. Until then, one must not end the process.
+    sent.on("response", (answer) => resolve(answer.on("error", () => undefined)));
+  });
+}
+
+/** The error for a forwarded request that failed. */
+export function engineFailure(cause: unknown): EngineApiError {
+  const message = `the container engine of this node does not answer: ${messageOf(cause)}`;
+  return new EngineApiError(503, message, { cause });
 }

@@ -1,10 +1,10 @@
-import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
+import { readWhole } from "../engine/ask-engine.ts";
 import { requestHeaders } from "../engine/headers.ts";
-import { requestEngine } from "../engine/request-engine.ts";
-import { EngineApiError } from "../errors.ts";
+import { answerOf, requestEngine } from "../engine/request-engine.ts";
+import { EngineApiError, messageOf } from "../errors.ts";
 import type { Exchange } from "../http/exchange.ts";
-import { ENGINE_ANSWER_BYTES_MAX, ENGINE_TIMEOUT_MS } from "../limits.ts";
+import { ENGINE_TIMEOUT_MS } from "../limits.ts";
 import type { LocalEngine } from "../ports.ts";
 import { eventsPath, eventsWithNames } from "../routes/container-networks.ts";
 import type { EventRequest } from "./event-request.ts";
@@ -41,10 +41,9 @@ export async function openEngineEvents(
     const past = await readPast(await ask({ until: `${cut}000` }));
     return { past, coming: await ask({ since: `${cut}001` }) };
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
     throw new EngineApiError(
       503,
-      `the container engine of this node does not send its events: ${reason}. For only those of the swarm, use --filter scope=swarm`,
+      `the container engine of this node does not send its events: ${messageOf(cause)}. For only those of the swarm, use --filter scope=swarm`,
       { cause },
     );
   }
@@ -62,20 +61,13 @@ async function askForEvents(
   const sent = requestEngine(engine, { method: "GET", path, headers: requestHeaders() });
   signal.addEventListener("abort", () => sent.destroy(), { once: true });
   const timer = setTimeout(() => sent.destroy(new Error("no answer in time")), ENGINE_TIMEOUT_MS);
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-    sent.on("response", resolve).on("error", reject).end();
-  }).finally(() => clearTimeout(timer));
+  const answer = await answerOf(sent.end()).finally(() => clearTimeout(timer));
   if (answer.statusCode !== 200) throw new Error((await text(answer)).trim());
   return eventsWithNames(ports, answer);
 }
 
 async function readPast(events: AsyncIterable<string>): Promise<EngineEvent[]> {
-  let all = "";
-  for await (const lines of events) {
-    all += lines;
-    if (all.length > ENGINE_ANSWER_BYTES_MAX) throw new Error("the answer is too large");
-  }
-  return all
+  return (await readWhole(events))
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => {

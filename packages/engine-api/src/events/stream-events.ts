@@ -1,5 +1,5 @@
 import type { Exchange, Reply } from "../http/exchange.ts";
-import { createStreamWriter, type StreamWriter } from "../http/stream-writer.ts";
+import { createStreamWriter, signalOf, type StreamWriter } from "../http/stream-writer.ts";
 import type { Turns } from "../internal/turns.ts";
 import type { EventsPort } from "../ports.ts";
 import { openEngineEvents } from "./engine-events.ts";
@@ -23,10 +23,8 @@ export interface EventSource extends EventsPort {
 export async function streamEvents(exchange: Exchange, source: EventSource): Promise<Reply> {
   const { response, ports } = exchange;
   const { request, history } = source;
-  const closed = new AbortController();
-  const { signal } = closed;
-  if (response.destroyed) return { type: "handled" };
-  response.once("close", () => closed.abort());
+  const signal = signalOf(response);
+  if (signal.aborted) return { type: "handled" };
   const reader = new EventReader(history, request);
   const engine = request.wantsLocal ? ports.engine?.() : undefined;
   const local = engine && (await openEngineEvents(engine, exchange, { ...request, signal }));

@@ -1,5 +1,6 @@
 import { type Duplex, PassThrough, Readable, type Writable } from "node:stream";
 import type { Exchange } from "../http/exchange.ts";
+import { signalOf } from "../http/stream-writer.ts";
 import { releaseConnection } from "../http/upgrade-response.ts";
 import { EXEC_CLIENT_CHECK_MS } from "../limits.ts";
 
@@ -18,11 +19,8 @@ export function openClientStreams(
   { response, upgrade }: Exchange,
   contentType: string,
 ): ClientStreams {
-  const disconnected = new AbortController();
-  const { signal } = disconnected;
   const output = upgrade ?? response;
-  if (output.destroyed) disconnected.abort();
-  output.once("close", () => disconnected.abort());
+  const signal = signalOf(output);
   if (upgrade === undefined) {
     response.writeHead(200, { "Content-Type": contentType }).flushHeaders();
     return { input: Readable.from([]), output, signal, end: () => void response.end() };

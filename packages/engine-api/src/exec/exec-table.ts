@@ -12,8 +12,8 @@ export interface ExecInstance {
   /** The latest size that the client has named. */
   size: TerminalSize | undefined;
   /** Set while the command runs on its node. */
-  exec: Exec | undefined;
-  exitCode: number | undefined;
+  exec?: Exec | undefined;
+  exitCode?: number;
 }
 
 /** The commands that were created through this API. Other managers do not know them. */
@@ -25,10 +25,7 @@ export class ExecTable {
   add(task: Task, command: ExecCommand): ExecInstance {
     if (this.#instances.size >= EXECS_MAX) this.#forgetOne();
     const id = randomBytes(32).toString("hex");
-    const instance: ExecInstance = {
-      ...{ id, task, command, state: "created", size: command.size },
-      ...{ exec: undefined, exitCode: undefined },
-    };
+    const instance: ExecInstance = { id, task, command, state: "created", size: command.size };
     this.#instances.set(id, instance);
     return instance;
   }

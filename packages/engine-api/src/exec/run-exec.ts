@@ -1,10 +1,10 @@
 import { Readable } from "node:stream";
 import type { Exec, ExecOutput } from "@waggle/swarm-state";
 import { toApiError } from "../errors.ts";
-import { speaksAtLeast } from "../http/api-version.ts";
 import { empty, type Exchange, type Reply } from "../http/exchange.ts";
 import { createStreamWriter } from "../http/stream-writer.ts";
 import { visibleLines } from "../json/visible-text.ts";
+import { encodeFrame, streamType } from "../logs/encode-lines.ts";
 import type { ExecStart } from "../objects/exec.ts";
 import { accessTask } from "../routes/task-target.ts";
 import { openClientStreams } from "./client-streams.ts";
@@ -49,10 +49,10 @@ export async function runAttached(
   instance: ExecInstance,
   { tty }: ExecStart,
 ): Promise<Reply> {
-  const kind = !tty && speaksAtLeast(exchange.version, 42) ? "multiplexed-stream" : "raw-stream";
-  const client = openClientStreams(exchange, `application/vnd.docker.${kind}`);
+  const client = openClientStreams(exchange, streamType(exchange.version, tty));
   const writer = createStreamWriter(client.output);
-  const write = (part: ExecOutput): Promise<void> => writer.write(tty ? part.data : frameOf(part));
+  const write = ({ stream, data }: ExecOutput) =>
+    writer.write(tty ? data : encodeFrame(stream, data));
   let exec: Exec | undefined;
   try {
     const { task, command, size } = instance;
@@ -68,12 +68,4 @@ export async function runAttached(
   }
   client.end();
   return { type: "handled" };
-}
-
-/** Docker's format: the stream, three zeros, the length, the data. */
-function frameOf({ stream, data }: ExecOutput): Uint8Array {
-  const header = Buffer.alloc(8);
-  header[0] = stream === "stdout" ? 1 : 2;
-  header.writeUInt32BE(data.length, 4);
-  return Buffer.concat([header, data]);
 }

@@ -14,9 +14,7 @@ export function splitVersion(path: string): {
   readonly version: ApiVersion;
   readonly route: string;
 } {
-  const match = /^\/v([0-9][0-9.]*)(\/.*)$/.exec(path);
-  if (match === null) return { version: parseVersion(API_VERSION), route: path };
-  const [, text = "", route = "/"] = match;
+  const [, text = API_VERSION, route = path] = /^\/v([0-9][0-9.]*)(\/.*)$/.exec(path) ?? [];
   const version = parseVersion(text);
   if (isOlder(parseVersion(API_VERSION), version)) {
     throw new EngineApiError(

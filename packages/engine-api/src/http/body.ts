@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { EngineApiError } from "../errors.ts";
+import { EngineApiError, messageOf } from "../errors.ts";
 import { JsonCounter } from "./json-counter.ts";
 import { REQUEST_BODY_BYTES_MAX, REQUEST_TIMEOUT_MS } from "../limits.ts";
 
@@ -22,7 +22,7 @@ export function parseJson(request: IncomingMessage, body: Buffer): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     const message = reason.includes("after JSON")
       ? "unexpected content after JSON"
       : `invalid JSON: ${reason}`;

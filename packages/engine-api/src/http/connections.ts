@@ -1,5 +1,6 @@
-import type { IncomingMessage, Server } from "node:http";
+import type { Server } from "node:http";
 import type { Socket } from "node:net";
+import { hasBody } from "../engine/headers.ts";
 import { CONNECTIONS_MAX } from "../limits.ts";
 
 const BUSY = JSON.stringify({
@@ -50,8 +51,4 @@ export function limitConnections(server: Server): void {
     });
   });
   server.on("upgrade", ({ socket }) => idle.delete(socket));
-}
-
-function hasBody({ headers }: IncomingMessage): boolean {
-  return headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
 }

@@ -20,7 +20,7 @@ import type { EnginePorts } from "../ports.ts";
 import type { Routes } from "../routes/routes.ts";
 import { API_VERSION, refuseOldVersion, splitVersion } from "./api-version.ts";
 import { limitConnections } from "./connections.ts";
-import type { Reply } from "./exchange.ts";
+import type { Exchange, Reply } from "./exchange.ts";
 import { answerHalfClosed } from "./half-close.ts";
 import { sendError, sendReply } from "./send-reply.ts";
 import { createUpgradeResponse } from "./upgrade-response.ts";
@@ -70,13 +70,9 @@ export function createBoundedServer({ request, upgrade }: HttpListeners): Server
   return server;
 }
 
-interface Serving {
-  readonly ports: EnginePorts;
+interface Serving extends Pick<Exchange, "ports" | "request" | "response" | "upgrade"> {
   readonly routes: Routes;
   readonly turns: Turns;
-  readonly request: IncomingMessage;
-  readonly response: ServerResponse;
-  readonly upgrade: Duplex | undefined;
 }
 
 async function serve(serving: Serving): Promise<void> {
@@ -101,7 +97,7 @@ async function answer({ routes, ...serving }: Serving): Promise<Reply> {
   refuseOwnRequest(request);
   const target = request.url ?? "/";
   if (target.length > URL_LENGTH_MAX) throw new EngineApiError(414, "the URL is too long");
-  const [path, search] = splitOnce(target, "?");
+  const [, path = "", search = ""] = /^([^?]*)\??(.*)/s.exec(target) ?? [];
   const cleaned = path.replaceAll(/\/{2,}/g, "/");
   if (cleaned !== path) {
     return { type: "redirect", location: search === "" ? cleaned : `${cleaned}?${search}` };
@@ -110,15 +106,10 @@ async function answer({ routes, ...serving }: Serving): Promise<Reply> {
   const tooOld = refuseOldVersion(version);
   if (tooOld !== undefined) return { type: "text", status: 400, text: `${tooOld}\n` };
   if (request.method === "OPTIONS") return { type: "empty", status: 200 };
-  const found = routes.find(request.method ?? "GET", route, ports);
+  const found = routes(request.method ?? "GET", route, ports);
   if (found === undefined) throw new EngineApiError(404, "page not found");
   const query = new URLSearchParams(search);
   return found.route({ ...serving, params: found.params, query, version });
-}
-
-function splitOnce(text: string, separator: string): [string, string] {
-  const at = text.indexOf(separator);
-  return at < 0 ? [text, ""] : [text.slice(0, at), text.slice(at + 1)];
 }
 
 function setCommonHeaders(response: ServerResponse, ports: EnginePorts): void {

@@ -29,3 +29,11 @@ export function createStreamWriter(response: Writable): StreamWriter {
     },
   };
 }
+
+/** Aborted when the response has ended, or the client has disconnected. */
+export function signalOf(response: Writable): AbortSignal {
+  const closed = new AbortController();
+  if (response.destroyed) closed.abort();
+  response.once("close", () => closed.abort());
+  return closed.signal;
+}

@@ -19,6 +19,9 @@ export interface Codec<T, J = unknown> {
   readonly write: (value: T, style: WriteStyle) => J;
 }
 
+/** For requests, which are never written. */
+export type Reader<T> = Pick<Codec<T>, "read">;
+
 /** Creates a codec for another type with the same information. */
 export function convert<A, B, J = unknown>(
   codec: Codec<A, J>,

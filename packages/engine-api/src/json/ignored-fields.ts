@@ -1,10 +1,10 @@
 import { IGNORED_FIELD_CHARS_MAX, IGNORED_FIELDS_MAX } from "../limits.ts";
-import type { Codec } from "./codec.ts";
+import type { Reader } from "./codec.ts";
 import { visibleText } from "./visible-text.ts";
 
 /** Reads a request's body, with a warning for each field that Docker's API does not define. */
 export function readWithWarnings<T>(
-  codec: Codec<T>,
+  codec: Reader<T>,
   json: unknown,
 ): { readonly value: T; readonly warnings: readonly string[] } {
   const ignored: string[] = [];

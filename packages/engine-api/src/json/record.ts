@@ -39,22 +39,21 @@ export interface Table<T> {
 }
 
 /** The codec of one of Docker's objects. */
-export interface RecordCodec<T, J = unknown> extends Codec<T, J> {
+interface RecordCodec<T, J = unknown> extends Codec<T, J> {
   /** Docker's name of the type. */
   readonly name: string;
   /** What becomes of each of Docker's fields: `done`, or which values are refused and why. */
   readonly outcomes: ReadonlyMap<string, string>;
-  readonly refused: Readonly<Record<string, string>>;
 }
+
+/** All tables, for the page of requests and the comparison with Docker. */
+export const tables: RecordCodec<unknown>[] = [];
 
 /**
  * Creates the codec of an object. Each field that Docker defines is carried out or refused. As in Go, other fields are
  * ignored, and so is the case of names.
  */
-export function record<T extends object, J = unknown>(
-  name: string,
-  table: Table<T>,
-): RecordCodec<T, J> {
+export function record<T extends object, J = unknown>(name: string, table: Table<T>): Codec<T, J> {
   const { refused = {}, settled = {}, isStrict = false } = table;
   const fields = Object.entries(table.fields) as [string, Field<unknown>][];
   const outcomes = new Map([
@@ -68,12 +67,11 @@ export function record<T extends object, J = unknown>(
       .map(([key, { shows }]) => [key, shows]),
   );
   const spelling = new Map([...outcomes.keys()].map((known) => [known.toLowerCase(), known]));
-  const refusedKeys = Object.keys(refused);
+  const refusals = Object.entries(refused);
   const rules = Object.entries(settled);
-  return {
+  const codec: RecordCodec<T, J> = {
     name,
     outcomes,
-    refused,
     read: (json, path, ignored) => {
       const given = new Map<string, unknown>();
       for (const [key, value] of entriesOf(json, path)) {
@@ -83,10 +81,9 @@ export function record<T extends object, J = unknown>(
           throw new EngineApiError(400, `${name} has no field ${key}. Nothing changed`);
         else if (value !== null) ignored?.push(pathOf(path, key));
       }
-      for (const key of refusedKeys) {
-        const refusedField = isZero(given.get(key)) ? undefined : refusal({ name, refused }, key);
-        if (refusedField !== undefined) throw refusedField;
-      }
+      for (const [key, reason] of refusals)
+        if (!isZero(given.get(key)))
+          throw unimplemented(`${name}.${key} is not supported: ${reason}`);
       for (const [key, rule] of rules) requireSettled(`${name}.${key}`, rule, given.get(key));
       return readFields(fields, given, path, ignored) as T;
     },
@@ -95,17 +92,8 @@ export function record<T extends object, J = unknown>(
       return Object.assign(written, constants) as J;
     },
   };
-}
-
-/** The error for an unsupported field; `undefined` for any other. */
-export function refusal(
-  { name, refused }: Pick<RecordCodec<unknown>, "name" | "refused">,
-  key: string,
-): EngineApiError | undefined {
-  const reason = Object.hasOwn(refused, key) ? refused[key] : undefined;
-  return reason === undefined
-    ? undefined
-    : unimplemented(`${name}.${key} is not supported: ${reason}`);
+  tables.push(codec as RecordCodec<unknown>);
+  return codec;
 }
 
 function pathOf(parent: string, name: string): string {

@@ -1,5 +1,6 @@
 import { EngineApiError, unimplemented } from "../errors.ts";
-import { type Codec, invalidJson, isAbsent, isZero } from "./codec.ts";
+import { type Codec, convert, invalidJson, isAbsent, isZero } from "./codec.ts";
+import { type Field, record, type Table } from "./record.ts";
 import { fromNanoseconds, toNanoseconds } from "./times.ts";
 
 function scalar<T>(zero: T, accepts: (json: unknown) => boolean, expected: string): Codec<T> {
@@ -66,20 +67,22 @@ export const textMap: Codec<Readonly<Record<string, string>>> = {
   write: (map) => map,
 };
 
-/** Options of {@link word}. */
-export interface Words<T> {
-  /** The meaning of an empty string. Default: it is refused. */
-  readonly zero?: T;
-  /** Docker's error text for an unknown value. */
-  readonly unknown: (word: string) => string;
-  /** Values of Docker that are not supported, each with its error text. */
-  readonly refused?: Readonly<Record<string, string>>;
+/** Docker's usual error text for an unknown word. */
+export function invalid(name: string): (word: string) => string {
+  return (given) => `invalid ${name}: ${JSON.stringify(given)}`;
 }
 
-/** One of the given lower-case strings. It is read in any case, as Docker reads most of them. */
+/**
+ * One of the given lower-case strings. It is read in any case, as Docker reads most of them.
+ * @param unknown - Docker's error text for an unknown value.
+ * @param zero - The meaning of an empty string. Default: it is refused.
+ * @param refused - Values of Docker that are not supported, each with its error text.
+ */
 export function word<const T extends string>(
+  unknown: (word: string) => string,
   words: readonly T[],
-  { zero, unknown, refused = {} }: Words<NoInfer<T>>,
+  zero?: NoInfer<T>,
+  refused: Readonly<Record<string, string>> = {},
 ): Codec<T> {
   return {
     read: (json, path) => {
@@ -94,6 +97,16 @@ export function word<const T extends string>(
   };
 }
 
+/** An object of Docker's that has one supported field, as the value of that field. */
+export function wrapped<T>(
+  name: string,
+  only: Field<T>,
+  others?: Omit<Table<object>, "fields">,
+): Codec<T> {
+  const object = record<{ value: T }>(name, { ...others, fields: { value: only } });
+  return convert(object, { read: ({ value }) => value, write: (value) => ({ value }) });
+}
+
 /** A value that may be absent. A zero value counts as absent. */
 export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
   return {
@@ -106,7 +119,7 @@ export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
 export function nullable<T>(codec: Codec<T>): Codec<T | undefined> {
   return {
     read: (json, path, ignored) => (isAbsent(json) ? undefined : codec.read(json, path, ignored)),
-    write: (value, style) => (value === undefined ? undefined : codec.write(value, style)),
+    write: optional(codec).write,
   };
 }
 

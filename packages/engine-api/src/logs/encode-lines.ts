@@ -1,4 +1,6 @@
 import type { Task } from "@waggle/swarm-state";
+import { speaksAtLeast } from "../http/api-version.ts";
+import type { ApiVersion } from "../http/exchange.ts";
 import { toExactTime } from "../json/times.ts";
 import { LOG_WRITE_BYTES } from "../limits.ts";
 import type { LogLine } from "../ports.ts";
@@ -59,7 +61,16 @@ export function createLineEncoder(shape: LogShape): LineEncoder {
 /** Encodes a message of the server itself. The docker command prints it as an error and ends. */
 export function encodeLogNotice(text: string, { tty }: Pick<LogShape, "tty">): Uint8Array {
   const bytes = Buffer.from(text);
-  return tty ? bytes : Buffer.concat([startOfLine(STREAMS.systemError, "", bytes.length), bytes]);
+  return tty ? bytes : encodeFrame("systemError", bytes);
+}
+
+export function encodeFrame(stream: keyof typeof STREAMS, data: Uint8Array): Uint8Array {
+  return Buffer.concat([startOfLine(STREAMS[stream], "", data.length), data]);
+}
+
+/** The content type of output. Old clients know only one, with or without frames. */
+export function streamType(version: ApiVersion, tty: boolean): string {
+  return `application/vnd.docker.${!tty && speaksAtLeast(version, 42) ? "multiplexed" : "raw"}-stream`;
 }
 
 function startOfLine(stream: number | undefined, prefix: string, textBytes: number): Buffer {

@@ -20,24 +20,7 @@ export interface LogMergeOptions {
  * Merges the output of many tasks by time. Of each task it holds only the lines that were read last, and reads more when
  * these are taken. A task that is slow to answer delays the others for a limited time. After it, its lines may come late.
  */
-export interface LogMerge {
-  /** Reads the output of a task. Resolves when it has ended. Never rejects. */
-  read(task: Task, open: (onBacklog: (lines: number) => void) => TaskLines): Promise<void>;
-  /** Passes lines that are ready to `accept`, until it returns false. */
-  take(accept: (task: Task, line: LogLine) => boolean): void;
-  /** Resolves when `take` may have more lines, or a log has ended. */
-  changed(): Promise<void>;
-  /** Makes `changed` resolve. */
-  notify(): void;
-  /** Drops all lines. */
-  close(): void;
-}
-
-export function createLogMerge(options: LogMergeOptions): LogMerge {
-  return new Merge(options);
-}
-
-class Merge implements LogMerge {
+export class LogMerge {
   readonly #options: LogMergeOptions;
   readonly #now: () => number;
   /** Logs with lines, in the order of `isBefore`. */
@@ -57,6 +40,7 @@ class Merge implements LogMerge {
     this.#surplus = options.tail === undefined ? 0 : undefined;
   }
 
+  /** Reads the output of a task. Resolves when it has ended. Never rejects. */
   async read(task: Task, open: (onBacklog: (lines: number) => void) => TaskLines): Promise<void> {
     const log = new TaskLog(task, this.#now());
     this.#empty.add(log);
@@ -78,6 +62,7 @@ class Merge implements LogMerge {
     this.notify();
   }
 
+  /** Passes lines that are ready to `accept`, until it returns false. */
   take(accept: (task: Task, line: LogLine) => boolean): void {
     const nowMs = this.#now();
     for (;;) {
@@ -99,6 +84,7 @@ class Merge implements LogMerge {
     }
   }
 
+  /** Resolves when `take` may have more lines, or a log has ended. */
   async changed(): Promise<void> {
     const [first] = this.#ready;
     const waitMs = first === undefined ? Infinity : this.#waitMs(first, this.#now());
@@ -116,11 +102,13 @@ class Merge implements LogMerge {
     this.#hasChanged = false;
   }
 
+  /** Makes `changed` resolve. */
   notify(): void {
     this.#hasChanged = true;
     this.#wake();
   }
 
+  /** Drops all lines. */
   close(): void {
     this.#isClosed = true;
     for (const log of this.#ready.splice(0)) log.discard();

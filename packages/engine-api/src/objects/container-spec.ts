@@ -1,6 +1,7 @@
-import type { ContainerSpec, HealthCheck, ResourceLimit } from "@waggle/swarm-state";
+import { DEFAULT_STOP_GRACE_PERIOD_MS } from "@waggle/swarm-state";
+import type { ContainerSpec, FileReference, HealthCheck } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
-import { field, record, type RecordCodec, shown } from "../json/record.ts";
+import { field, record, shown } from "../json/record.ts";
 import {
   count,
   duration,
@@ -14,14 +15,11 @@ import {
   textMap,
   texts,
 } from "../json/values.ts";
-import { configReference, secretReference } from "./file-reference.ts";
 import { mount } from "./mount.ts";
 import { privileges } from "./privileges.ts";
 import { stopSignal } from "./stop-signal.ts";
 
-const DEFAULT_STOP_GRACE_PERIOD_MS = 10_000;
-
-export const healthConfig: RecordCodec<HealthCheck> = record<HealthCheck>("HealthConfig", {
+const healthConfig = record<HealthCheck>("HealthConfig", {
   fields: {
     test: field("Test", texts),
     intervalMs: field("Interval", duration),
@@ -34,7 +32,7 @@ export const healthConfig: RecordCodec<HealthCheck> = record<HealthCheck>("Healt
 
 type DnsConfig = NonNullable<ContainerSpec["dns"]>;
 
-export const dnsConfig: RecordCodec<DnsConfig> = record<DnsConfig>("DNSConfig", {
+const dnsConfig = record<DnsConfig>("DNSConfig", {
   fields: {
     servers: field("Nameservers", optional(texts)),
     search: field("Search", optional(texts)),
@@ -48,13 +46,30 @@ const dns: Codec<DnsConfig | undefined> = {
   write: (value, style) => dnsConfig.write(value ?? {}, style),
 };
 
-export const ulimit: RecordCodec<ResourceLimit> = record<ResourceLimit>("Ulimit", {
+const ulimit = record("Ulimit", {
+  fields: { name: shown("Name", text), soft: shown("Soft", integer), hard: shown("Hard", integer) },
+});
+
+const fileTarget = record("FileTarget", {
   fields: {
     name: shown("Name", text),
-    soft: shown("Soft", integer),
-    hard: shown("Hard", integer),
+    uid: shown("UID", text),
+    gid: shown("GID", text),
+    mode: shown("Mode", count),
   },
 });
+
+function fileReference(kind: "Secret" | "Config", refused = {}): Codec<FileReference> {
+  const fields = {
+    file: shown("File", fileTarget),
+    id: shown(`${kind}ID`, text),
+    name: shown(`${kind}Name`, text),
+  };
+  return record(`${kind}Reference`, { fields, refused });
+}
+
+const secretReference = fileReference("Secret");
+const configReference = fileReference("Config", { Runtime: "only Windows has credential specs" });
 
 /**
  * In Docker's API, networks and credentials are not part of the container spec; see `network-targets.ts` and
@@ -65,7 +80,7 @@ export type PlainContainerSpec = Omit<
   "engineNetwork" | "registryAuth" | "templates"
 >;
 
-export const containerSpec: RecordCodec<PlainContainerSpec> = record<PlainContainerSpec>(
+export const containerSpec: Codec<PlainContainerSpec> = record<PlainContainerSpec>(
   "ContainerSpec",
   {
     fields: {

@@ -1,39 +1,25 @@
 import type { EndpointSpec, PortConfig } from "@waggle/swarm-state";
-import { field, record, type RecordCodec } from "../json/record.ts";
-import { count, list, text, word } from "../json/values.ts";
+import type { Codec } from "../json/codec.ts";
+import { field, record } from "../json/record.ts";
+import { count, invalid, list, text, word } from "../json/values.ts";
 import type { EndpointSpecJson, PortJson } from "../types/service-spec.ts";
 
-export const portConfig: RecordCodec<PortConfig, PortJson> = record("PortConfig", {
+export const portConfig: Codec<PortConfig, PortJson> = record("PortConfig", {
   fields: {
     name: field("Name", text),
-    protocol: field(
-      "Protocol",
-      word(["tcp", "udp", "sctp"], {
-        zero: "tcp",
-        unknown: (protocol) => `invalid protocol: ${JSON.stringify(protocol)}`,
-      }),
-    ),
+    protocol: field("Protocol", word(invalid("protocol"), ["tcp", "udp", "sctp"], "tcp")),
     targetPort: field("TargetPort", count),
     publishedPort: field("PublishedPort", count),
     publishMode: field(
       "PublishMode",
-      word(["ingress", "host"], {
-        zero: "ingress",
-        unknown: (mode) => `invalid publish mode: ${JSON.stringify(mode)}`,
-      }),
+      word(invalid("publish mode"), ["ingress", "host"], "ingress"),
     ),
   },
 });
 
-export const endpointSpec: RecordCodec<EndpointSpec, EndpointSpecJson> = record("EndpointSpec", {
+export const endpointSpec: Codec<EndpointSpec, EndpointSpecJson> = record("EndpointSpec", {
   fields: {
-    mode: field(
-      "Mode",
-      word(["vip", "dnsrr"], {
-        zero: "vip",
-        unknown: (mode) => `invalid resolution mode: ${JSON.stringify(mode)}`,
-      }),
-    ),
+    mode: field("Mode", word(invalid("resolution mode"), ["vip", "dnsrr"], "vip")),
     ports: field("Ports", list(portConfig)),
   },
 });

@@ -1,6 +1,6 @@
 import type { ExecCommand, TerminalSize } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
-import { type Codec, invalidJson } from "../json/codec.ts";
+import { type Codec, invalidJson, type Reader } from "../json/codec.ts";
 import { field, record } from "../json/record.ts";
 import { count, flag, list, text, texts } from "../json/values.ts";
 
@@ -43,7 +43,7 @@ export interface ExecStart {
   readonly size?: TerminalSize | undefined;
 }
 
-const execStart = record<ExecStart>("ExecStartConfig", {
+export const execStart: Reader<ExecStart> = record<ExecStart>("ExecStartConfig", {
   fields: {
     detach: field("Detach", flag),
     tty: field("Tty", flag),
@@ -62,11 +62,6 @@ export function readExecCommand(json: unknown): ExecCommand {
     );
   }
   return command;
-}
-
-/** @throws EngineApiError 400 */
-export function readExecStart(json: unknown): ExecStart {
-  return execStart.read(json, "");
 }
 
 /** The parameters `h` and `w`. @throws EngineApiError 400 */

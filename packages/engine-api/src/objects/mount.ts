@@ -1,12 +1,9 @@
-import type { Mount } from "@waggle/swarm-state";
-import { field, record, type RecordCodec } from "../json/record.ts";
-import { count, flag, optional, text, textMap, word } from "../json/values.ts";
+import type { LogDriver, Mount } from "@waggle/swarm-state";
+import type { Codec } from "../json/codec.ts";
+import { field, record } from "../json/record.ts";
+import { count, flag, invalid, optional, text, textMap, word } from "../json/values.ts";
 
-type BindOptions = NonNullable<Mount["bind"]>;
-type VolumeOptions = NonNullable<Mount["volume"]>;
-type TmpfsOptions = NonNullable<Mount["tmpfs"]>;
-
-export const bindOptions: RecordCodec<BindOptions> = record<BindOptions>("BindOptions", {
+const bindOptions = record<NonNullable<Mount["bind"]>>("BindOptions", {
   fields: {
     propagation: field("Propagation", optional(text)),
     nonRecursive: field("NonRecursive", optional(flag)),
@@ -16,22 +13,21 @@ export const bindOptions: RecordCodec<BindOptions> = record<BindOptions>("BindOp
   },
 });
 
-type VolumeDriver = NonNullable<VolumeOptions["driver"]>;
-
-export const volumeDriver: RecordCodec<VolumeDriver> = record<VolumeDriver>("Driver", {
+/** Of a volume, or of logs. */
+export const driver: Codec<LogDriver> = record("Driver", {
   fields: { name: field("Name", text), options: field("Options", textMap) },
 });
 
-export const volumeOptions: RecordCodec<VolumeOptions> = record<VolumeOptions>("VolumeOptions", {
+const volumeOptions = record<NonNullable<Mount["volume"]>>("VolumeOptions", {
   fields: {
     noCopy: field("NoCopy", optional(flag)),
     labels: field("Labels", optional(textMap)),
     subpath: field("Subpath", optional(text)),
-    driver: field("DriverConfig", optional(volumeDriver)),
+    driver: field("DriverConfig", optional(driver)),
   },
 });
 
-export const tmpfsOptions: RecordCodec<TmpfsOptions> = record<TmpfsOptions>("TmpfsOptions", {
+const tmpfsOptions = record<NonNullable<Mount["tmpfs"]>>("TmpfsOptions", {
   fields: {
     sizeBytes: field("SizeBytes", optional(count)),
     mode: field("Mode", optional(count)),
@@ -39,16 +35,12 @@ export const tmpfsOptions: RecordCodec<TmpfsOptions> = record<TmpfsOptions>("Tmp
   refused: { Options: "only the size and the mode of a tmpfs can be set" },
 });
 
-const mountType = word(["bind", "volume", "tmpfs", "image"], {
-  zero: "bind",
-  unknown: (type) => `invalid MountType: ${JSON.stringify(type)}`,
-  refused: {
-    npipe: "mounts of type npipe are not supported: Linux has no Windows pipes",
-    cluster: "mounts of type cluster are not supported: there are no CSI plugins",
-  },
+const mountType = word(invalid("MountType"), ["bind", "volume", "tmpfs", "image"], "bind", {
+  npipe: "mounts of type npipe are not supported: Linux has no Windows pipes",
+  cluster: "mounts of type cluster are not supported: there are no CSI plugins",
 });
 
-export const mount: RecordCodec<Mount> = record<Mount>("Mount", {
+export const mount: Codec<Mount> = record<Mount>("Mount", {
   fields: {
     type: field("Type", mountType),
     source: field("Source", text),

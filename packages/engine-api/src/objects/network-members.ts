@@ -24,10 +24,7 @@ export function writeNetworkMembers(
     .map(({ node }) => ({ Name: node.id.slice(0, 12), IP: hostOf(node.status.address) }));
   const tasks = members.tasks
     .filter(({ nodeId }) => nodeId === members.nodeId)
-    .map((task) => {
-      const member = { id: task.id, name: taskName(task), address: addressIn(task, network) };
-      return [containerIdOf(task), writeMember(member, network)] as const;
-    });
+    .map((task) => [containerIdOf(task), writeMember(memberOf(task, network), network)] as const);
   const own = members.nodes.find(({ node }) => node.id === members.nodeId);
   const attached = attachedTo(network, own ? [own] : []).map(
     (member) => [member.containerId, writeMember(member, network)] as const,
@@ -80,6 +77,13 @@ export function writeNetworkServices(
   network: Network,
   { services, tasks, nodes }: NetworkMembers,
 ): Pick<NetworkJson, "Services"> {
+  const writeTasks = (members: readonly Member[]) =>
+    members.map(({ id, name, address }) => ({
+      Name: name,
+      EndpointID: id,
+      EndpointIP: address,
+      Info: null,
+    }));
   const shown = services.flatMap(({ service }) => {
     const own = tasks.filter((task) => task.serviceId === service.id);
     const virtual = service.endpoint?.virtualAddresses.find(
@@ -91,26 +95,17 @@ export function writeNetworkServices(
       VIP: virtual?.address ?? "",
       Ports: ports.map((port) => `Target: ${port.targetPort}, Publish: ${port.publishedPort}`),
       LocalLBIndex: 0,
-      Tasks: own.map((task) => ({
-        Name: taskName(task),
-        EndpointID: task.id,
-        EndpointIP: addressIn(task, network),
-        Info: null,
-      })),
+      Tasks: writeTasks(own.map((task) => memberOf(task, network))),
     };
     return [[service.spec.name, entry] as const];
   });
   // As in Docker, the attached containers of all nodes are listed as a service without a name.
-  const attached = attachedTo(network, nodes).map(({ id, name, address }) => ({
-    Name: name,
-    EndpointID: id,
-    EndpointIP: address,
-    Info: null,
-  }));
+  const attached = writeTasks(attachedTo(network, nodes));
   const unnamed = { "": { VIP: "", Ports: [], LocalLBIndex: 0, Tasks: attached } };
   return { Services: { ...Object.fromEntries(shown), ...(attached.length > 0 ? unnamed : {}) } };
 }
 
-function addressIn(task: Task, { id }: Network): string {
-  return task.addresses?.find(({ networkId }) => networkId === id)?.address ?? "";
+function memberOf(task: Task, { id }: Network): Member {
+  const address = task.addresses?.find(({ networkId }) => networkId === id)?.address ?? "";
+  return { id: task.id, name: taskName(task), address };
 }

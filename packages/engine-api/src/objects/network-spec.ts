@@ -1,12 +1,12 @@
 import type { Labels, NetworkSpec } from "@waggle/swarm-state";
 import { EngineApiError, unimplemented } from "../errors.ts";
-import { type Codec, convert } from "../json/codec.ts";
-import { field, record, type RecordCodec } from "../json/record.ts";
-import { flag, list, optional, text, textMap } from "../json/values.ts";
+import type { Reader } from "../json/codec.ts";
+import { field, record } from "../json/record.ts";
+import { flag, list, optional, text, textMap, wrapped } from "../json/values.ts";
 
 type Addressing = NonNullable<NetworkSpec["addressing"]>;
 
-export const ipamConfig: RecordCodec<Addressing> = record<Addressing>("IPAMConfig", {
+const ipamConfig = record<Addressing>("IPAMConfig", {
   fields: {
     subnet: field("Subnet", text),
     range: field("IPRange", optional(text)),
@@ -17,12 +17,7 @@ export const ipamConfig: RecordCodec<Addressing> = record<Addressing>("IPAMConfi
   },
 });
 
-interface Ipam {
-  readonly config: readonly Addressing[];
-}
-
-export const ipam: RecordCodec<Ipam> = record<Ipam>("IPAM", {
-  fields: { config: field("Config", list(ipamConfig)) },
+const ipam = wrapped("IPAM", field("Config", list(ipamConfig)), {
   settled: { Driver: { values: ["", "default"], shows: "default" } },
   refused: { Options: "the managers choose addresses by themselves" },
 });
@@ -30,20 +25,16 @@ export const ipam: RecordCodec<Ipam> = record<Ipam>("IPAM", {
 const MTU_OPTION = "com.docker.network.driver.mtu";
 
 /** Refuses options that would have no effect. */
-const driverOptions: Codec<Labels> = convert<Labels, Labels>(textMap, {
-  read: (options) => {
-    for (const [name, value] of Object.entries(options)) {
-      if (name === "encrypted") checkEncrypted(value);
-      else if (name !== MTU_OPTION) {
-        throw unimplemented(
-          `the network option ${name} is not supported: only encrypted and ${MTU_OPTION} are`,
-        );
-      }
+function checkOptions(options: Labels): void {
+  for (const [name, value] of Object.entries(options)) {
+    if (name === "encrypted") checkEncrypted(value);
+    else if (name !== MTU_OPTION) {
+      throw unimplemented(
+        `the network option ${name} is not supported: only encrypted and ${MTU_OPTION} are`,
+      );
     }
-    return options;
-  },
-  write: (options) => options,
-});
+  }
+}
 
 /** Docker encrypts with any value, also with `false`. Either meaning of such a value would surprise some users. */
 function checkEncrypted(value: string): void {
@@ -81,72 +72,47 @@ function readSubnets(
 }
 
 /** The body of a request to create a network. */
-interface NetworkRequest extends Pick<
-  NetworkSpec,
-  "name" | "labels" | "internal" | "attachable" | "ingress"
-> {
-  readonly enableIpv6: boolean;
-  readonly subnets?: Ipam | undefined;
-  readonly driverName: string;
-  readonly driverOptions: Labels;
-}
-
-export const networkRequest: RecordCodec<NetworkRequest> = record<NetworkRequest>(
-  "NetworkCreateRequest",
-  {
-    fields: {
-      name: field("Name", text),
-      labels: field("Labels", textMap),
-      driverName: field("Driver", text),
-      driverOptions: field("Options", driverOptions),
-      internal: field("Internal", flag),
-      attachable: field("Attachable", flag),
-      ingress: field("Ingress", flag),
-      enableIpv6: field("EnableIPv6", flag),
-      subnets: field("IPAM", optional(ipam)),
-    },
-    settled: {
-      Scope: { values: ["", "swarm"] },
-      EnableIPv4: { values: [true] },
-      // Names are always unique.
-      CheckDuplicate: { values: [true, false] },
-    },
-    refused: {
-      ConfigOnly: "an overlay network needs no configuration on each node",
-      ConfigFrom: "an overlay network needs no configuration on each node",
-    },
+const networkRequest = record("NetworkCreateRequest", {
+  fields: {
+    name: field("Name", text),
+    labels: field("Labels", textMap),
+    driverName: field("Driver", text),
+    options: field("Options", textMap),
+    internal: field("Internal", flag),
+    attachable: field("Attachable", flag),
+    ingress: field("Ingress", flag),
+    enableIpv6: field("EnableIPv6", flag),
+    subnets: field("IPAM", optional(ipam)),
   },
-);
+  settled: {
+    Scope: { values: ["", "swarm"] },
+    EnableIPv4: { values: [true] },
+    // Names are always unique.
+    CheckDuplicate: { values: [true, false] },
+  },
+  refused: {
+    ConfigOnly: "an overlay network needs no configuration on each node",
+    ConfigFrom: "an overlay network needs no configuration on each node",
+  },
+});
 
-export const networkSpec: Codec<NetworkSpec> = convert<NetworkRequest, NetworkSpec>(
-  networkRequest,
-  {
-    read: ({ driverName, driverOptions: options, enableIpv6, subnets, ...rest }) => {
-      if (driverName !== "" && driverName !== "overlay") {
-        throw new EngineApiError(
-          404,
-          `plugin "${driverName}" not found for networks of the swarm: use the driver overlay`,
-        );
-      }
-      return {
-        ...rest,
-        driver: { name: "overlay", options },
-        ...("encrypted" in options && { encrypted: true }),
-        ...(enableIpv6 && { ipv6: true }),
-        ...readSubnets(subnets?.config ?? []),
-      };
-    },
-    write: ({ driver, addressing, ipv6 = false, ipv6Subnet, ...rest }) => ({
+export const networkSpec: Reader<NetworkSpec> = {
+  read: (json, path, ignored) => {
+    const given = networkRequest.read(json, path, ignored);
+    const { driverName, options, enableIpv6, subnets = [], ...rest } = given;
+    checkOptions(options);
+    if (driverName !== "" && driverName !== "overlay") {
+      throw new EngineApiError(
+        404,
+        `plugin "${driverName}" not found for networks of the swarm: use the driver overlay`,
+      );
+    }
+    return {
       ...rest,
-      enableIpv6: ipv6,
-      subnets: {
-        config: [
-          ...(addressing ? [addressing] : []),
-          ...(ipv6Subnet === undefined ? [] : [{ subnet: ipv6Subnet }]),
-        ],
-      },
-      driverName: driver.name,
-      driverOptions: driver.options,
-    }),
+      driver: { name: "overlay", options },
+      ...("encrypted" in options && { encrypted: true }),
+      ...(enableIpv6 && { ipv6: true }),
+      ...readSubnets(subnets),
+    };
   },
-);
+};

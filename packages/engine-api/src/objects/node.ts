@@ -2,27 +2,22 @@ import type { NodeView } from "@waggle/swarm-manager";
 import { conditionsOf, hostnameOf } from "@waggle/swarm-state";
 import type { Availability, NodeDescription, NodeSpec } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
-import { field, record, type RecordCodec, shown } from "../json/record.ts";
-import { text, textMap, word } from "../json/values.ts";
+import { field, record, shown } from "../json/record.ts";
+import { invalid, text, textMap, word } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
 import type { NodeJson, NodeSpecJson } from "../types/objects.ts";
 import { writeTlsInfo } from "./cluster.ts";
-import { writeGenericResources } from "./generic-resource.ts";
+import { writeGenericResources } from "./resources.ts";
 import { writeMeta } from "./meta.ts";
 
-export const availability: Codec<Availability> = word(["active", "pause", "drain"], {
-  unknown: (given) => `invalid Availability: ${JSON.stringify(given)}`,
-});
+export const AVAILABILITIES: readonly Availability[] = ["active", "pause", "drain"];
 
-export const nodeSpec: RecordCodec<NodeSpec, NodeSpecJson> = record("NodeSpec", {
+export const nodeSpec: Codec<NodeSpec, NodeSpecJson> = record("NodeSpec", {
   fields: {
     name: field("Name", text),
     labels: shown("Labels", textMap),
-    role: field(
-      "Role",
-      word(["worker", "manager"], { unknown: (role) => `invalid Role: ${JSON.stringify(role)}` }),
-    ),
-    availability: field("Availability", availability),
+    role: field("Role", word(invalid("Role"), ["worker", "manager"])),
+    availability: field("Availability", word(invalid("Availability"), AVAILABILITIES)),
   },
 });
 

@@ -1,10 +1,7 @@
 import type { Privileges } from "@waggle/swarm-state";
-import { convert } from "../json/codec.ts";
-import { field, record, type RecordCodec, shown } from "../json/record.ts";
-import { flag, optional, text, word } from "../json/values.ts";
-
-type Seccomp = NonNullable<Privileges["seccomp"]>;
-type SeLinux = NonNullable<Privileges["seLinux"]>;
+import { type Codec, convert } from "../json/codec.ts";
+import { field, record, shown } from "../json/record.ts";
+import { flag, invalid, optional, text, word, wrapped } from "../json/values.ts";
 
 /** Docker encodes the profile as base64. */
 const profile = convert(text, {
@@ -12,36 +9,15 @@ const profile = convert(text, {
   write: (json) => Buffer.from(json).toString("base64"),
 });
 
-export const seccompOptions: RecordCodec<Seccomp> = record<Seccomp>("SeccompOpts", {
-  fields: {
-    mode: field(
-      "Mode",
-      word(["default", "unconfined", "custom"], {
-        zero: "default",
-        unknown: (mode) => `invalid Seccomp mode: ${JSON.stringify(mode)}`,
-      }),
-    ),
-    profile: field("Profile", profile),
-  },
+const seccompMode = word(invalid("Seccomp mode"), ["default", "unconfined", "custom"], "default");
+
+const seccompOptions = record("SeccompOpts", {
+  fields: { mode: field("Mode", seccompMode), profile: field("Profile", profile) },
 });
 
-interface AppArmor {
-  readonly mode: NonNullable<Privileges["appArmor"]>;
-}
+const appArmorMode = word(invalid("AppArmor mode"), ["default", "disabled"], "default");
 
-export const appArmorOptions: RecordCodec<AppArmor> = record<AppArmor>("AppArmorOpts", {
-  fields: {
-    mode: field(
-      "Mode",
-      word(["default", "disabled"], {
-        zero: "default",
-        unknown: (mode) => `invalid AppArmor mode: ${JSON.stringify(mode)}`,
-      }),
-    ),
-  },
-});
-
-export const seLinuxContext: RecordCodec<SeLinux> = record<SeLinux>("SELinuxContext", {
+const seLinuxContext = record("SELinuxContext", {
   fields: {
     disable: shown("Disable", flag),
     user: shown("User", text),
@@ -51,14 +27,11 @@ export const seLinuxContext: RecordCodec<SeLinux> = record<SeLinux>("SELinuxCont
   },
 });
 
-export const privileges: RecordCodec<Privileges> = record<Privileges>("Privileges", {
+export const privileges: Codec<Privileges> = record<Privileges>("Privileges", {
   fields: {
     seLinux: field("SELinuxContext", optional(seLinuxContext)),
     seccomp: field("Seccomp", optional(seccompOptions)),
-    appArmor: field(
-      "AppArmor",
-      optional(convert(appArmorOptions, { read: ({ mode }) => mode, write: (mode) => ({ mode }) })),
-    ),
+    appArmor: field("AppArmor", optional(wrapped("AppArmorOpts", field("Mode", appArmorMode)))),
     noNewPrivileges: shown("NoNewPrivileges", {
       read: optional(flag).read,
       write: (isSet) => isSet === true,

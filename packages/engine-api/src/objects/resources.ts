@@ -1,37 +1,51 @@
-import type { ResourceAmounts, TaskSpec } from "@waggle/swarm-state";
-import { field, record, type RecordCodec, shown } from "../json/record.ts";
-import { reservedResources } from "./generic-resource.ts";
-import { count, integer, optional } from "../json/values.ts";
-
-type Limit = Omit<ResourceAmounts, "generic">;
-
-export const limit: RecordCodec<Limit> = record<Limit>("Limit", {
-  fields: {
-    nanoCpus: field("NanoCPUs", integer),
-    memoryBytes: field("MemoryBytes", integer),
-    pids: field("Pids", optional(count)),
-  },
-});
-
-type Reservation = Omit<ResourceAmounts, "pids">;
-
-export const reservation: RecordCodec<Reservation> = record<Reservation>("Resources", {
-  fields: {
-    nanoCpus: field("NanoCPUs", integer),
-    memoryBytes: field("MemoryBytes", integer),
-    generic: field("GenericResources", optional(reservedResources)),
-  },
-});
-
-const NO_SWAP = "use of swap is a setting of the machine";
+import type { GenericResource, TaskSpec } from "@waggle/swarm-state";
+import type { Codec } from "../json/codec.ts";
+import { field, record, shown } from "../json/record.ts";
+import { count, integer, list, optional, text, wrapped } from "../json/values.ts";
+import type { GenericResourceJson } from "../types/common.ts";
 
 /** Resource limits and reservations of a task. */
 export type Resources = Pick<TaskSpec, "limits" | "reservations">;
 
-export const resources: RecordCodec<Resources> = record<Resources>("ResourceRequirements", {
+const discrete = record<Omit<GenericResource, "names">>("DiscreteGenericResource", {
+  fields: { kind: field("Kind", text), count: field("Value", count) },
+});
+
+const generic = wrapped("GenericResource", field("DiscreteResourceSpec", discrete), {
+  refused: { NamedResourceSpec: "reserve a number; the scheduler chooses the units" },
+});
+
+const amounts = {
+  nanoCpus: field("NanoCPUs", integer),
+  memoryBytes: field("MemoryBytes", integer),
+};
+
+const limit = record<Omit<Resources["limits"], "generic">>("Limit", {
+  fields: { ...amounts, pids: field("Pids", optional(count)) },
+});
+
+const reservation = record<Omit<Resources["reservations"], "pids">>("Resources", {
+  fields: { ...amounts, generic: field("GenericResources", optional(list(generic))) },
+});
+
+const NO_SWAP = "use of swap is a setting of the machine";
+
+export const resources: Codec<Resources> = record<Resources>("ResourceRequirements", {
   fields: {
     limits: shown("Limits", limit),
     reservations: shown("Reservations", reservation),
   },
   refused: { SwapBytes: NO_SWAP, MemorySwappiness: NO_SWAP },
 });
+
+/** The units that a node has or a task uses. Docker lists each named unit on its own. */
+export function writeGenericResources(
+  resources: readonly GenericResource[] = [],
+): readonly GenericResourceJson[] | undefined {
+  if (resources.length === 0) return undefined;
+  return resources.flatMap(({ kind, count: value, names }): GenericResourceJson[] =>
+    names === undefined
+      ? [{ DiscreteResourceSpec: { Kind: kind, Value: value } }]
+      : names.map((name) => ({ NamedResourceSpec: { Kind: kind, Value: name } })),
+  );
+}

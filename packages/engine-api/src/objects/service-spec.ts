@@ -1,67 +1,79 @@
-import type {
-  EndpointSpec,
-  NetworkReference,
-  RestartPolicy,
-  ServiceMode,
-  ServiceSpec,
-  TaskSpec,
-  UpdateConfig,
-} from "@waggle/swarm-state";
-import { type Codec, convert } from "../json/codec.ts";
-import { field, record, type RecordCodec, shown } from "../json/record.ts";
-import { list, nullable, optional, text, textMap } from "../json/values.ts";
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import type { RestartPolicy, ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
+import type { Codec } from "../json/codec.ts";
+import { field, record, shown } from "../json/record.ts";
+import {
+  count,
+  duration,
+  fraction,
+  nullable,
+  orHidden,
+  text,
+  textMap,
+  word,
+} from "../json/values.ts";
 import type { StoredServiceSpecJson } from "../types/objects.ts";
 import { endpointSpec } from "./endpoint-spec.ts";
 import { isJob, serviceMode } from "./service-mode.ts";
-import { networkAttachment, taskSpec } from "./task-spec.ts";
-import { serviceUpdateConfig } from "./update-config.ts";
+import { networkAttachments, taskSpec } from "./task-spec.ts";
+
+/** Go omits a zero here, so zero means the default. */
+const monitor: Codec<number> = {
+  read: (json, path) => duration.read(json, path) || DEFAULT_UPDATE_CONFIG.monitorMs,
+  write: orHidden(duration, DEFAULT_UPDATE_CONFIG.monitorMs).write,
+};
+
+const unrecognized = (name: string) => (given: string) => `unrecognized update ${name} ${given}`;
+const action = word(unrecognized("failure action"), ["pause", "continue", "rollback"], "pause");
+
+const updateFields = record<UpdateConfig>("UpdateConfig", {
+  fields: {
+    parallelism: shown("Parallelism", count),
+    delayMs: field("Delay", duration),
+    failureAction: field("FailureAction", action),
+    monitorMs: field("Monitor", monitor),
+    maxFailureRatio: shown("MaxFailureRatio", fraction),
+    order: field("Order", word(unrecognized("order"), ["stop-first", "start-first"], "stop-first")),
+  },
+});
+
+/** The update settings of a service, which may be absent. */
+const updateConfig: Codec<UpdateConfig | undefined> = {
+  read: nullable(updateFields).read,
+  write: (config, style) =>
+    config === undefined && !style.insertDefaults
+      ? undefined
+      : updateFields.write(config ?? DEFAULT_UPDATE_CONFIG, style),
+};
 
 /** A service spec with Docker's structure. */
-interface ServiceFields {
-  readonly name: string;
-  readonly labels: ServiceSpec["labels"];
-  readonly task: TaskSpec;
-  readonly mode: ServiceMode;
-  readonly update: UpdateConfig | undefined;
-  readonly rollback: UpdateConfig | undefined;
-  /** Old clients put the networks here instead of into the task. As in Docker, those of the task come first. */
-  readonly networks: readonly NetworkReference[] | undefined;
-  readonly endpoint: EndpointSpec | undefined;
-}
-
-export const serviceFields: RecordCodec<ServiceFields, StoredServiceSpecJson> = record(
-  "ServiceSpec",
-  {
-    fields: {
-      name: field("Name", text),
-      labels: shown("Labels", textMap),
-      task: shown("TaskTemplate", taskSpec),
-      mode: shown("Mode", serviceMode),
-      update: field("UpdateConfig", serviceUpdateConfig),
-      rollback: field("RollbackConfig", serviceUpdateConfig),
-      networks: field("Networks", optional(list(networkAttachment))),
-      endpoint: field("EndpointSpec", nullable(endpointSpec)),
-    },
+const serviceFields = record("ServiceSpec", {
+  fields: {
+    name: field("Name", text),
+    labels: shown("Labels", textMap),
+    task: shown("TaskTemplate", taskSpec),
+    mode: shown("Mode", serviceMode),
+    update: field("UpdateConfig", updateConfig),
+    rollback: field("RollbackConfig", updateConfig),
+    // Old clients put the networks here instead of into the task. As in Docker, those of the task come first.
+    networks: field("Networks", networkAttachments),
+    endpoint: field("EndpointSpec", nullable(endpointSpec)),
   },
-);
-
-const specOfFields = convert<ServiceFields, ServiceSpec, StoredServiceSpecJson>(serviceFields, {
-  read: ({ networks, task, ...rest }) => {
-    const all = task.networks ?? networks ?? [];
-    const restart = isJob(rest.mode) ? restartOfJob(task.restart) : task.restart;
-    return {
-      ...rest,
-      task: { ...task, restart, ...(all.length === 0 ? {} : { networks: all }) },
-    };
-  },
-  write: (spec) => ({ ...spec, networks: undefined }),
 });
 
 /** The networks of a parsed spec may be names; `network-targets.ts` replaces them by ids. */
 export const serviceSpec: Codec<ServiceSpec, StoredServiceSpecJson> = {
-  read: specOfFields.read,
+  read: (json, path, ignored) => {
+    const { networks, task, ...rest } = serviceFields.read(json, path, ignored);
+    const all = task.networks ?? networks ?? [];
+    const restart = isJob(rest.mode) ? restartOfJob(task.restart) : task.restart;
+    return { ...rest, task: { ...task, restart, ...(all.length > 0 && { networks: all }) } };
+  },
   write: (spec, style) => {
-    const written = specOfFields.write(spec, style);
+    const written = serviceFields.write(
+      { ...spec, networks: undefined },
+      style,
+    ) as StoredServiceSpecJson;
     // Jobs have no update settings, not even by default.
     return isJob(spec.mode)
       ? { ...written, UpdateConfig: undefined, RollbackConfig: undefined }

@@ -1,17 +1,16 @@
-import { DEFAULT_ADDRESS_POOL } from "@waggle/swarm-state";
-import type { AddressPool, Availability, ClusterSpec } from "@waggle/swarm-state";
+import { isDeepStrictEqual } from "node:util";
+import { DEFAULT_ADDRESS_POOL, defaultClusterSpec } from "@waggle/swarm-state";
+import type { ClusterSpec } from "@waggle/swarm-state";
 import { unimplemented } from "../errors.ts";
-import { type Codec, convert } from "../json/codec.ts";
-import { field, record, type RecordCodec } from "../json/record.ts";
-import { count, flag, optional, text, texts, word } from "../json/values.ts";
+import type { Codec, Reader } from "../json/codec.ts";
+import { field, record } from "../json/record.ts";
+import { count, flag, invalid, optional, text, texts, word, wrapped } from "../json/values.ts";
 import type { SwarmInitRequest, SwarmJoinRequest, SwarmRecoveryRequest } from "../ports.ts";
 import { DATA_PATH_PORT } from "./cluster.ts";
-import { DEFAULT_SWARM_SPEC, readOwnRoot, readSwarmSpec, writeSwarmSpec } from "./swarm-spec.ts";
+import { AVAILABILITIES } from "./node.ts";
+import { readOwnRoot, readSwarmSpec, writeSwarmSpec } from "./swarm-spec.ts";
 
-const availability: Codec<Availability> = word(["active", "pause", "drain"], {
-  zero: "active",
-  unknown: (given) => `invalid Availability: ${JSON.stringify(given)}`,
-});
+const DEFAULT_SWARM_SPEC = defaultClusterSpec();
 
 /** The settings of a new swarm. The docker command sends 0 trailing entries if the user sets none. */
 const newSwarmSpec: Codec<ClusterSpec> = {
@@ -28,22 +27,22 @@ const newSwarmSpec: Codec<ClusterSpec> = {
   write: writeSwarmSpec,
 };
 
-interface InitFields extends Omit<SwarmInitRequest, "newCluster"> {
-  readonly spec: ClusterSpec;
-  readonly autolock: boolean;
-  readonly subnets: readonly string[];
-  readonly networkBits: number;
-  readonly port: number;
-}
+const addresses = {
+  listenAddress: field("ListenAddr", text),
+  advertiseAddress: field("AdvertiseAddr", text),
+};
 
-export const initFields: RecordCodec<InitFields> = record<InitFields>("InitRequest", {
+const membership = {
+  ...addresses,
+  dataPathAddress: field("DataPathAddr", optional(text)),
+  availability: field("Availability", word(invalid("Availability"), AVAILABILITIES, "active")),
+};
+
+const initFields = record("InitRequest", {
   fields: {
-    listenAddress: field("ListenAddr", text),
-    advertiseAddress: field("AdvertiseAddr", text),
-    dataPathAddress: field("DataPathAddr", optional(text)),
-    availability: field("Availability", availability),
+    ...membership,
     forceNewCluster: field("ForceNewCluster", flag),
-    spec: field("Spec", newSwarmSpec),
+    settings: field("Spec", newSwarmSpec),
     autolock: field("AutoLockManagers", flag),
     subnets: field("DefaultAddrPool", texts),
     networkBits: field("SubnetSize", count),
@@ -51,73 +50,35 @@ export const initFields: RecordCodec<InitFields> = record<InitFields>("InitReque
   },
 });
 
-export const initRequest: Codec<SwarmInitRequest> = convert<InitFields, SwarmInitRequest>(
-  initFields,
-  {
-    read: ({ spec, autolock, subnets, networkBits, port, ...rest }) => {
-      const newCluster = newClusterOf(
-        autolock ? { ...spec, autolock } : spec,
-        port || DATA_PATH_PORT,
-        {
-          subnets: subnets.length === 0 ? DEFAULT_ADDRESS_POOL.subnets : subnets,
-          networkBits: networkBits || DEFAULT_ADDRESS_POOL.networkBits,
-        },
-      );
-      return newCluster === undefined ? rest : { ...rest, newCluster };
-    },
-    write: ({ newCluster = {}, ...rest }) => ({
-      ...rest,
-      ...(newCluster.addressPool ?? DEFAULT_ADDRESS_POOL),
-      port: newCluster.dataPathPort ?? 0,
-      spec: newCluster.spec ?? DEFAULT_SWARM_SPEC,
-      autolock: newCluster.spec?.autolock ?? false,
-    }),
+/** `newCluster` has only settings that differ from the defaults. */
+export const initRequest: Reader<SwarmInitRequest> = {
+  read: (json, path) => {
+    const { settings, autolock, subnets, networkBits, port, ...rest } = initFields.read(json, path);
+    const spec = autolock ? { ...settings, autolock } : settings;
+    const addressPool = {
+      subnets: subnets.length === 0 ? DEFAULT_ADDRESS_POOL.subnets : subnets,
+      networkBits: networkBits || DEFAULT_ADDRESS_POOL.networkBits,
+    };
+    const newCluster = {
+      ...(!isDeepStrictEqual(spec, DEFAULT_SWARM_SPEC) && { spec }),
+      ...(port !== 0 && port !== DATA_PATH_PORT && { dataPathPort: port }),
+      ...(!isDeepStrictEqual(addressPool, DEFAULT_ADDRESS_POOL) && { addressPool }),
+    };
+    return Object.keys(newCluster).length === 0 ? rest : { ...rest, newCluster };
   },
-);
+};
 
-/** Returns only settings that differ from the defaults. */
-function newClusterOf(
-  spec: ClusterSpec,
-  dataPathPort: number,
-  addressPool: AddressPool,
-): SwarmInitRequest["newCluster"] {
-  const differs = (value: unknown, usual: unknown): boolean =>
-    JSON.stringify(value) !== JSON.stringify(usual);
-  const settings = {
-    ...(differs(spec, DEFAULT_SWARM_SPEC) ? { spec } : {}),
-    ...(dataPathPort === DATA_PATH_PORT ? {} : { dataPathPort }),
-    ...(differs(addressPool, DEFAULT_ADDRESS_POOL) ? { addressPool } : {}),
-  };
-  return Object.keys(settings).length === 0 ? undefined : settings;
-}
+export const recoveryRequest: Reader<SwarmRecoveryRequest> = record("RecoveryRequest", {
+  fields: { ...addresses, dryRun: field("DryRun", flag) },
+  isStrict: true,
+});
 
-export const recoveryRequest: RecordCodec<SwarmRecoveryRequest> = record<SwarmRecoveryRequest>(
-  "RecoveryRequest",
-  {
-    fields: {
-      listenAddress: field("ListenAddr", text),
-      advertiseAddress: field("AdvertiseAddr", text),
-      dryRun: field("DryRun", flag),
-    },
-    isStrict: true,
-  },
-);
-
-export const joinRequest: RecordCodec<SwarmJoinRequest> = record<SwarmJoinRequest>("JoinRequest", {
+export const joinRequest: Reader<SwarmJoinRequest> = record("JoinRequest", {
   fields: {
-    listenAddress: field("ListenAddr", text),
-    advertiseAddress: field("AdvertiseAddr", text),
-    dataPathAddress: field("DataPathAddr", optional(text)),
+    ...membership,
     remoteAddresses: field("RemoteAddrs", texts),
     joinToken: field("JoinToken", text),
-    availability: field("Availability", availability),
   },
 });
 
-interface UnlockRequest {
-  readonly unlockKey: string;
-}
-
-export const unlockRequest: RecordCodec<UnlockRequest> = record<UnlockRequest>("UnlockRequest", {
-  fields: { unlockKey: field("UnlockKey", text) },
-});
+export const unlockRequest: Reader<string> = wrapped("UnlockRequest", field("UnlockKey", text));

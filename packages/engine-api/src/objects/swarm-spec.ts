@@ -3,10 +3,11 @@ import {
   DEFAULT_NODE_CERTIFICATE_MS,
   DEFAULT_NODE_DOWN_MS,
   DEFAULT_NODE_RESTART_MS,
+  DEFAULT_TASK_HISTORY_LIMIT,
 } from "@waggle/swarm-state";
-import type { ClusterSpec, Labels } from "@waggle/swarm-state";
+import type { ClusterSpec } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
-import { field, record, type RecordCodec, shown } from "../json/record.ts";
+import { field, record, shown } from "../json/record.ts";
 import {
   count,
   duration,
@@ -16,6 +17,7 @@ import {
   optional,
   text,
   textMap,
+  wrapped,
 } from "../json/values.ts";
 import type { SwarmSpecJson } from "../types/swarm.ts";
 
@@ -23,21 +25,12 @@ import type { SwarmSpecJson } from "../types/swarm.ts";
 const DOWN_AFTER_HEARTBEATS = 0.5;
 const FIXED_TICKS = "the timeouts of Raft are fixed";
 
-interface Orchestration {
-  readonly historyLimit: number | undefined;
-}
-
-export const orchestrationConfig: RecordCodec<Orchestration> = record<Orchestration>(
+const orchestration = wrapped(
   "OrchestrationConfig",
-  { fields: { historyLimit: shown("TaskHistoryRetentionLimit", nullable(integer)) } },
+  shown("TaskHistoryRetentionLimit", nullable(integer)),
 );
 
-interface RaftConfig {
-  readonly snapshotInterval: number | undefined;
-  readonly trailingEntries: number | undefined;
-}
-
-export const raftConfig: RecordCodec<RaftConfig> = record<RaftConfig>("RaftConfig", {
+const raftConfig = record("RaftConfig", {
   fields: {
     snapshotInterval: shown("SnapshotInterval", optional(count)),
     trailingEntries: shown("LogEntriesForSlowFollowers", nullable(count)),
@@ -49,30 +42,15 @@ export const raftConfig: RecordCodec<RaftConfig> = record<RaftConfig>("RaftConfi
   },
 });
 
-interface DispatcherConfig {
-  readonly heartbeatMs: number;
-  readonly restartMs: number;
-}
-
-export const dispatcherConfig: RecordCodec<DispatcherConfig> = record<DispatcherConfig>(
-  "DispatcherConfig",
-  {
-    fields: {
-      heartbeatMs: field("HeartbeatPeriod", duration),
-      // Not in Docker's API. Its clients leave it out, which keeps the value.
-      restartMs: field("RestartPeriod", duration),
-    },
+const dispatcherConfig = record("DispatcherConfig", {
+  fields: {
+    heartbeatMs: field("HeartbeatPeriod", duration),
+    // Not in Docker's API. Its clients leave it out, which keeps the value.
+    restartMs: field("RestartPeriod", duration),
   },
-);
+});
 
-interface CaConfig {
-  readonly expiryMs: number;
-  readonly forceRotate: number;
-  readonly certificate: string;
-  readonly key: string;
-}
-
-export const caConfig: RecordCodec<CaConfig> = record<CaConfig>("CAConfig", {
+const caConfig = record("CAConfig", {
   fields: {
     expiryMs: field("NodeCertExpiry", duration),
     forceRotate: field("ForceRotate", count),
@@ -84,41 +62,25 @@ export const caConfig: RecordCodec<CaConfig> = record<CaConfig>("CAConfig", {
   },
 });
 
-export const taskDefaults: RecordCodec<object> = record<object>("TaskDefaults", {
+const taskDefaults = record<object>("TaskDefaults", {
   fields: {},
   refused: { LogDriver: "services name their log driver themselves" },
 });
 
-interface Encryption {
-  readonly autolock: boolean;
-}
-
-export const encryptionConfig: RecordCodec<Encryption> = record<Encryption>("EncryptionConfig", {
-  fields: { autolock: shown("AutoLockManagers", flag) },
-});
-
 /** The settings of a swarm with Docker's structure. */
-interface SwarmFields {
-  readonly name: string;
-  readonly labels: Labels;
-  readonly orchestration: Orchestration;
-  readonly raft: RaftConfig;
-  readonly dispatcher: DispatcherConfig;
-  readonly certificates: CaConfig;
-  readonly taskDefaults: object;
-  readonly encryption: Encryption;
-}
-
-export const swarmFields: RecordCodec<SwarmFields, SwarmSpecJson> = record("SwarmSpec", {
+const swarmFields = record("SwarmSpec", {
   fields: {
     name: field("Name", text),
     labels: shown("Labels", textMap),
-    orchestration: shown("Orchestration", orchestrationConfig),
+    historyLimit: shown("Orchestration", orchestration),
     raft: shown("Raft", raftConfig),
     dispatcher: shown("Dispatcher", dispatcherConfig),
     certificates: shown("CAConfig", caConfig),
     taskDefaults: shown("TaskDefaults", taskDefaults),
-    encryption: shown("EncryptionConfig", encryptionConfig),
+    autolock: shown(
+      "EncryptionConfig",
+      wrapped("EncryptionConfig", shown("AutoLockManagers", flag)),
+    ),
   },
 });
 
@@ -128,8 +90,10 @@ export const swarmFields: RecordCodec<SwarmFields, SwarmSpecJson> = record("Swar
  * @throws EngineApiError 400, 501
  */
 export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
-  const { name, labels, orchestration, raft, dispatcher, certificates, encryption } =
-    swarmFields.read(json, "");
+  const { name, labels, historyLimit, raft, dispatcher, certificates, autolock } = swarmFields.read(
+    json,
+    "",
+  );
   if (name !== "" && name !== "default") {
     throw new EngineApiError(400, 'swarm spec must be named "default"');
   }
@@ -143,13 +107,13 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
   return {
     name: "default",
     labels,
-    taskHistoryLimit: orchestration.historyLimit ?? DEFAULT_SWARM_SPEC.taskHistoryLimit,
+    taskHistoryLimit: historyLimit ?? DEFAULT_TASK_HISTORY_LIMIT,
     raftSnapshotIntervalEntries: raft.snapshotInterval ?? before.raftSnapshotIntervalEntries,
     raftTrailingEntries: raft.trailingEntries ?? before.raftTrailingEntries,
     // Defaults are left out, because managers of earlier releases do not know these fields.
     ...(nodeCertificateMs === DEFAULT_NODE_CERTIFICATE_MS ? {} : { nodeCertificateMs }),
     ...(forceRotate === undefined ? {} : { forceRotate }),
-    ...(encryption.autolock ? { autolock: true } : {}),
+    ...(autolock ? { autolock: true } : {}),
     ...(nodeDownMs === DEFAULT_NODE_DOWN_MS ? {} : { nodeDownMs }),
     ...(nodeRestartMs === DEFAULT_NODE_RESTART_MS ? {} : { nodeRestartMs }),
   };
@@ -171,7 +135,7 @@ export function writeSwarmSpec(spec: ClusterSpec): SwarmSpecJson {
     {
       name: spec.name,
       labels: spec.labels,
-      orchestration: { historyLimit: spec.taskHistoryLimit },
+      historyLimit: spec.taskHistoryLimit,
       raft: {
         snapshotInterval: spec.raftSnapshotIntervalEntries,
         trailingEntries: spec.raftTrailingEntries,
@@ -187,17 +151,8 @@ export function writeSwarmSpec(spec: ClusterSpec): SwarmSpecJson {
         key: "",
       },
       taskDefaults: {},
-      encryption: { autolock: spec.autolock ?? false },
+      autolock: spec.autolock ?? false,
     },
     { insertDefaults: false },
-  );
+  ) as SwarmSpecJson;
 }
-
-/** The settings of a new swarm. */
-export const DEFAULT_SWARM_SPEC: ClusterSpec = {
-  name: "default",
-  labels: {},
-  taskHistoryLimit: 5,
-  raftSnapshotIntervalEntries: 10_000,
-  raftTrailingEntries: 500,
-};

@@ -1,34 +1,73 @@
-import type {
-  LogDriver,
-  NetworkReference,
-  Placement,
-  RestartPolicy,
-  TaskSpec,
-} from "@waggle/swarm-state";
+import { DEFAULT_RESTART_POLICY } from "@waggle/swarm-state";
+import type { NetworkReference, TaskSpec } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { type Codec, convert, isAbsent } from "../json/codec.ts";
-import { field, record, type RecordCodec, shown } from "../json/record.ts";
-import { count, list, optional, text, textMap, texts } from "../json/values.ts";
+import { field, record, shown } from "../json/record.ts";
+import {
+  count,
+  duration,
+  invalid,
+  list,
+  optional,
+  orElse,
+  orHidden,
+  text,
+  textMap,
+  texts,
+  word,
+  wrapped,
+} from "../json/values.ts";
 import type { TaskSpecJson } from "../types/service-spec.ts";
 import { containerSpec, type PlainContainerSpec } from "./container-spec.ts";
-import { placement } from "./placement.ts";
-import { type Resources, resources } from "./resources.ts";
-import { taskRestartPolicy } from "./restart-policy.ts";
+import { driver } from "./mount.ts";
+import { resources } from "./resources.ts";
 
-export const networkAttachment: RecordCodec<NetworkReference> = record<NetworkReference>(
-  "NetworkAttachmentConfig",
-  {
-    fields: {
-      networkId: field("Target", text),
-      aliases: field("Aliases", texts),
-      driverOptions: field("DriverOpts", optional(textMap)),
-    },
-  },
+export const networkAttachments: Codec<readonly NetworkReference[] | undefined> = optional(
+  list(
+    record<NetworkReference>("NetworkAttachmentConfig", {
+      fields: {
+        networkId: field("Target", text),
+        aliases: field("Aliases", texts),
+        driverOptions: field("DriverOpts", optional(textMap)),
+      },
+    }),
+  ),
 );
 
-export const logDriver: RecordCodec<LogDriver> = record<LogDriver>("Driver", {
-  fields: { name: field("Name", text), options: field("Options", textMap) },
+const spreadOver = wrapped("SpreadOver", field("SpreadDescriptor", text));
+
+const platform = record("Platform", {
+  fields: { architecture: field("Architecture", text), os: field("OS", text) },
 });
+
+const placement = record<TaskSpec["placement"]>("Placement", {
+  fields: {
+    constraints: field("Constraints", texts),
+    spread: field("Preferences", list(wrapped("PlacementPreference", shown("Spread", spreadOver)))),
+    maxReplicasPerNode: field("MaxReplicas", count),
+    platforms: field("Platforms", list(platform)),
+  },
+});
+
+const condition = word(invalid("RestartCondition"), ["none", "on-failure", "any"], "any");
+
+const restartFields = record<TaskSpec["restart"], object>("RestartPolicy", {
+  fields: {
+    condition: field("Condition", condition),
+    delayMs: shown("Delay", orElse(duration, DEFAULT_RESTART_POLICY.delayMs)),
+    maxAttempts: shown("MaxAttempts", count),
+    windowMs: field("Window", duration),
+  },
+});
+
+/** Docker shows a window of 0 only if the client sent it. Here it is shown where it counts: with a limit of attempts. */
+const restartPolicy: Codec<TaskSpec["restart"]> = {
+  read: (json, path, ignored) => restartFields.read(json, path, ignored),
+  write: (policy, style) => ({
+    ...(policy.maxAttempts > 0 && { Window: 0 }),
+    ...restartFields.write(policy, style),
+  }),
+};
 
 const requiredContainerSpec: Codec<PlainContainerSpec> = {
   read: (json, path, ignored) => {
@@ -39,24 +78,14 @@ const requiredContainerSpec: Codec<PlainContainerSpec> = {
 };
 
 /** A task spec with Docker's structure. */
-interface TaskTemplate {
-  readonly container: PlainContainerSpec;
-  readonly resources: Resources;
-  readonly restart: RestartPolicy;
-  readonly placement: Placement;
-  readonly networks: readonly NetworkReference[] | undefined;
-  readonly logDriver: LogDriver | undefined;
-  readonly forceUpdate: number;
-}
-
-export const taskTemplate: RecordCodec<TaskTemplate, TaskSpecJson> = record("TaskSpec", {
+const taskTemplate = record("TaskSpec", {
   fields: {
     container: shown("ContainerSpec", requiredContainerSpec),
     resources: shown("Resources", resources),
-    restart: field("RestartPolicy", taskRestartPolicy),
+    restart: field("RestartPolicy", orHidden(restartPolicy, DEFAULT_RESTART_POLICY)),
     placement: shown("Placement", placement),
-    networks: field("Networks", optional(list(networkAttachment))),
-    logDriver: field("LogDriver", optional(logDriver)),
+    networks: field("Networks", networkAttachments),
+    logDriver: field("LogDriver", optional(driver)),
     forceUpdate: shown("ForceUpdate", count),
   },
   settled: { Runtime: { values: ["", "container"], shows: "container" } },
@@ -67,18 +96,18 @@ export const taskTemplate: RecordCodec<TaskTemplate, TaskSpecJson> = record("Tas
 });
 
 /** The networks of a parsed spec may be names; `network-targets.ts` replaces them by ids. */
-export const taskSpec: Codec<TaskSpec, TaskSpecJson> = convert<
-  TaskTemplate,
-  TaskSpec,
-  TaskSpecJson
->(taskTemplate, {
-  read: ({ resources: { limits, reservations }, ...rest }) => ({ ...rest, limits, reservations }),
+export const taskSpec = convert(taskTemplate, {
+  read: ({ resources: { limits, reservations }, ...rest }): TaskSpec => ({
+    ...rest,
+    limits,
+    reservations,
+  }),
   write: ({ limits, reservations, ...rest }) => ({
     ...rest,
     resources: { limits, reservations },
     networks: networksOf(rest),
   }),
-});
+}) as Codec<TaskSpec, TaskSpecJson>;
 
 /** Docker lists predefined networks such as `host` together with the others. */
 function networksOf({

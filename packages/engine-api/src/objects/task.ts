@@ -5,7 +5,7 @@ import { visibleText } from "../json/visible-text.ts";
 import type { TaskJson } from "../types/objects.ts";
 import type { TaskSpecJson } from "../types/service-spec.ts";
 import { portConfig } from "./endpoint-spec.ts";
-import { writeGenericResources } from "./generic-resource.ts";
+import { writeGenericResources } from "./resources.ts";
 import { writeMeta } from "./meta.ts";
 import { type NetworksById, writeAddresses, writeNetworkObject } from "./network.ts";
 import { taskSpec } from "./task-spec.ts";

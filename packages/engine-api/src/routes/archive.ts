@@ -3,7 +3,7 @@ import type { Task, TaskAccess } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { empty, type Exchange, type Reply } from "../http/exchange.ts";
 import { booleanParameter } from "../http/query.ts";
-import { createStreamWriter } from "../http/stream-writer.ts";
+import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
 import { toTime } from "../json/times.ts";
 import { ARCHIVE_HELD_BYTES } from "../limits.ts";
 import type { Router } from "./router.ts";
@@ -59,10 +59,7 @@ async function write(exchange: Exchange, task: Task): Promise<Reply> {
 
 /** The access ends when the client disconnects. */
 function open({ ports, response }: Exchange, task: Task): Promise<TaskAccess> {
-  const closed = new AbortController();
-  if (response.destroyed) closed.abort();
-  response.once("close", () => closed.abort());
-  return accessTask(ports, task, closed.signal);
+  return accessTask(ports, task, signalOf(response));
 }
 
 async function setStatHeader(exchange: Exchange, access: TaskAccess): Promise<void> {

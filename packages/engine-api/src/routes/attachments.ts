@@ -1,6 +1,5 @@
-import { askEngine } from "../engine/ask-engine.ts";
-import { passBack } from "../engine/pass-on.ts";
-import { passOnChanged } from "../engine/pass-on-changed.ts";
+import { askForJson } from "../engine/ask-engine.ts";
+import { passBack, passOnChanged } from "../engine/pass-on.ts";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import { parseJson, readBytes } from "../http/body.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
@@ -10,6 +9,7 @@ import { CONTAINER_NETWORKS_MAX } from "../limits.ts";
 import type { EnginePorts, PreparedEndpoint, WantedEndpoint } from "../ports.ts";
 import { ENGINE_NETWORK_PREFIX, findNamedNodeNetwork, swarmNetworkIdOf } from "./node-networks.ts";
 import { passOnRoute, requireEngine } from "./pass-on-route.ts";
+import type { Router } from "./router.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -25,10 +25,20 @@ const ENGINE_MODES = /^(|default|bridge|host|none|container:.*)$/;
 const HOSTNAME = /^(?=.{1,64}$)[\w-]{1,63}(\.[\w-]{1,63})*$/;
 
 /**
+ * Containers belong to the node's Docker Engine. Only requests that may name a network of the swarm are handled here: the
+ * Engine knows these networks by other names.
+ */
+export function addContainerRoutes(router: Router): void {
+  router.on("POST", "/containers/create", createContainer);
+  router.on("POST", "/networks/:id/connect", connectContainer);
+  router.on("POST", "/networks/:id/disconnect", disconnectContainer);
+}
+
+/**
  * Creates a container. For each network of the swarm, the Engine gets the name of its own network, and an address from the
  * managers. Other requests are forwarded unchanged.
  */
-export async function createContainer(exchange: Exchange): Promise<Reply> {
+async function createContainer(exchange: Exchange): Promise<Reply> {
   const engine = requireEngine(exchange.ports);
   const bytes = await readBytes(exchange.request);
   const body = fieldsOf(parseJson(exchange.request, bytes));
@@ -49,7 +59,7 @@ export async function createContainer(exchange: Exchange): Promise<Reply> {
 }
 
 /** `docker network connect`. */
-export async function connectContainer(exchange: Exchange): Promise<Reply> {
+async function connectContainer(exchange: Exchange): Promise<Reply> {
   const engine = requireEngine(exchange.ports);
   const bytes = await readBytes(exchange.request);
   const body = fieldsOf(parseJson(exchange.request, bytes));
@@ -72,7 +82,7 @@ export async function connectContainer(exchange: Exchange): Promise<Reply> {
 /** Has no fields if the Engine does not have the container. */
 async function inspect({ ports }: Exchange, container: unknown): Promise<Fields> {
   const path = `/containers/${encodeURIComponent(String(container))}/json`;
-  return fieldsOf(JSON.parse((await askEngine(ports, { path }))?.text ?? "{}"));
+  return fieldsOf(await askForJson(ports, path));
 }
 
 /** A task has only the addresses of its service's networks. Any other would count as free, and be given out twice. */
@@ -113,7 +123,7 @@ export async function startContainer(exchange: Exchange): Promise<Reply> {
 }
 
 /** `docker network disconnect`. It needs no manager: the address is freed as soon as one answers. */
-export async function disconnectContainer(exchange: Exchange): Promise<Reply> {
+async function disconnectContainer(exchange: Exchange): Promise<Reply> {
   const { ports, request, response, params } = exchange;
   const engine = requireEngine(ports);
   const attachments = ports.attachments?.();

@@ -3,29 +3,27 @@ import { readJson } from "../http/body.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { createStreamWriter } from "../http/stream-writer.ts";
-import { field, record } from "../json/record.ts";
+import { field } from "../json/record.ts";
 import { toTime } from "../json/times.ts";
-import { text } from "../json/values.ts";
+import { text, wrapped } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import { AVAILABILITIES } from "../objects/node.ts";
 import type { RestoreJson } from "../types/swarm.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 
-const AVAILABILITIES = ["active", "pause", "drain"] as const;
-
-const backupRequest = record<{ readonly key: string }>("BackupRequest", {
-  fields: { key: field("Key", text) },
-});
+const backupRequest = wrapped("BackupRequest", field("Key", text));
 
 /** Not part of Docker's API. */
 export function addBackupRoutes(router: Router): void {
   router.on("POST", "/swarm/backup", backup);
-  router.on("POST", "/swarm/restore", restore);
+  const known = ["listenAddr", "advertiseAddr", "availability", "withoutNodes", "dryRun"];
+  router.onStrict("/swarm/restore", known, restore);
 }
 
 async function backup({ ports, request, response }: Exchange): Promise<Reply> {
-  const { key } = backupRequest.read(await readJson(request), "");
+  const key = backupRequest.read(await readJson(request), "");
   requireControl(ports);
   if (ports.swarm.backup === undefined) throw unimplemented("this node cannot make backups");
   const chunks = await ports.swarm.backup(key);

@@ -3,6 +3,12 @@ import { completeControlApi } from "../complete-control-api.ts";
 import { EngineApiError, toApiError } from "../errors.ts";
 import type { EnginePorts } from "../ports.ts";
 
+const NO_MEMBER =
+  'Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again.';
+const NO_MANAGER =
+  "Worker nodes can't be used to view or modify cluster state. Please run this command on a manager node or promote" +
+  " the current node to a manager.";
+
 /** The swarm's control API with all methods. `undefined` if this node is not a manager. */
 export function controlOf(ports: EnginePorts): FullControlApi | undefined {
   const control = ports.control();
@@ -19,21 +25,8 @@ export function requireControl(ports: EnginePorts, status = 503): FullControlApi
   if (control !== undefined) return control;
   const { state, error } = ports.swarm.status();
   if (state === "locked") throw new EngineApiError(503, error);
-  const why = state === "error" ? error : reason(state);
+  const why = state === "error" ? error : state === "inactive" ? NO_MEMBER : NO_MANAGER;
   throw new EngineApiError(status, `This node is not a swarm manager. ${why}`);
-}
-
-function reason(state: string): string {
-  if (state === "inactive") {
-    return (
-      'Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try' +
-      " again."
-    );
-  }
-  return (
-    "Worker nodes can't be used to view or modify cluster state. Please run this command on a manager node or promote" +
-    " the current node to a manager."
-  );
 }
 
 /**

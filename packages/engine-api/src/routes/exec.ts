@@ -4,9 +4,9 @@ import { EngineApiError } from "../errors.ts";
 import { type ExecInstance, ExecTable } from "../exec/exec-table.ts";
 import { runAttached, runDetached } from "../exec/run-exec.ts";
 import { collectJson, parseJson, readBytes, readJson } from "../http/body.ts";
-import { empty, type Exchange, json, type Reply, type Route } from "../http/exchange.ts";
+import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { findNetworksOf } from "../lookup.ts";
-import { readExecCommand, readExecStart, readTerminalSize } from "../objects/exec.ts";
+import { execStart, readExecCommand, readTerminalSize } from "../objects/exec.ts";
 import { writeTask } from "../objects/task.ts";
 import type { ExecJson } from "../types/objects.ts";
 import { requireControl } from "./control.ts";
@@ -14,35 +14,23 @@ import { passOnRoute } from "./pass-on-route.ts";
 import type { Router } from "./router.ts";
 import { taskRoute } from "./task-target.ts";
 
+type ExecRoute = (exchange: Exchange, instance: ExecInstance) => Promise<Reply> | Reply;
+
 /** `docker exec` into tasks on any node. Requests for other containers go to the node's Docker Engine. */
 export function addExecRoutes(router: Router): void {
   const table = new ExecTable();
-  const execRoute =
-    (route: (exchange: Exchange, instance: ExecInstance) => Promise<Reply> | Reply): Route =>
-    (exchange) => {
+  const onExec = (method: "GET" | "POST", action: string, route: ExecRoute): void =>
+    router.on(method, `/exec/:id/${action}`, (exchange) => {
       const instance = table.get(exchange.params["id"] ?? "");
       return instance === undefined ? passOnRoute(exchange) : route(exchange, instance);
-    };
+    });
+  const create = async ({ request }: Exchange, task: Task): Promise<Reply> =>
+    json({ Id: table.add(task, readExecCommand(await readJson(request))).id }, 201);
   router.on("GET", "/containers/:id/json", taskRoute(inspectTask));
-  router.on(
-    "POST",
-    "/containers/:id/exec",
-    taskRoute(async ({ request }, task) => {
-      const { id } = table.add(task, readExecCommand(await readJson(request)));
-      return json({ Id: id }, 201);
-    }),
-  );
-  router.on(
-    "POST",
-    "/exec/:id/start",
-    execRoute((exchange, instance) => start(exchange, table, instance)),
-  );
-  router.on("POST", "/exec/:id/resize", execRoute(resize));
-  router.on(
-    "GET",
-    "/exec/:id/json",
-    execRoute((_exchange, instance) => json(writeExec(instance))),
-  );
+  router.on("POST", "/containers/:id/exec", taskRoute(create));
+  onExec("POST", "start", (exchange, instance) => start(exchange, table, instance));
+  onExec("POST", "resize", resize);
+  onExec("GET", "json", (_exchange, instance) => json(writeExec(instance)));
 }
 
 /**
@@ -70,7 +58,7 @@ async function start(exchange: Exchange, table: ExecTable, instance: ExecInstanc
   const body = await (upgrade === undefined
     ? readBytes(request)
     : collectJson(readUpgradeBody(request, upgrade)));
-  const options = readExecStart(parseJson(request, body));
+  const options = execStart.read(parseJson(request, body), "");
   if (instance.state !== "created") {
     throw new EngineApiError(409, `exec command ${instance.id} was already started`);
   }

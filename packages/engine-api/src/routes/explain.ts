@@ -15,15 +15,7 @@ import type { Router } from "./router.ts";
 import { resolveSpec } from "./services.ts";
 import { tasksOfReplica } from "./task-target.ts";
 
-interface PlanRequest {
-  readonly action: string;
-  readonly service: string;
-  readonly node: string;
-  readonly replicas: number | undefined;
-  readonly spec: ServiceSpec | undefined;
-}
-
-const planRequest = record<PlanRequest>("PlanRequest", {
+const planRequest = record("PlanRequest", {
   fields: {
     action: field("Action", text),
     service: field("Service", text),
@@ -32,6 +24,8 @@ const planRequest = record<PlanRequest>("PlanRequest", {
     spec: field("Spec", nullable(serviceSpec)),
   },
 });
+
+type PlanRequest = ReturnType<typeof planRequest.read>;
 
 /** The fields that each action needs. It accepts no others. */
 const ACTIONS: ReadonlyMap<string, string> = new Map([

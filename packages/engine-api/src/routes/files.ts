@@ -1,93 +1,64 @@
-import type { FullControlApi, ObjectSelection } from "@waggle/swarm-manager";
-import type { Config, FileContent, Secret } from "@waggle/swarm-state";
+import type { ObjectSelection } from "@waggle/swarm-manager";
+import type { Config, Secret } from "@waggle/swarm-state";
 import { type Filters, objectSelection, parseFilters } from "../filters.ts";
 import { readJson } from "../http/body.ts";
-import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
+import { empty, type Exchange, json, listOf } from "../http/exchange.ts";
 import { versionParameter } from "../http/query.ts";
-import type { RecordCodec } from "../json/record.ts";
 import { findId } from "../lookup.ts";
-import { configSpec, secretSpec } from "../objects/file-spec.ts";
+import { fileSpecs } from "../objects/file-spec.ts";
 import { writeMeta } from "../objects/meta.ts";
-import type { FileJson, FileSpecJson } from "../types/objects.ts";
+import type { FileJson } from "../types/objects.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 
 const filterKeys = ["id", "name", "names", "label"] as const;
 
-interface FileUpdate {
-  readonly id: string;
-  readonly version: number;
-  readonly spec: FileContent;
-}
-
-/** The differences between secrets and configs. */
-interface FileKind {
-  readonly kind: "secret" | "config";
-  readonly spec: RecordCodec<FileContent, FileSpecJson>;
-  readonly list: (
-    control: FullControlApi,
-    selection: ObjectSelection,
-  ) => Promise<readonly (Secret | Config)[]>;
-  readonly get: (control: FullControlApi, id: string) => Promise<Secret | Config>;
-  readonly create: (control: FullControlApi, spec: FileContent) => Promise<Secret | Config>;
-  readonly update: (control: FullControlApi, update: FileUpdate) => Promise<unknown>;
-  readonly remove: (control: FullControlApi, id: string) => Promise<void>;
-}
-
-const secrets: FileKind = {
-  kind: "secret",
-  spec: secretSpec,
-  list: (control, selection) => control.listSecrets(selection),
-  get: (control, id) => control.getSecret(id),
-  create: (control, spec) => control.createSecret({ spec }),
-  update: (control, update) => control.updateSecret(update),
-  remove: (control, id) => control.removeSecret({ id }),
-};
-
-const configs: FileKind = {
-  kind: "config",
-  spec: configSpec,
-  list: (control, selection) => control.listConfigs(selection),
-  get: (control, id) => control.getConfig(id),
-  create: (control, spec) => control.createConfig({ spec }),
-  update: (control, update) => control.updateConfig(update),
-  remove: (control, id) => control.removeConfig({ id }),
-};
-
 /** Routes of secrets and configs. */
 export function addFileRoutes(router: Router): void {
-  for (const files of [secrets, configs]) {
-    const path = `/${files.kind}s`;
-    router.on("GET", path, (exchange) => list(files, exchange));
-    router.on("POST", `${path}/create`, (exchange) => create(files, exchange));
-    router.on("GET", `${path}/:id`, async (exchange) =>
-      json(write(files, await find(files, exchange))),
+  addRoutes(router, "secret", "Secret");
+  addRoutes(router, "config", "Config");
+}
+
+/** @param noun - The kind in the names of the control API's methods. */
+function addRoutes(router: Router, kind: "secret" | "config", noun: "Secret" | "Config"): void {
+  const path = `/${kind}s`;
+  const codec = fileSpecs[kind];
+  const write = (file: Secret | Config): FileJson => ({
+    ...writeMeta(file),
+    Spec: codec.write(file.spec, { insertDefaults: false }),
+  });
+  const idOf = ({ ports, params }: Exchange): Promise<string> =>
+    findId(requireControl(ports), kind, params["id"] ?? "");
+  router.on("GET", path, async ({ ports, query }) => {
+    const control = requireControl(ports);
+    const filters = parseFilters(query, filterKeys);
+    const found = await control[`list${noun}s`](selectionOf(filters));
+    return listOf(
+      [...found].filter((file) => isNamed(file, filters)),
+      write,
     );
-    router.on("POST", `${path}/:id/update`, (exchange) => update(files, exchange));
-    router.on("DELETE", `${path}/:id`, async (exchange) => {
-      const { id } = await find(files, exchange);
-      await files.remove(requireControl(exchange.ports), id);
-      return empty(204);
+  });
+  router.on("POST", `${path}/create`, async ({ ports, request }) => {
+    const control = requireControl(ports);
+    const { id } = await control[`create${noun}`]({
+      spec: codec.read(await readJson(request), ""),
     });
-  }
-}
-
-function write({ spec }: FileKind, file: Secret | Config): FileJson {
-  return { ...writeMeta(file), Spec: spec.write(file.spec, { insertDefaults: false }) };
-}
-
-async function find(files: FileKind, { ports, params }: Exchange): Promise<Secret | Config> {
-  const control = requireControl(ports);
-  return files.get(control, await findId(control, files.kind, params["id"] ?? ""));
-}
-
-async function list(files: FileKind, { ports, query }: Exchange): Promise<Reply> {
-  const control = requireControl(ports);
-  const filters = parseFilters(query, filterKeys);
-  const found = (await files.list(control, selectionOf(filters))).filter((file) =>
-    isNamed(file, filters),
+    return json({ ID: id }, 201);
+  });
+  router.on("GET", `${path}/:id`, async (exchange) =>
+    json(write(await requireControl(exchange.ports)[`get${noun}`](await idOf(exchange)))),
   );
-  return listOf(found, (file) => write(files, file));
+  router.on("POST", `${path}/:id/update`, async (exchange) => {
+    const control = requireControl(exchange.ports);
+    const version = versionParameter(exchange.query, kind);
+    const spec = codec.read(await readJson(exchange.request), "");
+    await control[`update${noun}`]({ id: await idOf(exchange), version, spec });
+    return empty();
+  });
+  router.on("DELETE", `${path}/:id`, async (exchange) => {
+    await requireControl(exchange.ports)[`remove${noun}`]({ id: await idOf(exchange) });
+    return empty(204);
+  });
 }
 
 /** Selects at least the objects for which `isNamed` is true. */
@@ -109,20 +80,4 @@ function isNamed({ id, spec: { name } }: Secret | Config, filters: Filters): boo
     starts.some((start) => name.startsWith(start)) ||
     names.includes(name)
   );
-}
-
-async function create(files: FileKind, { ports, request }: Exchange): Promise<Reply> {
-  const control = requireControl(ports);
-  const spec = files.spec.read(await readJson(request), "");
-  const { id } = await files.create(control, spec);
-  return json({ ID: id }, 201);
-}
-
-async function update(files: FileKind, exchange: Exchange): Promise<Reply> {
-  const control = requireControl(exchange.ports);
-  const version = versionParameter(exchange.query, files.kind);
-  const spec = files.spec.read(await readJson(exchange.request), "");
-  const { id } = await find(files, exchange);
-  await files.update(control, { id, version, spec });
-  return empty();
 }

@@ -1,8 +1,8 @@
 import type { Task } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
-import { speaksAtLeast } from "../http/api-version.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
+import { streamType } from "../logs/encode-lines.ts";
 import { type LogSource, type LogStreamOptions, streamLogs } from "../logs/stream-logs.ts";
 import { findById, requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
@@ -64,10 +64,7 @@ async function stream(
   options: LogStreamOptions,
   source: LogSource,
 ): Promise<Reply> {
-  const multiplexed = !options.tty && speaksAtLeast(version, 42);
-  const kind = multiplexed ? "multiplexed-stream" : "raw-stream";
-  response.writeHead(200, { "Content-Type": `application/vnd.docker.${kind}` });
-  response.flushHeaders();
+  response.writeHead(200, { "Content-Type": streamType(version, options.tty) }).flushHeaders();
   await streamLogs(response, ports.logs, options, source);
   return { type: "handled" };
 }

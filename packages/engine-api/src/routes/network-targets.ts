@@ -4,6 +4,7 @@ import { EngineApiError, unimplemented } from "../errors.ts";
 import { lookUp } from "../lookup.ts";
 import { networksById } from "../objects/network.ts";
 import type { EnginePorts } from "../ports.ts";
+import { requireControl } from "./control.ts";
 import { findNodeNetwork } from "./node-networks.ts";
 
 /** Predefined networks of every Docker Engine. */
@@ -29,11 +30,8 @@ export async function networksCalled(
 
 /** Finds a network by id, name or id prefix. @throws EngineApiError 404, 400 */
 export function lookUpNetwork(networks: readonly Network[], wanted: string): Network {
-  return lookUp(networks, wanted, {
-    kind: "network",
-    id: (network) => network.id,
-    name: (network) => network.spec.name,
-  });
+  const named = networks.map((network) => ({ id: network.id, name: network.spec.name, network }));
+  return lookUp(named, "network", wanted).network;
 }
 
 /**
@@ -41,16 +39,15 @@ export function lookUpNetwork(networks: readonly Network[], wanted: string): Net
  * @throws EngineApiError 404 for an unknown network, 403 for a network that exists only on this node, 400 for networks that cannot be
  * combined.
  */
-export async function resolveNetworks(
-  spec: ServiceSpec,
-  { ports, networks }: NetworkDirectory,
-): Promise<ServiceSpec> {
+export async function resolveNetworks(ports: EnginePorts, spec: ServiceSpec): Promise<ServiceSpec> {
   const { networks: named = [], container, ...task } = spec.task;
   if (named.length === 0) return spec;
+  const names = named.map(({ networkId }) => networkId);
+  const networks = await networksCalled(requireControl(ports), names);
   const resolved: NetworkReference[] = [];
   // One after the other, so that the first unknown name ends the search.
   for (const reference of named) {
-    const networkId = await resolveTarget(reference.networkId, { ports, networks });
+    const networkId = await resolveTarget(ports, networks, reference.networkId);
     resolved.push({ ...reference, networkId });
   }
   const ofEngine = resolved.find(({ networkId }) => asEngineNetwork(networkId) !== undefined);
@@ -72,17 +69,11 @@ export async function resolveNetworks(
   return { ...spec, task: { ...task, container: { ...container, engineNetwork } } };
 }
 
-/** Where to look for networks. */
-export interface NetworkDirectory {
-  readonly ports: EnginePorts;
-  /** At least the networks of the swarm that the spec names. */
-  readonly networks: readonly Network[];
-}
-
 /** Returns the id of a network of the swarm, or the name of a predefined network. */
 async function resolveTarget(
+  ports: EnginePorts,
+  networks: readonly Network[],
   wanted: string,
-  { ports, networks }: NetworkDirectory,
 ): Promise<string> {
   if (asEngineNetwork(wanted) !== undefined) return wanted;
   try {

@@ -1,4 +1,4 @@
-import { askEngine } from "../engine/ask-engine.ts";
+import { askEngine, askForJson } from "../engine/ask-engine.ts";
 import type { EnginePorts } from "../ports.ts";
 import type { NetworkJson } from "../types/objects.ts";
 
@@ -30,9 +30,7 @@ export async function listNodeNetworks(
   ports: EnginePorts,
   path: string,
 ): Promise<readonly NodeNetwork[]> {
-  const answer = await askEngine(ports, { path });
-  if (answer === undefined) return [];
-  const networks = JSON.parse(answer.text) as readonly NodeNetwork[];
+  const networks = (await askForJson<NodeNetwork[]>(ports, path)) ?? [];
   return networks.filter(({ Labels: labels }) => !Object.hasOwn(labels ?? {}, NETWORK_LABEL));
 }
 
@@ -41,8 +39,7 @@ export async function listSwarmNetworkIds(
   ports: EnginePorts,
 ): Promise<ReadonlyMap<string, string | undefined>> {
   const filters = encodeURIComponent(JSON.stringify({ label: [NETWORK_LABEL] }));
-  const answer = await askEngine(ports, { path: `/networks?filters=${filters}` });
-  const networks = JSON.parse(answer?.text ?? "[]") as readonly NodeNetwork[];
+  const networks = (await askForJson<NodeNetwork[]>(ports, `/networks?filters=${filters}`)) ?? [];
   return new Map(networks.map((network) => [network.Id, swarmNetworkIdOf(network)]));
 }
 
@@ -53,12 +50,11 @@ export function listUnusedNodeNetworks(ports: EnginePorts): Promise<readonly Nod
 }
 
 /** Finds a network of this node by id or name. */
-export async function findNodeNetwork(
+export function findNodeNetwork(
   ports: EnginePorts,
   name: string,
 ): Promise<NodeNetwork | undefined> {
-  const answer = await askEngine(ports, { path: `/networks/${encodeURIComponent(name)}` });
-  return answer && (JSON.parse(answer.text) as NodeNetwork);
+  return askForJson(ports, `/networks/${encodeURIComponent(name)}`);
 }
 
 /**
@@ -80,6 +76,5 @@ export function swarmNetworkIdOf({ Labels: labels }: NodeNetwork): string | unde
 
 /** Removes a network of this node. Returns false if it could not be removed, e.g. because a container uses it. */
 export async function removeNodeNetwork(ports: EnginePorts, id: string): Promise<boolean> {
-  const answer = await askEngine(ports, { method: "DELETE", path: `/networks/${id}` });
-  return answer !== undefined;
+  return (await askEngine(ports, { method: "DELETE", path: `/networks/${id}` })) !== undefined;
 }

@@ -1,4 +1,5 @@
 import type { NodeView, ReadOptions } from "@waggle/swarm-manager";
+import { unimplemented } from "../errors.ts";
 import { filterWords, labelFilters, objectSelection, parseFilters } from "../filters.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
@@ -21,6 +22,16 @@ export function addNodeRoutes(router: Router): void {
     await control.removeNode({ id: node.id, force: booleanParameter(exchange.query, "force") });
     return empty();
   });
+  router.on("POST", "/nodes/:id/check-path", checkPath);
+}
+
+/** Probes the network between a node and the node `to`. Not part of Docker's API. */
+async function checkPath({ ports, params, query }: Exchange): Promise<Reply> {
+  const control = requireControl(ports);
+  if (ports.checkPath === undefined) throw unimplemented("this node cannot probe the network");
+  const from = await findId(control, "node", params["id"] ?? "");
+  const to = await findId(control, "node", query.get("to") ?? from);
+  return json(await ports.checkPath(from, to));
 }
 
 async function find({ ports, params }: Exchange, options?: ReadOptions): Promise<NodeView> {

@@ -1,27 +1,22 @@
 import { hostnameOf } from "@waggle/swarm-state";
 import { readJson } from "../http/body.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
-import { field, record, type RecordCodec } from "../json/record.ts";
+import { field, record } from "../json/record.ts";
 import { flag, texts } from "../json/values.ts";
 import { findId } from "../lookup.ts";
 import type { RebalanceJson } from "../types/diagnosis.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 
-interface RebalanceRequest {
-  /** Names, ids or unique starts of ids. Empty for all. */
-  readonly services: readonly string[];
-  readonly dryRun: boolean;
-}
-
-export const rebalanceRequest: RecordCodec<RebalanceRequest> = record<RebalanceRequest>(
-  "RebalanceRequest",
-  { fields: { services: field("Services", texts), dryRun: field("DryRun", flag) }, isStrict: true },
-);
+/** `Services` has names, ids or unique starts of ids. Empty means all. */
+const rebalanceRequest = record("RebalanceRequest", {
+  fields: { services: field("Services", texts), dryRun: field("DryRun", flag) },
+  isStrict: true,
+});
 
 /** Moves tasks so that services are spread evenly. Not part of Docker's API. */
 export function addRebalanceRoute(router: Router): void {
-  router.on("POST", "/services/rebalance", rebalance);
+  router.onStrict("/services/rebalance", [], rebalance);
 }
 
 async function rebalance({ ports, request }: Exchange): Promise<Reply> {

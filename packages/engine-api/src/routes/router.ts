@@ -1,7 +1,7 @@
 import createFindMyWay, { type HTTPMethod } from "find-my-way";
+import { EngineApiError } from "../errors.ts";
 import type { Route } from "../http/exchange.ts";
 import { PATH_PARAMETER_LENGTH_MAX } from "../limits.ts";
-import { checkParameters } from "./query-parameters.ts";
 
 /** A route with the parameters of the requested path. */
 export interface FoundRoute {
@@ -12,6 +12,11 @@ export interface FoundRoute {
 /** Finds the route of a request. */
 export interface Router {
   on(method: HTTPMethod, path: string, route: Route): void;
+  /**
+   * For routes that have a dry run. These are not part of Docker's API, and refuse other parameters than `known`: a
+   * typing error must not carry out the request. All other routes ignore unknown parameters, as Docker does.
+   */
+  onStrict(path: string, known: readonly string[], route: Route): void;
   find(method: string, path: string): FoundRoute | undefined;
 }
 
@@ -19,12 +24,15 @@ export function createRouter(): Router {
   const table = createFindMyWay({ maxParamLength: PATH_PARAMETER_LENGTH_MAX, caseSensitive: true });
   const unused = (): void => undefined;
   return {
-    on: (method, path, route) => {
+    on: (method, path, route) => table.on(method, path, unused, route),
+    onStrict: (path, known, route) => {
       const checked: Route = (exchange) => {
-        checkParameters(`${method} ${path}`, exchange.query);
+        for (const [name, value] of exchange.query)
+          if (value !== "" && !known.includes(name))
+            throw new EngineApiError(400, `POST ${path} has no parameter ${name}. Nothing changed`);
         return route(exchange);
       };
-      table.on(method, path, unused, checked);
+      table.on("POST", path, unused, checked);
     },
     find: (method, path) => {
       const found = table.find(method as HTTPMethod, path);

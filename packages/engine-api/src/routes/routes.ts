@@ -2,22 +2,18 @@ import type { Route } from "../http/exchange.ts";
 import type { EnginePorts } from "../ports.ts";
 import { addArchiveRoutes } from "./archive.ts";
 import { addBackupRoutes } from "./backup.ts";
-import { startContainer } from "./attachments.ts";
+import { addContainerRoutes, startContainer } from "./attachments.ts";
 import { passOnWithNetworkNames } from "./container-networks.ts";
-import { addCheckPathRoute } from "./check-path.ts";
-import { addContainerRoutes } from "./containers.ts";
 import { addDistributionRoutes } from "./distribution.ts";
 import { addEventRoute } from "./events.ts";
 import { addExplainRoutes } from "./explain.ts";
 import { addExecRoutes } from "./exec.ts";
 import { addFileRoutes } from "./files.ts";
 import { addLogRoutes } from "./logs.ts";
-import { addMonitoringRoutes } from "./monitoring.ts";
 import { addNetworkRoutes } from "./networks.ts";
 import { addNodeRoutes } from "./nodes.ts";
 import { passOnRoute } from "./pass-on-route.ts";
 import { addRebalanceRoute } from "./rebalance.ts";
-import { isSwarmPath } from "./query-parameters.ts";
 import { createRouter, type FoundRoute } from "./router.ts";
 import { addServiceRoutes } from "./services.ts";
 import { addSwarmRoutes } from "./swarm.ts";
@@ -25,10 +21,11 @@ import { addSystemRoutes } from "./system.ts";
 import { addTaskRoutes } from "./tasks.ts";
 import { addRoutesWithoutEngine } from "./without-engine.ts";
 
+/** A Docker Engine would answer these for its own swarm mode. */
+const SWARM_PATH = /^\/(?:swarm|nodes|services|tasks|secrets|configs)(?:\/|$)/;
+
 /** All routes of the API. */
-export interface Routes {
-  find(method: string, path: string, ports: EnginePorts): FoundRoute | undefined;
-}
+export type Routes = (method: string, path: string, ports: EnginePorts) => FoundRoute | undefined;
 
 /**
  * Requests that do not concern the swarm are forwarded to the node's Docker Engine. A node without one answers them
@@ -40,7 +37,6 @@ export function createRoutes(): Routes {
   addSwarmRoutes(router);
   addBackupRoutes(router);
   addNodeRoutes(router);
-  addCheckPathRoute(router);
   addServiceRoutes(router);
   addRebalanceRoute(router);
   addExplainRoutes(router);
@@ -53,17 +49,14 @@ export function createRoutes(): Routes {
   addArchiveRoutes(router);
   addDistributionRoutes(router);
   addEventRoute(router);
-  addMonitoringRoutes(router);
   const withoutEngine = createRouter();
   addRoutesWithoutEngine(withoutEngine);
-  return {
-    find: (method, path, ports) => {
-      const found = router.find(method, path);
-      if (found !== undefined || isSwarmPath(path)) return found;
-      return ports.engine?.() === undefined
-        ? withoutEngine.find(method, path)
-        : { route: engineRoute(method, path), params: {} };
-    },
+  return (method, path, ports) => {
+    const found = router.find(method, path);
+    if (found !== undefined || SWARM_PATH.test(path)) return found;
+    return ports.engine?.() === undefined
+      ? withoutEngine.find(method, path)
+      : { route: engineRoute(method, path), params: {} };
   };
 }
 

@@ -16,7 +16,7 @@ import { serviceWarnings } from "../objects/service-warnings.ts";
 import { withChosenSignal } from "../objects/stop-signal.ts";
 import { randomServiceName } from "../service-names.ts";
 import { findById, requireControl } from "./control.ts";
-import { networksCalled, resolveNetworks } from "./network-targets.ts";
+import { resolveNetworks } from "./network-targets.ts";
 import { withRegistryAuth } from "./registry-auth.ts";
 import type { Router } from "./router.ts";
 
@@ -74,24 +74,15 @@ function addressesOf({ service }: ServiceView): readonly NetworkAddress[] | unde
   return service.endpoint?.virtualAddresses;
 }
 
-async function readSpec({
-  ports,
-  request,
-}: Exchange): Promise<{ readonly spec: ServiceSpec; readonly warnings: readonly string[] }> {
+async function readSpec({ ports, request }: Exchange) {
   const { value, warnings } = readWithWarnings(serviceSpec, await readJson(request));
   return { spec: await resolveSpec(ports, value), warnings };
 }
 
 /** Refuses what the spec's executor does not support, and replaces network names by ids. */
-export async function resolveSpec(
-  ports: Exchange["ports"],
-  spec: ServiceSpec,
-): Promise<ServiceSpec> {
+export function resolveSpec(ports: Exchange["ports"], spec: ServiceSpec): Promise<ServiceSpec> {
   refuseForProcess(spec);
-  const names = (spec.task.networks ?? []).map(({ networkId }) => networkId);
-  if (names.length === 0) return spec;
-  const networks = await networksCalled(requireControl(ports), names);
-  return resolveNetworks(spec, { ports, networks });
+  return resolveNetworks(ports, spec);
 }
 
 async function create(exchange: Exchange): Promise<Reply> {

@@ -10,6 +10,7 @@ import {
   unlockRequest,
 } from "../objects/swarm-requests.ts";
 import { readOwnRoot, readSwarmSpec } from "../objects/swarm-spec.ts";
+import type { EnginePorts, MonitoringPort } from "../ports.ts";
 import type { RecoveryJson, SwarmJson } from "../types/swarm.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
@@ -17,7 +18,7 @@ import type { Router } from "./router.ts";
 /** This node's membership, and the settings of the swarm. */
 export function addSwarmRoutes(router: Router): void {
   router.on("POST", "/swarm/init", init);
-  router.on("POST", "/swarm/recover", recover);
+  router.onStrict("/swarm/recover", [], recover);
   router.on("POST", "/swarm/join", join);
   router.on("POST", "/swarm/leave", leave);
   router.on("GET", "/swarm", inspect);
@@ -26,6 +27,17 @@ export function addSwarmRoutes(router: Router): void {
   router.on("GET", "/swarm/dashboard", dashboard);
   router.on("POST", "/swarm/unlock", unlock);
   router.on("POST", "/swarm/finish-upgrade", finishUpgrade);
+  router.on("GET", "/swarm/managers", async ({ ports }) => json(await monitor(ports).managers()));
+  router.on("GET", "/swarm/gossip", ({ ports }) => json(monitor(ports).gossip()));
+  router.on("GET", "/swarm/load", async ({ ports }) => json(await monitor(ports).load()));
+}
+
+/** Raft, gossip and load as this manager sees them, also without a quorum. Not part of Docker's API. */
+function monitor(ports: EnginePorts): MonitoringPort {
+  requireControl(ports);
+  const port = ports.monitoring?.();
+  if (port === undefined) throw unimplemented("this node does not report on Raft, gossip and load");
+  return port;
 }
 
 async function init({ ports, request }: Exchange): Promise<Reply> {
@@ -115,7 +127,7 @@ async function unlock({ ports, request }: Exchange): Promise<Reply> {
   if (ports.swarm.status().state !== "locked" || ports.swarm.unlock === undefined) {
     throw new EngineApiError(409, "swarm is not locked");
   }
-  await ports.swarm.unlock(unlockRequest.read(await readJson(request), "").unlockKey);
+  await ports.swarm.unlock(unlockRequest.read(await readJson(request), ""));
   return empty();
 }
 

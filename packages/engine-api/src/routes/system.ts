@@ -1,7 +1,8 @@
 import type { IncomingHttpHeaders } from "node:http";
-import { askEngine } from "../engine/ask-engine.ts";
+import { askEngine, askForJson } from "../engine/ask-engine.ts";
+import { messageOf } from "../errors.ts";
 import { API_VERSION, commonApiVersion } from "../http/api-version.ts";
-import { type Exchange, json, type Reply } from "../http/exchange.ts";
+import { type Exchange, json, type Reply, type Route } from "../http/exchange.ts";
 import { rootWarnings, writeCluster } from "../objects/cluster.ts";
 import { ENGINE_PING_TIMEOUT_MS } from "../limits.ts";
 import {
@@ -18,64 +19,54 @@ import type { Router } from "./router.ts";
 
 /** Ping, version and info, which clients request first. */
 export function addSystemRoutes(router: Router): void {
-  const pingEngine = createEnginePing();
-  router.on("GET", "/_ping", (exchange) => ping(exchange, pingEngine));
-  router.on("HEAD", "/_ping", (exchange) => ping(exchange, pingEngine));
+  const ping = createPing();
+  router.on("GET", "/_ping", ping);
+  router.on("HEAD", "/_ping", ping);
   router.on("GET", "/version", version);
   router.on("GET", "/info", info);
 }
 
-/** Resolves to the headers of the Docker Engine's answer. Empty if the node has no Engine, or it has never answered. */
-type EnginePing = (ports: EnginePorts) => Promise<IncomingHttpHeaders>;
-
-/** If the Engine is slow, its last answer counts. Otherwise the client would use an API version that the Engine refuses. */
-function createEnginePing(): EnginePing {
-  let last: IncomingHttpHeaders = {};
-  return async (ports) => {
-    if (ports.engine?.() === undefined) return {};
-    const answer = await askEngine(ports, { path: "/_ping", timeoutMs: ENGINE_PING_TIMEOUT_MS });
-    if (answer !== undefined) last = answer.headers;
-    return last;
-  };
-}
-
 /** Clients use the returned API version for all later requests, to the swarm and to the Docker Engine. */
-async function ping({ response, ports }: Exchange, pingEngine: EnginePing): Promise<Reply> {
-  const { state } = ports.swarm.status();
-  const role = ports.control() === undefined ? "worker" : "manager";
-  const engine = await pingEngine(ports);
-  response.setHeader("Api-Version", commonApiVersion(String(engine["api-version"] ?? API_VERSION)));
-  response.setHeader("Builder-Version", engine["builder-version"] ?? "1");
-  response.setHeader("Docker-Experimental", engine["docker-experimental"] ?? "false");
-  response.setHeader("Cache-Control", "no-cache, no-store, must-revalidate");
-  response.setHeader("Pragma", "no-cache");
-  response.setHeader("Swarm", state === "active" ? `active/${role}` : state);
-  return { type: "text", status: 200, text: "OK" };
+function createPing(): Route {
+  // If the Engine is slow, its last answer counts. Otherwise the client would use an API version that the Engine refuses.
+  let last: IncomingHttpHeaders = {};
+  return async ({ response, ports }) => {
+    const { state } = ports.swarm.status();
+    const role = ports.control() === undefined ? "worker" : "manager";
+    const answer = await askEngine(ports, { path: "/_ping", timeoutMs: ENGINE_PING_TIMEOUT_MS });
+    last = answer?.headers ?? last;
+    const engine = ports.engine?.() === undefined ? {} : last;
+    response.setHeader(
+      "Api-Version",
+      commonApiVersion(String(engine["api-version"] ?? API_VERSION)),
+    );
+    response.setHeader("Builder-Version", engine["builder-version"] ?? "1");
+    response.setHeader("Docker-Experimental", engine["docker-experimental"] ?? "false");
+    response.setHeader("Cache-Control", "no-cache, no-store, must-revalidate");
+    response.setHeader("Pragma", "no-cache");
+    response.setHeader("Swarm", state === "active" ? `active/${role}` : state);
+    return { type: "text", status: 200, text: "OK" };
+  };
 }
 
 async function version({ ports }: Exchange): Promise<Reply> {
   const system = ports.system.info();
-  const engine = await askEngine(ports, { path: "/version" });
-  return json(
-    engine === undefined
-      ? writeVersion(system)
-      : writeVersionWithEngine(JSON.parse(engine.text) as EngineVersion, system),
-  );
+  const engine = await askForJson<EngineVersion>(ports, "/version");
+  return json(engine === undefined ? writeVersion(system) : writeVersionWithEngine(engine, system));
 }
 
 async function info({ ports }: Exchange): Promise<Reply> {
   const swarm = ports.swarm.status();
   const system = ports.system.info();
-  const [facts, answer] = await Promise.all([
+  const [facts, engine] = await Promise.all([
     swarmFacts(ports),
-    askEngine(ports, { path: "/info" }),
+    askForJson<EngineInfo>(ports, "/info"),
   ]);
-  const engine = answer && (JSON.parse(answer.text) as EngineInfo);
-  const isSilent = answer === undefined && ports.engine?.() !== undefined;
+  const isSilent = engine === undefined && ports.engine?.() !== undefined;
   const warnings = [
     ...(isSilent ? ["WARNING: the container engine of this node does not answer"] : []),
     ...(engine?.Warnings ?? []),
-    ...(facts.warnings ?? []),
+    ...(facts.Warnings ?? []),
   ];
   return json({
     ID: swarm.nodeId,
@@ -86,7 +77,7 @@ async function info({ ports }: Exchange): Promise<Reply> {
       LocalNodeState: swarm.state,
       // As in Docker, also true for a manager without a leader. `Error` then says so.
       ControlAvailable: ports.control() !== undefined,
-      Error: swarm.state === "error" ? swarm.error : (facts.error ?? swarm.error),
+      Error: swarm.error,
       RemoteManagers:
         swarm.managers.length === 0
           ? null
@@ -94,8 +85,7 @@ async function info({ ports }: Exchange): Promise<Reply> {
       ...(swarm.raft === undefined ? {} : { Raft: writeRaftStatus(swarm.raft) }),
       // Not part of Docker's API.
       LocalTasks: { Running: system.tasks.running, Stopped: system.tasks.stopped },
-      ...facts.counts,
-      ...(facts.warnings === null ? {} : { Warnings: facts.warnings }),
+      ...facts,
     },
     Warnings: warnings.length === 0 ? null : warnings,
   } satisfies InfoJson);
@@ -115,12 +105,6 @@ function writeRaftStatus(raft: LocalRaftStatus): NonNullable<SwarmInfoJson["Raft
   };
 }
 
-interface SwarmFacts {
-  readonly counts: Pick<SwarmInfoJson, "Nodes" | "Managers" | "Cluster">;
-  readonly warnings: readonly string[] | null;
-  readonly error?: string;
-}
-
 const TWO_MANAGERS_WARNING =
   "WARNING: Running Swarm in a two-manager configuration. This configuration provides\n" +
   "         no fault tolerance, and poses a high risk to lose control over the cluster.\n" +
@@ -128,22 +112,18 @@ const TWO_MANAGERS_WARNING =
   "         Swarm for fault-tolerance.";
 
 /** Without a quorum, `/info` still answers, with the error instead of the counts. */
-async function swarmFacts(ports: EnginePorts): Promise<SwarmFacts> {
+async function swarmFacts(ports: EnginePorts): Promise<Partial<SwarmInfoJson>> {
   const api = controlOf(ports);
-  if (api === undefined || !ports.swarm.status().controlAvailable)
-    return { counts: {}, warnings: null };
+  if (api === undefined || !ports.swarm.status().controlAvailable) return {};
   try {
     const [cluster, { nodes, managers }] = await Promise.all([api.getCluster(), api.countNodes()]);
     const warnings = [
       ...(managers === 2 ? [TWO_MANAGERS_WARNING] : []),
       ...rootWarnings(cluster, ports.now()),
     ];
-    return {
-      counts: { Nodes: nodes, Managers: managers, Cluster: writeCluster(cluster) },
-      warnings: warnings.length === 0 ? null : warnings,
-    };
+    const counts = { Nodes: nodes, Managers: managers, Cluster: writeCluster(cluster) };
+    return warnings.length === 0 ? counts : { ...counts, Warnings: warnings };
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    return { counts: {}, warnings: null, error: message };
+    return ports.swarm.status().state === "error" ? {} : { Error: messageOf(error) };
   }
 }

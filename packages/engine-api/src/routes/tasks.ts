@@ -1,5 +1,5 @@
 import type { FullControlApi, TaskSelection } from "@waggle/swarm-manager";
-import type { Task } from "@waggle/swarm-state";
+import { type Task, TASK_STATES } from "@waggle/swarm-state";
 import {
   type Filters,
   filterWords,
@@ -11,7 +11,6 @@ import { booleanParameterValue, pageParameters } from "../http/query.ts";
 import { type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { findId, findNetworksOf } from "../lookup.ts";
 import { writeTask } from "../objects/task.ts";
-import { TASK_STATE_NAMES } from "../objects/task-states.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 
@@ -25,6 +24,9 @@ const filterKeys = [
   "_up-to-date",
   "runtime",
 ] as const;
+
+/** Docker has one state more. */
+const stateNames = [...TASK_STATES, "allocated"];
 
 /** Tasks of services, including ended ones. */
 export function addTaskRoutes(router: Router): void {
@@ -52,24 +54,18 @@ async function list({ ports, query }: Exchange): Promise<Reply> {
   return listOf(found, (task) => writeTask(task, byId));
 }
 
-async function findAll(
-  control: FullControlApi,
-  kind: "node" | "service",
-  names: readonly string[],
-): Promise<readonly string[]> {
-  return Promise.all(names.map((name) => findId(control, kind, name)));
-}
-
 /** The docker command asks only for up-to-date tasks while it waits for an update. */
 async function selectionOf(control: FullControlApi, filters: Filters): Promise<TaskSelection> {
+  const findAll = (kind: "node" | "service", names: readonly string[]) =>
+    Promise.all(names.map((name) => findId(control, kind, name)));
   const names = filters.get("service") ?? [];
   const nodes = filters.get("node") ?? [];
   const upToDate = filters.get("_up-to-date") ?? [];
   return {
     ...objectSelection(filters),
-    desiredStates: filterWords(filters, "desired-state", TASK_STATE_NAMES),
-    ...(names.length === 0 ? {} : { serviceIds: await findAll(control, "service", names) }),
-    ...(nodes.length === 0 ? {} : { nodeIds: await findAll(control, "node", nodes) }),
+    desiredStates: filterWords(filters, "desired-state", stateNames),
+    ...(names.length === 0 ? {} : { serviceIds: await findAll("service", names) }),
+    ...(nodes.length === 0 ? {} : { nodeIds: await findAll("node", nodes) }),
     ...(upToDate.length === 0 ? {} : { upToDate: upToDate.some(booleanParameterValue) }),
   };
 }

@@ -24,8 +24,22 @@ const pathsOfNames = ["/images/*", "/plugins/*"] as const;
  * inspect` work. All other requests fail with an error that says what is missing.
  */
 export function addRoutesWithoutEngine(router: Router): void {
-  addLists(router);
-  addLookUps(router);
+  for (const path of ["/containers/json", "/images/json", "/plugins"]) {
+    router.on("GET", path, () => json([]));
+  }
+  router.on("GET", "/volumes", () => json({ Volumes: [], Warnings: null }));
+  router.on("GET", "/system/df", () =>
+    json({ LayersSize: 0, Images: [], Containers: [], Volumes: [], BuildCache: [] }),
+  );
+  router.on("GET", "/volumes/:id", ({ params }) =>
+    notFound(`get ${params["id"] ?? ""}: no such volume`),
+  );
+  router.on("GET", "/images/*", (exchange) =>
+    notFound(`No such image: ${withTag(inspectedName(exchange))}`),
+  );
+  router.on("GET", "/plugins/*", (exchange) =>
+    notFound(`plugin "${inspectedName(exchange)}" not found`),
+  );
   for (const path of enginePaths) router.on("GET", path, refuse);
   for (const path of [...enginePaths, ...pathsOfNames]) {
     for (const method of ["HEAD", "POST", "PUT", "DELETE"] as const) {
@@ -38,28 +52,6 @@ export function addRoutesWithoutEngine(router: Router): void {
 function refuse({ ports }: Exchange): never {
   requireEngine(ports);
   throw new EngineApiError(503, "the container engine of this node has just started: try again");
-}
-
-function addLists(router: Router): void {
-  for (const path of ["/containers/json", "/images/json", "/plugins"]) {
-    router.on("GET", path, () => json([]));
-  }
-  router.on("GET", "/volumes", () => json({ Volumes: [], Warnings: null }));
-  router.on("GET", "/system/df", () =>
-    json({ LayersSize: 0, Images: [], Containers: [], Volumes: [], BuildCache: [] }),
-  );
-}
-
-function addLookUps(router: Router): void {
-  router.on("GET", "/volumes/:id", ({ params }) =>
-    notFound(`get ${params["id"] ?? ""}: no such volume`),
-  );
-  router.on("GET", "/images/*", (exchange) =>
-    notFound(`No such image: ${withTag(inspectedName(exchange))}`),
-  );
-  router.on("GET", "/plugins/*", (exchange) =>
-    notFound(`plugin "${inspectedName(exchange)}" not found`),
-  );
 }
 
 function inspectedName(exchange: Exchange): string {

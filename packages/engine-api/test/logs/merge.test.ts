@@ -7,7 +7,7 @@ import {
   LOG_ORDER_WAIT_MS,
   LOG_UNKNOWN_BACKLOG_WAIT_MS,
 } from "../../src/limits.ts";
-import { createLogMerge } from "../../src/logs/merge.ts";
+import { LogMerge } from "../../src/logs/merge.ts";
 
 const taskOf = (id: string): Task => ({ id }) as Task;
 const line = (text: string, timestampMs: number): LogLine => ({
@@ -45,7 +45,7 @@ function setup(options: { readonly isFollowing?: boolean; readonly tail?: number
   const failures: unknown[] = [];
   const { isFollowing = false, tail } = options;
   const onFailure = (_task: Task, error: unknown): void => void failures.push(error);
-  const merge = createLogMerge({ isFollowing, tail, onFailure, now: () => nowMs });
+  const merge = new LogMerge({ isFollowing, tail, onFailure, now: () => nowMs });
   const take = async (): Promise<string[]> => {
     const texts: string[] = [];
     for (;;) {

@@ -1,149 +1,94 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import type { RecordCodec } from "../../src/json/record.ts";
-import {
-  containerSpec,
-  dnsConfig,
-  healthConfig,
-  ulimit,
-} from "../../src/objects/container-spec.ts";
-import { endpointSpec, portConfig } from "../../src/objects/endpoint-spec.ts";
-import { configReference, fileTarget, secretReference } from "../../src/objects/file-reference.ts";
-import { configSpec, secretSpec, templating } from "../../src/objects/file-spec.ts";
-import {
-  bindOptions,
-  mount,
-  tmpfsOptions,
-  volumeDriver,
-  volumeOptions,
-} from "../../src/objects/mount.ts";
-import { discreteResource, reservedResource } from "../../src/objects/generic-resource.ts";
-import { ipam, ipamConfig, networkRequest } from "../../src/objects/network-spec.ts";
-import { nodeSpec } from "../../src/objects/node.ts";
-import {
-  placement,
-  placementPreference,
-  platform,
-  spreadOver,
-} from "../../src/objects/placement.ts";
-import {
-  appArmorOptions,
-  privileges,
-  seccompOptions,
-  seLinuxContext,
-} from "../../src/objects/privileges.ts";
-import { limit, reservation, resources } from "../../src/objects/resources.ts";
-import { restartPolicy } from "../../src/objects/restart-policy.ts";
-import {
-  globalJob,
-  globalService,
-  modeFields,
-  replicatedJob,
-  replicatedService,
-} from "../../src/objects/service-mode.ts";
-import { serviceFields } from "../../src/objects/service-spec.ts";
-import { initFields, joinRequest, unlockRequest } from "../../src/objects/swarm-requests.ts";
-import {
-  caConfig,
-  dispatcherConfig,
-  encryptionConfig,
-  orchestrationConfig,
-  raftConfig,
-  swarmFields,
-  taskDefaults,
-} from "../../src/objects/swarm-spec.ts";
-import { logDriver, networkAttachment, taskTemplate } from "../../src/objects/task-spec.ts";
-import { updateConfig } from "../../src/objects/update-config.ts";
+import "../../src/index.ts";
+import { tables } from "../../src/json/record.ts";
 
 /** Every field that the Engine API 1.55 has in what clients post for a swarm. */
-type Outcomes = Pick<RecordCodec<object>, "name" | "outcomes">;
-
-const docker: readonly (readonly [table: Outcomes, fields: string])[] = [
+const docker: readonly (readonly [table: string, fields: string])[] = [
   [
-    serviceFields,
+    "ServiceSpec",
     "Name Labels TaskTemplate Mode UpdateConfig RollbackConfig Networks EndpointSpec",
   ],
-  [modeFields, "Replicated Global ReplicatedJob GlobalJob"],
-  [replicatedService, "Replicas"],
-  [globalService, ""],
-  [replicatedJob, "MaxConcurrent TotalCompletions"],
-  [globalJob, ""],
-  [updateConfig, "Parallelism Delay FailureAction Monitor MaxFailureRatio Order"],
-  [endpointSpec, "Mode Ports"],
-  [portConfig, "Name Protocol TargetPort PublishedPort PublishMode"],
+  ["ServiceMode", "Replicated Global ReplicatedJob GlobalJob"],
+  ["ReplicatedService", "Replicas"],
+  ["GlobalService", ""],
+  ["ReplicatedJob", "MaxConcurrent TotalCompletions"],
+  ["GlobalJob", ""],
+  ["UpdateConfig", "Parallelism Delay FailureAction Monitor MaxFailureRatio Order"],
+  ["EndpointSpec", "Mode Ports"],
+  ["PortConfig", "Name Protocol TargetPort PublishedPort PublishMode"],
   [
-    taskTemplate,
+    "TaskSpec",
     "ContainerSpec PluginSpec NetworkAttachmentSpec Resources RestartPolicy Placement Networks" +
       " LogDriver ForceUpdate Runtime",
   ],
-  [networkAttachment, "Target Aliases DriverOpts"],
-  [logDriver, "Name Options"],
-  [resources, "Limits Reservations SwapBytes MemorySwappiness"],
-  [limit, "NanoCPUs MemoryBytes Pids"],
-  [reservation, "NanoCPUs MemoryBytes GenericResources"],
-  [reservedResource, "NamedResourceSpec DiscreteResourceSpec"],
-  [discreteResource, "Kind Value"],
-  [restartPolicy, "Condition Delay MaxAttempts Window"],
-  [placement, "Constraints Preferences MaxReplicas Platforms"],
-  [placementPreference, "Spread"],
-  [spreadOver, "SpreadDescriptor"],
-  [platform, "Architecture OS"],
+  ["NetworkAttachmentConfig", "Target Aliases DriverOpts"],
+  ["Driver", "Name Options"],
+  ["ResourceRequirements", "Limits Reservations SwapBytes MemorySwappiness"],
+  ["Limit", "NanoCPUs MemoryBytes Pids"],
+  ["Resources", "NanoCPUs MemoryBytes GenericResources"],
+  ["GenericResource", "NamedResourceSpec DiscreteResourceSpec"],
+  ["DiscreteGenericResource", "Kind Value"],
+  ["RestartPolicy", "Condition Delay MaxAttempts Window"],
+  ["Placement", "Constraints Preferences MaxReplicas Platforms"],
+  ["PlacementPreference", "Spread"],
+  ["SpreadOver", "SpreadDescriptor"],
+  ["Platform", "Architecture OS"],
   [
-    containerSpec,
+    "ContainerSpec",
     "Image Labels Command Args Hostname Env Dir User Groups Privileges Init StopSignal TTY OpenStdin" +
       " ReadOnly Mounts StopGracePeriod Healthcheck Hosts DNSConfig Secrets Configs Isolation Sysctls" +
       " CapabilityAdd CapabilityDrop Ulimits OomScoreAdj",
   ],
-  [privileges, "CredentialSpec SELinuxContext Seccomp AppArmor NoNewPrivileges"],
-  [seLinuxContext, "Disable User Role Type Level"],
-  [seccompOptions, "Mode Profile"],
-  [appArmorOptions, "Mode"],
-  [healthConfig, "Test Interval Timeout StartPeriod StartInterval Retries"],
-  [dnsConfig, "Nameservers Search Options"],
-  [ulimit, "Name Soft Hard"],
-  [secretReference, "File SecretID SecretName"],
-  [configReference, "File Runtime ConfigID ConfigName"],
-  [fileTarget, "Name UID GID Mode"],
+  ["Privileges", "CredentialSpec SELinuxContext Seccomp AppArmor NoNewPrivileges"],
+  ["SELinuxContext", "Disable User Role Type Level"],
+  ["SeccompOpts", "Mode Profile"],
+  ["AppArmorOpts", "Mode"],
+  ["HealthConfig", "Test Interval Timeout StartPeriod StartInterval Retries"],
+  ["DNSConfig", "Nameservers Search Options"],
+  ["Ulimit", "Name Soft Hard"],
+  ["SecretReference", "File SecretID SecretName"],
+  ["ConfigReference", "File Runtime ConfigID ConfigName"],
+  ["FileTarget", "Name UID GID Mode"],
   [
-    mount,
+    "Mount",
     "Type Source Target ReadOnly Consistency BindOptions VolumeOptions ImageOptions TmpfsOptions" +
       " ClusterOptions",
   ],
   [
-    bindOptions,
+    "BindOptions",
     "Propagation NonRecursive CreateMountpoint ReadOnlyNonRecursive ReadOnlyForceRecursive",
   ],
-  [volumeOptions, "NoCopy Labels Subpath DriverConfig"],
-  [volumeDriver, "Name Options"],
-  [tmpfsOptions, "SizeBytes Mode Options"],
-  [secretSpec, "Name Labels Data Driver Templating"],
-  [configSpec, "Name Labels Data Templating"],
-  [templating, "Name Options"],
+  ["VolumeOptions", "NoCopy Labels Subpath DriverConfig"],
+  ["TmpfsOptions", "SizeBytes Mode Options"],
+  ["SecretSpec", "Name Labels Data Driver Templating"],
+  ["ConfigSpec", "Name Labels Data Templating"],
+  ["Templating", "Name Options"],
   [
-    networkRequest,
+    "NetworkCreateRequest",
     "Name Driver Scope IPAM EnableIPv4 EnableIPv6 Internal Attachable Ingress ConfigOnly ConfigFrom" +
       " Options Labels CheckDuplicate",
   ],
-  [ipam, "Driver Options Config"],
-  [ipamConfig, "Subnet IPRange Gateway AuxiliaryAddresses"],
-  [nodeSpec, "Name Labels Role Availability"],
+  ["IPAM", "Driver Options Config"],
+  ["IPAMConfig", "Subnet IPRange Gateway AuxiliaryAddresses"],
+  ["NodeSpec", "Name Labels Role Availability"],
   [
-    initFields,
+    "InitRequest",
     "ListenAddr AdvertiseAddr DataPathAddr DataPathPort ForceNewCluster Spec AutoLockManagers" +
       " Availability DefaultAddrPool SubnetSize",
   ],
-  [joinRequest, "ListenAddr AdvertiseAddr DataPathAddr RemoteAddrs JoinToken Availability"],
-  [unlockRequest, "UnlockKey"],
-  [swarmFields, "Name Labels Orchestration Raft Dispatcher CAConfig TaskDefaults EncryptionConfig"],
-  [orchestrationConfig, "TaskHistoryRetentionLimit"],
+  ["JoinRequest", "ListenAddr AdvertiseAddr DataPathAddr RemoteAddrs JoinToken Availability"],
+  ["UnlockRequest", "UnlockKey"],
+  ["SwarmSpec", "Name Labels Orchestration Raft Dispatcher CAConfig TaskDefaults EncryptionConfig"],
+  ["OrchestrationConfig", "TaskHistoryRetentionLimit"],
   [
-    raftConfig,
+    "RaftConfig",
     "SnapshotInterval KeepOldSnapshots LogEntriesForSlowFollowers ElectionTick HeartbeatTick",
   ],
-  [dispatcherConfig, "HeartbeatPeriod RestartPeriod"],
-  [caConfig, "NodeCertExpiry ExternalCAs SigningCACert SigningCAKey ForceRotate"],
-  [taskDefaults, "LogDriver"],
-  [encryptionConfig, "AutoLockManagers"],
+  ["DispatcherConfig", "HeartbeatPeriod RestartPeriod"],
+  ["CAConfig", "NodeCertExpiry ExternalCAs SigningCACert SigningCAKey ForceRotate"],
+  ["TaskDefaults", "LogDriver"],
+  ["EncryptionConfig", "AutoLockManagers"],
 ];
 
 /** Every query parameter that the command line of Docker 28 and 29 sends for a swarm, and those of `swarm-node ca`. */
@@ -171,18 +116,18 @@ const parameters: Readonly<Record<string, string>> = {
 
 const words = (text: string): string[] => text.split(" ").filter((word) => word !== "");
 
-test.each(docker.map(([codec, fields]) => [codec.name, codec, fields] as const))(
-  "%s handles each of Docker's fields",
-  (_name, { outcomes }, fields) => {
-    expect([...outcomes.keys()].sort()).toEqual(words(fields).sort());
-  },
-);
+const handled = docker.flatMap(([name]) => tables.filter((table) => table.name === name));
+
+test.each(docker)("%s handles each of Docker's fields", (name, fields) => {
+  const { outcomes } = tables.find((table) => table.name === name)!;
+  expect([...outcomes.keys()].sort()).toEqual(words(fields).sort());
+});
 
 test("the exported types name each supported field", () => {
   const folder = new URL("../../src/types/", import.meta.url);
   const source = readdirSync(folder).map((file) => readFileSync(new URL(file, folder), "utf8"));
   const named = new Set(source.join().match(/\w+(?=\??:|")/g));
-  const missing = docker.flatMap(([{ outcomes }]) =>
+  const missing = handled.flatMap(({ outcomes }) =>
     [...outcomes].filter(([field, outcome]) => outcome === "done" && !named.has(field)),
   );
   // The first has no supported fields of its own, and the client takes the second as an argument.
@@ -190,7 +135,7 @@ test("the exported types name each supported field", () => {
 });
 
 test("the page lists how each field and parameter is handled", async () => {
-  const fields = docker.flatMap(([{ name, outcomes }]) =>
+  const fields = handled.flatMap(({ name, outcomes }) =>
     [...outcomes].map(([field, outcome]) => [`\`${name}\``, `\`${field}\``, outcome]),
   );
   const routes = Object.entries(parameters).map(([route, names]) => [
