@@ -13,11 +13,15 @@ const WITHOUT_SERVER_NAME = { servername: "" };
 export interface Streamed {
   readonly response: IncomingMessage;
   readonly chunks: AsyncIterable<Buffer>;
+  /** Starts the deadline of the request again. Returns a cancel function. */
+  readonly startDeadline: () => () => void;
 }
 
 /** HTTP to one node. All methods reject with a ClientError, or with the reason of the signal. */
 export class Connection {
   readonly clock: Clock;
+  /** The default deadline of a request. */
+  readonly timeoutMs: number;
   readonly #options: ClientOptions;
   /** For messages. */
   readonly #at: string;
@@ -29,6 +33,7 @@ export class Connection {
     this.#options = options;
     this.#at = "socketPath" in options ? ` at ${options.socketPath}` : "";
     this.clock = options.clock ?? systemClock;
+    this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   }
 
   /** Resolves to the JSON of the response, or to `undefined` if it has no body. */
@@ -58,6 +63,21 @@ export class Connection {
     yield* (await this.open(method, path, options)).chunks;
   }
 
+  /** Like `stream`, for a response without pauses: each chunk has the deadline. */
+  async *download(method: Method, path: string, options?: RequestOptions): AsyncGenerator<Buffer> {
+    const { chunks, startDeadline } = await this.open(method, path, options);
+    let cancel = startDeadline();
+    try {
+      for await (const chunk of chunks) {
+        cancel();
+        yield chunk;
+        cancel = startDeadline();
+      }
+    } finally {
+      cancel();
+    }
+  }
+
   close(): void {
     const error = new ClientError(
       "interrupted",
@@ -74,7 +94,7 @@ export class Connection {
     options: RequestOptions,
     read: (streamed: Streamed) => T | Promise<T>,
   ): Promise<T> {
-    const { signal, timeoutMs = this.#options.timeoutMs ?? TIMEOUT_MS } = options;
+    const { signal, timeoutMs = this.timeoutMs } = options;
     signal?.throwIfAborted();
     const call = new AbortController();
     const abort = (): void => call.abort(signal?.reason);
@@ -85,24 +105,20 @@ export class Connection {
     this.#open.add(call);
     signal?.addEventListener("abort", abort);
     const outcome = method === "GET" ? "" : " It may still carry out the request.";
-    const cancel = this.clock.setTimer(timeoutMs, () => {
-      const message = `the node${this.#at} did not answer within ${timeoutMs / 1_000} s.${outcome}`;
-      call.abort(new ClientError("timeout", message));
-    });
+    const late = `the node${this.#at} did not answer within ${timeoutMs / 1_000} s.${outcome}`;
+    const startDeadline = (): (() => void) =>
+      this.clock.setTimer(timeoutMs, () => call.abort(new ClientError("timeout", late)));
+    const cancel = startDeadline();
     const failure = (cause: unknown): unknown =>
       call.signal.aborted ? call.signal.reason : this.#errorOf(cause, outcome);
     try {
-      const { response, body } = await this.#send(
-        method,
-        withQuery(path, options),
-        options,
-        call.signal,
-      );
+      const target = withQuery(path, options);
+      const { response, body } = await this.#send(method, target, options, call.signal);
       body.once("close", release);
       const chunks = chunksOf(body, failure);
       const { statusCode: status = 0 } = response;
       if (status >= 400) throw refusal(status, await readText(chunks));
-      return await read({ response, chunks });
+      return await read({ response, chunks, startDeadline });
     } catch (error) {
       release();
       throw failure(error);
@@ -172,6 +188,11 @@ export class Connection {
 
   #errorOf(cause: unknown, outcome: string): ClientError {
     if (cause instanceof ClientError) return cause;
+    // Such as a line end in a header, or a body that cannot be JSON.
+    if (cause instanceof TypeError) {
+      const message = `the request is invalid (${cause.message}). Nothing changed.`;
+      return new ClientError("refused", message, { cause });
+    }
     if ((cause as NodeJS.ErrnoException).syscall === "connect") return this.#unreachable(cause);
     const message = `the connection to the node${this.#at} ended before the answer was complete (${messageOf(cause)}).${outcome}`;
     return new ClientError("interrupted", message, { cause });
@@ -191,7 +212,9 @@ export function encodeFilters(filters: Filters | undefined): string | undefined 
 function withQuery(path: string, { query = {} }: RequestOptions): string {
   const given = Object.entries(query).filter(([, value]) => value !== undefined);
   const parameters = given.map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);
-  return given.length === 0 ? path : `${path}?${parameters.join("&")}`;
+  return given.length === 0
+    ? path
+    : `${path}${path.includes("?") ? "&" : "?"}${parameters.join("&")}`;
 }
 
 function upload(content: AsyncIterable<Uint8Array>, sent: ClientRequest): void {

@@ -3,7 +3,7 @@
  *
  * | code | meaning | did the swarm change? |
  * | --- | --- | --- |
- * | `refused` | the node answered with an error; see `status` | no, unless `status` is 500 |
+ * | `refused` | the node answered with an error (see `status`), or the request is invalid | no, unless `status` is 500 |
  * | `conflict` | others changed the object during each attempt to update it | no |
  * | `unreachable` | no connection to the node; see `cause` | no |
  * | `interrupted` | the connection ended before the answer was complete | maybe |

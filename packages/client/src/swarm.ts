@@ -52,7 +52,7 @@ export interface Swarm {
   unlockKey(options?: CallOptions): Promise<string>;
   /** Makes this manager the only one, after the majority was lost. */
   recover(request?: RecoveryRequestJson, options?: CallOptions): Promise<RecoveryJson>;
-  /** The bytes of an encrypted backup. The default key is the unlock key. */
+  /** The bytes of an encrypted backup. The default key is the unlock key. Each part has the deadline. */
   backup(options?: CallOptions & { readonly key?: string | undefined }): AsyncIterable<Uint8Array>;
   /** Makes this node, which is in no swarm, the only manager of the swarm in a backup. */
   restore(backup: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<RestoreJson>;
@@ -84,7 +84,7 @@ export function createSwarm(http: Connection): Swarm {
       (await http.json<{ UnlockKey: string }>("GET", "/swarm/unlockkey", options)).UnlockKey,
     recover: (body = {}, options) => http.json("POST", "/swarm/recover", { ...options, body }),
     backup: (options) =>
-      http.stream("POST", "/swarm/backup", { ...options, body: { Key: options?.key } }),
+      http.download("POST", "/swarm/backup", { ...options, body: { Key: options?.key } }),
     restore: (content, { key, signal, timeoutMs, ...query }) =>
       http.json("POST", "/swarm/restore", {
         signal,

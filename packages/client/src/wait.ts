@@ -3,12 +3,15 @@ import { sleep } from "./clock.ts";
 import type { Connection } from "./connection.ts";
 import { ClientError } from "./errors.ts";
 import { commonCalls } from "./objects.ts";
+import type { CallOptions } from "./options.ts";
 import { findProblem, type ServiceProblem } from "./service-problem.ts";
 
 /** The docker command line polls too. */
 const POLL_MS = 200;
 const STABLE_MS = 2_000;
 const TIMEOUT_MS = 300_000;
+/** The last request gets this time, even if less of the wait is left. */
+const REQUEST_MS_MIN = 1_000;
 /** States of tasks that a node works on. Those in state `ready` wait, for example for their restart delay. */
 const ACTIVE = ["assigned", "accepted", "preparing", "starting", "running"];
 
@@ -56,7 +59,10 @@ export async function waitForService(
   let last: Observation | undefined;
   let outcomeSince = begin;
   for (;;) {
-    const seen = await observe(http, last?.service.ID ?? name, clock.now() - begin, signal);
+    const waitedMs = clock.now() - begin;
+    const leftMs = Math.max(Math.round(timeoutMs - waitedMs), REQUEST_MS_MIN);
+    const call = { signal, timeoutMs: Math.min(leftMs, http.timeoutMs) };
+    const seen = await observe(http, last?.service.ID ?? name, waitedMs, call);
     const now = clock.now();
     if (seen.line !== last?.line) options.onProgress?.(seen.line);
     if (seen.outcome !== last?.outcome) outcomeSince = now;
@@ -93,12 +99,12 @@ async function observe(
   http: Connection,
   name: string,
   waitedMs: number,
-  signal?: AbortSignal,
+  call: CallOptions,
 ): Promise<Observation> {
-  const service = await commonCalls<ServiceJson>(http, "/services").inspect(name, { signal });
+  const service = await commonCalls<ServiceJson>(http, "/services").inspect(name, call);
   const tasksOf = (filters = {}): Promise<TaskJson[]> =>
     commonCalls<TaskJson>(http, "/tasks").list({
-      signal,
+      ...call,
       filters: { service: service.ID, ...filters },
     });
   const isJob = service.JobStatus !== undefined;

@@ -24,6 +24,33 @@ describe("requests over a stream", () => {
     });
   });
 
+  it("has a deadline for each part of a backup", async () => {
+    const { client, clock } = connectTo((_request, response) => void response.write("part"));
+    const parts = client.swarm.backup()[Symbol.asyncIterator]();
+    await parts.next();
+    expect(clock.deadlines.size).toBe(0);
+    const next = parts.next();
+    await expect.poll(() => clock.deadlines.size).toBe(1);
+    clock.deadlines.forEach((expire) => expire());
+    await expect(next).rejects.toMatchObject({ code: "timeout" });
+  });
+
+  it("says that an invalid request was not sent", async () => {
+    const { client } = connectTo(() => ({}));
+    await expect(client.swarm.restore(Readable.from([]), { key: "key\n" })).rejects.toMatchObject({
+      code: "refused",
+      message: expect.stringMatching(
+        /^the request is invalid .*x-backup-key.* Nothing changed/,
+      ) as string,
+    });
+  });
+
+  it("adds parameters to those in the path", async () => {
+    const { client, requests } = connectTo(() => ({}));
+    await client.request("GET", "/tasks?limit=1", { query: { after: "a" } });
+    expect(requests[0]?.query).toEqual({ limit: "1", after: "a" });
+  });
+
   it("reports a failed connect as unreachable", async () => {
     const cause = new Error("down");
     const error = await createClient({ connect: () => Promise.reject(cause) })

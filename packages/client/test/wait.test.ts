@@ -116,6 +116,16 @@ describe("waiting for a service", () => {
     });
   });
 
+  it("keeps its deadline if the node does not answer", async () => {
+    const { client, clock } = connectTo(
+      () => void setImmediate(() => clock.deadlines.forEach((expire) => expire())),
+    );
+    await expect(client.services.wait("web", { timeoutMs: 5_000 })).rejects.toMatchObject({
+      code: "timeout",
+      message: "the node did not answer within 5 s.",
+    });
+  });
+
   it("resolves if the tasks completed and are not restarted", async () => {
     const { waiting } = wait([{ states: [], ended: [{ State: "complete" }] }]);
     expect(await waiting).toMatchObject([{ Status: { State: "complete" } }]);
