@@ -10,7 +10,6 @@ import {
   startBrowser,
 } from "../../packages/local-swarm/src/testing/browser.ts";
 import {
-  dashboardLink,
   processSpec,
   startDashboardSwarm,
   type TestSwarm,
@@ -47,12 +46,13 @@ export function missingForDashboard(): string | undefined {
 
 export async function measureDashboard({ rounds, isQuick, say }: PartOptions): Promise<Report> {
   const large = isQuick ? { nodes: 50, tasks: 500 } : { nodes: 500, tasks: 10_000 };
-  const { swarm, managers, workers } = await startDashboardSwarm(3, 2);
+  const swarm = await startDashboardSwarm(3, 2);
+  const { managers, workers } = swarm;
   let browser: Browser | undefined;
   let fleet: Fleet | undefined;
   try {
     browser = await startBrowser();
-    const stage = { swarm, browser, link: await dashboardLink(managers[1]!) };
+    const stage = { swarm, browser, link: await managers[1]!.client.swarm.dashboardLink() };
     await createServices(swarm);
     const all = [await measure(stage, SMALL, rounds)];
     await takePicture(stage, SMALL, "light", () => swarm.kill(workers[1]!));

@@ -11,25 +11,6 @@ const STOP_TIMEOUT_MS = 20_000;
 const POLL_MS = 50;
 const LOG_TAIL_BYTES = 4_000;
 
-/** A node on this machine, with its own process and data directory. */
-export interface LocalNode {
-  readonly name: string;
-  readonly dataDirectory: string;
-  readonly socketPath: string;
-  readonly logFile: string;
-  readonly client: Client;
-  /** `undefined` while it is not running. */
-  readonly pid: number | undefined;
-  /** Starts or restarts the process. Resolves when its API answers. @throws NodeError with the end of its log. */
-  start(): Promise<void>;
-  /** Sends a signal. Does nothing if the process has ended. */
-  signal(signal: NodeJS.Signals): void;
-  /** Resolves when the process has ended. */
-  exited(): Promise<void>;
-  /** Sends SIGTERM, and SIGKILL after a timeout. */
-  stop(): Promise<void>;
-}
-
 export interface LocalNodeOptions {
   readonly name: string;
   readonly directory: string;
@@ -48,11 +29,8 @@ export interface LocalNodeOptions {
   readonly keepsTasks?: boolean;
 }
 
-export function createLocalNode(options: LocalNodeOptions): LocalNode {
-  return new NodeProcess(options);
-}
-
-class NodeProcess implements LocalNode {
+/** A node on this machine, with its own process and data directory. */
+export class LocalNode {
   readonly name: string;
   readonly dataDirectory: string;
   readonly socketPath: string;
@@ -70,20 +48,18 @@ class NodeProcess implements LocalNode {
     this.client = createClient({ socketPath: this.socketPath });
   }
 
+  /** `undefined` while it is not running. */
   get pid(): number | undefined {
     return this.#process?.pid;
   }
 
+  /** Starts or restarts the process. Resolves when its API answers. @throws NodeError with the end of its log. */
   async start(): Promise<void> {
     await mkdir(this.dataDirectory, { recursive: true, mode: 0o700 });
     const log = openSync(this.logFile, "a");
     const [command, ...args] = this.#commandLine();
-    const child = spawn(
-      command,
-      args,
-      // In its own process group, so that Ctrl-C reaches only the parent, which then stops the nodes properly.
-      { detached: true, stdio: ["pipe", log, log] },
-    );
+    // In its own process group, so that Ctrl-C reaches only the parent, which then stops the nodes properly.
+    const child = spawn(command, args, { detached: true, stdio: ["pipe", log, log] });
     closeSync(log);
     // A process that did not start will not emit `exit` either.
     this.#process = child.pid === undefined ? undefined : child;
@@ -94,16 +70,19 @@ class NodeProcess implements LocalNode {
     await this.#ready(child);
   }
 
+  /** Sends a signal. Does nothing if the process has ended. */
   signal(signal: NodeJS.Signals): void {
     this.#process?.kill(signal);
   }
 
+  /** Resolves when the process has ended. */
   async exited(): Promise<void> {
     const child = this.#process;
     if (child === undefined) return;
     await new Promise((done) => child.once("exit", done));
   }
 
+  /** Sends SIGTERM, and SIGKILL after a timeout. */
   async stop(): Promise<void> {
     this.signal("SIGCONT");
     this.signal("SIGTERM");
@@ -134,28 +113,17 @@ class NodeProcess implements LocalNode {
   }
 
   async #ready(child: ChildProcess): Promise<void> {
-    const deadline = performance.now() + START_TIMEOUT_MS;
-    for (;;) {
+    await untilDone(async () => {
       if (child.exitCode !== null || child.signalCode !== null || child.pid === undefined) {
-        throw new NodeError(
-          "unavailable",
-          `node ${this.name} stopped while it was starting:\n${this.#logTail()}`,
-        );
+        const message = `node ${this.name} stopped while it was starting:\n${this.#logTail()}`;
+        throw new NodeError("unavailable", message);
       }
-      try {
-        await this.client.info();
-        return;
-      } catch (cause) {
-        if (performance.now() > deadline) {
-          throw new NodeError(
-            "timeout",
-            `node ${this.name} did not answer (${messageOf(cause)}):\n${this.#logTail()}`,
-            { cause },
-          );
-        }
-      }
-      await sleep(POLL_MS);
-    }
+      return this.client.info().then(
+        () => undefined,
+        (error: unknown) =>
+          `node ${this.name} did not answer (${messageOf(error)}):\n${this.#logTail()}`,
+      );
+    });
   }
 
   #logTail(): string {
@@ -187,18 +155,20 @@ export async function formSwarm(
   };
   for (const node of otherManagers) await joinWith(node, tokens.Manager);
   await Promise.all(workers.map((node) => joinWith(node, tokens.Worker)));
-  await untilReady(first.client, managers.length + workers.length);
+  const count = managers.length + workers.length;
+  await untilDone(async () => {
+    const ready = (await first.client.nodes.list()).filter(
+      ({ Status }) => Status.State === "ready",
+    ).length;
+    return ready === count ? undefined : `only ${ready} of ${count} nodes became ready in time`;
+  });
 }
 
-async function untilReady(client: Client, count: number): Promise<void> {
+/** Repeats `check` while it returns a problem. @throws NodeError `timeout` with the last one. */
+async function untilDone(check: () => Promise<string | undefined>): Promise<void> {
   const deadline = performance.now() + START_TIMEOUT_MS;
-  for (;;) {
-    const nodes = await client.nodes.list();
-    const ready = nodes.filter((node) => node.Status.State === "ready").length;
-    if (ready === count) return;
-    if (performance.now() > deadline) {
-      throw new NodeError("timeout", `only ${ready} of ${count} nodes became ready in time`);
-    }
+  for (let problem = await check(); problem !== undefined; problem = await check()) {
+    if (performance.now() > deadline) throw new NodeError("timeout", problem);
     await sleep(POLL_MS);
   }
 }

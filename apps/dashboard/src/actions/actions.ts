@@ -33,37 +33,21 @@ export interface Preview {
 }
 
 export function scale(service: ServiceRow, replicas = service.replicas): Action {
-  return {
-    title: `Scale ${service.name}`,
-    verb: "Scale",
-    replicas,
-    preview: async (wanted) => {
-      const current = await read(service);
-      const { Spec: spec } = current;
-      return {
-        ...(await previewSpec(current, { ...spec, Mode: { Replicated: { Replicas: wanted } } })),
-        done: `Scaling ${service.name} to ${count(wanted, "replica")}.`,
-        undo: scale(service, spec.Mode.Replicated?.Replicas),
-      };
-    },
-  };
+  const preview = previewSpec(service, (spec, wanted) => ({
+    spec: { ...spec, Mode: { Replicated: { Replicas: wanted } } },
+    done: `Scaling ${service.name} to ${count(wanted, "replica")}.`,
+    undo: scale(service, spec.Mode?.Replicated?.Replicas),
+  }));
+  return { title: `Scale ${service.name}`, verb: "Scale", replicas, preview };
 }
 
 export function restart(service: ServiceRow): Action {
-  return {
-    title: `Restart ${service.name}`,
-    verb: "Restart",
-    preview: async () => {
-      const current = await read(service);
-      const { TaskTemplate: template } = current.Spec;
-      const forced = { ...template, ForceUpdate: (template.ForceUpdate ?? 0) + 1 };
-      return {
-        ...(await previewSpec(current, { ...current.Spec, TaskTemplate: forced })),
-        note: "A restart cannot be undone.",
-        done: `Restarting ${service.name}.`,
-      };
-    },
-  };
+  const preview = previewSpec(service, ({ TaskTemplate: task, ...spec }) => ({
+    spec: { ...spec, TaskTemplate: { ...task, ForceUpdate: (task.ForceUpdate ?? 0) + 1 } },
+    note: "A restart cannot be undone.",
+    done: `Restarting ${service.name}.`,
+  }));
+  return { title: `Restart ${service.name}`, verb: "Restart", preview };
 }
 
 export function rollBack(service: ServiceRow): Action {
@@ -92,18 +76,12 @@ export function restoreTemplate(
   version: number,
   template: TaskSpecJson,
 ): Action {
-  return {
-    title: `Take ${service.name} back to version ${version}`,
-    verb: "Go back",
-    preview: async () => {
-      const current = await read(service);
-      return {
-        ...(await previewSpec(current, withTemplate(current.Spec, template))),
-        done: `Taking ${service.name} back to version ${version}.`,
-        undo: restoreSpec(service, current.Spec),
-      };
-    },
-  };
+  const preview = previewSpec(service, (spec) => ({
+    spec: withTemplate(spec, template),
+    done: `Taking ${service.name} back to version ${version}.`,
+    undo: restoreSpec(service, spec),
+  }));
+  return { title: `Take ${service.name} back to version ${version}`, verb: "Go back", preview };
 }
 
 /** Keeps the counter of restarts, and the field `Runtime`, which the spec of a task lacks. */
@@ -113,14 +91,9 @@ export function withTemplate(spec: ServiceSpecJson, template: TaskSpecJson): Ser
 }
 
 function restoreSpec(service: ServiceRow, spec: ServiceSpecJson): Action {
-  return {
-    title: `Restore the spec of ${service.name}`,
-    verb: "Restore",
-    preview: async () => ({
-      ...(await previewSpec(await read(service), spec)),
-      done: `Restoring the spec of ${service.name}.`,
-    }),
-  };
+  const done = `Restoring the spec of ${service.name}.`;
+  const preview = previewSpec(service, () => ({ spec, done }));
+  return { title: `Restore the spec of ${service.name}`, verb: "Restore", preview };
 }
 
 const AVAILABILITIES = {
@@ -165,14 +138,22 @@ function read({ id }: ServiceRow): Promise<ServiceJson> {
   return getJson(`/api/services/${id}`);
 }
 
-async function previewSpec(
-  current: ServiceJson,
-  spec: ServiceSpecJson,
-): Promise<Omit<Preview, "done">> {
-  return {
-    plan: await plan({ Action: "update", Service: current.ID, Spec: spec }),
-    changes: differences(current.Spec, spec),
-    apply: () => post(updatePath("services", current), spec),
+type NewSpec = Pick<Preview, "done" | "note" | "undo"> & { readonly spec: ServiceSpecJson };
+
+/** The preview of an action that changes the present spec of a service. */
+function previewSpec(
+  service: ServiceRow,
+  change: (spec: ServiceSpecJson, replicas: number) => NewSpec,
+): Action["preview"] {
+  return async (replicas) => {
+    const current = await read(service);
+    const { spec, ...texts } = change(current.Spec, replicas);
+    return {
+      ...texts,
+      plan: await plan({ Action: "update", Service: current.ID, Spec: spec }),
+      changes: differences(current.Spec, spec),
+      apply: () => post(updatePath("services", current), spec),
+    };
   };
 }
 

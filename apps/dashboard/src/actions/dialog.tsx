@@ -137,27 +137,19 @@ function describeFailure(cause: unknown): string {
   return "The spec was changed after the preview. Nothing changed. This is the new preview.";
 }
 
+const STEPS = [
+  ["Pending", "would not fit", "bad"],
+  ["Stop", "stops", "warn"],
+  ["Start", "starts", "good"],
+] as const;
+
 function Plan({ plan }: { readonly plan: PlanJson }) {
-  const steps = [
-    ...plan.Pending.map(({ Name: name }) => ({
-      name,
-      step: "would not fit",
-      tone: "bad",
-      node: "–",
-    })),
-    ...plan.Stop.map(({ Name: name, Node }) => ({
-      name,
-      step: "stops",
-      tone: "warn",
-      node: Node?.Hostname,
-    })),
-    ...plan.Start.map(({ Name: name, Node }) => ({
-      name,
-      step: "starts",
-      tone: "good",
-      node: Node?.Hostname,
-    })),
-  ].map((step, index) => ({ ...step, key: String(index) }));
+  const steps = STEPS.flatMap(([list, step, tone]) =>
+    plan[list].map(({ Name: name, Node }, index) => {
+      const node = list === "Pending" ? "–" : Node?.Hostname;
+      return { name, step, tone, node, key: `${list} ${index}` };
+    }),
+  );
   return (
     <>
       <Findings findings={plan.Problems} />

@@ -9,13 +9,8 @@ export interface Loaded<T> {
   readonly error?: string | undefined;
 }
 
-export interface Reload {
-  /** Reads again when this changes. */
-  readonly revision?: number | string;
-}
-
-/** Reads JSON from the manager, one request at a time. */
-export function useJson<T>(path: string, { revision = 0 }: Reload = {}): Loaded<T> {
+/** Reads JSON from the manager, one request at a time. Reads again when `revision` changes. */
+export function useJson<T>(path: string, revision: number | string = 0): Loaded<T> {
   const [state, setState] = useState<Loaded<T> & { readonly path?: string }>({});
   const wanted = useRef(revision);
   const wake = useRef<(() => void) | undefined>(undefined);

@@ -42,7 +42,7 @@ export function NodePage({ id }: { readonly id: string }) {
 }
 
 function Details({ node }: { readonly node: NodeRow }) {
-  const { data } = useJson<NodeJson>(`/api/nodes/${node.id}`, { revision: node.version });
+  const { data } = useJson<NodeJson>(`/api/nodes/${node.id}`, node.version);
   const load = loads.value.get(node.id);
   const tasks = tasksByNode.list(node.id).filter(isWanted);
   const reserved = (field: "nanoCpus" | "memoryBytes"): number =>

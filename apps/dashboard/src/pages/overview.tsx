@@ -19,15 +19,11 @@ import { NamedTiles, Squares } from "../parts/tiles.tsx";
 import type { NodeRow } from "@waggle/node/dashboard";
 import { NodeCell, NodeColumn } from "./node-column.tsx";
 
-const totals = computed(() =>
-  sortedServices.value.map(replicasOf).reduce(
-    (sum, { running, wanted }) => ({
-      running: sum.running + running,
-      wanted: sum.wanted + wanted,
-    }),
-    { running: 0, wanted: 0 },
-  ),
-);
+const totals = computed(() => {
+  const all = sortedServices.value.map(replicasOf);
+  const sum = (key: "running" | "wanted") => all.reduce((total, each) => total + each[key], 0);
+  return { running: sum("running"), wanted: sum("wanted") };
+});
 const hasManyTasks = computed(() => totals.value.wanted > NAMED_TASKS_MAX);
 
 /** All nodes with their tasks. */

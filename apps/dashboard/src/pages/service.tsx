@@ -119,7 +119,7 @@ function Tasks({ service }: ServiceProps) {
 
 function Details({ service }: ServiceProps) {
   const { id, version, update } = service;
-  const { data, error } = useJson<ServiceJson>(`/api/services/${id}`, { revision: version });
+  const { data, error } = useJson<ServiceJson>(`/api/services/${id}`, version);
   const {
     ContainerSpec: container,
     Networks: networks,
@@ -160,7 +160,7 @@ function NetworkName({ id }: { readonly id: string }) {
 }
 
 function Spec({ service: { id, version } }: ServiceProps) {
-  const { data, error } = useJson<ServiceJson>(`/api/services/${id}`, { revision: version });
+  const { data, error } = useJson<ServiceJson>(`/api/services/${id}`, version);
   if (data === undefined) return <ErrorText error={error} />;
   const text = JSON.stringify(data.Spec, undefined, 2);
   return (

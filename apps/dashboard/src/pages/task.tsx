@@ -24,7 +24,7 @@ export function TaskPage({ id, tab }: { readonly id: string; readonly tab: strin
   const row =
     known.current && tasksByService.list(known.current.ServiceID).find((task) => task.id === id);
   const revision = row === undefined ? "" : `${row.state} ${row.desired} ${row.error ?? ""}`;
-  const { data, error } = useJson<TaskJson>(`/api/tasks/${id}`, { revision });
+  const { data, error } = useJson<TaskJson>(`/api/tasks/${id}`, revision);
   const task = (known.current = data ?? known.current);
   // The first answer names the service. From then on, a change of the task draws this page again.
   if (task !== undefined) tasksByService.revision(task.ServiceID);

@@ -10,8 +10,8 @@ import type { History, ServiceRow, TaskRow } from "@waggle/node/dashboard";
 /** The earlier task specs of a service. The swarm knows each as long as it keeps one of its tasks. */
 export function Versions({ service }: { readonly service: ServiceRow }) {
   const { id, version: revision, specVersion } = service;
-  const current = useJson<ServiceJson>(`/api/services/${id}`, { revision });
-  const history = useJson<History>(`/history/${id}`, { revision });
+  const current = useJson<ServiceJson>(`/api/services/${id}`, revision);
+  const history = useJson<History>(`/history/${id}`, revision);
   const spec = current.data?.Spec;
   if (spec === undefined || history.data === undefined) {
     return <ErrorText error={current.error ?? history.error} />;

@@ -5,7 +5,7 @@ import { ErrorText, Panel } from "./basics.tsx";
 
 /** What `swarm-node explain` says about an object. `path` is like `services/ID`. */
 export function Explanation(props: { readonly path: string; readonly revision: string }) {
-  const { data, error } = useJson<ExplanationJson>(`/api/${props.path}/explain`, props);
+  const { data, error } = useJson<ExplanationJson>(`/api/${props.path}/explain`, props.revision);
   return (
     <Panel title="Why">
       <ErrorText error={error} />

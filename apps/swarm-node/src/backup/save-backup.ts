@@ -5,7 +5,7 @@ import { dirname, resolve } from "node:path";
 import type { Client } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
 import { readText } from "../cli/read-file.ts";
-import { codeOf, NodeError } from "../errors.ts";
+import { codeOf, messageOf, NodeError } from "../errors.ts";
 import { systemDisk } from "@waggle/node/host";
 import { checkBackup, formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
 
@@ -35,7 +35,7 @@ export async function saveBackup(
     await rename(partial, file);
     await systemDisk.sync(dirname(file));
   } catch (error) {
-    if (error !== io.signal.reason) throw error;
+    if (!io.signal.aborted) throw error;
     throw new NodeError("unavailable", "interrupted. No backup was written.");
   } finally {
     // `rm` fails in a folder that may not be read, and would hide the first error.
@@ -48,7 +48,10 @@ export async function saveBackup(
 
 /** Returns the key as users see it. @throws NodeError `invalid-argument` */
 export async function readKeyFile(path: string, io: CliIo): Promise<string> {
-  const text = await readText(path, io);
+  // The exit code is that of a failure, not of wrong usage.
+  const text = await readText(path, io).catch((cause: unknown) => {
+    throw new NodeError("invalid-argument", messageOf(cause), { cause });
+  });
   try {
     return formatUnlockKey(parseUnlockKey(text));
   } catch (cause) {

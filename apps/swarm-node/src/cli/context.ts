@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { type Client, ClientError, createClient, isClientError } from "@waggle/client";
-import { type Command, InvalidArgumentError } from "commander";
+import { Command, InvalidArgumentError } from "commander";
 import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import { codeOf, messageOf } from "../errors.ts";
 import { awaitStartingNode } from "./await-starting-node.ts";
-import { describeNoAnswer } from "./no-answer.ts";
 
 /** Streams and environment of the command line. Tests pass their own. */
 export interface CliIo {
@@ -84,7 +84,28 @@ function directoryOf(options: GlobalOptions, path: string, io: CliIo): string {
   return options.dataDir ?? variable(io.env, "WAGGLE_DATA_DIR") ?? dirname(path);
 }
 
-/** Runs `use` with a client of the node that the command's options select, then closes the client. */
+/** A command of `swarm-node`. Its subcommands have this class too. */
+export class CliCommand extends Command {
+  readonly #io: CliIo;
+
+  constructor(name: string, io: CliIo) {
+    super(name);
+    this.#io = io;
+  }
+
+  override createCommand(name = ""): CliCommand {
+    return new CliCommand(name, this.#io);
+  }
+
+  /** Like `action`, with a client of the node before the arguments and options. */
+  clientAction(run: (client: Client, ...args: never[]) => Promise<void>): this {
+    return this.action((...args) =>
+      withClient(this, this.#io, (client) => run(client, ...(args as never[]))),
+    );
+  }
+}
+
+/** Runs `use` with a client of the node that the command's options select, then closes the client. So does Ctrl-C. */
 export async function withClient<T>(
   command: Command,
   io: CliIo,
@@ -94,12 +115,31 @@ export async function withClient<T>(
   const path = clientSocketPath(options, io);
   await awaitStartingNode(path, directoryOf(options, path, io), io);
   const client = createClient({ socketPath: path });
+  const close = (): void => client.close();
+  io.signal.addEventListener("abort", close);
   try {
     return await use(client);
   } catch (error) {
+    if (io.signal.aborted && isClientError(error) && error.code === "interrupted")
+      throw new Error("interrupted. The node may still carry out the request.", { cause: error });
     if (!isClientError(error) || error.code !== "unreachable") throw error;
     throw new ClientError(error.code, describeNoAnswer(path, error.cause), { cause: error.cause });
   } finally {
-    client.close();
+    io.signal.removeEventListener("abort", close);
+    close();
   }
+}
+
+/** Explains why no node answers at a socket, and what to do. */
+export function describeNoAnswer(socketPath: string, cause: unknown): string {
+  if (codeOf(cause) === "EACCES") {
+    return (
+      `this user is not allowed to open the node's socket ${socketPath}. Run the command as the user that runs the node, as a` +
+      " member of its group, or as root."
+    );
+  }
+  return (
+    `no node answers at ${socketPath} (${messageOf(cause)}). Is \`swarm-node run\` running, and is this its --socket or` +
+    " --data-dir? Each user has another default: for a node that root runs, use sudo."
+  );
 }

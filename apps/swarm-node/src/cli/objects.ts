@@ -5,9 +5,9 @@ import {
   type Filters,
   type NodeJson,
 } from "@waggle/client";
-import { type Command, Option } from "commander";
+import { Option } from "commander";
 import { collectFilters } from "./arguments.ts";
-import { type CliIo, withClient } from "./context.ts";
+import type { CliCommand, CliIo } from "./context.ts";
 import { type FormatOptions, formatOption, renderJson } from "./output.ts";
 
 /** How commands identify a service, secret, config or network. */
@@ -44,10 +44,10 @@ interface ListOptions extends FormatOptions {
 
 /** Adds `ls`, `inspect` and `rm` to the command of a kind. Returns them, for the kind's own options. */
 export function addObjectCommands<T, Options>(
-  group: Command,
+  group: CliCommand,
   kind: Kind<T, Options>,
   io: CliIo,
-): Readonly<Record<"ls" | "inspect" | "rm", Command>> {
+): Readonly<Record<"ls" | "inspect" | "rm", CliCommand>> {
   const noun = group.name();
   const ls = group
     .command("ls")
@@ -55,38 +55,30 @@ export function addObjectCommands<T, Options>(
     .description(`list ${noun}s`)
     .option("-f, --filter <key=value>", `${kind.filters} (repeatable)`, collectFilters)
     .addOption(new Option("-q, --quiet", "print only the ids").conflicts("json"))
-    .addOption(formatOption());
-  ls.action(() =>
-    withClient(ls, io, async (client) => {
-      const options = ls.opts<ListOptions & Options>();
+    .addOption(formatOption())
+    .clientAction(async (client, options: ListOptions & Options) => {
       const found = await kind.list(client, options.filter);
       if (options.quiet) io.out(found.map((each) => `${kind.idOf(each, options)}\n`).join(""));
       else if (options.format === "json") io.out(renderJson(found));
       else await kind.printList(found, client, options);
-    }),
-  );
+    });
   const inspect = group
     .command("inspect")
     .description(`show all details of ${noun}s as JSON`)
     .argument(`<${noun}...>`, kind.naming)
-    .addOption(formatOption("-f, --format <format>"));
-  inspect.action((names: string[]) =>
-    withClient(inspect, io, async (client) => {
-      const options = inspect.opts<FormatOptions & Options>();
+    .addOption(formatOption("-f, --format <format>"))
+    .clientAction(async (client, names: string[], options: Options) => {
       const found = await Promise.all(names.map((name) => kind.inspect(client, name, options)));
       io.out(kind.renderDetails?.(found, options) ?? renderJson(found));
-    }),
-  );
+    });
   const rm = group
     .command("rm")
     .alias("remove")
     .description(kind.removal)
-    .argument(`<${noun}...>`, kind.naming);
-  rm.action((names: string[]) =>
-    withClient(rm, io, (client) =>
-      removeEach(names, io, (name) => kind.remove(client, name, rm.opts<object & Options>())),
-    ),
-  );
+    .argument(`<${noun}...>`, kind.naming)
+    .clientAction((client, names: string[], options: Options) =>
+      removeEach(names, io, (name) => kind.remove(client, name, options)),
+    );
   return { ls, inspect, rm };
 }
 

@@ -1,4 +1,4 @@
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import { refuseEmptyArguments } from "./arguments.ts";
 import { addAutolockCommands } from "./commands/autolock.ts";
 import { addBackupCommands } from "./commands/backup.ts";
@@ -18,14 +18,14 @@ import { addRunCommand } from "./commands/run.ts";
 import { addServiceCommands } from "./commands/service.ts";
 import { addSwarmCommands } from "./commands/swarm.ts";
 import { addSystemdCommands } from "./commands/systemd.ts";
-import type { CliIo } from "./context.ts";
+import { CliCommand, type CliIo } from "./context.ts";
 import { FIRST_STEPS, helpConfiguration } from "./help.ts";
 import { suggestCommand } from "./suggest-command.ts";
 import { VERSION } from "../version.ts";
 
 /** Creates the whole command line. */
 export function createProgram(io: CliIo): Command {
-  const program = new Command("swarm-node")
+  const program = new CliCommand("swarm-node", io)
     .description(
       "Runs a node of a Waggle swarm, and controls the swarm. `swarm-node run` starts the node. The other commands connect" +
         " to the socket of a running node. The docker command line can use the same socket.",

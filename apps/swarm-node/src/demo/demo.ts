@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createLocalNode, formSwarm, type LocalNode } from "@waggle/local-swarm";
+import { formSwarm, LocalNode } from "@waggle/local-swarm";
 import { useCliTerms } from "../cli/cli-terms.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { USUAL_ENGINE_SOCKET } from "@waggle/node/host";
@@ -9,7 +9,7 @@ import { cleanUpRun } from "./clean-up.ts";
 import { dashboardLink } from "./dashboard-link.ts";
 import { type DemoAddresses, instructions } from "./instructions.ts";
 import { sampleServer, swarmNodeProgram } from "../own-files.ts";
-import { defaultDirectory, killedRuns, openRun, type Run } from "./run.ts";
+import { defaultDirectory, killedRuns, openRun } from "./run.ts";
 import { answers, choosePort } from "./sample-port.ts";
 import { createScreen, type Screen } from "./screen.ts";
 import { readSnapshot, type SwarmSnapshot } from "./snapshot.ts";
@@ -59,33 +59,34 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const flags = overlay && existsSync(USUAL_ENGINE_SOCKET) ? [] : ["--no-overlay"];
   const run = await openRun(directory);
   const create = (role: string, count: number): LocalNode[] =>
-    Array.from({ length: count }, (_, index) =>
-      createLocalNode({
-        name: `${role}-${index + 1}`,
-        directory: run.directory,
-        flags,
-        program: swarmNodeProgram(),
-      }),
+    Array.from(
+      { length: count },
+      (_, index) =>
+        new LocalNode({
+          name: `${role}-${index + 1}`,
+          directory: run.directory,
+          flags,
+          program: swarmNodeProgram(),
+        }),
     );
   const nodes = { managers: create("manager", MANAGERS), workers: create("worker", WORKERS) };
   run.forwardTo(() => nodes.managers.map(({ socketPath }) => socketPath));
   try {
     const step = startClock(io);
-    await endKilledRuns(directory, step);
+    for (const killed of await killedRuns(directory)) {
+      step("an earlier demo was killed: stopping its remaining processes");
+      await cleanUpRun(killed).catch((error: unknown) => step(messageOf(error)));
+    }
     await startSwarm(nodes, port, io.signal, step);
     await watch(nodes, { socketPath: run.socketPath, url: `http://127.0.0.1:${port}/` }, io);
   } catch (error) {
     if (!io.signal.aborted) throw error;
   } finally {
-    await endAll(nodes, run, io);
+    io.out("\nstopping all nodes and their tasks\n");
+    await Promise.all([...nodes.managers, ...nodes.workers].map((node) => node.stop()));
+    await run.close();
+    io.out("stopped all nodes and tasks, and deleted their files\n");
   }
-}
-
-async function endAll({ managers, workers }: Nodes, run: Run, io: DemoIo): Promise<void> {
-  io.out("\nstopping all nodes and their tasks\n");
-  await Promise.all([...managers, ...workers].map((node) => node.stop()));
-  await run.close();
-  io.out("stopped all nodes and tasks, and deleted their files\n");
 }
 
 type Step = (text: string) => void;
@@ -95,13 +96,6 @@ function startClock(io: DemoIo): Step {
   return (text) => {
     io.out(`[${((performance.now() - startedAt) / 1000).toFixed(1).padStart(5)} s] ${text}\n`);
   };
-}
-
-async function endKilledRuns(directory: string, step: Step): Promise<void> {
-  for (const run of await killedRuns(directory)) {
-    step("an earlier demo was killed: stopping its remaining processes");
-    await cleanUpRun(run).catch((error: unknown) => step(messageOf(error)));
-  }
 }
 
 async function startSwarm(

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { createConnection, createServer, type Socket } from "node:net";
 
 const NO_MANAGER = "no manager of the swarm answers: all of them were stopped or killed";
@@ -24,9 +25,9 @@ export async function openManagerProxy(
       else join(client, manager);
     });
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject).listen(socketPath, resolve);
-  });
+  await once(server.listen(socketPath), "listening");
+  // A failed `accept` affects only that client.
+  server.on("error", () => undefined);
   return {
     close: () =>
       new Promise((resolve) => {

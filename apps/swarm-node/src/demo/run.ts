@@ -5,7 +5,7 @@ import { isServed } from "@waggle/node/host";
 import { NodeError } from "../errors.ts";
 import { cleanUpRun, runWhenKilled } from "./clean-up.ts";
 import { swarmNodeProgram } from "../own-files.ts";
-import { type ManagerProxy, openManagerProxy } from "./manager-proxy.ts";
+import { openManagerProxy } from "./manager-proxy.ts";
 
 const SOCKET = "docker.sock";
 const RUN_PREFIX = "run-";
@@ -53,27 +53,18 @@ export async function openRun(directory: string): Promise<Run> {
     forwardTo: (paths) => {
       managers = paths;
     },
-    close: () => closeRun(directory, run, { proxy, stopWatching }),
+    close: async () => {
+      const common = join(directory, SOCKET);
+      const target = await readlink(common).catch(() => undefined);
+      if (target === join(run, SOCKET)) await rm(common, { force: true });
+      try {
+        await cleanUpRun(run);
+      } finally {
+        await proxy.close();
+        await stopWatching();
+      }
+    },
   };
-}
-
-async function closeRun(
-  directory: string,
-  run: string,
-  {
-    proxy,
-    stopWatching,
-  }: { readonly proxy: ManagerProxy; readonly stopWatching: () => Promise<void> },
-): Promise<void> {
-  const common = join(directory, SOCKET);
-  const target = await readlink(common).catch(() => undefined);
-  if (target === join(run, SOCKET)) await rm(common, { force: true });
-  try {
-    await cleanUpRun(run);
-  } finally {
-    await proxy.close();
-    await stopWatching();
-  }
 }
 
 /**

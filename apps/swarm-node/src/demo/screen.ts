@@ -11,92 +11,56 @@ export interface Screen {
 }
 
 export function createScreen(io: DemoIo): Screen {
-  return io.terminal ? new TerminalScreen(io) : new LineScreen(io.out);
+  return io.terminal ? terminalScreen(io) : lineScreen(io);
 }
 
 const CLEAR_TO_END = "\u001b[0J";
 const CLEAR_LINE_END = "\u001b[K";
 
-class TerminalScreen implements Screen {
-  readonly #io: DemoIo;
-  #rowsShown = 0;
-  #announcement = "";
-  #problem = "";
-  #table = "";
-
-  constructor(io: DemoIo) {
-    this.#io = io;
-  }
-
-  show(snapshot: SwarmSnapshot): void {
-    this.#problem = "";
-    this.#table = tables(snapshot);
-    this.#draw();
-  }
-
-  announce(text: string): void {
-    this.#announcement = text;
-    this.#draw();
-  }
-
-  showProblem(text: string): void {
-    this.#problem = `no manager answers: ${text}`;
-    this.#draw();
-  }
-
-  #draw(): void {
-    const text = ["", this.#table, this.#announcement, this.#problem].join("\n");
-    const lines = text.trimEnd().split("\n");
-    const up = this.#rowsShown > 0 ? `\u001b[${this.#rowsShown}A\r` : "";
-    this.#io.out(`${up}${lines.map((line) => line + CLEAR_LINE_END).join("\n")}\n${CLEAR_TO_END}`);
-    const columns = this.#io.columns();
+function terminalScreen(io: DemoIo): Screen {
+  const parts = { table: "", announcement: "", problem: "" };
+  let rowsShown = 0;
+  const draw = (changed: Partial<typeof parts>): void => {
+    const { table, announcement, problem } = Object.assign(parts, changed);
+    const lines = ["", table, announcement, problem].join("\n").trimEnd().split("\n");
+    const up = rowsShown > 0 ? `\u001b[${rowsShown}A\r` : "";
+    io.out(`${up}${lines.map((line) => line + CLEAR_LINE_END).join("\n")}\n${CLEAR_TO_END}`);
     // A line that is longer than the width of the terminal takes several rows.
-    this.#rowsShown = lines.reduce(
-      (sum, { length }) => sum + Math.max(1, Math.ceil(length / columns)),
-      0,
-    );
-  }
+    const rows = lines.map(({ length }) => Math.max(1, Math.ceil(length / io.columns())));
+    rowsShown = rows.reduce((sum, count) => sum + count);
+  };
+  return {
+    show: (snapshot) => draw({ table: tables(snapshot), problem: "" }),
+    announce: (announcement) => draw({ announcement }),
+    showProblem: (text) => draw({ problem: `no manager answers: ${text}` }),
+  };
 }
 
-class LineScreen implements Screen {
-  readonly #out: (text: string) => void;
-  readonly #shown = new Map<string, string>();
-  #problem = "";
-
-  constructor(out: (text: string) => void) {
-    this.#out = out;
-  }
-
-  show(snapshot: SwarmSnapshot): void {
-    this.#problem = "";
-    const lines = new Map<string, string>();
-    for (const node of snapshot.nodes) {
-      lines.set(
-        node.id,
-        `node ${node.name} ${shortId(node.id)} ${node.address} ${node.role}: ${node.state}`,
-      );
-    }
-    for (const task of snapshot.tasks) {
-      const where = task.node === "" ? "" : ` on ${task.node}`;
-      lines.set(task.id, `task ${task.name} ${shortId(task.id)}${where}: ${task.state}`);
-    }
-    for (const [key, line] of lines) {
-      if (this.#shown.get(key) !== line) this.#out(`${line}\n`);
-      this.#shown.set(key, line);
-    }
-    for (const key of [...this.#shown.keys()]) {
-      if (!lines.has(key)) this.#shown.delete(key);
-    }
-  }
-
-  announce(text: string): void {
-    this.#out(`${text}\n`);
-  }
-
-  showProblem(text: string): void {
-    if (this.#problem !== text) this.#out(`no manager answers: ${text}\n`);
-    this.#problem = text;
-  }
+function lineScreen({ out }: DemoIo): Screen {
+  let shown: readonly string[] = [];
+  let problem = "";
+  return {
+    show: ({ nodes, tasks }) => {
+      const lines = [
+        ...nodes.map(
+          ({ name, id, address, role, state }) =>
+            `node ${name} ${shortId(id)} ${address} ${role}: ${state}\n`,
+        ),
+        ...tasks.map(
+          ({ name, id, node, state }) =>
+            `task ${name} ${shortId(id)}${node && ` on ${node}`}: ${state}\n`,
+        ),
+      ];
+      for (const line of lines) if (!shown.includes(line)) out(line);
+      shown = lines;
+      problem = "";
+    },
+    announce: (text) => out(`${text}\n`),
+    showProblem: (text) => {
+      if (problem !== text) out(`no manager answers: ${text}\n`);
+      problem = text;
+    },
+  };
 }
 
 function tables(snapshot: SwarmSnapshot): string {

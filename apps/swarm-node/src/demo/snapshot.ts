@@ -1,35 +1,10 @@
 import type { Client, NodeJson } from "@waggle/client";
 
-export interface NodeRow {
-  readonly id: string;
-  readonly name: string;
-  readonly address: string;
-  readonly role: string;
-  readonly state: string;
-  /** `undefined` if the node's process has ended. */
-  readonly pid: number | undefined;
-}
+/** The state of the swarm that the demo shows: its nodes, and the tasks that run or will run, by service and slot. */
+export type SwarmSnapshot = Awaited<ReturnType<typeof readSnapshot>>;
 
-export interface TaskRow {
-  readonly id: string;
-  readonly name: string;
-  readonly node: string;
-  readonly state: string;
-  readonly pid: number | undefined;
-}
-
-/** The state of the swarm that the demo shows. */
-export interface SwarmSnapshot {
-  readonly nodes: readonly NodeRow[];
-  /** Tasks that run or will run, by service and slot. */
-  readonly tasks: readonly TaskRow[];
-}
-
-/** @param pids - The process ids of the nodes, by name. */
-export async function readSnapshot(
-  client: Client,
-  pids: ReadonlyMap<string, number | undefined>,
-): Promise<SwarmSnapshot> {
+/** @param pids - The process ids of the nodes, by name. `undefined` if the process has ended. */
+export async function readSnapshot(client: Client, pids: ReadonlyMap<string, number | undefined>) {
   const nodes = await client.nodes.list();
   const services = await client.services.list();
   const tasks = await client.tasks.list();

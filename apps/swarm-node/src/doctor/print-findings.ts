@@ -1,6 +1,6 @@
 import { useCliTerms } from "../cli/cli-terms.ts";
 import type { CliIo } from "../cli/context.ts";
-import { type Format, oneLine, renderJson } from "../cli/output.ts";
+import { counted, type Format, oneLine, renderJson } from "../cli/output.ts";
 import type { Finding } from "@waggle/node/host";
 
 const LABELS = { ok: "ok", warning: "WARNING", fault: "FAULT" } as const;
@@ -16,7 +16,7 @@ export function printFindings(
 ): void {
   io.out(format === "json" ? renderJson(findings) : findings.map(renderFinding).join(""));
   const faults = findings.filter(({ level }) => level === "fault").length;
-  if (faults > 0) throw new Error(`found ${faults} fault${faults === 1 ? "" : "s"}`);
+  if (faults > 0) throw new Error(`found ${counted(faults, "fault")}`);
 }
 
 function renderFinding({ level, subject, message, fix }: Finding): string {

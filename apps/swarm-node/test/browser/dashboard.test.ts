@@ -6,7 +6,6 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type Browser, type Page, startBrowser } from "@waggle/local-swarm/testing/browser";
 import {
-  dashboardLink,
   type LocalNode,
   startDashboardSwarm,
   type TestSwarm,
@@ -29,9 +28,9 @@ const faults: string[] = [];
 
 beforeAll(async () => {
   browser = await startBrowser();
-  const started = await startDashboardSwarm(3, 1);
-  ({ swarm, managers } = started);
-  worker = started.workers[0]!;
+  swarm = await startDashboardSwarm(3, 1);
+  ({ managers } = swarm);
+  worker = swarm.workers[0]!;
   web = await createService("web", 4, 'while :; do echo "$WORD $((n += 1))"; sleep 0.2; done');
   await swarm.running(web, 4);
   const context = await browser.newContext({ permissions: ["clipboard-read", "clipboard-write"] });
@@ -44,7 +43,7 @@ beforeAll(async () => {
   page.on("request", (request) => {
     if (new URL(request.url()).hostname !== "127.0.0.1") faults.push(request.url());
   });
-  await page.goto(await dashboardLink(managers[0]!));
+  await page.goto(await managers[0]!.client.swarm.dashboardLink());
 });
 afterEach(() => {
   expect(faults.splice(0)).toEqual([]);
@@ -127,7 +126,10 @@ test("a page of another origin can read and change nothing, even with the token"
     site.close();
   });
   await stranger.goto(`http://127.0.0.1:${(site.address() as AddressInfo).port}/`);
-  const [origin, token] = (await dashboardLink(managers[0]!)).split("/#token=") as [string, string];
+  const [origin, token] = (await managers[0]!.client.swarm.dashboardLink()).split("/#token=") as [
+    string,
+    string,
+  ];
   const { Version: version, Spec: spec } = await swarm.service(web);
   const headers = { Authorization: `Bearer ${token}` };
   const change = {
@@ -401,19 +403,19 @@ test("a restarted manager is found again, and a program on its port does not get
   onTestFinished(async () => {
     await other.close();
     squatter.close();
-    await single.swarm.stop();
+    await single.stop();
   });
-  const link = await dashboardLink(single.managers[0]!);
+  const link = await single.managers[0]!.client.swarm.dashboardLink();
   const { port } = new URL(link);
   await other.goto(link);
   await other.getByText("live from manager-1").waitFor();
-  await single.swarm.kill(single.managers[0]!);
+  await single.kill(single.managers[0]!);
   await other.getByText("No manager answers").waitFor();
   squatter.listen(Number(port), "127.0.0.1");
   await expect.poll(() => seen.length).toBeGreaterThan(2);
   expect(JSON.stringify(seen)).not.toContain(link.split("=")[1]);
   squatter.close().closeAllConnections();
-  await single.swarm.startNode("manager-1", `--dashboard-addr=${port}`);
+  await single.startNode("manager-1", `--dashboard-addr=${port}`);
   await other.getByText("live from manager-1").waitFor();
 });
 

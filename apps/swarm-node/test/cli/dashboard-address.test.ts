@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readDashboardAddress } from "../../src/cli/dashboard-address.ts";
+import { readDashboardAddress } from "../../src/cli/commands/dashboard.ts";
 
 test.each([
   ["none", "none"],

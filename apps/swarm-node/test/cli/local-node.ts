@@ -9,6 +9,18 @@ import { splitWords } from "../../src/cli/split-words.ts";
 /** The first `init` also loads the code of managers. */
 export const TIMEOUT_MS = 120_000;
 
+export function startLocalNode(hostname: string, directory: string): ReturnType<typeof startNode> {
+  return startNode({
+    hostname,
+    dataDirectory: directory,
+    socketPath: join(directory, "docker.sock"),
+    listenAddress: "127.0.0.1:0",
+    engineSocket: undefined,
+    usesOverlay: false,
+    stopsTasks: true,
+  });
+}
+
 /** Runs a swarm of one real node in this process, for the tests of a file. */
 export function useLocalNode() {
   let directory = "";
@@ -25,15 +37,7 @@ export function useLocalNode() {
   };
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), "waggle-cli-"));
-    const node = await startNode({
-      hostname: "one",
-      dataDirectory: directory,
-      socketPath: join(directory, "docker.sock"),
-      listenAddress: "127.0.0.1:0",
-      engineSocket: undefined,
-      usesOverlay: false,
-      stopsTasks: true,
-    });
+    const node = await startLocalNode("one", directory);
     await cli("init --restart-wait=2m");
     return async () => {
       await node.stop();

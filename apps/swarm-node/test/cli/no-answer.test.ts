@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeNoAnswer } from "../../src/cli/no-answer.ts";
+import { describeNoAnswer } from "../../src/cli/context.ts";
 
 it.each([
   [

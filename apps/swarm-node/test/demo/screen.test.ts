@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { createScreen } from "../../src/demo/screen.ts";
-import type { NodeRow, SwarmSnapshot, TaskRow } from "../../src/demo/snapshot.ts";
+import type { SwarmSnapshot } from "../../src/demo/snapshot.ts";
+
+type NodeRow = SwarmSnapshot["nodes"][number];
+type TaskRow = SwarmSnapshot["tasks"][number];
 
 const node = (id: string, state = "ready"): NodeRow => ({
   id,
@@ -18,7 +21,7 @@ const task = (id: string, changes: Partial<TaskRow> = {}): TaskRow => ({
   pid: 42,
   ...changes,
 });
-const snapshot = (nodes: readonly NodeRow[], tasks: readonly TaskRow[]): SwarmSnapshot => ({
+const snapshot = (nodes: NodeRow[], tasks: TaskRow[]): SwarmSnapshot => ({
   nodes,
   tasks,
 });

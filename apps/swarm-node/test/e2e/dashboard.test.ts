@@ -1,6 +1,5 @@
 import { readFile } from "node:fs/promises";
 import {
-  dashboardLink,
   formSwarm,
   type LocalNode,
   startCommand,
@@ -30,13 +29,13 @@ async function setRole(node: LocalNode, Role: "manager" | "worker"): Promise<voi
 }
 
 test("`--dashboard-addr none` turns the dashboard off", async () => {
-  await expect(dashboardLink(manager)).rejects.toThrow("serves no dashboard");
+  await expect(manager.client.swarm.dashboardLink()).rejects.toThrow("serves no dashboard");
 });
 
 test("a node serves the dashboard while it is a manager, and never logs the token", async () => {
-  await expect(dashboardLink(worker)).rejects.toThrow("not a swarm manager");
+  await expect(worker.client.swarm.dashboardLink()).rejects.toThrow("not a swarm manager");
   await setRole(worker, "manager");
-  const link = await waitUntil("the link", () => dashboardLink(worker));
+  const link = await waitUntil("the link", () => worker.client.swarm.dashboardLink());
   const [program, ...args] = swarmNodeProgram();
   const printed = await startCommand(program, [
     ...args,

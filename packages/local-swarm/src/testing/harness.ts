@@ -11,64 +11,23 @@ import type {
   ServiceSpecJson,
   TaskJson,
 } from "@waggle/client";
-import { formSwarm, type LocalNode } from "../index.ts";
+import { formSwarm, type LocalNode, type LocalNodeOptions } from "../index.ts";
 import { createTestNode } from "./test-node.ts";
-import { createNetworkLab, labHost, type NetworkLab } from "./network-lab.ts";
+import { createNetworkLab, labHost } from "./network-lab.ts";
 import { waitUntil } from "./wait-until.ts";
-
-/** A real swarm for one test file, with its own processes, sockets and disks. `stop` removes everything. */
-export interface TestSwarm {
-  readonly managers: readonly LocalNode[];
-  readonly workers: readonly LocalNode[];
-  readonly nodes: readonly LocalNode[];
-  /** Contains the nodes' data and logs. `stop` deletes it. */
-  readonly directory: string;
-  /**
-   * Starts another node without a swarm. It is neither in `managers` nor in `workers`. When it becomes a manager, `api`
-   * and `leader` can return it too. `stop` stops it. `flags` are further options of `swarm-node run`.
-   */
-  startNode(name: string, ...flags: string[]): Promise<LocalNode>;
-  /** Returns the API of a running manager that answers. */
-  api(): Promise<Client>;
-  leader(): Promise<LocalNode>;
-  nodeIdOf(node: LocalNode): Promise<string>;
-  createService(
-    name: string,
-    replicas: number,
-    options?: Pick<ProcessOptions, "constraint">,
-  ): Promise<string>;
-  updateService(id: string, change: Change<ServiceJson, ServiceSpecJson>): Promise<void>;
-  service(id: string): Promise<ServiceJson>;
-  listNodes(): Promise<NodeJson[]>;
-  /** Returns all tasks of a service, including ended ones. */
-  tasks(serviceId: string): Promise<TaskJson[]>;
-  /** Waits until exactly `replicas` tasks should run and do run. Returns them by slot. */
-  running(serviceId: string, replicas: number): Promise<TaskJson[]>;
-  /** The same, until none of them is on these nodes. The tasks of a lost node count as running until they are replaced. */
-  runningOutside(
-    nodeIds: readonly string[],
-    serviceId: string,
-    replicas: number,
-  ): Promise<TaskJson[]>;
-  kill(node: LocalNode): Promise<void>;
-  freeze(node: LocalNode): void;
-  thaw(node: LocalNode): void;
-  /** Only with `lab`: disconnects or reconnects the network of a node. */
-  cut(node: LocalNode): void;
-  heal(node: LocalNode): void;
-  stop(): Promise<void>;
-}
 
 export interface TestSwarmOptions {
   /** Without managers no swarm is created. The test starts the nodes itself. */
   readonly managers: number;
   readonly workers: number;
-  /** Gives each node its own network, so that it can be disconnected. */
+  /** Gives each node its own network, so that each can have overlay networks. */
   readonly lab?: boolean;
   /** Log level of the nodes. Default `debug`. */
   readonly logLevel?: string;
   /** A command that starts the managers and workers. Not with `lab`. */
   readonly launcher?: readonly string[];
+  /** Further options of `swarm-node run` for the managers and workers. */
+  readonly flags?: readonly string[];
 }
 
 /** A process that sleeps until it gets a signal. */
@@ -101,9 +60,7 @@ export const LISTEN_ADDRESS: string = (process.env["TEST_HOST"] ?? "127.0.0.1") 
 
 export async function startSwarm(options: TestSwarmOptions): Promise<TestSwarm> {
   const directory = await mkdtemp(join(tmpdir(), "waggle-e2e-"));
-  const lab =
-    options.lab === true ? createNetworkLab(options.managers + options.workers) : undefined;
-  const swarm = new ProcessSwarm(directory, options, lab);
+  const swarm = new TestSwarm(directory, options);
   try {
     await swarm.start();
   } catch (error) {
@@ -113,29 +70,35 @@ export async function startSwarm(options: TestSwarmOptions): Promise<TestSwarm> 
   return swarm;
 }
 
-class ProcessSwarm implements TestSwarm {
+/** The dashboards have ports that the system chose. The managers of other tests would take the default port of a killed one. */
+export function startDashboardSwarm(managers: number, workers: number): Promise<TestSwarm> {
+  const flags = ["--dashboard-addr=0", "--engine=none"];
+  return startSwarm({ managers, workers, logLevel: "info", flags });
+}
+
+/** A real swarm for one test file, with its own processes, sockets and disks. `stop` removes everything. */
+export class TestSwarm {
   readonly managers: readonly LocalNode[];
   readonly workers: readonly LocalNode[];
+  /** Contains the nodes' data and logs. `stop` deletes it. */
   readonly directory: string;
   readonly #options: TestSwarmOptions;
-  readonly #lab: NetworkLab | undefined;
+  readonly #lab: { remove(): void } | undefined;
   readonly #further: LocalNode[] = [];
   readonly #ids = new Map<LocalNode, string>();
 
-  constructor(directory: string, options: TestSwarmOptions, lab: NetworkLab | undefined) {
+  constructor(directory: string, options: TestSwarmOptions) {
     this.directory = directory;
     this.#options = options;
-    this.#lab = lab;
+    this.#lab =
+      options.lab === true ? createNetworkLab(options.managers + options.workers) : undefined;
     let index = 0;
     const make = (role: string, count: number): LocalNode[] =>
       Array.from({ length: count }, (_, number) =>
-        createTestNode({
-          name: `${role}-${number + 1}`,
-          directory,
-          logLevel: options.logLevel ?? "debug",
+        this.#createNode(`${role}-${number + 1}`, {
           launcher: options.launcher ?? [],
-          listenAddress: LISTEN_ADDRESS,
-          ...(lab && labHost(index++)),
+          flags: options.flags ?? [],
+          ...(this.#lab && labHost(index++)),
         }),
       );
     this.managers = make("manager", options.managers);
@@ -153,23 +116,27 @@ class ProcessSwarm implements TestSwarm {
     for (const node of this.nodes) await this.nodeIdOf(node);
   }
 
+  /**
+   * Starts another node without a swarm. It is neither in `managers` nor in `workers`. When it becomes a manager, `api`
+   * and `leader` can return it too. `stop` stops it. `flags` are further options of `swarm-node run`.
+   */
   async startNode(name: string, ...flags: string[]): Promise<LocalNode> {
-    const { logLevel = "debug" } = this.#options;
-    const { directory } = this;
-    const node = createTestNode({
-      name,
-      directory,
-      logLevel,
-      flags,
-      listenAddress: LISTEN_ADDRESS,
-    });
+    const node = this.#createNode(name, { flags });
     this.#further.push(node);
     await node.start();
     return node;
   }
 
+  /** Returns the API of a running manager that answers. */
   async api(): Promise<Client> {
-    return (await this.#answeringManager()).client;
+    return waitUntil("a manager that answers", async () => {
+      for (const manager of [...this.managers, ...this.#further]) {
+        if (manager.pid === undefined) continue;
+        const info = await manager.client.info().catch(() => undefined);
+        if (info !== undefined && isWorkingManager(info)) return manager.client;
+      }
+      return undefined;
+    });
   }
 
   async leader(): Promise<LocalNode> {
@@ -209,6 +176,7 @@ class ProcessSwarm implements TestSwarm {
     return (await this.api()).nodes.list();
   }
 
+  /** Returns all tasks of a service, including ended ones. */
   async tasks(serviceId: string): Promise<TaskJson[]> {
     const all = await (await this.api()).tasks.list();
     return all
@@ -216,36 +184,31 @@ class ProcessSwarm implements TestSwarm {
       .sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0));
   }
 
+  /** Waits until exactly `replicas` tasks should run and do run. Returns them by slot. */
   async running(serviceId: string, replicas: number): Promise<TaskJson[]> {
     return this.runningOutside([], serviceId, replicas);
   }
 
+  /** The same, until none of them is on these nodes. The tasks of a lost node count as running until they are replaced. */
   async runningOutside(
     nodeIds: readonly string[],
     serviceId: string,
     replicas: number,
   ): Promise<TaskJson[]> {
-    return waitUntil(
-      `${replicas} running tasks${nodeIds.length > 0 ? ` outside of ${nodeIds.join(", ")}` : ""}`,
-      async () => {
-        const live = (await this.tasks(serviceId)).filter(
-          (task) => task.DesiredState === "running",
-        );
-        const up = live.filter(
-          (task) => task.Status.State === "running" && !nodeIds.includes(task.NodeID ?? ""),
-        );
-        return live.length === replicas && up.length === replicas ? up : undefined;
-      },
-      {
-        describe: async () =>
-          (await this.tasks(serviceId))
-            .map(
-              (task) =>
-                `slot ${task.Slot} on ${task.NodeID}: wanted ${task.DesiredState}, is ${task.Status.State} ${task.Status.Err ?? ""}`,
-            )
-            .join("; "),
-      },
-    );
+    const where = nodeIds.length > 0 ? ` outside of ${nodeIds.join(", ")}` : "";
+    return waitUntil(`${replicas} running tasks${where}`, async () => {
+      const tasks = await this.tasks(serviceId);
+      const live = tasks.filter((task) => task.DesiredState === "running");
+      const up = live.filter(
+        (task) => task.Status.State === "running" && !nodeIds.includes(task.NodeID ?? ""),
+      );
+      if (live.length === replicas && up.length === replicas) return up;
+      const states = tasks.map(
+        (task) =>
+          `slot ${task.Slot} on ${task.NodeID}: wanted ${task.DesiredState}, is ${task.Status.State} ${task.Status.Err ?? ""}`,
+      );
+      throw new Error(states.join("; "));
+    });
   }
 
   async kill(node: LocalNode): Promise<void> {
@@ -262,14 +225,6 @@ class ProcessSwarm implements TestSwarm {
     node.signal("SIGCONT");
   }
 
-  cut(node: LocalNode): void {
-    this.#theLab().cut(this.nodes.indexOf(node));
-  }
-
-  heal(node: LocalNode): void {
-    this.#theLab().heal(this.nodes.indexOf(node));
-  }
-
   async stop(): Promise<void> {
     await Promise.all([...this.nodes, ...this.#further].map((node) => node.stop()));
     killLeftTasks(this.directory);
@@ -277,20 +232,10 @@ class ProcessSwarm implements TestSwarm {
     await rm(this.directory, { recursive: true, force: true });
   }
 
-  async #answeringManager(): Promise<LocalNode> {
-    return waitUntil("a manager that answers", async () => {
-      for (const manager of [...this.managers, ...this.#further]) {
-        if (manager.pid === undefined) continue;
-        const info = await manager.client.info().catch(() => undefined);
-        if (info !== undefined && isWorkingManager(info)) return manager;
-      }
-      return undefined;
-    });
-  }
-
-  #theLab(): NetworkLab {
-    if (this.#lab === undefined) throw new Error("start the swarm with lab: true to cut nodes off");
-    return this.#lab;
+  #createNode(name: string, more: Partial<LocalNodeOptions>): LocalNode {
+    const { directory } = this;
+    const { logLevel = "debug" } = this.#options;
+    return createTestNode({ name, directory, logLevel, listenAddress: LISTEN_ADDRESS, ...more });
   }
 }
 

@@ -1,5 +1,4 @@
 export { formSwarm, type LocalNode } from "../index.ts";
-export { dashboardLink, startDashboardSwarm } from "./dashboard-swarm.ts";
 export { createDocker, type Docker, lines } from "./docker-cli.ts";
 export {
   isWorkingManager,
@@ -7,6 +6,7 @@ export {
   LISTEN_ADDRESS,
   processSpec,
   SLEEPER,
+  startDashboardSwarm,
   startSwarm,
   type TestSwarm,
 } from "./harness.ts";

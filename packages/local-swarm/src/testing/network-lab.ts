@@ -1,15 +1,5 @@
 import { execFileSync } from "node:child_process";
 
-/**
- * Creates a network namespace for each node on one bridge. So a node can be disconnected and reconnected like a cable.
- * Needs the tag `hosts`.
- */
-export interface NetworkLab {
-  cut(index: number): void;
-  heal(index: number): void;
-  remove(): void;
-}
-
 const PORT = 2377;
 const tag = `lab${process.pid}`;
 const subnet = `10.${200 + (process.pid % 50)}.${Math.floor(process.pid / 50) % 250}`;
@@ -24,7 +14,8 @@ export function labHost(index: number): { launcher: readonly string[]; listenAdd
   };
 }
 
-export function createNetworkLab(hosts: number): NetworkLab {
+/** Creates a network namespace for each node on one bridge. Needs the tag `hosts`. */
+export function createNetworkLab(hosts: number): { remove(): void } {
   const made: (() => void)[] = [];
   const remove = (): void => {
     for (const undo of made.reverse()) undo();
@@ -52,11 +43,7 @@ export function createNetworkLab(hosts: number): NetworkLab {
     remove();
     throw error;
   }
-  return {
-    cut: (index) => ip("link", "set", cable(index), "down"),
-    heal: (index) => ip("link", "set", cable(index), "up"),
-    remove,
-  };
+  return { remove };
 }
 
 function ip(...args: string[]): void {

@@ -8,17 +8,11 @@ import { waitUntil } from "./wait-until.ts";
 const NOBODY = 65_534;
 
 /** Runs a command as the user nobody. Its only privilege is to read all files, since the repository may be root's. */
-export const AS_NOBODY: readonly string[] = [
+const AS_NOBODY: readonly string[] = [
   ...["setpriv", `--reuid=${NOBODY}`, `--regid=${NOBODY}`, "--clear-groups"],
   ...["--securebits=+no_setuid_fixup", "--inh-caps=+dac_read_search"],
   ...["--ambient-caps=+dac_read_search", "--"],
 ];
-
-/** Creates a folder that the user nobody owns. */
-export async function createFolderOfNobody(path: string): Promise<void> {
-  await mkdir(path, { mode: 0o700 });
-  await chown(path, NOBODY, NOBODY);
-}
 
 /** A node on a test host that does not run as root. By default it listens on the host's address and has no Engine. */
 export async function createRootlessNode(
@@ -26,7 +20,8 @@ export async function createRootlessNode(
   options: Partial<LocalNodeOptions> = {},
 ): Promise<LocalNode> {
   const { name = host.name } = options;
-  await createFolderOfNobody(join(host.directory, name));
+  await mkdir(join(host.directory, name), { mode: 0o700 });
+  await chown(join(host.directory, name), NOBODY, NOBODY);
   return createTestNode({
     name,
     directory: host.directory,
@@ -75,12 +70,9 @@ export async function untilAnswers(
   answers: readonly string[],
 ): Promise<void> {
   const seen = new Set<string>();
-  await waitUntil(
-    `the answers ${answers.join(", ")}`,
-    async () => {
-      seen.add((await ask()).trim());
-      return answers.every((answer) => seen.has(answer)) ? true : undefined;
-    },
-    { describe: () => Promise.resolve([...seen].join(", ")) },
-  );
+  await waitUntil(`the answers ${answers.join(", ")}`, async () => {
+    seen.add((await ask()).trim());
+    if (answers.every((answer) => seen.has(answer))) return true;
+    throw new Error([...seen].join(", "));
+  });
 }

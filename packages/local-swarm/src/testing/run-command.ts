@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 
 /** The exit status and the output of a command. */
 export interface CommandResult {
@@ -36,33 +37,23 @@ export function startCommand(
   options: CommandOptions = {},
 ): RunningCommand {
   const { env, cwd, timeoutMs = TIMEOUT_MS } = options;
-  const child = spawn(file, args, {
-    env: { ...process.env, ...env },
-    ...(cwd === undefined ? {} : { cwd }),
-  });
+  const child = spawn(file, args, { env: { ...process.env, ...env }, cwd });
   // A command that does not read its input may end before it is written.
   child.stdin.on("error", () => undefined).end(options.input);
   let stdout = "";
   let stderr = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
   child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-  const result = new Promise<CommandResult>((resolve, reject) => {
-    const timer = setTimeout(() => {
+  const late = AbortSignal.timeout(timeoutMs);
+  const result = once(child, "close", { signal: late }).then(
+    ([code]) => ({ code: code as number | null, stdout, stderr }),
+    (error: unknown) => {
+      if (!late.aborted) throw error;
       child.kill("SIGKILL");
-      reject(
-        new Error(
-          `${file} ${args.join(" ")} took longer than ${timeoutMs} ms:\n${stdout}\n${stderr}`,
-        ),
+      throw new Error(
+        `${file} ${args.join(" ")} took longer than ${timeoutMs} ms:\n${stdout}\n${stderr}`,
       );
-    }, timeoutMs);
-    child.once("error", (error) => {
-      clearTimeout(timer);
-      reject(error);
-    });
-    child.once("close", (code) => {
-      clearTimeout(timer);
-      resolve({ code, stdout, stderr });
-    });
-  });
+    },
+  );
   return { process: child, output: () => stdout, errors: () => stderr, result };
 }

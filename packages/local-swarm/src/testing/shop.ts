@@ -174,11 +174,6 @@ export class Shop {
       const format = ["--format", "{{.Name}} on {{.Node}}: {{.CurrentState}} {{.Error}}"];
       return `\n${await this.#docker(["stack", "ps", "--no-trunc", ...format, "shop"])}`;
     };
-    return waitUntil(what, probe, {
-      timeoutMs: TIMEOUT_MS,
-      pollMs: POLL_MS,
-      describe,
-      ...(signal === undefined ? {} : { signal }),
-    });
+    return waitUntil(what, probe, { timeoutMs: TIMEOUT_MS, pollMs: POLL_MS, describe, signal });
   }
 }

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { createLocalNode, type LocalNode, type LocalNodeOptions } from "../index.ts";
+import { LocalNode, type LocalNodeOptions } from "../index.ts";
 
 const MAIN = resolve(import.meta.dirname, "../../../../apps/swarm-node/src/main.ts");
 
@@ -16,5 +16,5 @@ export function swarmNodeProgram(): readonly [string, ...string[]] {
 export function createTestNode(
   options: Omit<LocalNodeOptions, "program"> & Partial<LocalNodeOptions>,
 ): LocalNode {
-  return createLocalNode({ program: swarmNodeProgram(), ...options });
+  return new LocalNode({ program: swarmNodeProgram(), ...options });
 }

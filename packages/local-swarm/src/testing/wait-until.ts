@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "@waggle/node/host";
 
 /** Most checks start a program, so those of a long wait become rarer. */
 const POLL_MS_MIN = 50;
@@ -14,7 +15,7 @@ export interface WaitOptions {
   /** Describes the current state for the error message. */
   readonly describe?: () => Promise<string>;
   /** Stops waiting with its reason. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -41,16 +42,7 @@ export async function waitUntil<T>(
     if (performance.now() > deadline) break;
     await sleep(options.pollMs ?? delayMs);
   }
-  const seen =
-    lastError === undefined
-      ? await options.describe?.()
-      : lastError instanceof Error
-        ? lastError.message
-        : JSON.stringify(lastError);
-  throw new Error(
-    `waited ${timeoutMs} ms for ${what}${seen === undefined ? "" : `; last seen: ${seen}`}`,
-    {
-      cause: lastError,
-    },
-  );
+  const seen = lastError === undefined ? await options.describe?.() : messageOf(lastError);
+  const message = `waited ${timeoutMs} ms for ${what}${seen === undefined ? "" : `; last seen: ${seen}`}`;
+  throw new Error(message, { cause: lastError });
 }

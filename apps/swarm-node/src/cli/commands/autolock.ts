@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
-import { Argument, type Command } from "commander";
+import { Argument } from "commander";
 import { NodeError } from "../../errors.ts";
-import { type CliIo, withClient } from "../context.ts";
+import type { CliCommand, CliIo } from "../context.ts";
 import { type FormatOptions, formatOption, print } from "../output.ts";
 
 interface KeyOptions extends FormatOptions {
@@ -10,7 +10,7 @@ interface KeyOptions extends FormatOptions {
 }
 
 /** Adds `autolock`, `unlock-key` and `unlock`. */
-export function addAutolockCommands(program: Command, io: CliIo): void {
+export function addAutolockCommands(program: CliCommand, io: CliIo): void {
   program
     .command("autolock")
     .description(
@@ -18,13 +18,11 @@ export function addAutolockCommands(program: Command, io: CliIo): void {
     )
     .addArgument(new Argument("<state>", "whether managers are locked").choices(["on", "off"]))
     .addOption(formatOption())
-    .action((state: string, options: FormatOptions, command: Command) =>
-      withClient(command, io, async ({ swarm }) => {
-        const EncryptionConfig = { AutoLockManagers: state === "on" };
-        await swarm.update((spec) => ({ ...spec, EncryptionConfig }));
-        print({ unlockKey: await swarm.unlockKey() }, describeKey, options, io);
-      }),
-    );
+    .clientAction(async ({ swarm }, state: string, options: FormatOptions) => {
+      const EncryptionConfig = { AutoLockManagers: state === "on" };
+      await swarm.update((spec) => ({ ...spec, EncryptionConfig }));
+      print({ unlockKey: await swarm.unlockKey() }, describeKey, options, io);
+    });
   program
     .command("unlock-key")
     .description("print the key that unlocks managers")
@@ -35,33 +33,29 @@ export function addAutolockCommands(program: Command, io: CliIo): void {
       false,
     )
     .addOption(formatOption())
-    .action((options: KeyOptions, command: Command) =>
-      withClient(command, io, async ({ swarm }) => {
-        if ((await swarm.unlockKey()) === "") {
-          throw new NodeError(
-            "invalid-argument",
-            "there is no unlock key. Create one with `swarm-node autolock on`.",
-          );
-        }
-        if (options.rotate === true)
-          await swarm.update((spec) => spec, { rotateManagerUnlockKey: true });
-        const unlockKey = await swarm.unlockKey();
-        if (options.quiet === true) io.out(`${unlockKey}\n`);
-        else print({ unlockKey }, describeKey, options, io);
-      }),
-    );
+    .clientAction(async ({ swarm }, options: KeyOptions) => {
+      if ((await swarm.unlockKey()) === "") {
+        throw new NodeError(
+          "invalid-argument",
+          "there is no unlock key. Create one with `swarm-node autolock on`.",
+        );
+      }
+      if (options.rotate === true)
+        await swarm.update((spec) => spec, { rotateManagerUnlockKey: true });
+      const unlockKey = await swarm.unlockKey();
+      if (options.quiet === true) io.out(`${unlockKey}\n`);
+      else print({ unlockKey }, describeKey, options, io);
+    });
   program
     .command("unlock")
     .description("start a locked manager; reads the unlock key from standard input")
-    .action((_options: unknown, command: Command) =>
-      withClient(command, io, async (client) => {
-        const { Swarm: swarm } = await client.info();
-        if (swarm.LocalNodeState !== "locked")
-          throw new NodeError("invalid-argument", "this node is not locked");
-        await client.swarm.unlock(await readKey(io));
-        io.out("This manager is unlocked.\n");
-      }),
-    );
+    .clientAction(async (client) => {
+      const { Swarm: swarm } = await client.info();
+      if (swarm.LocalNodeState !== "locked")
+        throw new NodeError("invalid-argument", "this node is not locked");
+      await client.swarm.unlock(await readKey(io));
+      io.out("This manager is unlocked.\n");
+    });
 }
 
 function describeKey({ unlockKey: key }: { readonly unlockKey: string }): string {

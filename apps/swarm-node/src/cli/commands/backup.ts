@@ -1,11 +1,10 @@
-import { type Command, Option } from "commander";
 import type { RestoreOptions } from "../../backup/send-backup.ts";
-import { type CliIo, withClient } from "../context.ts";
+import type { CliCommand, CliIo } from "../context.ts";
 import { formatOption } from "../output.ts";
-import { advertiseOption, listenOption } from "./swarm.ts";
+import { advertiseOption, availabilityOption, listenOption } from "./swarm.ts";
 
 /** `backup` and `restore` */
-export function addBackupCommands(program: Command, io: CliIo): void {
+export function addBackupCommands(program: CliCommand, io: CliIo): void {
   program
     .command("backup")
     .description(
@@ -16,9 +15,9 @@ export function addBackupCommands(program: Command, io: CliIo): void {
       "--key-file <path>",
       "file with the key that encrypts the backup; it is created if it does not exist (default: the unlock key of autolock)",
     )
-    .action(async (file: string, options: { readonly keyFile?: string }, command: Command) => {
+    .clientAction(async (client, file: string, options: { readonly keyFile?: string }) => {
       const { saveBackup } = await import("../../backup/save-backup.ts");
-      await withClient(command, io, (client) => saveBackup(client, { ...options, file }, io));
+      await saveBackup(client, { ...options, file }, io);
     });
   program
     .command("restore")
@@ -31,10 +30,9 @@ export function addBackupCommands(program: Command, io: CliIo): void {
     .addOption(listenOption())
     .addOption(advertiseOption())
     .addOption(
-      new Option(
-        "--availability <availability>",
+      availabilityOption(
         "of this node; with pause, tasks wait for other nodes (default: as in the backup)",
-      ).choices(["active", "pause", "drain"]),
+      ),
     )
     .option(
       "--without-nodes",
@@ -43,8 +41,8 @@ export function addBackupCommands(program: Command, io: CliIo): void {
     )
     .option("--dry-run", "only check the file and the key, and print what would be restored", false)
     .addOption(formatOption())
-    .action(async (file: string, options: RestoreOptions, command: Command) => {
+    .clientAction(async (client, file: string, options: RestoreOptions) => {
       const { sendBackup } = await import("../../backup/send-backup.ts");
-      await withClient(command, io, (client) => sendBackup(client, { ...options, file }, io));
+      await sendBackup(client, { ...options, file }, io);
     });
 }

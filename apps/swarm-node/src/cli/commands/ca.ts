@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, NodeJson, SwarmJson } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
 import { NodeError } from "../../errors.ts";
-import { type CliIo, withClient } from "../context.ts";
-import { type Format, formatOption, print, renderJson, renderTable } from "../output.ts";
+import type { CliCommand, CliIo } from "../context.ts";
+import { type Format, formatOption, print, renderTable } from "../output.ts";
 import { readText } from "../read-file.ts";
 
 interface CaOptions {
@@ -31,7 +31,7 @@ const STAGES: Readonly<Record<string, string>> = {
 };
 
 /** `ca root | status | rotate | finish` */
-export function addCaCommands(program: Command, io: CliIo): void {
+export function addCaCommands(program: CliCommand, io: CliIo): void {
   const ca = program
     .command("ca")
     .description("manage the certificates of the swarm (only on managers)");
@@ -39,11 +39,7 @@ export function addCaCommands(program: Command, io: CliIo): void {
     name: string,
     run: (client: Client, io: CliIo, options: CaOptions) => Promise<void>,
   ): Command =>
-    ca
-      .command(name)
-      .action((options: CaOptions, command: Command) =>
-        withClient(command, io, (client) => run(client, io, options)),
-      );
+    ca.command(name).clientAction((client, options: CaOptions) => run(client, io, options));
   add("root", printRoot).description("print the root certificate").addOption(formatOption());
   add("status", printStatus)
     .description("show which nodes have a current certificate, and what an upgrade waits for")
@@ -92,16 +88,17 @@ function certificateOf(node: NodeJson, swarm: SwarmJson): "none" | "current" | "
   return issuer === swarm.TLSInfo.CertIssuerPublicKey ? "current" : "old root";
 }
 
-async function printStatus(client: Client, io: CliIo, { format }: CaOptions): Promise<void> {
+async function printStatus(client: Client, io: CliIo, options: CaOptions): Promise<void> {
   const status = await readStatus(client);
-  if (format === "json") {
-    io.out(renderJson(status));
-    return;
-  }
   const rotation = status.isRotating ? " The root is being replaced." : "";
-  io.out(`${STAGES[status.stage] ?? status.stage}${rotation}\n\n`);
   const rows = status.nodes.map((node) => [node.id, node.hostname, node.status, node.certificate]);
-  io.out(renderTable(["ID", "HOSTNAME", "STATUS", "CERTIFICATE"], rows));
+  const table = renderTable(["ID", "HOSTNAME", "STATUS", "CERTIFICATE"], rows);
+  print(
+    status,
+    () => `${STAGES[status.stage] ?? status.stage}${rotation}\n\n${table}`,
+    options,
+    io,
+  );
 }
 
 async function rotate(client: Client, io: CliIo, options: CaOptions): Promise<void> {
@@ -116,7 +113,12 @@ async function rotate(client: Client, io: CliIo, options: CaOptions): Promise<vo
     }),
     { rotateCompromisedRoot: options.compromised },
   );
-  const late = await awaitRotation(client, io);
+  const late = await awaitRotation(client, io).catch((cause: unknown) => {
+    if (!io.signal.aborted) throw cause;
+    throw new Error("stopped waiting; the rotation continues. `swarm-node ca status` shows it.", {
+      cause,
+    });
+  });
   io.out("The root and the join tokens were replaced.\n");
   if (options.compromised)
     io.out("If autolock is on, store the new key: `swarm-node unlock-key`.\n");

@@ -1,23 +1,22 @@
 import { write } from "node:fs";
 import { isatty } from "node:tty";
-import { type Command, Option } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import type { DashboardSettings } from "@waggle/node";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/host";
 import { loadDashboardPage } from "../../own-files.ts";
-import { readDashboardAddress } from "../dashboard-address.ts";
-import { type CliIo, withClient } from "../context.ts";
+import type { CliCommand, CliIo } from "../context.ts";
 import { type FormatOptions, formatOption, print } from "../output.ts";
 
 const STDOUT = 1;
 
 /** `dashboard`: prints the link. */
-export function addDashboardCommand(program: Command, io: CliIo): void {
+export function addDashboardCommand(program: CliCommand, io: CliIo): void {
   program
     .command("dashboard")
     .description("print the link to the dashboard of this manager; its token controls the swarm")
     .addOption(formatOption())
-    .action(async (options: FormatOptions, command: Command) => {
-      const url = await withClient(command, io, (client) => client.swarm.dashboardLink());
+    .clientAction(async (client, options: FormatOptions) => {
+      const url = await client.swarm.dashboardLink();
       print({ url }, () => `${url}\n`, options, io);
     });
 }
@@ -29,6 +28,17 @@ export function dashboardOption(): Option {
     `address of the dashboard while this node is a manager: ${DASHBOARD_HOST}:PORT, or none (default: port` +
       ` ${DEFAULT_DASHBOARD_PORT}, or the next free one)`,
   ).argParser(readDashboardAddress);
+}
+
+/** Reads `--dashboard-addr`. Returns the port, or `none`. @throws InvalidArgumentError */
+export function readDashboardAddress(given: string): string {
+  if (given === "none") return given;
+  const port = /^(?:(?:127\.0\.0\.1|localhost):)?(\d{1,5})$/.exec(given)?.[1];
+  if (port !== undefined && Number(port) <= 65_535) return port;
+  throw new InvalidArgumentError(
+    `use ${DASHBOARD_HOST}:PORT, a port, or none. The dashboard is not encrypted, so it listens only on loopback. From` +
+      ` another machine, use a tunnel: ssh -L PORT:${DASHBOARD_HOST}:PORT MANAGER`,
+  );
 }
 
 /** `port` is the value of the option. */

@@ -1,8 +1,15 @@
 import type { Command } from "commander";
+import { checkSwarmNetwork } from "../../doctor/check-swarm.ts";
 import { printFindings } from "../../doctor/print-findings.ts";
-import { type CliIo, clientSocketPath, dataDirectory, type GlobalOptions } from "../context.ts";
-import { collect, type Format, formatOption } from "../output.ts";
-import { addNetworkDoctor } from "./doctor-network.ts";
+import {
+  type CliIo,
+  clientSocketPath,
+  dataDirectory,
+  type GlobalOptions,
+  withClient,
+} from "../context.ts";
+import { collect, type Format, type FormatOptions, formatOption } from "../output.ts";
+import { NODE_NAME } from "../objects.ts";
 import { engineSocket } from "../engine-option.ts";
 
 interface DoctorOptions extends GlobalOptions {
@@ -46,5 +53,17 @@ export function addDoctorCommands(program: Command, io: CliIo): void {
       });
       printFindings(findings, options.format ?? "table", io);
     });
-  addNetworkDoctor(doctor, io);
+  const command = doctor
+    .command("network")
+    .description("send probes between nodes, and name what blocks them; run it on a manager")
+    .argument("[node]", `${NODE_NAME} (default: self)`)
+    .argument("[other]", "the node at the other end (default: each other node)")
+    .addOption(formatOption());
+  command.action(async (first: string | undefined, second: string | undefined) => {
+    const options = command.optsWithGlobals<FormatOptions>();
+    const findings = await withClient(command, io, (client) =>
+      checkSwarmNetwork(client, first, second),
+    );
+    printFindings(findings, options.format, io);
+  });
 }

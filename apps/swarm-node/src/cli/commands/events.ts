@@ -1,7 +1,7 @@
 import type { EventMessage, Filters } from "@waggle/client";
-import { type Command, Option } from "commander";
+import { Option } from "commander";
 import { collectFilters, readTime } from "../arguments.ts";
-import { type CliIo, withClient } from "../context.ts";
+import type { CliCommand, CliIo } from "../context.ts";
 import { oneLine } from "../output.ts";
 
 interface EventsOptions {
@@ -12,7 +12,7 @@ interface EventsOptions {
 }
 
 /** `events`: prints the events of the swarm and of the node's Docker Engine. */
-export function addEventsCommand(program: Command, io: CliIo): void {
+export function addEventsCommand(program: CliCommand, io: CliIo): void {
   program
     .command("events")
     .description("show what changes in the swarm, until Ctrl-C or --until")
@@ -32,12 +32,10 @@ export function addEventsCommand(program: Command, io: CliIo): void {
         .choices(["text", "json"])
         .default("text"),
     )
-    .action(({ since, until, filter: filters, format }: EventsOptions, command: Command) =>
-      withClient(command, io, async (client) => {
-        for await (const event of client.events({ since, until, filters, signal: io.signal }))
-          io.out(`${format === "json" ? event.json : describe(event)}\n`);
-      }),
-    );
+    .clientAction(async (client, { since, until, filter: filters, format }: EventsOptions) => {
+      for await (const event of client.events({ since, until, filters, signal: io.signal }))
+        io.out(`${format === "json" ? event.json : describe(event)}\n`);
+    });
 }
 
 /** The line of `docker events`, with the time in UTC. */

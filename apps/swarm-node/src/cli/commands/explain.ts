@@ -1,8 +1,8 @@
-import type { Command } from "commander";
-import { renderExplanation } from "../../explain/render-findings.ts";
-import { type CliIo, withClient } from "../context.ts";
+import type { ExplanationJson, FindingJson } from "@waggle/client";
+import { useCliTerms } from "../cli-terms.ts";
+import type { CliCommand, CliIo } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
-import { formatOption, print } from "../output.ts";
+import { ago, type FormatOptions, formatOption, print } from "../output.ts";
 
 const SUBJECTS = [
   [
@@ -19,7 +19,7 @@ const SUBJECTS = [
 ] as const;
 
 /** `explain service | task | node` */
-export function addExplainCommands(program: Command, io: CliIo): void {
+export function addExplainCommands(program: CliCommand, io: CliIo): void {
   const explain = program
     .command("explain")
     .description("say why a service, task or node is in its state (only on managers)")
@@ -30,11 +30,28 @@ export function addExplainCommands(program: Command, io: CliIo): void {
       .description(description)
       .argument(`<${kind}>`, naming)
       .addOption(formatOption())
-      .action((name: string, _options: unknown, command: Command) =>
-        withClient(command, io, async (client) => {
-          const wanted = kind === "node" ? await resolveSelf(client, name) : name;
-          print(await client[`${kind}s`].explain(wanted), renderExplanation, command.opts(), io);
-        }),
-      );
+      .clientAction(async (client, name: string, options: FormatOptions) => {
+        const wanted = kind === "node" ? await resolveSelf(client, name) : name;
+        print(await client[`${kind}s`].explain(wanted), renderExplanation, options, io);
+      });
   }
+}
+
+function renderExplanation({ Kind, Name, Summary, Findings }: ExplanationJson): string {
+  return `${Kind} ${Name}: ${Summary}\n${renderFindings(Findings) || "No problem is known.\n"}`;
+}
+
+/** Renders each finding as a paragraph, with an empty line before it. */
+export function renderFindings(findings: readonly FindingJson[]): string {
+  return findings
+    .map(({ Severity: severity, Text: text, Details: details, Advice: advice, Time: time }) => {
+      const age = time === null ? "" : ` (${ago(time)})`;
+      const lines = [
+        `${severity === "problem" ? "PROBLEM" : "note"}: ${text}${age}`,
+        ...details.map((detail) => `  - ${detail}`),
+        ...advice.map((line) => `  > ${line}`),
+      ];
+      return useCliTerms(`\n${lines.join("\n")}\n`);
+    })
+    .join("");
 }

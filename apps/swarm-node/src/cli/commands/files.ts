@@ -1,6 +1,6 @@
 import type { FileJson } from "@waggle/client";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type CliIo, withClient } from "../context.ts";
+import { type CliCommand, type CliIo, withClient } from "../context.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
 import {
   byName,
@@ -16,7 +16,7 @@ import { readBytes } from "../read-file.ts";
 import { pairs } from "../service-options/values.ts";
 
 const DESCRIPTIONS = {
-  secret: "manage files for tasks whose content nobody can read back (only on managers)",
+  secret: "manage secret files for tasks; no command shows their content (only on managers)",
   config: "manage files for tasks that are not secret (only on managers)",
 } as const;
 
@@ -26,7 +26,7 @@ interface CreateOptions extends FormatOptions {
 }
 
 /** `secret create | ls | inspect | rm`, and the same for `config`. */
-export function addFileCommands(program: Command, noun: "secret" | "config", io: CliIo): void {
+export function addFileCommands(program: CliCommand, noun: "secret" | "config", io: CliIo): void {
   const group = program.command(noun).description(DESCRIPTIONS[noun]);
   const files = `${noun}s` as const;
   group

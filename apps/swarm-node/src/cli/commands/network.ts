@@ -1,7 +1,7 @@
 import { BlockList, isIP } from "node:net";
 import type { NetworkJson, NetworkSpecJson } from "@waggle/client";
 import type { Command } from "commander";
-import { type CliIo, withClient } from "../context.ts";
+import { type CliCommand, type CliIo, withClient } from "../context.ts";
 import { addObjectCommands, isNotFound, type Kind, OBJECT_NAME } from "../objects.ts";
 import {
   byName,
@@ -22,7 +22,7 @@ type CreateOptions = FormatOptions & { readonly driver: string } & Readonly<
 type OwnOptions = Readonly<Record<"trunc" | "verbose" | "force", boolean>>;
 
 /** `network create | ls | inspect | rm` */
-export function addNetworkCommands(program: Command, io: CliIo): void {
+export function addNetworkCommands(program: CliCommand, io: CliIo): void {
   const group = program.command("network").description("manage the networks of the swarm");
   group
     .command("create")

@@ -1,9 +1,10 @@
 import type { Client, NodeJson, NodeSpecJson } from "@waggle/client";
-import { type Command, Option } from "commander";
-import { type CliIo, withClient } from "../context.ts";
+import { Option } from "commander";
+import type { CliCommand, CliIo } from "../context.ts";
 import { addObjectCommands, findNode, type Kind, NODE_NAME, resolveSelf } from "../objects.ts";
-import { collect, formatOption, renderTable } from "../output.ts";
+import { collect, type FormatOptions, formatOption, renderTable } from "../output.ts";
 import { pairs } from "../service-options/values.ts";
+import { availabilityOption } from "./swarm.ts";
 import { printTasks } from "./task-table.ts";
 
 const DEMOTION_NOTE =
@@ -17,7 +18,7 @@ interface NodeUpdateOptions {
 }
 
 /** `node ls | inspect | rm | ps | update` */
-export function addNodeCommands(program: Command, io: CliIo): void {
+export function addNodeCommands(program: CliCommand, io: CliIo): void {
   const node = program
     .command("node")
     .description("manage the nodes of the swarm (only on managers)");
@@ -32,42 +33,34 @@ export function addNodeCommands(program: Command, io: CliIo): void {
     idOf: ({ ID }) => ID,
     printList: (nodes, client) => printNodes(nodes, client, io),
   };
-  addObjectCommands(node, kind, io).rm.option(
-    "-f, --force",
-    "also remove nodes that are not down",
-    false,
-  );
+  const { rm } = addObjectCommands(node, kind, io);
+  rm.option("-f, --force", "also remove nodes that are not down", false);
   node
     .command("ps")
     .description("list the tasks of a node")
     .argument("[node]", NODE_NAME, "self")
     .addOption(formatOption())
-    .action((name: string, _options: unknown, command: Command) =>
-      withClient(command, io, async (client) =>
-        printTasks(client, { node: (await findNode(client, name)).ID }, command.opts(), io),
-      ),
+    .clientAction(async (client, name: string, options: FormatOptions) =>
+      printTasks(client, { node: (await findNode(client, name)).ID }, options, io),
     );
   node
     .command("update")
     .description("change a node's availability, role or labels")
     .argument("<node>", NODE_NAME)
     .addOption(
-      new Option(
-        "--availability <availability>",
+      availabilityOption(
         "active: runs tasks; pause: gets no new tasks; drain: its tasks are stopped and replaced on other nodes",
-      ).choices(["active", "pause", "drain"]),
+      ),
     )
     .addOption(new Option("--role <role>", "role in the swarm").choices(["worker", "manager"]))
     .option("--label-add <key=value>", "set a label (repeatable)", collect, [])
     .option("--label-rm <key>", "remove a label (repeatable)", collect, [])
-    .action((name: string, options: NodeUpdateOptions, command: Command) =>
-      withClient(command, io, async (client) => {
-        const found = await findNode(client, name);
-        await client.nodes.update(found.ID, (spec) => changedSpec(spec, options));
-        if (found.Spec.Role === "manager" && options.role === "worker") io.err(DEMOTION_NOTE);
-        io.out(`${name}\n`);
-      }),
-    );
+    .clientAction(async (client, name: string, options: NodeUpdateOptions) => {
+      const found = await findNode(client, name);
+      await client.nodes.update(found.ID, (spec) => changedSpec(spec, options));
+      if (found.Spec.Role === "manager" && options.role === "worker") io.err(DEMOTION_NOTE);
+      io.out(`${name}\n`);
+    });
 }
 
 function changedSpec(spec: NodeSpecJson, options: NodeUpdateOptions): NodeSpecJson {

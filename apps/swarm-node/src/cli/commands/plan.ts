@@ -1,9 +1,9 @@
-import type { Client, PlanRequestJson, ServiceSpecJson } from "@waggle/client";
+import type { Client, PlanJson, PlanRequestJson, ServiceSpecJson } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
-import { renderPlan } from "../../explain/render-plan.ts";
+import { PLAN_ROWS_MAX } from "../../limits.ts";
 import { type CliIo, withClient } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
-import { formatOption, print } from "../output.ts";
+import { formatOption, print, renderTable } from "../output.ts";
 import { readJson } from "../read-file.ts";
 import {
   changedSpec,
@@ -11,6 +11,7 @@ import {
   withCreateOptions,
   withUpdateOptions,
 } from "../service-options/options.ts";
+import { renderFindings } from "./explain.ts";
 import { scaleTarget } from "./service.ts";
 
 type Request = (client: Client, command: Command) => PlanRequestJson | Promise<PlanRequestJson>;
@@ -90,4 +91,19 @@ async function readSpec(file: string, io: CliIo): Promise<ServiceSpecJson> {
   if (typeof json !== "object" || json === null || more.length > 0)
     throw new InvalidArgumentError(`${file} must contain one service, as a JSON object.`);
   return ("Spec" in json ? json.Spec : json) as ServiceSpecJson;
+}
+
+function renderPlan(plan: PlanJson): string {
+  const rows: string[][] = [];
+  for (const list of ["Stop", "Start", "Pending"] as const) {
+    const effect = list.toLowerCase();
+    for (const task of plan[list].slice(0, PLAN_ROWS_MAX))
+      rows.push([effect, task.Name, task.Node?.Hostname ?? "", task.Reason ?? ""]);
+    const more = plan.Counts[list] - PLAN_ROWS_MAX;
+    if (more > 0) rows.push([effect, `and ${more} more`, "", ""]);
+  }
+  const table =
+    rows.length === 0 ? "" : `\n${renderTable(["EFFECT", "TASK", "NODE", "REASON"], rows)}`;
+  const notes = [...plan.Notes, "Nothing was changed."].join("\n");
+  return `${plan.Summary}\n${table}${renderFindings(plan.Problems)}\n${notes}\n`;
 }

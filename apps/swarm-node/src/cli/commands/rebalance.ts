@@ -1,6 +1,6 @@
 import type { Client, RebalanceJson } from "@waggle/client";
-import type { Command } from "commander";
-import { type CliIo, withClient } from "../context.ts";
+import { useCliTerms } from "../cli-terms.ts";
+import type { CliCommand, CliIo } from "../context.ts";
 import { counted, type FormatOptions, formatOption, renderJson, renderTable } from "../output.ts";
 import { awaitConvergence } from "./service-progress.ts";
 
@@ -9,7 +9,7 @@ interface RebalanceOptions extends FormatOptions {
 }
 
 /** `service rebalance` */
-export function addRebalanceCommand(service: Command, io: CliIo): void {
+export function addRebalanceCommand(service: CliCommand, io: CliIo): void {
   service
     .command("rebalance")
     .description(
@@ -19,8 +19,8 @@ export function addRebalanceCommand(service: Command, io: CliIo): void {
     .argument("[service...]", "name, id, or unique start of an id (default: all services)")
     .option("--dry-run", "only show which tasks would move, and why", false)
     .addOption(formatOption())
-    .action((services: string[], options: RebalanceOptions, command: Command) =>
-      withClient(command, io, (client) => rebalance(client, services, { ...options, io })),
+    .clientAction((client, services: string[], options: RebalanceOptions) =>
+      rebalance(client, services, { ...options, io }),
     );
 }
 
@@ -31,7 +31,7 @@ async function rebalance(
 ): Promise<void> {
   const { dryRun, format, io } = options;
   const preview = await client.services.rebalance(services, { dryRun: true });
-  io.out(format === "json" ? renderJson(preview) : describe(preview, services.length > 0));
+  io.out(format === "json" ? renderJson(preview) : describeMoves(preview, services.length > 0));
   if (dryRun) return;
   const moved = await moveTasks(client, preview, io);
   // A preview is limited.
@@ -58,15 +58,13 @@ async function moveTasks(client: Client, preview: RebalanceJson, io: CliIo): Pro
 }
 
 /** The moves as a table. Services that cannot be rebalanced are listed only if the user named them. */
-function describe(
+export function describeMoves(
   { Moves: moves, Skipped: skipped, Complete: isComplete }: RebalanceJson,
   isNamed: boolean,
 ): string {
-  const notes = isNamed
-    ? skipped.map(({ Service: { Name: name }, Reason: reason }) => `${name} stays: ${reason}\n`)
-    : [];
-  if (moves.length === 0)
-    return `${notes.join("")}No task would be better placed on another node.\n`;
+  const stays = skipped.map(({ Service, Reason }) => `${Service.Name} stays: ${Reason}\n`);
+  const notes = isNamed ? useCliTerms(stays.join("")) : "";
+  if (moves.length === 0) return `${notes}No task would be better placed on another node.\n`;
   const rows = moves.map((move) => [
     `${move.Service.Name}.${move.Slot}`,
     move.From.Hostname,
@@ -74,5 +72,5 @@ function describe(
     move.Reason,
   ]);
   const more = isComplete ? "" : "There are more moves than this list can show.\n";
-  return notes.join("") + renderTable(["TASK", "FROM", "TO", "REASON"], rows) + more;
+  return notes + renderTable(["TASK", "FROM", "TO", "REASON"], rows) + more;
 }

@@ -1,7 +1,7 @@
 import type { Client, ServiceJson } from "@waggle/client";
-import { type Command, InvalidArgumentError } from "commander";
+import { InvalidArgumentError } from "commander";
 import { readTime } from "../arguments.ts";
-import { type CliIo, withClient } from "../context.ts";
+import type { CliCommand, CliIo } from "../context.ts";
 import { isNotFound, OBJECT_NAME } from "../objects.ts";
 import { type FormatOptions, formatOption, oneLine, shortId } from "../output.ts";
 
@@ -22,7 +22,7 @@ interface Writer {
 }
 
 /** `service logs` */
-export function addLogsCommand(service: Command, io: CliIo): void {
+export function addLogsCommand(service: CliCommand, io: CliIo): void {
   service
     .command("logs")
     .description("print the output of a service's tasks, each line with its replica, task and node")
@@ -37,8 +37,8 @@ export function addLogsCommand(service: Command, io: CliIo): void {
     .option("-t, --timestamps", "show the time of each line", false)
     .option("--raw", "print the lines without replica, task and node", false)
     .addOption(formatOption())
-    .action((name: string, options: LogOptions, command: Command) =>
-      withClient(command, io, (client) => printLogs(client, name, options, io)),
+    .clientAction((client, name: string, options: LogOptions) =>
+      printLogs(client, name, options, io),
     );
 }
 

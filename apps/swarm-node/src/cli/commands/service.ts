@@ -1,9 +1,15 @@
 import type { Client, ServiceJson, ServiceResult } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
-import { type CliIo, withClient } from "../context.ts";
+import { type CliCommand, type CliIo, withClient } from "../context.ts";
 import { CREATE_EXAMPLES } from "../help.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
-import { formatOption, printCreated, printWarnings, shortId } from "../output.ts";
+import {
+  type FormatOptions,
+  formatOption,
+  printCreated,
+  printWarnings,
+  shortId,
+} from "../output.ts";
 import {
   changedSpec,
   newSpec,
@@ -18,7 +24,7 @@ import { renderServices } from "./service-table.ts";
 import { printTasks } from "./task-table.ts";
 
 /** `service create | update | rollback | scale | ls | inspect | rm | ps | rebalance | logs` */
-export function addServiceCommands(program: Command, io: CliIo): void {
+export function addServiceCommands(program: CliCommand, io: CliIo): void {
   const service = program
     .command("service")
     .description("manage the services of the swarm (only on managers)");
@@ -41,17 +47,15 @@ export function addServiceCommands(program: Command, io: CliIo): void {
     .description("list the tasks of services, including ended ones")
     .argument("<service...>", OBJECT_NAME)
     .addOption(formatOption())
-    .action((names: string[], _options: unknown, command: Command) =>
-      withClient(command, io, (client) =>
-        printTasks(client, { service: names }, command.opts(), io),
-      ),
+    .clientAction((client, names: string[], options: FormatOptions) =>
+      printTasks(client, { service: names }, options, io),
     );
   addRebalanceCommand(service, io);
   addLogsCommand(service, io);
 }
 
 /** A command that changes services, and then waits for their tasks. */
-function changing(service: Command, name: string, description: string): Command {
+function changing(service: CliCommand, name: string, description: string): CliCommand {
   return service
     .command(name)
     .description(description)
@@ -63,7 +67,7 @@ async function follow(command: Command, client: Client, id: string, io: CliIo): 
     await awaitConvergence(client, id, io, command.name() === "rollback");
 }
 
-function addCreate(service: Command, io: CliIo): void {
+function addCreate(service: CliCommand, io: CliIo): void {
   const create = changing(service, "create", "create a service, and wait until its tasks run");
   withCreateOptions(create.addOption(formatOption()))
     .addHelpText("after", CREATE_EXAMPLES)
@@ -71,28 +75,24 @@ function addCreate(service: Command, io: CliIo): void {
       "(the image is `process`, to run a command without a container, or a container image, such as nginx. Write options" +
         " before it: swarm-node service create --name web process sleep 1000. --help lists them)",
     )
-    .action(() =>
-      withClient(create, io, async (client) => {
-        const created = await client.services.create(await newSpec(create, { client, io }));
-        printCreated(created, create.opts(), io);
-        await follow(create, client, created.ID, io);
-      }),
-    );
+    .clientAction(async (client) => {
+      const created = await client.services.create(await newSpec(create, { client, io }));
+      printCreated(created, create.opts(), io);
+      await follow(create, client, created.ID, io);
+    });
 }
 
-function addUpdates(service: Command, io: CliIo): void {
+function addUpdates(service: CliCommand, io: CliIo): void {
   const act = (
-    command: Command,
+    command: CliCommand,
     change: (client: Client, name: string) => Promise<ServiceResult>,
   ) =>
-    command.action((name: string) =>
-      withClient(command, io, async (client) => {
-        const { ID: id, Warnings: warnings } = await change(client, name);
-        printWarnings(warnings, io);
-        io.out(`${name}\n`);
-        await follow(command, client, id, io);
-      }),
-    );
+    command.clientAction(async (client, name: string) => {
+      const { ID: id, Warnings: warnings } = await change(client, name);
+      printWarnings(warnings, io);
+      io.out(`${name}\n`);
+      await follow(command, client, id, io);
+    });
   const update = changing(
     service,
     "update",
@@ -107,7 +107,7 @@ function addUpdates(service: Command, io: CliIo): void {
   );
 }
 
-function addScale(service: Command, io: CliIo): void {
+function addScale(service: CliCommand, io: CliIo): void {
   changing(service, "scale", "change the number of tasks of services")
     .argument("<service=replicas...>", "such as web=5 api=2")
     .action(async (targets: string[], _options: unknown, command: Command) => {

@@ -1,7 +1,7 @@
 import type { InfoJson, InitRequestJson, NodeSpecJson } from "@waggle/client";
 import { Argument, type Command, Option } from "commander";
 import { isLoopback } from "@waggle/node/host";
-import { type CliIo, withClient } from "../context.ts";
+import { type CliCommand, type CliIo, withClient } from "../context.ts";
 import { counted, type FormatOptions, formatOption, print } from "../output.ts";
 import { useCliTerms } from "../cli-terms.ts";
 import {
@@ -30,14 +30,11 @@ function membership(options: AddressOptions): InitRequestJson {
   return { ListenAddr: listenAddr, AdvertiseAddr: advertiseAddr, Availability: availability };
 }
 
-function availabilityOption(): Option {
-  return new Option(
-    "--availability <availability>",
-    "active: runs tasks; pause: gets no new tasks; drain: runs no tasks",
-  )
-    .choices(["active", "pause", "drain"])
-    .default("active");
+export function availabilityOption(help: string): Option {
+  return new Option("--availability <availability>", help).choices(["active", "pause", "drain"]);
 }
+
+const AVAILABILITIES = "active: runs tasks; pause: gets no new tasks; drain: runs no tasks";
 
 export function listenOption(): Option {
   return new Option(
@@ -55,7 +52,7 @@ export function advertiseOption(): Option {
 }
 
 /** Adds `init`, `join`, `leave`, `join-token`, `update` and `info`. */
-export function addSwarmCommands(program: Command, io: CliIo): void {
+export function addSwarmCommands(program: CliCommand, io: CliIo): void {
   addInit(program, io);
   addJoin(program, io);
   addLeave(program, io);
@@ -64,13 +61,13 @@ export function addSwarmCommands(program: Command, io: CliIo): void {
   addInfo(program, io);
 }
 
-function addInit(program: Command, io: CliIo): void {
+function addInit(program: CliCommand, io: CliIo): void {
   program
     .command("init")
     .description("create a swarm with this node as its first manager")
     .addOption(listenOption())
     .addOption(advertiseOption())
-    .addOption(availabilityOption())
+    .addOption(availabilityOption(AVAILABILITIES).default("active"))
     .addOption(downAfterOption())
     .addOption(restartWaitOption())
     .option(
@@ -111,7 +108,7 @@ function addInit(program: Command, io: CliIo): void {
     });
 }
 
-function addJoin(program: Command, io: CliIo): void {
+function addJoin(program: CliCommand, io: CliIo): void {
   program
     .command("join")
     .description(
@@ -121,10 +118,10 @@ function addJoin(program: Command, io: CliIo): void {
     .requiredOption("--token <token>", "join token; `swarm-node join-token` on a manager prints it")
     .addOption(listenOption())
     .addOption(advertiseOption())
-    .addOption(availabilityOption())
+    .addOption(availabilityOption(AVAILABILITIES).default("active"))
     .addOption(formatOption())
-    .action((remotes: string[], options: AddressOptions & { token: string }, command: Command) =>
-      withClient(command, io, async (client) => {
+    .clientAction(
+      async (client, remotes: string[], options: AddressOptions & { token: string }) => {
         await client.swarm.join({
           ...membership(options),
           RemoteAddrs: remotes,
@@ -134,7 +131,7 @@ function addJoin(program: Command, io: CliIo): void {
         const role = isManager ? "manager" : "worker";
         const text = `This node (${nodeId}) joined the swarm as a ${role}.\n`;
         print({ nodeId, role }, () => text, options, io);
-      }),
+      },
     );
 }
 
@@ -147,20 +144,20 @@ function loopbackNote(address: string | undefined): string {
   );
 }
 
-function addLeave(program: Command, io: CliIo): void {
+function addLeave(program: CliCommand, io: CliIo): void {
   program
     .command("leave")
     .description(
       "leave the swarm: stops the tasks of this node, and deletes its keys and state of the swarm",
     )
     .option("--force", "leave even if this node is a manager", false)
-    .action(async ({ force }: { readonly force: boolean }, command: Command) => {
-      await withClient(command, io, (client) => client.swarm.leave({ force }));
+    .clientAction(async (client, { force }: { readonly force: boolean }) => {
+      await client.swarm.leave({ force });
       io.out("Node left the swarm.\n");
     });
 }
 
-function addJoinToken(program: Command, io: CliIo): void {
+function addJoinToken(program: CliCommand, io: CliIo): void {
   program
     .command("join-token")
     .description("print the command and the token with which machines join the swarm")
@@ -168,32 +165,28 @@ function addJoinToken(program: Command, io: CliIo): void {
     .option("-q, --quiet", "print only the token", false)
     .option("--rotate", "create a new token first; the old one becomes invalid", false)
     .addOption(formatOption())
-    .action((role: string, options: TokenOptions, command: Command) =>
-      withClient(command, io, async (client) => {
-        const key = role === "worker" ? "Worker" : "Manager";
-        if (options.rotate)
-          await client.swarm.update((spec) => spec, { [`rotate${key}Token`]: true });
-        const token = (await client.swarm.inspect()).JoinTokens[key];
-        const managers = ((await client.info()).Swarm.RemoteManagers ?? []).map(
-          (peer) => peer.Addr,
-        );
-        const text =
-          `To add a ${role}, run on its machine:\n\n` +
-          `    swarm-node join --token ${token} ${managers.join(" ")}\n` +
-          loopbackNote(managers[0]);
-        if (options.quiet) io.out(`${token}\n`);
-        else print({ role, token, managers }, () => text, options, io);
-      }),
-    );
+    .clientAction(async (client, role: string, options: TokenOptions) => {
+      const key = role === "worker" ? "Worker" : "Manager";
+      if (options.rotate)
+        await client.swarm.update((spec) => spec, { [`rotate${key}Token`]: true });
+      const token = (await client.swarm.inspect()).JoinTokens[key];
+      const managers = ((await client.info()).Swarm.RemoteManagers ?? []).map((peer) => peer.Addr);
+      const text =
+        `To add a ${role}, run on its machine:\n\n` +
+        `    swarm-node join --token ${token} ${managers.join(" ")}\n` +
+        loopbackNote(managers[0]);
+      if (options.quiet) io.out(`${token}\n`);
+      else print({ role, token, managers }, () => text, options, io);
+    });
 }
 
-function addInfo(program: Command, io: CliIo): void {
+function addInfo(program: CliCommand, io: CliIo): void {
   program
     .command("info")
     .description("show the role and the state of this node")
     .addOption(formatOption())
-    .action(async (options: FormatOptions, command: Command) => {
-      print(await withClient(command, io, (client) => client.info()), renderInfo, options, io);
+    .clientAction(async (client, options: FormatOptions) => {
+      print(await client.info(), renderInfo, options, io);
     });
 }
 

@@ -11,7 +11,9 @@ export async function printTasks(
   io: CliIo,
 ): Promise<void> {
   const tasks = await client.tasks.list({ filters });
-  io.out(format === "json" ? renderJson(tasks) : await renderTasks(client, tasks));
+  // The API omits both if they are zero. This JSON has always had them.
+  const complete = () => tasks.map((task) => ({ Slot: 0, NodeID: "", ...task }));
+  io.out(format === "json" ? renderJson(complete()) : await renderTasks(client, tasks));
 }
 
 async function renderTasks(client: Client, tasks: readonly TaskJson[]): Promise<string> {

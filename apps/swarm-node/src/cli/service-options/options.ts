@@ -19,7 +19,7 @@ class SpecOption extends Option {
   }
 }
 
-function withOptions(command: Command, action: "create" | "update"): Command {
+function withOptions<T extends Command>(command: T, action: "create" | "update"): T {
   for (const [heading, rows] of Object.entries(SERVICE_OPTIONS))
     for (const flag of rows.flat())
       if ((flag.only ?? action) === action)
@@ -28,7 +28,7 @@ function withOptions(command: Command, action: "create" | "update"): Command {
 }
 
 /** Adds the options and arguments that describe a new service. */
-export function withCreateOptions(command: Command): Command {
+export function withCreateOptions<T extends Command>(command: T): T {
   return withOptions(command, "create")
     .argument(
       "<image>",
@@ -39,7 +39,7 @@ export function withCreateOptions(command: Command): Command {
 }
 
 /** Adds the options and the argument that describe the update of a service. */
-export function withUpdateOptions(command: Command): Command {
+export function withUpdateOptions<T extends Command>(command: T): T {
   return withOptions(command, "update").argument("<service>", OBJECT_NAME);
 }
 

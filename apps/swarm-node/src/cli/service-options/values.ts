@@ -79,9 +79,10 @@ export function splitPair(text: string): readonly [key: string, value: string | 
   return [key, rest.length === 0 ? undefined : rest.join("=")];
 }
 
-/** Reads labels: `key=value`, or `key` for an empty value. */
+/** Reads labels: `key=value`, or `key` for an empty value. The node decides about an empty key. */
 export function pairs(labels: readonly string[]): Record<string, string> {
-  return Object.fromEntries(labels.map(splitPair).map(([key, value = ""]) => [key, value]));
+  const parts = labels.map((label) => label.split("="));
+  return Object.fromEntries(parts.map(([key = "", ...value]) => [key, value.join("=")]));
 }
 
 /** For each key, the part of an object that it sets. Keys with aliases are written as `source|src`. */

@@ -3,6 +3,7 @@ import { isIP } from "node:net";
 import { parseAddress } from "@waggle/transport";
 import { DOCTOR_LOOKUP_WARNING_MS, DOCTOR_MTU_MIN } from "../../limits.ts";
 import { type Finding, type Host, isLoopback, outsideAddresses } from "@waggle/node/host";
+import { reportOn } from "./report.ts";
 
 /** The addresses that this node must resolve and reach, as `host:port`. */
 interface KnownAddresses {
@@ -22,7 +23,7 @@ export async function checkNames(known: KnownAddresses, host: Host): Promise<Fin
   if (names.length === 0) {
     const message =
       "none to resolve: this node and the managers have no host names in their addresses";
-    return [{ check: "name", subject: "names", level: "ok", message }];
+    return [reportOn("name", "names").ok(message)];
   }
   const results = await Promise.all(
     names.map(async (name) => {
@@ -37,25 +38,15 @@ export async function checkNames(known: KnownAddresses, host: Host): Promise<Fin
   ];
   const spansMachines = !all.every(isLoopback);
   return results.map(({ name, found, ms }): Finding => {
-    const base = { check: "name", subject: `name ${name}` };
+    const { ok, warning, fault } = reportOn("name", `name ${name}`);
     const fix = `correct it in DNS or /etc/hosts, and test it: getent hosts ${name}`;
-    if (found.length === 0) return { ...base, level: "fault", message: "does not resolve", fix };
+    if (found.length === 0) return fault("does not resolve", fix);
     const message = `is ${found.join(", ")}`;
     if (spansMachines && found.every(isLoopback))
-      return {
-        ...base,
-        level: "warning",
-        message: `${message}, which other machines cannot reach`,
-        fix,
-      };
-    if (ms < DOCTOR_LOOKUP_WARNING_MS) return { ...base, level: "ok", message };
+      return warning(`${message}, which other machines cannot reach`, fix);
+    if (ms < DOCTOR_LOOKUP_WARNING_MS) return ok(message);
     const slow = `${message}, but each connection waits ${ms} ms for that`;
-    return {
-      ...base,
-      level: "warning",
-      message: slow,
-      fix: "remove servers that do not answer from /etc/resolv.conf",
-    };
+    return warning(slow, "remove servers that do not answer from /etc/resolv.conf");
   });
 }
 
@@ -77,14 +68,12 @@ export async function checkMtu(
   );
   return Promise.all(
     Array.from(devices, async (device): Promise<Finding> => {
-      const base = { check: "mtu", subject: `MTU of ${device}` };
+      const { ok, warning } = reportOn("mtu", `MTU of ${device}`);
       const mtu = await mtuOf(device);
-      if (mtu === undefined)
-        return { ...base, level: "ok", message: "this system does not show it" };
-      if (mtu >= DOCTOR_MTU_MIN) return { ...base, level: "ok", message: String(mtu) };
+      if (mtu === undefined) return ok("this system does not show it");
+      if (mtu >= DOCTOR_MTU_MIN) return ok(String(mtu));
       const message = `${mtu}, so full gossip packets are split, and some firewalls drop the parts`;
-      const fix = `if the network allows it, ip link set ${device} mtu 1500`;
-      return { ...base, level: "warning", message, fix };
+      return warning(message, `if the network allows it, ip link set ${device} mtu 1500`);
     }),
   );
 }

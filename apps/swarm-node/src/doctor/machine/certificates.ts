@@ -4,6 +4,7 @@ import { messageOf } from "../../errors.ts";
 import { DOCTOR_ROOT_WARNING_MS } from "../../limits.ts";
 import type { Finding } from "@waggle/node/host";
 import type { ManagerProbe } from "@waggle/node/maintenance";
+import { reportOn } from "./report.ts";
 
 /** This node's certificate and the root that it trusts, as PEM. */
 export interface OwnCertificates {
@@ -22,50 +23,39 @@ export function checkCertificates(
   try {
     return [checkOwn(own.chain, nowMs), checkRoot(own.root, probes, nowMs)];
   } catch (error) {
-    const message = `cannot be read (${messageOf(error)})`;
     const fix = "swarm-node leave --force, then join again";
-    return [{ check: "certificate", subject: "certificate", level: "fault", message, fix }];
+    return [reportOn("certificate").fault(`cannot be read (${messageOf(error)})`, fix)];
   }
 }
 
 function checkOwn(chain: string, nowMs: number): Finding {
-  const base = { check: "certificate", subject: "certificate" };
+  const { ok, warning, fault } = reportOn("certificate");
   const certificate = readCertificate(chain);
   const { notBeforeMs, notAfterMs } = certificate;
   if (nowMs < notBeforeMs) {
     const message = `valid only in ${formatAge(notBeforeMs - nowMs)}, so a clock is wrong`;
-    return { ...base, level: "fault", message, fix: "timedatectl set-ntp true" };
+    return fault(message, "timedatectl set-ntp true");
   }
-  if (nowMs > notAfterMs)
-    return {
-      ...base,
-      level: "fault",
-      message: `expired ${formatAge(nowMs - notAfterMs)} ago`,
-      fix: RENEWS,
-    };
-  const message = `valid for ${formatAge(notAfterMs - nowMs)}`;
-  return nowMs > renewalTime(certificate, 1)
-    ? { ...base, level: "warning", message: `${message}, and its renewal is overdue`, fix: RENEWS }
-    : { ...base, level: "ok", message };
+  const message = validity(notAfterMs - nowMs);
+  if (nowMs > notAfterMs) return fault(message, RENEWS);
+  const isOverdue = nowMs > renewalTime(certificate, 1);
+  return isOverdue ? warning(`${message}, and its renewal is overdue`, RENEWS) : ok(message);
 }
 
 function checkRoot(root: string, probes: readonly ManagerProbe[], nowMs: number): Finding {
-  const base = { check: "root-certificate", subject: "root certificate" };
+  const { ok, warning, fault } = reportOn("root-certificate", "root certificate");
   const other = probes.find((probe) => probe.type === "answered" && probe.root !== root);
   if (other !== undefined) {
-    const message = `the manager at ${other.address} has another one: the root was rotated, or that is another swarm`;
-    const fix =
-      "if the running node does not get it within a minute, swarm-node leave --force, then join again";
-    return { ...base, level: "warning", message, fix };
+    return warning(
+      `the manager at ${other.address} has another one: the root was rotated, or that is another swarm`,
+      "if the running node does not get it within a minute, swarm-node leave --force, then join again",
+    );
   }
   const leftMs = readAuthority(root).notAfterMs - nowMs;
-  const message =
-    leftMs > 0 ? `valid for ${formatAge(leftMs)}` : `expired ${formatAge(-leftMs)} ago`;
-  if (leftMs > DOCTOR_ROOT_WARNING_MS) return { ...base, level: "ok", message };
-  return {
-    ...base,
-    level: leftMs > 0 ? "warning" : "fault",
-    message,
-    fix: "docker swarm ca --rotate, on a manager",
-  };
+  if (leftMs > DOCTOR_ROOT_WARNING_MS) return ok(validity(leftMs));
+  return (leftMs > 0 ? warning : fault)(validity(leftMs), "swarm-node ca rotate, on a manager");
+}
+
+function validity(leftMs: number): string {
+  return leftMs > 0 ? `valid for ${formatAge(leftMs)}` : `expired ${formatAge(-leftMs)} ago`;
 }

@@ -14,6 +14,7 @@ import { checkClock } from "./clock.ts";
 import { checkDisk } from "./disk.ts";
 import { checkManagerPort, checkPort } from "./ports.ts";
 import { checkPrograms } from "./programs.ts";
+import { reportOn } from "./report.ts";
 import { checkEngine, checkVersions, type EngineChoice } from "./software.ts";
 import { readSubject, type Subject } from "./subject.ts";
 
@@ -67,27 +68,19 @@ async function certificatesOf(
   probes: readonly ManagerProbe[],
 ): Promise<Finding[]> {
   const { identity, address, running } = subject;
-  const base = { check: "certificate", subject: "certificate" };
-  if (address === undefined)
-    return [{ ...base, level: "ok", message: "none was found: a node gets it when it joins" }];
+  const { ok, warning } = reportOn("certificate");
+  if (address === undefined) return [ok("none was found: a node gets it when it joins")];
   if (identity === undefined) {
     // Autolock encrypts the file, but a running manager shows its certificates to everyone.
     const self =
       running?.swarm.LocalNodeState === "active" ? await probeManager(address) : undefined;
     if (self?.type === "answered") return checkCertificates(self, probes, Date.now());
     const message = "not checked, because autolock encrypts it";
-    return [{ ...base, level: "warning", message, fix: "start the node, then swarm-node unlock" }];
+    return [warning(message, "start the node, then swarm-node unlock")];
   }
   const { credentials, trust } = identity;
   if (credentials !== undefined && trust !== undefined)
     return checkCertificates({ chain: credentials.chain, root: trust.root }, probes, Date.now());
   const message = "none: this swarm still uses the shared secret of an earlier release";
-  return [
-    {
-      ...base,
-      level: "warning",
-      message,
-      fix: "update all managers, and start them without --hold-upgrade",
-    },
-  ];
+  return [warning(message, "update all managers, and start them without --hold-upgrade")];
 }

@@ -11,9 +11,11 @@ import {
   DOCTOR_SYNCS_MS_MAX,
 } from "../../limits.ts";
 import type { Finding } from "@waggle/node/host";
+import { reportOn } from "./report.ts";
 
 const BLOCK_BYTES = 4_096;
 const MOVE = "move the data directory to a local SSD: swarm-node run --data-dir PATH";
+const latency = reportOn("disk-latency", "disk latency");
 
 /** Checks the disk of the data directory. If that does not exist yet, checks the disk on which it would be. */
 export async function checkDisk(dataDirectory: string, isWorker: boolean): Promise<Finding[]> {
@@ -25,12 +27,11 @@ export async function checkDisk(dataDirectory: string, isWorker: boolean): Promi
     findings.push(judgeSpace(directory, bavail * bsize));
     findings.push(judgeLatency(await measureSyncs(directory), isWorker));
   } catch (error) {
-    const base = { check: "disk-latency", subject: "disk latency" };
     const message = `cannot write to ${directory} (${messageOf(error)})`;
     findings.push(
       codeOf(error) === "EACCES"
-        ? { ...base, level: "warning", message, fix: "sudo swarm-node doctor" }
-        : { ...base, level: "fault", message, fix: MOVE },
+        ? latency.warning(message, "sudo swarm-node doctor")
+        : latency.fault(message, MOVE),
     );
   }
   return findings;
@@ -61,10 +62,10 @@ async function measureSyncs(directory: string): Promise<number[]> {
 
 export function judgeSpace(directory: string, freeBytes: number): Finding {
   const message = `${Math.floor(freeBytes / 1e6)} MB free in ${directory}`;
-  const base = { check: "disk-space", subject: "disk space", message };
-  if (freeBytes >= DOCTOR_DISK_WARNING_BYTES) return { ...base, level: "ok" };
+  const space = reportOn("disk-space", "disk space");
+  if (freeBytes >= DOCTOR_DISK_WARNING_BYTES) return space.ok(message);
   const level = freeBytes < DOCTOR_DISK_FAULT_BYTES ? "fault" : "warning";
-  return { ...base, level, fix: "delete files there, or unused images: docker image prune --all" };
+  return space[level](message, "delete files there, or unused images: docker image prune --all");
 }
 
 /** Only managers wait for their disk: each change of the swarm needs a sync. */
@@ -72,8 +73,7 @@ export function judgeLatency(durationsMs: readonly number[], isWorker: boolean):
   const sorted = durationsMs.toSorted((a, b) => a - b);
   const median = sorted[sorted.length >> 1] ?? 0;
   const message = `a sync takes ${median.toFixed(1)} ms, at most ${sorted.at(-1)?.toFixed(1)} ms`;
-  const base = { check: "disk-latency", subject: "disk latency" };
-  if (isWorker || median < DOCTOR_SYNC_WARNING_MS) return { ...base, level: "ok", message };
+  if (isWorker || median < DOCTOR_SYNC_WARNING_MS) return latency.ok(message);
   const level = median < DOCTOR_SYNC_FAULT_MS ? "warning" : "fault";
-  return { ...base, level, message: `${message}, which is slow for a manager`, fix: MOVE };
+  return latency[level](`${message}, which is slow for a manager`, MOVE);
 }

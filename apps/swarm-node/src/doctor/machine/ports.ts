@@ -9,6 +9,9 @@ import {
 } from "@waggle/node/maintenance";
 import { type Finding } from "@waggle/node/host";
 import type { Subject } from "./subject.ts";
+import { reportOn } from "./report.ts";
+
+const report = reportOn("port");
 
 /** Checks the port of this machine's node. `given` is the listen address as typed by the user. */
 export async function checkPort(
@@ -31,56 +34,46 @@ export async function checkPort(
 }
 
 function notChecked(reason: string, option: string): Finding {
-  const message = `not checked, because ${reason}`;
-  const fix = `swarm-node doctor ${option}`;
-  return { check: "port", subject: "port", level: "warning", message, fix };
+  return report.warning(`not checked, because ${reason}`, `swarm-node doctor ${option}`);
 }
 
 /** For a node that does not listen now: whether it will be able to. */
 export async function checkFreePort(listen: Address): Promise<Finding> {
-  const base = { check: "port", subject: "port" };
   try {
     await assertCanListen(systemNetwork, listen);
-    return { ...base, level: "ok", message: `${formatAddress(listen)} is free for TCP and UDP` };
+    return report.ok(`${formatAddress(listen)} is free for TCP and UDP`);
   } catch (error) {
     const [message = ""] = messageOf(error).split(". ");
     const find = message.endsWith("in use")
       ? `stop the program that \`ss -ltunp sport = :${listen.port}\` shows, or `
       : "";
-    return {
-      ...base,
-      level: "fault",
-      message,
-      fix: `${find}swarm-node run --listen-addr ADDRESS --advertise-addr ADDRESS`,
-    };
+    const fix = `${find}swarm-node run --listen-addr ADDRESS --advertise-addr ADDRESS`;
+    return report.fault(message, fix);
   }
 }
 
 /** For a running member: whether its advertised address leads to a listener. */
 async function checkOwnPort(address: string): Promise<Finding> {
-  const base = { check: "port", subject: "port" };
   const error = await systemNetwork.probe(parseAddress(address)).then(() => undefined, codeOf);
-  if (error === undefined)
-    return { ...base, level: "ok", message: `${address} accepts connections` };
+  if (error === undefined) return report.ok(`${address} accepts connections`);
   // Some routers do not forward connections that come from inside.
   const message = `this machine cannot connect to its advertised address ${address} (${error})`;
-  return { ...base, level: "warning", message, fix: "swarm-node run --advertise-addr ADDRESS" };
+  return report.warning(message, "swarm-node run --advertise-addr ADDRESS");
 }
 
 export function checkManagerPort(probe: ManagerProbe): Finding {
-  const base = { check: "manager", subject: `manager ${probe.address}` };
-  if (probe.type === "answered")
-    return { ...base, level: "ok", message: `answers in ${Math.ceil(probe.roundTripMs)} ms` };
+  const { ok, warning, fault } = reportOn("manager", `manager ${probe.address}`);
+  if (probe.type === "answered") return ok(`answers in ${Math.ceil(probe.roundTripMs)} ms`);
   if (probe.type === "no-answer") {
     const message = `accepts connections, but does not answer as a manager with certificates (${probe.error})`;
     const fix =
       "run `swarm-node doctor` there; if that finds nothing, compare the MTU of both machines";
-    return { ...base, level: "warning", message, fix };
+    return warning(message, fix);
   }
   const { port } = parseAddress(probe.address);
   const fix =
     probe.error === "ECONNREFUSED"
       ? "start the node there: systemctl start swarm-node"
       : `check that the machine runs, and that firewalls allow TCP and UDP port ${port}, such as with \`ufw allow ${port}\``;
-  return { ...base, level: "fault", message: `no connection (${probe.error})`, fix };
+  return fault(`no connection (${probe.error})`, fix);
 }

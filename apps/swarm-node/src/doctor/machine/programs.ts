@@ -1,5 +1,6 @@
 import type { Finding } from "@waggle/node/host";
 import { runProgram } from "@waggle/node/maintenance";
+import { reportOn } from "./report.ts";
 
 /** The programs of overlay networks, and the Debian package of each. */
 const PACKAGES = {
@@ -18,13 +19,6 @@ export async function checkPrograms(run: typeof runProgram = runProgram): Promis
   if (missing.length === 0) return [];
   const names = missing.map(([program]) => program).join(", ");
   const packages = new Set(missing.map(([, debianPackage]) => debianPackage));
-  return [
-    {
-      check: "programs",
-      subject: "programs",
-      level: "warning",
-      message: `overlay networks and published ports need these missing programs: ${names}`,
-      fix: `apt-get install ${[...packages].join(" ")}`,
-    },
-  ];
+  const message = `overlay networks and published ports need these missing programs: ${names}`;
+  return [reportOn("programs").warning(message, `apt-get install ${[...packages].join(" ")}`)];
 }

@@ -1,10 +1,13 @@
 import { existsSync } from "node:fs";
+import { codeOf } from "../../errors.ts";
 import { VERSION } from "../../version.ts";
 import type { Finding } from "@waggle/node/host";
 import { askSocket, type SocketAnswer } from "./subject.ts";
+import { reportOn } from "./report.ts";
 
 /** Docker Engine 20.10. */
 const ENGINE_API_MINOR_MIN = 41;
+const engine = reportOn("engine", "Docker Engine");
 
 /** A node with a Docker Engine answers with the Engine's version, and lists its own as a component. */
 function ownComponent({ version }: SocketAnswer): string | undefined {
@@ -12,16 +15,12 @@ function ownComponent({ version }: SocketAnswer): string | undefined {
 }
 
 export function checkVersions(running: SocketAnswer | undefined): Finding {
-  const base = { check: "versions", subject: "versions" };
+  const { ok, warning } = reportOn("versions");
   const ofNode = running && (ownComponent(running) ?? running.version.Version);
   if (ofNode === undefined || ofNode === VERSION)
-    return {
-      ...base,
-      level: "ok",
-      message: `swarm-node ${VERSION} on Node.js ${process.versions.node}`,
-    };
+    return ok(`swarm-node ${VERSION} on Node.js ${process.versions.node}`);
   const message = `this command has ${VERSION}, but the running node has ${ofNode}`;
-  return { ...base, level: "warning", message, fix: "systemctl restart swarm-node" };
+  return warning(message, "systemctl restart swarm-node");
 }
 
 /** The Docker Engine to check. */
@@ -36,38 +35,26 @@ export async function checkEngine(
   { socket, isGiven }: EngineChoice,
   running: SocketAnswer | undefined,
 ): Promise<Finding> {
-  const base = { check: "engine", subject: "Docker Engine" };
   if (!isGiven && running !== undefined && ownComponent(running) !== undefined)
     return judgeVersion(running);
   if (socket === undefined)
-    return {
-      ...base,
-      level: "ok",
-      message: "none, so this node runs only tasks with the image `process`",
-    };
+    return engine.ok("none, so this node runs only tasks with the image `process`");
   const answer = await askSocket(socket);
   if (answer instanceof Error) {
-    const isForbidden = existsSync(socket) && "code" in answer && answer.code === "EACCES";
+    const isForbidden = existsSync(socket) && codeOf(answer) === "EACCES";
     const fix = isForbidden
       ? "sudo usermod --append --groups docker $USER"
       : "systemctl restart docker";
-    return { ...base, level: "fault", message: `no answer at ${socket} (${answer.message})`, fix };
+    return engine.fault(`no answer at ${socket} (${answer.message})`, fix);
   }
   if (!["", "inactive"].includes(answer.swarm.LocalNodeState)) {
     const message = "it is in Docker's own swarm mode, which uses the same ports";
-    return { ...base, level: "fault", message, fix: `docker -H unix://${socket} swarm leave` };
+    return engine.fault(message, `docker -H unix://${socket} swarm leave`);
   }
   return judgeVersion(answer);
 }
 
 function judgeVersion({ version: { Version: version, ApiVersion: api } }: SocketAnswer): Finding {
-  const base = { check: "engine", subject: "Docker Engine" };
-  if (Number(api.split(".")[1]) >= ENGINE_API_MINOR_MIN)
-    return { ...base, level: "ok", message: `version ${version}` };
-  return {
-    ...base,
-    level: "fault",
-    message: `version ${version} is too old`,
-    fix: "install 20.10 or later",
-  };
+  if (Number(api.split(".")[1]) >= ENGINE_API_MINOR_MIN) return engine.ok(`version ${version}`);
+  return engine.fault(`version ${version} is too old`, "install 20.10 or later");
 }

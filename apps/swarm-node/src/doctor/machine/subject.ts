@@ -1,7 +1,10 @@
 import { createClient, type InfoJson, type VersionJson } from "@waggle/client";
-import { messageOf } from "../../errors.ts";
+import { codeOf, messageOf } from "../../errors.ts";
 import { DOCTOR_ANSWER_MS, type Identity, readIdentity } from "@waggle/node/maintenance";
 import { type Finding, systemDisk } from "@waggle/node/host";
+import { reportOn } from "./report.ts";
+
+const AS_ROOT = "sudo swarm-node doctor";
 
 /** What a node or a Docker Engine says of itself. */
 export interface SocketAnswer {
@@ -66,33 +69,22 @@ export async function readSubject(dataDirectory: string, socketPath: string): Pr
 }
 
 function unreadable(error: unknown): Finding {
-  const base = { check: "identity", subject: "identity" };
-  const cause = error instanceof Error ? error.cause : undefined;
-  if (cause instanceof Error && "code" in cause && cause.code === "EACCES") {
-    const message = "this user may not read it, so some checks are left out";
-    return { ...base, level: "warning", message, fix: "sudo swarm-node doctor" };
-  }
-  return { ...base, level: "fault", message: messageOf(error).replace(/\.$/, "") };
+  const { warning, fault } = reportOn("identity");
+  if (error instanceof Error && codeOf(error.cause) === "EACCES")
+    return warning("this user may not read it, so some checks are left out", AS_ROOT);
+  return fault(messageOf(error).replace(/\.$/, ""));
 }
 
 function nodeFinding(answer: SocketAnswer | Error, socketPath: string, isMember: boolean): Finding {
-  const base = { check: "node", subject: "node" };
+  const { ok, warning, fault } = reportOn("node");
   if (answer instanceof Error) {
     const message = `no answer at ${socketPath} (${answer.message})`;
-    const isForbidden = "code" in answer && answer.code === "EACCES";
-    const fix = isForbidden
-      ? "sudo swarm-node doctor"
-      : "swarm-node run, or systemctl restart swarm-node";
-    return { ...base, level: isMember && !isForbidden ? "fault" : "warning", message, fix };
+    if (codeOf(answer) === "EACCES") return warning(message, AS_ROOT);
+    return (isMember ? fault : warning)(message, "swarm-node run, or systemctl restart swarm-node");
   }
   const { LocalNodeState: state, ControlAvailable: isManager, Error: error } = answer.swarm;
-  if (state === "locked")
-    return { ...base, level: "fault", message: "it is locked", fix: "swarm-node unlock" };
-  if (error !== "") return { ...base, level: "fault", message: error.replace(/\.$/, "") };
+  if (state === "locked") return fault("it is locked", "swarm-node unlock");
+  if (error !== "") return fault(error.replace(/\.$/, ""));
   const role = isManager ? "as a manager" : "as a worker";
-  return {
-    ...base,
-    level: "ok",
-    message: `runs ${state === "inactive" ? "outside of a swarm" : role}`,
-  };
+  return ok(`runs ${state === "inactive" ? "outside of a swarm" : role}`);
 }
