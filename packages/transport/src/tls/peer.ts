@@ -23,7 +23,7 @@ export interface TlsPeer {
 /**
  * Decides whether a peer may use a protocol. Returns the `keyId` of the connection. To refuse the peer, it throws a
  * `TransportError`, or the error from `verifyPeer` of `@waggle/swarm-identity`. A refused dialer receives their reason and
- * message, and nothing of other errors. Any return accepts the peer, so it must not be async, or return an error.
+ * message, and nothing of other errors. It must not be async.
  */
 export type AuthorizePeer = (peer: TlsPeer, protocol: string) => string;
 
@@ -31,6 +31,13 @@ const identityBrand = Symbol.for("@waggle/swarm-identity.IdentityError");
 
 /** Codes of `@waggle/swarm-identity` that describe the peer's certificate. The others describe this node's settings. */
 const PEER_CODES = ["bad-certificate", "untrusted", "expired", "not-yet-valid", "wrong-peer"];
+
+/** Checks what `authorize` returned. A result that plain JavaScript may have meant as a refusal must not let everybody in. */
+export function keyIdOf(result: unknown): string {
+  if (result instanceof Error) throw result;
+  if (result !== false && !(result instanceof Promise)) return result as string;
+  throw new TypeError("`authorize` must throw to refuse a peer, and must not be async");
+}
 
 /** Converts an error of `verifyPeer` about the peer's certificate to a refusal with a reason. Returns other errors as they are. */
 export function refusalOf(error: unknown): unknown {

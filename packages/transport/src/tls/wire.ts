@@ -9,7 +9,7 @@ import { TlsNodeConnection } from "./connection.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsSettings } from "./options.ts";
 import type { AuthorizePeer, TlsPeer } from "./peer.ts";
-import { readPeer, refusalOf } from "./peer.ts";
+import { keyIdOf, readPeer, refusalOf } from "./peer.ts";
 
 /** TLS between TCP and frames. */
 export class TlsWire implements Wire<TlsNodeConnection> {
@@ -93,7 +93,7 @@ export class TlsWire implements Wire<TlsNodeConnection> {
 
 function authorizeDialer(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
   try {
-    return authorize(peer, protocol);
+    return keyIdOf(authorize(peer, protocol));
   } catch (error) {
     throw refusalOf(error);
   }
@@ -107,7 +107,7 @@ function authorizeListener(
   address: Address,
 ): string {
   try {
-    return authorize(peer, protocol);
+    return keyIdOf(authorize(peer, protocol));
   } catch (error) {
     const refusal = refusalOf(error);
     const reason = isTransportError(refusal) ? refusal.reason : undefined;

@@ -175,6 +175,22 @@ test.each([
   },
 );
 
+test.each([false, new Error("secret"), Promise.resolve("node")])(
+  "both sides refuse the peer if authorize returns %s",
+  async (result) => {
+    const authorize = (): string => result as unknown as string;
+    const { listener, accepted } = await listenOn(transportOf(good), { authorize });
+    const client = transportOf(good);
+    await expect(client.dial(listener.address, { protocol: "test/1" })).rejects.toMatchObject({
+      code: "refused",
+      message: "the peer refused this node: the peer may not use this protocol",
+    });
+    const dial = client.dial(listener.address, { protocol: "test/1", authorize });
+    await expect(dial).rejects.toMatchObject({ code: "unauthenticated" });
+    expect(accepted).toEqual([]);
+  },
+);
+
 test("a dialer can insist on one certain node", async () => {
   const { listener, accepted } = await listenOn(transportOf(good));
   const dial = transportOf(good).dial(listener.address, {
