@@ -15,7 +15,7 @@ export function checkSpec(task: Task, features: readonly ProcessFeature[]): void
   if ([...command, ...args].some((text) => text.includes("\0"))) {
     throw unsupported("a command cannot contain a zero byte");
   }
-  const refusal = whyNoProcess(task.spec.container);
+  const refusal = whyNoProcess(task.spec.container, { isStored: true });
   if (refusal !== undefined) throw unsupported(refusal);
   const missing = processFeaturesOf(task.spec.container).find((need) => !features.includes(need));
   if (missing !== undefined) {

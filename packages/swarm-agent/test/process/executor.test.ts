@@ -111,6 +111,11 @@ test.each([
   });
 });
 
+test("a stored service with openStdin still runs, with an empty input", async () => {
+  const controller = await startTask(await testExecutor(), { command: ["cat"], openStdin: true });
+  expect(await controller.wait({ signal: never })).toEqual({ exitCode: 0 });
+});
+
 test("without a log, the output is not kept, and reading it is refused", async () => {
   const executor = await testExecutor();
   const spec = defaultTaskSpec({

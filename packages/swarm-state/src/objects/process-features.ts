@@ -19,8 +19,14 @@ export type ProcessFeature =
   | "process-privileges"
   | "process-hostname";
 
-/** Every node runs processes with the field, only nodes with a feature do, or none does. `refusedAs` is Docker's name. */
-type Support = "everywhere" | ProcessFeature | { readonly refusedAs: string };
+/**
+ * Every node runs processes with the field, only nodes with a feature do, or none does. `refusedAs` is Docker's name.
+ * `onlyIfNew`: nodes ignore the field, as earlier releases did, so stored services keep running.
+ */
+type Support =
+  | "everywhere"
+  | ProcessFeature
+  | { readonly refusedAs: string; readonly onlyIfNew?: true };
 
 /** Has every field, so that a new one does not compile without a decision. */
 const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
@@ -52,7 +58,7 @@ const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
   privileges: "process-privileges",
   tty: { refusedAs: "TTY" },
   readOnly: { refusedAs: "ReadOnly" },
-  openStdin: { refusedAs: "OpenStdin" },
+  openStdin: { refusedAs: "OpenStdin", onlyIfNew: true },
   sysctls: { refusedAs: "Sysctls" },
 };
 
@@ -62,10 +68,17 @@ const FEATURE_FIELDS = FIELDS.flatMap(([field, support]) =>
   typeof support === "string" && support !== "everywhere" ? [[field, support] as const] : [],
 );
 
-/** Why no node can run this spec as a process: a sentence for users. `undefined` if its fields are supported. */
-export function whyNoProcess(container: ContainerSpec): string | undefined {
+/**
+ * Why no node can run this spec as a process: a sentence for users. `undefined` if its fields are supported.
+ * @param options - `isStored`: the swarm has accepted the spec already. Fields that nodes ignore are then no reason.
+ */
+export function whyNoProcess(
+  container: ContainerSpec,
+  { isStored = false }: { readonly isStored?: boolean } = {},
+): string | undefined {
   for (const [field, support] of FIELDS) {
     if (typeof support === "string" || (container[field] ?? false) === false) continue;
+    if (isStored && support.onlyIfNew === true) continue;
     return `ContainerSpec.${support.refusedAs} is not supported for image "process", which runs a command without a container`;
   }
   const mount = container.mounts?.find(({ type }) => type !== "bind" && type !== "tmpfs");
