@@ -4,6 +4,7 @@ import type { NewClusterSettings } from "@waggle/swarm-manager";
 import {
   type Availability,
   CERTIFICATE_NOT_ACCEPTED,
+  hasEnded,
   IDENTITY_IN_USE,
   type ManagerPeer,
 } from "@waggle/swarm-state";
@@ -104,7 +105,8 @@ class RunningMember implements Member {
   #containerNetworks: NodeNetworks | undefined;
   #relay: RunningRelay | undefined;
   #agentMetrics: readonly Family[] = [];
-  #removal = "";
+  /** Why the managers refuse this node for good. */
+  #removal: string | undefined;
   #isRestartRecorded = false;
 
   constructor(context: NodeContext, options: StartMemberOptions) {
@@ -146,7 +148,13 @@ class RunningMember implements Member {
   }
 
   get problem(): string {
-    return this.#removal || this.#keeper.problem;
+    if (this.#removal === undefined) return this.#keeper.problem;
+    const stopped = this.agent.taskStatuses().every(hasEnded) ? "were stopped" : "are stopping";
+    const tasks = this.#context.tasksWhenRemoved === "keep" ? "were kept" : stopped;
+    return (
+      `The managers refuse this node (${this.#removal}): it was removed from the swarm. Its tasks ${tasks}.` +
+      " Run `docker swarm leave` on it, then join again."
+    );
   }
 
   get agent(): Agent {
@@ -313,10 +321,10 @@ class RunningMember implements Member {
   }
 
   #followAgent(agent: Agent): void {
-    const tasks = this.#context.tasksWhenRemoved === "keep" ? "kept" : "stopped";
+    const stopsTasks = this.#context.tasksWhenRemoved !== "keep";
     agent.subscribe((event) => {
       if (event.type === "session:opened") {
-        this.#removal = "";
+        this.#removal = undefined;
         this.#keeper.problem = "";
         // The certificate may have changed while the session was opened.
         agent.refreshDescription();
@@ -327,10 +335,8 @@ class RunningMember implements Member {
       } else if (event.type === "session:refused") {
         if (event.reason === CERTIFICATE_NOT_ACCEPTED) this.#keeper.refreshTrust();
         if (!event.fatal) return;
-        if (this.#removal === "" && tasks === "stopped") void this.attachments?.disconnectAll();
-        this.#removal =
-          `The managers refuse this node (${event.reason}): it was removed from the swarm. Its tasks were ${tasks}.` +
-          " Run `docker swarm leave` on it, then join again.";
+        if (this.#removal === undefined && stopsTasks) void this.attachments?.disconnectAll();
+        this.#removal = event.reason;
       } else if (event.type === "session:lost" && !event.opened) {
         // The swarm may have changed to certificates, or to gossip keys without which moved managers cannot be found.
         const hasHints = (this.#context.peerAddresses ?? []).length > 0;

@@ -30,10 +30,11 @@ test.each([
   await run.advance(2_000);
   expect(tasksOn(run, 2)).toHaveLength(isCutOff ? 3 : 0);
   run.swarm.network.heal();
-  await run.timeUntil(async () =>
-    (await run.info(2)).Error.includes("removed from the swarm. Its tasks were stopped"),
-  );
-  await run.timeUntil(() => tasksOn(run, 2).length === 0);
+  await run.timeUntil(async () => {
+    const { Error: problem } = await run.info(2);
+    return problem.includes("removed from the swarm. Its tasks were stopped");
+  });
+  expect(tasksOn(run, 2)).toHaveLength(0);
 });
 
 test("drain moves only the tasks of that node, and active allows new ones", async () => {
