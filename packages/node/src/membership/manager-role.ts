@@ -3,7 +3,7 @@ import type { EndReason } from "@waggle/swarm-manager";
 import { STATE_VERSION } from "@waggle/swarm-state";
 import type { Platform } from "../base/platform.ts";
 import { askAnyManager } from "../peer/rpc/ask-managers.ts";
-import type { AskManager, AuthorityAnswer } from "../protocols/certificates/calls.ts";
+import type { AuthorityAnswer, AuthorityClient } from "../protocols/certificates/calls.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import type { Peer } from "../peer/network/peer.ts";
 import type { Dashboard } from "../roles/dashboard/dashboard.ts";
@@ -25,7 +25,7 @@ const AS_MEMBER: NewSwarm = { isFirst: false, availability: "active" };
 export interface ManagerRoleOptions extends Pick<StartManagerOptions, "network" | "gossip"> {
   readonly context: NodeContext;
   readonly identity: IdentityStore;
-  readonly otherManagers: () => readonly AskManager[];
+  readonly otherManagers: () => readonly AuthorityClient[];
   /** Called when the dashboard has started or stopped. */
   readonly onDashboardChanged: () => void;
   /** Aborted when the member stops. */
@@ -255,7 +255,9 @@ export class ManagerRole {
     const { identity, otherManagers } = this.#options;
     let keys: Identity["manager"] = identity.current.manager;
     if (keys === undefined) {
-      const { trust, managers } = await askAnyManager(otherManagers(), { type: "refresh" });
+      const { trust, managers } = await askAnyManager(otherManagers(), (other) =>
+        other.refresh({}),
+      );
       identity.adoptTrust(trust);
       if (!this.#isPromoted()) return;
       keys = newKeys(identity.current, this.#options.context.platform);
@@ -272,10 +274,9 @@ export class ManagerRole {
       address: identity.current.advertiseAddress,
       stateVersion: STATE_VERSION,
     };
-    const answer = await askAnyManager(otherManagers(), {
-      type: "complete-promotion",
-      ...promotion,
-    });
+    const answer = await askAnyManager(otherManagers(), (other) =>
+      other["complete-promotion"](promotion),
+    );
     identity.adoptTrust(answer.trust);
   }
 

@@ -11,8 +11,7 @@ import {
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { timeoutSignal } from "../base/clock.ts";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
-import type { AskManager } from "../protocols/certificates/calls.ts";
-import { remoteManagers } from "../protocols/certificates/client.ts";
+import { type AuthorityClient, remoteManagers } from "../protocols/certificates/calls.ts";
 import { CertificateKeeper } from "../protocols/certificates/keeper.ts";
 import { logUpgrade } from "../protocols/certificates/log-upgrade.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
@@ -361,16 +360,13 @@ class RunningMember implements Member {
     await promise.finally(cancel);
   }
 
-  #ownManager(): AskManager[] {
+  #ownManager(): AuthorityClient[] {
     const { manager } = this;
     if (manager?.certificates.trustOf(this.identity.nodeId) === undefined) return [];
-    return [
-      (call) =>
-        manager.askAuthority(ownPeer(this.identity, this.network.clock.now()) ?? "new", call),
-    ];
+    return [manager.authorityFor(ownPeer(this.identity, this.network.clock.now()) ?? "new")];
   }
 
-  #otherManagers(): AskManager[] {
+  #otherManagers(): AuthorityClient[] {
     return remoteManagers(this.network, this.#otherManagerAddresses(), this.#stopped.signal);
   }
 

@@ -1,6 +1,6 @@
 import { type Clock, sleep } from "../base/clock.ts";
 import { askAnyManager } from "../peer/rpc/ask-managers.ts";
-import type { AskManager, AuthorityAnswer } from "../protocols/certificates/calls.ts";
+import type { AuthorityAnswer, AuthorityClient } from "../protocols/certificates/calls.ts";
 import { codeOf } from "../base/errors.ts";
 import { ROLE_RETRY_MS } from "./limits.ts";
 import type { Logger } from "../base/logger.ts";
@@ -10,7 +10,7 @@ import type { Logger } from "../base/logger.ts";
  * without this node. Returns `undefined` if `signal` ends it first.
  */
 export async function retireOwnMember(
-  otherManagers: () => readonly AskManager[],
+  otherManagers: () => readonly AuthorityClient[],
   {
     clock,
     logger,
@@ -19,7 +19,7 @@ export async function retireOwnMember(
 ): Promise<AuthorityAnswer | undefined> {
   while (!signal.aborted) {
     try {
-      return await askAnyManager(otherManagers(), { type: "retire-member" });
+      return await askAnyManager(otherManagers(), (other) => other["retire-member"](null));
     } catch (error) {
       // Only the code: the advice of a manager without a leader is wrong for this node.
       logger.debug("cannot rejoin the Raft group yet", { code: codeOf(error) });

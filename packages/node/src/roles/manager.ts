@@ -25,9 +25,9 @@ import {
 } from "@waggle/swarm-state";
 import { type Connection, parseAddress } from "@waggle/transport";
 import type { NodeContext } from "../base/context.ts";
-import type { AuthorityAnswer, AuthorityCall } from "../protocols/certificates/calls.ts";
+import type { AuthorityClient } from "../protocols/certificates/calls.ts";
 import { authorityCrypto } from "../protocols/certificates/crypto.ts";
-import { answerAuthorityCall, type Caller } from "../protocols/certificates/server.ts";
+import { authorityFor, type Caller } from "../protocols/certificates/server.ts";
 import { codeOf, messageOf, NodeError } from "../base/errors.ts";
 import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { hasOtherHolder } from "../protocols/holder/calls.ts";
@@ -96,8 +96,8 @@ const RAFT_TICK_MS = 50;
 export interface RunningManager extends Omit<Manager, "acceptSession" | "answer" | "joins"> {
   readonly store: Pick<SwarmStore, "view" | "subscribe" | "snapshot">;
   readonly monitor: ManagerMonitor;
-  /** Answers a call of this node itself, without the network. */
-  askAuthority(caller: Caller, call: AuthorityCall): Promise<AuthorityAnswer>;
+  /** Answers the calls of this node itself, without the network. */
+  authorityFor(caller: Caller): AuthorityClient;
   /** Changes the log to the present `logKey`. A copy of the earlier keys does not open later entries. */
   rotateLogKey(): Promise<void>;
   /** Uses new connections for later calls to other managers. */
@@ -166,7 +166,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     ...manager,
     store,
     monitor,
-    askAuthority: (caller, call) => answerAuthorityCall(manager, caller, call),
+    authorityFor: (caller) => authorityFor(manager, caller),
     rotateLogKey: () => storage.rotateKeys(),
     reconnect: () => channels.reconnect(),
     knownNodes: () => knownNodes(store),

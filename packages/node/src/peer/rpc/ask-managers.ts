@@ -29,16 +29,16 @@ export function reachManagers(
  * Asks one manager after the other, until an answer is useful or an error is final.
  * @throws a final error, else the error of a manager that answered, else that of the last one.
  */
-export async function askAnyManager<R, A>(
-  managers: readonly ((request: R) => Promise<A>)[],
-  request: NoInfer<R>,
+export async function askAnyManager<M, A>(
+  managers: readonly M[],
+  ask: (manager: M) => Promise<A>,
   isUseful: (answer: A) => boolean = () => true,
   isFinal: (error: unknown) => boolean = () => false,
 ): Promise<A> {
   const errors: unknown[] = [new NodeError("unavailable", "no manager can answer yet")];
-  for (const ask of managers) {
+  for (const manager of managers) {
     try {
-      const answer = await ask(request);
+      const answer = await ask(manager);
       if (isUseful(answer)) return answer;
     } catch (error) {
       if (isFinal(error)) throw error;

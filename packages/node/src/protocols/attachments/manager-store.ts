@@ -53,12 +53,7 @@ async function callAny(
   const isFinal = (error: unknown): boolean =>
     error instanceof RemoteError && !PASSING.has(error.code);
   try {
-    return await askAnyManager(
-      senders.map((send) => () => send(method, params)),
-      null,
-      undefined,
-      isFinal,
-    );
+    return await askAnyManager(senders, (send) => send(method, params), undefined, isFinal);
   } catch (error) {
     if (isFinal(error)) throw ControlError.fromJSON(error);
     throw new NodeError(

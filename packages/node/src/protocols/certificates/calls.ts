@@ -1,27 +1,44 @@
 import { REQUEST_LENGTH_MAX } from "@waggle/swarm-identity";
 import * as z from "zod";
+import type { Client } from "@waggle/swarm-state/calls";
 import { grantSchema, knownManagersSchema } from "../../base/identity/identity.ts";
+import type { NodeAddresses } from "../../peer/network/dial-moved.ts";
+import type { NodeNetwork } from "../../peer/network/node-network.ts";
+import { PROTOCOLS } from "../../peer/network/protocols.ts";
+import { reachManagers } from "../../peer/rpc/ask-managers.ts";
+import { clientOf } from "../../peer/rpc/calls.ts";
 
 const request = z.string().max(REQUEST_LENGTH_MAX);
-
-export const authorityCallSchema = z.discriminatedUnion("type", [
-  /** `nodeId` counts only for a node without a certificate. */
-  z.object({ type: z.literal("issue"), nodeId: z.string().max(64), request }),
-  z.object({ type: z.literal("refresh"), request: request.optional() }),
-  z.object({
-    type: z.literal("complete-promotion"),
-    raftId: z.number().int().positive(),
-    address: z.string().max(300),
-    stateVersion: z.number().int().positive(),
-  }),
-  z.object({ type: z.literal("retire-member") }),
-]);
-
-export const authorityAnswerSchema = grantSchema.extend({ managers: knownManagersSchema });
+const answer = grantSchema.extend({ managers: knownManagersSchema });
+export type AuthorityAnswer = z.output<typeof answer>;
 
 /** The calls of `renew/1`, one per connection. `CertificateService` of swarm-manager describes them. */
-export type AuthorityCall = z.output<typeof authorityCallSchema>;
-export type AuthorityAnswer = z.output<typeof authorityAnswerSchema>;
+export const RENEW_CALLS = {
+  /** `nodeId` counts only for a node without a certificate. */
+  issue: { request: z.object({ nodeId: z.string().max(64), request }), answer },
+  refresh: { request: z.object({ request: request.optional() }), answer },
+  "complete-promotion": {
+    request: z.object({
+      raftId: z.number().int().positive(),
+      address: z.string().max(300),
+      stateVersion: z.number().int().positive(),
+    }),
+    answer,
+  },
+  "retire-member": { answer },
+};
 
-/** Sends a call to one manager. */
-export type AskManager = (call: AuthorityCall) => Promise<AuthorityAnswer>;
+/** The authority on one manager. */
+export type AuthorityClient = Client<typeof RENEW_CALLS>;
+
+/** Returns a client for each of these managers, beginning with a random one. */
+export function remoteManagers(
+  network: Pick<NodeNetwork, "dial" | "clock" | "random">,
+  managers: readonly NodeAddresses[],
+  signal: AbortSignal,
+): AuthorityClient[] {
+  return reachManagers(network, managers, PROTOCOLS.renew.name, { signal }).map((send) =>
+    // Earlier releases read the name of the call from its request.
+    clientOf(RENEW_CALLS, (type, params) => send(type, { ...(params as object), type })),
+  );
+}

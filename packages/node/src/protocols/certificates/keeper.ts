@@ -13,7 +13,7 @@ import {
   WRONG_CLOCK_RENEWAL_MS_MAX,
 } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
-import type { AskManager } from "./calls.ts";
+import type { AuthorityClient } from "./calls.ts";
 import { explainRefusal } from "./explain-refusal.ts";
 import {
   contentOf,
@@ -27,9 +27,9 @@ import {
 export interface KeeperOptions {
   readonly identity: IdentityStore;
   /** The manager on this node, if there is one that has the swarm's state. */
-  readonly local: () => readonly AskManager[];
+  readonly local: () => readonly AuthorityClient[];
   /** The other managers. */
-  readonly remote: () => readonly AskManager[];
+  readonly remote: () => readonly AuthorityClient[];
   /** Whether this node is a manager without a leader. It may have missed changes then. */
   readonly isCutOff: () => boolean;
   readonly platform: Pick<Platform, "clock" | "random">;
@@ -104,7 +104,7 @@ export class CertificateKeeper {
     // First, because other managers may wait for this one to have a valid certificate.
     await this.#getProvisional();
     if ((isDoubted || this.problem !== "") && remote().length > 0) {
-      identity.adoptTrust((await askAnyManager(remote(), { type: "refresh" })).trust);
+      identity.adoptTrust((await askAnyManager(remote(), (other) => other.refresh({}))).trust);
       await this.#getProvisional();
     }
     const { credentials, trust } = identity.current;
@@ -130,7 +130,7 @@ export class CertificateKeeper {
     const { request, key } = createCertificateRequest(credentials.key, this.#random);
     const { certificate } = await askAnyManager(
       [...local(), ...remote()],
-      { type: "refresh", request },
+      (authority) => authority.refresh({ request }),
       (answer) => {
         identity.adoptTrust(answer.trust);
         return isAccepted(
@@ -161,7 +161,7 @@ export class CertificateKeeper {
     // Other managers cannot know who asks for the first certificate of a manager.
     const managers = [...local(), ...(reason === "first" && manager !== undefined ? [] : remote())];
     const known = identity.current.trust;
-    const answer = await askAnyManager(managers, { type: "issue", nodeId, request });
+    const answer = await askAnyManager(managers, (each) => each.issue({ nodeId, request }));
     if (answer.certificate === undefined) throw new TypeError("the answer has no certificate");
     const credentials = { ...answer.certificate, key, isProvisional: false };
     if (contentOf(credentials).notAfterMs < this.#clock.now())

@@ -1,11 +1,12 @@
-import type { CertificateService, Grant, Manager } from "@waggle/swarm-manager";
+import type { Applicant, Grant, Manager } from "@waggle/swarm-manager";
+import { createServer } from "@waggle/swarm-state/calls";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { JOIN_TIMEOUT_MS } from "../limits.ts";
 import type { Peer } from "../../peer/network/peer.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
-import { type AuthorityAnswer, type AuthorityCall, authorityCallSchema } from "./calls.ts";
+import { type AuthorityAnswer, type AuthorityClient, RENEW_CALLS } from "./calls.ts";
 
 type Authority = Pick<Manager, "certificates" | "managers">;
 
@@ -19,43 +20,42 @@ export function serveRenewal(
   manager: Authority,
   clock: Clock,
 ): void {
+  const server = createServer(RENEW_CALLS, authorityFor(manager, caller), NodeError);
   let isUsed = false;
-  serveRpcFor(connection, clock, JOIN_TIMEOUT_MS, (_method, params) => {
+  serveRpcFor(connection, clock, JOIN_TIMEOUT_MS, (method, params) => {
     if (isUsed) throw new NodeError("protocol", "each call needs a new connection");
     isUsed = true;
-    return answerAuthorityCall(manager, caller, authorityCallSchema.parse(params));
+    return server(method, params);
   });
 }
 
-/** @throws ControlError, as `CertificateService` does. */
-export async function answerAuthorityCall(
-  manager: Authority,
-  caller: Caller,
-  call: AuthorityCall,
-): Promise<AuthorityAnswer> {
-  const grant = await grantOf(manager.certificates, caller, call);
-  return { ...grant, managers: [...manager.managers()] };
-}
-
-async function grantOf(
-  certificates: CertificateService,
-  caller: Caller,
-  call: AuthorityCall,
-): Promise<Grant> {
-  if (typeof caller === "string") {
-    if (call.type !== "issue") throw new NodeError("protocol", "this call needs a certificate");
-    return certificates.issue({ type: caller, nodeId: call.nodeId }, call.request);
-  }
-  switch (call.type) {
-    case "issue":
-      return certificates.issue({ ...caller, type: "member" }, call.request);
-    case "refresh":
-      return certificates.refresh(caller, caller.role === "manager" ? call.request : undefined);
-    case "complete-promotion":
-      await certificates.completePromotion(caller, call);
-      return certificates.refresh(caller, undefined);
-    case "retire-member":
-      if (certificates.retireMember !== undefined) return certificates.retireMember(caller);
+/** Answers the calls of one caller. They throw ControlError, as `CertificateService` does. */
+export function authorityFor(manager: Authority, caller: Caller): AuthorityClient {
+  const { certificates } = manager;
+  const answer = (grant: Grant): AuthorityAnswer => ({
+    ...grant,
+    managers: [...manager.managers()],
+  });
+  const peer = (): Peer => {
+    if (typeof caller !== "string") return caller;
+    throw new NodeError("protocol", "this call needs a certificate");
+  };
+  return {
+    issue: async ({ nodeId, request }) => {
+      const applicant: Applicant =
+        typeof caller === "string" ? { type: caller, nodeId } : { ...caller, type: "member" };
+      return answer(await certificates.issue(applicant, request));
+    },
+    refresh: async ({ request }) =>
+      answer(await certificates.refresh(peer(), peer().role === "manager" ? request : undefined)),
+    "complete-promotion": async (promotion) => {
+      await certificates.completePromotion(peer(), promotion);
+      return answer(await certificates.refresh(peer(), undefined));
+    },
+    "retire-member": async () => {
+      const grant = await certificates.retireMember?.(peer());
+      if (grant !== undefined) return answer(grant);
       throw new NodeError("unimplemented", "this manager cannot remove members");
-  }
+    },
+  };
 }

@@ -1,5 +1,7 @@
 import { issueCertificate, readCertificateRequest } from "@waggle/swarm-identity";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { clientOf } from "../../../src/peer/rpc/calls.ts";
+import { RENEW_CALLS } from "../../../src/protocols/certificates/calls.ts";
 import { CertificateKeeper } from "../../../src/protocols/certificates/keeper.ts";
 import { IdentityStore } from "../../../src/base/identity/identity-store.ts";
 import type { Identity } from "../../../src/base/identity/identity.ts";
@@ -32,8 +34,9 @@ function keep(onRequest: (identity: IdentityStore, keyHash: string) => number) {
     identity,
     local: () => [],
     remote: () => [
-      (call) => {
-        if (call.type !== "issue") return Promise.resolve({ trust: TRUST, managers: [] });
+      clientOf(RENEW_CALLS, (method, params) => {
+        if (method !== "issue") return Promise.resolve({ trust: TRUST, managers: [] });
+        const call = params as { request: string };
         const nowMs = onRequest(identity, readCertificateRequest(call.request).keyHash);
         const subject = { organization: TRUST.clusterId, role: "swarm-worker", nodeId: nodeId(1) };
         const chain = issueCertificate(ROOT, call.request, { ...subject, nowMs });
@@ -42,7 +45,7 @@ function keep(onRequest: (identity: IdentityStore, keyHash: string) => number) {
           managers: [],
           certificate: { chain, issuer: TRUST.issuer },
         });
-      },
+      }),
     ],
     isCutOff: () => false,
     logger,
