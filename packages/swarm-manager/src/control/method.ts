@@ -1,4 +1,5 @@
 import type { SwarmStore, View } from "@waggle/swarm-state";
+import type { Check } from "@waggle/swarm-state/calls";
 import type { Schema } from "@waggle/swarm-state/schema";
 import type { CryptoPort } from "../ports/crypto.ts";
 import type { Clock } from "../clock.ts";
@@ -34,10 +35,12 @@ export type ReadMethods<T> = {
   ) => ResultOf<T[K]> | Promise<ResultOf<T[K]>>;
 };
 
-/** Writes. `request` checks calls from other managers. `run` is called only on the leader. */
+/** Writes. `request` and `answer` check what other managers send. `run` is called only on the leader. */
 export type WriteMethods<T> = {
   readonly [K in keyof T]: {
     readonly request: Schema<RequestOf<T[K]>>;
+    /** Absent if the method returns nothing. */
+    readonly answer?: Check<ResultOf<T[K]>>;
     readonly run: (context: ControlContext, request: RequestOf<T[K]>) => Promise<ResultOf<T[K]>>;
     /** State version of the release that added the method. Earlier leaders do not know it. Absent means 1. */
     readonly since?: number;

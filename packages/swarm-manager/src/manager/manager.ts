@@ -1,4 +1,5 @@
 import type { SwarmStore } from "@waggle/swarm-state";
+import { WRITE_METHODS } from "../control/control-methods.ts";
 import type { CertificateService } from "../membership/certificate-service.ts";
 import type { FullControlApi } from "../control/control-api.ts";
 import { createForwardingControlApi, type ForwardingOptions } from "../control/forwarding.ts";
@@ -6,6 +7,7 @@ import { contentTooNew, managersTooOld } from "../control/managers-too-old.ts";
 import type { SessionChannel, SessionPeer } from "../dispatcher/session-channel.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { silentLogger } from "../logger.ts";
+import { managerClient } from "../requests.ts";
 import { createSteadyClock } from "../steady-clock.ts";
 import { askStateVersions, type AskStateVersionsOptions } from "./ask-state-versions.ts";
 import { findQuorum } from "./find-quorum.ts";
@@ -102,9 +104,10 @@ function forwardTo(
   leader: Pick<LeaderRoute, "call">,
   managers: AskStateVersionsOptions,
 ): ForwardingOptions["call"] {
+  const writes = managerClient(WRITE_METHODS, (...call) => leader.call(...call));
   return async (method, params, options) => {
     const content = contentTooNew(managers.store.view(), method, params);
-    if (content === undefined) return leader.call(method, params, options);
+    if (content === undefined) return writes[method](params as never, options);
     const versions = await askStateVersions(managers);
     throw managersTooOld(managers.store.view(), content, versions);
   };

@@ -156,6 +156,16 @@ describe("a manager", () => {
     expect(called).toEqual(["7 announceSessions", "7 sessionOpened", "7 removeService"]);
   });
 
+  it("does not pass on an invalid answer of the leader, and does not repeat the write", async () => {
+    const { manager, called, follow, other } = setup();
+    follow(7);
+    other.answer = () => Promise.resolve({ kind: "service" });
+    await expect(manager.control.createService({ spec: serviceSpec() })).rejects.toMatchObject({
+      code: "unknown-outcome",
+    });
+    expect(called.filter((call) => call === "7 createService")).toHaveLength(1);
+  });
+
   it("waits for a leader while none is known", async () => {
     const { manager, called, follow, clock } = setup();
     follow(undefined);
@@ -245,8 +255,10 @@ describe("a manager among managers of an earlier release", () => {
       await expect(write()).rejects.toThrow("Not updated yet: manager-2. Nothing was changed.");
     }
     expect(new Set(called)).toEqual(new Set(["2 getStateVersion", "3 getStateVersion"]));
-    other.answer = () => Promise.resolve(null);
-    await manager.control.createService({ spec: serviceSpec() });
+    other.answer = () => Promise.reject(new ControlError("already-exists", "it exists"));
+    await expect(manager.control.createService({ spec: serviceSpec() })).rejects.toThrow(
+      "it exists",
+    );
     expect(called.at(-1)).toBe("2 createService");
   });
 

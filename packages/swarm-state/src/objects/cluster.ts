@@ -69,6 +69,7 @@ export const clusterSpecSchema: Schema<ClusterSpec> = record<ClusterSpec>({
   nodeRestartMs: optional(amount, { since: 6 }),
 });
 
+/** Schema of {@link Cluster}. */
 export const clusterSchema: Schema<Cluster> = record<Cluster>({
   ...metaFields,
   kind: oneOf(["cluster"]),

@@ -34,12 +34,14 @@ export const fileContentSchema: Schema<FileContent> = record<FileContent>({
   templating: optional(oneOf(["golang"])),
 });
 
+/** Schema of {@link Secret}. */
 export const secretSchema: Schema<Secret> = record<Secret>({
   ...metaFields,
   kind: oneOf(["secret"]),
   spec: fileContentSchema,
 });
 
+/** Schema of {@link Config}. */
 export const configSchema: Schema<Config> = record<Config>({
   ...metaFields,
   kind: oneOf(["config"]),

@@ -67,6 +67,7 @@ export const networkSpecSchema: Schema<NetworkSpec> = record<NetworkSpec>({
   ),
 });
 
+/** Schema of {@link Network}. */
 export const networkSchema: Schema<Network> = record<Network>({
   ...metaFields,
   kind: oneOf(["network"]),

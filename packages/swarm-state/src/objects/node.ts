@@ -226,6 +226,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
   conditions: optional(nodeConditionsSchema),
 });
 
+/** Schema of {@link Node}. */
 export const nodeSchema: Schema<Node> = record<Node>({
   ...metaFields,
   kind: oneOf(["node"]),

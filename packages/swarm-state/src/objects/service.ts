@@ -180,6 +180,7 @@ export const serviceSpecSchema: Schema<ServiceSpec> = record<ServiceSpec>({
   ),
 });
 
+/** Schema of {@link Service}. */
 export const serviceSchema: Schema<Service> = record<Service>({
   ...metaFields,
   kind: oneOf(["service"]),

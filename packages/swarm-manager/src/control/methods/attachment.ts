@@ -1,6 +1,13 @@
 import { addressKey, formatIpv4, holdsAddresses, hostnameOf, parseIpv4 } from "@waggle/swarm-state";
 import type { Attachment, Network, Node, Transaction, View } from "@waggle/swarm-state";
-import { attachedContainerSchema, list, optional, record, text } from "@waggle/swarm-state/schema";
+import {
+  attachedContainerSchema,
+  attachmentSchema,
+  list,
+  optional,
+  record,
+  text,
+} from "@waggle/swarm-state/schema";
 import { isReserved } from "../../addressing/choose-address.ts";
 import { contains, parseSubnet } from "../../addressing/ipv4.ts";
 import { AddressBook } from "../../planner/address-book.ts";
@@ -36,6 +43,9 @@ const updateRequest = record<Parameters<Writes["updateAttachment"]>[0]>({
 export const attachmentWrites: WriteMethods<Writes> = {
   createAttachment: {
     request: createRequest,
+    answer: {
+      parse: (value) => (value === null ? null : attachmentSchema.read(value, "attachment")),
+    },
     run: ({ store, clock }, given) => {
       const request = readParameters(createRequest, "request", given);
       validateAliases(request.aliases);

@@ -1,5 +1,6 @@
 import { type Cluster, clusterOf, type Transaction, type View } from "@waggle/swarm-state";
 import {
+  clusterSchema,
   clusterSpecSchema,
   flag,
   integer,
@@ -55,6 +56,7 @@ export const clusterWrites: WriteMethods<
         root: optional(rootRequest, { since: AUTHORITY_STATE_VERSION }),
       }),
     }),
+    answer: clusterSchema,
     run: async (context, request) => {
       validateCluster(request.spec);
       await context.store.update((tx) => update(tx, request, context));

@@ -1,5 +1,11 @@
 import type { Config, FileContent, ObjectOf, Secret, Transaction } from "@waggle/swarm-state";
-import { fileContentSchema, integer, record } from "@waggle/swarm-state/schema";
+import {
+  configSchema,
+  fileContentSchema,
+  integer,
+  record,
+  secretSchema,
+} from "@waggle/swarm-state/schema";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";
@@ -46,19 +52,23 @@ export const fileWrites: WriteMethods<
 > = {
   createSecret: {
     request: createRequest,
+    answer: secretSchema,
     run: async (context, { spec }) => withoutData(await create(context, "secret", spec)),
   },
   updateSecret: {
     request: updateRequest,
+    answer: secretSchema,
     run: async (context, request) => withoutData(await update(context, "secret", request)),
   },
   removeSecret: { request: removeRequest, run: (context, { id }) => remove(context, "secret", id) },
   createConfig: {
     request: createRequest,
+    answer: configSchema,
     run: (context, { spec }) => create(context, "config", spec),
   },
   updateConfig: {
     request: updateRequest,
+    answer: configSchema,
     run: (context, request) => update(context, "config", request),
   },
   removeConfig: { request: removeRequest, run: (context, { id }) => remove(context, "config", id) },

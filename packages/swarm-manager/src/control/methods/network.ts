@@ -1,6 +1,6 @@
 import { hasEnded, textKeys } from "@waggle/swarm-state";
 import type { Network, NetworkSpec, Task, Transaction, View } from "@waggle/swarm-state";
-import { networkSpecSchema, record } from "@waggle/swarm-state/schema";
+import { networkSchema, networkSpecSchema, record } from "@waggle/swarm-state/schema";
 import { formatSubnet } from "../../addressing/ipv4.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { readParameters, requestId } from "../../requests.ts";
@@ -55,6 +55,7 @@ function withAnyPart(
 export const networkWrites: WriteMethods<Pick<ControlWrites, "createNetwork" | "removeNetwork">> = {
   createNetwork: {
     request: record<Parameters<ControlWrites["createNetwork"]>[0]>({ spec: networkSpecSchema }),
+    answer: networkSchema,
     run: async ({ store, newId }, request) => {
       validateNetwork(request.spec);
       const spec = readParameters(networkSpecSchema, "spec", request.spec);

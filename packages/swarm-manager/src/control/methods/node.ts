@@ -1,5 +1,5 @@
 import type { Node, NodeSpec, Transaction } from "@waggle/swarm-state";
-import { flag, integer, nodeSpecSchema, record } from "@waggle/swarm-state/schema";
+import { flag, integer, nodeSchema, nodeSpecSchema, record } from "@waggle/swarm-state/schema";
 import { deleteNode, revokeManagerKeys } from "../../authority/revoke.ts";
 import { roleOf } from "../../authority/trust-of.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
@@ -53,6 +53,7 @@ export const nodeWrites: WriteMethods<Pick<ControlWrites, "updateNode" | "remove
       version: integer(),
       spec: nodeSpecSchema,
     }),
+    answer: nodeSchema,
     run: async ({ store, membership }, request) => {
       await store.update((tx) => writeNodeSpec(tx, request, membership));
       return requireObject(store.view(), "node", request.id);

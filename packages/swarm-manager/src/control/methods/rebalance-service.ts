@@ -1,5 +1,5 @@
 import type { Service, Transaction, View } from "@waggle/swarm-state";
-import { flag, list, record } from "@waggle/swarm-state/schema";
+import { flag, integer, list, record, text } from "@waggle/swarm-state/schema";
 import { createTurns } from "../../clock.ts";
 import { planMoves } from "../../planner/rebalance.ts";
 import type { TaskMove } from "../../planner/rebalance.ts";
@@ -15,6 +15,21 @@ import { requireObject } from "../../require.ts";
 
 type Request = Parameters<ControlWrites["rebalanceService"]>[0];
 
+const anyText = text(Infinity);
+const moveSchema = record<Rebalance["moves"][number]>({
+  serviceId: requestId,
+  taskId: requestId,
+  slot: integer(),
+  fromNodeId: requestId,
+  toNodeId: requestId,
+  reason: anyText,
+});
+const rebalanceSchema = record<Rebalance>({
+  moves: list(moveSchema, Infinity),
+  skipped: list(record({ serviceId: requestId, reason: anyText }), Infinity),
+  isComplete: flag,
+});
+
 /**
  * Finds tasks that would be better placed elsewhere, and marks them. The updater then replaces them like outdated ones,
  * with the update settings of the service. The scheduler chooses the nodes of the new tasks.
@@ -25,6 +40,7 @@ export const rebalanceWrites: WriteMethods<Pick<ControlWrites, "rebalanceService
       serviceIds: list(requestId, REBALANCED_SERVICES_MAX),
       dryRun: flag,
     }),
+    answer: rebalanceSchema,
     run: async (context, { serviceIds, dryRun }) => {
       if (dryRun) return toRebalance(await plan(context, serviceIds, PREVIEWED_MOVES_MAX));
       const [id = "", ...others] = serviceIds;

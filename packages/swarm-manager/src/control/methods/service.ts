@@ -6,7 +6,14 @@ import type {
   Transaction,
   UpdateStatus,
 } from "@waggle/swarm-state";
-import { flag, integer, optional, record, serviceSpecSchema } from "@waggle/swarm-state/schema";
+import {
+  flag,
+  integer,
+  optional,
+  record,
+  serviceSchema,
+  serviceSpecSchema,
+} from "@waggle/swarm-state/schema";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { hostPortsOf } from "../../planner/host-ports.ts";
 import { hasSameSpec } from "../../planner/task-dirt.ts";
@@ -54,6 +61,7 @@ export const serviceWrites: WriteMethods<
 > = {
   createService: {
     request: record<Parameters<ControlWrites["createService"]>[0]>({ spec: serviceSpecSchema }),
+    answer: serviceSchema,
     run: async ({ store, newId }, request) => {
       const spec = validSpec(request.spec);
       const id = newId();
@@ -69,6 +77,7 @@ export const serviceWrites: WriteMethods<
       // Leaders of earlier releases do not know this field. They apply `spec` as a plain update.
       rollback: optional(flag),
     }),
+    answer: serviceSchema,
     run: async ({ store, newId }, request) => {
       const { id } = request;
       await store.update((tx) => writeServiceUpdate(tx, { ...request, newId }));
