@@ -10,9 +10,7 @@ import type { SwarmStoreOptions } from "./options.ts";
 import { Pipeline } from "./pipeline.ts";
 import { readSnapshot, snapshotOf } from "./snapshot.ts";
 import type { ChangeEvent, FullSwarmStore, StateFork, Transaction, View } from "./store.ts";
-import type { Table } from "./tables/table.ts";
 import { createTables } from "./tables/tables.ts";
-import type { TablesOf } from "./tables/tables.ts";
 import { TablesView } from "./view.ts";
 import { Watchers } from "./watch.ts";
 
@@ -39,11 +37,14 @@ export function createSwarmStore(options: SwarmStoreOptions): FullSwarmStore {
 }
 
 class ReplicatedStore implements FullSwarmStore {
-  #tables: TablesOf<Table> = createTables();
-  #index = 0;
-  #lineage = 0;
-  #writtenAtMs = -Infinity;
-  #timeUs = 0;
+  /** The pipeline reads it too. */
+  readonly #state = {
+    tables: createTables(),
+    index: 0,
+    lineage: 0,
+    writtenAtMs: -Infinity,
+    timeUs: 0,
+  };
   #pipeline: Pipeline;
   readonly #options: ReturnType<typeof resolveOptions>;
   readonly #watchers: Watchers;
@@ -64,7 +65,7 @@ class ReplicatedStore implements FullSwarmStore {
   }
 
   view(): View {
-    return new TablesView(this.#tables, () => this.#index);
+    return new TablesView(this.#state.tables, () => this.#state.index);
   }
 
   async update<T>(write: (tx: Transaction) => T): Promise<T> {
@@ -83,13 +84,18 @@ class ReplicatedStore implements FullSwarmStore {
     if (this.#forks.size >= FORKS_MAX)
       throw new StoreError("busy", `${FORKS_MAX} forks of the state are open`);
     const onClose = (): void => void this.#forks.delete(fork);
-    const fork: Fork = new Fork({ tables: this.#tables, index: this.#index, now, onClose });
+    const fork: Fork = new Fork({
+      tables: this.#state.tables,
+      index: this.#state.index,
+      now,
+      onClose,
+    });
     this.#forks.add(fork);
     return fork;
   }
 
   get latestMs(): number {
-    return this.#writtenAtMs;
+    return this.#state.writtenAtMs;
   }
 
   startLeading({ now }: { readonly now?: () => number } = {}): void {
@@ -104,34 +110,41 @@ class ReplicatedStore implements FullSwarmStore {
   }
 
   apply(index: number, data: Uint8Array): void {
-    assert(Number.isSafeInteger(index) && index > this.#index, "entries are applied in order");
+    assert(
+      Number.isSafeInteger(index) && index > this.#state.index,
+      "entries are applied in order",
+    );
     const own = this.#pipeline.ownEntry(data);
     const entry = own ?? decodeEntry(data);
-    const effective = entry.after === this.#lineage;
-    const context = { tables: this.#tables, index, isOwn: own !== undefined };
+    const effective = entry.after === this.#state.lineage;
+    const context = { tables: this.#state.tables, index, isOwn: own !== undefined };
     const changes = effective ? changesOf(entry, context) : [];
     for (const { type, object } of changes) {
       for (const fork of this.#forks) fork.keep(object.kind, object.id);
       for (const capture of this.#captures) capture.keep(object.kind, object.id);
-      if (type === "delete") this.#tables[object.kind].remove(object.id);
-      else this.#tables[object.kind].put(object);
-      this.#writtenAtMs = Math.max(this.#writtenAtMs, object.updatedAtMs);
+      if (type === "delete") this.#state.tables[object.kind].remove(object.id);
+      else this.#state.tables[object.kind].put(object);
+      this.#state.writtenAtMs = Math.max(this.#state.writtenAtMs, object.updatedAtMs);
     }
     this.#collect();
-    this.#index = index;
+    this.#state.index = index;
     if (effective) {
-      this.#lineage = entry.token;
-      this.#timeUs = timeOf(entry, this.#timeUs);
+      this.#state.lineage = entry.token;
+      this.#state.timeUs = timeOf(entry, this.#state.timeUs);
     }
     this.#pipeline.applied(entry, data, effective);
     this.#publish({ index, changes, restored: false });
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
-    const capture = new Capture(this.#tables);
+    const capture = new Capture(this.#state.tables);
     this.#captures.add(capture);
     this.#collect();
-    const position = { index: this.#index, lineage: this.#lineage, timeUs: this.#timeUs };
+    const position = {
+      index: this.#state.index,
+      lineage: this.#state.lineage,
+      timeUs: this.#state.timeUs,
+    };
     return snapshotOf(capture, position);
   }
 
@@ -142,58 +155,37 @@ class ReplicatedStore implements FullSwarmStore {
   }
 
   async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const before = { index: this.#index, tables: this.#tables };
+    const before = { index: this.#state.index, tables: this.#state.tables };
     const { header, tables, writtenAtMs } = await readSnapshot(chunks);
     if (header.index > index || !Number.isSafeInteger(index))
       throw new StoreError(
         "damaged",
         `the snapshot has index ${header.index}, which is after ${index}`,
       );
-    if (this.#index !== before.index || this.#tables !== before.tables)
+    if (this.#state.index !== before.index || this.#state.tables !== before.tables)
       throw new StoreError(
         "misuse",
         "the state changed during restore(); do not apply entries until it is done",
       );
     this.#pipeline.abandon("a snapshot replaced the state while the transaction was in flight");
-    this.#tables = tables;
+    this.#state.tables = tables;
     // Their tables do not change any more.
     this.#captures.clear();
-    this.#index = index;
-    this.#lineage = header.lineage;
-    this.#writtenAtMs = writtenAtMs;
-    this.#timeUs = header.timeUs ?? header.lineage * 1_000;
+    this.#state.index = index;
+    this.#state.lineage = header.lineage;
+    this.#state.writtenAtMs = writtenAtMs;
+    this.#state.timeUs = header.timeUs ?? header.lineage * 1_000;
     this.#pipeline = this.#newPipeline();
     if (this.#leading) this.#pipeline.startLeading();
     this.#publish({ index, changes: [], restored: true });
   }
 
   #newPipeline(): Pipeline {
-    const index = (): number => this.#index;
-    const lineage = (): number => this.#lineage;
-    const writtenAtMs = (): number => this.#writtenAtMs;
-    const timeUs = (): number => this.#timeUs;
-    return new Pipeline(
-      { ...this.#options, now: () => this.#now() },
-      {
-        tables: this.#tables,
-        get index() {
-          return index();
-        },
-        get lineage() {
-          return lineage();
-        },
-        get writtenAtMs() {
-          return writtenAtMs();
-        },
-        get timeUs() {
-          return timeUs();
-        },
-      },
-    );
+    return new Pipeline({ ...this.#options, now: () => this.#now() }, this.#state);
   }
 
   #publish(event: ChangeEvent): void {
     const changes = Object.freeze(event.changes);
-    this.#watchers.publish(Object.freeze({ ...event, changes, timeUs: this.#timeUs }));
+    this.#watchers.publish(Object.freeze({ ...event, changes, timeUs: this.#state.timeUs }));
   }
 }

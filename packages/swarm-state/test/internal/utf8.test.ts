@@ -46,7 +46,7 @@ test("decodes what the platform decodes and refuses what it refuses", () => {
   );
 });
 
-test("long ASCII is read in runs", () => {
+test("a long text is read back", () => {
   const text = "x".repeat(100_000);
   expect(decodeUtf8(encodeUtf8(text))).toBe(text);
 });
