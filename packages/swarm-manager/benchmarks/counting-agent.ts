@@ -1,7 +1,7 @@
 import { encodeAgentMessage } from "@waggle/swarm-state";
 import type { AgentMessage } from "@waggle/swarm-state";
 import type { SessionChannel } from "@waggle/swarm-manager";
-import { withResolvers } from "../src/internal/with-resolvers.ts";
+import { withResolvers } from "../test/support/with-resolvers.ts";
 
 /** An agent that only reads its messages, so that the benchmark measures the manager. */
 export interface CountingAgent {

@@ -31,3 +31,14 @@ export function createTurns(clock: Clock): Turns {
     WORK_PER_TURN_MS,
   );
 }
+
+/** Runs `work` with a signal that is aborted after `delayMs`. */
+export function withDeadline<T>(
+  clock: Clock,
+  delayMs: number,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const abort = new AbortController();
+  const cancel = clock.setTimer(delayMs, () => abort.abort());
+  return work(abort.signal).finally(cancel);
+}

@@ -1,4 +1,5 @@
-import { formatIpv4, type Network } from "@waggle/swarm-state";
+import { formatIpv4, holdsAddresses, type Network } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
 import { contains, parseSubnet } from "./ipv4.ts";
 import type { Subnet } from "./ipv4.ts";
 
@@ -49,4 +50,11 @@ function hash(text: string): number {
   for (let at = 0; at < text.length; at++)
     value = Math.imul(value ^ text.charCodeAt(at), 0x01000193) >>> 0;
   return value;
+}
+
+/** Whether a task, a node or a service has the address. `key` is its `addressKey`. */
+export function isAddressTaken(view: View, key: string): boolean {
+  for (const kind of ["task", "node", "service"] as const)
+    for (const holder of view.listBy(kind, "address", key)) if (holdsAddresses(holder)) return true;
+  return false;
 }

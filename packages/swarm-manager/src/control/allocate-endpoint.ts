@@ -1,4 +1,4 @@
-import { addressesOf, addressKey, holdsAddresses, portKey } from "@waggle/swarm-state";
+import { addressKey, portKey } from "@waggle/swarm-state";
 import type {
   Network,
   NetworkAddress,
@@ -7,7 +7,7 @@ import type {
   ServiceSpec,
   View,
 } from "@waggle/swarm-state";
-import { chooseAddress } from "../addressing/choose-address.ts";
+import { chooseAddress, isAddressTaken } from "../addressing/choose-address.ts";
 import { precondition } from "../errors.ts";
 import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "./limits.ts";
 import { proxyProtocolOf } from "./proxy-protocol.ts";
@@ -59,21 +59,13 @@ function virtualAddress(
   if (kept !== undefined) return kept;
   const address = chooseAddress(network, {
     holderId: serviceId,
-    isTaken: (candidate) => isAddressTaken(view, { networkId, address: candidate }),
+    isTaken: (candidate) => isAddressTaken(view, addressKey({ networkId, address: candidate })),
     isRecent: () => false,
   });
   if (address !== undefined) return { networkId, address };
   throw precondition(
     `network ${network.spec.name} (${network.subnet}) has no free address for the service`,
   );
-}
-
-function isAddressTaken(view: View, address: NetworkAddress): boolean {
-  const key = addressKey(address);
-  for (const kind of ["task", "node", "service"] as const)
-    for (const holder of view.listBy(kind, "address", key))
-      if (holdsAddresses(holder) && addressesOf(holder).length > 0) return true;
-  return false;
 }
 
 /** In mode `host`, the task's node chooses the port if none is given. */

@@ -1,5 +1,5 @@
+import { withDeadline } from "../clock.ts";
 import type { Clock } from "../clock.ts";
-import { withResolvers } from "../internal/with-resolvers.ts";
 import type { ControlApi, FullControlApi } from "./control-api.ts";
 import { CONTROL_WRITES, READ_METHODS } from "./control-methods.ts";
 import type { ControlWrite } from "./control-methods.ts";
@@ -57,7 +57,9 @@ export function createForwardingControlApi(options: ForwardingOptions): ControlA
       retryWhileUndone(options, (deadlineMs) =>
         options.isLeader()
           ? call(local, name, [request])
-          : forward(options, { name, request, deadlineMs }),
+          : withDeadline(options.clock, Math.max(0, deadlineMs - options.clock.now()), (signal) =>
+              options.call(name, request, { signal }),
+            ),
       );
   // The tables contain exactly the methods of FullControlApi.
   return api as unknown as ControlApi;
@@ -69,26 +71,6 @@ function call(api: Methods, name: string, args: unknown[]): Promise<unknown> {
   const method = api[name];
   if (method === undefined) throw new TypeError(`the control API has no method ${name}`);
   return method.apply(api, args);
-}
-
-interface Forwarded {
-  readonly name: ControlWrite;
-  readonly request: unknown;
-  readonly deadlineMs: number;
-}
-
-async function forward(
-  options: ForwardingOptions,
-  { name, request, deadlineMs }: Forwarded,
-): Promise<unknown> {
-  const { clock } = options;
-  const abort = new AbortController();
-  const cancel = clock.setTimer(Math.max(0, deadlineMs - clock.now()), () => abort.abort());
-  try {
-    return await options.call(name, request, { signal: abort.signal });
-  } finally {
-    cancel();
-  }
 }
 
 async function retryWhileUndone<T>(
@@ -113,16 +95,18 @@ function surelyUndone(error: unknown): error is ControlError {
   return isControlError(error) && (error.code === "no-leader" || error.code === "unavailable");
 }
 
-async function pause(
+function pause(
   clock: Clock,
   delayMs: number,
   onLeaderChanged: ForwardingOptions["onLeaderChanged"],
 ): Promise<void> {
-  const { promise, resolve } = withResolvers<undefined>();
-  const end = (): void => resolve(undefined);
-  const cancel = clock.setTimer(delayMs, end);
-  const unsubscribe = onLeaderChanged?.(end);
-  await promise;
-  cancel();
-  unsubscribe?.();
+  return new Promise((resolve) => {
+    const end = (): void => {
+      cancel();
+      unsubscribe?.();
+      resolve();
+    };
+    const cancel = clock.setTimer(delayMs, end);
+    const unsubscribe = onLeaderChanged?.(end);
+  });
 }

@@ -6,18 +6,7 @@ import type { AssignmentSet } from "./assignment-set.ts";
 import { NetworkDirectory } from "./networks/network-directory.ts";
 
 /** Computes the assignments of all agents that are connected to this manager. */
-export interface AssignmentSource {
-  /** Tracks the assignments of a node. `onChange` is called after log entries that change them. With the `description` of its agent, networks that this agent does not support are left out. */
-  open(nodeId: string, onChange: () => void, description?: NodeDescription): AssignmentSet;
-  /** Processes an event of the store, then calls `onChange` for the affected nodes. */
-  apply(event: ChangeEvent): void;
-}
-
-export function createAssignmentSource(view: () => View): AssignmentSource {
-  return new Source(view);
-}
-
-class Source implements AssignmentSource {
+export class AssignmentSource {
   readonly #view: () => View;
   readonly #networks: NetworkDirectory;
   /** The assignments of the newest session of each node. */
@@ -32,6 +21,7 @@ class Source implements AssignmentSource {
     this.#networks = new NetworkDirectory(view);
   }
 
+  /** Tracks the assignments of a node. `onChange` is called after log entries that change them. With the `description` of its agent, networks that this agent does not support are left out. */
   open(nodeId: string, onChange: () => void, description?: NodeDescription): AssignmentSet {
     const set: TrackedAssignmentSet = new TrackedAssignmentSet({
       nodeId,
@@ -54,6 +44,7 @@ class Source implements AssignmentSource {
     };
   }
 
+  /** Processes an event of the store, then calls `onChange` for the affected nodes. */
   apply({ changes, restored }: ChangeEvent): void {
     if (restored) {
       this.#networks.clear();

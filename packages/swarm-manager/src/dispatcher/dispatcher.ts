@@ -16,14 +16,15 @@ import { type Clock, createTurns } from "../clock.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { silentLogger, type Logger } from "../logger.ts";
-import { createAssignmentSource, type AssignmentSource } from "./assignments.ts";
+import { AssignmentSource } from "./assignments.ts";
 import type { LeaderPort } from "./leader-port.ts";
 import { DESCRIPTIONS_REPEAT_MS, SESSIONS_MAX } from "./limits.ts";
 import type { SessionChannel, SessionPeer } from "./session-channel.ts";
-import { createSessionReporter, type SessionReporter } from "./session-reporter.ts";
+import { SessionReporter } from "./session-reporter.ts";
 import { Session, type SessionHooks } from "./session.ts";
-import { spread, type Spread } from "./spread.ts";
-import { createStatusBatcher, type PendingReport, type StatusBatcher } from "./status-batcher.ts";
+import { spread } from "./spread.ts";
+import { StatusBatcher } from "./status-batcher.ts";
+import type { PendingReport } from "./status-batcher.ts";
 
 /** Options of {@link createDispatcher}. */
 export interface DispatcherOptions {
@@ -106,7 +107,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   /** The swarm's state version, as applied on this manager. */
   #stateVersion: number;
   #swarmSize = 0;
-  #repeating: Spread | undefined;
+  #stopRepeating: (() => void) | undefined;
   /** Why sessions are refused, between `shed` and `resume`. */
   #shedReason: string | undefined;
   #stopped = false;
@@ -118,9 +119,9 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.logger = logger;
     this.turns = createTurns(clock);
     this.#sessionsMax = options.sessionsMax ?? SESSIONS_MAX;
-    this.#assignments = createAssignmentSource(() => options.store.view());
-    this.#batcher = createStatusBatcher({ leader, clock, logger });
-    this.#reporter = createSessionReporter({ managerId, leader, clock, stateVersion });
+    this.#assignments = new AssignmentSource(() => options.store.view());
+    this.#batcher = new StatusBatcher({ leader, clock, logger });
+    this.#reporter = new SessionReporter({ managerId, leader, clock, stateVersion });
     this.#managers = options.managers();
     this.#stateVersion = stateVersionOf(options.store.view());
     this.#unsubscribe = options.store.subscribe((event) => this.#onEvent(event));
@@ -169,7 +170,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#stopped = true;
     this.#unsubscribe();
     this.#batcher.stop();
-    this.#repeating?.stop();
+    this.#stopRepeating?.();
     const running = [...this.#sessions.values()];
     for (const session of [...this.#sessions.keys()]) session.drop();
     this.turns.stop();
@@ -332,7 +333,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   #onStateVersion(stateVersion = 1): void {
     if (stateVersion <= this.#stateVersion) return;
     this.#stateVersion = stateVersion;
-    this.#repeating?.stop();
+    this.#stopRepeating?.();
     const repeat = (session: Session): void => {
       const { nodeId, description } = session;
       if (this.#byNode.get(nodeId) !== session || description === undefined) return;
@@ -340,7 +341,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     };
     const { clock } = this;
     const sessions = [...this.#byNode.values()];
-    this.#repeating = spread(sessions, repeat, { clock, durationMs: DESCRIPTIONS_REPEAT_MS });
+    this.#stopRepeating = spread(sessions, repeat, { clock, durationMs: DESCRIPTIONS_REPEAT_MS });
   }
 
   #onDown(nodeId: string): void {

@@ -1,29 +1,15 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
 import type { NodeDescription } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
-import { isControlError } from "../errors.ts";
-import { createBackoff, type Backoff } from "./backoff.ts";
 import type { LeaderPort, SessionClosed } from "./leader-port.ts";
 import { CLOSE_REPORT_ATTEMPTS_MAX } from "./limits.ts";
+import { Retries } from "./retries.ts";
 
 /** An open session, as reported to the leader. */
 export interface ReportedSession {
   readonly nodeId: string;
   readonly sessionId: string;
   readonly description: NodeDescription;
-}
-
-/** Reports this manager's sessions to the current leader, and retries until it succeeds. */
-export interface SessionReporter {
-  /** Reports a new session, or a changed description. */
-  opened(session: ReportedSession): void;
-  closed(session: ReportedSession, reason: SessionClosed["reason"]): void;
-  /**
-   * Reports all open sessions, for a new leader. Resolves when the leader has them, or when a later call replaces this
-   * one.
-   */
-  announce(): Promise<void>;
-  stop(): void;
 }
 
 interface SessionReporterOptions {
@@ -33,10 +19,6 @@ interface SessionReporterOptions {
   readonly stateVersion?: (() => number) | undefined;
 }
 
-export function createSessionReporter(options: SessionReporterOptions): SessionReporter {
-  return new Reporter(options);
-}
-
 interface Entry {
   session: ReportedSession;
   open: boolean;
@@ -44,25 +26,26 @@ interface Entry {
   reported: Promise<void>;
 }
 
-class Reporter implements SessionReporter {
+/** Reports this manager's sessions to the current leader, and retries until it succeeds. */
+export class SessionReporter {
   readonly #managerId: string;
   readonly #leader: Omit<LeaderPort, "reportStatuses">;
-  readonly #clock: Clock;
+  readonly #retries: Retries;
   readonly #stateVersion: () => number;
   /** By session id. */
   readonly #entries = new Map<string, Entry>();
-  readonly #backoffs = new Set<Backoff>();
+
   #announcement = 0;
   #announcing = 0;
-  #stopped = false;
 
   constructor(options: SessionReporterOptions) {
     this.#stateVersion = options.stateVersion ?? ((): number => STATE_VERSION);
     this.#managerId = options.managerId;
     this.#leader = options.leader;
-    this.#clock = options.clock;
+    this.#retries = new Retries(options.clock);
   }
 
+  /** Reports a new session, or a changed description. */
   opened(session: ReportedSession): void {
     const known = this.#entries.get(session.sessionId);
     const entry = known ?? { session, open: true, reported: Promise.resolve() };
@@ -80,6 +63,10 @@ class Reporter implements SessionReporter {
     void entry.reported.then(() => this.#reportClosed(session, reason));
   }
 
+  /**
+   * Reports all open sessions, for a new leader. Resolves when the leader has them, or when a later call replaces this
+   * one.
+   */
   async announce(): Promise<void> {
     const turn = ++this.#announcement;
     this.#announcing += 1;
@@ -98,8 +85,7 @@ class Reporter implements SessionReporter {
   }
 
   stop(): void {
-    this.#stopped = true;
-    for (const backoff of this.#backoffs) backoff.cancel();
+    this.#retries.stop();
   }
 
   async #reportOpened(entry: Entry, session: ReportedSession): Promise<void> {
@@ -129,27 +115,8 @@ class Reporter implements SessionReporter {
     if (!isReported && this.#announcing === 0) await this.announce();
   }
 
-  /** Returns false if it gave up. */
-  async #retryUntilReported(
-    send: () => Promise<void>,
-    isStillNeeded: () => boolean,
-  ): Promise<boolean> {
-    const backoff = createBackoff(this.#clock);
-    this.#backoffs.add(backoff);
-    try {
-      while (!this.#stopped) {
-        try {
-          await send();
-          return true;
-        } catch (error) {
-          if (isControlError(error) && error.code === "not-found") return true;
-        }
-        await backoff.pause();
-        if (!isStillNeeded()) return false;
-      }
-      return false;
-    } finally {
-      this.#backoffs.delete(backoff);
-    }
+  /** Returns false if it gave up. Nothing has to be reported of a node that does not exist. */
+  #retryUntilReported(send: () => Promise<void>, isStillNeeded: () => boolean): Promise<boolean> {
+    return this.#retries.untilSent(send, ["not-found"], isStillNeeded).catch(() => true);
   }
 }

@@ -2,18 +2,12 @@ import type { Clock } from "../clock.ts";
 
 const TICK_MS = 100;
 
-/** Work that is spread over time. */
-export interface Spread {
-  /** Skips the remaining items. */
-  stop(): void;
-}
-
-/** Calls `run` for each item, evenly distributed over `durationMs`. Starts at once. */
+/** Calls `run` for each item, evenly distributed over `durationMs`. Starts at once. Returns a function that skips the rest. */
 export function spread<T>(
   items: readonly T[],
   run: (item: T) => void,
   { clock, durationMs }: { readonly clock: Clock; readonly durationMs: number },
-): Spread {
+): () => void {
   const perTick = Math.ceil((items.length * TICK_MS) / durationMs);
   let cancel = (): void => undefined;
   const tick = (from: number): void => {
@@ -22,5 +16,5 @@ export function spread<T>(
     if (end < items.length) cancel = clock.setTimer(TICK_MS, () => tick(end));
   };
   if (items.length > 0) tick(0);
-  return { stop: () => cancel() };
+  return () => cancel();
 }

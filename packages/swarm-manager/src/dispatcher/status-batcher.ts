@@ -1,14 +1,12 @@
 import type { Clock } from "../clock.ts";
-import { isControlError } from "../errors.ts";
-import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import type { Logger } from "../logger.ts";
-import { createBackoff, type Backoff } from "./backoff.ts";
 import type { LeaderPort, ReportedStatus } from "./leader-port.ts";
 import {
   STATUS_BATCH_DELAY_MS,
   STATUS_BATCH_ITEMS_MAX,
   STATUS_ITEMS_PENDING_MAX,
 } from "./limits.ts";
+import { Retries } from "./retries.ts";
 
 /** A session's report that the leader has not stored yet. */
 export interface PendingReport {
@@ -17,32 +15,17 @@ export interface PendingReport {
   readonly written: () => void;
 }
 
-/** Combines the statuses of all sessions into batches. Sends one batch at a time, in order of arrival. */
-export interface StatusBatcher {
-  /** Resolves when there is room for the next report. Await it before reading more (back-pressure). */
-  add(report: PendingReport): Promise<void>;
-  /** Drops waiting reports. Agents send them again, since they were not acknowledged. */
-  stop(): void;
-}
-
-export function createStatusBatcher(options: {
-  readonly leader: Pick<LeaderPort, "reportStatuses">;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}): StatusBatcher {
-  return new Batcher(options);
-}
-
 interface Batch {
   readonly statuses: readonly ReportedStatus[];
   readonly finished: readonly PendingReport[];
 }
 
-class Batcher implements StatusBatcher {
+/** Combines the statuses of all sessions into batches. Sends one batch at a time, in order of arrival. */
+export class StatusBatcher {
   readonly #leader: Pick<LeaderPort, "reportStatuses">;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #backoffs = new Set<Backoff>();
+  readonly #retries: Retries;
   #queue: PendingReport[] = [];
   /** Number of statuses of the first queued report that were already put into a batch. */
   #taken = 0;
@@ -51,7 +34,7 @@ class Batcher implements StatusBatcher {
   #sentMs = -Infinity;
   #stopped = false;
   #cancelTimer: (() => void) | undefined;
-  #room: PromiseWithResolvers<void> | undefined;
+  readonly #waitingForRoom: (() => void)[] = [];
 
   constructor(options: {
     readonly leader: Pick<LeaderPort, "reportStatuses">;
@@ -60,9 +43,11 @@ class Batcher implements StatusBatcher {
   }) {
     this.#leader = options.leader;
     this.#clock = options.clock;
+    this.#retries = new Retries(options.clock);
     this.#logger = options.logger;
   }
 
+  /** Resolves when there is room for the next report. Await it before reading more (back-pressure). */
   add(report: PendingReport): Promise<void> {
     if (this.#stopped) return Promise.resolve();
     this.#queue.push(report);
@@ -70,16 +55,16 @@ class Batcher implements StatusBatcher {
     if (this.#pendingItems >= STATUS_BATCH_ITEMS_MAX) void this.#send();
     else this.#cancelTimer ??= this.#clock.setTimer(this.#delayMs(), () => void this.#send());
     if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX) return Promise.resolve();
-    this.#room ??= withResolvers();
-    return this.#room.promise;
+    return new Promise((resolve) => this.#waitingForRoom.push(resolve));
   }
 
+  /** Drops waiting reports. Agents send them again, since they were not acknowledged. */
   stop(): void {
     this.#stopped = true;
     this.#cancelTimer?.();
     this.#queue = [];
-    for (const backoff of this.#backoffs) backoff.cancel();
-    this.#room?.resolve();
+    this.#retries.stop();
+    for (const resolve of this.#waitingForRoom.splice(0)) resolve();
   }
 
   /** After a pause the first batch is sent at once, so that other nodes quickly see that a task has ended. */
@@ -97,10 +82,8 @@ class Batcher implements StatusBatcher {
       this.#sentMs = this.#clock.now();
       if (await this.#deliver(batch.statuses)) for (const { written } of batch.finished) written();
       this.#pendingItems -= batch.statuses.length;
-      if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX) {
-        this.#room?.resolve();
-        this.#room = undefined;
-      }
+      if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX)
+        for (const resolve of this.#waitingForRoom.splice(0)) resolve();
     }
     this.#sending = false;
   }
@@ -122,31 +105,14 @@ class Batcher implements StatusBatcher {
 
   /** Returns false if the leader refuses these statuses for good, or if the dispatcher stops. */
   async #deliver(statuses: readonly ReportedStatus[]): Promise<boolean> {
-    const backoff = createBackoff(this.#clock);
-    this.#backoffs.add(backoff);
+    if (statuses.length === 0) return true;
     try {
-      while (!this.#stopped) {
-        try {
-          if (statuses.length > 0) await this.#leader.reportStatuses({ statuses });
-          return true;
-        } catch (error) {
-          if (isHopeless(error)) {
-            this.#logger.warn({ error }, "the leader refused a batch of statuses");
-            return false;
-          }
-        }
-        await backoff.pause();
-      }
+      // Reports are idempotent, so everything is retried except a refusal of the content.
+      const send = (): Promise<void> => this.#leader.reportStatuses({ statuses });
+      return await this.#retries.untilSent(send, ["invalid-argument", "unimplemented"]);
+    } catch (error) {
+      this.#logger.warn({ error }, "the leader refused a batch of statuses");
       return false;
-    } finally {
-      this.#backoffs.delete(backoff);
     }
   }
-}
-
-/** Reports are idempotent, so everything is retried except a refusal of the content. */
-function isHopeless(error: unknown): boolean {
-  return (
-    isControlError(error) && (error.code === "invalid-argument" || error.code === "unimplemented")
-  );
 }

@@ -1,7 +1,7 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { serviceView } from "../control/service-view.ts";
 import { hostPortsOf } from "../planner/host-ports.ts";
-import { isResult, replicaOf, toReplica } from "../planner/replicas.ts";
+import { isResult, readReplica, replicaOf } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
 import { closedPorts } from "./conditions.ts";
 import { info, problem, ranked } from "./context.ts";
@@ -69,9 +69,7 @@ async function* currentTasks(
     const key = task.slot === 0 ? task.nodeId : task.slot;
     if (seen.has(key)) continue;
     seen.add(key);
-    const { tasks, live, finished } = toReplica(service, replicaOf(task), [
-      ...view.tasksOfReplica(task),
-    ]);
+    const { tasks, live, finished } = readReplica(view, service, replicaOf(task));
     for (const current of finished === undefined ? live : [finished]) yield [current, tasks];
   }
 }

@@ -1,8 +1,7 @@
 import type { StateFork, Task, Transaction } from "@waggle/swarm-state";
 import { CHANGES_PER_TRANSACTION_MAX } from "../loop/limits.ts";
 import { writePlan } from "../loop/plan-writer.ts";
-import { createEmptyQueue, createPlannerQueue } from "../loop/planner-queue.ts";
-import type { PlannerQueue } from "../loop/planner-queue.ts";
+import { PlannerQueue } from "../loop/planner-queue.ts";
 import { createOrchestrator } from "../planner/orchestrator/orchestrator.ts";
 import { createScheduler } from "../planner/scheduler/scheduler.ts";
 import { isLive, mayStillRun } from "../planner/task-facts.ts";
@@ -27,7 +26,7 @@ export interface SimulationOptions {
 export class Simulation {
   readonly #before = new Map<string, Task | undefined>();
   readonly #options: SimulationOptions;
-  readonly #scheduler = createPlannerQueue(createScheduler());
+  readonly #scheduler = new PlannerQueue(createScheduler());
   #queues: readonly PlannerQueue[] = [this.#scheduler];
   /** Ids of tasks that an agent may have to start or stop. */
   readonly #forAgents = new Set<string>();
@@ -52,7 +51,10 @@ export class Simulation {
     this.#before.clear();
     const { newId } = this.#options;
     const others = [createOrchestrator({ newId }), createUpdater({ newId })];
-    this.#queues = [...others.map(createEmptyQueue), this.#scheduler];
+    this.#queues = [
+      ...others.map((planner) => new PlannerQueue(planner, { startsEmpty: true })),
+      this.#scheduler,
+    ];
   }
 
   /** Makes the agents continue with a task that was starting or stopping at the time of the fork. */

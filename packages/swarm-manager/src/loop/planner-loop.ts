@@ -5,8 +5,7 @@ import type { Logger } from "../logger.ts";
 import type { Planner, Reason } from "../planner/planner.ts";
 import { OVERTAKEN_RETRY_MS, PLANNING_TURN_MS, RUN_SPACING_MS, TIMER_MS_MAX } from "./limits.ts";
 import { writePlan } from "./plan-writer.ts";
-import { createPlannerQueue } from "./planner-queue.ts";
-import type { PlannerQueue } from "./planner-queue.ts";
+import { PlannerQueue } from "./planner-queue.ts";
 import { createReasonLog } from "./reason-log.ts";
 
 /** The parts of a store that the planner loop uses. */
@@ -78,7 +77,7 @@ class Loop implements PlannerLoop {
 
   start(): void {
     if (this.#unsubscribe !== undefined) return;
-    this.#queues = this.#options.planners.map(createPlannerQueue);
+    this.#queues = this.#options.planners.map((planner) => new PlannerQueue(planner));
     this.#unsubscribe = this.#options.store.subscribe((event) => this.#onEvent(event));
     this.#schedule();
   }

@@ -10,38 +10,7 @@ import {
 import { isSmall, Survey, weightOfNode } from "./survey.ts";
 
 /** What one planner has to check next, and when. */
-export interface PlannerQueue {
-  readonly planner: Planner;
-  /** Adds the changed objects of an event. */
-  add(event: ChangeEvent): void;
-  /** When the planner must run next; `undefined` if nothing is planned. */
-  dueAtMs(): number | undefined;
-  /** Removes and returns the due objects. `undefined` means the whole state. `view` is the current one. */
-  take(nowMs: number, view: View): ChangedIds | undefined;
-  /** Records when the planner wants to run again. `changed` is what it was called with. */
-  planned(plan: Plan, changed: ChangedIds | undefined): void;
-  /**
-   * Makes the planner check the objects of dropped changes again at `timeMs`: for a new task the one that it replaces, or
-   * its whole service if it replaces none. Also checks the whole service if a task was to stop without a replacement: the
-   * reason can be the service, as when it is scaled down, and then the task itself looks as it should.
-   */
-  lookAgainAt(timeMs: number, dropped: readonly PlannedChange[]): void;
-  /** The plan failed or could not be written: the planner reads the whole state again after a delay. */
-  failed(nowMs: number): void;
-  succeeded(): void;
-}
-
-/** Creates a queue that starts with the whole state. */
-export function createPlannerQueue(planner: Planner): PlannerQueue {
-  return new Queue(planner, true);
-}
-
-/** Creates a queue that starts empty. Its planner sees only what changes from now on. */
-export function createEmptyQueue(planner: Planner): PlannerQueue {
-  return new Queue(planner, false);
-}
-
-class Queue implements PlannerQueue {
+export class PlannerQueue {
   readonly planner: Planner;
   #all: boolean;
   /** Present while the whole state is read in portions. */
@@ -53,11 +22,13 @@ class Queue implements PlannerQueue {
   #backoffMs = 0;
   #backoffUntilMs = -Infinity;
 
-  constructor(planner: Planner, all: boolean) {
-    this.#all = all;
+  /** Starts with the whole state. With `startsEmpty`, the planner sees only what changes from now on. */
+  constructor(planner: Planner, { startsEmpty = false }: { readonly startsEmpty?: boolean } = {}) {
+    this.#all = !startsEmpty;
     this.planner = planner;
   }
 
+  /** Adds the changed objects of an event. */
   add(event: ChangeEvent): void {
     if (event.restored || event.changes.some(({ object }) => object.kind === "cluster"))
       this.#all = true;
@@ -66,6 +37,7 @@ class Queue implements PlannerQueue {
     this.#all = this.#changed.size > CHANGED_IDS_MAX;
   }
 
+  /** When the planner must run next; `undefined` if nothing is planned. */
   dueAtMs(): number | undefined {
     if (this.#all || this.#survey !== undefined || this.#changed.size > 0)
       return this.#backoffUntilMs;
@@ -73,6 +45,7 @@ class Queue implements PlannerQueue {
     return dueAtMs === Infinity ? undefined : Math.max(dueAtMs, this.#backoffUntilMs);
   }
 
+  /** Removes and returns the due objects. `undefined` means the whole state. `view` is the current one. */
   take(nowMs: number, view: View): ChangedIds | undefined {
     const isWhole = this.#all || (this.#wakeAllAtMs ?? Infinity) <= nowMs;
     const changed = this.#changed;
@@ -95,6 +68,7 @@ class Queue implements PlannerQueue {
     return changed;
   }
 
+  /** Records when the planner wants to run again. `changed` is what it was called with. */
   planned({ wakeAtMs, wakes }: Plan, changed: ChangedIds | undefined): void {
     if (wakes !== undefined) {
       for (const wake of wakes) this.#wakes.add(wake);
@@ -105,6 +79,11 @@ class Queue implements PlannerQueue {
     this.#wakeAllAtMs = known === undefined ? wakeAtMs : Math.min(known, wakeAtMs ?? known);
   }
 
+  /**
+   * Makes the planner check the objects of dropped changes again at `timeMs`: for a new task the one that it replaces, or
+   * its whole service if it replaces none. Also checks the whole service if a task was to stop without a replacement: the
+   * reason can be the service, as when it is scaled down, and then the task itself looks as it should.
+   */
   lookAgainAt(atMs: number, dropped: readonly PlannedChange[]): void {
     const creating = new Set<string>();
     const changing = new Set<string>();
@@ -122,6 +101,7 @@ class Queue implements PlannerQueue {
     }
   }
 
+  /** The plan failed or could not be written: the planner reads the whole state again after a delay. */
   failed(nowMs: number): void {
     this.#all = true;
     this.#backoffMs = Math.min(
@@ -146,12 +126,13 @@ class Queue implements PlannerQueue {
   }
 }
 
-class Ids implements ChangedIds {
-  readonly services = new Set<string>();
-  readonly servicesOfDeletedTasks = new Set<string>();
-  readonly wokenServices = new Set<string>();
-  readonly nodes = new Set<string>();
-  readonly tasks = new Set<string>();
+/** Ids of changed objects by kind. */
+export class Ids implements ChangedIds {
+  readonly services: Set<string> = new Set<string>();
+  readonly servicesOfDeletedTasks: Set<string> = new Set<string>();
+  readonly wokenServices: Set<string> = new Set<string>();
+  readonly nodes: Set<string> = new Set<string>();
+  readonly tasks: Set<string> = new Set<string>();
   portion?: NonNullable<ChangedIds["portion"]>;
 
   get size(): number {

@@ -37,20 +37,11 @@ export function createLeaderRoute({
     if (leader === undefined) throw noLeader();
     return leader === id ? answer(method, params) : channels.call(leader, method, params, options);
   };
-  const elsewhere = createRemoteLeader(call);
   // Reports of this manager's sessions were checked when they were decoded, so the local leader service is called
   // directly.
-  const port = (): LeaderPort => {
+  const port = createRemoteLeader((method, params) => {
     const { id, leader } = raft.status();
-    return leader === id ? here : elsewhere;
-  };
-  return {
-    port: {
-      reportStatuses: (batch) => port().reportStatuses(batch),
-      sessionOpened: (session) => port().sessionOpened(session),
-      sessionClosed: (session) => port().sessionClosed(session),
-      announceSessions: (announcement) => port().announceSessions(announcement),
-    },
-    call,
-  };
+    return leader === id ? here[method](params as never) : call(method, params);
+  });
+  return { port, call };
 }

@@ -5,12 +5,11 @@ import type { FullControlApi } from "../control/control-api.ts";
 import { createForwardingControlApi, type ForwardingOptions } from "../control/forwarding.ts";
 import { contentTooNew, managersTooOld } from "../control/managers-too-old.ts";
 import type { SessionChannel, SessionPeer } from "../dispatcher/session-channel.ts";
-import { withResolvers } from "../internal/with-resolvers.ts";
 import { silentLogger } from "../logger.ts";
 import { managerClient } from "../requests.ts";
 import { createSteadyClock } from "../steady-clock.ts";
-import { askStateVersions, type AskStateVersionsOptions } from "./ask-state-versions.ts";
-import { findQuorum } from "./find-quorum.ts";
+import { askStateVersions, findQuorum } from "./ask-peers.ts";
+import type { AskPeersOptions } from "./ask-peers.ts";
 import { type EndReason, followRaft } from "./follow-raft.ts";
 import type { JoinService } from "../membership/join-service.ts";
 import type { LeaderRoute } from "./leader-route.ts";
@@ -69,12 +68,13 @@ export function createManager(options: ManagerOptions): Manager {
       options.onEnded?.(reason);
     },
   });
+  const others = { store, peers, channels, clock, selfId: self.nodeId };
   const logWatch = new LogWatch({ raft, peers, gossip, dispatcher, clock, logger });
   return {
     control: createForwardingControlApi({
       local,
       isLeader: () => raft.status().core.role === "leader",
-      call: forwardTo(leader, { store, channels, clock, selfId: self.nodeId }),
+      call: forwardTo(leader, others),
       clock,
       isOver: () => end !== undefined,
       onLeaderChanged: (changed) => onLeaderChanged(raft, changed),
@@ -85,7 +85,7 @@ export function createManager(options: ManagerOptions): Manager {
     answer,
     initialised: (signal) => untilInitialised(store, signal),
     hasLeader: () => raft.status().leader !== undefined,
-    findQuorum: () => findQuorum({ peers, selfId: self.nodeId, channels, clock }),
+    findQuorum: () => findQuorum(others),
     isMember: () => isRaftMember(raft, self.raftId),
     isRemoved: () => end === "removed",
     sessions: () => dispatcher.nodes().length,
@@ -102,7 +102,7 @@ export function createManager(options: ManagerOptions): Manager {
 /** Forwards a call to the leader, unless the leader's release is too old and would ignore a part of the request. */
 function forwardTo(
   leader: Pick<LeaderRoute, "call">,
-  managers: AskStateVersionsOptions,
+  managers: AskPeersOptions,
 ): ForwardingOptions["call"] {
   const writes = managerClient(WRITE_METHODS, (...call) => leader.call(...call));
   return async (method, params, options) => {
@@ -122,19 +122,13 @@ function onLeaderChanged(raft: RaftPort, changed: () => void): () => void {
 }
 
 async function untilInitialised(store: SwarmStore, signal: AbortSignal): Promise<void> {
-  const { promise, resolve, reject } = withResolvers<undefined>();
-  const onAbort = (): void => reject(signal.reason);
-  const look = (): void => {
-    if (store.view().count("cluster") > 0) resolve(undefined);
-  };
-  const unsubscribe = store.subscribe(look);
-  signal.addEventListener("abort", onAbort, { once: true });
-  if (signal.aborted) onAbort();
-  look();
-  try {
-    await promise;
-  } finally {
-    unsubscribe();
-    signal.removeEventListener("abort", onAbort);
-  }
+  let wake = (): void => undefined;
+  const onChange = (): void => wake();
+  const unsubscribe = store.subscribe(onChange);
+  signal.addEventListener("abort", onChange, { once: true });
+  while (!signal.aborted && store.view().count("cluster") === 0)
+    await new Promise<void>((resolve) => (wake = resolve));
+  unsubscribe();
+  signal.removeEventListener("abort", onChange);
+  signal.throwIfAborted();
 }

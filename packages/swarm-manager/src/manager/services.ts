@@ -11,6 +11,7 @@ import { createLeaderService } from "../dispatcher/leader-service.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";
+import { StateVersionReconciler } from "../membership/state-version-reconciler.ts";
 import { managerClient } from "../requests.ts";
 import type { SteadyClock } from "../steady-clock.ts";
 import { MANAGER_CALLS } from "./calls.ts";
@@ -23,7 +24,6 @@ import type { PeerDirectory } from "../membership/peer-directory.ts";
 import { createRaftMembership, isRaftMember } from "../membership/raft-membership.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { retireMember } from "../membership/retire-member.ts";
-import { createStateVersionReconciler } from "../membership/state-version-reconciler.ts";
 
 /** The parts of a manager. */
 export interface Services {
@@ -52,7 +52,7 @@ export function createServices(
     options.holdStateVersion === true ? stateVersionOf(store.view()) : STATE_VERSION;
   const membership = createRaftMembership(raft, peers);
   const monitor = createNodeMonitor({ ...shared, gossip });
-  const versions = createStateVersionReconciler({ ...shared, raft });
+  const versions = new StateVersionReconciler({ ...shared, raft });
   const service = createLeaderService({
     store,
     sessions: monitor,

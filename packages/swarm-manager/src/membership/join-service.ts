@@ -1,4 +1,5 @@
 import type { ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
+import { withDeadline } from "../clock.ts";
 import type { Clock } from "../clock.ts";
 import type { JoinRequest } from "../control/control-api.ts";
 import { ControlError, invalid, isControlError } from "../errors.ts";
@@ -136,17 +137,15 @@ async function promoteSoon(
   { raft, clock, logger }: JoinServiceOptions,
   raftId: number,
 ): Promise<void> {
-  const abort = new AbortController();
-  const cancel = clock.setTimer(JOIN_PROMOTION_TIMEOUT_MS, () => abort.abort());
   try {
-    await raft.promoteMember(raftId, { signal: abort.signal });
+    await withDeadline(clock, JOIN_PROMOTION_TIMEOUT_MS, (signal) =>
+      raft.promoteMember(raftId, { signal }),
+    );
   } catch (error) {
     logger.warn(
       { raftId, error },
       "a manager has joined; it counts in the quorum when it has caught up",
     );
-  } finally {
-    cancel();
   }
 }
 

@@ -12,7 +12,7 @@ import type { Logger } from "../logger.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { STATE_VERSION_RETRY_MS } from "./limits.ts";
 
-/** Options of {@link createStateVersionReconciler}. */
+/** Options of {@link StateVersionReconciler}. */
 export interface StateVersionReconcilerOptions {
   readonly store: SwarmStore;
   readonly raft: Pick<RaftPort, "status">;
@@ -20,34 +20,16 @@ export interface StateVersionReconcilerOptions {
   readonly logger: Logger;
 }
 
-/**
- * Stores the state version of each manager, and raises the swarm's version once all managers understand a newer one.
- * Runs only on the leader.
- */
-export interface StateVersionReconciler {
-  start(): void;
-  stop(): void;
-  /** A manager announced its version. Managers do this after every change of leader. */
-  announced(managerId: string, stateVersion: number): void;
-  /**
-   * Runs `join` for a manager with this version. Meanwhile the swarm's version does not rise above it.
-   * @throws ControlError `invalid-argument` if the swarm's version is higher already; `join` is then not called.
-   */
-  whileJoining<T>(stateVersion: number, join: () => Promise<T>): Promise<T>;
-}
-
-export function createStateVersionReconciler(
-  options: StateVersionReconcilerOptions,
-): StateVersionReconciler {
-  return new Reconciler(options);
-}
-
 interface StoredManager {
   readonly raftId: number;
   readonly stateVersion: number;
 }
 
-class Reconciler implements StateVersionReconciler {
+/**
+ * Stores the state version of each manager, and raises the swarm's version once all managers understand a newer one.
+ * Runs only on the leader.
+ */
+export class StateVersionReconciler {
   readonly #options: StateVersionReconcilerOptions;
   /** The managers in the state, by node id. */
   readonly #stored = new Map<string, StoredManager>();
@@ -78,12 +60,17 @@ class Reconciler implements StateVersionReconciler {
     this.#announced.clear();
   }
 
+  /** A manager announced its version. Managers do this after every change of leader. */
   announced(managerId: string, stateVersion: number): void {
     if (this.#unsubscribe === undefined) return;
     this.#announced.set(managerId, stateVersion);
     this.#work();
   }
 
+  /**
+   * Runs `join` for a manager with this version. Meanwhile the swarm's version does not rise above it.
+   * @throws ControlError `invalid-argument` if the swarm's version is higher already; `join` is then not called.
+   */
   async whileJoining<T>(stateVersion: number, join: () => Promise<T>): Promise<T> {
     while (this.#isWriting) await this.#written;
     const { stateVersion: needed = 1 } = clusterOf(this.#options.store.view()) ?? {};

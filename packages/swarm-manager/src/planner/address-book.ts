@@ -1,6 +1,6 @@
-import { addressKey, holdsAddresses } from "@waggle/swarm-state";
+import { addressKey } from "@waggle/swarm-state";
 import type { Network, NetworkAddress, Node, View } from "@waggle/swarm-state";
-import { chooseAddress } from "../addressing/choose-address.ts";
+import { chooseAddress, isAddressTaken } from "../addressing/choose-address.ts";
 import { isRecent, RecentAddresses } from "./recent-addresses.ts";
 import { isInNetwork } from "./task-networks.ts";
 
@@ -117,11 +117,7 @@ export class AddressBook {
   }
 
   #isTaken(key: string): boolean {
-    if (this.#given.has(key)) return true;
-    for (const kind of ["task", "node", "service"] as const)
-      for (const holder of this.#view.listBy(kind, "address", key))
-        if (holdsAddresses(holder)) return true;
-    return false;
+    return this.#given.has(key) || isAddressTaken(this.#view, key);
   }
 
   #wasTaken(key: string): boolean {

@@ -1,4 +1,5 @@
 import type { GenericResource, Node, Task, TaskSpec } from "@waggle/swarm-state";
+import { addCount } from "../internal/add-count.ts";
 
 /** Used units of generic resources on a node: in total by `KIND`, and of named units by `KIND=NAME`. */
 export type UsedUnits = Map<string, number>;
@@ -6,8 +7,8 @@ export type UsedUnits = Map<string, number>;
 /** Adds (`times` 1) or subtracts (-1) the units of a task. */
 export function countUnits(used: UsedUnits, task: Task, times: 1 | -1): void {
   for (const { kind, count, names = [] } of task.genericResources ?? []) {
-    add(used, kind, times * count);
-    for (const name of names) add(used, unitKey(kind, name), times);
+    addCount(used, kind, times * count);
+    for (const name of names) addCount(used, unitKey(kind, name), times);
   }
 }
 
@@ -60,10 +61,4 @@ function offeredBy({ description }: Node, kind: string): GenericResource | undef
 
 function unitKey(kind: string, name: string): string {
   return `${kind}=${name}`;
-}
-
-function add(used: UsedUnits, key: string, change: number): void {
-  const count = (used.get(key) ?? 0) + change;
-  if (count === 0) used.delete(key);
-  else used.set(key, count);
 }

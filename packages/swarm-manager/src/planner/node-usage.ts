@@ -1,5 +1,6 @@
 import { hasEnded, portKey } from "@waggle/swarm-state";
 import type { Node, Task } from "@waggle/swarm-state";
+import { addCount } from "../internal/add-count.ts";
 import { countUnits } from "./generic-resources.ts";
 import type { UsedUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_WINDOW_MS } from "./limits.ts";
@@ -67,17 +68,11 @@ export function countTask(usage: NodeUsage, task: Task, times: 1 | -1): void {
   const { nanoCpus, memoryBytes } = task.spec.reservations;
   usage.nanoCpus += times * nanoCpus;
   usage.memoryBytes += times * memoryBytes;
-  for (const port of portsOnNode(task)) addTo(usage.hostPorts, port, times);
+  for (const port of portsOnNode(task)) addCount(usage.hostPorts, port, times);
   countUnits(usage.generic, task, times);
   if (!isLive(task) && task.mayStay !== true) return;
   usage.liveTasks += times;
-  addTo(usage.liveByService, task.serviceId, times);
-}
-
-function addTo(counts: Map<string, number>, key: string, change: number): void {
-  const count = (counts.get(key) ?? 0) + change;
-  if (count === 0) counts.delete(key);
-  else counts.set(key, count);
+  addCount(usage.liveByService, task.serviceId, times);
 }
 
 /** Whether the task failed on its node, or was rejected by it. */

@@ -1,5 +1,5 @@
 import { replicaKey } from "@waggle/swarm-state";
-import type { Service, Task } from "@waggle/swarm-state";
+import type { Service, Task, View } from "@waggle/swarm-state";
 import { isFinished } from "./restart-policy.ts";
 import { isLive } from "./task-facts.ts";
 
@@ -27,20 +27,14 @@ export interface Replica extends ReplicaName {
 
 /** Groups a service's tasks by replica. */
 export function groupReplicas(service: Service, tasks: Iterable<Task>): Replica[] {
-  const groups = new Map<number | string, Task[]>();
+  const groups = new Map<number | string, [Task, ...Task[]]>();
   for (const task of tasks) {
     const key = task.slot === 0 ? task.nodeId : task.slot;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [task]);
     else group.push(task);
   }
-  return Array.from(groups, ([key, group]) =>
-    toReplica(
-      service,
-      typeof key === "number" ? { slot: key, nodeId: "" } : { slot: 0, nodeId: key },
-      group,
-    ),
-  );
+  return Array.from(groups.values(), (group) => toReplica(service, replicaOf(group[0]), group));
 }
 
 /** Creates a replica from its name and its tasks, if any. */
@@ -61,6 +55,11 @@ export function toReplica(
     outdated: live === all ? [] : all.filter((task) => !isCurrent(task)),
     finished: live.length > 0 ? undefined : finishedTask(service, sorted),
   };
+}
+
+/** The replica with all of its tasks in the state. */
+export function readReplica(view: View, service: Service, name: ReplicaName): Replica {
+  return toReplica(service, name, [...view.tasksOfReplica({ serviceId: service.id, ...name })]);
 }
 
 /** Whether the task does not belong to an earlier run of a job. Always true for other services. */

@@ -1,6 +1,6 @@
 import type { Assignments, SwarmStore, Task } from "@waggle/swarm-state";
 import { beforeEach, expect, test } from "vitest";
-import { createAssignmentSource, type AssignmentSource } from "../../src/dispatcher/assignments.ts";
+import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
 import { ASSIGNMENTS_PER_MESSAGE_MAX } from "../../src/dispatcher/limits.ts";
 import { follow, ModelAgent } from "../support/model-agent.ts";
 import { change, create, openStore } from "../support/open-store.ts";
@@ -11,7 +11,7 @@ let source: AssignmentSource;
 
 beforeEach(() => {
   store = openStore();
-  source = createAssignmentSource(() => store.view());
+  source = new AssignmentSource(() => store.view());
   follow(store, source);
 });
 

@@ -15,7 +15,7 @@ import type {
 } from "@waggle/swarm-state";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createAssignmentSource } from "../../src/dispatcher/assignments.ts";
+import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
 import { follow, ModelAgent } from "../support/model-agent.ts";
 import { naiveDependencies } from "../support/naive-assignments.ts";
 import {
@@ -242,7 +242,7 @@ test("an agent's assignments match the state after any changes, restores and los
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 40, size: "max" }), async (steps) => {
       const { leader, follower, fallBehind, restore } = openManagers();
-      const source = createAssignmentSource(() => follower.view());
+      const source = new AssignmentSource(() => follower.view());
       follow(follower, source);
       await leader.update((tx) => {
         for (const name of ["ingress", "front", "back"] as const) tx.create(network(name));

@@ -1,6 +1,6 @@
 import type { Dependency, SwarmStore, Task } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
-import { createAssignmentSource, type AssignmentSource } from "../../src/dispatcher/assignments.ts";
+import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
 import { follow, ModelAgent } from "../support/model-agent.ts";
 import {
   addresses,
@@ -20,7 +20,7 @@ let source: AssignmentSource;
 
 beforeEach(() => {
   store = openStore();
-  source = createAssignmentSource(() => store.view());
+  source = new AssignmentSource(() => store.view());
   follow(store, source);
 });
 

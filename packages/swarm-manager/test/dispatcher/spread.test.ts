@@ -8,8 +8,8 @@ function setup(count: number) {
   const clock = createManualClock();
   const done: number[] = [];
   const items = Array.from({ length: count }, (_, item) => item);
-  const work = spread(items, (item) => done.push(item), { clock, durationMs: DURATION_MS });
-  return { clock, done, items, work };
+  const stop = spread(items, (item) => done.push(item), { clock, durationMs: DURATION_MS });
+  return { clock, done, items, stop };
 }
 
 test("many items are spread evenly over the time, in order", async () => {
@@ -31,8 +31,8 @@ test("few items run one by one, and no timer remains", async () => {
 });
 
 test("pending items can be dropped", async () => {
-  const { clock, done, work } = setup(100);
-  work.stop();
+  const { clock, done, stop } = setup(100);
+  stop();
   await clock.advance(DURATION_MS);
   expect(done).toHaveLength(10);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createPlannerQueue } from "../../src/loop/planner-queue.ts";
+import { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import { createPlanners } from "../../src/planner/create-planners.ts";
 import type { ChangedIds, Planner } from "../../src/planner/planner.ts";
 import { createIds, FakeState, makeNode, makeService, makeTask } from "../planner/fixtures.ts";
@@ -18,7 +18,7 @@ const empty = { changes: [], wakeAtMs: undefined, reasons: [] };
 
 /** What the planner is given until nothing is due. */
 function takeAll(planner: Planner, state: FakeState, between: (round: number) => void) {
-  const queue = createPlannerQueue(planner);
+  const queue = new PlannerQueue(planner);
   state.onChange = (change) => queue.add({ index: 1, changes: [change], restored: false });
   const taken: (ChangedIds | undefined)[] = [];
   while (queue.dueAtMs() !== undefined) {
@@ -90,7 +90,7 @@ it.each([
   ["it is removed", 0],
 ])("a large new service gets its tasks in small plans, also if %s", (event, wanted) => {
   const state = new FakeState(makeNode("n1"));
-  const queue = createPlannerQueue(createPlanners({ newId: createIds() })[0]!);
+  const queue = new PlannerQueue(createPlanners({ newId: createIds() })[0]!);
   state.onChange = (change) => queue.add({ index: 1, changes: [change], restored: false });
   const nextPlan = () => {
     const changed = queue.take(state.nowMs, state);

@@ -1,11 +1,8 @@
 import type { Cluster, SwarmStore } from "@waggle/swarm-state";
 import { defaultClusterSpec } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, it } from "vitest";
-import { withResolvers } from "../../src/internal/with-resolvers.ts";
-import {
-  createStateVersionReconciler,
-  type StateVersionReconciler,
-} from "../../src/membership/state-version-reconciler.ts";
+import { withResolvers } from "../support/with-resolvers.ts";
+import { StateVersionReconciler } from "../../src/membership/state-version-reconciler.ts";
 import { createFakeRaft, type FakeRaft } from "../support/fake-raft.ts";
 import { createManualClock, type ManualClock, settle } from "../support/manual-clock.ts";
 import { change, create, openStore } from "../support/open-store.ts";
@@ -38,7 +35,7 @@ beforeEach(async () => {
   await create(store, ...MANAGERS.map((id, index) => managerNode(id, index + 1)));
   const update: SwarmStore["update"] = (write) =>
     failures-- > 0 ? Promise.reject(new Error("busy")) : store.update(write);
-  versions = createStateVersionReconciler({
+  versions = new StateVersionReconciler({
     store: {
       ...store,
       update,

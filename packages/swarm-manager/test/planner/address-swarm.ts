@@ -10,8 +10,7 @@ import type {
 import type { FullControlApi } from "../../src/index.ts";
 import { createControlApi, initialiseCluster } from "../../src/index.ts";
 import { writePlan } from "../../src/loop/plan-writer.ts";
-import { createPlannerQueue } from "../../src/loop/planner-queue.ts";
-import type { PlannerQueue } from "../../src/loop/planner-queue.ts";
+import { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import { createPlanners } from "../../src/planner/create-planners.ts";
 import { isLive } from "../../src/planner/task-facts.ts";
 import { openStore } from "../support/open-store.ts";
@@ -60,7 +59,9 @@ export class AddressSwarm {
 
   /** A new leader knows nothing but the state. */
   electLeader(): void {
-    this.#queues = createPlanners({ newId: this.#newId }).map(createPlannerQueue);
+    this.#queues = createPlanners({ newId: this.#newId }).map(
+      (planner) => new PlannerQueue(planner),
+    );
   }
 
   /**

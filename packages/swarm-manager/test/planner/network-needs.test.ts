@@ -1,7 +1,7 @@
 import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { NetworkSpec, Node, NodeDescription, ObjectDraft } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { createAssignmentSource } from "../../src/dispatcher/assignments.ts";
+import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
 import { isLive } from "../../src/planner/task-facts.ts";
 import { change } from "../support/open-store.ts";
 import { idOf, serviceSpec } from "../support/samples.ts";
@@ -85,7 +85,7 @@ test("only an agent with WireGuard gets an encrypted network, whatever the state
   const node = nodeWith("n1", { wireGuardKey: KEY });
   const { swarm } = await setup({ encrypted: true }, node);
   const sentTo = ({ description }: ObjectDraft<Node>): string => {
-    const set = createAssignmentSource(() => swarm.store.view()).open(
+    const set = new AssignmentSource(() => swarm.store.view()).open(
       node.id,
       () => undefined,
       description,

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { createPlannerQueue } from "../../src/loop/planner-queue.ts";
+import { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import type { Plan, Planner } from "../../src/planner/planner.ts";
 import type { FakeState } from "./fixtures.ts";
 
@@ -8,7 +8,7 @@ import type { FakeState } from "./fixtures.ts";
  * once, and returns their plans.
  */
 export function stepPlanners(state: FakeState, planners: readonly Planner[]): () => Plan[] {
-  const queues = planners.map(createPlannerQueue);
+  const queues = planners.map((planner) => new PlannerQueue(planner));
   state.onChange = (change) => {
     for (const queue of queues) queue.add({ index: 1, changes: [change], restored: false });
   };

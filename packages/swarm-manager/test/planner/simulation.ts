@@ -1,13 +1,12 @@
 import { replicaKey, taskStateRank } from "@waggle/swarm-state";
 import type { Task, TaskState } from "@waggle/swarm-state";
+import { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import type { Planner } from "../../src/planner/planner.ts";
 import { createReaper } from "../../src/planner/reaper.ts";
 import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
 import { isLive, isUnassigned } from "../../src/planner/task-facts.ts";
 import { createUpdater } from "../../src/planner/updater/updater.ts";
-import { createPlannerQueue } from "../../src/loop/planner-queue.ts";
-import type { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import { createIds, createRandom } from "./fixtures.ts";
 import type { FakeState } from "./fixtures.ts";
 
@@ -56,7 +55,7 @@ export class Simulation {
       createScheduler(),
       createReaper(),
     ];
-    this.#queues = create().map(createPlannerQueue);
+    this.#queues = create().map((planner) => new PlannerQueue(planner));
     this.#twins = new Map(create().map((planner) => [planner.name, planner]));
   }
 

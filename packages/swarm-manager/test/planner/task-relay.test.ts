@@ -1,7 +1,7 @@
 import { defaultTaskSpec, STATE_VERSION } from "@waggle/swarm-state";
 import type { Node, ObjectDraft, PortConfig, ServiceSpec, Task } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { createAssignmentSource } from "../../src/dispatcher/assignments.ts";
+import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
 import { isLive } from "../../src/planner/task-facts.ts";
 import { refused } from "../support/control.ts";
 import { follow, ModelAgent } from "../support/model-agent.ts";
@@ -140,7 +140,7 @@ test("a node with a relay gets the ingress network, and the networks of its task
     relayNode("n2"),
     engineNode("n3", []),
   ]);
-  const source = createAssignmentSource(() => swarm.store.view());
+  const source = new AssignmentSource(() => swarm.store.view());
   follow(swarm.store, source);
   const [agent, earlier] = ["n1", "n3"].map((id) => new ModelAgent(source, idOf(id)));
   const kinds = (of = agent!): string[] => {

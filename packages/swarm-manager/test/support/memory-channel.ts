@@ -1,7 +1,7 @@
 import { decodeDispatcherMessage, encodeAgentMessage } from "@waggle/swarm-state";
 import type { AgentMessage, DispatcherMessage } from "@waggle/swarm-state";
 import type { SessionChannel } from "../../src/index.ts";
-import { withResolvers } from "../../src/internal/with-resolvers.ts";
+import { withResolvers } from "./with-resolvers.ts";
 
 /** The agent's end of a session, and the manager's. */
 export interface MemoryChannel {

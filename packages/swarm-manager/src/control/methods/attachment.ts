@@ -1,4 +1,4 @@
-import { addressKey, formatIpv4, holdsAddresses, hostnameOf, parseIpv4 } from "@waggle/swarm-state";
+import { addressKey, formatIpv4, hostnameOf, parseIpv4 } from "@waggle/swarm-state";
 import type { Attachment, Network, Node, Transaction, View } from "@waggle/swarm-state";
 import {
   attachedContainerSchema,
@@ -8,7 +8,7 @@ import {
   record,
   text,
 } from "@waggle/swarm-state/schema";
-import { isReserved } from "../../addressing/choose-address.ts";
+import { isAddressTaken, isReserved } from "../../addressing/choose-address.ts";
 import { contains, parseSubnet } from "../../addressing/ipv4.ts";
 import { AddressBook } from "../../planner/address-book.ts";
 import { isCapable } from "../../planner/capabilities.ts";
@@ -176,14 +176,11 @@ function checkAddress(view: View, network: Network, text: string): string {
       `address ${address} is reserved in ${where}, as are its first two addresses and ${network.engineRange}`,
     );
   }
-  const key = addressKey({ networkId: network.id, address });
-  for (const kind of ["task", "node", "service"] as const)
-    for (const holder of view.listBy(kind, "address", key))
-      if (holdsAddresses(holder)) {
-        throw new ControlError(
-          "already-exists",
-          `address ${address} of ${where} is in use. To keep addresses free for --ip, create the network with --ip-range`,
-        );
-      }
+  if (isAddressTaken(view, addressKey({ networkId: network.id, address }))) {
+    throw new ControlError(
+      "already-exists",
+      `address ${address} of ${where} is in use. To keep addresses free for --ip, create the network with --ip-range`,
+    );
+  }
   return address;
 }

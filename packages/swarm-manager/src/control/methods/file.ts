@@ -40,15 +40,7 @@ const updateRequest = record<UpdateRequest>({
 });
 
 export const fileWrites: WriteMethods<
-  Pick<
-    ControlWrites,
-    | "createSecret"
-    | "updateSecret"
-    | "removeSecret"
-    | "createConfig"
-    | "updateConfig"
-    | "removeConfig"
-  >
+  Pick<ControlWrites, `${"create" | "update" | "remove"}${"Secret" | "Config"}`>
 > = {
   createSecret: {
     request: createRequest,

@@ -1,8 +1,8 @@
-import { hostnameOf, taskName } from "@waggle/swarm-state";
 import type { SwarmObject, View } from "@waggle/swarm-state";
 import type { ControlReads } from "../control-api.ts";
 import type { ReadMethods } from "../method.ts";
 import { withIdPrefix } from "./read-list.ts";
+import { nameOf } from "./select-objects.ts";
 
 export const findReads: ReadMethods<Pick<ControlReads, "findIds">> = {
   findIds: (view, { kind, text }) => {
@@ -22,10 +22,4 @@ function candidates(view: View, kind: SwarmObject["kind"], name: string): Iterab
   if (kind !== "task") return view.listNamed(kind, name);
   const task = view.get("task", name.slice(name.lastIndexOf(".") + 1));
   return task === undefined ? [] : [task];
-}
-
-function nameOf(object: SwarmObject): string {
-  if (object.kind === "node") return hostnameOf(object);
-  if (object.kind === "task") return taskName(object);
-  return object.spec.name;
 }

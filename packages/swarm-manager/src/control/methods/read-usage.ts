@@ -1,21 +1,7 @@
 import type { SwarmStore } from "@waggle/swarm-state";
+import { Ids } from "../../loop/planner-queue.ts";
 import { Survey } from "../../loop/survey.ts";
-import type { ChangedIds } from "../../planner/planner.ts";
 import { UsageTable } from "../../planner/scheduler/usage-table.ts";
-
-/** Ids of changed objects by kind. */
-class Ids implements ChangedIds {
-  readonly services = new Set<string>();
-  readonly nodes = new Set<string>();
-  readonly tasks = new Set<string>();
-  /** Whether a snapshot was restored, after which the changes are unknown. */
-  isRestored = false;
-
-  add(kind: string, id: string): void {
-    if (kind === "node") this.nodes.add(id);
-    if (kind === "task") this.tasks.add(id);
-  }
-}
 
 /**
  * Reads the resources that tasks use on each node, in portions. `pause` is awaited between them, so that the event loop
@@ -28,9 +14,12 @@ export async function readUsage(
   const table = new UsageTable();
   const view = store.view();
   const since = new Ids();
+  // After a snapshot was restored, the changes are unknown.
+  let isRestored = false as boolean;
   const unsubscribe = store.subscribe(({ changes, restored }) => {
-    since.isRestored ||= restored;
-    for (const { object } of changes) since.add(object.kind, object.id);
+    isRestored ||= restored;
+    for (const { object } of changes)
+      if (object.kind === "node" || object.kind === "task") since.add(object.kind, object.id);
   });
   try {
     const survey = new Survey(["node", "task"]);
@@ -41,7 +30,7 @@ export async function readUsage(
       table.update(view, { nodes, tasks, services, portion: { isFirst, isLast: survey.isDone } });
       await pause();
     }
-    table.update(view, since.isRestored ? undefined : since);
+    table.update(view, isRestored ? undefined : since);
     return table;
   } finally {
     unsubscribe();

@@ -1,5 +1,5 @@
-import { hostnameOf } from "@waggle/swarm-state";
-import type { Labels, ObjectOf, View } from "@waggle/swarm-state";
+import { hostnameOf, taskName } from "@waggle/swarm-state";
+import type { Labels, ObjectOf, SwarmObject, View } from "@waggle/swarm-state";
 import type { ObjectSelection } from "../control-api.ts";
 import { byId, readList, withAnyKey, withIdPrefix, withNamePrefix } from "./read-list.ts";
 import type { ListRequest } from "./read-list.ts";
@@ -50,6 +50,8 @@ export function hasLabels(labels: Labels, wanted: readonly string[]): boolean {
   });
 }
 
-function nameOf(object: ObjectOf<SelectableKind>): string {
-  return object.kind === "node" ? hostnameOf(object) : object.spec.name;
+/** The name by which users find the object. */
+export function nameOf(object: SwarmObject): string {
+  if (object.kind === "node") return hostnameOf(object);
+  return object.kind === "task" ? taskName(object) : object.spec.name;
 }

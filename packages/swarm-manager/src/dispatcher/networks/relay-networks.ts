@@ -1,5 +1,6 @@
 import { holdsAddresses } from "@waggle/swarm-state";
 import type { Node, Task, View } from "@waggle/swarm-state";
+import { addCount } from "../../internal/add-count.ts";
 import { hasOverlay } from "../../planner/task-networks.ts";
 
 /** A node that has only a relay serves all published ports, so it is in the ingress network without an address. */
@@ -42,11 +43,7 @@ export class RelayNetworks {
 
   #count(networkIds: readonly string[], change: 1 | -1): boolean {
     const before = this.#tasksIn.size;
-    for (const id of networkIds) {
-      const count = (this.#tasksIn.get(id) ?? 0) + change;
-      if (count > 0) this.#tasksIn.set(id, count);
-      else this.#tasksIn.delete(id);
-    }
+    for (const id of networkIds) addCount(this.#tasksIn, id, change);
     return this.#tasksIn.size !== before;
   }
 }

@@ -1,6 +1,6 @@
 import { jobKey } from "@waggle/swarm-state";
 import type { ReplicatedJobMode, Service, View } from "@waggle/swarm-state";
-import { isInCurrentRun, isPresent, toReplica } from "../replicas.ts";
+import { isInCurrentRun, isPresent, readReplica, toReplica } from "../replicas.ts";
 import type { Replica } from "../replicas.ts";
 import { decideInRun, staysActive } from "./job-run.ts";
 import type { Decision, Mode } from "./mode.ts";
@@ -72,7 +72,8 @@ function openSlots(view: View, service: Service, first: number, count: number): 
   const { totalCompletions } = settingsOf(service);
   const open: Replica[] = [];
   for (let slot = first; slot <= totalCompletions && open.length < count; slot++)
-    if (!hasStarted(view, service, slot)) open.push(replicaAt(view, service, slot));
+    if (!hasStarted(view, service, slot))
+      open.push(readReplica(view, service, { slot, nodeId: "" }));
   return open;
 }
 
@@ -100,8 +101,4 @@ function hasStarted(view: View, service: Service, slot: number): boolean {
   for (const task of view.tasksOfSlot(service.id, slot))
     if (task.desiredState !== "remove" && isInCurrentRun(service, task)) return true;
   return false;
-}
-
-function replicaAt(view: View, service: Service, slot: number): Replica {
-  return toReplica(service, { slot, nodeId: "" }, [...view.tasksOfSlot(service.id, slot)]);
 }

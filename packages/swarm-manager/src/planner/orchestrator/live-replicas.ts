@@ -1,4 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
+import { addCount } from "../../internal/add-count.ts";
 import { isLive } from "../task-facts.ts";
 
 /** A rank is the slot, plus this number if the task does not run. */
@@ -90,12 +91,8 @@ export class LiveReplicas {
   }
 
   #count({ slot }: Task, change: 1 | -1): void {
-    const count = (this.#tasksPerSlot.get(slot) ?? 0) + change;
-    if (count > 0) this.#tasksPerSlot.set(slot, count);
-    else {
-      this.#tasksPerSlot.delete(slot);
-      this.#firstFree = Math.min(this.#firstFree, slot);
-    }
+    addCount(this.#tasksPerSlot, slot, change);
+    if (!this.#tasksPerSlot.has(slot)) this.#firstFree = Math.min(this.#firstFree, slot);
   }
 
   #rank({ id, nodeId, slot, status }: Task): void {

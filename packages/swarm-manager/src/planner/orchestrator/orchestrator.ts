@@ -3,19 +3,19 @@ import type { Service, StopCause, Task, View } from "@waggle/swarm-state";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Decision } from "../modes/mode.ts";
 import { createPlanBuilder } from "../plan-builder.ts";
-import type { PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import {
   groupReplicas,
   isInCurrentRun,
   isPresent,
   isResult,
+  readReplica,
   replicaOf,
-  toReplica,
 } from "../replicas.ts";
 import type { Replica, ReplicaName } from "../replicas.ts";
 import { continueReplica, createFirstTask, remove, shutDown } from "../replica-tasks.ts";
 import { hasReturned, settleReturned } from "../returned-tasks.ts";
+import type { ServiceContext } from "../service-context.ts";
 import { SteadyServices } from "./steady-services.ts";
 import { causeToLeave, isLive, mustLeaveNode } from "../task-facts.ts";
 
@@ -87,10 +87,8 @@ function affectedBy(view: View, changed: ChangedIds, steady: SteadyServices): Af
   const services = new Set<string>();
   const replicas: Affected["replicas"] = new Map();
   const addSlot = (service: Service, slot: number, decision: Decision): void => {
-    const name = { slot, nodeId: "" };
-    const tasks = view.tasksOfReplica({ serviceId: service.id, ...name });
-    const replica = toReplica(service, name, [...tasks]);
-    replicas.set(replicaKey({ serviceId: service.id, ...name }), {
+    const replica = readReplica(view, service, { slot, nodeId: "" });
+    replicas.set(replicaKey({ serviceId: service.id, slot, nodeId: "" }), {
       service,
       replica,
       decision,
@@ -99,8 +97,7 @@ function affectedBy(view: View, changed: ChangedIds, steady: SteadyServices): Af
   const add = (service: Service, name: ReplicaName): void => {
     const key = replicaKey({ serviceId: service.id, ...name });
     if (services.has(service.id) || replicas.has(key)) return;
-    const tasks = view.tasksOfReplica({ serviceId: service.id, ...name });
-    const replica = toReplica(service, name, [...tasks]);
+    const replica = readReplica(view, service, name);
     const decision = modeOf(service).decideOne(view, service, replica);
     if (decision === undefined) services.add(service.id);
     else replicas.set(key, { service, replica, decision });
@@ -165,11 +162,8 @@ function isRunningWell(view: View, task: Task): boolean {
   return task.desiredState === "running" && !hasEnded(task) && !mustLeaveNode(view, task);
 }
 
-interface PlanContext {
+interface PlanContext extends Omit<ServiceContext, "service"> {
   readonly steady: SteadyServices;
-  readonly view: View;
-  readonly newId: () => string;
-  readonly out: PlanBuilder;
 }
 
 function planService(context: PlanContext, id: string): void {
@@ -214,7 +208,7 @@ function startNext(context: PlanContext, changed: readonly DecidedReplica[]): vo
 }
 
 function applyDecision(
-  context: PlanContext & { readonly service: Service },
+  context: PlanContext & ServiceContext,
   replica: Replica,
   decision: Decision,
 ): void {

@@ -1,5 +1,5 @@
 import type { Service, Task, UpdateConfig, View } from "@waggle/swarm-state";
-import { replicaOf, toReplica } from "../replicas.ts";
+import { readReplica, replicaOf } from "../replicas.ts";
 import type { Replica, ReplicaName } from "../replicas.ts";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { endedByItself } from "../restart-policy.ts";
@@ -225,7 +225,7 @@ function keyOf({ slot, nodeId }: ReplicaName): Key {
 
 function replicaFor(view: View, service: Service, key: Key): Replica {
   const name = typeof key === "number" ? { slot: key, nodeId: "" } : { slot: 0, nodeId: key };
-  return toReplica(service, name, [...view.tasksOfReplica({ serviceId: service.id, ...name })]);
+  return readReplica(view, service, name);
 }
 
 /** Replicas without a running task are updated first, since this interrupts nothing. */

@@ -1,7 +1,7 @@
 import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import type { Service, UpdateConfig } from "@waggle/swarm-state";
 import { describe, expect, it, vi } from "vitest";
-import { createPlannerQueue } from "../../../src/loop/planner-queue.ts";
+import { PlannerQueue } from "../../../src/loop/planner-queue.ts";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../../../src/planner/limits.ts";
 import { isTaskDirty } from "../../../src/planner/task-dirt.ts";
 import { createUpdater } from "../../../src/planner/updater/updater.ts";
@@ -243,7 +243,7 @@ describe("an updater that is called for changes only", () => {
     const state = new FakeState(makeNode("n1"), service);
     for (let slot = 1; slot <= replicas; slot++) state.put(makeTask(`a${slot}`, slot));
     const updater = createUpdater({ newId: createIds() });
-    const queue = createPlannerQueue(updater);
+    const queue = new PlannerQueue(updater);
     state.onChange = (change) => {
       queue.add({ index: state.index, changes: [change], restored: false });
     };

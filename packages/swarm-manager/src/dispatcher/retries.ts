@@ -1,0 +1,57 @@
+import type { Clock } from "../clock.ts";
+import { isControlError } from "../errors.ts";
+import type { ControlErrorCode } from "../errors.ts";
+import { REPORT_RETRY_DELAY_MS_MAX, REPORT_RETRY_DELAY_MS_MIN } from "./limits.ts";
+
+/** Repeats reports to the leader, with exponential backoff. */
+export class Retries {
+  readonly #clock: Clock;
+  /** Each function ends a pause. */
+  readonly #pauses = new Set<() => void>();
+  #stopped = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /**
+   * Calls `send` until it succeeds. Returns false if `isStillNeeded` says no after a pause, or after `stop`.
+   * @throws the first error that has one of the `finalCodes`.
+   */
+  async untilSent(
+    send: () => Promise<void>,
+    finalCodes: readonly ControlErrorCode[],
+    isStillNeeded: () => boolean = () => true,
+  ): Promise<boolean> {
+    let delayMs = REPORT_RETRY_DELAY_MS_MIN;
+    while (!this.#stopped) {
+      try {
+        await send();
+        return true;
+      } catch (error) {
+        if (isControlError(error) && finalCodes.includes(error.code)) throw error;
+      }
+      await this.#pause(delayMs);
+      if (!isStillNeeded()) break;
+      delayMs = Math.min(delayMs * 2, REPORT_RETRY_DELAY_MS_MAX);
+    }
+    return false;
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    for (const end of this.#pauses) end();
+  }
+
+  #pause(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        this.#pauses.delete(end);
+        cancel();
+        resolve();
+      };
+      const cancel = this.#clock.setTimer(delayMs, end);
+      this.#pauses.add(end);
+    });
+  }
+}
