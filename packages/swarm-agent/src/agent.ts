@@ -7,6 +7,7 @@ import type {
   TaskStatus,
 } from "@waggle/swarm-state";
 import { createSystemClock } from "./clock.ts";
+import type { AgentClock } from "./clock.ts";
 import { createDependencies } from "./dependencies/dependencies.ts";
 import type { Dependencies } from "./dependencies/dependencies.ts";
 import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
@@ -28,16 +29,13 @@ import { validateAgentOptions } from "./options.ts";
 import type { AgentOptions } from "./options.ts";
 import { createManagerList } from "./session/manager-list.ts";
 import type { ManagerList } from "./session/manager-list.ts";
-import { createSessionLoop } from "./session/session-loop.ts";
-import type { SessionLoop } from "./session/session-loop.ts";
-import { createStatusReporter } from "./session/status-reporter.ts";
-import type { StatusReporter } from "./session/status-reporter.ts";
+import { SessionLoop } from "./session/session-loop.ts";
+import { StatusReporter } from "./session/status-reporter.ts";
 import { DiskWatch } from "./worker/disk-watch.ts";
 import { nodeRecordFiles } from "./worker/record-files.ts";
 import { RecordWriter } from "./worker/record-writer.ts";
 import { openTaskStore } from "./worker/task-store.ts";
-import { createWorker } from "./worker/worker.ts";
-import type { Worker } from "./worker/worker.ts";
+import { Worker } from "./worker/worker.ts";
 
 /** What happens to the tasks when the agent stops. */
 export interface AgentStopOptions {
@@ -102,6 +100,7 @@ const silent: AgentLogger = { info: () => undefined, warn: () => undefined };
 
 class NodeAgent implements Agent {
   readonly #options: AgentOptions;
+  readonly #clock: AgentClock;
   readonly #logger: AgentLogger;
   readonly #listeners = new Set<AgentListener>();
   readonly #managers: ManagerList;
@@ -117,21 +116,22 @@ class NodeAgent implements Agent {
   /** Whether the managers no longer know this node. */
   #isRemoved = false;
   #isRestarting = false;
-  #state: "new" | "started" | "stopped" = "new";
+  #isStarted = false;
   #stopping: Promise<void> | undefined;
 
   constructor(options: AgentOptions) {
     const clock = options.clock ?? createSystemClock();
-    this.#options = { ...options, clock };
+    this.#options = options;
+    this.#clock = clock;
     this.#logger = options.logger ?? silent;
     this.#managers = createManagerList(options.initialManagers);
-    this.#reporter = createStatusReporter(clock);
+    this.#reporter = new StatusReporter(clock);
     this.#dependencies = createDependencies({
       clock,
       isInUse: (networkId) => this.#worker?.usesNetwork(networkId) === true,
       onUpdate: (update) => this.#networksChanged(update),
     });
-    this.#session = createSessionLoop({
+    this.#session = new SessionLoop({
       nodeId: options.nodeId,
       dial: options.dial,
       managers: this.#managers,
@@ -142,7 +142,7 @@ class NodeAgent implements Agent {
       }),
       clock,
       logger: this.#logger,
-      random: options.random ?? ((): number => Math.random()),
+      random: options.random ?? Math.random,
       emit: (event) => this.#emit(event),
       onTrust: options.onTrust,
       swarmSize: options.swarmSize,
@@ -154,15 +154,11 @@ class NodeAgent implements Agent {
   }
 
   async start(): Promise<void> {
-    if (this.#state !== "new")
+    if (this.#isStarted || this.#isStopping())
       throw new AgentError("not-running", "the agent cannot be started again: create a new one");
-    this.#state = "started";
-    const {
-      directory,
-      recordFiles = nodeRecordFiles,
-      executors,
-      clock = createSystemClock(),
-    } = this.#options;
+    this.#isStarted = true;
+    const { directory, recordFiles = nodeRecordFiles, executors } = this.#options;
+    const clock = this.#clock;
     const store = await openTaskStore(directory, recordFiles);
     const { tasks, damaged } = await store.load();
     if (this.#isStopping()) return;
@@ -186,7 +182,7 @@ class NodeAgent implements Agent {
     void repeat({ clock, intervalMs: LEFTOVERS_INTERVAL_MS, signal }, () =>
       this.#worker?.clearLeftovers(),
     );
-    this.#worker = createWorker({
+    this.#worker = new Worker({
       executors,
       files: this.#dependencies.files,
       records,
@@ -247,7 +243,7 @@ class NodeAgent implements Agent {
 
   async #stop({ tasks, announcesRestart = false }: AgentStopOptions): Promise<void> {
     const isKnown = this.#worker !== undefined && !this.#isRemoved;
-    this.#state = "stopped";
+
     this.#stopped.abort();
     if (tasks === "leave-running" && announcesRestart && isKnown) await this.#announceRestart();
     // Send `bye` first, so that the managers replace the tasks while they are still stopping.
@@ -267,8 +263,7 @@ class NodeAgent implements Agent {
     this.#isRestarting = true;
     this.refreshDescription();
     this.retrySession();
-    const { clock = createSystemClock() } = this.#options;
-    await delay(clock, RESTART_ANNOUNCEMENT_MS_MAX, recorded.signal);
+    await delay(this.#clock, RESTART_ANNOUNCEMENT_MS_MAX, recorded.signal);
     unsubscribe();
     if (!recorded.signal.aborted)
       this.#logger.warn(

@@ -110,6 +110,9 @@ export const DISK_TIMEOUT_MS = 15_000;
 /** Characters of an error in a status. More are cut off, since statuses are replicated to all managers. */
 export const ERROR_TEXT_CHARS_MAX = 1_024;
 
+/** Characters of a failed health check's output in the task's error. More is cut off. */
+export const HEALTH_OUTPUT_CHARS_MAX = 200;
+
 /** Size of a task's record on disk. Larger files count as damaged. */
 export const TASK_RECORD_BYTES_MAX: number = 4 * 1024 * 1024;
 

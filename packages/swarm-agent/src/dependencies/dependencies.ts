@@ -1,7 +1,7 @@
 import type { Assignments, Dependency } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import type { FileContents } from "../executor.ts";
-import { createFileContentStore } from "./file-contents.ts";
+import { FileContentStore } from "./file-contents.ts";
 import { createNetworkTracker } from "./network-tracker.ts";
 import type { NetworkTrackerOptions } from "./network-tracker.ts";
 
@@ -17,7 +17,7 @@ export interface Dependencies {
 export function createDependencies(
   options: NetworkTrackerOptions & { readonly clock: AgentClock },
 ): Dependencies {
-  const files = createFileContentStore(options.clock);
+  const files = new FileContentStore(options.clock);
   const networks = createNetworkTracker(options);
   return {
     files,

@@ -7,17 +7,7 @@ import { forwardAbort } from "../internal/forward-abort.ts";
 import { FILE_CONTENT_WAIT_MS } from "../limits.ts";
 
 /** The secrets and configs of the node's tasks. Kept only in memory, since secrets must not be written to a disk. */
-export interface FileContentStore extends FileContents {
-  put(file: Secret | Config): void;
-  remove(kind: "secret" | "config", id: string): void;
-  clear(): void;
-}
-
-export function createFileContentStore(clock: AgentClock): FileContentStore {
-  return new MemoryStore(clock);
-}
-
-class MemoryStore implements FileContentStore {
+export class FileContentStore implements FileContents {
   readonly #clock: AgentClock;
   readonly #files = new Map<string, FileContent>();
   /** A controller for each waiting `get`, aborted when the file arrives. */

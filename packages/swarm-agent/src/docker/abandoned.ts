@@ -1,6 +1,6 @@
 import { createSystemClock } from "../clock.ts";
 import { listPlainContainers } from "./attachments/list-attached.ts";
-import { createEngineClient } from "./engine/client.ts";
+import { EngineClient } from "./engine/client.ts";
 import { listContainers, stopContainer } from "./engine/containers.ts";
 import { listAt, textAt } from "./engine/json.ts";
 import { createDockerExecutor } from "./executor.ts";
@@ -17,7 +17,7 @@ import { type DockerExecutorOptions, SOCKET_PATH_DEFAULT } from "./options.ts";
 export async function endAbandonedContainers(options: DockerExecutorOptions): Promise<void> {
   const executor = createDockerExecutor(options);
   const { socketPath = SOCKET_PATH_DEFAULT, clock = createSystemClock() } = options;
-  const engine = createEngineClient(socketPath, clock);
+  const engine = new EngineClient(socketPath, clock);
   const own = `${NODE_LABEL}=${options.nodeId}`;
   const errors: unknown[] = [];
   const note = (error: unknown): void => void errors.push(error);
@@ -28,7 +28,7 @@ export async function endAbandonedContainers(options: DockerExecutorOptions): Pr
   for (const taskId of (await executor.heldTaskIds?.()) ?? [])
     await executor.discard?.(taskId).catch(note);
   const answer = await engine.call("GET", "/networks", { query: { filters: { label: [own] } } });
-  const names = new Set(listAt({ answer }, "answer").map((network) => textAt(network, "Name")));
+  const names = new Set(listAt(answer).map((network) => textAt(network, "Name")));
   for (const { id, endpoints } of names.size === 0 ? [] : await listPlainContainers(engine)) {
     const body = { Container: id, Force: true };
     for (const name of endpoints.map(({ networkId }) => engineNetworkName(networkId)))

@@ -5,20 +5,20 @@ import { createSystemClock } from "../clock.ts";
 import type { Executor } from "../executor.ts";
 import type { AgentLogger } from "../events.ts";
 import type { AttachmentOptions, ContainerAttachments } from "./attachments/types.ts";
-import { createContainerController } from "./container/controller.ts";
+import { ContainerController } from "./container/controller.ts";
 import { createEndedStopper } from "./container/ended-containers.ts";
 import { createLocalProcesses } from "./container/local-processes.ts";
-import { createEngineClient } from "./engine/client.ts";
+import { EngineClient } from "./engine/client.ts";
 import { EngineConditions } from "./engine/conditions.ts";
 import { listContainers, removeContainer } from "./engine/containers.ts";
 import { toStepError } from "./engine/errors.ts";
 import { readEngineInfo } from "./engine/info.ts";
 import { describeEngine, platformOf } from "./engine/platform.ts";
-import { createEngineWatch } from "./engine/watch.ts";
+import { EngineWatch } from "./engine/watch.ts";
 import { createTaskFiles } from "./files/task-files.ts";
-import { createImageStore } from "./images/image-store.ts";
+import { ImageStore } from "./images/image-store.ts";
 import { NODE_LABEL, TASK_LABEL } from "./labels.ts";
-import { createEngineNetworks } from "./networks/engine-networks.ts";
+import { EngineNetworks } from "./networks/engine-networks.ts";
 import { SOCKET_PATH_DEFAULT, validateDockerOptions } from "./options.ts";
 import type { DockerExecutorOptions } from "./options.ts";
 import type { ExecutorParts } from "./parts.ts";
@@ -49,7 +49,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     name: "docker",
     supports: (task) => executorFor(task.spec.container.image) === "docker",
     controller: (task, context) =>
-      Promise.resolve(createContainerController({ task, context, parts })),
+      Promise.resolve(new ContainerController({ task, context, parts })),
     heldTaskIds: async () => {
       const containers = await listContainers(engine, { label: [ownLabel] });
       const ids = containers.flatMap(({ labels }) => labels.get(TASK_LABEL) ?? []);
@@ -96,8 +96,8 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
 function createParts(options: DockerExecutorOptions): ExecutorParts {
   const { nodeId, clock = createSystemClock(), logger = silent, apiSockets = [] } = options;
   const socketPath = options.socketPath ?? SOCKET_PATH_DEFAULT;
-  const engine = createEngineClient(socketPath, clock);
-  const watch = createEngineWatch({ engine, nodeId, clock, logger });
+  const engine = new EngineClient(socketPath, clock);
+  const watch = new EngineWatch({ engine, nodeId, clock, logger });
   const node = {
     hostname: options.nodeHostname ?? hostname(),
     get os() {
@@ -115,10 +115,10 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     engine,
     watch,
     processes: createLocalProcesses(socketPath, options.directory),
-    images: createImageStore({ engine, clock, logger }),
+    images: new ImageStore({ engine, clock, logger }),
     files,
     sockets: new TaskSockets({ engineSocket: socketPath, apiSockets, files, clock }),
-    engineNetworks: createEngineNetworks(engine, nodeId, usesNftables),
+    engineNetworks: new EngineNetworks(engine, nodeId, usesNftables),
     relay: options.relay,
     taskNetworks: options.networks,
     node,

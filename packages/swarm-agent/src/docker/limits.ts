@@ -71,9 +71,6 @@ export const PULL_SILENCE_MS = 300_000;
 /** Minimum age of unused images that are removed when the disk is full: one day. Only with the option `pruneImages`. */
 export const PRUNE_AGE_HOURS = 24;
 
-/** Characters of a failed health check's output in the task's status. More is cut off. */
-export const HEALTH_OUTPUT_CHARS_MAX = 200;
-
 /** Bytes of a log's last lines that are kept to send them after their number. More are read twice. */
 export const BACKLOG_BYTES_MAX: number = 1024 * 1024;
 

@@ -2,8 +2,8 @@ import { isAbsolute } from "node:path";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
+import type { TaskNetworks } from "../task-networks.ts";
 import type { TaskRelay } from "../task-relay.ts";
-import type { TaskNetworks } from "./networks/task-networks.ts";
 
 /** Options of {@link createDockerExecutor}. */
 export interface DockerExecutorOptions {

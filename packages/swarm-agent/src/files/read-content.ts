@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expandFileTemplate, TemplateError } from "@waggle/swarm-state";
 import type { FileReference, FileTemplateOptions, Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../errors.ts";
 import type { FileContents, StepOptions } from "../executor.ts";
+import { unsupported } from "../internal/failures.ts";
 import type { TemplateNode } from "../internal/templates.ts";
 import { expandEarlierTemplate } from "./earlier-template.ts";
 import { referencedFiles } from "./file-references.ts";
@@ -23,7 +23,7 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
   const { kind, reference, task, node } = file;
   const { contents } = options;
   if (contents === undefined) {
-    throw new ExecutorError("spec-unsupported", "this agent does not support secrets and configs");
+    throw unsupported("this agent does not support secrets and configs");
   }
   const spec = await contents.get(kind, reference.id, options);
   const data = Buffer.from(spec.data, "base64");
@@ -37,7 +37,7 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
     const earlier = expandEarlierTemplate(data, template);
     if (earlier !== undefined) return earlier;
     const message = `the template of ${kind} ${reference.name} failed: ${error.message}`;
-    throw new ExecutorError("spec-unsupported", message, { cause: error });
+    throw unsupported(message, { cause: error });
   }
 }
 

@@ -1,5 +1,6 @@
 import { chmod, chown, rm, writeFile } from "node:fs/promises";
 import { ExecutorError } from "../errors.ts";
+import { unsupported } from "../internal/failures.ts";
 import { systemCodeOf, textOf } from "../internal/text.ts";
 
 export interface Owner {
@@ -16,10 +17,7 @@ export interface Owner {
 export async function writeOwned(path: string, content: Uint8Array, owner: Owner): Promise<void> {
   const { uid, gid, mode } = owner;
   if (!Number.isSafeInteger(uid) || !Number.isSafeInteger(gid)) {
-    throw new ExecutorError(
-      "spec-unsupported",
-      "the owner of a secret or config must be a numeric id",
-    );
+    throw unsupported("the owner of a secret or config must be a numeric id");
   }
   try {
     // If the file was missing once, the Engine may have created a folder in its place.
@@ -30,8 +28,7 @@ export async function writeOwned(path: string, content: Uint8Array, owner: Owner
     await chmod(path, mode);
   } catch (cause) {
     if (systemCodeOf(cause) === "EPERM") {
-      throw new ExecutorError(
-        "spec-unsupported",
+      throw unsupported(
         `the agent must run as root to set the owner ${uid}:${gid} on a secret or config`,
         { cause },
       );

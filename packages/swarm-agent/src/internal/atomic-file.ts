@@ -15,14 +15,6 @@ export async function writeFileAtomically(path: string, content: string): Promis
     await file.close();
   }
   await rename(beside, path);
-  await syncFolder(dirname(path));
-}
-
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
+  const folder = await open(dirname(path), "r");
+  await folder.sync().finally(() => folder.close());
 }

@@ -1,6 +1,6 @@
 import { createExpander, TemplateError } from "@waggle/swarm-state";
 import type { Task, TemplateNode } from "@waggle/swarm-state";
-import { ExecutorError } from "../errors.ts";
+import { unsupported } from "./failures.ts";
 
 export { taskName as taskNameOf } from "@waggle/swarm-state";
 export type { TemplateNode } from "@waggle/swarm-state";
@@ -13,7 +13,7 @@ export function expanderOf(task: Task, node: TemplateNode): (text: string) => st
       return expand(text);
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
-      throw new ExecutorError("spec-unsupported", error.message, { cause: error });
+      throw unsupported(error.message, { cause: error });
     }
   };
 }

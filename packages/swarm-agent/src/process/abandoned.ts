@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { type AgentClock, createSystemClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import { delay } from "../internal/delay.ts";
+import { kill } from "../internal/system.ts";
 import { isTaskId } from "../worker/task-id.ts";
 import { discardProcess } from "./discard.ts";
 import { createControlGroups, removeGroups } from "./groups/control-groups.ts";
@@ -14,7 +15,6 @@ import {
   ENVIRONMENTS_AT_ONCE_MAX,
   KILL_TIMEOUT_MS,
 } from "./limits.ts";
-import { kill } from "./process-state.ts";
 import { createTaskFiles } from "./task-files.ts";
 
 /** The tasks of a node that no agent will take over, because its records are gone. */

@@ -1,6 +1,6 @@
 import { processFeaturesOf, whyNoProcess } from "@waggle/swarm-state";
 import type { ProcessFeature, Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../errors.ts";
+import { unsupported } from "../internal/failures.ts";
 import { signalNumber } from "./signals.ts";
 
 /**
@@ -29,8 +29,4 @@ export function checkSpec(task: Task, features: readonly ProcessFeature[]): void
     );
   }
   signalNumber(stopSignal);
-}
-
-function unsupported(what: string): ExecutorError {
-  return new ExecutorError("spec-unsupported", what);
 }

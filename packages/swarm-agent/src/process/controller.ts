@@ -3,7 +3,8 @@ import type { ContainerStatus, PortConfig, Task, TaskAccess } from "@waggle/swar
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { Controller, LogLine, LogOptions, StepOptions, TaskExit } from "../executor.ts";
-import { textOfExit } from "../internal/exit-text.ts";
+import { failAs, textOfExit, unsupported } from "../internal/failures.ts";
+import { orAborted } from "../internal/or-aborted.ts";
 import { textOf } from "../internal/text.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { GRACE_PERIOD_MS_MAX } from "../limits.ts";
@@ -17,16 +18,14 @@ import type { ProcessTable } from "./identity.ts";
 import { launch } from "./launch.ts";
 import type { Launch } from "./launch.ts";
 import { KILLED_POLL_MS, KILL_TIMEOUT_MS, LAUNCH_TIMEOUT_MS, LIVENESS_POLL_MS } from "./limits.ts";
-import { createLogCollector } from "./logs/collector.ts";
-import type { LogCollector } from "./logs/collector.ts";
+import { LogCollector } from "./logs/collector.ts";
 import { logSettings } from "./logs/log-options.ts";
 import { readLog } from "./logs/read-log.ts";
 import type { ProcessLimits } from "./groups/process-limits.ts";
 import { keepNameFiles } from "./mounts/keep-name-files.ts";
 import type { ProcessMounts } from "./mounts/process-mounts.ts";
 import type { ProcessNetwork } from "./network/process-network.ts";
-import { watchOutput } from "./output-watch.ts";
-import type { OutputWatch } from "./output-watch.ts";
+import { OutputWatch } from "./output-watch.ts";
 import { observeProcess, signalGroup, signalMain } from "./process-state.ts";
 import type { ProcessState } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
@@ -72,7 +71,7 @@ class ProcessController implements Controller {
   constructor(options: ProcessControllerOptions) {
     this.#options = options;
     this.#files = options.files;
-    this.#collector = createLogCollector({
+    this.#collector = new LogCollector({
       directory: options.files.logs,
       stdout: options.files.stdout,
       stderr: options.files.stderr,
@@ -98,12 +97,7 @@ class ProcessController implements Controller {
     this.#assertUsable();
     await this.#options.check(this.#options.task);
     await this.#options.limits.check();
-    try {
-      await this.#files.create();
-    } catch (cause) {
-      const message = `could not create the task's folder: ${textOf(cause)}`;
-      throw new ExecutorError("temporary", message, { cause });
-    }
+    await this.#files.create().catch(failAs("temporary", "could not create the task's folder"));
     await this.#options.onHeld?.();
     await this.#options.network.join(options);
   }
@@ -204,7 +198,7 @@ class ProcessController implements Controller {
     this.#assertUsable();
     if (!logSettings(this.#options.task.spec.logDriver).keepsOutput) {
       const reason = "configured logging driver does not support reading";
-      throw new ExecutorError("spec-unsupported", `reading the log failed: ${reason}`);
+      throw unsupported(`reading the log failed: ${reason}`);
     }
     return readLog({
       collector: this.#collector,
@@ -270,12 +264,9 @@ class ProcessController implements Controller {
   }
 
   async #signal(send: typeof signalMain, number: number): Promise<void> {
-    try {
-      await send(this.#files, this.#options.table, number);
-    } catch (cause) {
-      const message = `could not send a signal to the process: ${textOf(cause)}`;
-      throw new ExecutorError("stop-failed", message, { cause });
-    }
+    await send(this.#files, this.#options.table, number).catch(
+      failAs("stop-failed", "could not send a signal to the process"),
+    );
   }
 
   async #observe(): Promise<ProcessState> {
@@ -324,25 +315,30 @@ class ProcessController implements Controller {
     },
   ): Promise<ProcessState> {
     const { clock } = this.#options;
+    const { signal, pollMs, timeoutMs } = options;
     const over = new AbortController();
     const timer =
-      options.timeoutMs === undefined
+      timeoutMs === undefined
         ? undefined
-        : clock.setTimer(options.timeoutMs, () => {
+        : clock.setTimer(timeoutMs, () => {
             over.abort();
             this.#watch?.poke();
           });
     try {
       for (;;) {
-        options.signal.throwIfAborted();
-        const change = this.#nextChange(options.signal, options.pollMs);
-        const expired = over.signal.aborted;
+        signal.throwIfAborted();
+        const changed = withResolvers<undefined>();
+        const wake = (): void => changed.resolve(undefined);
+        const unsubscribe = this.#watch?.subscribe(wake);
+        const poll = pollMs === undefined ? undefined : clock.setTimer(pollMs, wake);
+        const isLast = over.signal.aborted;
         try {
           const state = await this.#observe();
-          if (done(state) || expired) return state;
-          await change.happened;
+          if (done(state) || isLast) return state;
+          await orAborted(changed.promise, signal);
         } finally {
-          change.cancel();
+          unsubscribe?.();
+          poll?.cancel();
         }
       }
     } finally {
@@ -350,30 +346,12 @@ class ProcessController implements Controller {
     }
   }
 
-  #nextChange(
-    signal: AbortSignal,
-    pollMs: number | undefined,
-  ): { readonly happened: Promise<void>; readonly cancel: () => void } {
-    const { promise: happened, resolve } = withResolvers<undefined>();
-    const end = (): void => {
-      signal.removeEventListener("abort", end);
-      unsubscribe?.();
-      timer?.cancel();
-      resolve(undefined);
-    };
-    const unsubscribe = this.#watch?.subscribe(end);
-    const timer = pollMs === undefined ? undefined : this.#options.clock.setTimer(pollMs, end);
-    signal.addEventListener("abort", end, { once: true });
-    if (signal.aborted) end();
-    return { happened, cancel: end };
-  }
-
   /** Starts to copy the process's output into the log. */
   #follow(): void {
     if (this.#watch !== undefined || this.#released) return;
     const { clock } = this.#options;
     this.#watch = watchFolder(this.#files.directory, { clock, pollMs: LIVENESS_POLL_MS });
-    this.#output = watchOutput({
+    this.#output = new OutputWatch({
       directory: this.#files.output,
       clock,
       collect: () => this.#collector.collect(),

@@ -1,6 +1,6 @@
 import { replicaNumber } from "@waggle/swarm-state";
 import type { Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../errors.ts";
+import { unsupported } from "../internal/failures.ts";
 import { resourceVariables } from "../internal/resource-variables.ts";
 import { expanderOf } from "../internal/templates.ts";
 import type { TemplateNode } from "../internal/templates.ts";
@@ -50,7 +50,7 @@ export function environmentOf(
     const at = entry.indexOf("=");
     const name = at < 0 ? entry : entry.slice(0, at);
     if (name === "" || entry.includes("\0")) {
-      throw new ExecutorError("spec-unsupported", `invalid environment variable: "${entry}"`);
+      throw unsupported(`invalid environment variable: "${entry}"`);
     }
     // As in Docker, a name without a value removes the variable.
     if (at < 0) Reflect.deleteProperty(environment, name);

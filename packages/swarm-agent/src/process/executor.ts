@@ -11,7 +11,8 @@ import type { ProcessFeature, Task } from "@waggle/swarm-state";
 import { createSystemClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { Controller, Executor } from "../executor.ts";
-import { systemCodeOf } from "../internal/text.ts";
+import { unsupported } from "../internal/failures.ts";
+import { ignoreMissing } from "../internal/system.ts";
 import { isTaskId } from "../worker/task-id.ts";
 import { checkSpec } from "./check-spec.ts";
 import { resolveTaskCommand } from "./command.ts";
@@ -105,7 +106,8 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       features ??= await findFeatures(path);
     },
     describe: () => ({ processLimits, features: [...(features ?? []), TEMPLATES_FEATURE] }),
-    heldTaskIds: () => foldersOf(directory),
+    heldTaskIds: async () =>
+      (await readdir(directory).catch(ignoreMissing))?.filter(isTaskId) ?? [],
     discard: async (taskId) => {
       assertTaskId(taskId);
       await discardProcess(taskId, files(taskId), table, clock);
@@ -171,16 +173,7 @@ function pathOf({ nodeEnvironment = process.env }: ProcessExecutorOptions): stri
   return nodeEnvironment["PATH"] ?? PATH_DEFAULT;
 }
 
-async function foldersOf(directory: string): Promise<readonly string[]> {
-  try {
-    return (await readdir(directory)).filter(isTaskId);
-  } catch (error) {
-    if (systemCodeOf(error) === "ENOENT") return [];
-    throw error;
-  }
-}
-
 function assertTaskId(taskId: string): void {
   if (isTaskId(taskId)) return;
-  throw new ExecutorError("spec-unsupported", `invalid task id: "${taskId}"`);
+  throw unsupported(`invalid task id: "${taskId}"`);
 }

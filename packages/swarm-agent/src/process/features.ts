@@ -1,5 +1,6 @@
-import { access, constants, readFile } from "node:fs/promises";
+import { constants, readFile } from "node:fs/promises";
 import type { ProcessFeature } from "@waggle/swarm-state";
+import { isAccessible } from "../internal/system.ts";
 import { resolveCommand } from "./command.ts";
 import { HOSTNAME_FILE } from "./kernel-settings.ts";
 
@@ -20,17 +21,10 @@ export async function findFeatures(path: string): Promise<readonly ProcessFeatur
   if (isRoot && (await has("setpriv"))) features.push("process-privileges");
   if (isRoot && (await mayMount()) && (await has("unshare", "nsenter", "mount"))) {
     features.push("process-mounts");
-    if (await maySetHostname()) features.push("process-hostname");
+    // The file is read-only in most containers.
+    if (await isAccessible(HOSTNAME_FILE, constants.W_OK)) features.push("process-hostname");
   }
   return features;
-}
-
-/** The file is read-only in most containers. */
-function maySetHostname(): Promise<boolean> {
-  return access(HOSTNAME_FILE, constants.W_OK).then(
-    () => true,
-    () => false,
-  );
 }
 
 /** Root in a container usually may not. */

@@ -1,8 +1,9 @@
 import { execFile } from "node:child_process";
+import type { ExecFileException } from "node:child_process";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { promisify } from "node:util";
-import { systemCodeOf } from "../internal/text.ts";
+import { readProc } from "../internal/system.ts";
 
 /** Identifies a process by pid and start time. The system reuses pids, but not this pair, until the next boot. */
 export interface ProcessIdentity {
@@ -40,8 +41,7 @@ export function createProcessTable(
 
 const procTable: ProcessTable = {
   isAlive: async ({ pid, startedAt }) => {
-    const line = await readStat(pid);
-    const found = line === undefined ? undefined : parseStat(line);
+    const found = parseStat(await readProc(pid, "stat"));
     return found?.startedAt === startedAt && found.state !== "Z" && found.state !== "X";
   },
   parseIdentity: (line) => {
@@ -78,23 +78,9 @@ async function psShows(
     return !state.startsWith("Z") && rest.join(" ") === startedAt;
   } catch (error) {
     // Exit code 1: the process does not exist. Other errors say nothing about it.
-    if (exitCodeOf(error) === 1) return false;
+    if ((error as ExecFileException).code === 1) return false;
     throw error;
   }
-}
-
-async function readStat(pid: number): Promise<string | undefined> {
-  try {
-    return await readFile(`/proc/${pid}/stat`, "utf8");
-  } catch (error) {
-    const code = systemCodeOf(error);
-    if (code === "ENOENT" || code === "ESRCH") return undefined;
-    throw error;
-  }
-}
-
-function exitCodeOf(error: unknown): unknown {
-  return typeof error === "object" && error !== null && "code" in error ? error.code : undefined;
 }
 
 function splitLine(line: string): { readonly pid: number; readonly rest: string } | undefined {

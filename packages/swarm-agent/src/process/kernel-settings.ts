@@ -1,5 +1,5 @@
 import type { ContainerSpec, ResourceLimit } from "@waggle/swarm-state";
-import { ExecutorError } from "../errors.ts";
+import { unsupported } from "../internal/failures.ts";
 import { resolveCommand } from "./command.ts";
 
 /** Arguments: the adjustment, the command. */
@@ -43,7 +43,7 @@ export async function applyHostname(hostname: string, path: string): Promise<rea
 
 function optionOf({ name, soft, hard }: ResourceLimit): string {
   if (!ULIMITS.has(name)) {
-    throw new ExecutorError("spec-unsupported", `invalid ulimit type: ${name}`);
+    throw unsupported(`invalid ulimit type: ${name}`);
   }
   const text = (limit: number): string => (limit < 0 ? "unlimited" : String(limit));
   return `--${name}=${text(soft)}:${text(hard)}`;

@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { open } from "node:fs/promises";
 import { devNull } from "node:os";
 import { textOf } from "../internal/text.ts";
@@ -49,10 +50,7 @@ export async function launch(files: TaskFiles, what: Launch, onExit: () => void)
       },
     );
     child.once("exit", onExit);
-    await new Promise<void>((resolve, reject) => {
-      child.once("spawn", resolve);
-      child.once("error", reject);
-    });
+    await once(child, "spawn");
     child.unref();
   } catch (error) {
     throw startFailed(textOf(error), error);

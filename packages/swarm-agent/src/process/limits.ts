@@ -57,9 +57,6 @@ export const LAUNCH_TIMEOUT_MS = 5_000;
 /** Size of a task's state files (`pid`, `exit`, `launch`). */
 export const SMALL_FILE_BYTES_MAX: number = 64 * 1024;
 
-/** Characters of a failed health check's output in the task's error. */
-export const HEALTH_OUTPUT_CHARS_MAX = 200;
-
 /** Characters that are kept of the output of a helper program, such as `mount` or `tar`. */
 export const COMMAND_OUTPUT_CHARS_MAX = 8_192;
 

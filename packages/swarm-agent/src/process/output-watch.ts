@@ -3,11 +3,6 @@ import type { FSWatcher } from "node:fs";
 import type { AgentClock, AgentTimer } from "../clock.ts";
 import { LIVENESS_POLL_MS, LOG_COLLECT_INTERVAL_MS } from "./limits.ts";
 
-/** Copies a task's output into its log soon after it was written. */
-export interface OutputWatch {
-  close(): void;
-}
-
 export interface OutputWatchOptions {
   readonly directory: string;
   readonly clock: AgentClock;
@@ -16,16 +11,10 @@ export interface OutputWatchOptions {
 }
 
 /**
- * Watches the folder of a task's output. File system events are enabled only while there is nothing to copy, because a
- * task that writes continuously would cause one event per write. A slow poll finds output whose event was lost.
+ * Copies a task's output into its log soon after it was written. File system events are enabled only while there is nothing
+ * to copy, because a task that writes continuously would cause one event per write. A slow poll finds output whose event was lost.
  */
-export function watchOutput(options: OutputWatchOptions): OutputWatch {
-  const watcher = new Watcher(options);
-  watcher.look();
-  return watcher;
-}
-
-class Watcher implements OutputWatch {
+export class OutputWatch {
   readonly #options: OutputWatchOptions;
   #notices: FSWatcher | undefined;
   #timer: AgentTimer | undefined;
@@ -33,10 +22,11 @@ class Watcher implements OutputWatch {
 
   constructor(options: OutputWatchOptions) {
     this.#options = options;
+    this.#look();
   }
 
   /** Copies the output after a short delay, so that several writes are handled together. */
-  look(): void {
+  #look(): void {
     if (this.#closed) return;
     this.#stopListening();
     this.#timer?.cancel();
@@ -53,13 +43,13 @@ class Watcher implements OutputWatch {
     const more = await this.#attempt();
     if (this.#closed) return;
     if (more) {
-      this.look();
+      this.#look();
       return;
     }
     this.#listen();
-    this.#timer = this.#options.clock.setTimer(LIVENESS_POLL_MS, () => this.look());
+    this.#timer = this.#options.clock.setTimer(LIVENESS_POLL_MS, () => this.#look());
     // Check once more for output that was written before events were enabled again.
-    if ((await this.#attempt()) && this.#listening()) this.look();
+    if ((await this.#attempt()) && this.#listening()) this.#look();
   }
 
   // A full disk must not end the task. Its output stays in the file until there is space again.
@@ -69,7 +59,7 @@ class Watcher implements OutputWatch {
 
   #listen(): void {
     try {
-      this.#notices = watch(this.#options.directory, { persistent: false }, () => this.look());
+      this.#notices = watch(this.#options.directory, { persistent: false }, () => this.#look());
       this.#notices.on("error", () => this.#stopListening());
     } catch {
       // No file watcher is available; the slow poll is enough.

@@ -1,4 +1,4 @@
-import { systemCodeOf } from "../internal/text.ts";
+import { kill } from "../internal/system.ts";
 import type { ProcessTable } from "./identity.ts";
 import type { TaskFiles } from "./task-files.ts";
 
@@ -66,13 +66,4 @@ export async function signalGroup(
   const main = await files.main();
   const alive = (await table.isAlive(shim)) || (main !== undefined && (await table.isAlive(main)));
   if (alive) kill(-shim.pid, signal);
-}
-
-/** Does nothing if there is no such process. A negative pid means a process group. */
-export function kill(pid: number, signal: number): void {
-  try {
-    process.kill(pid, signal);
-  } catch (error) {
-    if (systemCodeOf(error) !== "ESRCH") throw error;
-  }
 }

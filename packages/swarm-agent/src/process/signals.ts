@@ -1,5 +1,5 @@
 import { constants } from "node:os";
-import { ExecutorError } from "../errors.ts";
+import { unsupported } from "../internal/failures.ts";
 
 /** Real-time signals as the C library counts them: the kernel's first two are reserved. */
 const REALTIME_FIRST = 34;
@@ -18,7 +18,7 @@ export function signalNumber(signal: string): number {
     ? Number(upper)
     : (realtimeSignal(upper) ?? byName.get(upper) ?? byName.get(`SIG${upper}`) ?? 0);
   if (number < 1 || number > REALTIME_LAST) {
-    throw new ExecutorError("spec-unsupported", `invalid stop signal: ${signal}`);
+    throw unsupported(`invalid stop signal: ${signal}`);
   }
   return number;
 }

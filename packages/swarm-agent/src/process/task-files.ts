@@ -1,5 +1,6 @@
 import { mkdir, open, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ignoreMissing } from "../internal/system.ts";
 import { systemCodeOf } from "../internal/text.ts";
 import type { ProcessIdentity, ProcessTable } from "./identity.ts";
 import { SMALL_FILE_BYTES_MAX } from "./limits.ts";
@@ -129,13 +130,8 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
 
 /** Reads a small file without its last line feed. `undefined` if it does not exist or is incomplete. */
 async function readLines(path: string): Promise<string | undefined> {
-  let file;
-  try {
-    file = await open(path, "r");
-  } catch (error) {
-    if (systemCodeOf(error) === "ENOENT") return undefined;
-    throw error;
-  }
+  const file = await open(path, "r").catch(ignoreMissing);
+  if (file === undefined) return undefined;
   try {
     // Without a length among separate arguments, Node before 20.12 reads nothing.
     const { bytesRead, buffer } = await file.read({ buffer: Buffer.alloc(SMALL_FILE_BYTES_MAX) });

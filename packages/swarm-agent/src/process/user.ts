@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { ContainerSpec } from "@waggle/swarm-state";
-import { ExecutorError } from "../errors.ts";
+import { unsupported } from "../internal/failures.ts";
 import { resolveCommand } from "./command.ts";
 
 /** How to run a command as another user, or with other rights. */
@@ -142,8 +142,4 @@ async function lookUp(database: "passwd" | "group", key: string): Promise<readon
 
 function isNumber(text: string): boolean {
   return /^\d{1,10}$/.test(text);
-}
-
-function unsupported(message: string): ExecutorError {
-  return new ExecutorError("spec-unsupported", message);
 }

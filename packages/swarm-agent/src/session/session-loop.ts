@@ -10,6 +10,7 @@ import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import { delay } from "../internal/delay.ts";
 import { forwardAbort } from "../internal/forward-abort.ts";
+import { orTimeout } from "../internal/or-timeout.ts";
 import { textOf } from "../internal/text.ts";
 import {
   ASSIGNED_DEPENDENCIES_MAX,
@@ -63,24 +64,7 @@ interface Attempt {
 }
 
 /** Keeps a session with any of the managers. */
-export interface SessionLoop {
-  /** Resolves when the loop has ended. */
-  run(): Promise<void>;
-  /** Sends the node's description if it changed. */
-  refreshDescription(): void;
-  /** Closes a session with this manager, which is known to be dead, and connects to another one. */
-  leaveManager(nodeId: string): void;
-  /** Ends the pause before the next attempt to connect, because a manager can be reached again. */
-  retryNow(): void;
-  /** Ends the loop. With `bye`, reports the shutdown of the agent first. */
-  stop(options: { readonly bye: boolean }): Promise<void>;
-}
-
-export function createSessionLoop(options: SessionLoopOptions): SessionLoop {
-  return new Loop(options);
-}
-
-class Loop implements SessionLoop {
+export class SessionLoop {
   readonly #options: SessionLoopOptions;
   readonly #stopped = new AbortController();
   #session: Session | undefined;
@@ -103,11 +87,13 @@ class Loop implements SessionLoop {
     this.#options = options;
   }
 
+  /** Resolves when the loop has ended. */
   run(): Promise<void> {
     this.#running ??= this.#loop();
     return this.#running;
   }
 
+  /** Sends the node's description if it changed. */
   refreshDescription(): void {
     if (this.#session === undefined) return;
     const description = this.#options.describe();
@@ -117,30 +103,27 @@ class Loop implements SessionLoop {
     this.#session.send({ type: "description", description });
   }
 
+  /** Closes a session with this manager, which is known to be dead, and connects to another one. */
   leaveManager(nodeId: string): void {
     if (this.#current?.manager.nodeId === nodeId) this.#current.abandon.abort();
   }
 
+  /** Ends the pause before the next attempt to connect, because a manager can be reached again. */
   retryNow(): void {
     this.#pause.abort();
   }
 
+  /** Ends the loop. With `bye`, reports the shutdown of the agent first. */
   async stop({ bye }: { readonly bye: boolean }): Promise<void> {
     const session = this.#session;
     if (session !== undefined) {
       this.#options.reporter.flush();
       if (bye) session.send({ type: "bye" });
-      await this.#withTimeout(session.close());
+      // A manager that does not read must not block the agent's shutdown.
+      await orTimeout(this.#options.clock, 1_000, session.close());
     }
     this.#stopped.abort();
     await this.#running;
-  }
-
-  // Limit the time, because a manager that does not read must not block the agent's shutdown.
-  async #withTimeout(closing: Promise<void>): Promise<void> {
-    const done = new AbortController();
-    await Promise.race([closing, delay(this.#options.clock, 1_000, done.signal)]);
-    done.abort();
   }
 
   async #loop(): Promise<void> {

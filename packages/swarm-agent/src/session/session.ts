@@ -8,6 +8,7 @@ import type {
 import type { AgentClock, AgentTimer } from "../clock.ts";
 import { AgentError } from "../errors.ts";
 import { forwardAbort } from "../internal/forward-abort.ts";
+import { orAborted } from "../internal/or-aborted.ts";
 import { textOf } from "../internal/text.ts";
 import { SESSION_OPEN_TIMEOUT_MS } from "../limits.ts";
 import type { DialManager, SessionConnection } from "./connection.ts";
@@ -22,16 +23,6 @@ export interface SessionHandlers {
     accepted: Extract<DispatcherMessage, { type: "accepted" }>,
   ) => void;
   readonly onMessage: (session: Session, message: SessionMessage) => void;
-}
-
-/** An open session. */
-export interface Session {
-  /** Queues a message. If sending fails, the session ends. */
-  send(message: AgentMessage): void;
-  /** Ends the session at once. `reason` is reported. */
-  abandon(reason: string): void;
-  /** Sends queued messages, then ends the session. */
-  close(): Promise<void>;
 }
 
 export type SessionOutcome =
@@ -59,7 +50,7 @@ export async function runSession(options: SessionOptions): Promise<SessionOutcom
   try {
     const connection = await dialWithin(options, giveUp.signal);
     timer.cancel();
-    return await new OpenSession(options, connection).run();
+    return await new Session(options, connection).run();
   } catch (error) {
     const isTooLate = giveUp.signal.aborted && !signal.aborted;
     const reason = isTooLate ? "connecting took too long" : textOf(error);
@@ -77,25 +68,19 @@ async function dialWithin(
 ): Promise<SessionConnection> {
   signal.throwIfAborted();
   const dialled = dial(manager, { signal });
-  let onAbort: () => void = () => undefined;
-  const aborted = new Promise<never>((_, reject) => {
-    onAbort = (): void => reject(new AgentError("not-running", "given up"));
-    signal.addEventListener("abort", onAbort, { once: true });
-  });
   try {
-    return await Promise.race([dialled, aborted]);
+    return await orAborted(dialled, signal);
   } catch (error) {
     dialled.then(
       (late) => late.destroy(),
       () => undefined,
     );
     throw error;
-  } finally {
-    signal.removeEventListener("abort", onAbort);
   }
 }
 
-class OpenSession implements Session {
+/** A session on an open connection. */
+export class Session {
   readonly #options: SessionOptions;
   readonly #connection: SessionConnection;
   #opened = false;
@@ -132,17 +117,20 @@ class OpenSession implements Session {
     }
   }
 
+  /** Queues a message. If sending fails, the session ends. */
   send(message: AgentMessage): void {
     this.#sending = this.#sending
       .then(() => this.#connection.send(encodeAgentMessage(message)))
       .catch((error: unknown) => this.abandon(textOf(error)));
   }
 
+  /** Ends the session at once. `reason` is reported. */
   abandon(reason: string): void {
     this.#outcome ??= this.#lost(reason);
     this.#connection.destroy();
   }
 
+  /** Sends queued messages, then ends the session. */
   async close(): Promise<void> {
     this.#outcome ??= this.#lost("closed");
     await this.#sending;

@@ -20,27 +20,7 @@ export interface ReportSink {
  * Keeps the latest status of each task until a manager has acknowledged it. Collects statuses for a short time and
  * sends them as numbered reports. Statuses that a session did not acknowledge are sent again in the next session.
  */
-export interface StatusReporter {
-  /** Reports a new status of a task. */
-  report(taskId: string, status: TaskStatus): void;
-  /** Drops the status of a removed task. */
-  forget(taskId: string): void;
-  /** Starts with a new session: sends all unacknowledged statuses, numbered from 1. */
-  attach(sink: ReportSink): void;
-  detach(): void;
-  /** All reports up to `sequence` are stored in the replicated state. */
-  acknowledged(sequence: number): void;
-  /** Sends waiting statuses at once. */
-  flush(): void;
-  /** Number of unacknowledged statuses. */
-  pending(): number;
-}
-
-export function createStatusReporter(clock: AgentClock): StatusReporter {
-  return new Reporter(clock);
-}
-
-class Reporter implements StatusReporter {
+export class StatusReporter {
   readonly #clock: AgentClock;
   /** The latest unacknowledged status of each task. */
   readonly #pending = new Map<string, TaskStatus>();
@@ -57,17 +37,20 @@ class Reporter implements StatusReporter {
     this.#clock = clock;
   }
 
+  /** Reports a new status of a task. */
   report(taskId: string, status: TaskStatus): void {
     this.#pending.set(taskId, status);
     this.#unsent.add(taskId);
     this.#schedule(hasEnded({ status }) ? 0 : STATUS_BATCH_DELAY_MS);
   }
 
+  /** Drops the status of a removed task. */
   forget(taskId: string): void {
     this.#pending.delete(taskId);
     this.#unsent.delete(taskId);
   }
 
+  /** Starts with a new session: sends all unacknowledged statuses, numbered from 1. */
   attach(sink: ReportSink): void {
     this.detach();
     this.#sink = sink;
@@ -85,6 +68,7 @@ class Reporter implements StatusReporter {
     this.#watchDeadline();
   }
 
+  /** All reports up to `sequence` are stored in the replicated state. */
   acknowledged(sequence: number): void {
     const done = this.#inFlight.filter((report) => report.sequence <= sequence);
     if (done.length === 0) return;
@@ -99,6 +83,7 @@ class Reporter implements StatusReporter {
     if (this.#timer === undefined) this.flush();
   }
 
+  /** Sends waiting statuses at once. */
   flush(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -108,6 +93,7 @@ class Reporter implements StatusReporter {
     }
   }
 
+  /** Number of unacknowledged statuses. */
   pending(): number {
     return this.#pending.size;
   }

@@ -1,7 +1,7 @@
 import { PROCESS_IMAGE } from "@waggle/swarm-state";
 import type { ExecutorName, Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../errors.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
+import { unsupported } from "../internal/failures.ts";
 
 /**
  * Returns the controller of the first executor that supports the task. @throws ExecutorError `spec-unsupported` if none
@@ -13,7 +13,7 @@ export async function controllerFor(
   context?: TaskContext,
 ): Promise<Controller> {
   const executor = executors.find((candidate) => candidate.supports(task));
-  if (executor === undefined) throw new ExecutorError("spec-unsupported", refusal(executors, task));
+  if (executor === undefined) throw unsupported(refusal(executors, task));
   return executor.controller(task, context);
 }
 

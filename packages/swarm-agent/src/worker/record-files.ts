@@ -1,4 +1,4 @@
-import { mkdir, open, readdir, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AgentError } from "../errors.ts";
 import { writeFileAtomically } from "../internal/atomic-file.ts";
@@ -42,14 +42,6 @@ async function tryWrite(folder: string): Promise<void> {
 }
 
 async function readBounded(path: string): Promise<string> {
-  const file = await open(path, "r");
-  try {
-    const { size } = await file.stat();
-    if (size > TASK_RECORD_BYTES_MAX) {
-      throw new AgentError("directory-unusable", `${path}: too large for a task record`);
-    }
-    return await file.readFile("utf8");
-  } finally {
-    await file.close();
-  }
+  if ((await stat(path)).size <= TASK_RECORD_BYTES_MAX) return readFile(path, "utf8");
+  throw new AgentError("directory-unusable", `${path}: too large for a task record`);
 }

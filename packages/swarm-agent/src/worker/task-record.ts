@@ -18,41 +18,33 @@ export function statusRecord(status: TaskStatus): string {
 
 /** @throws AgentError `directory-unusable` if the text is not a valid record of that task. */
 export function parseTaskRecord(text: string, taskId: string): Task {
-  const task = readValue(taskSchema, parseRecord(text, "waggle-task"));
+  const task = parseRecord(text, "waggle-task", taskSchema);
   if (task.id !== taskId) throw damaged("it belongs to another task");
   return task;
 }
 
 /** @throws AgentError `directory-unusable` if the text is not a valid record of a status. */
 export function parseStatusRecord(text: string): TaskStatus {
-  return readValue(taskStatusSchema, parseRecord(text, "waggle-task-status"));
+  return parseRecord(text, "waggle-task-status", taskStatusSchema);
 }
 
-function parseRecord(text: string, format: string): unknown {
-  let record: unknown;
+function parseRecord<T>(text: string, format: string, schema: Schema<T>): T {
+  let record: { format?: unknown; version?: unknown; value?: unknown } | null;
   try {
-    record = JSON.parse(text);
+    record = JSON.parse(text) as typeof record;
   } catch (cause) {
     throw damaged("not JSON", cause);
   }
-  if (!isRecord(record) || record["format"] !== format) throw damaged("unknown format");
-  if (record["version"] !== VERSION) throw damaged("unknown format version");
-  return record["value"];
+  if (record?.format !== format) throw damaged("unknown format");
+  if (record.version !== VERSION) throw damaged("unknown format version");
+  try {
+    schema.check(record.value, "");
+  } catch (cause) {
+    throw damaged(textOf(cause), cause);
+  }
+  return record.value as T;
 }
 
 function damaged(what: string, cause?: unknown): AgentError {
   return new AgentError("directory-unusable", `damaged task record: ${what}`, { cause });
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-function readValue<T>(schema: Schema<T>, value: unknown): T {
-  try {
-    schema.check(value, "");
-  } catch (cause) {
-    throw damaged(textOf(cause), cause);
-  }
-  return value as T;
 }

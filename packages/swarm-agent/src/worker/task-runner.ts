@@ -5,10 +5,11 @@ import { isExecutorError } from "../errors.ts";
 import type { Controller, StepOptions } from "../executor.ts";
 import { assert } from "../internal/assert.ts";
 import { delay } from "../internal/delay.ts";
-import { textOfExit } from "../internal/exit-text.ts";
+import { textOfExit } from "../internal/failures.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import { orTimeout } from "../internal/or-timeout.ts";
 import { textOf } from "../internal/text.ts";
+import { withResolvers } from "../internal/with-resolvers.ts";
 import {
   ERROR_TEXT_CHARS_MAX,
   STEP_RETRY_MS_MAX,
@@ -33,22 +34,6 @@ export interface TaskRunnerOptions {
   readonly conditions: () => readonly NodeCondition[];
 }
 
-/** Brings one task to its desired state, step by step. */
-export interface TaskRunner {
-  readonly task: () => Task;
-  readonly status: () => TaskStatus;
-  /** Returns the controller, and creates it if necessary. */
-  readonly controller: () => Promise<Controller>;
-  /** Updates the task. Its desired state never goes back. */
-  assign(task: Task): void;
-  /** Stops the task. Resolves when it has reached a final state. */
-  stop(): Promise<void>;
-  /** Stops the task and deletes its data. Reports no more statuses. */
-  remove(): Promise<void>;
-  /** Closes the controller. The task continues. */
-  release(): Promise<void>;
-}
-
 const messages: Partial<Record<TaskState, string>> = {
   accepted: "accepted",
   preparing: "preparing",
@@ -59,12 +44,8 @@ const messages: Partial<Record<TaskState, string>> = {
   shutdown: "shutdown",
 };
 
-/** Creates a task runner, which starts at once. */
-export function createTaskRunner(options: TaskRunnerOptions): TaskRunner {
-  return new Runner(options);
-}
-
-class Runner implements TaskRunner {
+/** Brings one task to its desired state, step by step. Starts at once. */
+export class TaskRunner {
   readonly #options: TaskRunnerOptions;
   #task: Task;
   #status: TaskStatus;
@@ -76,7 +57,8 @@ class Runner implements TaskRunner {
   #retryMs = STEP_RETRY_MS_MIN;
   #deadline: StepDeadline | undefined;
   #wake: () => void = () => undefined;
-  #ended: (() => void)[] = [];
+  /** Resolved when the task has a final state, or the runner was released. */
+  readonly #ended = withResolvers<undefined>();
   readonly #loop: Promise<void>;
 
   constructor(options: TaskRunnerOptions) {
@@ -90,6 +72,7 @@ class Runner implements TaskRunner {
   task = (): Task => this.#task;
   status = (): TaskStatus => this.#status;
 
+  /** Returns the controller, and creates it if necessary. */
   controller = (): Promise<Controller> => {
     if (this.#controller !== undefined) return this.#controller;
     const made = this.#options.resolve({ ...this.#task, status: this.#status });
@@ -100,16 +83,19 @@ class Runner implements TaskRunner {
     return made;
   };
 
+  /** Updates the task. Its desired state never goes back. */
   assign(task: Task): void {
     this.#task = task;
     this.#desire(task.desiredState);
   }
 
+  /** Stops the task. Resolves when it has reached a final state. */
   async stop(): Promise<void> {
     this.#desire("shutdown");
     await this.#untilFinal();
   }
 
+  /** Stops the task and deletes its data. Reports no more statuses. */
   async remove(): Promise<void> {
     this.#silent = true;
     this.#desire("remove");
@@ -127,6 +113,7 @@ class Runner implements TaskRunner {
     }
   }
 
+  /** Closes the controller. The task continues. */
   async release(): Promise<void> {
     await this.#end();
     await (await this.#created())?.release();
@@ -155,7 +142,7 @@ class Runner implements TaskRunner {
 
   #untilFinal(): Promise<void> {
     if (this.#released || hasEnded({ status: this.#status })) return Promise.resolve();
-    return new Promise((resolve) => this.#ended.push(resolve));
+    return this.#ended.promise;
   }
 
   async #run(): Promise<void> {
@@ -165,15 +152,9 @@ class Runner implements TaskRunner {
       const step = nextStep(this.#status.state, this.#desired);
       if (step === "none") await this.#changed();
       else await this.#perform(step);
-      if (hasEnded({ status: this.#status })) this.#resolveEnded();
+      if (hasEnded({ status: this.#status })) this.#ended.resolve(undefined);
     }
-    this.#resolveEnded();
-  }
-
-  #resolveEnded(): void {
-    const waiting = this.#ended;
-    this.#ended = [];
-    for (const resolve of waiting) resolve();
+    this.#ended.resolve(undefined);
   }
 
   #changed(): Promise<void> {
@@ -273,13 +254,14 @@ class Runner implements TaskRunner {
       deadline.progress();
       const isOver = signal.aborted || this.#status.state !== state;
       if (isOver || message === this.#status.message) return;
-      this.#status = {
-        ...this.#status,
-        timestampMs: this.#options.clock.now(),
-        message: message.slice(0, ERROR_TEXT_CHARS_MAX),
-      };
-      if (!this.#silent) this.#options.onStatus(this.#status);
+      this.#note({ message: message.slice(0, ERROR_TEXT_CHARS_MAX) });
     };
+  }
+
+  /** Reports news within the present state. */
+  #note(news: Pick<TaskStatus, "message"> | Pick<TaskStatus, "error">): void {
+    this.#status = { ...this.#status, ...news, timestampMs: this.#options.clock.now() };
+    if (!this.#silent) this.#options.onStatus(this.#status);
   }
 
   async #move(next: TaskStatus): Promise<void> {
@@ -293,10 +275,7 @@ class Runner implements TaskRunner {
 
   async #pause(error: unknown, signal: AbortSignal): Promise<void> {
     const text = textOf(error).slice(0, ERROR_TEXT_CHARS_MAX);
-    if (this.#status.error !== text) {
-      this.#status = { ...this.#status, error: text, timestampMs: this.#options.clock.now() };
-      if (!this.#silent) this.#options.onStatus(this.#status);
-    }
+    if (this.#status.error !== text) this.#note({ error: text });
     await delay(this.#options.clock, this.#retryMs, signal);
     this.#retryMs = Math.min(this.#retryMs * 2, STEP_RETRY_MS_MAX);
   }

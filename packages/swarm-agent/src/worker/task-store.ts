@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { AgentError } from "../errors.ts";
-import { systemCodeOf, textOf } from "../internal/text.ts";
+import { ignoreMissing } from "../internal/system.ts";
+import { textOf } from "../internal/text.ts";
 import { RECORDS_AT_ONCE_MAX } from "../limits.ts";
 import { nodeRecordFiles } from "./record-files.ts";
 import type { RecordFiles } from "./record-files.ts";
@@ -115,20 +116,11 @@ async function loadAll(root: string, files: RecordFiles): Promise<LoadedTasks> {
   for (const taskId of names.filter(isTaskId)) {
     try {
       const task = parseTaskRecord(await files.read(join(root, taskId, "task.json")), taskId);
-      const status = await readStatus(join(root, taskId, "status.json"), files);
-      tasks.push({ task, status: status ?? task.status });
+      const status = await files.read(join(root, taskId, "status.json")).catch(ignoreMissing);
+      tasks.push({ task, status: status === undefined ? task.status : parseStatusRecord(status) });
     } catch (error) {
       damaged.push({ taskId, reason: textOf(error) });
     }
   }
   return { tasks, damaged };
-}
-
-async function readStatus(path: string, files: RecordFiles): Promise<TaskStatus | undefined> {
-  try {
-    return parseStatusRecord(await files.read(path));
-  } catch (error) {
-    if (systemCodeOf(error) === "ENOENT") return undefined;
-    throw error;
-  }
 }

@@ -9,8 +9,7 @@ import { TASKS_MAX } from "../limits.ts";
 import { controllerFor } from "./choose-executor.ts";
 import type { RecordWriter } from "./record-writer.ts";
 import { isTaskId } from "./task-id.ts";
-import { createTaskRunner } from "./task-runner.ts";
-import type { TaskRunner } from "./task-runner.ts";
+import { TaskRunner } from "./task-runner.ts";
 import type { StoredTask } from "./task-store.ts";
 
 export interface WorkerOptions {
@@ -31,37 +30,7 @@ export interface WorkerOptions {
 }
 
 /** Manages all tasks of the node. */
-export interface Worker {
-  /** Continues the tasks that an earlier agent recorded. */
-  restore(stored: readonly StoredTask[]): void;
-  /** Applies assignments. A complete set stops and removes all tasks that it does not contain. */
-  apply(assignments: Assignments): void;
-  /**
-   * Removes what executors still have of unassigned tasks, and their unused networks. Does nothing before the first
-   * complete set. Call it again and again, and when a Docker Engine is back.
-   */
-  clearLeftovers(): void;
-  /** Whether a task of the node, including one that is being removed, uses the network. */
-  usesNetwork(networkId: string): boolean;
-  /** Whether the node has the task, in a final state. */
-  hasEnded(taskId: string): boolean;
-  /** All tasks with their statuses, except those that are being removed. */
-  statuses(): readonly { readonly taskId: string; readonly status: TaskStatus }[];
-  /** @throws AgentError `task-unknown`. */
-  logs(taskId: string, options: LogOptions): AsyncIterable<LogLine>;
-  /** @throws TaskAccessError `not-running`, `unimplemented`. */
-  access(taskId: string, options: StepOptions): Promise<TaskAccess>;
-  /** Stops all tasks. Resolves when all have reached a final state. */
-  stopAll(): Promise<void>;
-  /** Closes all controllers. The tasks continue. */
-  release(): Promise<void>;
-}
-
-export function createWorker(options: WorkerOptions): Worker {
-  return new TaskWorker(options);
-}
-
-class TaskWorker implements Worker {
+export class Worker {
   readonly #options: WorkerOptions;
   readonly #runners = new Map<string, TaskRunner>();
   readonly #removing = new Map<string, { runner: TaskRunner; next: Task | undefined }>();
@@ -73,10 +42,12 @@ class TaskWorker implements Worker {
     this.#options = options;
   }
 
+  /** Continues the tasks that an earlier agent recorded. */
   restore(stored: readonly StoredTask[]): void {
     for (const { task, status } of stored) this.#run(task, status);
   }
 
+  /** Applies assignments. A complete set stops and removes all tasks that it does not contain. */
   apply(assignments: Assignments): void {
     if (this.#closed) return;
     for (const task of assignments.tasks) this.#assign(task);
@@ -90,31 +61,39 @@ class TaskWorker implements Worker {
     this.clearLeftovers();
   }
 
+  /**
+   * Removes what executors still have of unassigned tasks, and their unused networks. Does nothing before the first
+   * complete set. Call it again and again, and when a Docker Engine is back.
+   */
   clearLeftovers(): void {
     if (!this.#isComplete) return;
     for (const executor of this.#options.executors) void this.#clearLeftoversOf(executor);
   }
 
+  /** Whether a task of the node, including one that is being removed, uses the network. */
   usesNetwork(networkId: string): boolean {
-    const removing = [...this.#removing.values()].map(({ runner }) => runner);
-    return [...this.#runners.values(), ...removing].some((runner) => {
+    return this.#allRunners().some((runner) => {
       const { addresses = [], spec } = runner.task();
       return [...addresses, ...(spec.networks ?? [])].some((each) => each.networkId === networkId);
     });
   }
 
+  /** Whether the node has the task, in a final state. */
   hasEnded(taskId: string): boolean {
     const runner = this.#runners.get(taskId);
     return runner !== undefined && hasEnded({ status: runner.status() });
   }
 
+  /** All tasks with their statuses, except those that are being removed. */
   statuses(): readonly { readonly taskId: string; readonly status: TaskStatus }[] {
     return [...this.#runners].map(([taskId, runner]) => ({ taskId, status: runner.status() }));
   }
 
+  /** @throws AgentError `task-unknown`. */
   async *logs(taskId: string, options: LogOptions): AsyncGenerator<LogLine> {
     const runner = this.#runners.get(taskId);
-    if (runner === undefined) throw unknownTask(taskId);
+    if (runner === undefined)
+      throw new AgentError("task-unknown", `this node has no task ${taskId}`);
     let controller;
     try {
       controller = await runner.controller();
@@ -126,6 +105,7 @@ class TaskWorker implements Worker {
     yield* controller.logs(options);
   }
 
+  /** @throws TaskAccessError `not-running`, `unimplemented`. */
   async access(taskId: string, options: StepOptions): Promise<TaskAccess> {
     const runner = this.#runners.get(taskId);
     const state = runner?.status().state;
@@ -141,15 +121,24 @@ class TaskWorker implements Worker {
     );
   }
 
+  /** Stops all tasks. Resolves when all have reached a final state. */
   async stopAll(): Promise<void> {
-    const removing = [...this.#removing.values()].map(({ runner }) => runner);
-    await Promise.all([...this.#runners.values(), ...removing].map((runner) => runner.stop()));
+    await Promise.all(this.#allRunners().map((runner) => runner.stop()));
   }
 
+  /** Closes all controllers. The tasks continue. */
   async release(): Promise<void> {
     this.#closed = true;
-    const removing = [...this.#removing.values()].map(({ runner }) => runner);
-    await Promise.all([...this.#runners.values(), ...removing].map((runner) => runner.release()));
+
+    await Promise.all(this.#allRunners().map((runner) => runner.release()));
+  }
+
+  /** Includes those of tasks that are being removed. */
+  #allRunners(): TaskRunner[] {
+    return [
+      ...this.#runners.values(),
+      ...Array.from(this.#removing.values(), ({ runner }) => runner),
+    ];
   }
 
   #assign(task: Task): void {
@@ -193,7 +182,7 @@ class TaskWorker implements Worker {
 
   #run(task: Task, status: TaskStatus): void {
     const { clock, conditions, executors, files, records, emit, report } = this.#options;
-    const runner = createTaskRunner({
+    const runner = new TaskRunner({
       task,
       status,
       clock,
@@ -266,8 +255,4 @@ class TaskWorker implements Worker {
       this.#discarding.delete(taskId);
     }
   }
-}
-
-function unknownTask(taskId: string): AgentError {
-  return new AgentError("task-unknown", `this node has no task ${taskId}`);
 }

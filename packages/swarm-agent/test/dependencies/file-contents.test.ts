@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createFileContentStore } from "../../src/dependencies/file-contents.ts";
+import { FileContentStore } from "../../src/dependencies/file-contents.ts";
 import { FILE_CONTENT_WAIT_MS } from "../../src/limits.ts";
 import { createManualClock, settle } from "../support/clock.ts";
 import { secret } from "../support/dependencies.ts";
@@ -9,7 +9,7 @@ const { signal } = new AbortController();
 
 test("waits a limited time for content that has not arrived", async () => {
   const clock = createManualClock();
-  const files = createFileContentStore(clock);
+  const files = new FileContentStore(clock);
   const early = files.get("secret", id("a"), { signal });
   files.put(secret("a", "x"));
   expect((await early).name).toBe("a");
@@ -27,7 +27,7 @@ test("waits a limited time for content that has not arrived", async () => {
 
 test("removed content is not returned, and an aborted wait ends at once", async () => {
   const clock = createManualClock();
-  const files = createFileContentStore(clock);
+  const files = new FileContentStore(clock);
   files.put(secret("a", "x"));
   files.remove("secret", id("a"));
   const abort = new AbortController();

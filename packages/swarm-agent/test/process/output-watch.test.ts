@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { watchOutput } from "../../src/process/output-watch.ts";
+import { OutputWatch } from "../../src/process/output-watch.ts";
 import { createManualClock, settle } from "../support/clock.ts";
 import type { ManualClock } from "../support/clock.ts";
 import { testFolder } from "../support/folder.ts";
@@ -16,7 +16,7 @@ async function setup(more: () => boolean = () => false): Promise<Setup> {
   const clock = createManualClock();
   const folder = await testFolder();
   let looks = 0;
-  const watch = watchOutput({
+  const watch = new OutputWatch({
     directory: folder,
     clock,
     collect: () => {
@@ -60,7 +60,7 @@ test("reads repeat while there is more output", async () => {
 
 test("nothing is read after close", async () => {
   const clock = createManualClock();
-  const watch = watchOutput({
+  const watch = new OutputWatch({
     directory: await testFolder(),
     clock,
     collect: () => Promise.resolve(false),

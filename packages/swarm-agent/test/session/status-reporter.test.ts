@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import type { StatusReport, TaskState, TaskStatus } from "@waggle/swarm-state";
-import { createStatusReporter } from "../../src/session/status-reporter.ts";
-import type { StatusReporter } from "../../src/session/status-reporter.ts";
+import { StatusReporter } from "../../src/session/status-reporter.ts";
 import { createManualClock } from "../support/clock.ts";
 import type { ManualClock } from "../support/clock.ts";
 import { assignedStatus } from "../support/tasks.ts";
@@ -21,7 +20,7 @@ interface Setup {
 
 function setup(): Setup {
   const clock = createManualClock();
-  const reporter = createStatusReporter(clock);
+  const reporter = new StatusReporter(clock);
   const sent: StatusReport[] = [];
   let stalled = 0;
   return {

@@ -3,7 +3,7 @@ import type { NodeCondition, Task } from "@waggle/swarm-state";
 import { ExecutorError } from "../../src/errors.ts";
 import type { Controller } from "../../src/executor.ts";
 import { STEP_SILENCE_MS_MAX, TERMINATE_TIMEOUT_MS } from "../../src/limits.ts";
-import { createTaskRunner } from "../../src/worker/task-runner.ts";
+import { TaskRunner } from "../../src/worker/task-runner.ts";
 import { createManualClock } from "../support/clock.ts";
 import { createScriptedController } from "../support/controllers.ts";
 import { id, testTask } from "../support/tasks.ts";
@@ -24,7 +24,7 @@ function setup(
 ) {
   const clock = createManualClock();
   const controller = { ...createScriptedController(), ...methods };
-  const runner = createTaskRunner({
+  const runner = new TaskRunner({
     task,
     status: task.status,
     clock,

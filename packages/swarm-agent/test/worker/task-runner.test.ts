@@ -3,8 +3,7 @@ import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { ExecutorError } from "../../src/errors.ts";
 import type { Controller, TaskExit } from "../../src/executor.ts";
 import { withResolvers } from "../../src/internal/with-resolvers.ts";
-import { createTaskRunner } from "../../src/worker/task-runner.ts";
-import type { TaskRunner } from "../../src/worker/task-runner.ts";
+import { TaskRunner } from "../../src/worker/task-runner.ts";
 import { createManualClock, settle } from "../support/clock.ts";
 import type { ManualClock } from "../support/clock.ts";
 import { createScriptedController } from "../support/controllers.ts";
@@ -27,7 +26,7 @@ function setup(
   const persisted: string[] = [];
   const text = ({ state, message, error, container }: TaskStatus): string =>
     [state, message, error, container?.pid].filter((part) => part !== "" && part).join(" | ");
-  const runner = createTaskRunner({
+  const runner = new TaskRunner({
     task,
     status,
     clock,

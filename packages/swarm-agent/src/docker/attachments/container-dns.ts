@@ -1,9 +1,9 @@
 import { BlockList, isIPv4 } from "node:net";
 import { isNdots, readResolverOfNode, resolverSettingsOf } from "../../internal/resolver-file.ts";
+import type { TaskNetwork } from "../../task-networks.ts";
 import { at, entriesAt, listAt, numberAt, textAt } from "../engine/json.ts";
 import { DNS_LABEL } from "../labels.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
-import type { TaskNetwork } from "../networks/task-networks.ts";
 import type { AttachmentOptions, PreparedEndpoint, WantedEndpoint } from "./types.ts";
 
 /** Tells the node's DNS server about a new container, and returns what the container needs besides that server. */

@@ -1,6 +1,6 @@
-import { execFile } from "node:child_process";
 import { macOf } from "@waggle/swarm-state";
 import { ENGINE_RESOLVER } from "../../internal/resolver-file.ts";
+import { runProgram } from "../../internal/system.ts";
 import { textOf } from "../../internal/text.ts";
 import { pathOf } from "../engine/containers.ts";
 import { listAt, numberAt } from "../engine/json.ts";
@@ -137,15 +137,5 @@ async function deviceOf(pid: number, address: string): Promise<string> {
 /** Runs a program of this host in the network of a process. */
 function runInside(pid: number, command: readonly string[]): Promise<string> {
   const args = [`--net=/proc/${pid}/ns/net`, ...command];
-  return new Promise((resolve, reject) => {
-    execFile(
-      "nsenter",
-      args,
-      { timeout: CONTAINER_NETWORK_COMMAND_MS },
-      (error, output, errors) => {
-        if (error === null) resolve(output);
-        else reject(new Error(errors.trim() || error.message, { cause: error }));
-      },
-    );
-  });
+  return runProgram("nsenter", args, { timeoutMs: CONTAINER_NETWORK_COMMAND_MS });
 }

@@ -32,7 +32,7 @@ export async function listPlainContainers(
   signal?: AbortSignal,
 ): Promise<readonly PlainContainer[]> {
   const answer = await engine.call("GET", "/containers/json", { query: { all: 1 }, signal });
-  return listAt({ answer }, "answer")
+  return listAt(answer)
     .filter((item) => at(item, "Labels", TASK_LABEL) === undefined)
     .map((item) => ({
       id: textAt(item, "Id"),

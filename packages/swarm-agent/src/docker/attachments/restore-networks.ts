@@ -27,9 +27,7 @@ export async function restoreNetworks(
   );
   if (idle.length === 0) return [];
   const answer = await parts.engine.call("GET", "/networks");
-  const ids = new Map(
-    listAt({ answer }, "answer").map((each) => [textAt(each, "Name"), textAt(each, "Id")]),
-  );
+  const ids = new Map(listAt(answer).map((each) => [textAt(each, "Name"), textAt(each, "Id")]));
   const failures: string[] = [];
   for (const { container, endpoint } of idle) {
     const id = ids.get(engineNetworkName(endpoint.networkId));

@@ -1,5 +1,5 @@
 import type { AttachedContainer, Attachment, NetworkAddress } from "@waggle/swarm-state";
-import type { TaskNetwork } from "../networks/task-networks.ts";
+import type { TaskNetwork } from "../../task-networks.ts";
 
 /** What a user wants for a container in one network. */
 export interface WantedEndpoint {

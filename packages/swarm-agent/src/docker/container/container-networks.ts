@@ -1,8 +1,8 @@
 import type { Task } from "@waggle/swarm-state";
 import { textOf } from "../../internal/text.ts";
+import type { TaskNetworks } from "../../task-networks.ts";
 import type { Container } from "../engine/container.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
-import type { TaskNetworks } from "../networks/task-networks.ts";
 import { hasNetworks } from "./prepare.ts";
 import type { Preparation } from "./prepare.ts";
 

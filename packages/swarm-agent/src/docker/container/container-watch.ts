@@ -1,45 +1,22 @@
-import type { AgentClock } from "../../clock.ts";
 import { delay, untilAborted } from "../../internal/delay.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
-import type { EngineClient } from "../engine/client.ts";
 import type { Container } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
 import { EngineError, isEngineAway } from "../engine/errors.ts";
-import type { ContainerChange, EngineWatch } from "../engine/watch.ts";
+import type { ContainerChange } from "../engine/watch.ts";
 import { LOOK_AGAIN_MS } from "../limits.ts";
+import type { ExecutorParts } from "../parts.ts";
 
-export interface ContainerWatchOptions {
-  readonly engine: EngineClient;
-  readonly watch: EngineWatch;
-  readonly clock: AgentClock;
+export interface ContainerWatchOptions extends Pick<
+  ExecutorParts,
+  "engine" | "watch" | "clock" | "bootedAtMs"
+> {
   readonly taskId: string;
   readonly name: string;
-  /** When this machine was booted. */
-  readonly bootedAtMs: number;
 }
 
 /** Waits for changes of one container. */
-export interface ContainerWatch {
-  /**
-   * Resolves with the container when `isWanted` returns true for it; `undefined` means that it does not exist or the
-   * watch was closed. While the Engine does not answer, keeps waiting: the container may still run. It then calls
-   * `whileAway` again and again, which may end the wait with an error.
-   */
-  until(
-    isWanted: (container: Container | undefined) => boolean,
-    signal: AbortSignal,
-    whileAway?: () => Promise<void>,
-  ): Promise<Container | undefined>;
-  /** What stopped the container from outside, if anything. The task then did not complete, even with exit code 0. */
-  interruptionOf(container: Container): "the Docker Engine" | "this machine" | undefined;
-  close(): void;
-}
-
-export function createContainerWatch(options: ContainerWatchOptions): ContainerWatch {
-  return new Watch(options);
-}
-
-class Watch implements ContainerWatch {
+export class ContainerWatch {
   readonly #options: ContainerWatchOptions;
   readonly #unfollow: () => void;
   readonly #waiting = new Set<AbortController>();
@@ -57,6 +34,11 @@ class Watch implements ContainerWatch {
     this.#unfollow = options.watch.follow(options.taskId, (change) => this.#take(change));
   }
 
+  /**
+   * Resolves with the container when `isWanted` returns true for it; `undefined` means that it does not exist or the
+   * watch was closed. While the Engine does not answer, keeps waiting: the container may still run. It then calls
+   * `whileAway` again and again, which may end the wait with an error.
+   */
   async until(
     isWanted: (container: Container | undefined) => boolean,
     signal: AbortSignal,
@@ -82,6 +64,7 @@ class Watch implements ContainerWatch {
     }
   }
 
+  /** What stopped the container from outside, if anything. The task then did not complete, even with exit code 0. */
   interruptionOf({
     status,
     finishedAtMs,

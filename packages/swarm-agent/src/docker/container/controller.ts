@@ -1,7 +1,7 @@
 import type { ContainerStatus, PortConfig, TaskAccess } from "@waggle/swarm-state";
 import { ExecutorError } from "../../errors.ts";
 import type { Controller, LogLine, LogOptions, StepOptions, TaskExit } from "../../executor.ts";
-import { textOfExit } from "../../internal/exit-text.ts";
+import { failAs, textOfExit, unhealthy } from "../../internal/failures.ts";
 import { orAborted } from "../../internal/or-aborted.ts";
 import { repeat } from "../../internal/repeat.ts";
 import { taskNameOf } from "../../internal/templates.ts";
@@ -26,10 +26,9 @@ import {
   networkNamesOf,
 } from "./container-networks.ts";
 import { ContainerProcess } from "./container-process.ts";
-import { createContainerWatch } from "./container-watch.ts";
-import type { ContainerWatch } from "./container-watch.ts";
+import { ContainerWatch } from "./container-watch.ts";
 import { assertOwn } from "./create-container.ts";
-import { disconnected, exitOf, gone, interrupted, socketLost, unhealthy } from "./exit.ts";
+import { disconnected, exitOf, gone, interrupted, socketLost } from "./exit.ts";
 import { graceSecondsOf } from "./grace-period.ts";
 import { provideWithHostsFile } from "./hosts-file.ts";
 import { publishedPorts } from "./ports.ts";
@@ -37,11 +36,7 @@ import { planContainer, writeFiles } from "./prepare.ts";
 import type { Preparation } from "./prepare.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */
-export function createContainerController(preparation: Preparation): Controller {
-  return new ContainerController(preparation);
-}
-
-class ContainerController implements Controller {
+export class ContainerController implements Controller {
   readonly #preparation: Preparation;
   readonly #name: string;
   readonly #process: ContainerProcess;
@@ -275,12 +270,9 @@ class ContainerController implements Controller {
   /** A restarted container has new network devices and a new network namespace. */
   async #reconnect(container: Container, signal: AbortSignal): Promise<void> {
     await announceStart(this.#preparation, signal);
-    try {
-      await orAborted(configureNetworks(this.#preparation, container), signal);
-    } catch (cause) {
-      const message = `could not set up the network of the restarted container: ${textOf(cause)}`;
-      throw new ExecutorError("temporary", message, { cause });
-    }
+    await orAborted(configureNetworks(this.#preparation, container), signal).catch(
+      failAs("temporary", "could not set up the network of the restarted container"),
+    );
     this.#connectedPid = container.pid;
   }
 
@@ -320,7 +312,7 @@ class ContainerController implements Controller {
 
   #openWatch(): ContainerWatch {
     const { task, parts } = this.#preparation;
-    this.#watch ??= createContainerWatch({ ...parts, taskId: task.id, name: this.#name });
+    this.#watch ??= new ContainerWatch({ ...parts, taskId: task.id, name: this.#name });
     return this.#watch;
   }
 
@@ -332,7 +324,7 @@ class ContainerController implements Controller {
 
   async #stopUnhealthy(container: Container, options: StepOptions): Promise<ExecutorError> {
     await this.shutdown(options);
-    return unhealthy(container);
+    return unhealthy(container.healthOutput);
   }
 
   async #configureNetworks(container: Container, options: StepOptions): Promise<void> {

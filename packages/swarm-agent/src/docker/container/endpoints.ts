@@ -1,7 +1,7 @@
 import { macOf, type NetworkReference } from "@waggle/swarm-state";
 import { inOrder } from "../../internal/task-networks.ts";
+import type { TaskNetwork } from "../../task-networks.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
-import type { TaskNetwork } from "../networks/task-networks.ts";
 
 /** The connection of a container to one network of the Engine. */
 export interface Endpoint {

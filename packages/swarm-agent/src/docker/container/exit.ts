@@ -1,7 +1,6 @@
 import { ExecutorError } from "../../errors.ts";
 import type { TaskExit } from "../../executor.ts";
 import type { Container } from "../engine/container.ts";
-import { HEALTH_OUTPUT_CHARS_MAX } from "../limits.ts";
 
 const MEBIBYTE = 1024 * 1024;
 
@@ -19,11 +18,6 @@ export function exitOf(container: Container): TaskExit {
 /** The error of a task that ended because the Engine or the machine stopped, whatever its exit code. */
 export function interrupted(by: string): ExecutorError {
   return new ExecutorError("interrupted", `${by} was stopped, and the task with it`);
-}
-
-export function unhealthy({ healthOutput }: Pick<Container, "healthOutput">): ExecutorError {
-  const output = healthOutput.slice(0, HEALTH_OUTPUT_CHARS_MAX);
-  return new ExecutorError("unhealthy", `unhealthy container${output === "" ? "" : `: ${output}`}`);
 }
 
 export function gone(): ExecutorError {

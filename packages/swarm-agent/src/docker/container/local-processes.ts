@@ -1,6 +1,6 @@
 import { readFile, readlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { systemCodeOf } from "../../internal/text.ts";
+import { readProc } from "../../internal/system.ts";
 
 /** The first process of a container, by the Engine's pid. */
 export interface ContainerPid {
@@ -46,15 +46,4 @@ export function createLocalProcesses(
     },
     isEngineLocal: async () => isSeen || (await isMarked().catch(() => false)),
   };
-}
-
-/** Empty if there is no such process. */
-async function readProc(pid: number, name: string): Promise<string> {
-  try {
-    return await readFile(`/proc/${pid}/${name}`, "utf8");
-  } catch (error) {
-    const code = systemCodeOf(error);
-    if (code === "ENOENT" || code === "ESRCH") return "";
-    throw error;
-  }
 }

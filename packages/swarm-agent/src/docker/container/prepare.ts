@@ -1,11 +1,10 @@
 import type { Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../../errors.ts";
 import type { StepOptions, TaskContext } from "../../executor.ts";
-import { withoutRelay } from "../../internal/task-networks.ts";
+import { withoutOverlay, withoutRelay } from "../../internal/task-networks.ts";
+import type { TaskNetwork } from "../../task-networks.ts";
 import type { LocalPort } from "../../task-relay.ts";
 import { readEngineInfo } from "../engine/info.ts";
 import type { MountedFile } from "../files/task-files.ts";
-import type { TaskNetwork } from "../networks/task-networks.ts";
 import type { ExecutorParts } from "../parts.ts";
 import type { ContainerPlan } from "./create-body.ts";
 import { withoutNdots, writeResolverFile } from "./ndots.ts";
@@ -57,12 +56,7 @@ async function joinNetworks(
   options: StepOptions,
 ): Promise<readonly TaskNetwork[]> {
   if (!hasNetworks(task)) return [];
-  if (parts.taskNetworks === undefined) {
-    throw new ExecutorError(
-      "platform-unsupported",
-      "this node does not support overlay networks: the task needs another node",
-    );
-  }
+  if (parts.taskNetworks === undefined) throw withoutOverlay();
   return parts.taskNetworks.join(task, options);
 }
 

@@ -1,5 +1,5 @@
 import type { Mount, Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../../errors.ts";
+import { unsupported } from "../../internal/failures.ts";
 
 interface Feature {
   /** Minor version of the Engine's API: 42 means 1.42. */
@@ -42,8 +42,7 @@ const features: readonly Feature[] = [
 export function checkEngineVersion(task: Task, apiMinor: number): void {
   const missing = features.find(({ since, isUsed }) => apiMinor < since && isUsed(task));
   if (missing === undefined) return;
-  throw new ExecutorError(
-    "spec-unsupported",
+  throw unsupported(
     `the Docker Engine of this node (API 1.${apiMinor}) does not support ${missing.name}, which needs API 1.${missing.since}`,
   );
 }

@@ -9,39 +9,17 @@ import type { Connection, Method, SendOptions } from "./connection.ts";
 import { EngineError } from "./errors.ts";
 import { textAt } from "./json.ts";
 
-export interface CallOptions extends Pick<SendOptions, "archive" | "upgrade"> {
+export interface CallOptions extends Omit<SendOptions, "signal" | "inTurn"> {
   /** Objects are sent as JSON. `undefined` values are omitted. */
   readonly query?: Readonly<Record<string, string | number | object | undefined>> | undefined;
-  readonly body?: object | undefined;
-  readonly headers?: Readonly<Record<string, string>> | undefined;
+
   readonly signal?: AbortSignal | undefined;
   /** For the complete response. Default: {@link CALL_TIMEOUT_MS}. */
   readonly timeoutMs?: number | undefined;
 }
 
 /** Calls the API of a Docker Engine, in the newest version that both sides support. */
-export interface EngineClient {
-  /** Minor version of the API: 41 means 1.41. */
-  apiMinor(): Promise<number>;
-  /** Resolves with the JSON of the response. @throws EngineError, ExecutorError. */
-  call(method: Method, path: string, options?: CallOptions): Promise<unknown>;
-  /** Resolves with a response whose body is a stream without time limit. @throws EngineError, ExecutorError. */
-  stream(method: Method, path: string, options?: CallOptions): Promise<IncomingMessage>;
-  /** Negotiates the API version again at the next call. Call it after a restart of the Engine. */
-  reset(): void;
-  /** Resolves when a ping was answered or has failed. It does not wait for other calls. */
-  ping(signal: AbortSignal): Promise<void>;
-  /** The number of responses so far. */
-  answers(): number;
-  /** Makes running and later calls fail with `error`, until it is called with `undefined`. Open streams and pings continue. */
-  failCalls(error: EngineError | undefined): void;
-}
-
-export function createEngineClient(socketPath: string, clock: AgentClock): EngineClient {
-  return new HttpClient(createConnection(socketPath), clock);
-}
-
-class HttpClient implements EngineClient {
+export class EngineClient {
   readonly #connection: Connection;
   readonly #clock: AgentClock;
   /** Ends each running call. */
@@ -50,11 +28,12 @@ class HttpClient implements EngineClient {
   #answers = 0;
   #failure: EngineError | undefined;
 
-  constructor(connection: Connection, clock: AgentClock) {
-    this.#connection = connection;
+  constructor(socketPath: string, clock: AgentClock) {
+    this.#connection = createConnection(socketPath);
     this.#clock = clock;
   }
 
+  /** Minor version of the API: 41 means 1.41. */
   apiMinor(): Promise<number> {
     if (this.#apiMinor !== undefined) return this.#apiMinor;
     const asked = this.#negotiate();
@@ -65,23 +44,28 @@ class HttpClient implements EngineClient {
     return asked;
   }
 
+  /** Negotiates the API version again at the next call. Call it after a restart of the Engine. */
   reset(): void {
     this.#apiMinor = undefined;
   }
 
+  /** Resolves when a ping was answered or has failed. It does not wait for other calls. */
   async ping(signal: AbortSignal): Promise<void> {
     await this.#askPing(signal).catch(() => undefined);
   }
 
+  /** The number of responses so far. */
   answers(): number {
     return this.#answers;
   }
 
+  /** Makes running and later calls fail with `error`, until it is called with `undefined`. Open streams and pings continue. */
   failCalls(error: EngineError | undefined): void {
     this.#failure = error;
     if (error !== undefined) for (const call of this.#calls) call.abort(error);
   }
 
+  /** Resolves with the JSON of the response. @throws EngineError, ExecutorError. */
   async call(method: Method, path: string, options: CallOptions = {}): Promise<unknown> {
     const { timeoutMs = CALL_TIMEOUT_MS, signal } = options;
     return this.#withTimeout(timeoutMs, signal, async (both) => {
@@ -92,6 +76,7 @@ class HttpClient implements EngineClient {
     });
   }
 
+  /** Resolves with a response whose body is a stream without time limit. @throws EngineError, ExecutorError. */
   stream(method: Method, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const { signal = new AbortController().signal } = options;

@@ -73,6 +73,6 @@ export function labelsOf(value: unknown, ...path: readonly string[]): ReadonlyMa
 
 /** Removes duplicates: ports appear once for IPv4 and once for IPv6. */
 function readBindings([port, bindings]: readonly [string, unknown]): [string, readonly number[]] {
-  const numbers = listAt({ bindings }, "bindings").map((each) => Number(textAt(each, "HostPort")));
+  const numbers = listAt(bindings).map((each) => Number(textAt(each, "HostPort")));
   return [port, [...new Set(numbers)].filter((number) => number > 0)];
 }

@@ -24,12 +24,9 @@ export async function inspectContainer(
   name: string,
   { signal }: Options = {},
 ): Promise<Container | undefined> {
-  try {
-    return readContainer(await engine.call("GET", `${pathOf(name)}/json`, { signal }));
-  } catch (error) {
-    if (isNoSuchContainer(error)) return undefined;
-    throw error;
-  }
+  return engine
+    .call("GET", `${pathOf(name)}/json`, { signal })
+    .then(readContainer, ignoring(isNoSuchContainer));
 }
 
 /** Lists the containers that match the filters, including stopped ones. */
@@ -40,7 +37,7 @@ export async function listContainers(
 ): Promise<readonly ListedContainer[]> {
   const query = { all: 1, filters };
   const answer = await engine.call("GET", "/containers/json", { query, signal });
-  return listAt({ answer }, "answer").map((item) => ({
+  return listAt(answer).map((item) => ({
     id: textAt(item, "Id"),
     labels: labelsOf(item, "Labels"),
     status: textAt(item, "State"),
@@ -60,29 +57,26 @@ export async function stopContainer(
   name: string,
   { signal, graceSeconds }: Options & { readonly graceSeconds: number },
 ): Promise<void> {
-  await ignoring(isNoSuchContainer, () =>
-    engine.call("POST", `${pathOf(name)}/stop`, {
-      query: { t: graceSeconds },
-      signal,
-      timeoutMs: CALL_TIMEOUT_MS + STOP_MARGIN_MS + graceSeconds * 1000,
-    }),
-  );
+  const timeoutMs = CALL_TIMEOUT_MS + STOP_MARGIN_MS + graceSeconds * 1000;
+  await engine
+    .call("POST", `${pathOf(name)}/stop`, { query: { t: graceSeconds }, signal, timeoutMs })
+    .catch(ignoring(isNoSuchContainer));
 }
 
 /** Does nothing if the container does not run. */
 export async function killContainer(engine: EngineClient, name: string): Promise<void> {
   const hasEnded = (error: unknown): boolean =>
     isNoSuchContainer(error) || isRefusal(error, 409, /not running|can only kill running/i);
-  await ignoring(hasEnded, () =>
-    engine.call("POST", `${pathOf(name)}/kill`, { query: { signal: "KILL" } }),
-  );
+  await engine
+    .call("POST", `${pathOf(name)}/kill`, { query: { signal: "KILL" } })
+    .catch(ignoring(hasEnded));
 }
 
 /** Kills and removes the container with its anonymous volumes. Does nothing if it does not exist. */
 export async function removeContainer(engine: EngineClient, name: string): Promise<void> {
   const isGone = (error: unknown): boolean =>
     isNoSuchContainer(error) || isRefusal(error, 409, /already in progress/i);
-  await ignoring(isGone, () => engine.call("DELETE", pathOf(name), { query: { force: 1, v: 1 } }));
+  await engine.call("DELETE", pathOf(name), { query: { force: 1, v: 1 } }).catch(ignoring(isGone));
 }
 
 export function pathOf(container: string): string {
@@ -93,13 +87,9 @@ export function isNoSuchContainer(error: unknown): boolean {
   return isRefusal(error, 404, /no such container|no container with name or id/i);
 }
 
-async function ignoring(
-  isExpected: (error: unknown) => boolean,
-  call: () => Promise<unknown>,
-): Promise<void> {
-  try {
-    await call();
-  } catch (error) {
+/** For `.catch`: the result is `undefined` after an expected error. */
+export function ignoring(isExpected: (error: unknown) => boolean): (error: unknown) => undefined {
+  return (error) => {
     if (!isExpected(error)) throw error;
-  }
+  };
 }

@@ -1,15 +1,12 @@
-import type { AgentClock } from "../../clock.ts";
 import { repeat } from "../../internal/repeat.ts";
 import { ENGINE_SILENCE_MS, PING_INTERVAL_MS } from "../limits.ts";
-import type { EngineClient } from "./client.ts";
+import type { ExecutorParts } from "../parts.ts";
 import { EngineError } from "./errors.ts";
 
 export const SILENT: string =
   "the Docker Engine has not answered" + ` for ${ENGINE_SILENCE_MS / 1000} s: restart it`;
 
-export interface PulseOptions {
-  readonly engine: EngineClient;
-  readonly clock: AgentClock;
+export interface PulseOptions extends Pick<ExecutorParts, "engine" | "clock"> {
   readonly signal: AbortSignal;
   readonly onChange: (isSilent: boolean) => void;
 }

@@ -1,5 +1,6 @@
 import { access, constants } from "node:fs/promises";
 import { diskProblemOf } from "../../internal/disk-problem.ts";
+import { isAccessible } from "../../internal/system.ts";
 import { systemCodeOf } from "../../internal/text.ts";
 
 /**
@@ -15,10 +16,7 @@ export async function rootProblemOf(
       // Only root may write there, but others may ask for the free space.
       if (systemCodeOf(error) !== "EACCES") throw error;
     });
-  const isVisible = await access(root).then(
-    () => true,
-    () => false,
-  );
+  const isVisible = await isAccessible(root);
   const problem = isVisible ? await diskProblemOf(root, tryWrite, hadProblem) : undefined;
   return problem && `the disk of the Docker Engine (${root}) ${problem}`;
 }

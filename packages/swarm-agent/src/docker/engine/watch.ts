@@ -1,5 +1,3 @@
-import type { AgentClock } from "../../clock.ts";
-import type { AgentLogger } from "../../events.ts";
 import { delay } from "../../internal/delay.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
 import { repeat } from "../../internal/repeat.ts";
@@ -13,7 +11,7 @@ import {
   RECONNECT_MS_MIN,
   STARTED_CHECK_MS,
 } from "../limits.ts";
-import type { EngineClient } from "./client.ts";
+import type { ExecutorParts } from "../parts.ts";
 import { listContainers } from "./containers.ts";
 import { readEngineInfo } from "./info.ts";
 import type { EngineInfo } from "./info.ts";
@@ -28,26 +26,8 @@ export type ContainerChange =
   | { readonly type: "signalled" }
   | { readonly type: "died"; readonly exitCode: number };
 
-export interface EngineWatchOptions {
-  readonly engine: EngineClient;
+export interface EngineWatchOptions extends Pick<ExecutorParts, "engine" | "clock" | "logger"> {
   readonly nodeId: string;
-  readonly clock: AgentClock;
-  readonly logger: AgentLogger;
-}
-
-/** One stream of events for all containers of a node. Open while the executor is open or a container is followed. */
-export interface EngineWatch {
-  /** `undefined` while the Engine does not answer. */
-  info(): EngineInfo | undefined;
-  /** Why the Engine does not answer, and what to do. `undefined` while it does, or was not asked yet. */
-  problem(): string | undefined;
-  /** How often the Engine has stopped together with its containers, which happens without live-restore. */
-  interruptions(): number;
-  /** Calls `listener` when a task's container may have changed. Returns an unsubscribe function. */
-  follow(taskId: string, listener: (change: ContainerChange) => void): () => void;
-  /** Resolves when `info` is available or the Engine is known to be down. */
-  open(listeners: EngineListeners): Promise<void>;
-  close(): void;
 }
 
 interface EngineListeners {
@@ -57,13 +37,10 @@ interface EngineListeners {
   readonly onRunning: (taskId: string) => void;
 }
 
-export function createEngineWatch(options: EngineWatchOptions): EngineWatch {
-  return new Watch(options);
-}
-
 const EVENTS = ["start", "kill", "die", "oom", "health_status", "destroy", "remove"];
 
-class Watch implements EngineWatch {
+/** One stream of events for all containers of a node. Open while the executor is open or a container is followed. */
+export class EngineWatch {
   readonly #options: EngineWatchOptions;
   readonly #followers = new Map<string, Set<(change: ContainerChange) => void>>();
   #listeners: EngineListeners | undefined;
@@ -81,18 +58,22 @@ class Watch implements EngineWatch {
     this.#options = options;
   }
 
+  /** `undefined` while the Engine does not answer. */
   info(): EngineInfo | undefined {
     return this.#isSilent ? undefined : this.#info;
   }
 
+  /** Why the Engine does not answer, and what to do. `undefined` while it does, or was not asked yet. */
   problem(): string | undefined {
     return this.#failure ?? (this.#isSilent ? SILENT : undefined);
   }
 
+  /** How often the Engine has stopped together with its containers, which happens without live-restore. */
   interruptions(): number {
     return this.#interruptions;
   }
 
+  /** Calls `listener` when a task's container may have changed. Returns an unsubscribe function. */
   follow(taskId: string, listener: (change: ContainerChange) => void): () => void {
     const listeners = this.#followers.get(taskId) ?? new Set();
     this.#followers.set(taskId, listeners.add(listener));
@@ -106,6 +87,7 @@ class Watch implements EngineWatch {
     };
   }
 
+  /** Resolves when `info` is available or the Engine is known to be down. */
   async open(listeners: EngineListeners): Promise<void> {
     this.#listeners = listeners;
     this.#runOrStop();

@@ -2,8 +2,8 @@ import { mkdir, readdir, rm, rmdir } from "node:fs/promises";
 import { platform } from "node:os";
 import { join } from "node:path";
 import type { FileReference, Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../../errors.ts";
 import type { FileContents, StepOptions } from "../../executor.ts";
+import { unsupported } from "../../internal/failures.ts";
 import type { TemplateNode } from "../../internal/templates.ts";
 import { isTaskId } from "../../worker/task-id.ts";
 import { referencedFiles } from "../../files/file-references.ts";
@@ -100,7 +100,7 @@ export function createTaskFiles({
 function refuseColon(kind: "secret" | "config", { file }: FileReference): void {
   if (!file.name.includes(":")) return;
   const message = `the file of a ${kind} cannot have a colon in its name: "${file.name}"`;
-  throw new ExecutorError("spec-unsupported", message);
+  throw unsupported(message);
 }
 
 function ownerOnHost({ uid, gid, mode }: Owner, { rootUid, rootGid }: WriteOptions): Owner {

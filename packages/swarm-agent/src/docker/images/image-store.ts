@@ -1,48 +1,22 @@
-import type { AgentClock } from "../../clock.ts";
-import type { AgentLogger } from "../../events.ts";
 import type { StepOptions } from "../../executor.ts";
 import { orAborted } from "../../internal/or-aborted.ts";
 import { textOf } from "../../internal/text.ts";
-import type { EngineClient } from "../engine/client.ts";
 import { EngineError, toStepError } from "../engine/errors.ts";
 import { PRUNE_AGE_HOURS } from "../limits.ts";
+import type { ExecutorParts } from "../parts.ts";
 import { parseImageName } from "./image-name.ts";
 import type { ImageName } from "./image-name.ts";
 import { pullImage } from "./pull-image.ts";
 
-export interface ImageStoreOptions {
-  readonly engine: EngineClient;
-  readonly clock: AgentClock;
-  readonly logger: AgentLogger;
-}
-
-/** The images of the Engine. */
-export interface ImageStore {
-  /**
-   * Resolves when the image is on this node. A tag is pulled each time, since it may have moved; if that fails, the
-   * existing image is used. Tasks with the same image share one pull, which continues if they are stopped.
-   * @throws ExecutorError `temporary`, `image-unavailable`.
-   */
-  provide(
-    image: string,
-    options: StepOptions & { readonly registryAuth: string | undefined },
-  ): Promise<void>;
-  /** Removes images that are unused and older than a day. */
-  prune(): Promise<void>;
-  /** Cancels running pulls. */
-  close(): void;
-}
-
-export function createImageStore(options: ImageStoreOptions): ImageStore {
-  return new Images(options);
-}
+export type ImageStoreOptions = Pick<ExecutorParts, "engine" | "clock" | "logger">;
 
 interface Pull {
   readonly done: Promise<void>;
   readonly listeners: Set<(text: string) => void>;
 }
 
-class Images implements ImageStore {
+/** The images of the Engine. */
+export class ImageStore {
   readonly #options: ImageStoreOptions;
   /** By image and credentials, so that no task uses the credentials of another one. */
   readonly #pulls = new Map<string, Pull>();
@@ -52,6 +26,11 @@ class Images implements ImageStore {
     this.#options = options;
   }
 
+  /**
+   * Resolves when the image is on this node. A tag is pulled each time, since it may have moved; if that fails, the
+   * existing image is used. Tasks with the same image share one pull, which continues if they are stopped.
+   * @throws ExecutorError `temporary`, `image-unavailable`.
+   */
   async provide(
     image: string,
     options: StepOptions & { readonly registryAuth: string | undefined },
@@ -73,11 +52,13 @@ class Images implements ImageStore {
     }
   }
 
+  /** Removes images that are unused and older than a day. */
   async prune(): Promise<void> {
     const filters = { dangling: ["false"], until: [`${PRUNE_AGE_HOURS}h`] };
     await this.#options.engine.call("POST", "/images/prune", { query: { filters } });
   }
 
+  /** Cancels running pulls. */
   close(): void {
     this.#closed.abort();
     this.#closed = new AbortController();

@@ -1,17 +1,15 @@
-import { type AgentClock, type AgentTimer, monotonicMs } from "../../clock.ts";
+import type { AgentTimer } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
-import type { EngineClient } from "../engine/client.ts";
 import { EngineError } from "../engine/errors.ts";
 import { jsonLines } from "../engine/json-lines.ts";
 import { at, textAt } from "../engine/json.ts";
-import { PULL_PROGRESS_INTERVAL_MS, PULL_SILENCE_MS } from "../limits.ts";
+import { PULL_SILENCE_MS } from "../limits.ts";
+import type { ExecutorParts } from "../parts.ts";
 import type { ImageName } from "./image-name.ts";
-import { createPullProgress } from "./pull-progress.ts";
+import { createReporter } from "./pull-progress.ts";
 
-export interface PullOptions {
-  readonly engine: EngineClient;
-  readonly clock: AgentClock;
+export interface PullOptions extends Pick<ExecutorParts, "engine" | "clock"> {
   readonly name: ImageName;
   /** The header `X-Registry-Auth`. Empty: none. */
   readonly registryAuth: string;
@@ -33,7 +31,7 @@ export async function pullImage(options: PullOptions): Promise<void> {
       headers: registryAuth === "" ? {} : { "x-registry-auth": registryAuth },
       signal: silent.signal,
     });
-    const report = createReporter(options);
+    const report = createReporter(clock, options.report);
     for await (const line of jsonLines(lines)) {
       timer.cancel();
       timer = watchSilence();
@@ -52,16 +50,4 @@ export async function pullImage(options: PullOptions): Promise<void> {
     release();
     timer.cancel();
   }
-}
-
-function createReporter({ clock, report }: PullOptions): (line: unknown) => void {
-  const progress = createPullProgress();
-  let reportedAtMs = -Infinity;
-  return (line) => {
-    progress.add(line);
-    if (monotonicMs(clock) - reportedAtMs < PULL_PROGRESS_INTERVAL_MS) return;
-    reportedAtMs = monotonicMs(clock);
-    const text = progress.text();
-    report(text === "" ? "" : `: ${text}`);
-  };
 }

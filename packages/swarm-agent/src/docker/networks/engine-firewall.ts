@@ -26,7 +26,7 @@ export async function findClosedNetworks(
 ): Promise<NodeCondition | undefined> {
   const filters = { label: [`${NODE_LABEL}=${nodeId}`] };
   const answer = await engine.call("GET", "/networks", { query: { filters } });
-  if (!listAt({ answer }, "answer").some(isClosed)) return undefined;
+  if (!listAt(answer).some(isClosed)) return undefined;
   const message =
     "the Docker Engine uses nftables now, and drops connections to published ports in the networks that it had before. Drain this node once";
   return { kind: "host", subject: "firewall", message };

@@ -1,11 +1,11 @@
 import { ExecutorError } from "../../errors.ts";
+import type { TaskNetwork } from "../../task-networks.ts";
 import type { EngineClient } from "../engine/client.ts";
-import { listContainers } from "../engine/containers.ts";
+import { ignoring, listContainers } from "../engine/containers.ts";
 import { EngineError, isRefusal } from "../engine/errors.ts";
 import { entriesAt, listAt, textAt } from "../engine/json.ts";
 import { NETWORK_LABEL, NODE_LABEL } from "../labels.ts";
 import { isClosed, OPEN_OPTIONS } from "./engine-firewall.ts";
-import type { TaskNetwork } from "./task-networks.ts";
 
 /** Name of a network in the Engine. It contains the id, because users may have local networks with the same name. */
 export function engineNetworkName(networkId: string): string {
@@ -13,25 +13,7 @@ export function engineNetworkName(networkId: string): string {
 }
 
 /** Creates the networks of tasks in the Engine, as normal bridge networks on existing bridges. */
-export interface EngineNetworks {
-  /** Creates missing networks and keeps them until the task calls `release`. @throws EngineError, ExecutorError. */
-  hold(taskId: string, networks: readonly TaskNetwork[]): Promise<void>;
-  /** Reverts `hold` and removes networks that no other task uses. */
-  release(taskId: string, networkNames: readonly string[]): Promise<void>;
-  /** Removes all networks of this node that are not held and have no container. @throws EngineError. */
-  removeUnused(): Promise<void>;
-}
-
-/** @param usesNftables Whether the Engine's firewall is nftables. */
-export function createEngineNetworks(
-  engine: EngineClient,
-  nodeId: string,
-  usesNftables: () => Promise<boolean>,
-): EngineNetworks {
-  return new Networks(engine, nodeId, usesNftables);
-}
-
-class Networks implements EngineNetworks {
+export class EngineNetworks {
   readonly #engine: EngineClient;
   readonly #nodeId: string;
   readonly #usesNftables: () => Promise<boolean>;
@@ -40,12 +22,14 @@ class Networks implements EngineNetworks {
   /** Changes run one by one, because Docker 20.10 creates a network twice if it gets two requests at the same time. */
   #last: Promise<void> = Promise.resolve();
 
+  /** @param usesNftables Whether the Engine's firewall is nftables. */
   constructor(engine: EngineClient, nodeId: string, usesNftables: () => Promise<boolean>) {
     this.#usesNftables = usesNftables;
     this.#engine = engine;
     this.#nodeId = nodeId;
   }
 
+  /** Creates missing networks and keeps them until the task calls `release`. @throws EngineError, ExecutorError. */
   hold(taskId: string, networks: readonly TaskNetwork[]): Promise<void> {
     for (const { networkId } of networks) {
       const name = engineNetworkName(networkId);
@@ -56,6 +40,7 @@ class Networks implements EngineNetworks {
     });
   }
 
+  /** Reverts `hold` and removes networks that no other task uses. */
   release(taskId: string, networkNames: readonly string[]): Promise<void> {
     const names = new Set(networkNames);
     for (const [name, holders] of this.#holders) {
@@ -67,12 +52,12 @@ class Networks implements EngineNetworks {
     });
   }
 
+  /** Removes all networks of this node that are not held and have no container. @throws EngineError. */
   removeUnused(): Promise<void> {
     const filters = { label: [`${NODE_LABEL}=${this.#nodeId}`] };
     return this.#inTurn(async () => {
       const answer = await this.#engine.call("GET", "/networks", { query: { filters } });
-      for (const network of listAt({ answer }, "answer"))
-        await this.#removeIfUnused(textAt(network, "Name"));
+      for (const network of listAt(answer)) await this.#removeIfUnused(textAt(network, "Name"));
     });
   }
 
@@ -84,7 +69,9 @@ class Networks implements EngineNetworks {
 
   async #provide(network: TaskNetwork): Promise<void> {
     const name = engineNetworkName(network.networkId);
-    const found = await this.#inspect(name);
+    const isMissing = (error: unknown): boolean =>
+      isRefusal(error, 404, /no such network|network not found/i);
+    const found = await this.#engine.call("GET", `/networks/${name}`).catch(ignoring(isMissing));
     const mustBeOpen = await this.#usesNftables();
     if (found !== undefined) {
       const addressing = listAt(found, "IPAM", "Config").find(
@@ -112,15 +99,6 @@ class Networks implements EngineNetworks {
         `another network of this host overlaps with subnet ${network.subnet}${network.ipv6 === undefined ? "" : ` or ${network.ipv6.subnet}`}: remove one of them`,
         { cause: error },
       );
-    }
-  }
-
-  async #inspect(name: string): Promise<unknown> {
-    try {
-      return await this.#engine.call("GET", `/networks/${name}`);
-    } catch (error) {
-      if (isRefusal(error, 404, /no such network|network not found/i)) return undefined;
-      throw error;
     }
   }
 

@@ -1,7 +1,7 @@
 import { lstat, realpath } from "node:fs/promises";
 import { posix } from "node:path";
 import type { Mount, Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../../errors.ts";
+import { unsupported } from "../../internal/failures.ts";
 import { SOCKET_LABEL } from "../labels.ts";
 
 /** Stack files name these, wherever the Engine of a node really listens. */
@@ -12,8 +12,7 @@ const USUAL_NAME = "docker.sock";
 export function wantsBareEngine({ spec, service }: Task): boolean {
   const value = spec.container.labels[SOCKET_LABEL] ?? service.labels[SOCKET_LABEL];
   if (value === undefined || value === "engine") return value === "engine";
-  throw new ExecutorError(
-    "spec-unsupported",
+  throw unsupported(
     `the label ${SOCKET_LABEL} must have the value engine, not ${JSON.stringify(value)}`,
   );
 }

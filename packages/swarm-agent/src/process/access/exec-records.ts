@@ -1,9 +1,8 @@
 import { mkdir, readFile, readdir, rm } from "node:fs/promises";
-import { constants } from "node:os";
 import { join } from "node:path";
+import { tryKill } from "../../internal/system.ts";
 import { type ProcessTable, READ_START_TIME } from "../identity.ts";
 import { EXEC_SWEEPS_MAX } from "../limits.ts";
-import { kill } from "../process-state.ts";
 import type { TaskFiles } from "../task-files.ts";
 
 /** Marks the programs of `docker exec` and `docker cp`, and all that they start. Its value is the task's folder. */
@@ -55,12 +54,4 @@ async function killMarked(variable: string): Promise<boolean> {
     tryKill(Number(name));
   }
   return isFound;
-}
-
-function tryKill(pid: number): void {
-  try {
-    kill(pid, constants.signals.SIGKILL);
-  } catch {
-    // It changed its user, e.g. with `sudo`. The task must end anyway.
-  }
 }

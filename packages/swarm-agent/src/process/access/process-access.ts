@@ -1,23 +1,16 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { ContainerSpec, Task, TaskAccess } from "@waggle/swarm-state";
-import type { AgentClock } from "../../clock.ts";
 import { textOf } from "../../internal/text.ts";
-import type { ProcessTable } from "../identity.ts";
 import type { Launch } from "../launch.ts";
-import type { TaskFiles } from "../task-files.ts";
 import { EXEC_VARIABLE, provideRecords } from "./exec-records.ts";
 import { execInProcess } from "./exec.ts";
+import type { ExecContext } from "./exec.ts";
 import type { TaskView } from "./task-view.ts";
 
-export interface ProcessAccessOptions {
-  readonly task: Task;
-  readonly files: TaskFiles;
-  readonly table: ProcessTable;
-  readonly clock: AgentClock;
+export interface ProcessAccessOptions extends Omit<ExecContext, "plan" | "assertRunning"> {
   /** Resolves the command of a spec, with the prefix that enters the running task. */
   readonly plan: (task: Task) => Promise<Launch>;
   readonly isRunning: () => Promise<boolean>;
-  readonly signal: AbortSignal;
 }
 
 /** Runs commands and copies files with the environment, user, namespaces and control groups of a process. */

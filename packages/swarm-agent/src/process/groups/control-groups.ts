@@ -1,10 +1,14 @@
 import { mkdir, readFile, readdir, rmdir, writeFile } from "node:fs/promises";
+import { constants } from "node:os";
 import { basename, dirname, join } from "node:path";
 import type { ResourceAmounts } from "@waggle/swarm-state";
+import { monotonicMs } from "../../clock.ts";
 import type { AgentClock } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import { delay } from "../../internal/delay.ts";
-import { systemCodeOf, textOf } from "../../internal/text.ts";
+import { failAs } from "../../internal/failures.ts";
+import { kill } from "../../internal/system.ts";
+import { systemCodeOf } from "../../internal/text.ts";
 import { KILLED_POLL_MS, KILL_TIMEOUT_MS } from "../limits.ts";
 import { findHierarchies } from "./hierarchies.ts";
 import type { Hierarchy, HierarchySources, LimitedResource } from "./hierarchies.ts";
@@ -48,15 +52,12 @@ export function createControlGroups(sources?: HierarchySources): ControlGroups {
       return (await needed(limits)).map(({ parent }) => join(parent, TASKS_GROUP, taskId));
     },
     create: async (taskId, limits) => {
-      try {
-        for (const hierarchy of await needed(limits)) await createGroup(hierarchy, taskId, limits);
-      } catch (cause) {
-        throw new ExecutorError(
-          "start-failed",
-          `starting container failed: could not limit its resources: ${textOf(cause)}`,
-          { cause },
-        );
-      }
+      const failed = failAs(
+        "start-failed",
+        "starting container failed: could not limit its resources",
+      );
+      for (const hierarchy of await needed(limits))
+        await createGroup(hierarchy, taskId, limits).catch(failed);
     },
   };
 }
@@ -114,10 +115,10 @@ export async function ranOutOfMemory(groups: readonly string[]): Promise<boolean
 /** Kills what still runs in the groups, and deletes them. Idempotent. @throws ExecutorError `temporary`. */
 export async function removeGroups(groups: readonly string[], clock: AgentClock): Promise<void> {
   const { signal } = new AbortController();
-  const untilMs = clock.now() + KILL_TIMEOUT_MS;
+  const untilMs = monotonicMs(clock) + KILL_TIMEOUT_MS;
   for (const group of groups) {
     while (!(await removeGroup(group))) {
-      if (clock.now() >= untilMs) {
+      if (monotonicMs(clock) >= untilMs) {
         throw new ExecutorError("temporary", `processes in ${group} did not end after SIGKILL`);
       }
       await delay(clock, KILLED_POLL_MS, signal);
@@ -143,15 +144,7 @@ async function removeGroup(group: string): Promise<boolean> {
   const pids = await readFile(join(group, "cgroup.procs"), "utf8").catch(() => "");
   for (const pid of pids.split("\n").map(Number)) {
     // 0 is a process that this node cannot see.
-    if (pid > 1) kill(pid);
+    if (pid > 1) kill(pid, constants.signals.SIGKILL);
   }
   return false;
-}
-
-function kill(pid: number): void {
-  try {
-    process.kill(pid, "SIGKILL");
-  } catch (error) {
-    if (systemCodeOf(error) !== "ESRCH") throw error;
-  }
 }

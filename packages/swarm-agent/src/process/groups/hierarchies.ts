@@ -1,6 +1,7 @@
 import { constants } from "node:fs";
-import { access, readFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
+import { isAccessible } from "../../internal/system.ts";
 
 /** What control groups can limit. */
 export type LimitedResource = "memory" | "cpu" | "pids";
@@ -77,7 +78,7 @@ async function findUnified(root: string, own: string): Promise<Hierarchy | undef
   for (let parent = own; ; parent = dirname(parent)) {
     const delegated = await asUnified(join(parent, DELEGATED_UNIT));
     if (delegated !== undefined) return { ...delegated, isDelegated: true };
-    const isMachineRoot = parent === root && !(await exists(join(parent, "cgroup.type")));
+    const isMachineRoot = parent === root && !(await isAccessible(join(parent, "cgroup.type")));
     const isFree = isMachineRoot || (await readText(join(parent, "cgroup.procs"))).trim() === "";
     const found = isFree ? await asUnified(parent) : undefined;
     if (found !== undefined) return found;
@@ -120,17 +121,6 @@ function readText(path: string): Promise<string> {
   return readFile(path, "utf8").catch(() => "");
 }
 
-function exists(path: string): Promise<boolean> {
-  return isAccessible(path, constants.F_OK);
-}
-
 function isWritable(path: string): Promise<boolean> {
   return isAccessible(path, constants.W_OK);
-}
-
-function isAccessible(path: string, mode: number): Promise<boolean> {
-  return access(path, mode).then(
-    () => true,
-    () => false,
-  );
 }

@@ -1,6 +1,7 @@
 import type { HealthCheck } from "@waggle/swarm-state";
 import type { AgentClock } from "../../clock.ts";
 import { delay } from "../../internal/delay.ts";
+import { forwardAbort } from "../../internal/forward-abort.ts";
 
 /** What a run of the check returned. */
 export interface ProbeResult {
@@ -10,16 +11,6 @@ export interface ProbeResult {
 
 /** Runs the check once. Must end soon after `signal` is aborted, and never reject. */
 export type Probe = (signal: AbortSignal) => Promise<ProbeResult>;
-
-/** Repeats the health check of a task, with the rules of Docker. */
-export interface HealthMonitor {
-  /** `starting` until the first success. */
-  readonly status: "starting" | "healthy" | "unhealthy";
-  /** The output of the last failed run. */
-  readonly output: string;
-  /** Stops a running check. */
-  close(): void;
-}
 
 /** The same as in Docker. */
 const DEFAULTS = {
@@ -43,14 +34,11 @@ export function hasHealthCheck(check: HealthCheck | undefined): check is HealthC
   return kind !== "NONE";
 }
 
-export function startHealthMonitor(options: HealthMonitorOptions): HealthMonitor {
-  const monitor = new Monitor(options);
-  void monitor.run();
-  return monitor;
-}
-
-class Monitor implements HealthMonitor {
-  status: HealthMonitor["status"] = "starting";
+/** Repeats the health check of a task, with the rules of Docker. */
+export class HealthMonitor {
+  /** `starting` until the first success. */
+  status: "starting" | "healthy" | "unhealthy" = "starting";
+  /** The output of the last failed run. */
   output = "";
   readonly #options: HealthMonitorOptions;
   readonly #closed = new AbortController();
@@ -58,10 +46,11 @@ class Monitor implements HealthMonitor {
 
   constructor(options: HealthMonitorOptions) {
     this.#options = options;
+    void this.#run();
   }
 
-  async run(): Promise<void> {
-    const { check, clock, probe } = this.#options;
+  async #run(): Promise<void> {
+    const { check, clock } = this.#options;
     const { signal } = this.#closed;
     let hasStartEnded = check.startPeriodMs === 0;
     const startPeriod = clock.setTimer(check.startPeriodMs, () => {
@@ -76,30 +65,30 @@ class Monitor implements HealthMonitor {
       await delay(clock, intervalMs, signal);
       if (isClosed()) break;
       const isForgiven = isInStartPeriod();
-      const result = await this.#probe(probe);
+      const result = await this.#probe();
       if (!isClosed()) this.#count(result, isForgiven);
     }
     startPeriod.cancel();
   }
 
+  /** Stops a running check. */
   close(): void {
     this.#closed.abort();
   }
 
-  async #probe(probe: Probe): Promise<ProbeResult> {
-    const { check, clock } = this.#options;
+  async #probe(): Promise<ProbeResult> {
+    const { check, clock, probe } = this.#options;
     const timeoutMs = check.timeoutMs || DEFAULTS.timeoutMs;
     const over = new AbortController();
-    const end = (): void => over.abort();
-    const timer = clock.setTimer(timeoutMs, end);
-    this.#closed.signal.addEventListener("abort", end, { once: true });
+    const timer = clock.setTimer(timeoutMs, () => over.abort());
+    const release = forwardAbort(this.#closed.signal, over);
     try {
       const result = await probe(over.signal);
       if (!over.signal.aborted) return result;
       return { isHealthy: false, output: `the check took longer than ${timeoutMs / 1000} s` };
     } finally {
       timer.cancel();
-      this.#closed.signal.removeEventListener("abort", end);
+      release();
     }
   }
 

@@ -1,10 +1,10 @@
 import type { Task } from "@waggle/swarm-state";
 import type { AgentClock } from "../../clock.ts";
-import { ExecutorError } from "../../errors.ts";
+import type { ExecutorError } from "../../errors.ts";
+import { unhealthy } from "../../internal/failures.ts";
 import { textOf } from "../../internal/text.ts";
 import type { Launch } from "../launch.ts";
-import { hasHealthCheck, startHealthMonitor } from "./health-monitor.ts";
-import type { HealthMonitor } from "./health-monitor.ts";
+import { hasHealthCheck, HealthMonitor } from "./health-monitor.ts";
 import { probeArguments, runProbe } from "./run-probe.ts";
 
 /** The health of one task. Without a health check, it is always healthy. */
@@ -43,15 +43,9 @@ export function createProcessHealth(options: ProcessHealthOptions): ProcessHealt
       return hasHealthCheck(check) ? (monitor?.status ?? "starting") : "healthy";
     },
     start: (onChange) => {
-      if (hasHealthCheck(check)) monitor ??= startHealthMonitor({ check, probe, clock, onChange });
+      if (hasHealthCheck(check)) monitor ??= new HealthMonitor({ check, probe, clock, onChange });
     },
     stop: () => monitor?.close(),
-    error: () => {
-      const output = monitor?.output ?? "";
-      return new ExecutorError(
-        "unhealthy",
-        `unhealthy container${output === "" ? "" : `: ${output}`}`,
-      );
-    },
+    error: () => unhealthy(monitor?.output ?? ""),
   };
 }

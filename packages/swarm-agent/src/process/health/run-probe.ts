@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { tryKill } from "../../internal/system.ts";
 import { textOf } from "../../internal/text.ts";
-import { HEALTH_OUTPUT_CHARS_MAX } from "../limits.ts";
+import { HEALTH_OUTPUT_CHARS_MAX } from "../../limits.ts";
 import type { ProbeResult } from "./health-monitor.ts";
 
 /** A command that checks a task, with the environment of the task. */
@@ -28,10 +28,11 @@ export function runProbe(command: ProbeCommand, signal: AbortSignal): Promise<Pr
     });
     child.on("error", (error) => resolve({ isHealthy: false, output: textOf(error) }));
     // The error follows. Without free file descriptors, the child has no streams.
-    if (child.pid === undefined) return;
+    const { pid } = child;
+    if (pid === undefined) return;
     let output = "";
     const stop = (): void => {
-      killGroup(child);
+      tryKill(-pid);
       child.stdout.destroy();
       child.stderr.destroy();
     };
@@ -47,16 +48,7 @@ export function runProbe(command: ProbeCommand, signal: AbortSignal): Promise<Pr
     signal.addEventListener("abort", stop, { once: true });
     if (signal.aborted) stop();
     // A process that the check left in the background would keep its output open.
-    child.once("exit", () => killGroup(child));
+    child.once("exit", () => tryKill(-pid));
     child.once("close", (code) => end(code === 0, output));
   });
-}
-
-function killGroup({ pid }: ChildProcess): void {
-  if (pid === undefined) return;
-  try {
-    process.kill(-pid, "SIGKILL");
-  } catch {
-    // The group has ended, or has only processes of another user. This runs in listeners, which must not throw.
-  }
 }

@@ -1,33 +1,22 @@
+import { integer, record } from "@waggle/swarm-state/schema";
+
 /** The position in the raw output, and the size of the log at that position. */
 export interface CollectorState {
   readonly offsets: { readonly stdout: number; readonly stderr: number };
   readonly logBytes: number;
 }
 
-export const initialCollectorState: CollectorState = {
-  offsets: { stdout: 0, stderr: 0 },
-  logBytes: 0,
-};
+const size = integer(0);
+const schema = record<CollectorState>({
+  offsets: record({ stdout: size, stderr: size }),
+  logBytes: size,
+});
 
-/** Parses a saved state. `undefined` if it is malformed. */
-export function parseCollectorState(text: string): CollectorState | undefined {
-  let value: unknown;
+/** Parses a saved state. If it is malformed, returns the initial one. */
+export function parseCollectorState(text: string): CollectorState {
   try {
-    value = JSON.parse(text);
+    return schema.read(JSON.parse(text), "");
   } catch {
-    return undefined;
+    return { offsets: { stdout: 0, stderr: 0 }, logBytes: 0 };
   }
-  if (!isRecord(value) || !isRecord(value["offsets"])) return undefined;
-  const { stdout, stderr } = value["offsets"];
-  const { logBytes } = value;
-  if (!isSize(stdout) || !isSize(stderr) || !isSize(logBytes)) return undefined;
-  return { offsets: { stdout, stderr }, logBytes };
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null;
-}
-
-function isSize(value: unknown): value is number {
-  return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 }

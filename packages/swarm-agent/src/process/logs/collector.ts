@@ -4,7 +4,7 @@ import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import type { AgentClock } from "../../clock.ts";
 import type { LogLine } from "../../executor.ts";
-import { systemCodeOf } from "../../internal/text.ts";
+import { ignoreMissing } from "../../internal/system.ts";
 import { logTurns } from "../../internal/turns.ts";
 import { LOG_LINE_BYTES_MAX } from "../../limits.ts";
 import {
@@ -15,7 +15,7 @@ import {
   RAW_BYTES_MAX,
   RAW_TRUNCATE_BYTES,
 } from "../limits.ts";
-import { initialCollectorState, parseCollectorState } from "./collector-state.ts";
+import { parseCollectorState } from "./collector-state.ts";
 import type { CollectorState } from "./collector-state.ts";
 import { encodeLogRecord } from "./record.ts";
 import { splitLines } from "./split-lines.ts";
@@ -56,6 +56,8 @@ export interface LastLines {
   readonly lines: readonly LogLine[];
 }
 
+const streams = ["stdout", "stderr"] as const;
+
 /**
  * Copies a task's raw output into its log. Each line gets the time at which it was read. The position in the raw output
  * is saved with the size of the log, so that a restart neither loses nor duplicates lines.
@@ -63,40 +65,14 @@ export interface LastLines {
  * Raw output that was copied is truncated from time to time. Output that the task writes between two consecutive system
  * calls, the size check and the truncation, is lost. This is the cost of output that works without the agent.
  */
-export interface LogCollector {
-  /**
-   * Copies new lines, up to a limit. Returns whether there are more. `final`: the task has ended, so copy everything,
-   * including a last line without a line break.
-   */
-  collect(options?: { readonly final?: boolean }): Promise<boolean>;
-  /** Opens the log files. The caller must close them. */
-  openFiles(): Promise<LogFiles>;
-  /** Increases with each rotation. */
-  generation(): number;
-  /** Saves followers from reading the file. Only available while there are listeners. */
-  lastLines(): LastLines | undefined;
-  /** Calls `listener` after new lines were written, and on `poke`. Returns an unsubscribe function. */
-  subscribe(listener: () => void): () => void;
-  /** Calls all listeners. */
-  poke(): void;
-  /** Waits for running work. Later calls of `collect` do nothing. */
-  close(): Promise<void>;
-}
-
-export function createLogCollector(options: CollectorOptions): LogCollector {
-  return new Collector(options);
-}
-
-const streams = ["stdout", "stderr"] as const;
-
-class Collector implements LogCollector {
+export class LogCollector {
   readonly #options: CollectorOptions;
   readonly #limits: CollectorLimits;
   readonly #listeners = new Set<() => void>();
   #state: CollectorState | undefined;
   #generation = 0;
   #lastLines: LastLines | undefined;
-  #work: Promise<void> = Promise.resolve();
+  #work: Promise<unknown> = Promise.resolve();
   #closed = false;
 
   constructor(options: CollectorOptions) {
@@ -111,6 +87,10 @@ class Collector implements LogCollector {
     };
   }
 
+  /**
+   * Copies new lines, up to a limit. Returns whether there are more. `final`: the task has ended, so copy everything,
+   * including a last line without a line break.
+   */
   collect({ final = false }: { readonly final?: boolean } = {}): Promise<boolean> {
     return this.#exclusively(async () => {
       let budget = final ? Infinity : this.#limits.linesPerLookMax;
@@ -125,10 +105,12 @@ class Collector implements LogCollector {
     });
   }
 
+  /** Calls all listeners. */
   poke(): void {
     for (const listener of [...this.#listeners]) listener();
   }
 
+  /** Opens the log files. The caller must close them. */
   openFiles(): Promise<LogFiles> {
     return this.#exclusively(async () => ({
       generation: this.#generation,
@@ -138,14 +120,17 @@ class Collector implements LogCollector {
     }));
   }
 
+  /** Increases with each rotation. */
   generation(): number {
     return this.#generation;
   }
 
+  /** Saves followers from reading the file. Only available while there are listeners. */
   lastLines(): LastLines | undefined {
     return this.#lastLines;
   }
 
+  /** Calls `listener` after new lines were written, and on `poke`. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => {
@@ -154,6 +139,7 @@ class Collector implements LogCollector {
     };
   }
 
+  /** Waits for running work. Later calls of `collect` do nothing. */
   close(): Promise<void> {
     this.#closed = true;
     return this.#exclusively(() => Promise.resolve());
@@ -169,10 +155,7 @@ class Collector implements LogCollector {
 
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#work.then(work);
-    this.#work = done.then(
-      () => undefined,
-      () => undefined,
-    );
+    this.#work = done.catch(() => undefined);
     return done;
   }
 
@@ -188,10 +171,8 @@ class Collector implements LogCollector {
       offsets = { ...offsets, [stream]: read.offset };
     }
     if (lines.length === 0) {
-      if (offsets.stdout === state.offsets.stdout && offsets.stderr === state.offsets.stderr) {
-        return 0;
-      }
-      await this.#save({ ...state, offsets });
+      const hasMoved = streams.some((stream) => offsets[stream] !== state.offsets[stream]);
+      if (hasMoved) await this.#save({ ...state, offsets });
       return 0;
     }
     const logBytes = await this.#append(state, lines);
@@ -294,7 +275,7 @@ class Collector implements LogCollector {
     const text = await readFile(join(this.#options.directory, "state.json"), "utf8").catch(
       () => "",
     );
-    const state = parseCollectorState(text) ?? initialCollectorState;
+    const state = parseCollectorState(text);
     const size = (await stat(this.#currentPath).catch(() => undefined))?.size ?? 0;
     // Lines that were written but not saved in the state will be read again.
     if (size > state.logBytes) await truncate(this.#currentPath, state.logBytes);
@@ -303,13 +284,8 @@ class Collector implements LogCollector {
   }
 }
 
-async function openIfThere(path: string, flags = "r"): Promise<FileHandle | undefined> {
-  try {
-    return await open(path, flags);
-  } catch (error) {
-    if (systemCodeOf(error) === "ENOENT") return undefined;
-    throw error;
-  }
+function openIfThere(path: string, flags = "r"): Promise<FileHandle | undefined> {
+  return open(path, flags).catch(ignoreMissing);
 }
 
 function droppedText(bytes: number): Uint8Array {

@@ -1,5 +1,6 @@
 import { ExecutorError } from "../../errors.ts";
 import type { LogLine, LogOptions } from "../../executor.ts";
+import { withResolvers } from "../../internal/with-resolvers.ts";
 import type { LogCollector } from "./collector.ts";
 import { RecordReader } from "./record-reader.ts";
 import type { RecordFilter } from "./record-reader.ts";
@@ -62,11 +63,15 @@ async function* followLog(
   isWanted: RecordFilter,
 ): AsyncGenerator<LogLine> {
   const { signal, untilMs = Infinity } = options;
-  const changes = new Changes(collector, signal);
+  let changed = withResolvers<undefined>();
+  const wake = (): void => changed.resolve(undefined);
+  const unsubscribe = collector.subscribe(wake);
+  signal.addEventListener("abort", wake, { once: true });
   try {
     while (!signal.aborted) {
       const isOver = ended();
-      const { count } = changes;
+      // Before the read, so that a change during it is not missed.
+      changed = withResolvers();
       const lines = await follower.next();
       for (const line of lines ?? []) {
         if (line.timestampMs >= untilMs) return;
@@ -74,10 +79,11 @@ async function* followLog(
       }
       if (lines !== undefined) continue;
       if (isOver) return;
-      await changes.after(count);
+      await changed.promise;
     }
   } finally {
-    changes.close();
+    unsubscribe();
+    signal.removeEventListener("abort", wake);
   }
 }
 
@@ -130,36 +136,4 @@ function filterOf(options: LogOptions): RecordFilter {
   const { sinceMs = -Infinity, untilMs = Infinity } = options;
   return ({ stream, timestampMs }) =>
     options[stream] && timestampMs >= sinceMs && timestampMs < untilMs;
-}
-
-/** Counts the changes of a log. The abort of the signal counts too. */
-class Changes {
-  count = 0;
-  readonly #signal: AbortSignal;
-  readonly #unsubscribe: () => void;
-  #wake: () => void = () => undefined;
-
-  constructor(collector: LogCollector, signal: AbortSignal) {
-    this.#signal = signal;
-    this.#unsubscribe = collector.subscribe(this.#add);
-    signal.addEventListener("abort", this.#add, { once: true });
-  }
-
-  /** Resolves when `count` is greater than the given one. */
-  async after(count: number): Promise<void> {
-    if (this.count > count) return;
-    await new Promise<void>((resolve) => {
-      this.#wake = resolve;
-    });
-  }
-
-  close(): void {
-    this.#unsubscribe();
-    this.#signal.removeEventListener("abort", this.#add);
-  }
-
-  readonly #add = (): void => {
-    this.count += 1;
-    this.#wake();
-  };
 }

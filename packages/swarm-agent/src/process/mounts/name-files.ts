@@ -1,16 +1,13 @@
 import { isIP } from "node:net";
 import type { ContainerSpec } from "@waggle/swarm-state";
-import { ExecutorError } from "../../errors.ts";
+import { unsupported } from "../../internal/failures.ts";
 
 /** The task's `/etc/hosts`. Its own lines come first, so that they win. @throws ExecutorError `spec-unsupported`. */
 export function hostsFile(lines: readonly string[], ofNode: string): string {
   const own = lines.map((line) => {
     const words = line.trim().split(/\s+/);
     if (isIP(words[0] ?? "") !== 0 && words.length > 1) return `${words.join(" ")}\n`;
-    throw new ExecutorError(
-      "spec-unsupported",
-      `invalid host "${line}": a process needs an IP address and a name`,
-    );
+    throw unsupported(`invalid host "${line}": a process needs an IP address and a name`);
   });
   return own.join("") + ofNode;
 }

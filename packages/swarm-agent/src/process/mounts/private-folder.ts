@@ -1,13 +1,12 @@
 import { createHash } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { ExecutorError } from "../../errors.ts";
 import type { StepOptions } from "../../executor.ts";
 import { referencedFiles } from "../../files/file-references.ts";
 import { createMemoryFolder, isOwnFolder, memoryFolders } from "../../files/memory-folder.ts";
 import { readContent } from "../../files/read-content.ts";
 import { writeOwned } from "../../files/write-owned.ts";
-import { textOf } from "../../internal/text.ts";
+import { failAs } from "../../internal/failures.ts";
 import type { TaskFiles } from "../task-files.ts";
 import type { ProcessMountsOptions } from "./process-mounts.ts";
 
@@ -33,10 +32,9 @@ export async function fillPrivateFolder(
   for (const file of referencedFiles(task.spec.container)) {
     const content = await readContent({ ...file, task, node }, { ...step, contents });
     const path = join(folder, file.target);
-    await mkdir(dirname(path), { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
-      const message = `could not create the folder of ${file.target}: ${textOf(cause)}`;
-      throw new ExecutorError("start-failed", message, { cause });
-    });
+    await mkdir(dirname(path), { recursive: true, mode: 0o700 }).catch(
+      failAs("start-failed", `could not create the folder of ${file.target}`),
+    );
     await writeOwned(path, content, file.owner);
   }
 }

@@ -1,6 +1,5 @@
-import { execFile } from "node:child_process";
-import { access } from "node:fs/promises";
 import { join } from "node:path";
+import { isAccessible, runProgram } from "../../internal/system.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
 import { DEVICE_GROUP, addressCommands, cableCommands } from "./commands.ts";
 
@@ -31,7 +30,7 @@ export async function createNamespace(
 
 /** Deletes the task's namespace and its devices, if they exist. */
 export async function removeNamespace(taskId: string): Promise<void> {
-  if (!(await hasNamespace(taskId))) return;
+  if (!(await isAccessible(namespaceFile(taskId)))) return;
   const name = nameOf(taskId);
   // A process that left the task's process group may keep the namespace alive. Without devices it has no address any
   // more. This command fails if there are no devices.
@@ -40,7 +39,7 @@ export async function removeNamespace(taskId: string): Promise<void> {
     await ip(["netns", "delete", name]);
   } catch (error) {
     // Another call may have deleted it already.
-    if (await hasNamespace(taskId)) throw error;
+    if (await isAccessible(namespaceFile(taskId))) throw error;
   }
 }
 
@@ -48,20 +47,6 @@ function nameOf(taskId: string): string {
   return `waggle-${taskId}`;
 }
 
-function hasNamespace(taskId: string): Promise<boolean> {
-  return access(namespaceFile(taskId)).then(
-    () => true,
-    () => false,
-  );
-}
-
-function ip(args: readonly string[], input = ""): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = execFile("ip", [...args], (error, _output, errors) => {
-      if (error === null) resolve();
-      else reject(new Error(`ip: ${errors.trim() || error.message}`, { cause: error }));
-    });
-    // Ignore the broken pipe if `ip` ends early: its own error is reported above.
-    child.stdin?.on("error", () => undefined).end(input);
-  });
+function ip(args: readonly string[], input = ""): Promise<string> {
+  return runProgram("ip", args, { input });
 }

@@ -1,13 +1,13 @@
 import { writeFile } from "node:fs/promises";
 import type { Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../../errors.ts";
 import type { StepOptions } from "../../executor.ts";
+import { failAs } from "../../internal/failures.ts";
 import { RESOLVER_FILE, readResolverOfNode } from "../../internal/resolver-file.ts";
 import { textOf } from "../../internal/text.ts";
 import type { TaskNetworks } from "../../task-networks.ts";
 import type { TaskRelay } from "../../task-relay.ts";
 import { resolveCommand, startFailed } from "../command.ts";
-import { inOrder, withoutRelay } from "../../internal/task-networks.ts";
+import { inOrder, withoutOverlay, withoutRelay } from "../../internal/task-networks.ts";
 import { resolverFile } from "./commands.ts";
 import { createNamespace, namespaceFile, removeNamespace } from "./namespace.ts";
 import { storeVariables } from "./task-variables.ts";
@@ -136,20 +136,14 @@ class NamespaceNetwork implements ProcessNetwork {
   }
 
   async remove(): Promise<void> {
-    try {
-      await removeNamespace(this.#options.task.id);
-    } catch (cause) {
-      const message = `could not remove the task's network: ${textOf(cause)}`;
-      throw new ExecutorError("temporary", message, { cause });
-    }
+    await removeNamespace(this.#options.task.id).catch(
+      failAs("temporary", "could not remove the task's network"),
+    );
   }
 
   #networks(): TaskNetworks {
     const { networks } = this.#options;
     if (networks !== undefined) return networks;
-    throw new ExecutorError(
-      "platform-unsupported",
-      "this node does not support overlay networks: the task needs another node",
-    );
+    throw withoutOverlay();
   }
 }

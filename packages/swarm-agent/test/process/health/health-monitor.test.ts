@@ -1,7 +1,6 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { HealthCheck } from "@waggle/swarm-state";
-import { hasHealthCheck, startHealthMonitor } from "../../../src/process/health/health-monitor.ts";
-import type { HealthMonitor } from "../../../src/process/health/health-monitor.ts";
+import { hasHealthCheck, HealthMonitor } from "../../../src/process/health/health-monitor.ts";
 import { createManualClock } from "../../support/clock.ts";
 import type { ManualClock } from "../../support/clock.ts";
 
@@ -26,7 +25,7 @@ function setup(changes: Partial<HealthCheck> = {}): {
   const seen: string[] = [];
   let result = "ill";
   let runs = 0;
-  const monitor = startHealthMonitor({
+  const monitor = new HealthMonitor({
     check: { ...check, ...changes },
     clock,
     probe: async (signal) => {

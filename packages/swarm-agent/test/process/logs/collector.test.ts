@@ -2,8 +2,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { appendFile, mkdir, readFile, rm, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogLine, LogOptions } from "../../../src/executor.ts";
-import { createLogCollector } from "../../../src/process/logs/collector.ts";
-import type { CollectorLimits, LogCollector } from "../../../src/process/logs/collector.ts";
+import { LogCollector } from "../../../src/process/logs/collector.ts";
+import type { CollectorLimits } from "../../../src/process/logs/collector.ts";
 import { readLog } from "../../../src/process/logs/read-log.ts";
 import { createManualClock } from "../../support/clock.ts";
 import type { ManualClock } from "../../support/clock.ts";
@@ -22,7 +22,7 @@ async function setup(limits: Partial<CollectorLimits> = {}, folder?: string): Pr
   const root = folder ?? (await testFolder());
   await mkdir(join(root, "log"), { recursive: true });
   const clock = createManualClock();
-  const collector = createLogCollector({
+  const collector = new LogCollector({
     directory: join(root, "log"),
     stdout: join(root, "stdout"),
     stderr: join(root, "stderr"),

@@ -1,1 +1,0 @@
-export type { TaskNetwork, TaskNetworks } from "../../task-networks.ts";

@@ -1,0 +1,57 @@
+import { execFile } from "node:child_process";
+import { access, readFile } from "node:fs/promises";
+import { constants } from "node:os";
+import { systemCodeOf } from "./text.ts";
+
+/** For `.catch`: the result is `undefined` if the file does not exist. Throws all other errors again. */
+export function ignoreMissing(error: unknown): undefined {
+  // Files in /proc also fail with ESRCH when their process has just ended.
+  if (systemCodeOf(error) !== "ENOENT" && systemCodeOf(error) !== "ESRCH") throw error;
+}
+
+/** Reads a file of a process in `/proc`. Empty if there is no such process. */
+export async function readProc(pid: number, name: string): Promise<string> {
+  return (await readFile(`/proc/${pid}/${name}`, "utf8").catch(ignoreMissing)) ?? "";
+}
+
+/** Without `mode`: whether the path exists. */
+export function isAccessible(path: string, mode?: number): Promise<boolean> {
+  return access(path, mode).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Does nothing if there is no such process. A negative pid means a process group. */
+export function kill(pid: number, signal: number): void {
+  try {
+    process.kill(pid, signal);
+  } catch (error) {
+    if (systemCodeOf(error) !== "ESRCH") throw error;
+  }
+}
+
+/** Sends SIGKILL. Never throws, so listeners can call it. */
+export function tryKill(pid: number): void {
+  try {
+    process.kill(pid, constants.signals.SIGKILL);
+  } catch {
+    // It has ended, or has changed its user, e.g. with `sudo`. The task must end anyway.
+  }
+}
+
+/** Resolves to the output of a program. @throws an error with its name and what it has reported. */
+export function runProgram(
+  program: string,
+  args: readonly string[],
+  { input = "", timeoutMs }: { readonly input?: string; readonly timeoutMs?: number } = {},
+): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const child = execFile(program, args, { timeout: timeoutMs }, (error, output, errors) => {
+      if (error === null) resolve(output);
+      else reject(new Error(`${program}: ${errors.trim() || error.message}`, { cause: error }));
+    });
+    // Ignore the broken pipe if the program ends early: its own error is reported above.
+    child.stdin?.on("error", () => undefined).end(input);
+  });
+}
