@@ -43,7 +43,6 @@ export async function joinFleetNode(
     now: Date.now,
     remotes: [manager],
     dial: dialer.dial,
-    parseAddress,
     request: {
       availability: "active",
       hostname,

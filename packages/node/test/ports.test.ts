@@ -14,12 +14,11 @@ import type {
   RaftPort,
   SessionChannel,
 } from "@waggle/swarm-manager";
-import type { ManagerPeer, Proposer, SwarmStore } from "@waggle/swarm-state";
+import type { LogLine, ManagerPeer, Proposer, SwarmStore } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { describe, expect, it } from "vitest";
 import type { Clock } from "../src/base/clock.ts";
 import type { GossipNetwork } from "../src/peer/gossip/gossip-network.ts";
-import type { StreamedLine } from "../src/protocols/logs/messages.ts";
 import { createStoreStateMachine } from "../src/roles/raft/state-machine.ts";
 import type { ClosableManagerChannels } from "../src/peer/rpc/manager-channels.ts";
 import { systemClock } from "../src/system/clock.ts";
@@ -44,8 +43,8 @@ export interface Fitting {
   readonly agentSession: Fits<SessionConnection, Connection>;
   readonly dispatcherSession: Fits<SessionChannel, Connection>;
   readonly logLine: Fits<EngineLogLine, AgentLogLine>;
-  readonly streamedLine: Fits<StreamedLine, AgentLogLine>;
-  readonly engineLine: Fits<EngineLogLine, StreamedLine>;
+  readonly streamedLine: Fits<LogLine, AgentLogLine>;
+  readonly engineLine: Fits<EngineLogLine, LogLine>;
   readonly agentLogs: Fits<ReturnType<LogsPort["taskLogs"]>, ReturnType<Agent["taskLogs"]>>;
   readonly gossipState: Fits<GossipState, Member["state"]>;
   readonly gossip: Fits<NodeMonitorOptions["gossip"], GossipNetwork>;

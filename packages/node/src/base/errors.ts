@@ -51,8 +51,3 @@ export function codeOf(error: unknown): string {
   }
   return "internal";
 }
-
-/** Whether the other node did not answer in time. It may still have executed the request. */
-export function isNodeTimeout(error: unknown): boolean {
-  return error instanceof NodeError && error.code === "timeout";
-}

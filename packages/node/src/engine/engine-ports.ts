@@ -11,8 +11,6 @@ import type { NodeState } from "../membership/node-state.ts";
 import { engineSocketOf, type NodeContext } from "../base/context.ts";
 import { createSwarmPort } from "./swarm-port.ts";
 
-const ENDED = taskStateRank("complete");
-
 /** Connects the Engine API to this node. */
 export function createEnginePorts(context: NodeContext, state: NodeState): EnginePorts {
   const manager = () => (state.member?.isDemoted() === true ? undefined : state.member?.manager);
@@ -68,10 +66,8 @@ function taskLogs(
   if (!options.follow) return openTaskLogs(state, task, options);
   let isResumed = false;
   const view = () => state.member?.manager?.store.view();
-  const rank = (): number => {
-    const current = view()?.get("task", task.id);
-    return current === undefined ? ENDED : taskStateRank(current.status.state);
-  };
+  // A task that was removed counts as ended.
+  const status = () => view()?.get("task", task.id)?.status ?? ({ state: "remove" } as const);
   return followResumed({
     clock,
     open: (sinceMs) => {
@@ -80,8 +76,8 @@ function taskLogs(
       isResumed = true;
       return log;
     },
-    isNew: () => rank() <= taskStateRank("assigned"),
-    hasEnded: () => rank() >= ENDED,
+    isNew: () => taskStateRank(status().state) <= taskStateRank("assigned"),
+    hasEnded: () => hasEnded({ status: status() }),
     isAway: () => {
       const { desiredState, mayStay = false } = view()?.get("task", task.id) ?? {};
       const isDown = view()?.get("node", task.nodeId)?.status.state === "down";
@@ -112,8 +108,8 @@ function openTaskLogs(
       stdout: options.stdout,
       stderr: options.stderr,
       follow: options.follow,
-      ...(options.tail === undefined ? {} : { tail: options.tail }),
-      ...(options.sinceMs === undefined ? {} : { sinceMs: options.sinceMs }),
+      tail: options.tail,
+      sinceMs: options.sinceMs,
     },
     options,
   );

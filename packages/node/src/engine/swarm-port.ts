@@ -184,12 +184,8 @@ async function recover(
   await assertQuorumLost(survivor, {
     isMoving: addresses.advertiseAddress !== identity.advertiseAddress,
   });
-  const { log, ...plan } = planRecovery(survivor);
   return {
-    ...plan,
-    nodeId: identity.nodeId,
-    lastEntry: { term: log.term, index: log.index },
-    unconfirmedEntries: log.unconfirmed,
+    ...planRecovery(survivor),
     backup: request.dryRun ? "" : await recoverSwarm(context, state, { survivor, addresses }),
   };
 }

@@ -5,7 +5,7 @@ import { NodeError } from "../base/errors.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { createLogKey, type Identity } from "../base/identity/identity.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
-import { chooseAddresses, memberAddresses } from "../peer/network/member-addresses.ts";
+import { chooseNewAddresses, memberAddresses } from "../peer/network/member-addresses.ts";
 import type { MemberOptions, NodeContext } from "../base/context.ts";
 import { deleteMemberData, undoOnFailure } from "../roles/member-files.ts";
 import { type Member, startMember } from "./member.ts";
@@ -17,15 +17,10 @@ export async function initSwarm(
 ): Promise<Member> {
   const { dataDirectory, platform } = context;
   const { disk, random } = platform;
-  const { newCluster = {} } = options;
+  const { availability, newCluster = {} } = options;
   const { validateNewCluster } = await platform.load(import("@waggle/swarm-manager"));
   validateNewCluster(newCluster);
-  const { availability, listenAddress, dataPathAddress } = options;
-  const advertiseAddress = options.advertiseAddress || (context.advertiseAddress ?? "");
-  const { listen, advertise } = await chooseAddresses(
-    { started: context.listenAddress, listenAddress, advertiseAddress, dataPathAddress },
-    platform.network,
-  );
+  const { listen, advertise } = await chooseNewAddresses(context, options);
   const { dataPathPort } = newCluster;
   if (dataPathPort === listen.port || dataPathPort === WIREGUARD_PORT_DEFAULT) {
     const user = dataPathPort === listen.port ? "gossip" : "encrypted networks";

@@ -1,6 +1,5 @@
 import { createCertificateRequest, type JoinToken, parseJoinToken } from "@waggle/swarm-identity";
 import { STATE_VERSION } from "@waggle/swarm-state";
-import { parseAddress } from "@waggle/transport";
 import { timeoutSignal } from "../base/clock.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
@@ -11,7 +10,7 @@ import type { JoinMessageOf } from "../protocols/join/messages.ts";
 import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
 import {
-  chooseAddresses,
+  chooseNewAddresses,
   type MemberAddresses,
   memberAddresses,
 } from "../peer/network/member-addresses.ts";
@@ -30,20 +29,13 @@ export interface JoinSwarmOptions extends MemberOptions {
 export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions): Promise<Member> {
   const { hostname, dataDirectory, platform } = context;
   const { clock, disk, random } = platform;
-  const { availability, listenAddress, dataPathAddress } = options;
-  const advertiseAddress = options.advertiseAddress || (context.advertiseAddress ?? "");
+  const { availability } = options;
   const token = readToken(options.joinToken);
   const targets = await resolveJoinTargets(options.remoteAddresses, platform.network);
-  const { listen, advertise } = await chooseAddresses(
-    {
-      started: context.listenAddress,
-      listenAddress,
-      advertiseAddress,
-      dataPathAddress,
-      remote: targets[0]?.ip,
-    },
-    platform.network,
-  );
+  const { listen, advertise } = await chooseNewAddresses(context, {
+    ...options,
+    remote: targets[0]?.ip,
+  });
   await assertReachableFrom(targets, advertise, platform.network);
   const network = await openNodeNetwork(context, listen);
   const dialer = createJoinDialer(platform.network, token);
@@ -54,7 +46,6 @@ export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions)
     const join = await requestJoin({
       remotes: targets.map(({ address }) => address),
       dial: dialer.dial,
-      parseAddress,
       request: {
         availability,
         hostname,

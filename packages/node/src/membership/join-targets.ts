@@ -3,6 +3,7 @@ import { type Address, formatAddress } from "@waggle/transport";
 import { NodeError } from "../base/errors.ts";
 import type { Host } from "../base/addresses.ts";
 import { isLoopback, isUnspecified } from "../base/ip-address.ts";
+import { isOwn } from "../peer/network/member-addresses.ts";
 import {
   adviseListenAddress,
   DEFAULT_PORT,
@@ -59,12 +60,10 @@ export function assertNotItself(
   listening: Address,
   host: Host,
 ): void {
-  const isOwn = (ip: string): boolean =>
-    isLoopback(ip) || host.addresses().some(({ address }) => address === ip);
   const itself = targets.find(
     ({ ip, address }) =>
       address.port === listening.port &&
-      (ip === listening.host || (isUnspecified(listening.host) && isOwn(ip))),
+      (ip === listening.host || (isUnspecified(listening.host) && isOwn(ip, host))),
   );
   if (itself === undefined) return;
   const { address, ip } = itself;

@@ -1,24 +1,22 @@
 import { createRaftId } from "@waggle/swarm-identity";
 import type { EndReason } from "@waggle/swarm-manager";
 import { STATE_VERSION } from "@waggle/swarm-state";
+import { sleep } from "../base/clock.ts";
 import type { Platform } from "../base/platform.ts";
 import { askAnyManager } from "../peer/rpc/ask-managers.ts";
 import type { AuthorityAnswer, AuthorityClient } from "../protocols/certificates/calls.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import type { Peer } from "../peer/network/peer.ts";
 import type { Dashboard } from "../roles/dashboard/dashboard.ts";
-import { messageOf } from "../base/errors.ts";
+import { codeOf, messageOf } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import { createLogKey, type Identity, type ManagerKeys } from "../base/identity/identity.ts";
 import { relock } from "./relock.ts";
 import { MANAGER_RETRY_MS, ROLE_RETRY_MS } from "./limits.ts";
-import type { RunningManager, StartManagerOptions } from "../roles/manager.ts";
+import type { NewSwarm, RunningManager, StartManagerOptions } from "../roles/manager.ts";
 import type { NodeContext } from "../base/context.ts";
 import { deleteLogs } from "../roles/member-files.ts";
 import { describeOutage, LOG_STALLED, type Outage, outageOf } from "./manager-outage.ts";
-import { retireOwnMember } from "./retire-member.ts";
-
-type NewSwarm = Pick<StartManagerOptions, "isFirst" | "availability" | "newCluster">;
 
 const AS_MEMBER: NewSwarm = { isFirst: false, availability: "active" };
 
@@ -164,25 +162,34 @@ export class ManagerRole {
     if (this.manager !== undefined) await this.#stopManager();
     else if (kind === "disk") await this.start(AS_MEMBER);
     if (this.#outage?.kind !== "lost-log") return;
-    if (this.#retired === undefined) this.#retire();
+    if (this.#retired === undefined) void this.#retire();
     else await this.#renew(this.#retired);
   }
 
-  /** Runs outside of the node's turn: without a quorum it takes long, and must not delay a stop or a leave. */
-  #retire(): void {
+  /**
+   * Asks the other managers to remove this node's member from the Raft group, until they have done it. That needs a quorum
+   * without this node. So it runs outside of the node's turn, where it would delay a stop or a leave.
+   */
+  async #retire(): Promise<void> {
     if (this.#retiring !== undefined) return;
     const { context, otherManagers } = this.#options;
     this.#retiring = new AbortController();
     const { signal } = this.#retiring;
-    void retireOwnMember(otherManagers, {
-      clock: context.platform.clock,
-      logger: context.logger,
-      signal,
-    }).then((answer) => {
-      if (signal.aborted) return;
-      this.#retired = answer;
-      this.check();
-    });
+    while (!signal.aborted) {
+      try {
+        const answer = await askAnyManager(otherManagers(), (other) =>
+          other["retire-member"](null),
+        );
+        signal.throwIfAborted();
+        this.#retired = answer;
+        this.check();
+        return;
+      } catch (error) {
+        // Only the code: the advice of a manager without a leader is wrong for this node.
+        context.logger.debug("cannot rejoin the Raft group yet", { code: codeOf(error) });
+        await sleep(context.platform.clock, ROLE_RETRY_MS, { signal }).catch(() => undefined);
+      }
+    }
   }
 
   /**
@@ -194,7 +201,7 @@ export class ManagerRole {
     const others = managers.filter(({ nodeId }) => nodeId !== identity.current.nodeId);
     identity.adoptTrust(trust);
     await identity.update({
-      manager: newKeys(identity.current, this.#options.context.platform),
+      manager: newKeys(identity.current, context.platform),
       managers: others,
     });
     await deleteLogs(context.platform.disk, context.dataDirectory);

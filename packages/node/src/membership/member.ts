@@ -1,8 +1,6 @@
 import { isIP } from "node:net";
 import type { Agent, AgentStopOptions } from "@waggle/swarm-agent";
-import type { NewClusterSettings } from "@waggle/swarm-manager";
 import {
-  type Availability,
   CERTIFICATE_NOT_ACCEPTED,
   hasEnded,
   IDENTITY_IN_USE,
@@ -25,7 +23,7 @@ import { writeIdentity } from "../base/identity/identity-file.ts";
 import { IdentityStore } from "../base/identity/identity-store.ts";
 import { dialsWithSharedKeys, type Identity } from "../base/identity/identity.ts";
 import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
-import type { RunningManager } from "../roles/manager.ts";
+import type { NewSwarm, RunningManager } from "../roles/manager.ts";
 import type { NodeAddresses } from "../peer/network/dial-moved.ts";
 import { agentMetrics } from "../roles/monitoring/agent-metrics.ts";
 import type { Family } from "../base/registry.ts";
@@ -39,39 +37,10 @@ import { ManagerRole } from "./manager-role.ts";
 
 const LEAVE_TIMEOUT_MS = 3_000;
 
-export interface StartMemberOptions {
+export interface StartMemberOptions extends NewSwarm {
   /** Open. The member closes it. */
   readonly network: NodeNetwork;
   readonly identity: Identity;
-  /** Whether this node creates the swarm. Only then `availability` is used. */
-  readonly isFirst: boolean;
-  readonly availability: Availability;
-  /** Settings of the swarm if this node creates it. */
-  readonly newCluster?: NewClusterSettings;
-}
-
-/** A node in a swarm: gossip, agent and, on managers, the manager. */
-export interface Member {
-  readonly identity: Identity;
-  readonly network: NodeNetwork;
-  readonly agent: Agent;
-  readonly manager: RunningManager | undefined;
-  /** `undefined` while the member starts. */
-  readonly attachments: NodeAttachments | undefined;
-  readonly dashboard?: Dashboard | undefined;
-  /** Why the managers refuse this node, for users. Empty if they do not. */
-  readonly problem: string;
-  /** The identity as it is on disk. */
-  readonly storedIdentity: Identity;
-  knownManagers(): readonly ManagerPeer[];
-  /** The metrics of all parts that run now. */
-  metrics(): Promise<readonly Family[]>;
-  /** Whether its manager was removed from the Raft group, and is about to end. */
-  isDemoted(): boolean;
-  /**
-   * `leave-running` is for a restart. `stop` is for leaving the swarm: it ends the tasks and informs the other nodes.
-   */
-  stop(options: AgentStopOptions): Promise<void>;
 }
 
 /** Starts all parts of a member. If one fails, stops the others and closes the network. */
@@ -79,7 +48,7 @@ export async function startMember(
   context: NodeContext,
   options: StartMemberOptions,
 ): Promise<Member> {
-  const member = new RunningMember(context, options);
+  const member = new Member(context, options);
   try {
     await member.start();
   } catch (error) {
@@ -89,8 +58,10 @@ export async function startMember(
   return member;
 }
 
-class RunningMember implements Member {
+/** A node in a swarm: gossip, agent and, on managers, the manager. */
+export class Member {
   readonly network: NodeNetwork;
+  /** `undefined` while the member starts. */
   attachments: NodeAttachments | undefined;
   readonly #context: NodeContext;
   readonly #options: StartMemberOptions;
@@ -134,6 +105,7 @@ class RunningMember implements Member {
     return this.#identity.current;
   }
 
+  /** The identity as it is on disk. */
   get storedIdentity(): Identity {
     return this.#identity.stored;
   }
@@ -146,6 +118,7 @@ class RunningMember implements Member {
     return this.#role?.dashboard;
   }
 
+  /** Why the managers refuse this node, for users. Empty if they do not. */
   get problem(): string {
     if (this.#removal === undefined) return this.#keeper.problem;
     const stopped = this.agent.taskStatuses().every(hasEnded) ? "were stopped" : "are stopping";
@@ -225,6 +198,7 @@ class RunningMember implements Member {
     return this.manager?.managers() ?? this.identity.managers;
   }
 
+  /** The metrics of all parts that run now. */
   async metrics(): Promise<readonly Family[]> {
     const ofRelay = this.#relay === undefined ? [] : await relayMetrics(this.#relay.relay);
     return [this.#gossip, this.manager?.monitor, this.#containerNetworks]
@@ -232,10 +206,14 @@ class RunningMember implements Member {
       .concat(this.#agentMetrics, ofRelay);
   }
 
+  /** Whether its manager was removed from the Raft group, and is about to end. */
   isDemoted(): boolean {
     return this.#role?.isDemoted() === true;
   }
 
+  /**
+   * `leave-running` is for a restart. `stop` is for leaving the swarm: it ends the tasks and informs the other nodes.
+   */
   async stop(options: AgentStopOptions): Promise<void> {
     const { tasks } = options;
     this.#stopped.abort();

@@ -1,19 +1,10 @@
 import type { SwarmRecovery } from "@waggle/engine-api";
-import { type KnownManager, otherManagers } from "@waggle/swarm-manager";
+import { otherManagers } from "@waggle/swarm-manager";
 import { hostnameOf } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
 import { QUORUM_WAIT_MS } from "./limits.ts";
 import type { RunningManager } from "../roles/manager.ts";
-import type { LogPosition } from "../roles/raft/log-position.ts";
 import type { Member } from "./member.ts";
-
-/** The effects of a recovery from a lost quorum. */
-export interface RecoveryPlan extends Pick<
-  SwarmRecovery,
-  "removedManagers" | "nodes" | "services"
-> {
-  readonly log: LogPosition;
-}
 
 /** A member whose manager can continue alone. */
 export type Survivor = Member & { readonly manager: RunningManager };
@@ -64,7 +55,13 @@ export async function assertQuorumLost(
     );
   }
   const other = await elsewhere;
-  if (other !== undefined) throw quorumElsewhere(other);
+  if (other !== undefined) {
+    throw new NodeError(
+      "already-member",
+      `The swarm works without this node: the manager at ${other.address} has a majority. Nothing changed. Connect` +
+        " this node with the other managers again, or let it leave with `docker swarm leave --force` and join again.",
+    );
+  }
   const later = await manager.findLaterLog();
   if (later === undefined) return;
   throw new NodeError(
@@ -74,20 +71,15 @@ export async function assertQuorumLost(
   );
 }
 
-function quorumElsewhere(other: KnownManager): NodeError {
-  return new NodeError(
-    "already-member",
-    `The swarm works without this node: the manager at ${other.address} has a majority. Nothing changed. Connect` +
-      " this node with the other managers again, or let it leave with `docker swarm leave --force` and join again.",
-  );
-}
-
 /** The plan by the state that is known to be committed. */
-export function planRecovery({ identity, manager }: Survivor): RecoveryPlan {
+export function planRecovery({ identity, manager }: Survivor): Omit<SwarmRecovery, "backup"> {
   const view = manager.store.view();
   const removed = otherManagers(view, identity.nodeId);
+  const { term, index, unconfirmed } = manager.log();
   return {
-    log: manager.log(),
+    nodeId: identity.nodeId,
+    lastEntry: { term, index },
+    unconfirmedEntries: unconfirmed,
     removedManagers: removed.map((node) => ({
       nodeId: node.id,
       hostname: hostnameOf(node),

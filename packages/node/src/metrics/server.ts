@@ -2,8 +2,9 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream/promises";
-import { type Address, formatAddress } from "@waggle/transport";
+import { formatAddress } from "@waggle/transport";
 import { messageOf, NodeError } from "../base/errors.ts";
+import { resolveListenAddress } from "../peer/network/typed-address.ts";
 import { thisHost } from "../system/this-host.ts";
 import {
   METRICS_CONNECTIONS_MAX,
@@ -11,7 +12,6 @@ import {
   METRICS_REQUEST_TIMEOUT_MS,
 } from "./limits.ts";
 import type { Logger } from "../base/logger.ts";
-import { readTypedAddress, resolveTypedHost } from "../peer/network/typed-address.ts";
 import type { Family } from "../base/registry.ts";
 import { CONTENT_TYPE, writeMetrics } from "./text-format.ts";
 
@@ -33,7 +33,12 @@ export interface MetricsServer {
 /** Serves `GET /metrics` and nothing else. @throws NodeError `invalid-argument` if it cannot listen. */
 export async function serveMetrics(options: MetricsServerOptions): Promise<MetricsServer> {
   const { families, logger } = options;
-  const address = await resolveAddress(options.address);
+  const address = await resolveListenAddress(
+    options.address,
+    thisHost,
+    "--metrics-addr",
+    DEFAULT_PORT,
+  );
   const answer = async (
     { url = "", method }: IncomingMessage,
     response: ServerResponse,
@@ -76,11 +81,4 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<Metri
       server.closeAllConnections();
     },
   };
-}
-
-async function resolveAddress(text: string): Promise<Address> {
-  const name = "--metrics-addr";
-  const { host, port = DEFAULT_PORT } = readTypedAddress(text, name);
-  const [found] = await resolveTypedHost({ text, name, host }, thisHost);
-  return { host: found, port };
 }

@@ -58,29 +58,34 @@ export type ManagerIdentity = Identity & {
   readonly manager: ManagerKeys;
 };
 
-export interface StartManagerOptions extends Pick<
+/** Whether this node creates the swarm, and with which settings. */
+export interface NewSwarm {
+  /** Creates a Raft group with only this node, unless a log exists. Only then the other fields are used. */
+  readonly isFirst: boolean;
+  readonly availability: Availability;
+  readonly newCluster?: NewClusterSettings | undefined;
+}
+
+type Context = Pick<
   NodeContext,
-  "dataDirectory" | "platform" | "onStore"
-> {
+  | "dataDirectory"
+  | "platform"
+  | "logger"
+  | "hostname"
+  | "holdsUpgrade"
+  | "electionTimeoutMs"
+  | "onStore"
+>;
+
+export interface StartManagerOptions extends Context, NewSwarm {
   /** As it is at the start. */
   readonly identity: ManagerIdentity;
   /** Returns the present keys of the log. */
   readonly logKeys: () => LogKeys;
-  /** Whether to keep the swarm's state readable for the earlier release. */
-  readonly holdsUpgrade?: boolean | undefined;
-  readonly electionTimeoutMs?: number | undefined;
-  /** Used only for the first node of a new swarm. */
-  readonly availability: Availability;
-  /** Used only for a new swarm. */
-  readonly newCluster?: NewClusterSettings | undefined;
-  /** The node's name in listings. Used only for the first node of a new swarm. */
-  readonly hostname: string;
-  /** Creates a Raft group with only this node, unless a log exists. */
-  readonly isFirst: boolean;
   readonly network: NodeNetwork;
   readonly gossip: GossipPort &
     Pick<GossipNetwork, "addressOf" | "summary" | "suspicions" | "loads">;
-  readonly logger: Logger;
+
   /** Called with the managers and their addresses when they change, to store them for the next start. */
   readonly onManagersChanged: (managers: readonly KnownManager[]) => void;
   /** Called when this node was removed from the Raft group, or its log failed. */

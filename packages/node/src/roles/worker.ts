@@ -82,9 +82,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   const logs = createLogServer(network.clock, (request, streamOptions) =>
     agent.taskLogs(request.taskId, { ...request, ...streamOptions }),
   );
-  network.serve(PROTOCOLS.logs.name, (connection) => {
-    void logs.accept(connection);
-  });
+  network.serve(PROTOCOLS.logs.name, (connection) => void logs(connection));
   serveTaskAccess(network, agent, options.logger);
   network.serve(PROTOCOLS.doctor.name, (connection) => {
     const { host } = parseAddress(identity.current.advertiseAddress);

@@ -1,6 +1,13 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { endianness, networkInterfaces } from "node:os";
-import { formatIpv6, HOST_ROUTES_MAX, type HostRoute, parseIpv6 } from "@waggle/swarm-state";
+import {
+  formatIpv4,
+  formatIpv6,
+  HOST_ROUTES_MAX,
+  type HostRoute,
+  parseIpv4,
+  parseIpv6,
+} from "@waggle/swarm-state";
 import { ROUTE_TABLE_BYTES_MAX } from "../task-networks/limits.ts";
 import { isOwnDevice } from "../base/own-device.ts";
 
@@ -16,7 +23,9 @@ export function readHostRoutes(): readonly HostRoute[] {
   try {
     const subnets = Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
       addresses.flatMap(({ family, address, netmask }) =>
-        family === "IPv4" ? [routeOf(device, bytesOf(address), bytesOf(netmask), true)] : [],
+        family === "IPv4"
+          ? [routeOf(device, parseIpv4(address) ?? 0, parseIpv4(netmask) ?? 0, true)]
+          : [],
       ),
     );
     return selectRoutes([...subnets, ...parseRouteTable(readRouteTable("/proc/net/route"))]);
@@ -28,10 +37,7 @@ export function readHostRoutes(): readonly HostRoute[] {
 
 /** Parses `/proc/net/route`. */
 export function parseRouteTable(text: string): HostRoute[] {
-  const fromHex = (hex: string): number[] => {
-    const bytes = [...Buffer.from(hex, "hex")];
-    return endianness() === "LE" ? bytes.reverse() : bytes;
-  };
+  const fromHex = (hex: string): number => Buffer.from(hex, "hex")[`readUInt32${endianness()}`]();
   // The first line has the titles, and the last one is empty or incomplete.
   const lines = text.split("\n").slice(1, -1);
   return lines.flatMap((line) => {
@@ -101,20 +107,11 @@ function readRouteTable(path: string): string {
   }
 }
 
-function routeOf(device: string, address: number[], mask: number[], isDirect: boolean): HostRoute {
-  const first = address.map((byte, at) => byte & (mask[at] ?? 0)).join(".");
-  const ones = mask
-    .map((byte) => byte.toString(2))
-    .join("")
-    .replaceAll("0", "");
-  return { subnet: `${first}/${ones.length}`, device, isDirect };
+function routeOf(device: string, address: number, mask: number, isDirect: boolean): HostRoute {
+  return { subnet: `${formatIpv4((address & mask) >>> 0)}/${Math.clz32(~mask)}`, device, isDirect };
 }
 
 function ipv6SubnetOf(address: bigint, prefixLength: number): string {
   const hostBits = BigInt(128 - prefixLength);
   return `${formatIpv6((address >> hostBits) << hostBits)}/${prefixLength}`;
-}
-
-function bytesOf(address: string): number[] {
-  return address.split(".").map(Number);
 }

@@ -60,7 +60,7 @@ async function startFirst(
       availability: "active",
       hostname: "first",
       isFirst: true,
-      network: network as NodeNetwork,
+      network: network as unknown as NodeNetwork,
       gossip: {
         stateOf: () => "unknown",
         addressOf: () => undefined,

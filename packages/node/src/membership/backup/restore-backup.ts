@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { SwarmRestore, SwarmRestoreRequest } from "@waggle/engine-api";
+import { restoreGroup } from "@waggle/raft";
 import { createRaftId } from "@waggle/swarm-identity";
 import { otherManagers, restoreCluster } from "@waggle/swarm-manager";
 import { clusterOf, hostnameOf, isStoreError, STATE_VERSION, type View } from "@waggle/swarm-state";
@@ -13,9 +14,9 @@ import { FORMER_RAFT_IDS_MAX } from "../../base/limits.ts";
 import type { Platform } from "../../base/platform.ts";
 import { JOIN_TIMEOUT_MS } from "../../protocols/limits.ts";
 import { openNodeNetwork } from "../../peer/network/node-network.ts";
-import { type DetachedState, createDetachedState } from "../../roles/raft/rebuild-log.ts";
+import { createDetachedState } from "../../roles/raft/rebuild-log.ts";
 import {
-  chooseAddresses,
+  chooseNewAddresses,
   type MemberAddresses,
   memberAddresses,
 } from "../../peer/network/member-addresses.ts";
@@ -29,7 +30,7 @@ import { damaged } from "./frames.ts";
 const originSchema = z.object({ index: z.number(), term: z.number(), identity: z.string() });
 
 interface LoadedBackup {
-  readonly state: DetachedState;
+  readonly state: ReturnType<typeof createDetachedState>;
   readonly last: { readonly index: number; readonly term: number };
   readonly identity: Identity;
   readonly createdAtMs: number;
@@ -48,11 +49,7 @@ export async function restoreBackup(
   const { disk } = platform;
   const backup = await load(platform, request);
   const { state } = backup;
-  const advertiseAddress = request.advertiseAddress || (context.advertiseAddress ?? "");
-  const { listen, advertise } = await chooseAddresses(
-    { started: context.listenAddress, listenAddress: request.listenAddress, advertiseAddress },
-    platform.network,
-  );
+  const { listen, advertise } = await chooseNewAddresses(context, request);
   if (!request.withoutNodes) await assertManagersLost(platform, state.store.view());
   const content = contentOf(backup);
   const network = await openNodeNetwork(context, listen);
@@ -61,10 +58,9 @@ export async function restoreBackup(
     const { nodeId, manager, advertiseAddress: address } = identity;
     const self = { nodeId, raftId: manager.raftId, address };
     await deleteMemberData(disk, dataDirectory);
-    await state.writeLog(
-      { to: join(dataDirectory, logFolderOf(manager)), keys: manager, self, last: backup.last },
-      () => restoreCluster(state.store, self, request),
-    );
+    const log = { to: join(dataDirectory, logFolderOf(manager)), keys: manager, self };
+    const group = state.newGroup(log, () => restoreCluster(state.store, self, request));
+    await restoreGroup({ ...group, last: backup.last });
     await writeIdentity(disk, dataDirectory, identity);
     return startMember(context, { network, identity, isFirst: false, availability: "active" });
   });
@@ -114,13 +110,8 @@ function contentOf({ state, identity, createdAtMs }: LoadedBackup): Omit<SwarmRe
     workers: view.count("node") - removed.length - 1,
     services: view.count("service"),
     secrets: view.count("secret"),
-    autolock: unlockKeyOf(view) !== undefined,
+    autolock: clusterOf(view)?.keys?.unlock !== undefined,
   };
-}
-
-function unlockKeyOf(view: View): string | undefined {
-  const cluster = clusterOf(view);
-  return cluster?.keys?.unlock;
 }
 
 function identityAt(
@@ -130,7 +121,7 @@ function identityAt(
 ): Identity & { readonly manager: NonNullable<Identity["manager"]> } {
   const { nodeId, trust, manager: before } = identity;
   const raftId = createRaftId(random.bytes);
-  const unlockKey = unlockKeyOf(state.store.view());
+  const unlockKey = clusterOf(state.store.view())?.keys?.unlock;
   const former = before === undefined ? [] : [...(before.formerRaftIds ?? []), before.raftId];
   return {
     ...identity,

@@ -10,11 +10,16 @@ import { type Family, Registry } from "../../base/registry.ts";
 import { PROTOCOLS } from "../network/protocols.ts";
 import type { NodeNetwork } from "../network/node-network.ts";
 import { firstAddress, followName } from "./advertised-address.ts";
-import { createGossipPort, SWARM_GOSSIP } from "./gossip-port.ts";
 import { keepJoined } from "./keep-joined.ts";
 import { LoadExchange } from "./load-exchange.ts";
 import { createSilenceMeter } from "./silence-meter.ts";
 import { recordSuspicions } from "./suspicion-log.ts";
+
+/**
+ * Settings of the swarm's gossip. It detects failures faster than the default: the swarm replaces a node's tasks only
+ * after this, and is usually small.
+ */
+const SWARM_GOSSIP = { suspicionScaleMin: 2 };
 
 /** How often the advertised host name is resolved. */
 const LOOKUP_INTERVAL_MS = 5_000;
@@ -91,14 +96,16 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
   const suspicions = recordSuspicions(driver, clock.now);
   const exchange = new LoadExchange(driver, () => platform.machine.load(), clock);
   driver.start();
-  const stopRejoining = keepJoined(driver, options.seeds, { logger, clock });
   const stopped = new AbortController();
+  void keepJoined(driver, options.seeds, { logger, clock, signal: stopped.signal });
   const following = { first, intervalMs: LOOKUP_INTERVAL_MS, signal: stopped.signal };
   void followName({ ...addresses, ...following }, (address) => {
     if (driver.status() === "running") driver.update({ address });
   });
   return {
-    ...createGossipPort(driver),
+    stateOf: (id) => driver.member(id)?.state ?? "unknown",
+    subscribe: (listener) => driver.subscribe(({ member }) => listener(member.name)),
+    probeNow: (id) => void driver.probeNow(id),
     ...suspicions,
     silence,
     metrics: metrics.families,
@@ -114,7 +121,6 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
     },
     leave: (signal) => driver.leave({ signal }),
     stop: () => {
-      stopRejoining();
       stopped.abort();
       driver.stop();
     },

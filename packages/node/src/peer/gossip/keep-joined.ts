@@ -1,6 +1,6 @@
 import type { SwimDriver } from "@waggle/gossip-swim/driver";
 import type { Address } from "@waggle/transport";
-import { type Clock } from "../../base/clock.ts";
+import { type Clock, sleep } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 
@@ -10,36 +10,27 @@ const REJOIN_INTERVAL_MS = 2_000;
 export interface KeepJoinedOptions {
   readonly logger: Pick<Logger, "debug">;
   readonly clock: Pick<Clock, "setTimer">;
+  readonly signal: AbortSignal;
 }
 
 /**
  * Joins the seeds again whenever no other node is alive: after a start of this node or the others, or a network
- * partition. Returns a stop function.
+ * partition. Ends when `signal` is aborted.
  */
-export function keepJoined(
+export async function keepJoined(
   driver: SwimDriver,
   seeds: () => readonly Address[],
-  { logger, clock }: KeepJoinedOptions,
-): () => void {
-  const stopped = new AbortController();
+  { logger, clock, signal }: KeepJoinedOptions,
+): Promise<void> {
   const isAlone = (): boolean =>
     !driver.members().some(({ name, state }) => name !== driver.name && state === "alive");
-  let cancelTimer = (): void => undefined;
-  // A join can take longer than the interval, so the next one starts after it.
-  const look = async (): Promise<void> => {
+  while (!signal.aborted) {
     try {
       const known = isAlone() ? seeds() : [];
-      if (known.length > 0) await driver.join(known, { signal: stopped.signal });
+      if (known.length > 0) await driver.join(known, { signal });
     } catch (error) {
       logger.debug("gossip: no other node reached yet", { error: messageOf(error) });
     }
-    if (!stopped.signal.aborted) {
-      cancelTimer = clock.setTimer(REJOIN_INTERVAL_MS, () => void look());
-    }
-  };
-  void look();
-  return () => {
-    cancelTimer();
-    stopped.abort();
-  };
+    await sleep(clock, REJOIN_INTERVAL_MS, { signal }).catch(() => undefined);
+  }
 }

@@ -3,6 +3,7 @@ import type { SwimDriver } from "@waggle/gossip-swim/driver";
 import * as z from "zod";
 import { type Clock, sleep } from "../../base/clock.ts";
 import type { MachineLoad } from "../../base/platform.ts";
+import { decodeJson } from "../json.ts";
 import {
   LOAD_ANSWER_MS,
   LOAD_CACHE_MS,
@@ -101,7 +102,7 @@ export class LoadExchange {
 /** `undefined` for other messages, such as those of later releases. */
 function decode(payload: Uint8Array): Message | undefined {
   try {
-    return messageSchema.safeParse(JSON.parse(Buffer.from(payload).toString())).data;
+    return decodeJson(payload, messageSchema, "message");
   } catch {
     return undefined;
   }

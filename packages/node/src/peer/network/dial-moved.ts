@@ -33,21 +33,11 @@ export async function dialMoved(
   const second = network.dial(stored, protocol, options);
   try {
     const fastest = await Promise.any([first, second]);
-    destroyOthers([first, second], fastest);
+    for (const dial of [first, second])
+      dial.then((each) => (each === fastest ? undefined : each.destroy())).catch(() => undefined);
     return fastest;
   } catch {
     // Both failed. The user knows the stored address, so return its error.
     return second;
-  }
-}
-
-function destroyOthers(dials: readonly Promise<Connection>[], kept: Connection): void {
-  for (const dial of dials) {
-    dial.then(
-      (connection) => {
-        if (connection !== kept) connection.destroy();
-      },
-      () => undefined,
-    );
   }
 }

@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
+import type { MemberOptions, NodeContext } from "../../base/context.ts";
 import { NodeError } from "../../base/errors.ts";
 import type { Identity } from "../../base/identity/identity.ts";
 import { type Host, outsideAddresses } from "../../base/addresses.ts";
@@ -19,15 +20,9 @@ const DOCKER_LISTEN_DEFAULT = "0.0.0.0:2377";
 
 export type MemberAddresses = Pick<Identity, "listenAddress" | "advertiseAddress">;
 
-export interface AddressRequest {
+export interface AddressRequest extends Omit<MemberOptions, "availability"> {
   /** `--listen-addr` of `run`, as `host:port`. */
   readonly started: string | undefined;
-  /** `--listen-addr` of `init` and `join`. Empty or Docker's default if not given. */
-  readonly listenAddress: string;
-  /** `--advertise-addr`. Empty if not given. */
-  readonly advertiseAddress: string;
-  /** `--data-path-addr`. Empty if not given. */
-  readonly dataPathAddress?: string | undefined;
   /** IP address of the manager to join. */
   readonly remote?: string | undefined;
 }
@@ -51,6 +46,18 @@ export async function chooseAddresses(
   const chosen = await choose(request, host);
   await assertDataPath(request.dataPathAddress, chosen.advertise.host, host);
   return chosen;
+}
+
+/** As {@link chooseAddresses}, with the addresses of `run` for those that the request does not have. */
+export function chooseNewAddresses(
+  context: NodeContext,
+  request: Omit<AddressRequest, "started">,
+): Promise<ChosenAddresses> {
+  const advertiseAddress = request.advertiseAddress || (context.advertiseAddress ?? "");
+  return chooseAddresses(
+    { ...request, started: context.listenAddress, advertiseAddress },
+    context.platform.network,
+  );
 }
 
 /** Networks use the advertised address too. @throws NodeError `invalid-argument` for another one. */

@@ -31,35 +31,6 @@ type NetworkIdentity = Partial<
   Pick<Identity, "nodeKey" | "manager" | "credentials" | "trust" | "advertiseAddress">
 >;
 
-/**
- * The node's TCP and UDP port. It checks both sides of each connection against `PROTOCOLS`, and passes incoming ones to the
- * handler of their protocol.
- */
-export interface NodeNetwork {
-  /** The address on which it listens, with the actual port. */
-  readonly address: Address;
-  /** Those of its platform, for the protocols. */
-  readonly clock: Clock;
-  readonly random: Random;
-  /** Resolves when both sides have accepted each other. */
-  dial(to: Address, protocol: ProtocolName, options?: DialNodeOptions): Promise<Connection>;
-  /** Sets the handler of a protocol. Connections without one are refused. */
-  serve(protocol: ProtocolName, handler: ConnectionHandler): void;
-  /** Removes the handler. Existing connections stay open. */
-  stopServing(protocol: ProtocolName): void;
-  onDatagram(handler: DatagramHandler): void;
-  /** Shows each datagram to `takes` first. The handler gets it only if that returns false. Returns a cancel function. */
-  interceptDatagrams(takes: (data: Uint8Array) => boolean): () => void;
-  sendDatagram(to: Address, data: Uint8Array): void;
-  /** Calls `handler` with the `Refusal` when a connection fails in a way that this node's certificate or trust may cause. */
-  onRefused(handler: (reason: string) => void): void;
-  /** Uses these keys from now on, and cuts the connections that they no longer allow. */
-  setIdentity(identity: NetworkIdentity): void;
-  /** Sets the secrets for join tokens of the old form. */
-  setJoinSecrets(secrets: Cluster["joinSecrets"] | undefined): void;
-  close(): Promise<void>;
-}
-
 export interface DialNodeOptions {
   /** The node that must answer. Default: any that may serve the protocol. */
   readonly nodeId?: string;
@@ -76,13 +47,19 @@ export async function openNodeNetwork(
   context: NetworkContext,
   listen: Address,
 ): Promise<NodeNetwork> {
-  const network = new Network(context, listen);
+  const network = new NodeNetwork(context, listen);
   await network.open();
   return network;
 }
 
-class Network implements NodeNetwork {
+/**
+ * The node's TCP and UDP port. It checks both sides of each connection against `PROTOCOLS`, and passes incoming ones to the
+ * handler of their protocol.
+ */
+export class NodeNetwork {
+  /** The address on which it listens, with the actual port. */
   address: Address;
+  /** Those of its platform, for the protocols. */
   readonly clock: Clock;
   readonly random: Random;
   readonly #logger: Logger;
@@ -116,6 +93,7 @@ class Network implements NodeNetwork {
     this.address = await this.#port.open(this.address);
   }
 
+  /** Resolves when both sides have accepted each other. */
   async dial(
     to: Address,
     protocol: ProtocolName,
@@ -140,10 +118,12 @@ class Network implements NodeNetwork {
     }
   }
 
+  /** Sets the handler of a protocol. Connections without one are refused. */
   serve(protocol: ProtocolName, handler: ConnectionHandler): void {
     this.#handlers.set(protocol, handler);
   }
 
+  /** Removes the handler. Existing connections stay open. */
   stopServing(protocol: ProtocolName): void {
     this.#handlers.delete(protocol);
   }
@@ -152,6 +132,7 @@ class Network implements NodeNetwork {
     this.#datagramHandler = handler;
   }
 
+  /** Shows each datagram to `takes` first. The handler gets it only if that returns false. Returns a cancel function. */
   interceptDatagrams(takes: (data: Uint8Array) => boolean): () => void {
     this.#interceptors.add(takes);
     return () => void this.#interceptors.delete(takes);
@@ -166,10 +147,12 @@ class Network implements NodeNetwork {
     }
   }
 
+  /** Calls `handler` with the `Refusal` when a connection fails in a way that this node's certificate or trust may cause. */
   onRefused(handler: (reason: string) => void): void {
     this.#refusalHandler = handler;
   }
 
+  /** Uses these keys from now on, and cuts the connections that they no longer allow. */
   setIdentity(identity: NetworkIdentity): void {
     const before = this.#identity;
     const { credentials, trust } = identity;
@@ -190,6 +173,7 @@ class Network implements NodeNetwork {
     });
   }
 
+  /** Sets the secrets for join tokens of the old form. */
   setJoinSecrets(secrets: Cluster["joinSecrets"] | undefined): void {
     this.#joinSecrets = secrets;
     this.#port.sealed.setKeys(sealedKeysOf(this.#identity, secrets));

@@ -93,12 +93,16 @@ function interfaceAddress(
   );
 }
 
-/** Resolves the value of `--listen-addr`. @throws NodeError `invalid-argument` */
-export async function resolveListenAddress(text: string, host: Host): Promise<Address> {
-  const name = "--listen-addr";
+/** Resolves the value of `--listen-addr`, or of a similar option. @throws NodeError `invalid-argument` */
+export async function resolveListenAddress(
+  text: string,
+  host: Host,
+  name = "--listen-addr",
+  defaultPort = DEFAULT_PORT,
+): Promise<Address> {
   const typed = readTypedAddress(text, name);
   const found = await resolveTypedHost({ text, name, host: typed.host }, host);
-  return { host: found[0], port: typed.port ?? DEFAULT_PORT };
+  return { host: found[0], port: typed.port ?? defaultPort };
 }
 
 /** Suggests a `--listen-addr` that can be reached from `remote`. */

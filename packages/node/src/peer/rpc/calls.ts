@@ -1,7 +1,7 @@
 import { type CallTable, type Client, createClient, type Server } from "@waggle/swarm-state/calls";
 import type { Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
-import { createRpcClient, type RpcCallOptions, type RpcConnection } from "./client.ts";
+import { type RpcCallOptions, RpcClient, type RpcConnection } from "./client.ts";
 
 /** A typed client for a table of calls. An invalid answer is a NodeError `protocol`. */
 export function clientOf<T extends CallTable<T>>(table: T, send: Server): Client<T> {
@@ -16,7 +16,7 @@ export function overNewConnection(
 ): Server {
   return async (method, params) => {
     const connection = await dial();
-    const client = createRpcClient(() => Promise.resolve(connection), clock);
+    const client = new RpcClient(() => Promise.resolve(connection), clock);
     return client.call(method, params, options).finally(() => client.close());
   };
 }

@@ -48,20 +48,7 @@ export interface RpcCallOptions {
 export type RpcConnection = Pick<Connection, "send" | "frames" | "close" | "destroy">;
 
 /** Calls over one connection, which is opened at the first call and again after it was lost. */
-export interface RpcClient {
-  /** @throws RemoteError, RpcLostError, NodeError `timeout` (the call may have been executed) or `unavailable`. */
-  call(method: string, params: unknown, options?: RpcCallOptions): Promise<unknown>;
-  close(): void;
-}
-
-export function createRpcClient(
-  dial: () => Promise<RpcConnection>,
-  clock: Pick<Clock, "setTimer">,
-): RpcClient {
-  return new Client(dial, clock);
-}
-
-class Client implements RpcClient {
+export class RpcClient {
   readonly #dial: () => Promise<RpcConnection>;
   readonly #clock: Pick<Clock, "setTimer">;
   readonly #waiting = new Map<number, Waiting>();
@@ -76,6 +63,7 @@ class Client implements RpcClient {
     this.#clock = clock;
   }
 
+  /** @throws RemoteError, RpcLostError, NodeError `timeout` (the call may have been executed) or `unavailable`. */
   async call(method: string, params: unknown, options: RpcCallOptions = {}): Promise<unknown> {
     // Checked before connecting, so that the number of calls that wait for the connection is limited too.
     if (this.#calls >= RPC_CALLS_IN_FLIGHT_MAX) {

@@ -1,14 +1,8 @@
 import { ControlError, type ManagerChannels } from "@waggle/swarm-manager";
 import type { Clock } from "../../base/clock.ts";
-import { isNodeTimeout, messageOf } from "../../base/errors.ts";
+import { codeOf, messageOf } from "../../base/errors.ts";
 import { PAST_LEADERS_MAX } from "../limits.ts";
-import {
-  createRpcClient,
-  RemoteError,
-  type RpcClient,
-  type RpcConnection,
-  RpcLostError,
-} from "./client.ts";
+import { RemoteError, RpcClient, type RpcConnection, RpcLostError } from "./client.ts";
 
 export interface ManagerChannelsOptions {
   /** Connects to the manager with the Raft id. */
@@ -32,8 +26,7 @@ export function createManagerChannels(options: ManagerChannelsOptions): Closable
   let closed = false;
   const clientOf = (raftId: number): RpcClient => {
     if (closed) throw new ControlError("unavailable", "this manager is stopping");
-    const client =
-      clients.get(raftId) ?? createRpcClient(() => options.dial(raftId), options.clock);
+    const client = clients.get(raftId) ?? new RpcClient(() => options.dial(raftId), options.clock);
     clients.delete(raftId);
     clients.set(raftId, client);
     const [oldest] = clients.keys();
@@ -67,7 +60,7 @@ export function createManagerChannels(options: ManagerChannelsOptions): Closable
 
 function toControlError(error: unknown): ControlError {
   if (error instanceof RemoteError) return ControlError.fromJSON(error);
-  const maybeDone = isNodeTimeout(error) || (error instanceof RpcLostError && error.sent);
+  const maybeDone = codeOf(error) === "timeout" || (error instanceof RpcLostError && error.sent);
   return new ControlError(
     maybeDone ? "unknown-outcome" : "unavailable",
     maybeDone

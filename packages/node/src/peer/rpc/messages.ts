@@ -3,33 +3,20 @@ import { NodeError } from "../../base/errors.ts";
 import { decodeJson } from "../json.ts";
 import { RPC_MESSAGE_BYTES_MAX } from "../limits.ts";
 
-/** A call between managers. */
-export interface RpcRequest {
-  readonly id: number;
-  readonly method: string;
-  readonly params: unknown;
-}
-
-/** An error that is thrown again by the caller. */
-export interface RpcFailure {
-  readonly name: string;
-  readonly code: string;
-  readonly message: string;
-}
-
-export type RpcResponse =
-  | { readonly id: number; readonly result: unknown }
-  | { readonly id: number; readonly error: RpcFailure };
-
 const id = z.number().int().nonnegative();
 const requestSchema = z.object({ id, method: z.string().max(64), params: z.unknown() });
+/** A call to another node. */
+export type RpcRequest = z.output<typeof requestSchema>;
+
+const failureSchema = z.object({ name: z.string(), code: z.string(), message: z.string() });
+/** An error that is thrown again by the caller. */
+export type RpcFailure = z.output<typeof failureSchema>;
+
 const responseSchema = z.union([
-  z.object({
-    id,
-    error: z.object({ name: z.string(), code: z.string(), message: z.string() }),
-  }),
+  z.object({ id, error: failureSchema }),
   z.object({ id, result: z.unknown() }),
 ]);
+export type RpcResponse = z.output<typeof responseSchema>;
 
 export function encodeRpc(message: RpcRequest | RpcResponse): Uint8Array {
   const bytes = Buffer.from(JSON.stringify(message));

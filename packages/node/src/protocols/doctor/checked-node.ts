@@ -4,10 +4,10 @@ import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { codeOf, messageOf } from "../../base/errors.ts";
 import { dialNode } from "../../peer/network/dial-node.ts";
 import { clientOf } from "../../peer/rpc/calls.ts";
+import { RpcClient } from "../../peer/rpc/client.ts";
 import { DOCTOR_NETWORKS_MAX, DOCTOR_PROGRAM_TIMEOUT_MS } from "../limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { createRpcClient } from "../../peer/rpc/client.ts";
 import type { Finding } from "../../base/finding.ts";
 import { type FixedNode, openPort } from "./fixes.ts";
 import { DOCTOR_CALLS, type Facts } from "./messages.ts";
@@ -53,7 +53,7 @@ export async function reachNode(
       fix: `on ${name}: swarm-node doctor`,
     };
   const address = parseAddress(node.description.address);
-  const client = createRpcClient(
+  const client = new RpcClient(
     () => dialNode(checker.network, node, PROTOCOLS.doctor.name),
     checker.network.clock,
   );

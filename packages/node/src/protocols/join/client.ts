@@ -1,6 +1,11 @@
 import type { JoinToken } from "@waggle/swarm-identity";
-import { type Address, type Connection, formatAddress, isTransportError } from "@waggle/transport";
-import type { Availability } from "@waggle/swarm-state";
+import {
+  type Address,
+  type Connection,
+  formatAddress,
+  isTransportError,
+  parseAddress,
+} from "@waggle/transport";
 import { NodeError, type NodeErrorCode, codeOf, messageOf } from "../../base/errors.ts";
 import { JOIN_REDIRECTS_MAX } from "../limits.ts";
 import { withResolvers } from "../../base/with-resolvers.ts";
@@ -16,14 +21,8 @@ import { isSameProof, isTls, TOKEN_ADVICE, tokenProof } from "./token-proof.ts";
 export interface JoinOptions {
   readonly remotes: readonly Address[];
   readonly dial: (to: Address, signal: AbortSignal) => Promise<Connection>;
-  readonly parseAddress: (text: string) => Address;
-  readonly request: {
-    readonly availability: Availability;
-    readonly hostname: string;
-    readonly address: string;
-    readonly stateVersion: number;
-    readonly certificateRequest?: string;
-  };
+
+  readonly request: Omit<JoinMessageOf<"join">, "type" | "proof">;
   readonly token: JoinToken;
   /** Unix milliseconds. */
   readonly now: () => number;
@@ -100,7 +99,7 @@ async function requestFrom(remote: Address, options: JoinOptions): Promise<Accep
       );
     }
     if (answer.type !== "redirect") throw refusal(answer);
-    const leader = options.parseAddress(answer.address);
+    const leader = parseAddress(answer.address);
     await connection.close();
     return leader;
   } catch (error) {

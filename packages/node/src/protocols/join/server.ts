@@ -87,7 +87,7 @@ async function handleJoin(
     const proof = tokenProof(connection, "listener", joinSecrets[role]);
     await reply({ ...(await acceptance(joiner, request, options)), proof });
     if (role === "manager") {
-      await expectMessage(inbox, "ready");
+      expectType(await nextMessage(inbox), "ready");
       const outcome = await joins.activate(joiner);
       isMember = true;
       // If the joiner gets no answer, it continues as a member.
@@ -168,13 +168,6 @@ function requireCluster({ cluster }: JoinServerOptions): JoinedCluster {
   const found = cluster();
   if (found !== undefined) return found;
   throw new NodeError("unavailable", "this manager does not have the swarm's state yet; try again");
-}
-
-async function expectMessage<T extends JoinMessage["type"]>(
-  inbox: AsyncIterator<Uint8Array>,
-  type: T,
-): Promise<JoinMessageOf<T>> {
-  return expectType(await nextMessage(inbox), type);
 }
 
 async function nextMessage(inbox: AsyncIterator<Uint8Array>): Promise<JoinMessage> {

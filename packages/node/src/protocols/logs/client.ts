@@ -1,3 +1,4 @@
+import type { LogLine } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { LOG_BATCH_BYTES, LOG_FRAMES_IN_FLIGHT_MAX } from "../limits.ts";
 import {
@@ -5,7 +6,6 @@ import {
   encodeLogRequest,
   LOG_ACKNOWLEDGEMENT,
   type LogRequest,
-  type StreamedLine,
 } from "./messages.ts";
 
 export interface ReadTaskLogsOptions {
@@ -27,7 +27,7 @@ export async function* readTaskLogs(
   dial: (signal: AbortSignal) => Promise<Connection>,
   request: LogRequest,
   { signal, readAheadBytes = 0, onBacklog }: ReadTaskLogsOptions,
-): AsyncGenerator<readonly StreamedLine[]> {
+): AsyncGenerator<readonly LogLine[]> {
   let connection: Connection | undefined;
   const onAbort = (): void => connection?.destroy();
   signal.addEventListener("abort", onAbort, { once: true });

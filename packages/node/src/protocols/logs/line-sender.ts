@@ -1,13 +1,14 @@
+import type { LogLine } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { type Clock, nextTurn } from "../../base/clock.ts";
 import { LOG_BATCH_BYTES, LOG_SINGLE_LINE_BYTES_MAX } from "../limits.ts";
 import { withResolvers } from "../../base/with-resolvers.ts";
-import { encodeLogLine, encodeLogLines, listedLineBytes, type StreamedLine } from "./messages.ts";
+import { encodeLogLine, encodeLogLines, listedLineBytes } from "./messages.ts";
 
 /** Sends the lines of a log stream. */
 export interface LineSender {
   /** Returns a promise to wait for if the client is slower than the log. */
-  send(line: StreamedLine): Promise<void> | undefined;
+  send(line: LogLine): Promise<void> | undefined;
   /** Resolves when the client has got all lines. */
   flush(): Promise<void>;
 }
@@ -16,19 +17,11 @@ export interface LineSender {
  * Sends many lines in each frame. Lines that are read in the same turn of the event loop are sent together. At most
  * `framesInFlight` frames wait for their acknowledgement, so a slow client needs little memory on both sides.
  */
-export function createBatchSender(
-  connection: Connection,
-  framesInFlight: number,
-  clock: Clock,
-): LineSender {
-  return new BatchSender(connection, framesInFlight, clock);
-}
-
-class BatchSender implements LineSender {
+export class BatchSender implements LineSender {
   readonly #connection: Connection;
   readonly #framesInFlight: number;
   readonly #clock: Clock;
-  #lines: StreamedLine[] = [];
+  #lines: LogLine[] = [];
   #bytes = 0;
   #inFlight = 0;
   #acknowledged = withResolvers<undefined>();
@@ -41,7 +34,7 @@ class BatchSender implements LineSender {
     void this.#readAcknowledgements();
   }
 
-  send(line: StreamedLine): Promise<void> | undefined {
+  send(line: LogLine): Promise<void> | undefined {
     this.#lines.push(line);
     this.#bytes += listedLineBytes(line);
     if (this.#sending === undefined) {

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import type { LogLine } from "@waggle/swarm-state";
 import { NodeError } from "../../base/errors.ts";
 import { decodeJson } from "../../peer/json.ts";
 import { LOG_FRAME_BYTES_MAX, LOG_FRAMES_IN_FLIGHT_MAX } from "../limits.ts";
@@ -23,13 +24,6 @@ const requestSchema = z.object({
 
 /** The first frame of a log stream, sent by the client. Closing the connection ends the stream. */
 export type LogRequest = z.output<typeof requestSchema>;
-
-export interface StreamedLine {
-  readonly stream: "stdout" | "stderr";
-  readonly timestampMs: number;
-  readonly text: Uint8Array;
-  readonly attributes?: string | undefined;
-}
 
 export function encodeLogRequest(request: LogRequest): Uint8Array {
   return Buffer.from(JSON.stringify(request));
@@ -67,10 +61,10 @@ export const LOG_ACKNOWLEDGEMENT: Uint8Array = new Uint8Array(0);
 
 /** A frame that a client received. */
 export type LogMessage =
-  | { readonly lines: readonly StreamedLine[]; readonly isAcknowledged: boolean }
+  | { readonly lines: readonly LogLine[]; readonly isAcknowledged: boolean }
   | { readonly backlog: number };
 
-export function encodeLogLine(line: StreamedLine): Uint8Array {
+export function encodeLogLine(line: LogLine): Uint8Array {
   const frame = Buffer.allocUnsafe(LINE_HEADER_BYTES + line.text.length);
   writeLineHeader(frame, 0, line);
   frame.set(line.text, LINE_HEADER_BYTES);
@@ -78,12 +72,12 @@ export function encodeLogLine(line: StreamedLine): Uint8Array {
 }
 
 /** The most bytes that a line takes in a frame with many lines. It includes the entry that ends its attributes. */
-export function listedLineBytes({ text, attributes }: StreamedLine): number {
+export function listedLineBytes({ text, attributes }: LogLine): number {
   const more = attributes === undefined ? 0 : 2 * LISTED_LINE_HEADER_BYTES + attributes.length;
   return LISTED_LINE_HEADER_BYTES + text.length + more;
 }
 
-export function encodeLogLines(lines: readonly StreamedLine[]): Uint8Array {
+export function encodeLogLines(lines: readonly LogLine[]): Uint8Array {
   const frame = Buffer.allocUnsafe(lines.reduce((sum, line) => sum + listedLineBytes(line), 1));
   frame[0] = KIND_LINES;
   let at = 1;
@@ -101,7 +95,7 @@ export function encodeLogLines(lines: readonly StreamedLine[]): Uint8Array {
 }
 
 /** Returns where the line ends. */
-function writeListed(frame: Buffer, at: number, line: StreamedLine): number {
+function writeListed(frame: Buffer, at: number, line: LogLine): number {
   writeLineHeader(frame, at, line);
   frame.writeUInt32BE(line.text.length, at + LINE_HEADER_BYTES);
   frame.set(line.text, at + LISTED_LINE_HEADER_BYTES);
@@ -141,8 +135,8 @@ export function decodeLogMessage(bytes: Uint8Array): LogMessage {
   }
 }
 
-function decodeLines(frame: Buffer): readonly StreamedLine[] {
-  const lines: StreamedLine[] = [];
+function decodeLines(frame: Buffer): readonly LogLine[] {
+  const lines: LogLine[] = [];
   let attributes = "";
   for (let at = 1; at < frame.length;) {
     const start = at + LISTED_LINE_HEADER_BYTES;
@@ -161,12 +155,12 @@ function decodeLines(frame: Buffer): readonly StreamedLine[] {
   return lines;
 }
 
-function writeLineHeader(frame: Buffer, at: number, line: StreamedLine): void {
+function writeLineHeader(frame: Buffer, at: number, line: LogLine): void {
   frame[at] = line.stream === "stdout" ? KIND_STDOUT : KIND_STDERR;
   frame.writeDoubleBE(line.timestampMs, at + 1);
 }
 
-function readLineHeader(frame: Buffer, at: number): Omit<StreamedLine, "text"> {
+function readLineHeader(frame: Buffer, at: number): Omit<LogLine, "text"> {
   const kind = frame[at];
   if ((kind !== KIND_STDOUT && kind !== KIND_STDERR) || frame.length < at + LINE_HEADER_BYTES) {
     throw invalidFrame();

@@ -1,8 +1,8 @@
+import type { LogLine } from "@waggle/swarm-state";
 import { type Clock, sleep } from "../../base/clock.ts";
 import { LOG_RESUME_DELAY_MS } from "../limits.ts";
-import type { StreamedLine } from "./messages.ts";
 
-type Lines = readonly StreamedLine[];
+type Lines = readonly LogLine[];
 
 /** The position in a log: the time of the last line, and how many lines with this time were read. */
 interface Position {
@@ -62,6 +62,6 @@ export async function* followResumed(options: ResumedLogOptions): AsyncGenerator
   }
 }
 
-function advance(position: Position | undefined, { timestampMs }: StreamedLine): Position {
+function advance(position: Position | undefined, { timestampMs }: LogLine): Position {
   return { timestampMs, lines: position?.timestampMs === timestampMs ? position.lines + 1 : 1 };
 }

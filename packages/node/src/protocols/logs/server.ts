@@ -1,46 +1,42 @@
+import type { LogLine } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import { LOG_REQUEST_TIMEOUT_MS, LOG_STREAMS_MAX } from "../limits.ts";
-import { createBatchSender, createSingleLineSender } from "./line-sender.ts";
+import { BatchSender, createSingleLineSender } from "./line-sender.ts";
 import {
   decodeLogRequest,
   encodeLogBacklog,
   encodeLogFailure,
   type LogRequest,
-  type StreamedLine,
 } from "./messages.ts";
 
 /** Reads the output of a task on this node. `onBacklog` is that of the agent's `LogOptions`. */
 export type TaskLogSource = (
   request: LogRequest,
   options: { readonly signal: AbortSignal; readonly onBacklog?: (lines: number) => void },
-) => AsyncIterable<StreamedLine>;
+) => AsyncIterable<LogLine>;
 
 /** Serves log streams of this node's tasks, up to `LOG_STREAMS_MAX` at the same time. */
 export function createLogServer(
   clock: Clock,
   source: TaskLogSource,
-): {
-  accept(connection: Connection): Promise<void>;
-} {
+): (connection: Connection) => Promise<void> {
   let open = 0;
-  return {
-    async accept(connection) {
-      if (open >= LOG_STREAMS_MAX) {
-        await fail(
-          connection,
-          `this node already serves ${LOG_STREAMS_MAX} log streams; try again later`,
-        );
-        return;
-      }
-      open += 1;
-      try {
-        await stream(connection, source, clock);
-      } finally {
-        open -= 1;
-      }
-    },
+  return async (connection) => {
+    if (open >= LOG_STREAMS_MAX) {
+      await fail(
+        connection,
+        `this node already serves ${LOG_STREAMS_MAX} log streams; try again later`,
+      );
+      return;
+    }
+    open += 1;
+    try {
+      await stream(connection, source, clock);
+    } finally {
+      open -= 1;
+    }
   };
 }
 
@@ -57,7 +53,7 @@ async function stream(connection: Connection, source: TaskLogSource, clock: Cloc
     const { framesInFlight, backlog } = request;
     const isBatched = framesInFlight !== undefined;
     const sender = isBatched
-      ? createBatchSender(connection, framesInFlight, clock)
+      ? new BatchSender(connection, framesInFlight, clock)
       : createSingleLineSender(connection);
     const onBacklog = (lines: number): void => {
       connection.send(encodeLogBacklog(lines)).catch(() => undefined);

@@ -15,8 +15,6 @@ export function serveTaskAccess(network: NodeNetwork, agent: Agent, logger: Logg
         logger,
       }),
     );
-    server
-      .then((loaded) => loaded.accept(connection, peer?.nodeId))
-      .catch(() => connection.destroy());
+    server.then((accept) => accept(connection, peer?.nodeId)).catch(() => connection.destroy());
   });
 }

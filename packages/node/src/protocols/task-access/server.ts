@@ -14,10 +14,8 @@ export interface AccessServerOptions {
   readonly logger: Logger;
 }
 
-export interface AccessServer {
-  /** Never rejects. `managerId` is for the log. */
-  accept(connection: Connection, managerId: string | undefined): Promise<void>;
-}
+/** Never rejects. `managerId` is for the log. */
+export type AccessServer = (connection: Connection, managerId: string | undefined) => Promise<void>;
 
 /** Serves exec and cp for this node's tasks, up to `ACCESS_REQUESTS_MAX` at the same time. */
 export function createAccessServer({
@@ -26,33 +24,31 @@ export function createAccessServer({
   logger,
 }: AccessServerOptions): AccessServer {
   let open = 0;
-  return {
-    async accept(connection, managerId) {
-      const channel = new Channel(connection);
-      let answer: AccessAnswer;
-      open += 1;
-      try {
-        const cancelTimeout = closeLater(channel, clock);
-        const request = await channel.nextMessage(requestSchema).finally(cancelTimeout);
-        if (open > ACCESS_REQUESTS_MAX) {
-          const message = `the task's node already serves ${ACCESS_REQUESTS_MAX} commands and copies: try again later`;
-          throw new TaskAccessError("unavailable", message);
-        }
-        logRequest(logger, request, managerId);
-        answer = await serve(channel, request, await taskAccess(request.taskId, channel.signal));
-      } catch (error) {
-        const code = error instanceof TaskAccessError ? error.code : "failed";
-        answer = { type: "failed", code, message: messageOf(error) };
-        // A client cannot show an error in the middle of an archive.
-        if (code === "failed")
-          logger.warn("exec or cp in a task failed", { managerId, error: answer.message });
+  return async (connection, managerId) => {
+    const channel = new Channel(connection);
+    let answer: AccessAnswer;
+    open += 1;
+    try {
+      const cancelTimeout = closeLater(channel, clock);
+      const request = await channel.nextMessage(requestSchema).finally(cancelTimeout);
+      if (open > ACCESS_REQUESTS_MAX) {
+        const message = `the task's node already serves ${ACCESS_REQUESTS_MAX} commands and copies: try again later`;
+        throw new TaskAccessError("unavailable", message);
       }
-      open -= 1;
-      channel.endData();
-      channel.sendMessage(answer);
-      // The manager closes the connection. If this node did while data still arrives, the answer could be lost.
-      closeLater(channel, clock);
-    },
+      logRequest(logger, request, managerId);
+      answer = await serve(channel, request, await taskAccess(request.taskId, channel.signal));
+    } catch (error) {
+      const code = error instanceof TaskAccessError ? error.code : "failed";
+      answer = { type: "failed", code, message: messageOf(error) };
+      // A client cannot show an error in the middle of an archive.
+      if (code === "failed")
+        logger.warn("exec or cp in a task failed", { managerId, error: answer.message });
+    }
+    open -= 1;
+    channel.endData();
+    channel.sendMessage(answer);
+    // The manager closes the connection. If this node did while data still arrives, the answer could be lost.
+    closeLater(channel, clock);
   };
 }
 

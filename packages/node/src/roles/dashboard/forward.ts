@@ -1,7 +1,7 @@
-import { type IncomingMessage, request as send, type ServerResponse } from "node:http";
+import { type IncomingMessage, request as send } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { messageOf } from "../../base/errors.ts";
-import { Refusal } from "./http.ts";
+import { type Exchange, Refusal } from "./http.ts";
 
 /** The routes of the Engine API that the page uses. No others are forwarded. */
 const ROUTES = [
@@ -15,16 +15,11 @@ const ROUTES = [
   /^GET \/exec\/\w+\/json$/,
 ];
 
-export interface Forwarding {
-  readonly request: IncomingMessage;
-  readonly response: ServerResponse;
-  readonly url: URL;
-  readonly socketPath: string;
-}
-
 /** Passes a request for `/api/PATH` to this node's Engine API, without the browser's headers. @throws Refusal */
-export async function forwardToEngineApi(forwarding: Forwarding): Promise<void> {
-  const { request, response, url, socketPath } = forwarding;
+export async function forwardToEngineApi(
+  { request, response, url }: Exchange,
+  socketPath: string,
+): Promise<void> {
   const { method = "" } = request;
   const path = /^\/api(\/.*)$/.exec(url.pathname)?.[1] ?? "";
   if (!ROUTES.some((route) => route.test(`${method} ${path}`))) {

@@ -9,6 +9,7 @@ import {
   allowLoopbackOrigin,
   assertLoopbackHost,
   assertSameOrigin,
+  type Exchange,
   Refusal,
   sendJson,
   setSafetyHeaders,
@@ -22,12 +23,6 @@ import { isSameToken, proofOf, tokenOf } from "./token.ts";
 export interface HandlerOptions extends DashboardOptions {
   readonly port: number;
   readonly onAuthorized: (socket: Socket) => void;
-}
-
-interface Exchange {
-  readonly request: IncomingMessage;
-  readonly response: ServerResponse;
-  readonly url: URL;
 }
 
 /** Answers browsers. The files of the page and the proof need no token, because they say nothing about the swarm. */
@@ -103,7 +98,7 @@ class Handler {
         sendJson(response, 200, {});
         break;
       default:
-        await forwardToEngineApi({ request, response, url, socketPath });
+        await forwardToEngineApi({ request, response, url }, socketPath);
     }
   }
 

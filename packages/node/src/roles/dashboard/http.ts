@@ -1,5 +1,11 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 
+export interface Exchange {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly url: URL;
+}
+
 /** Ends a request with this status. The message is for users. */
 export class Refusal extends Error {
   override readonly name = "Refusal";

@@ -3,12 +3,7 @@ import { type Clock, sleep } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import { clientOf } from "../../peer/rpc/calls.ts";
 import { RAFT_REPORT_TIMEOUT_MS } from "../limits.ts";
-import {
-  createRpcClient,
-  RemoteError,
-  type RpcClient,
-  type RpcConnection,
-} from "../../peer/rpc/client.ts";
+import { RemoteError, RpcClient, type RpcConnection } from "../../peer/rpc/client.ts";
 import { RAFT_CALLS } from "../manager-calls.ts";
 
 /** The report of a manager, or why there is none. */
@@ -31,7 +26,7 @@ export class RaftReports {
   /** Never rejects. */
   async ask(raftId: number): Promise<RaftAnswer> {
     const client =
-      this.#clients.get(raftId) ?? createRpcClient(() => this.#dial(raftId), this.#clock);
+      this.#clients.get(raftId) ?? new RpcClient(() => this.#dial(raftId), this.#clock);
     this.#clients.set(raftId, client);
     try {
       const timeoutMs = RAFT_REPORT_TIMEOUT_MS;

@@ -30,26 +30,17 @@ export async function findLaterLog(
   clock: Clock,
 ): Promise<KnownManager | undefined> {
   const signal = timeoutSignal(clock, LOG_POSITION_ANSWER_MS);
-  const answers = await Promise.all(
+  const answers = await Promise.allSettled(
     others.map(async (manager) => {
-      try {
-        const calls = clientOf(RAFT_CALLS, (...call) =>
-          channels.call(manager.raftId, ...call, { signal }),
-        );
-        return { manager, ...(await calls.getLogPosition(null)) };
-      } catch {
-        // It is down, or has an earlier release.
-        return undefined;
-      }
+      const calls = clientOf(RAFT_CALLS, (...call) =>
+        channels.call(manager.raftId, ...call, { signal }),
+      );
+      return { manager, ...(await calls.getLogPosition(null)) };
     }),
   );
-  let latest: { readonly manager?: KnownManager; readonly term: number; readonly index: number } =
-    own;
-  for (const answer of answers) {
-    if (answer === undefined) continue;
-    const isLater =
-      answer.term > latest.term || (answer.term === latest.term && answer.index > latest.index);
-    if (isLater) latest = answer;
-  }
-  return latest.manager;
+  // The others are down, or have an earlier release.
+  const known = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+  // Of equal logs, this one stays first.
+  const all = [{ ...own, manager: undefined }, ...known];
+  return all.sort((a, b) => b.term - a.term || b.index - a.index)[0]?.manager;
 }

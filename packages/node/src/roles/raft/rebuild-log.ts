@@ -1,7 +1,7 @@
-import { type LogPosition, nodeId, recoverGroup, restoreGroup } from "@waggle/raft";
+import { nodeId, recoverGroup } from "@waggle/raft";
 import type { NewGroupOptions, StateMachine } from "@waggle/raft";
 import { type KnownManager, recoverCluster } from "@waggle/swarm-manager";
-import { createSwarmStore, type SwarmStore } from "@waggle/swarm-state";
+import { createSwarmStore } from "@waggle/swarm-state";
 import type { Platform } from "../../base/platform.ts";
 import { type LogKeys, openLog } from "./open-log.ts";
 import { createStoreStateMachine } from "./state-machine.ts";
@@ -31,7 +31,7 @@ export async function rebuildLog(
   platform: LogPlatform,
   { from, ...log }: RebuildLogOptions,
 ): Promise<void> {
-  const { store, newGroup } = detach(platform);
+  const { store, newGroup } = createDetachedState(platform);
   const options = newGroup(log, () => recoverCluster(store, log.self));
   const clock = { ...platform.clock, now: platform.clock.awake };
   await recoverGroup({
@@ -41,26 +41,11 @@ export async function rebuildLog(
   });
 }
 
-/** A store without a Raft group, from which a new group can start. */
-export interface DetachedState {
-  /** Empty at first. */
-  readonly store: SwarmStore;
-  /** Lets `change` write to the store, then saves its state as the snapshot of a new log. */
-  writeLog(
-    log: NewLog & { readonly last: LogPosition },
-    change: () => Promise<unknown>,
-  ): Promise<unknown>;
-}
-
-export function createDetachedState(platform: LogPlatform): DetachedState {
-  const { store, newGroup } = detach(platform);
-  return {
-    store,
-    writeLog: (log, change) => restoreGroup({ ...newGroup(log, change), last: log.last }),
-  };
-}
-
-function detach({ clock, disk }: LogPlatform) {
+/**
+ * An empty store without a Raft group. `newGroup` returns the options for a group that starts from its state, after `change`
+ * has written to it.
+ */
+export function createDetachedState({ clock, disk }: LogPlatform) {
   let apply: Parameters<NonNullable<NewGroupOptions["amend"]>>[0];
   const propose = async (data: Uint8Array): Promise<number> => {
     // The store expects the entry after this call has returned.

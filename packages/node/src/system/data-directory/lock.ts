@@ -1,6 +1,7 @@
+import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
 import { stat, unlink } from "node:fs/promises";
-import { createServer, type Server } from "node:net";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { isServed } from "../socket-path.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
@@ -21,11 +22,11 @@ export async function lockDataDirectory(
     // If the directory is deleted while it is open, no new one gets its inode, and with it this lock.
     const descriptor = openSync(directory, "r");
     server.once("close", () => closeSync(descriptor));
-    await listen(server, path).catch(async (error: unknown) => {
+    await once(server.listen(path), "listening").catch(async (error: unknown) => {
       const isLeftOver = !path.startsWith("\0") && !(await isServed(path));
       if (codeOf(error) !== "EADDRINUSE" || !isLeftOver) throw error;
       await unlink(path);
-      await listen(server, path);
+      await once(server.listen(path), "listening");
     });
   } catch (cause) {
     server.close();
@@ -55,14 +56,4 @@ async function lockPath(directory: string, platform: NodeJS.Platform): Promise<s
   if (platform !== "linux") return join(directory, "node.lock");
   const { dev, ino } = await stat(directory, { bigint: true });
   return `\0waggle-node-${dev}-${ino}`;
-}
-
-function listen(server: Server, path: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(path, () => {
-      server.off("error", reject);
-      resolve();
-    });
-  });
 }

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { access, constants, mkdir, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { assertSocketFree } from "../socket-path.ts";
@@ -38,7 +39,7 @@ async function usable(
     await prepare();
   } catch (cause) {
     const flag = what === "socket" ? "--socket" : "--data-dir";
-    const advice = (await exists(join(path, "identity.json")))
+    const advice = existsSync(join(path, "identity.json"))
       ? "Nothing was changed. Repair that, then start the node again."
       : `Choose another ${flag}.`;
     throw new NodeError(
@@ -56,23 +57,16 @@ async function makeDirectory(path: string, mode = 0o700): Promise<void> {
   } catch (error) {
     if (codeOf(error) === "EEXIST" && (await stat(path)).isDirectory()) return;
     const parent = dirname(path);
-    const isParentMissing = codeOf(error) === "ENOENT" && !(await exists(parent));
+    const isParentMissing = codeOf(error) === "ENOENT" && !existsSync(parent);
     if (!isParentMissing || parent === path) throw error;
     await makeDirectory(parent, mode);
     await mkdir(path, { mode });
   }
 }
 
-async function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
-}
-
 /** A member of a swarm can continue with a full disk, but a new node would fail at its first step. */
 async function assertWritable(directory: string): Promise<void> {
-  if (await exists(join(directory, "identity.json"))) return access(directory, constants.W_OK);
+  if (existsSync(join(directory, "identity.json"))) return access(directory, constants.W_OK);
   const probe = join(directory, "write-test");
   try {
     await writeFile(probe, Buffer.alloc(PROBE_BYTES));

@@ -6,9 +6,9 @@ import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
 import { directNetworkOf } from "@waggle/swarm-state";
 import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@waggle/swarm-state";
 import { sleep } from "../../base/clock.ts";
-import type { Conditions } from "../../base/conditions.ts";
-import type { NodeProgram } from "../../base/context.ts";
+import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
+import { isLoopback } from "../../base/ip-address.ts";
 import type { Platform } from "../../base/platform.ts";
 import { LOOPBACK_NETWORK_MTU, NETWORK_CHANGES_WAIT_MS, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -17,24 +17,19 @@ import type { Family } from "../../base/registry.ts";
 import { ChangeQueue } from "./change-queue.ts";
 import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
-import { OverlayMarker } from "./overlay-marker.ts";
+import { hasMarker, setMarker } from "./overlay-marker.ts";
 import { standInOf } from "./stand-in.ts";
 import { toTaskNetwork } from "./task-network.ts";
 
-export interface NodeNetworksOptions {
+export interface NodeNetworksOptions extends Pick<
+  NodeContext,
+  "dataDirectory" | "program" | "platform" | "logger" | "usesOverlay" | "conditions"
+> {
   readonly nodeId: string;
-  readonly dataDirectory: string;
-  readonly program: NodeProgram;
-  readonly platform: Platform;
   /** This node's advertised address, without port. */
   readonly address: string;
   /** UDP port of the swarm's networks. Default 4789. */
   readonly dataPathPort?: number | undefined;
-  /** Default: yes, if this host supports them. */
-  readonly usesOverlay?: boolean | undefined;
-  /** Gets the problems of the networks. */
-  readonly conditions?: Pick<Conditions, "set">;
-  readonly logger: Logger;
 }
 
 interface HostContext {
@@ -81,17 +76,17 @@ export interface NodeNetworks extends TaskNetworks {
 
 /** If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
-  const marker = new OverlayMarker(options);
   const standIn = standInOf(options);
   if (options.usesOverlay === false) {
     await options.platform.disk.remove(standIn.file).catch(() => undefined);
-    if ((await marker.exists()) && (await removeOverlayNetworks(options))) await marker.set(false);
+    if ((await hasMarker(options)) && (await removeOverlayNetworks(options)))
+      await setMarker(options, false);
     return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
   }
   try {
     const host = await createCapableHostNetwork({ ...options, standIn });
-    await marker.set(true);
-    return new HostNodeNetworks(host, marker, options);
+    await setMarker(options, true);
+    return new HostNodeNetworks(host, options);
   } catch (error) {
     if (!isHostNetworkError(error)) throw error;
     const reason = error.message;
@@ -173,24 +168,17 @@ class HostNodeNetworks implements NodeNetworks {
   readonly drivers: readonly string[];
   readonly wireGuardKey: string | undefined;
   readonly #host: HostNetwork;
-  readonly #marker: OverlayMarker;
-  readonly #platform: Platform;
-  readonly #logger: Logger;
+  readonly #options: NodeNetworksOptions;
   readonly #translator;
   readonly #changes: ChangeQueue;
   readonly #metrics: NetworkMetrics;
   readonly #report: (conditions: readonly NodeCondition[]) => void;
   #conditions: readonly NodeCondition[] = [];
 
-  constructor(
-    host: HostNetwork,
-    marker: OverlayMarker,
-    { nodeId, address, conditions, platform, logger }: NodeNetworksOptions,
-  ) {
-    this.#platform = platform;
-    this.#marker = marker;
+  constructor(host: HostNetwork, options: NodeNetworksOptions) {
+    const { nodeId, address, conditions, logger } = options;
+    this.#options = options;
     this.#host = host;
-    this.#logger = logger;
     const { ipv6 = false, encryption: { publicKey, reason } = {} } = host.capabilities;
     this.drivers = [isIPv6(address) ? "overlay-over-ipv6" : "overlay", ...(ipv6 ? ["ipv6"] : [])];
     this.wireGuardKey = publicKey;
@@ -198,7 +186,7 @@ class HostNodeNetworks implements NodeNetworks {
       logger.info("this node does not support encrypted networks", { reason });
     this.#translator = createNetworkTranslator({
       ownNodeId: nodeId,
-      mtu: address.startsWith("127.") || address === "::1" ? LOOPBACK_NETWORK_MTU : undefined,
+      mtu: isLoopback(address) ? LOOPBACK_NETWORK_MTU : undefined,
     });
     this.#metrics = new NetworkMetrics(host);
     this.#changes = new ChangeQueue(host, (error) => {
@@ -207,7 +195,7 @@ class HostNodeNetworks implements NodeNetworks {
     });
     this.#report = (list) => {
       this.#conditions = list;
-      conditions?.set("networks", list);
+      conditions.set("networks", list);
     };
     host.subscribe(() => {
       this.#report(networkConditions(host, (id) => this.#translator.network(id)?.spec.name));
@@ -233,10 +221,13 @@ class HostNodeNetworks implements NodeNetworks {
   hostChanged(host: string, isLost: boolean): void {
     const done = isLost ? this.#host.hostLost(host) : this.#host.hostReturned(host);
     done.catch((error: unknown) => {
-      this.#logger.warn("the tasks of a failed or returned node may get wrong connections", {
-        host,
-        error: messageOf(error),
-      });
+      this.#options.logger.warn(
+        "the tasks of a failed or returned node may get wrong connections",
+        {
+          host,
+          error: messageOf(error),
+        },
+      );
     });
   }
 
@@ -262,7 +253,7 @@ class HostNodeNetworks implements NodeNetworks {
   describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes"> {
     return {
       overlayMtu: this.#host.capabilities.mtu,
-      ...this.#platform.hostNetwork.routes(),
+      ...this.#options.platform.hostNetwork.routes(),
     };
   }
 
@@ -309,18 +300,18 @@ class HostNodeNetworks implements NodeNetworks {
    */
   async leave(task: Task, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     if (task.addresses !== undefined)
-      await sleep(this.#platform.clock, TRAFFIC_DRAIN_MS, { signal });
+      await sleep(this.#options.platform.clock, TRAFFIC_DRAIN_MS, { signal });
   }
 
   async close(options: { readonly keep: boolean }): Promise<void> {
     await this.#host.close(options).finally(() => this.#report([]));
-    if (!options.keep) await this.#marker.set(false);
+    if (!options.keep) await setMarker(this.#options, false);
   }
 
   /** @throws ExecutorError `temporary` if the programs of the host hang. */
   #untilApplied(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const cancel = this.#platform.clock.setTimer(NETWORK_CHANGES_WAIT_MS, () => {
+      const cancel = this.#options.platform.clock.setTimer(NETWORK_CHANGES_WAIT_MS, () => {
         reject(new ExecutorError("temporary", "this node is still changing its networks"));
       });
       void this.#changes.applied.then(resolve).finally(cancel);

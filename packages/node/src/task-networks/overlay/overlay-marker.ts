@@ -1,42 +1,30 @@
 import { join } from "node:path";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
-import type { Logger } from "../../base/logger.ts";
-import type { Disk } from "../../base/platform.ts";
+
+type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger">;
 
 /**
  * An empty file that says that the overlay networks of this machine belong to this node. Without it, they may belong to
  * another node of the machine that is restarting.
  */
-export class OverlayMarker {
-  readonly #disk: Disk;
-  readonly #file: string;
-  readonly #logger: Logger;
+const FILE = "has-overlay";
 
-  constructor({
-    dataDirectory,
-    platform,
-    logger,
-  }: Pick<NodeContext, "dataDirectory" | "platform" | "logger">) {
-    this.#disk = platform.disk;
-    this.#file = join(dataDirectory, "has-overlay");
-    this.#logger = logger;
-  }
+export function hasMarker({ dataDirectory, platform }: Context): Promise<boolean> {
+  return platform.disk.read(join(dataDirectory, FILE)).then(
+    () => true,
+    () => false,
+  );
+}
 
-  exists(): Promise<boolean> {
-    return this.#disk.read(this.#file).then(
-      () => true,
-      () => false,
-    );
-  }
-
-  /** Never rejects: a full disk must not keep the node from starting or stopping. */
-  async set(exists: boolean): Promise<void> {
-    try {
-      if (exists === (await this.exists())) return;
-      await (exists ? this.#disk.replace(this.#file, "") : this.#disk.remove(this.#file));
-    } catch (error) {
-      this.#logger.warn("could not change a file of the node", { error: messageOf(error) });
-    }
+/** Never rejects: a full disk must not keep the node from starting or stopping. */
+export async function setMarker(context: Context, exists: boolean): Promise<void> {
+  const { disk } = context.platform;
+  const file = join(context.dataDirectory, FILE);
+  try {
+    if (exists === (await hasMarker(context))) return;
+    await (exists ? disk.replace(file, "") : disk.remove(file));
+  } catch (error) {
+    context.logger.warn("could not change a file of the node", { error: messageOf(error) });
   }
 }

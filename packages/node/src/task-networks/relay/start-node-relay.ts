@@ -2,14 +2,17 @@ import { isIPv6 } from "node:net";
 import { join } from "node:path";
 import type { Relay } from "@waggle/relay";
 import { parseAddress } from "@waggle/transport";
+import { messageOf } from "../../base/errors.ts";
+import type { Identity } from "../../base/identity/identity.ts";
+import type { Logger } from "../../base/logger.ts";
 import type { Disk, Platform } from "../../base/platform.ts";
+import { RELAY_PORT } from "../limits.ts";
 import type { NodeNetworks } from "../overlay/node-networks.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { whenHostHasIpv6 } from "./ipv6-address.ts";
 import { openLocalPorts } from "./local-ports.ts";
 import { NodeRelay } from "./node-relay.ts";
-import { openRelay } from "./open-relay.ts";
 
 const PORTS_FILE = "local-ports.json";
 
@@ -30,14 +33,16 @@ export async function startNodeRelay(
   const { nodeId, listenAddress } = identity.current;
   const file = join(dataDirectory, PORTS_FILE);
   const ports = await openLocalPorts(platform, file, logger);
-  const relay = await openRelay({
-    dataDirectory,
-    program,
-    platform,
-    identity,
+  const relay = await platform.hostNetwork.openRelay({
+    directory: join(dataDirectory, "relay"),
+    peerAddress: { host: parseAddress(listenAddress).host, port: RELAY_PORT },
+    endsWithController: stopsTasks,
+    version: program.version,
+    partial: true,
+    command: program.relay,
     logger,
-    endsWithNode: stopsTasks,
   });
+  supplyCredentials(relay, identity, logger);
   const hasOverlay = networks.drivers.length > 0;
   const host = publishedHost(platform, parseAddress(listenAddress).host);
   const routing = new NodeRelay({
@@ -65,6 +70,22 @@ export async function startNodeRelay(
       if (!options.keep) await platform.disk.remove(file);
     },
   };
+}
+
+/** Keeps the relay supplied with the node's certificate. */
+function supplyCredentials(relay: Relay, identity: IdentityStore, logger: Logger): void {
+  const pass = ({ credentials, trust }: Identity): void => {
+    if (credentials === undefined || trust === undefined) return;
+    relay
+      .setCredentials({ certificate: credentials.chain, key: credentials.key, roots: [trust.root] })
+      .catch((error: unknown) => {
+        logger.debug("the relay does not have the certificate yet", { error: messageOf(error) });
+      });
+  };
+  pass(identity.current);
+  identity.subscribe((now, before) => {
+    if (now.credentials !== before.credentials || now.trust?.root !== before.trust?.root) pass(now);
+  });
 }
 
 /** Ends the relay of a node that has not started it. A relay ends when its folder is deleted. */

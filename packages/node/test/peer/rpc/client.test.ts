@@ -2,7 +2,7 @@ import type { Connection } from "@waggle/transport";
 import { afterEach, describe, expect, it } from "vitest";
 import { NodeError } from "../../../src/base/errors.ts";
 import { RPC_CALLS_IN_FLIGHT_MAX, RPC_MESSAGE_BYTES_MAX } from "../../../src/peer/limits.ts";
-import { createRpcClient, type RpcClient } from "../../../src/peer/rpc/client.ts";
+import { RpcClient } from "../../../src/peer/rpc/client.ts";
 import { encodeRpc } from "../../../src/peer/rpc/messages.ts";
 import { serveRpc } from "../../../src/peer/rpc/server.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";
@@ -26,7 +26,7 @@ describe("an RPC client", () => {
     const server = own(await createMemoryServer(onConnection));
     let dials = 0;
     const client = own(
-      createRpcClient(() => {
+      new RpcClient(() => {
         dials += 1;
         return server.dial();
       }, systemClock),
@@ -64,7 +64,7 @@ describe("an RPC client", () => {
     const server = own(await createMemoryServer(serving));
     let dials = 0;
     const client = own(
-      createRpcClient(() => {
+      new RpcClient(() => {
         dials += 1;
         return dials === 1 ? Promise.reject(new NodeError("unavailable", "away")) : server.dial();
       }, systemClock),
@@ -138,7 +138,7 @@ describe("an RPC client", () => {
 
   it("refuses calls above the limit, which includes calls that wait for the connection", async () => {
     const dialled = withResolvers<Connection>();
-    const client: RpcClient = createRpcClient(() => dialled.promise, systemClock);
+    const client: RpcClient = new RpcClient(() => dialled.promise, systemClock);
     const calls = Array.from({ length: RPC_CALLS_IN_FLIGHT_MAX }, () => client.call("hang", null));
     const waiting = Promise.allSettled(calls);
     await expect(client.call("one too many", null)).rejects.toMatchObject({ code: "unavailable" });
@@ -169,7 +169,7 @@ describe("an RPC client", () => {
   it("closes a connection that opens after it was closed", async () => {
     const server = own(await createMemoryServer());
     const gate = withResolvers<undefined>();
-    const client = createRpcClient(() => gate.promise.then(() => server.dial()), systemClock);
+    const client = new RpcClient(() => gate.promise.then(() => server.dial()), systemClock);
     const call = expect(client.call("late", null)).rejects.toMatchObject({ name: "RpcLostError" });
     client.close();
     gate.resolve(undefined);

@@ -1,4 +1,4 @@
-import { type Connection, parseAddress, TransportError } from "@waggle/transport";
+import { type Connection, TransportError } from "@waggle/transport";
 import { createMemoryNetwork } from "@waggle/transport/memory";
 import { describe, expect, it } from "vitest";
 import { type JoinOptions, requestJoin } from "../../../src/protocols/join/client.ts";
@@ -45,7 +45,6 @@ async function setup(
     now: Date.now,
     remotes: hosts.map((host) => ({ host, port: 1 })),
     dial: (to, signal) => joiner.dial(to, { protocol: "join/1", signal }),
-    parseAddress,
     request: {
       availability: "active",
       hostname: "machine",

@@ -1,5 +1,5 @@
 import { authorityFingerprint, createCertificateRequest } from "@waggle/swarm-identity";
-import { type Address, type Connection, parseAddress } from "@waggle/transport";
+import type { Address, Connection } from "@waggle/transport";
 import { expect, it, onTestFinished } from "vitest";
 import type { Credentials } from "../../../src/base/identity/identity.ts";
 import { requestJoin } from "../../../src/protocols/join/client.ts";
@@ -58,7 +58,6 @@ async function setup() {
       now: Date.now,
       remotes: [to],
       dial,
-      parseAddress,
       request,
       token: { ...token, secret },
       signal,

@@ -1,3 +1,4 @@
+import type { LogLine } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { afterEach, describe, expect, it } from "vitest";
 import { readTaskLogs } from "../../../src/protocols/logs/client.ts";
@@ -8,7 +9,6 @@ import {
   encodeLogLine,
   encodeLogLines,
   type LogRequest,
-  type StreamedLine,
 } from "../../../src/protocols/logs/messages.ts";
 import { createMemoryServer, frameReader, type MemoryServer } from "../../support/memory-pair.ts";
 
@@ -16,7 +16,7 @@ const REQUEST: LogRequest = { taskId: "t".repeat(25), stdout: true, stderr: true
 const line = (text: string): Uint8Array =>
   encodeLogLine({ stream: "stdout", timestampMs: 5, text: Buffer.from(text) });
 
-async function collect(stream: AsyncIterable<readonly StreamedLine[]>): Promise<string[]> {
+async function collect(stream: AsyncIterable<readonly LogLine[]>): Promise<string[]> {
   const texts: string[] = [];
   for await (const lines of stream) {
     texts.push(...lines.map(({ text }) => Buffer.from(text).toString()));

@@ -1,21 +1,21 @@
+import type { LogLine } from "@waggle/swarm-state";
 import { expect, it } from "vitest";
-import type { StreamedLine } from "../../../src/protocols/logs/messages.ts";
 import { followResumed } from "../../../src/protocols/logs/resume.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 
-const line = (text: string, timestampMs: number): StreamedLine => ({
+const line = (text: string, timestampMs: number): LogLine => ({
   stream: "stdout",
   timestampMs,
   text: Buffer.from(text),
 });
 
-type Part = readonly StreamedLine[] | Error;
+type Part = readonly LogLine[] | Error;
 
 /** Follows a log that ends or fails after each of `logs`, and returns its lines. */
 async function follow(logs: readonly (readonly Part[] | Error)[], newFor = 0) {
   const opened: (number | undefined)[] = [];
   const texts: string[] = [];
-  async function* read(parts: readonly Part[]): AsyncGenerator<readonly StreamedLine[]> {
+  async function* read(parts: readonly Part[]): AsyncGenerator<readonly LogLine[]> {
     for (const part of parts) {
       if (part instanceof Error) throw part;
       yield await Promise.resolve(part);

@@ -1,3 +1,4 @@
+import type { LogLine } from "@waggle/swarm-state";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import {
   LOG_BATCH_BYTES,
@@ -10,7 +11,6 @@ import {
   encodeLogRequest,
   LOG_ACKNOWLEDGEMENT,
   type LogRequest,
-  type StreamedLine,
 } from "../../../src/protocols/logs/messages.ts";
 import { createLogServer, type TaskLogSource } from "../../../src/protocols/logs/server.ts";
 import { withResolvers } from "../../../src/base/with-resolvers.ts";
@@ -41,7 +41,7 @@ function endless(): { readonly source: TaskLogSource; readonly ended: Promise<un
   };
 }
 
-function linesOf(frame: Uint8Array | undefined): readonly StreamedLine[] {
+function linesOf(frame: Uint8Array | undefined): readonly LogLine[] {
   const message = decodeLogMessage(frame!);
   return "lines" in message ? message.lines : [];
 }
@@ -51,7 +51,7 @@ const textsOf = (frame: Uint8Array | undefined): string[] =>
 
 async function open(server: ReturnType<typeof createLogServer>) {
   const { near, far } = await createMemoryPair();
-  const accepted = server.accept(far);
+  const accepted = server(far);
   return { near, accepted, read: frameReader(near) };
 }
 

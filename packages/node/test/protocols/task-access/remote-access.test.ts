@@ -33,7 +33,7 @@ async function connect(task: Partial<TaskAccess>) {
     },
     logger: createSilentLogger(),
   });
-  const server = await createMemoryServer((connection) => void node.accept(connection, "manager"));
+  const server = await createMemoryServer((connection) => void node(connection, "manager"));
   onTestFinished(() => server.close());
   const open = (signal = new AbortController().signal): TaskAccess =>
     createRemoteAccess({ taskId: "t".repeat(25), dial: server.dial, signal });
