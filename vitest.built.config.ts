@@ -54,7 +54,12 @@ export default defineConfig({
         name,
         include: ["test/**/*.test.ts"],
         // The simulations take minutes, and use no platform.
-        exclude: ["test/hosts/**", ...STARTING_TYPESCRIPT, "test/simulation/**"],
+        exclude: [
+          "test/hosts/**",
+          ...STARTING_TYPESCRIPT,
+          "test/simulation/**",
+          "**/*-simulation.test.ts",
+        ],
       },
     })),
   },

@@ -57,10 +57,11 @@ export default defineConfig({
     // The default leaves one core free.
     maxWorkers: availableParallelism(),
     projects: [
-      project("repository", "scripts", "test", { exclude: ["test/hosts/**"] }),
+      project("repository", "scripts", "test", { exclude: ["test/{hosts,long}/**"] }),
       ...packages.map((name) =>
-        project(name, `packages/${name}`, "test", { exclude: ["test/hosts/**"] }),
+        project(name, `packages/${name}`, "test", { exclude: ["test/{hosts,long}/**"] }),
       ),
+      project("long", ".", "{packages/*,scripts}/test/long", {}),
       project("swarm-node", APP, "test", { exclude: ["test/{e2e,browser,install,security}/**"] }),
       project("hosts", ".", "{packages/*,scripts}/test/hosts", MANY_PROCESSES),
       project("e2e", APP, "test/e2e", { ...END_TO_END, exclude: ["test/e2e/long/**"] }),

@@ -81,7 +81,7 @@ const CACHED: readonly Stage[] = [
 /** These need none of the files that turbo builds. */
 const UNCACHED: readonly Stage[] = [
   withNodes(vitest("e2e")),
-  script("soak", "soak.ts --seeds=20 --swarm-seeds=20 --first=9000 --seconds=2 --jobs=1"),
+  script("soak", "soak.ts --seeds=5 --first=9000 --seconds=2 --jobs=1"),
   script("sim:gossip", "sim-gossip.ts --members=10 --minutes=0.5 --profile=lan,memberlist"),
 ];
 
@@ -105,6 +105,7 @@ const LONG: readonly (readonly Stage[])[] = [
   BUILT,
   [withNodes(vitest("e2e-long"))],
   INSTALLED,
+  [vitest("long"), script("soak:swarm", "soak.ts --only=swarm --seeds=20 --first=9005 --jobs=1")],
   [vitest("hosts")],
   [withNodes(script("docker-cli", "docker-cli.ts --check", ["engines"]))],
   [withNodes(vitest("security", "--project=e2e-security"))],

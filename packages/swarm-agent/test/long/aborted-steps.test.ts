@@ -1,14 +1,14 @@
 import { readdir } from "node:fs/promises";
 import { describe, expect, test } from "vitest";
-import type { Controller, Executor } from "../src/executor.ts";
-import { abortEverywhere } from "./support/abort-everywhere.ts";
-import { AS_DOCKER_CP, archiveOf, run } from "./support/access.ts";
-import { LOCAL_IMAGE, front, networksOf, setupDocker } from "./support/docker.ts";
-import { reply } from "./support/fake-engine.ts";
-import { fileReference, withFiles } from "./support/files.ts";
-import { collectAll, testFolder } from "./support/folder.ts";
-import { isAlive, never, startTask, testExecutor } from "./support/processes.ts";
-import { id, testTask } from "./support/tasks.ts";
+import type { Controller, Executor } from "../../src/executor.ts";
+import { abortEverywhere } from "../support/abort-everywhere.ts";
+import { AS_DOCKER_CP, archiveOf, run } from "../support/access.ts";
+import { LOCAL_IMAGE, front, networksOf, setupDocker } from "../support/docker.ts";
+import { reply } from "../support/fake-engine.ts";
+import { fileReference, withFiles } from "../support/files.ts";
+import { collectAll, testFolder } from "../support/folder.ts";
+import { isAlive, never, startTask, testExecutor } from "../support/processes.ts";
+import { id, testTask } from "../support/tasks.ts";
 
 const STEPS = ["prepare", "start", "wait", "shutdown"] as const;
 type Step = (typeof STEPS)[number];

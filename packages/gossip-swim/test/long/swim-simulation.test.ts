@@ -1,6 +1,6 @@
 import { runSeeds } from "@waggle/simkit";
 import { expect, test } from "vitest";
-import { runSwimSeed, traceSwimSeed } from "./swim-simulation.ts";
+import { runSwimSeed, traceSwimSeed } from "../simulation/swim-simulation.ts";
 
 test("200 seeds: joins converge, no healthy member is declared dead, partitions and restarts heal", () => {
   const summary = runSeeds({ name: "swim", run: runSwimSeed, firstSeed: 1, count: 200 });

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { EXPECTED_COVERAGE, addCoverage } from "./coverage.ts";
-import type { Coverage } from "./coverage.ts";
-import { PROFILES } from "./profile.ts";
-import { runRaftSeed, traceRaftSeed } from "./raft-simulation.ts";
+import { EXPECTED_COVERAGE, addCoverage } from "../simulation/coverage.ts";
+import type { Coverage } from "../simulation/coverage.ts";
+import { PROFILES } from "../simulation/profile.ts";
+import { runRaftSeed, traceRaftSeed } from "../simulation/raft-simulation.ts";
 
 const SEEDS = 300;
 const REPLAY = "npm run soak -- --only raft --replay";

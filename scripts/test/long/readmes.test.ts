@@ -3,10 +3,10 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { findFiles } from "../find-files.ts";
-import { checkTypes, extractPrograms, type ReadmeProgram } from "../readme-programs.ts";
+import { findFiles } from "../../find-files.ts";
+import { checkTypes, extractPrograms, type ReadmeProgram } from "../../readme-programs.ts";
 
-const root = resolve(import.meta.dirname, "../..");
+const root = resolve(import.meta.dirname, "../../..");
 const pages = findFiles(root, /^packages\/[^/]+\/(README|docs\/[^/]+)\.md$/).filter(
   // Not published. Its example is a test for this repository and starts Docker Engines.
   (page) => !page.startsWith("packages/test-hosts/"),

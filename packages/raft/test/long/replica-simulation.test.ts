@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { profileNames } from "./profile.ts";
-import { runReplicaSeed, traceReplicaSeed } from "./replica-simulation.ts";
+import { profileNames } from "../simulation/profile.ts";
+import { runReplicaSeed, traceReplicaSeed } from "../simulation/replica-simulation.ts";
 
 const SEEDS = 100;
 const REPLAY = "npm run soak -- --only replica --replay";
