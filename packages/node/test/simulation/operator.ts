@@ -81,8 +81,13 @@ export class Operator {
     await Promise.all(swarm.hosts.filter(isLocked).map(unlockOne));
   }
 
+  /** Of any manager that knows a leader. */
   get #control(): FullControlApi {
-    return this.#options.swarm.leader?.manager?.control ?? impossible();
+    const { swarm, random } = this.#options;
+    const managers = swarm.hosts.flatMap(({ manager }) =>
+      manager?.hasLeader() === true ? manager : [],
+    );
+    return managers.length > 0 ? random.pick(managers).control : impossible();
   }
 
   #take(role: NodeRole): SimulatedHost {
