@@ -243,7 +243,6 @@ class NodeAgent implements Agent {
 
   async #stop({ tasks, announcesRestart = false }: AgentStopOptions): Promise<void> {
     const isKnown = this.#worker !== undefined && !this.#isRemoved;
-
     this.#stopped.abort();
     if (tasks === "leave-running" && announcesRestart && isKnown) await this.#announceRestart();
     // Send `bye` first, so that the managers replace the tasks while they are still stopping.

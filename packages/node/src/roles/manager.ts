@@ -85,7 +85,6 @@ export interface StartManagerOptions extends Context, NewSwarm {
   readonly network: NodeNetwork;
   readonly gossip: GossipPort &
     Pick<GossipNetwork, "addressOf" | "summary" | "suspicions" | "loads">;
-
   /** Called with the managers and their addresses when they change, to store them for the next start. */
   readonly onManagersChanged: (managers: readonly KnownManager[]) => void;
   /** Called when this node was removed from the Raft group, or its log failed. */

@@ -34,7 +34,6 @@ export class SessionReporter {
   readonly #stateVersion: () => number;
   /** By session id. */
   readonly #entries = new Map<string, Entry>();
-
   #announcement = 0;
   #announcing = 0;
 

@@ -21,7 +21,6 @@ import { isSameProof, isTls, TOKEN_ADVICE, tokenProof } from "./token-proof.ts";
 export interface JoinOptions {
   readonly remotes: readonly Address[];
   readonly dial: (to: Address, signal: AbortSignal) => Promise<Connection>;
-
   readonly request: Omit<JoinMessageOf<"join">, "type" | "proof">;
   readonly token: JoinToken;
   /** Unix milliseconds. */

@@ -12,7 +12,6 @@ import { textAt } from "./json.ts";
 export interface CallOptions extends Omit<SendOptions, "signal" | "inTurn"> {
   /** Objects are sent as JSON. `undefined` values are omitted. */
   readonly query?: Readonly<Record<string, string | number | object | undefined>> | undefined;
-
   readonly signal?: AbortSignal | undefined;
   /** For the complete response. Default: {@link CALL_TIMEOUT_MS}. */
   readonly timeoutMs?: number | undefined;
