@@ -146,29 +146,26 @@ async function soak(name: SimulationName, options: Options): Promise<number> {
   const startedAt = performance.now();
   let shownAt = startedAt;
   let done = 0;
-  const failures: { readonly seed: number; readonly violation: string }[] = [];
+  let failed = 0;
   const coverage = new Map<string, number>();
   await runAll(name, options, (report) => {
     done += report.count;
-    failures.push(...report.failures);
+    for (const { seed, violation } of report.failures) {
+      if ((failed += 1) > FAILURES_SHOWN) continue;
+      console.log(`${name} seed ${seed}: ${violation}`);
+      console.log(`  replay: npm run soak -- --only ${name} --replay ${seed}`);
+    }
     for (const [what, by] of report.coverage) coverage.set(what, (coverage.get(what) ?? 0) + by);
     if (performance.now() - shownAt < 2_000) return;
     shownAt = performance.now();
-    console.log(`${name}: ${done} of ${options.seeds} seeds, ${failures.length} failed`);
+    console.log(`${name}: ${done} of ${options.seeds} seeds, ${failed} failed`);
   });
   if (options.coverage)
     for (const [what, by] of [...coverage].sort(([a], [b]) => (a < b ? -1 : 1)))
       console.log(`${String(by).padStart(10)}  ${what}`);
-  failures.sort((a, b) => a.seed - b.seed);
-  for (const { seed, violation } of failures.slice(0, FAILURES_SHOWN)) {
-    console.log(`${name} seed ${seed}: ${violation}`);
-    console.log(`  replay: npm run soak -- --only ${name} --replay ${seed}`);
-  }
   const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
-  console.log(
-    `${name}: ${done - failures.length} seeds passed, ${failures.length} failed, ${seconds} s`,
-  );
-  return failures.length;
+  console.log(`${name}: ${done - failed} seeds passed, ${failed} failed, ${seconds} s`);
+  return failed;
 }
 
 /** Runs a soak that is a separate program. Resolves to the number of failures: 0 or 1. */
