@@ -209,10 +209,10 @@ export class ManagerRole {
     context.logger.warn("this manager rejoins the Raft group with a new id and an empty log");
   }
 
-  /** Whether this node has a manager's certificate, but the state does not list it in the Raft group yet. */
+  /** Whether this node has a manager's certificate, but no member in the Raft group yet. */
   #isPromoted(): boolean {
-    const { current } = this.#options.identity;
-    if (current.trust?.role !== "manager" || current.trust.isRaftMember) return false;
+    const { trust, manager } = this.#options.identity.current;
+    if (trust?.role !== "manager" || (trust.isRaftMember && manager !== undefined)) return false;
     return this.#certifiedRole() === "manager";
   }
 
@@ -262,9 +262,11 @@ export class ManagerRole {
     const { identity, otherManagers } = this.#options;
     let keys: Identity["manager"] = identity.current.manager;
     if (keys === undefined) {
-      const { trust, managers } = await askAnyManager(otherManagers(), (other) =>
-        other.refresh({}),
-      );
+      const { trust, managers } = await askAnyManager(otherManagers(), async (other) => {
+        const answer = await other.refresh({});
+        // The group has a member for this node that no longer exists. It was added again from a log that had its removal.
+        return answer.trust.isRaftMember ? other["retire-member"](null) : answer;
+      });
       identity.adoptTrust(trust);
       if (!this.#isPromoted()) return;
       keys = newKeys(identity.current, this.#options.context.platform);

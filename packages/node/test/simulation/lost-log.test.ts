@@ -58,3 +58,23 @@ test.each([
   run.kill(1);
   await run.write(2, 3);
 });
+
+test("it votes again if its log is put back after the group has removed its member", async () => {
+  const run = await startScenario(3, 0);
+  const { disk } = run.host(2);
+  await run.settle(run.host(2).stop());
+  await disk.copy(LOG, "/copy");
+  await disk.byHand().remove(LOG);
+  await run.start(2);
+  // So it cannot store a new Raft id.
+  disk.isReadOnly = true;
+  await run.timeUntil(() => run.node(2).manager === undefined);
+  run.kill(2);
+  disk.isReadOnly = false;
+  await disk.copy("/copy", LOG);
+  await run.start(2);
+  await run.advance(10_000);
+  await run.converge();
+  run.kill(1);
+  await run.write(2, 3);
+});
