@@ -220,8 +220,13 @@ export class Administrator {
       await control.removeService({ id });
     } catch (error) {
       if (isUnknown(error)) this.#writesOf(id).mayBeRemoved = true;
-      if (isControlError(error) && error.code === "not-found") this.#expectAbsent(id);
-      else throw error;
+      if (!isNotFound(error)) throw error;
+      // A deposed leader refuses by its old state. Only a read is sure to be current, so the Engine API reads first.
+      const found = await control.getService(id).catch((cause: unknown) => {
+        if (!isNotFound(cause)) throw cause;
+      });
+      if (found !== undefined) return;
+      this.#expectAbsent(id);
     }
     this.#written.delete(id);
     this.#removed.add(id);
@@ -275,6 +280,10 @@ export class Administrator {
 
 function numberOf({ labels }: ServiceSpec): number {
   return Number(labels["write"]);
+}
+
+function isNotFound(error: unknown): boolean {
+  return isControlError(error) && error.code === "not-found";
 }
 
 function isUnknown(error: unknown): boolean {
