@@ -3,6 +3,7 @@ import {
   allowedImports,
   coreFolders,
   nodeLayers,
+  nodeTop,
   notSimulated,
   restrictedImports,
   testingImports,
@@ -104,6 +105,11 @@ export default defineConfig({
     },
     ...Object.keys(allowedImports).flatMap(limitsOf),
     ...nodeLayers.flatMap(limitsOfLayer),
+    // The last one may import all.
+    ...nodeTop.slice(0, -1).map((layer): OxlintOverride => ({
+      files: [`packages/node/src/${layer}`, `packages/node/src/${layer}/**/*.ts`],
+      rules: { "no-restricted-imports": restrictedImports("node", { core: false, layer }) },
+    })),
     {
       files: ["**/{test,benchmarks,examples}/**/*.ts", "scripts/**/*.ts"],
       rules: { "max-lines-per-function": "off", "typescript/no-non-null-assertion": "off" },

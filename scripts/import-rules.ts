@@ -48,7 +48,7 @@ export const testingImports: Readonly<Record<string, readonly string[]>> = {
   "local-swarm": ["test-hosts"],
 };
 
-/** The folders of `@waggle/node`, from the lowest. Each may import only those before it. The other files may import all. */
+/** The folders of `@waggle/node` that work on any platform, from the lowest. Each may import only those before it. */
 export const nodeLayers: readonly string[] = [
   "base",
   "peer",
@@ -79,16 +79,17 @@ export const USE_PLATFORM =
 
 const PLATFORM_MODULES = ["fs", "timers", "os", "dgram", "dns", "perf_hooks"];
 
-const NODE_TOP = [
+/** The folders and files above `nodeLayers`, in the same order. */
+export const nodeTop: readonly string[] = [
+  "system",
   "engine",
   "metrics",
-  "system",
-  "testing",
   "launch.ts",
   "node.ts",
-  "index.ts",
-  "host.ts",
   "maintenance.ts",
+  "host.ts",
+  "index.ts",
+  "testing",
 ];
 
 /** Folders that contain only computation: no platform modules, clocks, random numbers or processes. */
@@ -120,7 +121,7 @@ interface Place {
   readonly core: boolean;
   /** Further packages that it may import. */
   readonly more?: readonly string[];
-  /** One of `nodeLayers`. */
+  /** One of `nodeLayers` or `nodeTop`. */
   readonly layer?: string;
   /** Whether it must use the node's platform for time, disk and network. */
   readonly simulated?: boolean;
@@ -146,10 +147,12 @@ export function restrictedImports(
   }));
   patterns.push({ group: ["@waggle/swarm-node"], message: "Packages may not import the app." });
   if (layer !== undefined) {
-    const above = [...nodeLayers.slice(nodeLayers.indexOf(layer) + 1), ...NODE_TOP];
+    const order = [...nodeLayers, ...nodeTop];
+    const above = order.slice(order.indexOf(layer) + 1);
+    const up = layer.endsWith(".ts") ? "." : "../**";
     patterns.push({
-      group: above.map((path) => `../**/${path}${path.endsWith(".ts") ? "" : "/**"}`),
-      message: `${layer}/ may import only the folders below it: see docs/ARCHITECTURE.md.`,
+      group: above.map((path) => `${up}/${path}${path.endsWith(".ts") ? "" : "/**"}`),
+      message: `${layer} may import only what is below it: see docs/ARCHITECTURE.md.`,
     });
   }
   if (simulated) {
