@@ -22,6 +22,8 @@ export interface OperatorOptions {
 
 /** Changes who is in the swarm, and its keys. It never destroys the quorum for good. */
 export class Operator {
+  /** Changes that have ended, also with a refusal. One whose node has crashed never ends. */
+  ended = 0;
   readonly #options: OperatorOptions;
   readonly #actions: readonly (readonly [string, () => Promise<void>])[];
   /** Each host has one change of its membership in a run. */
@@ -66,6 +68,7 @@ export class Operator {
       await run();
       count(name);
     });
+    this.ended += 1;
   }
 
   /** Tries all keys on the hosts that are locked. */

@@ -68,8 +68,13 @@ class Run {
     if (this.#random.chance(0.1)) await this.#advance(LONG_FAULTS_MS);
     this.#swarm.record("run", "the faults end");
     void this.#troublemaker.mend().catch((error: unknown) => this.#state.fail(String(error)));
-    await this.#converge();
-    await this.#awaitQuiet();
+    for (;;) {
+      await this.#converge();
+      const { ended } = this.#operator;
+      if (await this.#becomesQuiet()) break;
+      // Otherwise a slow change of the operator was the reason.
+      if (this.#operator.ended === ended) throw new Violation("the state changes without a reason");
+    }
     const difference = findDifference(this.#swarm);
     if (difference !== undefined) throw new Violation(`no longer converged: ${difference}`);
     const surplus = await findSurplusSecret(this.#swarm);
@@ -79,15 +84,15 @@ class Run {
   }
 
   /** Keys and certificates may still be replaced. Tasks and services must stay as they are. */
-  async #awaitQuiet(): Promise<void> {
+  async #becomesQuiet(): Promise<boolean> {
     const { workChanges } = this.#checker;
     for (let waitedMs = 0; waitedMs < NEW_KEYS_MS; waitedMs += QUIET_MS) {
       const { index } = this.#checker;
       await this.#advance(QUIET_MS);
       if (this.#checker.workChanges !== workChanges) break;
-      if (this.#checker.index === index) return;
+      if (this.#checker.index === index) return true;
     }
-    throw new Violation("the state changes without a reason");
+    return false;
   }
 
   /** Starts actions at random times while there is trouble, without waiting for their end. */
