@@ -24,7 +24,7 @@ const SERVICES_MAX = 4;
 interface Writes {
   /** The highest number that was acknowledged or read. */
   acknowledged: number;
-  /** Numbers with an unknown outcome. */
+  /** Numbers that were not refused, also those without an answer. */
   readonly unknown: Set<number>;
   /** Whether a removal has an unknown outcome. It requires no version, so a delayed one can follow later writes. */
   mayBeRemoved: boolean;
@@ -216,10 +216,14 @@ export class Administrator {
   }
 
   async #remove(control: FullControlApi, id: string): Promise<void> {
+    const writes = this.#writesOf(id);
+    const { mayBeRemoved } = writes;
+    // A manager that crashes never answers.
+    writes.mayBeRemoved = true;
     try {
       await control.removeService({ id });
     } catch (error) {
-      if (isUnknown(error)) this.#writesOf(id).mayBeRemoved = true;
+      writes.mayBeRemoved = mayBeRemoved || isUnknown(error);
       if (!isNotFound(error)) throw error;
       // A deposed leader refuses by its old state. Only a read is sure to be current, so the Engine API reads first.
       const found = await control.getService(id).catch((cause: unknown) => {
@@ -246,11 +250,13 @@ export class Administrator {
     const spec = { ...change(service.spec), labels: { write: String(number) } };
     // Its user may not know yet whether the service was created.
     this.#acknowledge(id, numberOf(service.spec));
+    const { unknown } = this.#writesOf(id);
+    unknown.add(number);
     try {
       await control.updateService({ id, version, spec });
       this.#acknowledge(id, number);
     } catch (error) {
-      if (isUnknown(error)) this.#writesOf(id).unknown.add(number);
+      if (!isUnknown(error)) unknown.delete(number);
       throw error;
     }
   }
