@@ -134,9 +134,13 @@ export class Certificates implements CertificateService {
   }
 
   async #retireHere(nodeId: string): Promise<Grant> {
-    await this.#options.retireMember(nodeId).catch(throwAsControlError);
-    this.#options.logger.warn({ nodeId }, "a manager has lost its log; it rejoins as a new member");
-    return this.#grant(nodeId, undefined);
+    const { retireMember, logger } = this.#options;
+    await retireMember(nodeId).catch(throwAsControlError);
+    const grant = this.#grant(nodeId, undefined);
+    // A demoted node asks too, if its manager's state was behind.
+    if (grant.trust.role === "manager")
+      logger.warn({ nodeId }, "a manager has lost its log; it rejoins as a new member");
+    return grant;
   }
 
   /** Refuses a key only after a read barrier, because this manager may be behind. */
