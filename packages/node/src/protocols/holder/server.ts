@@ -21,7 +21,7 @@ export interface HolderServerOptions extends HolderSearch {
 
 /** Serves `holder/1`, and reports a condition while a copy of this node asks for its identity. Returns the id of this run. */
 export function serveHolder(options: HolderServerOptions): string {
-  const { nodeId, network, conditions, signal } = options;
+  const { nodeId, network, gossip, conditions, signal } = options;
   const runId = createObjectId(network.random.bytes);
   let cancelForgetting: (() => void) | undefined;
   const forgetCopy = (): void => {
@@ -46,7 +46,13 @@ export function serveHolder(options: HolderServerOptions): string {
       "find-holder": async () => (await addressOfHolder(options, peer, host, gone.signal)) ?? null,
       identify: (claim) => {
         const isTrusted = peer?.role === "manager" || peer?.nodeId === nodeId;
-        if (isTrusted && claim.runId !== runId && !signal.aborted) reportCopy(claim.host ?? host);
+        // A manager may pass on this node's own question late. A copy on this machine also asks directly.
+        const mayBeOwn =
+          claim.runId === "" &&
+          claim.host !== undefined &&
+          claim.host === gossip.addressOf(nodeId)?.host;
+        if (isTrusted && claim.runId !== runId && !mayBeOwn && !signal.aborted)
+          reportCopy(claim.host ?? host);
         return runId;
       },
     };
