@@ -22,7 +22,7 @@ const fromDist = {
 const STARTING_TYPESCRIPT = [
   "test/example*.test.ts",
   "test/examples/**",
-  "test/interop/**",
+  "test/long/interop/**",
   "test/cli/main.test.ts",
   "test/node/exit.test.ts",
   "test/file/kill.test.ts",

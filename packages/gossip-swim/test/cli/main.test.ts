@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { startSerfMember } from "../../src/serf/index.ts";
-import { startOurs } from "../interop/our-agent.ts";
+import { startOurs } from "../long/interop/our-agent.ts";
 import { eventually } from "../node/open-sockets.ts";
 
 test("a second SIGINT ends an agent that is still leaving", async () => {

@@ -31,7 +31,7 @@ export async function startOurs(
   { name, at, join, tags = {}, key }: AgentOptions,
   ...more: string[]
 ): Promise<OurAgent> {
-  const main = resolve(import.meta.dirname, "../../src/cli/main.ts");
+  const main = resolve(import.meta.dirname, "../../../src/cli/main.ts");
   const agent = startProcess(process.execPath, [
     ...["--conditions=@waggle/source", main, `--name=${name}`, "--profile=local"],
     `--bind=${at.includes(":") ? at : `${at}:0`}`,

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, vi } from "vitest";
-import { HOST, openSockets } from "../node/open-sockets.ts";
+import { HOST, openSockets } from "../../node/open-sockets.ts";
 import type { Agent, AgentOptions, View } from "./agents.ts";
 import { startProcess } from "./process.ts";
 

@@ -6,8 +6,8 @@ import {
   type SerfMember,
   type SerfQueryOptions,
   startSerfMember,
-} from "../../src/serf/index.ts";
-import { eventually, listOf } from "../node/open-sockets.ts";
+} from "../../../src/serf/index.ts";
+import { eventually, listOf } from "../../node/open-sockets.ts";
 import { insist, startSerf } from "./serf-agent.ts";
 
 /** A member in this process, which answers queries with their own payload. */

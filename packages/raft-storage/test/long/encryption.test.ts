@@ -1,9 +1,9 @@
-import type { HeldKeys, KeyProvider, Vfs, VfsFile } from "../../../src/file/index.ts";
-import type { VfsFault, VfsOperation } from "../../../src/testing/index.ts";
+import type { HeldKeys, KeyProvider, Vfs, VfsFile } from "../../src/file/index.ts";
+import type { VfsFault, VfsOperation } from "../../src/testing/index.ts";
 import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { createKeyProvider, createNodeVfs, openFileStore } from "../../../src/file/index.ts";
+import { createKeyProvider, createNodeVfs, openFileStore } from "../../src/file/index.ts";
 import {
   chunksOf,
   entriesOf,
@@ -12,18 +12,18 @@ import {
   metadataAt,
   refuses,
   snapshotBytes,
-} from "../../../src/testing/case.ts";
+} from "../../src/testing/case.ts";
 import {
   complianceCases,
   crashCases,
   createFaultVfs,
   runCrashSeed,
-} from "../../../src/testing/index.ts";
-import { randomOf } from "../../../src/testing/seeded.ts";
-import { crc32 } from "../../../src/internal/crc32.ts";
-import { runRaftLog } from "../../../src/cli/run.ts";
-import { withDirectory } from "../../directory.ts";
-import { methodsOf } from "../../vfs.ts";
+} from "../../src/testing/index.ts";
+import { randomOf } from "../../src/testing/seeded.ts";
+import { crc32 } from "../../src/internal/crc32.ts";
+import { runRaftLog } from "../../src/cli/run.ts";
+import { withDirectory } from "../directory.ts";
+import { methodsOf } from "../vfs.ts";
 
 const key = (fill: number): Uint8Array => new Uint8Array(32).fill(fill);
 const keyProvider = createKeyProvider(() => ({ current: "a", keys: { a: key(1) } }));

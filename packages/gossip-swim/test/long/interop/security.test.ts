@@ -1,13 +1,13 @@
 // @module-tag serf
 import { expect, test } from "vitest";
-import type { Address } from "../../src/address.ts";
-import { createKeyRing } from "../../src/security/key-ring.ts";
-import { openPacket, sealPacket } from "../../src/security/packet.ts";
-import { createSecurity, type Security } from "../../src/security/security.ts";
-import { StreamOpener } from "../../src/security/stream-opener.ts";
-import { sealStream } from "../../src/security/stream.ts";
-import { hex, key32 } from "../security/vectors.ts";
-import { eventually, HOST, openSockets } from "../node/open-sockets.ts";
+import type { Address } from "../../../src/address.ts";
+import { createKeyRing } from "../../../src/security/key-ring.ts";
+import { openPacket, sealPacket } from "../../../src/security/packet.ts";
+import { createSecurity, type Security } from "../../../src/security/security.ts";
+import { StreamOpener } from "../../../src/security/stream-opener.ts";
+import { sealStream } from "../../../src/security/stream.ts";
+import { hex, key32 } from "../../security/vectors.ts";
+import { eventually, HOST, openSockets } from "../../node/open-sockets.ts";
 import { type SerfAgent, startSerf } from "./serf-agent.ts";
 
 const newKey = new Uint8Array(16).fill(7);
