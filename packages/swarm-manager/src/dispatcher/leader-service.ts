@@ -100,6 +100,8 @@ function writeStatuses(tx: Transaction, statuses: readonly ReportedStatus[], now
     const task = tx.get("task", taskId);
     if (task?.nodeId !== nodeId) continue;
     if (taskStateRank(status.state) < taskStateRank(task.status.state)) continue;
+    // It is the result of a job. An agent that could not store it reports another end after a restart.
+    if (task.status.state === "complete" && status.state !== "complete") continue;
     const known = {
       ...task.status,
       timestampMs: status.timestampMs,

@@ -26,7 +26,9 @@ describe("a status", () => {
   test("never goes back, for any reports in any order", async () => {
     await fc.assert(
       fc.asyncProperty(
-        fc.array(fc.constantFrom(...TASK_STATES), { maxLength: 8 }),
+        fc.array(fc.constantFrom(...TASK_STATES.filter((state) => state !== "complete")), {
+          maxLength: 8,
+        }),
         async (states) => {
           const { say, status } = await openService();
           await Promise.all(states.map((state) => say(state)));
@@ -36,6 +38,13 @@ describe("a status", () => {
       ),
       { numRuns: 30 },
     );
+  });
+
+  test.each(TASK_STATES)("stays complete after a report of %s", async (state) => {
+    const { say, status } = await openService();
+    await say("complete");
+    await say(state);
+    expect(status().state).toBe("complete");
   });
 
   test("gets the leader's timestamp, and is not written if nothing changed", async () => {
