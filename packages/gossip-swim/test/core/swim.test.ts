@@ -104,7 +104,7 @@ test("accepts a state from another implementation that lists this node first", (
   expect(node.core.handleStreamAnswer(ids[0]!, answer, 0)).toBe(true);
 });
 
-test("after a stall, running probes accuse nobody, and suspicions are extended", () => {
+test("after a stall, running probes raise no suspicion, and suspicions are extended", () => {
   const node = setup({ suspicionConfirmations: 0, lastPing: false });
   node.receive("b", alive("b"), alive("c"), alive("d"));
   node.run((core, now) => core.probeNow("b", now));

@@ -44,8 +44,8 @@ export function askStateVersions(options: AskPeersOptions): Promise<ReadonlyMap<
 }
 
 /**
- * Returns one of the other managers that has a quorum, or `undefined` if none says so in time. That quorum need not
- * include this manager: it may be cut off, or the others may have removed it.
+ * Returns another manager that reports a quorum before the deadline, or `undefined`. That quorum need not include this
+ * manager: it may be cut off, or the others may have removed it.
  */
 export function findQuorum(options: AskPeersOptions): Promise<KnownManager | undefined> {
   const { peers, selfId, channels, clock } = options;

@@ -32,7 +32,7 @@ const identityBrand = Symbol.for("@waggle/swarm-identity.IdentityError");
 /** Codes of `@waggle/swarm-identity` that describe the peer's certificate. The others describe this node's settings. */
 const PEER_CODES = ["bad-certificate", "untrusted", "expired", "not-yet-valid", "wrong-peer"];
 
-/** Checks what `authorize` returned. A result that plain JavaScript may have meant as a refusal must not let everybody in. */
+/** Checks the result of `authorize`. An error, `false` or a promise refuses the peer; otherwise an async callback would accept all peers. */
 export function keyIdOf(result: unknown): string {
   if (result instanceof Error) throw result;
   if (result !== false && !(result instanceof Promise)) return result as string;
