@@ -123,3 +123,15 @@ export type {
   SwarmSpecJson,
   VersionJson,
 } from "./types/swarm.ts";
+export type {
+  DeployRequestJson,
+  RevisionFailureJson,
+  RevisionJson,
+  StackChangeJson,
+  StackDependencyJson,
+  StackJson,
+  StackPlanJson,
+  StackServiceJson,
+  StackServiceStatusJson,
+  StackSpecJson,
+} from "./types/stack.ts";

@@ -1,0 +1,109 @@
+import type { Optional } from "./common.ts";
+import type { FileSpecJson, NetworkSpecJson } from "./objects.ts";
+import type { ServiceSpecJson, TaskSpecJson } from "./service-spec.ts";
+
+/**
+ * An application: services, and what they need. All names are complete, such as `shop_api`. Services refer to networks,
+ * secrets and configs by name, with an empty id. Those that the stack does not list must exist.
+ */
+export type StackSpecJson = {
+  readonly Name: string;
+  readonly Services: readonly StackServiceJson[];
+} & Optional<{
+  Networks: readonly NetworkSpecJson[];
+  /** Stored under their name with a suffix that depends on their content. */
+  Secrets: readonly FileSpecJson[];
+  Configs: readonly FileSpecJson[];
+}>;
+
+/** A service of a stack, and what must happen before it is created or updated. */
+export type StackServiceJson = { readonly Spec: ServiceSpecJson } & Optional<{
+  DependsOn: readonly StackDependencyJson[];
+  /** Tasks that run to completion one after the other, before the tasks of the service are created or replaced. */
+  PreStart: readonly TaskSpecJson[];
+}>;
+
+/** What a deployment waits for. It does not delay restarts of tasks. */
+export type StackDependencyJson = {
+  readonly Service: string;
+  readonly Condition: "started" | "healthy" | "completed";
+} & Optional<{
+  /** With `false`, the deployment does not wait for a service that has failed. Default: `true`. */
+  Required: boolean;
+  /** Whether new tasks of that service cause new tasks of this one. */
+  Restart: boolean;
+}>;
+
+/** A spec to deploy, or an earlier revision to return to. Without both, the good revision before the present one. */
+export type DeployRequestJson = Optional<{
+  Spec: StackSpecJson;
+  Revision: number;
+  /** `Version` of the plan. The request is refused if another revision was made since. */
+  Version: number;
+  Author: string;
+  /** Default: `rollback`. */
+  OnFailure: "rollback" | "stop";
+  /** How long a service may take to become ready, in nanoseconds. */
+  Timeout: number;
+}>;
+
+/** What a deployment would do. It never contains the value of a secret or of a variable. */
+export interface StackPlanJson {
+  readonly Version: number;
+  /** Empty if the stack is as wanted. */
+  readonly Changes: readonly StackChangeJson[];
+  readonly Warnings: readonly string[];
+}
+
+/** The change of one object. */
+export interface StackChangeJson {
+  readonly Kind: "network" | "secret" | "config" | "service" | "job";
+  readonly Name: string;
+  readonly Action: "create" | "update" | "remove" | "run";
+  /** What differs, such as `replicas 2 → 3` or `variable PASSWORD`. */
+  readonly Details: readonly string[];
+  /** How many running tasks are replaced. */
+  readonly Restarts: number;
+}
+
+/** A stack, and the progress of its latest revision. */
+export interface StackJson {
+  readonly ID: string;
+  readonly Name: string;
+  readonly UpdatedAt: string;
+  readonly Revision: RevisionJson;
+  /** The number of the last revision that was deployed completely. */
+  readonly GoodRevision?: number | undefined;
+  readonly Services: readonly StackServiceStatusJson[];
+}
+
+/** How far a service of a stack is. */
+export interface StackServiceStatusJson {
+  readonly Name: string;
+  /** Absent until the service is created. */
+  readonly ID?: string | undefined;
+  readonly State: "waiting" | "updating" | "ready" | "failed";
+  /** Such as `waits until shop_db is healthy`, or `2 of 3 tasks are running`. */
+  readonly Message: string;
+}
+
+/** One deployment of a stack. A rollback is a new revision with the content of an earlier one. */
+export interface RevisionJson {
+  /** From 1. */
+  readonly Number: number;
+  readonly CreatedAt: string;
+  readonly Author: string;
+  /** `replaced`: a newer revision came before this one was complete. */
+  readonly State: "deploying" | "deployed" | "failed" | "replaced";
+  /** The revision whose content this one restores. */
+  readonly RollbackTo?: number | undefined;
+  readonly Failure?: RevisionFailureJson | undefined;
+}
+
+/** Why a revision failed. */
+export interface RevisionFailureJson {
+  readonly Service: string;
+  readonly Message: string;
+  /** A task that failed. Its logs stay for a while after a rollback. */
+  readonly TaskID?: string | undefined;
+}
