@@ -19,6 +19,7 @@ import {
 } from "./objects.ts";
 import type { CallOptions, ClientOptions, Method, RequestOptions } from "./options.ts";
 import { createServices, type Services } from "./services.ts";
+import { createStacks, type Stacks } from "./stacks.ts";
 import { type EventMessage, type EventOptions, readEvents } from "./streams.ts";
 import { createSwarm, type Swarm } from "./swarm.ts";
 
@@ -27,6 +28,7 @@ export interface Client {
   readonly swarm: Swarm;
   readonly nodes: Nodes;
   readonly services: Services;
+  readonly stacks: Stacks;
   readonly tasks: Tasks;
   readonly secrets: Files;
   readonly configs: Files;
@@ -56,6 +58,7 @@ export function createClient(clientOptions: ClientOptions): Client {
     swarm: createSwarm(http),
     nodes: createNodes(http),
     services: createServices(http),
+    stacks: createStacks(http),
     tasks: createTasks(http),
     secrets: createFiles(http, "/secrets"),
     configs: createFiles(http, "/configs"),

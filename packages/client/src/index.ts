@@ -19,6 +19,7 @@ export type {
   RequestOptions,
 } from "./options.ts";
 export type { ServiceResult, Services, SpecOptions } from "./services.ts";
+export type { Stacks } from "./stacks.ts";
 export type { EventMessage, EventOptions, LogLine, LogOptions, Time } from "./streams.ts";
 export type { RestoreOptions, RotateOptions, Swarm } from "./swarm.ts";
 export type { Change } from "./update.ts";
@@ -26,6 +27,7 @@ export type { WaitOptions } from "./wait.ts";
 export type {
   CheckJson,
   ContainerSpecJson,
+  DeployRequestJson,
   EndpointSpecJson,
   ExecConfigJson,
   ExplanationJson,
@@ -49,9 +51,18 @@ export type {
   RebalanceJson,
   RecoveryJson,
   RestoreJson,
+  RevisionFailureJson,
+  RevisionJson,
   ServiceJson,
   ServiceModeJson,
   ServiceSpecJson,
+  StackChangeJson,
+  StackDependencyJson,
+  StackJson,
+  StackPlanJson,
+  StackServiceJson,
+  StackServiceStatusJson,
+  StackSpecJson,
   SwarmJson,
   SwarmSpecJson,
   TaskJson,

@@ -21,6 +21,8 @@ export type StackServiceJson = { readonly Spec: ServiceSpecJson } & Optional<{
   DependsOn: readonly StackDependencyJson[];
   /** Tasks that run to completion one after the other, before the tasks of the service are created or replaced. */
   PreStart: readonly TaskSpecJson[];
+  /** Credentials for the registry of its image, as in the header `X-Registry-Auth`. Default: those that it has. */
+  RegistryAuth: string;
 }>;
 
 /** What a deployment waits for. It does not delay restarts of tasks. */
