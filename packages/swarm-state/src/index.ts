@@ -93,6 +93,7 @@ export type {
   View,
 } from "./store.ts";
 export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
+export { BUNDLES_FEATURE, bundlesOf } from "./objects/bundle.ts";
 export { ENGINE_PLATFORM_FEATURE, platformFor } from "./objects/engine-platform.ts";
 export { executorFor, PROCESS_IMAGE } from "./objects/executors.ts";
 export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";

@@ -91,6 +91,7 @@ export const containerSpec: Codec<PlainContainerSpec> = record<PlainContainerSpe
       hostname: field("Hostname", text),
       env: field("Env", texts),
       dir: field("Dir", text),
+      bundle: field("Bundle", optional(text)),
       user: field("User", text),
       groups: field("Groups", optional(texts)),
       privileges: field("Privileges", optional(privileges)),

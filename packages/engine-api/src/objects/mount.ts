@@ -35,10 +35,15 @@ const tmpfsOptions = record<NonNullable<Mount["tmpfs"]>>("TmpfsOptions", {
   refused: { Options: "only the size and the mode of a tmpfs can be set" },
 });
 
-const mountType = word(invalid("MountType"), ["bind", "volume", "tmpfs", "image"], "bind", {
-  npipe: "mounts of type npipe are not supported: Linux has no Windows pipes",
-  cluster: "mounts of type cluster are not supported: there are no CSI plugins",
-});
+const mountType = word(
+  invalid("MountType"),
+  ["bind", "volume", "tmpfs", "image", "bundle"],
+  "bind",
+  {
+    npipe: "mounts of type npipe are not supported: Linux has no Windows pipes",
+    cluster: "mounts of type cluster are not supported: there are no CSI plugins",
+  },
+);
 
 export const mount: Codec<Mount> = record<Mount>("Mount", {
   fields: {

@@ -84,6 +84,8 @@ export type ContainerSpecJson = { readonly Image: string } & Optional<{
   Hostname: string;
   Env: readonly string[];
   Dir: string;
+  /** Only in Waggle, for image `process`: the digest of a stored folder, which becomes the working directory. */
+  Bundle: string;
   User: string;
   Groups: readonly string[];
   Privileges: PrivilegesJson;
@@ -129,7 +131,7 @@ export type PrivilegesJson = Optional<{
 
 /** A file system in a container. */
 export type MountJson = Optional<{
-  Type: "bind" | "volume" | "tmpfs" | "image";
+  Type: "bind" | "volume" | "tmpfs" | "image" | "bundle";
   Source: string;
   Target: string;
   ReadOnly: boolean;

@@ -36,7 +36,7 @@ const docker: readonly (readonly [table: string, fields: string])[] = [
   ["Platform", "Architecture OS"],
   [
     "ContainerSpec",
-    "Image Labels Command Args Hostname Env Dir User Groups Privileges Init StopSignal TTY OpenStdin" +
+    "Image Labels Command Args Hostname Env Dir Bundle User Groups Privileges Init StopSignal TTY OpenStdin" +
       " ReadOnly Mounts StopGracePeriod Healthcheck Hosts DNSConfig Secrets Configs Isolation Sysctls" +
       " CapabilityAdd CapabilityDrop Ulimits OomScoreAdj",
   ],

@@ -1,4 +1,6 @@
 import {
+  BUNDLES_FEATURE,
+  bundlesOf,
   CLIENT_ADDRESS_LABEL,
   executorFor,
   processFeaturesOf,
@@ -71,6 +73,11 @@ export function capabilitiesFor(
     needs.push({
       isOffered: ({ features = [] }) => features.includes(TEMPLATES_FEATURE),
       name: "support for templates beyond single fields: update the node",
+    });
+  if (bundlesOf(spec.container).length > 0)
+    needs.push({
+      isOffered: ({ features = [] }) => features.includes(BUNDLES_FEATURE),
+      name: "support for bundles: update the node",
     });
   if (isProcess) return [...needs, ...processLimits(spec), ...processFeatures(spec)];
   for (const { volume } of spec.container.mounts ?? []) {

@@ -82,6 +82,8 @@ export interface ContainerSpec {
   /** `KEY=value`. */
   readonly env: readonly string[];
   readonly dir: string;
+  /** The digest of a folder in the managers' store: the working directory of a process. A relative `dir` is inside it. */
+  readonly bundle?: string | undefined;
   readonly user: string;
   /** Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. See {@link CHOSEN_SIGTERM}. */
   readonly stopSignal: string;
@@ -166,6 +168,7 @@ const fieldsSchema = record<ContainerSpec>({
   hostname: shortText,
   env: longTexts,
   dir: longText,
+  bundle: optional(shortText, { since: 8 }),
   user: shortText,
   stopSignal: shortText,
   stopGracePeriodMs: amount,

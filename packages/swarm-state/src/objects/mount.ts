@@ -6,8 +6,11 @@ import type { Labels } from "./meta.ts";
 
 /** Storage that is mounted at `target` in the container. */
 export interface Mount {
-  readonly type: "bind" | "volume" | "tmpfs" | "image";
-  /** For `bind` a path on the node, for `volume` its name (empty for an anonymous volume), for `image` the image. */
+  readonly type: "bind" | "volume" | "tmpfs" | "image" | "bundle";
+  /**
+   * For `bind` a path on the node, for `volume` its name (empty for an anonymous volume), for `image` the image, for `bundle`
+   * its digest. A bundle is always read-only.
+   */
   readonly source: string;
   readonly target: string;
   readonly readOnly: boolean;
@@ -39,7 +42,10 @@ export interface Mount {
 }
 
 export const mountSchema: Schema<Mount> = record<Mount>({
-  type: oneOf(["bind", "volume", "tmpfs", "image"]),
+  type: {
+    ...oneOf(["bind", "volume", "tmpfs", "image", "bundle"]),
+    newest: (type) => (type === "bundle" ? { stateVersion: 8, path: "" } : undefined),
+  },
   source: longText,
   target: longText,
   readOnly: flag,

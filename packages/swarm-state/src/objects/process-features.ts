@@ -37,6 +37,8 @@ const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
   hostname: "everywhere",
   env: "everywhere",
   dir: "everywhere",
+  // Containers need the same feature, `BUNDLES_FEATURE`, for their mounts.
+  bundle: "everywhere",
   user: "everywhere",
   stopSignal: "everywhere",
   stopGracePeriodMs: "everywhere",
@@ -81,7 +83,7 @@ export function whyNoProcess(
     if (isStored && support.onlyIfNew === true) continue;
     return `ContainerSpec.${support.refusedAs} is not supported for image "process", which runs a command without a container`;
   }
-  const mount = container.mounts?.find(({ type }) => type !== "bind" && type !== "tmpfs");
+  const mount = container.mounts?.find(({ type }) => !["bind", "tmpfs", "bundle"].includes(type));
   return (
     mount &&
     `mounts of type ${mount.type} are not supported for image "process": use type bind or tmpfs`

@@ -1,3 +1,4 @@
+import { bundlesOf, executorFor } from "@waggle/swarm-state";
 import type { ContainerSpec, HealthCheck, Mount } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
 import { isImageReference } from "./image-reference.ts";
@@ -19,6 +20,7 @@ export function validateContainer(container: ContainerSpec): void {
   }
   validateDuration("stop-grace-period", stopGracePeriodMs);
   validateMounts(mounts);
+  validateBundles(container);
   if (healthCheck !== undefined) validateHealthCheck(healthCheck);
 }
 
@@ -34,6 +36,20 @@ function validateMounts(mounts: readonly Mount[]): void {
     if (type === "tmpfs" && source !== "") {
       throw invalid(`ContainerSpec: a tmpfs mount has no source, but ${target} names ${source}`);
     }
+  }
+}
+
+function validateBundles(container: ContainerSpec): void {
+  if (container.bundle !== undefined && executorFor(container.image) !== "process") {
+    throw invalid(
+      'ContainerSpec: Bundle is only for image "process": give a container a mount of type bundle',
+    );
+  }
+  const wrong = bundlesOf(container).find((digest) => !/^sha256:[\da-f]{64}$/.test(digest));
+  if (wrong !== undefined) {
+    throw invalid(
+      `ContainerSpec: a bundle is named by its digest, "sha256:" and 64 hexadecimal digits, not ${JSON.stringify(wrong)}`,
+    );
   }
 }
 

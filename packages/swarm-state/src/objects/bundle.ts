@@ -1,0 +1,10 @@
+import type { ContainerSpec } from "./container-spec.ts";
+
+/** In `engine.features` of a node that can unpack bundles. */
+export const BUNDLES_FEATURE = "bundles";
+
+/** The digests of the bundles that a spec names: folders that the managers store, and that nodes unpack. */
+export function bundlesOf({ bundle, mounts = [] }: ContainerSpec): readonly string[] {
+  const mounted = mounts.filter(({ type }) => type === "bundle").map(({ source }) => source);
+  return [...new Set(bundle === undefined ? mounted : [bundle, ...mounted])];
+}
