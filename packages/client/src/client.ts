@@ -5,6 +5,7 @@ import type {
   PlanRequestJson,
   VersionJson,
 } from "@waggle/engine-api";
+import { type Artifacts, createArtifacts } from "./artifacts.ts";
 import { Connection } from "./connection.ts";
 import { type Exec, exec, execDetached } from "./exec.ts";
 import {
@@ -33,6 +34,7 @@ export interface Client {
   readonly secrets: Files;
   readonly configs: Files;
   readonly networks: Networks;
+  readonly artifacts: Artifacts;
   info(options?: CallOptions): Promise<InfoJson>;
   version(options?: CallOptions): Promise<VersionJson>;
   /** The request starts when the first event is read. */
@@ -63,6 +65,7 @@ export function createClient(clientOptions: ClientOptions): Client {
     secrets: createFiles(http, "/secrets"),
     configs: createFiles(http, "/configs"),
     networks: createNetworks(http),
+    artifacts: createArtifacts(http),
     info: (options) => http.json("GET", "/info", options),
     version: (options) => http.json("GET", "/version", options),
     events: (options) => readEvents(http, options),

@@ -4,6 +4,7 @@
  */
 export { createClient } from "./client.ts";
 export { ClientError, isClientError } from "./errors.ts";
+export type { Artifacts, BlobUpload } from "./artifacts.ts";
 export type { Client } from "./client.ts";
 export type { Clock } from "./clock.ts";
 export type { ClientErrorCode } from "./errors.ts";

@@ -3,6 +3,7 @@ export { createSystemClock } from "./clock.ts";
 export { AgentError, ExecutorError, isAgentError, isExecutorError } from "./errors.ts";
 
 export type { Agent, AgentStopOptions } from "./agent.ts";
+export type { ArtifactSource } from "./artifacts.ts";
 export type { AgentClock, AgentTimer } from "./clock.ts";
 export type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 export type { AgentErrorCode, ExecutorErrorCode } from "./errors.ts";

@@ -93,6 +93,18 @@ export type {
   View,
 } from "./store.ts";
 export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
+export {
+  artifactIdOf,
+  artifactsOf,
+  findArtifact,
+  holdersOf,
+  isDigest,
+  STORED_IMAGE_HOST,
+  STORED_IMAGES_FEATURE,
+  storedImageDigest,
+  storedImageName,
+} from "./objects/artifact.ts";
+export type { Artifact, BlobReference } from "./objects/artifact.ts";
 export { BUNDLES_FEATURE, bundlesOf } from "./objects/bundle.ts";
 export { ENGINE_PLATFORM_FEATURE, platformFor } from "./objects/engine-platform.ts";
 export { executorFor, PROCESS_IMAGE } from "./objects/executors.ts";

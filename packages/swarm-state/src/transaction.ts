@@ -84,7 +84,8 @@ export class OpenTransaction extends TablesView implements Transaction {
       object.kind === "node" ||
       object.kind === "service" ||
       (object.kind === "cluster" && object.authority !== undefined);
-    if (!isWrittenByManagers || object.spec !== stored.spec) return undefined;
+    if (!isWrittenByManagers || !("spec" in stored) || object.spec !== stored.spec)
+      return undefined;
     const index = stored.specIndex ?? stored.version;
     return index === this.#setup.provisionalVersion ? undefined : index;
   }

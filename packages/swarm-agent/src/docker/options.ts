@@ -1,4 +1,5 @@
 import { isAbsolute } from "node:path";
+import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
@@ -22,6 +23,8 @@ export interface DockerExecutorOptions {
   readonly networks?: TaskNetworks;
   /** Published ports without overlay networks. Default: none; tasks with `relayNetworkIds` are refused. */
   readonly relay?: TaskRelay | undefined;
+  /** Stored images and bundles. Default: none; tasks with them are refused. */
+  readonly artifacts?: ArtifactSource | undefined;
   /**
    * Folder for the files of secrets and configs. It must be on a tmpfs, and the Engine must see it at the same path.
    * Default: a folder below `/run` or `/dev/shm`. macOS has no tmpfs, so there it is on the disk, in `directory`.

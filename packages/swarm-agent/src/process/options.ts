@@ -1,3 +1,4 @@
+import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
 import { GRACE_PERIOD_MS_MAX } from "../limits.ts";
@@ -23,6 +24,8 @@ export interface ProcessExecutorOptions {
   readonly networks?: TaskNetworks;
   /** Ports and addresses of processes with networks. Default: none; tasks with `relayNetworkIds` are refused. */
   readonly relay?: TaskRelay | undefined;
+  /** Bundles. Default: none; tasks with them are refused. */
+  readonly artifacts?: ArtifactSource | undefined;
   /**
    * Awaited when a new task is in `heldTaskIds`, before anything of it exists outside of `directory`. Store these ids
    * elsewhere, for `endAbandonedProcesses`.

@@ -1,4 +1,6 @@
 import type { Schema } from "../schema/schema.ts";
+import { artifactSchema } from "./artifact.ts";
+import type { Artifact } from "./artifact.ts";
 import { clusterSchema } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
 import { configSchema, secretSchema } from "./file-content.ts";
@@ -13,7 +15,7 @@ import { taskSchema } from "./task.ts";
 import type { Task } from "./task.ts";
 
 /** Any object of a swarm's state; `kind` says which. */
-export type SwarmObject = Cluster | Node | Service | Task | Network | Secret | Config;
+export type SwarmObject = Cluster | Node | Service | Task | Network | Secret | Config | Artifact;
 /** The kinds of objects. */
 export type ObjectKind = SwarmObject["kind"];
 /** The type of the objects of kind `K`. */
@@ -41,6 +43,7 @@ export const KINDS: { readonly [K in ObjectKind]: KindDefinition<K> } = {
   network: { schema: networkSchema, since: 2, uniqueName: true },
   secret: { schema: secretSchema, since: 2, uniqueName: true },
   config: { schema: configSchema, since: 2, uniqueName: true },
+  artifact: { schema: artifactSchema, since: 8, uniqueName: false },
 };
 
 export const OBJECT_KINDS: readonly ObjectKind[] = Object.keys(KINDS) as ObjectKind[];

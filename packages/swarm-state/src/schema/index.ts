@@ -8,6 +8,7 @@ export type { Variants } from "./composites.ts";
 export { flag, integer, matching, number, oneOf, text } from "./scalars.ts";
 export { ShapeError } from "./schema.ts";
 export type { Fields, NewContent, Schema } from "./schema.ts";
+export { artifactSchema, blobReferenceSchema, digestSchema } from "../objects/artifact.ts";
 export { issuerSchema } from "../objects/authority.ts";
 export { clusterSchema, clusterSpecSchema } from "../objects/cluster.ts";
 export { configSchema, fileContentSchema, secretSchema } from "../objects/file-content.ts";

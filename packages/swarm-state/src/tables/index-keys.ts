@@ -1,3 +1,4 @@
+import { artifactsOf } from "../objects/artifact.ts";
 import type { Network } from "../objects/network.ts";
 import { offersOverlay } from "../objects/node.ts";
 import type { Node } from "../objects/node.ts";
@@ -28,6 +29,8 @@ import { textKeys } from "./text-index.ts";
  * | `port` | {@link portKey} | services that publish the port |
  * | `mode` | `global`, `replicated`, `global-job`, `replicated-job`, `ingress`; `overlay`, `overlay-over-ipv4`, `relay` | services of the mode; the ingress network; nodes with overlay networks, with those between IPv4 addresses, or with only a relay |
  * | `secret`, `config` | an id | services that use it |
+ * | `artifact` | a digest | tasks, services and revisions that name the artifact, also in a previous spec |
+ * | `blob` | a digest | artifacts with the blob |
  * | `label` | `NAME`, `NAME=VALUE` | nodes, services, networks, secrets and configs with the label |
  * | `engine-label` | `NAME`, `NAME=VALUE` | nodes whose Engine has the label |
  * | `id-part`, `name-part` | one of {@link textKeys} | networks whose id or name contains the key |
@@ -50,6 +53,8 @@ export type IndexName =
   | "mode"
   | "secret"
   | "config"
+  | "artifact"
+  | "blob"
   | "label"
   | "engine-label"
   | "id-part"
@@ -98,6 +103,8 @@ export function indexEntries(object: SwarmObject): readonly string[] {
       return [...new Set(entriesOfService(object)), ...entriesOfLabels(object.spec.labels)];
     case "network":
       return [...entriesOfNetwork(object), ...entriesOfLabels(object.spec.labels)];
+    case "artifact":
+      return object.blobs.map(({ digest }) => indexEntry("blob", digest));
     case "secret":
     case "config":
       return entriesOfLabels(object.spec.labels);
@@ -119,6 +126,8 @@ function entriesOfLabels(
 function entriesOfTask(task: Task): string[] {
   const entries = entriesOfAddresses(task.addresses);
   for (const id of task.relayNetworkIds ?? []) entries.push(indexEntry("network", id));
+  for (const digest of artifactsOf(task.spec.container))
+    entries.push(indexEntry("artifact", digest));
   entries.push(indexEntry("replica", replicaKey(task)));
   if (task.serviceId !== "") entries.push(indexEntry("service", task.serviceId));
   if (task.nodeId !== "") entries.push(indexEntry("node", task.nodeId));
@@ -184,11 +193,13 @@ function entriesOfNetwork(network: Network): string[] {
   ];
 }
 
-function* entriesOfService({ spec, endpoint }: Service): Generator<string> {
+function* entriesOfService({ spec, previousSpec, endpoint }: Service): Generator<string> {
   const { container, networks = [] } = spec.task;
   yield indexEntry("mode", spec.mode.type);
   for (const { id } of container.secrets ?? []) yield indexEntry("secret", id);
   for (const { id } of container.configs ?? []) yield indexEntry("config", id);
+  for (const { task } of previousSpec === undefined ? [spec] : [spec, previousSpec])
+    for (const digest of artifactsOf(task.container)) yield indexEntry("artifact", digest);
   for (const { networkId } of networks) yield indexEntry("network", networkId);
   yield* entriesOfAddresses(endpoint?.virtualAddresses);
   for (const port of endpoint?.ports ?? spec.endpoint?.ports ?? [])

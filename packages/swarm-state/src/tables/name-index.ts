@@ -22,6 +22,7 @@ export function nameOf(object: SwarmObject): string | undefined {
     case "node":
       return foldName(hostnameOf(object)) || undefined;
     case "task":
+    case "artifact":
       return undefined;
     default:
       return unreachable(object);

@@ -1,0 +1,15 @@
+/** Reads the images and bundles that the managers store. */
+export interface ArtifactSource {
+  /**
+   * The bytes of a blob. `artifact` is the digest of a manifest that a task of this node names. `digest` is that of the
+   * manifest itself, or of a blob that it lists. Nothing is read ahead of the reader, who must read to the end or abort.
+   *
+   * The call and the stream fail with a sentence if no manager delivers the blob. The stream also fails before its last
+   * bytes if they do not match the digest.
+   */
+  openBlob(
+    artifact: string,
+    digest: string,
+    signal: AbortSignal,
+  ): Promise<AsyncIterable<Uint8Array>>;
+}

@@ -1,0 +1,98 @@
+import { list, record } from "../schema/composites.ts";
+import { matching, oneOf } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import type { View } from "../store.ts";
+import { bundlesOf } from "./bundle.ts";
+import type { ContainerSpec } from "./container-spec.ts";
+import { amount, count, objectId } from "./fields.ts";
+import { metaFields } from "./meta.ts";
+import type { ObjectMeta } from "./meta.ts";
+
+/** A file in the managers' store: a manifest, the configuration of an image, or a layer. */
+export interface BlobReference {
+  /** `sha256:` and 64 hexadecimal digits. */
+  readonly digest: string;
+  /** In bytes. */
+  readonly size: number;
+}
+
+/** An image or a bundle: an OCI manifest with its blobs. Managers keep the blobs as files, outside the state. */
+export interface Artifact extends ObjectMeta {
+  readonly kind: "artifact";
+  /** That of the manifest. The id is its first 25 digits. */
+  readonly digest: string;
+  /** Each blob once. The first is the manifest. */
+  readonly blobs: readonly BlobReference[];
+  /** The ids of the nodes that have all blobs. Only those count that are still managers; see {@link holdersOf}. */
+  readonly holders: readonly string[];
+  /** When a client last asked for it, or the leader last saw it in use. Unix milliseconds. */
+  readonly wantedAtMs: number;
+}
+
+/** In `engine.features` of a node that can pull images from the managers' store. */
+export const STORED_IMAGES_FEATURE = "stored-images";
+
+/** The host in the names of stored images. No such host can exist. */
+export const STORED_IMAGE_HOST = "waggle.invalid";
+
+const DIGEST = /^sha256:[0-9a-f]{64}$/;
+
+/** Whether the text is `sha256:` and 64 hexadecimal digits. */
+export function isDigest(text: string): boolean {
+  return DIGEST.test(text);
+}
+
+/** The name of a stored image in a spec. `name` is such as `shop_api`, and only for people. */
+export function storedImageName(name: string, digest: string): string {
+  return `${STORED_IMAGE_HOST}/${name}@${digest}`;
+}
+
+/** The digest in the name of a stored image. Undefined for other images. */
+export function storedImageDigest(image: string): string | undefined {
+  if (!image.startsWith(`${STORED_IMAGE_HOST}/`)) return undefined;
+  const digest = image.slice(image.indexOf("@") + 1);
+  return isDigest(digest) ? digest : undefined;
+}
+
+/** The digests of the artifacts that a spec names: its image, if that is stored, and its bundles. */
+export function artifactsOf(container: ContainerSpec): readonly string[] {
+  const image = storedImageDigest(container.image);
+  const bundles = bundlesOf(container);
+  return image === undefined || bundles.includes(image) ? bundles : [image, ...bundles];
+}
+
+/** The id of the artifact with this digest. */
+export function artifactIdOf(digest: string): string {
+  return digest.slice("sha256:".length).slice(0, 25);
+}
+
+/** The artifact with this digest. */
+export function findArtifact(view: Pick<View, "get">, digest: string): Artifact | undefined {
+  const artifact = view.get("artifact", artifactIdOf(digest));
+  return artifact?.digest === digest ? artifact : undefined;
+}
+
+/** The ids of the managers that have all blobs of the artifact. None: it is lost, until it is uploaded again. */
+export function holdersOf(view: Pick<View, "get">, { holders }: Artifact): readonly string[] {
+  return holders.filter((id) => view.get("node", id)?.manager !== undefined);
+}
+
+/** Schema of a digest. */
+export const digestSchema: Schema<string> = matching(DIGEST, "sha256: and 64 hexadecimal digits");
+
+/** Schema of {@link BlobReference}. */
+export const blobReferenceSchema: Schema<BlobReference> = record<BlobReference>({
+  digest: digestSchema,
+  size: count,
+});
+
+/** Schema of {@link Artifact}. */
+export const artifactSchema: Schema<Artifact> = record<Artifact>({
+  ...metaFields,
+  kind: oneOf(["artifact"]),
+  digest: digestSchema,
+  blobs: list(blobReferenceSchema, LIST_ITEMS_MAX),
+  holders: list(objectId, LIST_ITEMS_MAX),
+  wantedAtMs: amount,
+});
