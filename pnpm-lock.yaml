@@ -40,6 +40,9 @@ importers:
       '@waggle/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@waggle/compose':
+        specifier: workspace:^
+        version: link:../../packages/compose
       '@waggle/dashboard':
         specifier: workspace:^
         version: link:../dashboard
@@ -91,6 +94,15 @@ importers:
       '@waggle/engine-api':
         specifier: workspace:^
         version: link:../engine-api
+
+  packages/compose:
+    dependencies:
+      '@waggle/engine-api':
+        specifier: workspace:^
+        version: link:../engine-api
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   packages/engine-api:
     dependencies:

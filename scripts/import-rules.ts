@@ -17,6 +17,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
   "swarm-identity": { values: [], types: [] },
   "engine-api": { values: ["swarm-state"], types: ["swarm-manager"] },
   client: { values: [], types: ["engine-api"] },
+  compose: { values: [], types: ["engine-api"] },
   "host-network": { values: [], types: [] },
   relay: { values: [], types: [] },
   node: {

@@ -63,7 +63,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 };
 
 /** Programs that Debian does not have. conda-forge has each under its name. */
-const CONDA_PROGRAMS: readonly string[] = ["traefik"];
+const CONDA_PROGRAMS: readonly string[] = ["docker-compose", "traefik"];
 
 /** Where those are that the PATH does not have. */
 const FILES: Readonly<Record<string, string | undefined>> = {

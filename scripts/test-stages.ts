@@ -58,6 +58,7 @@ const PLATFORM = [
   "swarm-agent",
   "engine-api",
   "client",
+  "compose",
   "host-network",
   "relay",
 ];

@@ -1,0 +1,61 @@
+/** A line of a file. */
+export interface Place {
+  /** An absolute path. */
+  readonly file: string;
+  /** Starts at 1. */
+  readonly line: number;
+}
+
+/** Something that the author of a project should know, but that does not stop it. */
+export interface Notice {
+  readonly message: string;
+  readonly place?: Place | undefined;
+}
+
+/**
+ * Why a project was refused. Reading changes nothing, so it is safe to try again after mending the cause.
+ *
+ * | code | meaning |
+ * | --- | --- |
+ * | `not-found` | there is no Compose file, or a file that it names is missing |
+ * | `unreadable` | a file cannot be read, or is not text; see `cause` |
+ * | `syntax` | a file is not YAML, or not a file of variables |
+ * | `variable` | a reference to a variable is malformed, or a required variable has no value |
+ * | `invalid` | a key or value is not allowed, or parts of the project contradict each other |
+ * | `limit` | the project is too large or too deeply nested |
+ * | `unsupported` | the project is valid, but a stack cannot carry it out |
+ */
+export type ComposeErrorCode =
+  | "not-found"
+  | "unreadable"
+  | "syntax"
+  | "variable"
+  | "invalid"
+  | "limit"
+  | "unsupported";
+
+const brand = Symbol.for("@waggle/compose.ComposeError");
+
+/** The error of all functions of this package. Its message starts with `FILE:LINE: ` if the place is known. */
+export class ComposeError extends Error {
+  override readonly name = "ComposeError";
+  readonly code: ComposeErrorCode;
+  readonly place: Place | undefined;
+
+  constructor(code: ComposeErrorCode, message: string, place?: Place, options?: ErrorOptions) {
+    super(formatNotice({ message, place }), options);
+    this.code = code;
+    this.place = place;
+    Object.defineProperty(this, brand, { value: true });
+  }
+}
+
+/** Whether `value` is a {@link ComposeError}. Works across several copies of this package. */
+export function isComposeError(value: unknown): value is ComposeError {
+  return typeof value === "object" && value !== null && Reflect.get(value, brand) === true;
+}
+
+/** Returns `FILE:LINE: MESSAGE`, or only the message if the place is not known. */
+export function formatNotice({ message, place }: Notice): string {
+  return place === undefined ? message : `${place.file}:${place.line}: ${message}`;
+}

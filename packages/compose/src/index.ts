@@ -1,0 +1,49 @@
+export {
+  ComposeError,
+  type ComposeErrorCode,
+  formatNotice,
+  isComposeError,
+  type Notice,
+  type Place,
+} from "./errors.ts";
+export type { FileSystem } from "./file-system.ts";
+export type { Build } from "./model/build.ts";
+export type {
+  Bytes,
+  DeviceRequest,
+  Duration,
+  Extensible,
+  FileReference,
+  Hook,
+  Named,
+  Ulimit,
+} from "./model/common.ts";
+export type {
+  Deploy,
+  GenericResource,
+  Placement,
+  Resources,
+  RestartPolicy,
+  UpdateConfig,
+} from "./model/deploy.ts";
+export type {
+  AddressPool,
+  ComposeModel,
+  FileObject,
+  LanguageModel,
+  Network,
+  Project,
+  Resource,
+  Volume,
+} from "./model/project.ts";
+export type {
+  Attachment,
+  BindOptions,
+  Dependency,
+  Device,
+  Healthcheck,
+  Mount,
+  Port,
+  Service,
+} from "./model/service.ts";
+export { parseBytes, parseDuration } from "./units.ts";

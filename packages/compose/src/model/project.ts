@@ -1,0 +1,81 @@
+import type { Notice, Place } from "../errors.ts";
+import type { Extensible, Named } from "./common.ts";
+import type { Service } from "./service.ts";
+
+/** A project that was read. */
+export interface Project {
+  readonly model: ComposeModel;
+  /** The absolute path of the project's folder. */
+  readonly directory: string;
+  /** The variables that were used for interpolation: the given ones, and those of `.env`. */
+  readonly env: Named<string>;
+  readonly notices: readonly Notice[];
+  /** Where a part of the model was written, such as `["services", "web", "ports", 0]`. For a default, it is the nearest part around it. */
+  locate(path: readonly (string | number)[]): Place | undefined;
+}
+
+/**
+ * A project as `docker compose config --format json` prints it, but with a plain `$` and with all `x-` keys. Short forms are
+ * expanded and paths are absolute. Most keys whose value is false, zero or empty are left out. So are the services of inactive
+ * profiles, and the networks, volumes, configs, secrets and models that no service uses.
+ */
+export interface ComposeModel extends Extensible {
+  readonly name: string;
+  readonly services: Named<Service>;
+  readonly networks?: Named<Network>;
+  readonly volumes?: Named<Volume>;
+  readonly secrets?: Named<FileObject>;
+  readonly configs?: Named<FileObject>;
+  readonly models?: Named<LanguageModel>;
+}
+
+/** What networks, volumes, configs and secrets have in common. */
+export interface Resource extends Extensible {
+  /** By default `PROJECT_KEY`, or only the key if it is external. */
+  readonly name: string;
+  readonly external?: boolean;
+  readonly driver?: string;
+  readonly driver_opts?: Named<string>;
+  readonly labels?: Named<string>;
+}
+
+/** An entry of the top-level `volumes`. */
+export type Volume = Resource;
+
+/** An entry of the top-level `networks`. */
+export interface Network extends Resource {
+  readonly ipam: Extensible & {
+    readonly driver?: string;
+    readonly config?: readonly AddressPool[];
+    readonly options?: Named<string>;
+  };
+  readonly internal?: boolean;
+  readonly attachable?: boolean;
+  readonly enable_ipv4?: boolean;
+  readonly enable_ipv6?: boolean;
+}
+
+/** A subnet of a network. */
+export interface AddressPool extends Extensible {
+  readonly subnet?: string;
+  readonly gateway?: string;
+  readonly ip_range?: string;
+  readonly aux_addresses?: Named<string>;
+}
+
+/** An entry of the top-level `configs` or `secrets`. */
+export interface FileObject extends Resource {
+  readonly file?: string;
+  /** The name of the variable in `Project.env` that has the content. */
+  readonly environment?: string;
+  readonly content?: string;
+  readonly template_driver?: string;
+}
+
+/** An entry of the top-level `models`. */
+export interface LanguageModel extends Extensible {
+  readonly name?: string;
+  readonly model: string;
+  readonly context_size?: number;
+  readonly runtime_flags?: readonly string[];
+}
