@@ -12,7 +12,7 @@ import { isLive, mayStillRun, wasAssigned } from "./task-facts.ts";
  * Deletes tasks that are no longer needed: tasks marked for removal once they have ended or their node is lost, and the
  * oldest tasks of a replica. A replica keeps `taskHistoryLimit` tasks, including the live one, and more if restart
  * attempts are counted from them. The last task of a replica without a live one is always kept: it shows that the
- * replica is finished. So is the completed task of a job's current run.
+ * replica is finished. So is the completed task of a job's current run, and for a while one that made a deployment fail.
  *
  * A stopping task keeps its last observed state while its node may come back and report on it. It is marked as orphaned
  * when the node was removed or has been down for a day.
@@ -75,11 +75,13 @@ function trim(
   { tasks, limit }: { readonly tasks: readonly Task[]; readonly limit: number },
 ): void {
   const counted: Task[] = [];
+  const isKept = ({ keptUntilMs = 0 }: Task): boolean => keptUntilMs > out.nowMs;
   for (const task of tasks) {
+    if (isKept(task)) out.wakeAt(task.keptUntilMs ?? 0, task);
     if (task.desiredState !== "remove") {
       counted.push(task);
       if (!isLive(task) && wasAssigned(task) && !hasEnded(task)) orphan(view, out, task);
-    } else if (!mayStillRun(view, task)) out.delete(task.id, task);
+    } else if (!mayStillRun(view, task) && !isKept(task)) out.delete(task.id, task);
   }
   const [first] = counted;
   const service = first && view.get("service", first.serviceId);
@@ -95,7 +97,7 @@ function trim(
   deletable.sort((a, b) => usefulness(a) - usefulness(b));
   for (const task of deletable) {
     if (excess-- <= 0) return;
-    out.delete(replicaGroup(task.serviceId, replicaOf(task)), task);
+    if (!isKept(task)) out.delete(replicaGroup(task.serviceId, replicaOf(task)), task);
   }
 }
 

@@ -9,13 +9,27 @@ import { networkSchema } from "./network.ts";
 import type { Network } from "./network.ts";
 import { nodeSchema } from "./node.ts";
 import type { Node } from "./node.ts";
+import { revisionSchema } from "./revision.ts";
+import type { Revision } from "./revision.ts";
 import { serviceSchema } from "./service.ts";
 import type { Service } from "./service.ts";
+import { stackSchema } from "./stack.ts";
+import type { Stack } from "./stack.ts";
 import { taskSchema } from "./task.ts";
 import type { Task } from "./task.ts";
 
 /** Any object of a swarm's state; `kind` says which. */
-export type SwarmObject = Cluster | Node | Service | Task | Network | Secret | Config | Artifact;
+export type SwarmObject =
+  | Cluster
+  | Node
+  | Service
+  | Task
+  | Network
+  | Secret
+  | Config
+  | Artifact
+  | Stack
+  | Revision;
 /** The kinds of objects. */
 export type ObjectKind = SwarmObject["kind"];
 /** The type of the objects of kind `K`. */
@@ -43,6 +57,8 @@ export const KINDS: { readonly [K in ObjectKind]: KindDefinition<K> } = {
   network: { schema: networkSchema, since: 2, uniqueName: true },
   secret: { schema: secretSchema, since: 2, uniqueName: true },
   config: { schema: configSchema, since: 2, uniqueName: true },
+  stack: { schema: stackSchema, since: 8, uniqueName: true },
+  revision: { schema: revisionSchema, since: 8, uniqueName: false },
   artifact: { schema: artifactSchema, since: 8, uniqueName: false },
 };
 

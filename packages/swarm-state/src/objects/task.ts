@@ -126,6 +126,8 @@ export interface Task extends ObjectMeta {
   readonly mayStay?: boolean | undefined;
   /** Present if the task before it in its replica had to leave a node. */
   readonly movedFrom?: TaskOrigin | undefined;
+  /** The task made a deployment fail. Until this time it keeps its output, even if its service is removed. */
+  readonly keptUntilMs?: number | undefined;
 }
 
 /**
@@ -206,6 +208,7 @@ export const taskSchema: Schema<Task> = record<Task>({
   stopCause: cause(stopCauseSchema),
   mayStay: optional(flag, { since: 6 }),
   movedFrom: cause(taskOriginSchema),
+  keptUntilMs: optional(number(), { since: 8 }),
 });
 
 const annotationsBySpec = new WeakMap<Annotations, Annotations>();

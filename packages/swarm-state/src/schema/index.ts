@@ -15,6 +15,8 @@ export { configSchema, fileContentSchema, secretSchema } from "../objects/file-c
 export { networkSchema, networkSpecSchema } from "../objects/network.ts";
 export { nodeDescriptionSchema, nodeSchema, nodeSpecSchema } from "../objects/node.ts";
 export { serviceSchema, serviceSpecSchema } from "../objects/service.ts";
+export { stackServiceSchema } from "../objects/revision.ts";
+export { deploymentSchema } from "../objects/stack.ts";
 export { taskSchema, taskStatusSchema } from "../objects/task.ts";
 export { trustSchema } from "../session/trust.ts";
 export { attachedContainerSchema, attachmentSchema } from "../objects/attachment.ts";

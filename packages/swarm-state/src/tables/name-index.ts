@@ -21,7 +21,10 @@ export function nameOf(object: SwarmObject): string | undefined {
       return foldName(object.spec.name);
     case "node":
       return foldName(hostnameOf(object)) || undefined;
+    case "stack":
+      return foldName(object.name);
     case "task":
+    case "revision":
     case "artifact":
       return undefined;
     default:

@@ -1,0 +1,118 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import { list, optional, record } from "../schema/composites.ts";
+import { flag, oneOf } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import type { View } from "../store.ts";
+import type { FileReference, FileTarget } from "./container-spec.ts";
+import { count, labels, longText, longTexts, shortText } from "./fields.ts";
+import { metaFields } from "./meta.ts";
+import type { ObjectMeta } from "./meta.ts";
+import { networkSpecSchema } from "./network.ts";
+import type { NetworkSpec } from "./network.ts";
+import { serviceSpecSchema } from "./service.ts";
+import type { ServiceSpec } from "./service.ts";
+import type { NetworkReference, TaskSpec } from "./task-spec.ts";
+
+/** What a deployment waits for before it writes a service. */
+export interface StackDependency {
+  readonly service: string;
+  readonly condition: "started" | "healthy" | "completed";
+  /** With `false`, the deployment goes on if that service fails. */
+  readonly isRequired: boolean;
+  /** Whether new tasks of that service cause new tasks of this one. */
+  readonly restarts: boolean;
+}
+
+/** A service of a stack. It refers to other objects by name, because they may not exist yet, or be created anew. */
+export interface StackService {
+  /** Without networks, secrets and configs. */
+  readonly spec: ServiceSpec;
+  readonly networks: readonly (Omit<NetworkReference, "networkId"> & { readonly name: string })[];
+  readonly secrets: readonly Omit<FileReference, "id">[];
+  readonly configs: readonly Omit<FileReference, "id">[];
+  readonly dependsOn: readonly StackDependency[];
+  /** Of a job: the name of a service. The job also runs whenever that service is about to get new tasks. */
+  readonly precedes?: string | undefined;
+}
+
+/** What a stack consists of. */
+export interface RevisionSpec {
+  /** Each comes after those that it depends on. */
+  readonly services: readonly StackService[];
+  readonly networks: readonly NetworkSpec[];
+  /** The names under which they are stored. */
+  readonly secrets: readonly string[];
+  readonly configs: readonly string[];
+}
+
+/** The content of a stack at one time. It never changes, and is deleted with the last deployment that names it. */
+export interface Revision extends ObjectMeta {
+  readonly kind: "revision";
+  readonly spec: RevisionSpec;
+}
+
+/** Takes the references out of a spec. `networkName` gets each `networkId`. */
+export function toStackService(
+  spec: ServiceSpec,
+  networkName: (networkId: string) => string,
+): StackService {
+  const { networks = [], ...task } = spec.task;
+  const { secrets = [], configs = [], ...container } = task.container;
+  return {
+    spec: { ...spec, task: { ...task, container } },
+    networks: networks.map(({ networkId, ...rest }) => ({ ...rest, name: networkName(networkId) })),
+    secrets: secrets.map(({ name, file }) => ({ name, file })),
+    configs: configs.map(({ name, file }) => ({ name, file })),
+    dependsOn: [],
+  };
+}
+
+/** The task specs of all kept revisions. A rollback needs what they name, such as images. */
+export function* taskSpecsOfRevisions(view: Pick<View, "list">): Generator<TaskSpec> {
+  for (const revision of view.list("revision"))
+    for (const { spec } of revision.spec.services) yield spec.task;
+}
+
+const listOf = <T>(item: Schema<T>): Schema<readonly T[]> => list(item, LIST_ITEMS_MAX);
+
+const files = listOf(
+  record<StackService["secrets"][number]>({
+    name: shortText,
+    file: record<FileTarget>({ name: longText, uid: shortText, gid: shortText, mode: count }),
+  }),
+);
+
+/** Schema of {@link StackService}. */
+export const stackServiceSchema: Schema<StackService> = record<StackService>({
+  spec: serviceSpecSchema,
+  networks: listOf(
+    record<StackService["networks"][number]>({
+      name: shortText,
+      aliases: longTexts,
+      driverOptions: optional(labels),
+    }),
+  ),
+  secrets: files,
+  configs: files,
+  dependsOn: listOf(
+    record<StackDependency>({
+      service: shortText,
+      condition: oneOf(["started", "healthy", "completed"]),
+      isRequired: flag,
+      restarts: flag,
+    }),
+  ),
+  precedes: optional(shortText),
+});
+
+/** Schema of {@link Revision}. */
+export const revisionSchema: Schema<Revision> = record<Revision>({
+  ...metaFields,
+  kind: oneOf(["revision"]),
+  spec: record<RevisionSpec>({
+    services: listOf(stackServiceSchema),
+    networks: listOf(networkSpecSchema),
+    secrets: listOf(shortText),
+    configs: listOf(shortText),
+  }),
+});

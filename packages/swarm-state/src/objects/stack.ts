@@ -1,0 +1,100 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import { list, optional, record } from "../schema/composites.ts";
+import { flag, number, oneOf } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { amount, count, longText, objectId, requiredName, shortText } from "./fields.ts";
+import { metaFields } from "./meta.ts";
+import type { ObjectMeta } from "./meta.ts";
+
+/** Why a service did not become ready. */
+export interface DeploymentFailure {
+  readonly service: string;
+  readonly message: string;
+  readonly taskId?: string | undefined;
+}
+
+/** One attempt to make a stack as a revision describes it. Users know it by its number. */
+export interface Deployment {
+  /** From 1. */
+  readonly number: number;
+  /** A rollback has the same one as the deployment that it restores. */
+  readonly revisionId: string;
+  readonly createdAtMs: number;
+  readonly author: string;
+  /** `replaced`: the next one began before this one was complete. */
+  readonly state: "deploying" | "deployed" | "failed" | "replaced";
+  /** The number of the deployment that this one restores. */
+  readonly rollbackTo?: number | undefined;
+  readonly onFailure: "rollback" | "stop";
+  /** How long a service may be without progress. */
+  readonly timeoutMs: number;
+  readonly failure?: DeploymentFailure | undefined;
+}
+
+/** How far the latest deployment is with one service. */
+export interface ServiceProgress {
+  readonly name: string;
+  /** Absent while the service does not exist. */
+  readonly serviceId?: string | undefined;
+  /** It leaves `waiting` in the transaction that writes the service. So no leader writes it twice. */
+  readonly state: "waiting" | "updating" | "ready" | "failed";
+  /** When it got its state, or its predecessors were removed. */
+  readonly sinceMs: number;
+  /** Ids of removed services whose tasks must stop before this one is written. */
+  readonly predecessors?: readonly string[] | undefined;
+  /** Whether the deployment gave it new tasks. */
+  readonly hasNewTasks?: boolean | undefined;
+  /** When the first of its new tasks failed. That task may be deleted with the history of its replica. */
+  readonly failingSinceMs?: number | undefined;
+  readonly failure?: DeploymentFailure | undefined;
+}
+
+/** An application. Its services, networks, secrets and configs are those with its name in `STACK_LABEL`. */
+export interface Stack extends ObjectMeta {
+  readonly kind: "stack";
+  readonly name: string;
+  /** The latest deployment. */
+  readonly deployment: Deployment;
+  /** Earlier ones, oldest first. */
+  readonly history: readonly Deployment[];
+  /** One entry for each service of the latest deployment. */
+  readonly progress: readonly ServiceProgress[];
+}
+
+const failure = optional(
+  record<DeploymentFailure>({ service: shortText, message: longText, taskId: optional(objectId) }),
+);
+
+/** Schema of {@link Deployment}. */
+export const deploymentSchema: Schema<Deployment> = record<Deployment>({
+  number: count,
+  revisionId: objectId,
+  createdAtMs: number(),
+  author: shortText,
+  state: oneOf(["deploying", "deployed", "failed", "replaced"]),
+  rollbackTo: optional(count),
+  onFailure: oneOf(["rollback", "stop"]),
+  timeoutMs: amount,
+  failure,
+});
+
+const progressSchema = record<ServiceProgress>({
+  name: shortText,
+  serviceId: optional(objectId),
+  state: oneOf(["waiting", "updating", "ready", "failed"]),
+  sinceMs: number(),
+  predecessors: optional(list(objectId, LIST_ITEMS_MAX)),
+  hasNewTasks: optional(flag),
+  failingSinceMs: optional(number()),
+  failure,
+});
+
+/** Schema of {@link Stack}. */
+export const stackSchema: Schema<Stack> = record<Stack>({
+  ...metaFields,
+  kind: oneOf(["stack"]),
+  name: requiredName,
+  deployment: deploymentSchema,
+  history: list(deploymentSchema, LIST_ITEMS_MAX),
+  progress: list(progressSchema, LIST_ITEMS_MAX),
+});
