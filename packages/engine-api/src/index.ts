@@ -37,6 +37,7 @@ export type {
 } from "./objects/monitoring.ts";
 export type { UpgradeListener } from "./http/server.ts";
 export type {
+  ArtifactsPort,
   AttachmentsPort,
   EnginePorts,
   EventsPort,

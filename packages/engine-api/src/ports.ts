@@ -268,6 +268,20 @@ export interface MonitoringPort {
   load(): Promise<LoadJson>;
 }
 
+/** A manager's store of images and bundles. Digests are `sha256:` and 64 hexadecimal digits. */
+export interface ArtifactsPort {
+  /** Those of the blobs that this manager lacks. It keeps the others for another day. */
+  missing(digests: readonly string[]): Promise<readonly string[]>;
+  upload(
+    blob: { readonly digest: string; readonly size: number },
+    content: AsyncIterable<Uint8Array>,
+  ): Promise<void>;
+  /** Resolves when a majority of the managers has the uploaded manifest and its blobs, and specs may name it. */
+  create(digest: string): Promise<void>;
+  /** Whether a majority has the artifact. It is kept for another day. */
+  has(digest: string): Promise<boolean>;
+}
+
 /** Everything that the API needs from the node. `control` returns `undefined` on workers. */
 export interface EnginePorts {
   control(): ControlApi | undefined;
@@ -287,6 +301,8 @@ export interface EnginePorts {
   events?(): EventsPort | undefined;
   /** Returns `undefined` on workers. Default: its routes answer with status 501. */
   monitoring?(): MonitoringPort | undefined;
+  /** Returns `undefined` on workers. Default: its routes answer with status 501. */
+  artifacts?(): ArtifactsPort | undefined;
   /** Probes the network between two nodes, given by id. Resolves to JSON. Default: its route answers with status 501. */
   checkPath?(from: string, to: string): Promise<readonly object[]>;
   /** Returns the time in Unix milliseconds. */

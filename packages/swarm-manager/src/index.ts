@@ -43,6 +43,7 @@ export type {
   PlannerRun,
   PlannerStore,
 } from "./loop/planner-loop.ts";
+export type { ArtifactWrites } from "./control/methods/artifact.ts";
 export { createManager } from "./manager/manager.ts";
 export type { Manager } from "./manager/manager.ts";
 export type { ManagerOptions } from "./manager/options.ts";

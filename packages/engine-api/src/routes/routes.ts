@@ -1,6 +1,7 @@
 import type { Route } from "../http/exchange.ts";
 import type { EnginePorts } from "../ports.ts";
 import { addArchiveRoutes } from "./archive.ts";
+import { addArtifactRoutes } from "./artifacts.ts";
 import { addBackupRoutes } from "./backup.ts";
 import { addContainerRoutes, startContainer } from "./attachments.ts";
 import { passOnWithNetworkNames } from "./container-networks.ts";
@@ -36,6 +37,7 @@ export function createRoutes(): Routes {
   addSystemRoutes(router);
   addSwarmRoutes(router);
   addBackupRoutes(router);
+  addArtifactRoutes(router);
   addNodeRoutes(router);
   addServiceRoutes(router);
   addRebalanceRoute(router);

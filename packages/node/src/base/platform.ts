@@ -1,6 +1,6 @@
 import type { SystemInfo } from "@waggle/engine-api";
 import type { HostNetwork, HostNetworkOptions, NameStandInOptions } from "@waggle/host-network";
-import type { FileStoreOptions } from "@waggle/raft-storage/file";
+import type { FileStoreOptions, Vfs } from "@waggle/raft-storage/file";
 import type { Relay, RelayOptions } from "@waggle/relay";
 import type { Executor, RecordFiles } from "@waggle/swarm-agent";
 import type { DockerExecutor, DockerExecutorOptions } from "@waggle/swarm-agent/docker";
@@ -47,6 +47,8 @@ export interface Disk {
   readonly log?: Pick<FileStoreOptions, "vfs" | "segmentBytes" | "idleMarkMs" | "nowMs">;
   /** The same for the agent's records. */
   readonly records?: RecordFiles;
+  /** The same for a manager's images and bundles. */
+  readonly blobs?: Vfs;
 }
 
 export interface NetworkPort extends Host {
@@ -67,7 +69,10 @@ export interface ExecutorPort {
   removeContainers(context: NodeContext, nodeId: string): Promise<void>;
 }
 
-export interface ExecutorOptions extends Pick<DockerExecutorOptions, "nodeId" | "relay"> {
+export interface ExecutorOptions extends Pick<
+  DockerExecutorOptions,
+  "nodeId" | "relay" | "artifacts"
+> {
   readonly networks: NonNullable<DockerExecutorOptions["networks"]>;
   /** Called when there is an executor for containers. */
   readonly onDocker: (executor: DockerExecutor) => void;

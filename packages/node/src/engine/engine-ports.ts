@@ -21,6 +21,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
     control: () => manager()?.control,
     events: () => manager()?.monitor.events,
     monitoring: () => manager()?.monitor,
+    artifacts: () => manager()?.artifacts,
     swarm: createSwarmPort(context, state),
     logs: { taskLogs: (task, options) => taskLogs(clock, state, task, options) },
     tasks: {

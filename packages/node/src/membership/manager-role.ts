@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { createRaftId } from "@waggle/swarm-identity";
 import type { EndReason } from "@waggle/swarm-manager";
 import { STATE_VERSION } from "@waggle/swarm-state";
@@ -15,7 +16,7 @@ import { relock } from "./relock.ts";
 import { MANAGER_RETRY_MS, ROLE_RETRY_MS } from "./limits.ts";
 import type { NewSwarm, RunningManager, StartManagerOptions } from "../roles/manager.ts";
 import type { NodeContext } from "../base/context.ts";
-import { deleteLogs } from "../roles/member-files.ts";
+import { BLOB_FOLDER, deleteLogs } from "../roles/member-files.ts";
 import { describeOutage, LOG_STALLED, type Outage, outageOf } from "./manager-outage.ts";
 
 const AS_MEMBER: NewSwarm = { isFirst: false, availability: "active" };
@@ -250,11 +251,12 @@ export class ManagerRole {
     context.logger.info("this node is no longer a manager");
   }
 
-  /** Deletes the logs of a former manager, also after a demotion that a crash interrupted. */
+  /** Deletes the logs and blobs of a former manager, also after a demotion that a crash interrupted. */
   async #deleteState(): Promise<void> {
     const { context, identity } = this.#options;
     if (identity.stored.manager !== undefined) await identity.update({});
     await deleteLogs(context.platform.disk, context.dataDirectory);
+    await context.platform.disk.remove(join(context.dataDirectory, BLOB_FOLDER));
   }
 
   /** The Raft member starts before the group adds it, as in a join. */

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { Agent, AgentStopOptions } from "@waggle/swarm-agent";
+import type { Agent, AgentStopOptions, ArtifactSource } from "@waggle/swarm-agent";
 import {
   CERTIFICATE_NOT_ACCEPTED,
   hasEnded,
@@ -9,6 +9,7 @@ import {
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { timeoutSignal } from "../base/clock.ts";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
+import { createArtifactSource } from "../protocols/blobs/fetch.ts";
 import { type AuthorityClient, remoteManagers } from "../protocols/certificates/calls.ts";
 import { CertificateKeeper } from "../protocols/certificates/keeper.ts";
 import { logUpgrade } from "../protocols/certificates/log-upgrade.ts";
@@ -187,6 +188,7 @@ export class Member {
       containerNetworks: this.#containerNetworks,
       relay: this.#relay,
       reachability: this.#followReachability(gossip),
+      artifacts: this.#artifactSource(gossip),
     });
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);
@@ -201,7 +203,7 @@ export class Member {
   /** The metrics of all parts that run now. */
   async metrics(): Promise<readonly Family[]> {
     const ofRelay = this.#relay === undefined ? [] : await relayMetrics(this.#relay.relay);
-    return [this.#gossip, this.manager?.monitor, this.#containerNetworks]
+    return [this.#gossip, this.manager?.monitor, this.manager?.artifacts, this.#containerNetworks]
       .flatMap((part) => part?.metrics ?? [])
       .concat(this.#agentMetrics, ofRelay);
   }
@@ -236,6 +238,17 @@ export class Member {
     await this.#keeping;
     await this.#identity.flush();
     await this.network.close();
+  }
+
+  #artifactSource(gossip: GossipNetwork): ArtifactSource {
+    return createArtifactSource({
+      nodeId: this.identity.nodeId,
+      network: this.network,
+      gossip,
+      managers: () => this.knownManagers(),
+      ownBlobs: () => this.manager?.artifacts.own,
+      random: this.network.random,
+    });
   }
 
   #serveHolder(gossip: GossipNetwork): string {

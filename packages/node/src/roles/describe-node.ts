@@ -1,4 +1,4 @@
-import { CLIENT_ADDRESS_LABEL } from "@waggle/swarm-state";
+import { CLIENT_ADDRESS_LABEL, STORED_IMAGES_FEATURE } from "@waggle/swarm-state";
 import type { NodeDescription } from "@waggle/swarm-state";
 import type { NodeContext } from "../base/context.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
@@ -43,6 +43,7 @@ export function describeNode(
       wireGuardKey,
       features: [
         PROTOCOLS.taskAccess.name,
+        STORED_IMAGES_FEATURE,
         ...(networks.some((name) => name.startsWith("overlay")) ? [CLIENT_ADDRESS_LABEL] : []),
       ],
       ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),

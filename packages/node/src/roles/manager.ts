@@ -51,6 +51,7 @@ import { type LogKeys, openLog } from "./raft/open-log.ts";
 import { createStoreStateMachine } from "./raft/state-machine.ts";
 import { raftStatusOf } from "./raft/status.ts";
 import { createManagerChannels } from "../peer/rpc/manager-channels.ts";
+import { ArtifactStore } from "./artifacts/artifact-store.ts";
 import { serveManager } from "./serve-manager.ts";
 import { hadLog, logFolderOf, witnessOf } from "./member-files.ts";
 
@@ -71,6 +72,7 @@ type Context = Pick<
   | "dataDirectory"
   | "platform"
   | "logger"
+  | "conditions"
   | "hostname"
   | "holdsUpgrade"
   | "electionTimeoutMs"
@@ -100,6 +102,7 @@ const RAFT_TICK_MS = 50;
 export interface RunningManager extends Omit<Manager, "acceptSession" | "answer" | "joins"> {
   readonly store: Pick<SwarmStore, "view" | "subscribe" | "snapshot">;
   readonly monitor: ManagerMonitor;
+  readonly artifacts: ArtifactStore;
   /** Answers the calls of this node itself, without the network. */
   authorityFor(caller: Caller): AuthorityClient;
   /** Changes the log to the present `logKey`. A copy of the earlier keys does not open later entries. */
@@ -166,10 +169,12 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
   });
   const monitor = prepared.start(raft, manager);
   const service = serveManager({ platform, network, raft, store, manager, monitor, swarmSecret });
+  const artifacts = new ArtifactStore({ ...options, nodeId, store, control: manager.control });
   return {
     ...manager,
     store,
     monitor,
+    artifacts,
     authorityFor: (caller) => authorityFor(manager, caller),
     rotateLogKey: () => storage.rotateKeys(),
     reconnect: () => channels.reconnect(),
@@ -185,7 +190,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     transferLeadership: () => transferLeadership(raft, logger),
     stop: async () => {
       service.endCalls();
-      await manager.stop();
+      await Promise.all([artifacts.stop(), manager.stop()]);
       monitor.close();
       channels.close();
       service.endRaft();

@@ -14,8 +14,11 @@ const LOG_FOLDER = /^raft(?:-[0-9]{1,16})?$/;
 /** The file that records how far a log goes. Its name has the folder of the log, and the Raft id. */
 const WITNESS = /^witness-(raft(?:-[0-9]+)?)\.[0-9]+$/;
 
+/** The folder of a manager's images and bundles. */
+export const BLOB_FOLDER = "blobs";
+
 /** What belongs to a membership in the data directory, in addition to its identity and Raft logs. */
-const MEMBER_FILES = ["agent", "processes", "last-path", "names.json"] as const;
+const MEMBER_FILES = ["agent", "processes", "last-path", "names.json", BLOB_FOLDER] as const;
 
 /** The folder of a manager's Raft log and snapshots, in the data directory. */
 export function logFolderOf({ logFolder }: ManagerKeys): string {

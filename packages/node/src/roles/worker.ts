@@ -1,5 +1,10 @@
 import { join } from "node:path";
-import { type Agent, type AgentOptions, createAgent } from "@waggle/swarm-agent";
+import {
+  type Agent,
+  type AgentOptions,
+  type ArtifactSource,
+  createAgent,
+} from "@waggle/swarm-agent";
 import type { ManagerPeer } from "@waggle/swarm-state";
 import { type Address, parseAddress } from "@waggle/transport";
 import type { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
@@ -35,6 +40,7 @@ export interface StartAgentOptions extends NodeContext {
   readonly relay: RunningRelay;
   readonly attachments: NodeAttachments;
   readonly reachability: Reachability;
+  readonly artifacts: ArtifactSource;
 }
 
 /** Starts the agent with its executors, and serves the output of its tasks. All nodes do this, managers too. */
@@ -119,7 +125,7 @@ function localOptions(
   context: NodeContext,
   { nodeId, advertiseAddress: address }: NodeName,
   networks: NodeNetworks,
-  { attachments, relay, usesCertificates }: Partial<StartAgentOptions> = {},
+  { attachments, relay, artifacts, usesCertificates }: Partial<StartAgentOptions> = {},
 ): Omit<AgentOptions, "dial" | "initialManagers"> {
   const { clock, random, disk, executors } = context.platform;
   return {
@@ -129,6 +135,7 @@ function localOptions(
       nodeId,
       networks,
       relay: relay?.routing,
+      artifacts,
       onDocker: (executor) => attachments?.useExecutor(executor),
     }),
     describe: () =>

@@ -9,9 +9,9 @@ import { lateExecutor } from "./late-executor.ts";
 
 /** Processes, and containers if the node has a Docker Engine. */
 export const systemExecutors: ExecutorPort = {
-  create: (context, { nodeId, networks, relay, onDocker }) => {
+  create: (context, { nodeId, networks, relay, artifacts, onDocker }) => {
     const { dataDirectory, hostname, lateEngine, apiSockets, logger } = context;
-    const common = { nodeHostname: hostname, networks, relay };
+    const common = { nodeHostname: hostname, networks, relay, artifacts };
     const dockerAt = (socketPath: string): Executor => {
       const directory = join(dataDirectory, "agent");
       const options = { ...common, nodeId, socketPath, apiSockets, directory, logger };

@@ -34,6 +34,7 @@ export class SimulatedDisk {
       ...disk,
       freeBytes: () => Promise.resolve(this.isFull ? 0 : 2 ** 40),
       log: { vfs: logFilesOn(files), segmentBytes: SEGMENT_BYTES, idleMarkMs: 0, nowMs: clock.now },
+      blobs: logFilesOn(files),
       records: { ...disk, makeFolder: () => Promise.resolve(), removeFolder: disk.remove },
     };
   }

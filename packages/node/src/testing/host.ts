@@ -198,8 +198,8 @@ export class SimulatedHost {
       disk: this.disk.open(process.clock, (work) => process.call(work)),
       network: network.portOf(this, process),
       executors: {
-        create: (_context, { networks }) =>
-          this.tasks.executors({ networks, call: (work) => process.call(work) }),
+        create: (_context, { networks, artifacts }) =>
+          this.tasks.executors({ networks, artifacts, call: (work) => process.call(work) }),
         removeContainers: () => Promise.resolve(),
       },
       hostNetwork: this.tables.portOf(process),

@@ -1,8 +1,15 @@
-import type { Controller, Executor, FileContents, TaskContext } from "@waggle/swarm-agent";
+import type {
+  ArtifactSource,
+  Controller,
+  Executor,
+  FileContents,
+  TaskContext,
+} from "@waggle/swarm-agent";
 import { ExecutorError } from "@waggle/swarm-agent";
 import type { TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { Random } from "@waggle/simkit";
-import { executorFor, type Task } from "@waggle/swarm-state";
+import { artifactsOf, BUNDLES_FEATURE, executorFor, type Task } from "@waggle/swarm-state";
+import { messageOf } from "../base/errors.ts";
 
 /** How a task behaves, decided when it starts. */
 interface Fate {
@@ -30,6 +37,7 @@ export interface TasksOptions {
 /** The agent that uses the executors. */
 export interface AgentSide {
   readonly networks?: TaskNetworks;
+  readonly artifacts?: ArtifactSource | undefined;
   /** Does the work, unless the agent's process has ended. */
   readonly call: <T>(work: () => T) => Promise<T>;
 }
@@ -42,6 +50,7 @@ export class SimulatedTasks {
   readonly #processes = new Map<string, Process>();
   readonly #prepared = new Map<string, Task>();
   #files: FileContents | undefined;
+  #artifacts: ArtifactSource | undefined;
   #isEngineDown = false;
 
   constructor(options: TasksOptions) {
@@ -60,6 +69,18 @@ export class SimulatedTasks {
     // Otherwise it would wait for the secret.
     asked.abort();
     return (await content?.catch(() => undefined)) !== undefined;
+  }
+
+  /** Reads a blob of an image or bundle from the managers, as an executor does. */
+  async readBlob(
+    artifact: string,
+    digest: string,
+    signal: AbortSignal = new AbortController().signal,
+  ): Promise<Uint8Array> {
+    const parts: Uint8Array[] = [];
+    for await (const part of (await this.#artifacts?.openBlob(artifact, digest, signal)) ?? [])
+      parts.push(part);
+    return Buffer.concat(parts);
   }
 
   powerLoss(): void {
@@ -87,12 +108,13 @@ export class SimulatedTasks {
   /** One for processes and one for containers. Neither runs a program. */
   executors(agent: AgentSide): readonly Executor[] {
     this.#files = undefined;
+    this.#artifacts = agent.artifacts;
     return ["process", "docker"].map((name): Executor => {
       const supports = (task: Task): boolean => isProcess(task) === (name === "process");
       return {
         name,
         supports,
-        describe: () => ({ features: ["process-files"] }),
+        describe: () => ({ features: ["process-files", BUNDLES_FEATURE] }),
         controller: (task, context) => agent.call(() => this.#controllerOf(task, agent, context)),
         heldTaskIds: () =>
           Promise.resolve([...this.#prepared.values()].filter(supports).map(({ id }) => id)),
@@ -120,6 +142,7 @@ export class SimulatedTasks {
         if (this.#isUnlucky(0.03)) await this.#sleep(20_000, signal);
         for (const { id: secretId } of task.spec.container.secrets ?? [])
           await context?.files.get("secret", secretId, { signal });
+        for (const digest of artifactsOf(task.spec.container)) await this.#download(digest, signal);
         await networks?.join(task, { signal });
         await call(() => this.#prepared.set(id, task));
       },
@@ -166,6 +189,16 @@ export class SimulatedTasks {
         // Simulated tasks have no output.
       },
     };
+  }
+
+  async #download(artifact: string, signal: AbortSignal): Promise<void> {
+    try {
+      const text = new TextDecoder().decode(await this.readBlob(artifact, artifact, signal));
+      const { layers } = JSON.parse(text) as { layers: { digest: string }[] };
+      for (const { digest } of layers) await this.readBlob(artifact, digest, signal);
+    } catch (cause) {
+      throw new ExecutorError("temporary", messageOf(cause), { cause });
+    }
   }
 
   #start(task: Task): void {

@@ -4,6 +4,7 @@ import { executorFor } from "@waggle/swarm-state";
 import { createSystemClock } from "../clock.ts";
 import type { Executor } from "../executor.ts";
 import type { AgentLogger } from "../events.ts";
+import { repeat } from "../internal/repeat.ts";
 import type { AttachmentOptions, ContainerAttachments } from "./attachments/types.ts";
 import { ContainerController } from "./container/controller.ts";
 import { createEndedStopper } from "./container/ended-containers.ts";
@@ -18,6 +19,7 @@ import { EngineWatch } from "./engine/watch.ts";
 import { createTaskFiles } from "./files/task-files.ts";
 import { ImageStore } from "./images/image-store.ts";
 import { NODE_LABEL, TASK_LABEL } from "./labels.ts";
+import { STORED_IMAGE_CHECK_MS } from "./limits.ts";
 import { EngineNetworks } from "./networks/engine-networks.ts";
 import { SOCKET_PATH_DEFAULT, validateDockerOptions } from "./options.ts";
 import type { DockerExecutorOptions } from "./options.ts";
@@ -77,6 +79,12 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       opened = new AbortController();
       void conditions.watchDisk(onChange, opened.signal);
       void conditions.watchFirewall(options.nodeId, onChange, opened.signal);
+      const hourly = {
+        clock: parts.clock,
+        intervalMs: STORED_IMAGE_CHECK_MS,
+        signal: opened.signal,
+      };
+      if (options.artifacts !== undefined) void repeat(hourly, () => images.stored.removeUnused());
       const onRunning = (taskId: string): void => {
         if (hasEnded?.(taskId) === true) void stopEnded(taskId);
       };
@@ -115,7 +123,7 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     engine,
     watch,
     processes: createLocalProcesses(socketPath, options.directory),
-    images: new ImageStore({ engine, clock, logger }),
+    images: new ImageStore({ engine, clock, logger, artifacts: options.artifacts }),
     files,
     sockets: new TaskSockets({ engineSocket: socketPath, apiSockets, files, clock }),
     engineNetworks: new EngineNetworks(engine, nodeId, usesNftables),

@@ -107,3 +107,9 @@ export const STEADY_SOCKET_START_MS = 60_000;
 
 /** Interval at which a task checks that process, and the process checks whether a task still needs it. */
 export const STEADY_SOCKET_CHECK_MS = 2_000;
+
+/** Time for which a node keeps an image of the managers' store that no container uses. */
+export const STORED_IMAGE_KEEP_MS: number = 24 * 3_600_000;
+
+/** Interval in which it looks for such images. */
+export const STORED_IMAGE_CHECK_MS = 3_600_000;

@@ -22,6 +22,7 @@ import type {
   NamedObject,
   ProposedChange,
 } from "../explain/explanation.ts";
+import type { ArtifactWrites } from "./methods/artifact.ts";
 
 /** A node with its current role in the Raft group, which is not part of the stored state. */
 export interface NodeView {
@@ -202,7 +203,7 @@ export interface ControlReads {
  * Writes of the control API. They run on the leader. An update names the version of the object that the caller read,
  * and fails if the spec has changed since.
  */
-export interface ControlWrites {
+export interface ControlWrites extends ArtifactWrites {
   updateCluster(request: {
     readonly version: number;
     readonly spec: ClusterSpec;

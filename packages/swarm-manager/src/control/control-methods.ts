@@ -1,3 +1,4 @@
+import { artifactWrites } from "./methods/artifact.ts";
 import { attachmentWrites } from "./methods/attachment.ts";
 import { clusterReads, clusterWrites } from "./methods/cluster.ts";
 import type { ControlReads, ControlWrites } from "./control-api.ts";
@@ -35,6 +36,7 @@ export const WRITE_METHODS: WriteMethods<ControlWrites> = {
   ...since(2, fileWrites),
   ...since(3, rebalanceWrites),
   ...since(5, attachmentWrites),
+  ...since(8, artifactWrites),
 };
 
 function since<T extends Partial<WriteMethods<ControlWrites>>>(stateVersion: number, writes: T): T {

@@ -28,6 +28,8 @@ export function partOf(view: View, { kind, subject = "" }: NodeCondition): strin
         : `network ${view.get("network", subject)?.spec.name ?? subject}`;
     case "port":
       return `port ${subject}`;
+    case "store":
+      return "its store of images and bundles";
     case "manager":
       return "its role as a manager";
     default:

@@ -8,6 +8,7 @@ import { accusersOf } from "../liveness/outage.ts";
 import { EXPECT_RESTART_LABEL } from "../liveness/restart.ts";
 import { countTask, emptyUsage } from "../planner/node-usage.ts";
 import { isHeld, isLive } from "../planner/task-facts.ts";
+import { waitingDemotion } from "./artifacts.ts";
 import { conditionFindings } from "./conditions.ts";
 import { info, problem, ranked } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
@@ -39,6 +40,7 @@ export async function explainNode(
   const { view } = context;
   const name = nodeArgument(view, node.id);
   const findings = [...liveness(view, node, suspicion), ...conditionFindings(view, node)];
+  findings.push(...waitingDemotion(view, node));
   if (manager?.reachability === "unreachable") {
     const advice = [`If it is lost: \`docker node demote ${name}\`, then add another manager.`];
     const text = `As a manager it does not answer at ${manager.address}, but still counts for the quorum.`;

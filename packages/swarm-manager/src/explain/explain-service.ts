@@ -3,6 +3,7 @@ import { serviceView } from "../control/service-view.ts";
 import { hostPortsOf } from "../planner/host-ports.ts";
 import { isResult, readReplica, replicaOf } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
+import { lostArtifacts } from "./artifacts.ts";
 import { closedPorts } from "./conditions.ts";
 import { info, problem, ranked } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
@@ -38,6 +39,7 @@ export async function explainService(
   const survey = await surveyTasks(context, service);
   const findings = [
     ...explainUpdate(context, service, survey),
+    ...lostArtifacts(view, service),
     ...(await closedPorts(context, service)),
   ];
   for (const group of survey.groups) findings.push(await explainGroup(view, group));

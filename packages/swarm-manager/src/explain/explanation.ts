@@ -36,6 +36,8 @@ export type FindingCause =
   | "node-suspected"
   | "node-condition"
   | "port-not-open"
+  | "artifact-lost"
+  | "demotion-waits"
   | "node-never-connected"
   | "node-drained"
   | "node-paused"

@@ -1,5 +1,6 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
+import { createArtifactCollector } from "../artifacts/collector.ts";
 import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
 import { CERTIFICATE_CALLS } from "../membership/certificate-calls.ts";
 import { Certificates } from "../membership/certificate-service.ts";
@@ -93,7 +94,7 @@ export function createServices(
     ...shared,
     self,
     monitor,
-    reconcilers: [versions, ...authority],
+    reconcilers: [versions, createArtifactCollector(shared), ...authority],
     membership,
     asFirst: { availability: options.availability ?? "active", hostname: options.hostname },
     newCluster: options.newCluster ?? {},

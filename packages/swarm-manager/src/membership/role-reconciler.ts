@@ -1,4 +1,5 @@
 import type { Node, SwarmStore } from "@waggle/swarm-state";
+import { artifactsToPassOn } from "../artifacts/copies.ts";
 import type { Clock } from "../clock.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import { setManagerMembership } from "./joining.ts";
@@ -25,7 +26,7 @@ export interface RoleReconciler {
 }
 
 /**
- * Removes demoted nodes from the Raft group, one at a time and only while the group keeps its quorum, and records it.
+ * Removes demoted nodes from the Raft group, one at a time and only while the group keeps its quorum and its artifacts.
  * Makes learners with the role manager voters as soon as they have caught up; a slow learner does not delay others. All
  * pending work follows from the state, so a new leader can continue.
  */
@@ -89,6 +90,7 @@ class Reconciler implements RoleReconciler {
     const { membership, store } = this.#options;
     const raftId = node.manager?.raftId;
     if (raftId === undefined || !membership.canRemoveManager(raftId)) return false;
+    if (artifactsToPassOn(store.view(), node).length > 0) return false;
     try {
       await membership.removeManager(raftId);
       await setManagerMembership(store, node.id, undefined);

@@ -4,6 +4,8 @@ import {
   CLIENT_ADDRESS_LABEL,
   executorFor,
   processFeaturesOf,
+  STORED_IMAGES_FEATURE,
+  storedImageDigest,
   TEMPLATES_FEATURE,
 } from "@waggle/swarm-state";
 import type {
@@ -73,6 +75,11 @@ export function capabilitiesFor(
     needs.push({
       isOffered: ({ features = [] }) => features.includes(TEMPLATES_FEATURE),
       name: "support for templates beyond single fields: update the node",
+    });
+  if (storedImageDigest(image) !== undefined)
+    needs.push({
+      isOffered: ({ features = [] }) => features.includes(STORED_IMAGES_FEATURE),
+      name: "support for images that the managers store: update the node",
     });
   if (bundlesOf(spec.container).length > 0)
     needs.push({

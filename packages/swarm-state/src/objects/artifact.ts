@@ -1,4 +1,4 @@
-import { list, record } from "../schema/composites.ts";
+import { list, optional, record } from "../schema/composites.ts";
 import { matching, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
@@ -26,8 +26,8 @@ export interface Artifact extends ObjectMeta {
   readonly blobs: readonly BlobReference[];
   /** The ids of the nodes that have all blobs. Only those count that are still managers; see {@link holdersOf}. */
   readonly holders: readonly string[];
-  /** When a client last asked for it, or the leader last saw it in use. Unix milliseconds. */
-  readonly wantedAtMs: number;
+  /** Since when nothing names it and no client has asked for it, in Unix milliseconds. It is deleted a day later. */
+  readonly unusedSinceMs?: number | undefined;
 }
 
 /** In `engine.features` of a node that can pull images from the managers' store. */
@@ -94,5 +94,5 @@ export const artifactSchema: Schema<Artifact> = record<Artifact>({
   digest: digestSchema,
   blobs: list(blobReferenceSchema, LIST_ITEMS_MAX),
   holders: list(objectId, LIST_ITEMS_MAX),
-  wantedAtMs: amount,
+  unusedSinceMs: optional(amount),
 });

@@ -13,6 +13,7 @@ import { shortText } from "./fields.ts";
  * - `port`: a published port cannot be opened. The subject is e.g. `8080/tcp`.
  * - `host`: the machine lacks a program or a setting, so some traffic fails. The subject is its name.
  * - `manager`: the node cannot work as a manager.
+ * - `store`: a manager cannot store or copy images and bundles.
  * - `identity`: another machine uses the node's identity.
  */
 export type NodeConditionKind =
@@ -22,6 +23,7 @@ export type NodeConditionKind =
   | "port"
   | "host"
   | "manager"
+  | "store"
   | "identity";
 
 /** A problem that a node has now. It reports the problem until it is solved. */

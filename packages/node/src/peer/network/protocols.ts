@@ -44,6 +44,8 @@ export const PROTOCOLS = {
   renew: { name: "renew/1", ...TO_MANAGERS, issuesCertificates: true },
   /** The state must have the dialer's key. A node can change only its own attachments. */
   attach: { name: "attach/1", dialers: MEMBERS, listeners: MANAGERS, sharedKeys: MEMBER_KEYS },
+  /** Images and bundles. The state must have a worker's key, and a task of it that needs the blob. */
+  blobs: { name: "blobs/1", dialers: MEMBERS, listeners: MANAGERS, sharedKeys: MANAGERS },
   /** Both sides must prove a gossip key too, because workers cannot look up removed nodes. */
   gossip: { name: "gossip/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** Which process holds the identity of a node. A worker can ask a manager only about itself. */

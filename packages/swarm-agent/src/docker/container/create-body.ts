@@ -6,6 +6,7 @@ import type { TemplateNode } from "../../internal/templates.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
 import type { LocalPort } from "../../task-relay.ts";
 import type { MountedFile } from "../files/task-files.ts";
+import { engineImageName } from "../images/stored-images.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import { inOrder } from "../../internal/task-networks.ts";
 import { endpointsAtCreation, endpointsOf } from "./endpoints.ts";
@@ -37,7 +38,7 @@ export function createBodyOf(plan: ContainerPlan): object {
   const expand = expanderOf(task, node);
   const exposed = [...(task.hostPorts ?? []), ...(plan.localPorts ?? [])];
   return {
-    Image: container.image,
+    Image: engineImageName(container.image),
     Hostname: expand(container.hostname),
     User: container.user,
     WorkingDir: container.dir,

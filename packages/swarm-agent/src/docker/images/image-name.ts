@@ -16,3 +16,8 @@ export function parseImageName(name: string): ImageName | undefined {
   if (digest !== undefined) return { repository, tag: digest, isPinned: true };
   return { repository, tag: colon < 0 ? "latest" : withTag.slice(colon + 1), isPinned: false };
 }
+
+/** The path of an image in the Engine's API. */
+export function imagePath(name: string): string {
+  return `/images/${encodeURIComponent(name).replaceAll("%2F", "/")}`;
+}

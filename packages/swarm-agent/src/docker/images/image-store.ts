@@ -1,14 +1,16 @@
+import { storedImageDigest } from "@waggle/swarm-state";
 import type { StepOptions } from "../../executor.ts";
 import { orAborted } from "../../internal/or-aborted.ts";
 import { textOf } from "../../internal/text.ts";
 import { EngineError, toStepError } from "../engine/errors.ts";
 import { PRUNE_AGE_HOURS } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
-import { parseImageName } from "./image-name.ts";
+import { imagePath, parseImageName } from "./image-name.ts";
 import type { ImageName } from "./image-name.ts";
 import { pullImage } from "./pull-image.ts";
+import { engineImageName, StoredImages, type StoredImagesOptions } from "./stored-images.ts";
 
-export type ImageStoreOptions = Pick<ExecutorParts, "engine" | "clock" | "logger">;
+export type ImageStoreOptions = StoredImagesOptions & Pick<ExecutorParts, "logger">;
 
 interface Pull {
   readonly done: Promise<void>;
@@ -17,6 +19,7 @@ interface Pull {
 
 /** The images of the Engine. */
 export class ImageStore {
+  readonly stored: StoredImages;
   readonly #options: ImageStoreOptions;
   /** By image and credentials, so that no task uses the credentials of another one. */
   readonly #pulls = new Map<string, Pull>();
@@ -24,6 +27,7 @@ export class ImageStore {
 
   constructor(options: ImageStoreOptions) {
     this.#options = options;
+    this.stored = new StoredImages(options);
   }
 
   /**
@@ -35,6 +39,7 @@ export class ImageStore {
     image: string,
     options: StepOptions & { readonly registryAuth: string | undefined },
   ): Promise<void> {
+    this.stored.use(image);
     const name = parseImageName(image);
     if (name === undefined || (name.isPinned && (await this.#isHere(image, options.signal))))
       return;
@@ -65,7 +70,7 @@ export class ImageStore {
   }
 
   async #isHere(image: string, signal: AbortSignal): Promise<boolean> {
-    const path = `/images/${encodeURIComponent(image).replaceAll("%2F", "/")}/json`;
+    const path = `${imagePath(engineImageName(image))}/json`;
     try {
       await this.#options.engine.call("GET", path, { signal });
       return true;
@@ -99,9 +104,10 @@ export class ImageStore {
     };
     const { engine, clock } = this.#options;
     const { signal } = this.#closed;
-    const done = pullImage({ engine, clock, name, registryAuth, signal, report }).finally(() =>
-      this.#pulls.delete(key),
-    );
+    const options = { engine, clock, name, registryAuth, signal, report };
+    const isStored = storedImageDigest(`${name.repository}@${name.tag}`) !== undefined;
+    const pulling = isStored ? this.stored.pull(options) : pullImage(options);
+    const done = pulling.finally(() => this.#pulls.delete(key));
     done.catch(() => undefined);
     const pull = { done, listeners };
     this.#pulls.set(key, pull);

@@ -1,8 +1,14 @@
-import type { FileReference, TaskSpec, View } from "@waggle/swarm-state";
+import {
+  artifactsOf,
+  findArtifact,
+  STORED_IMAGE_HOST,
+  storedImageDigest,
+} from "@waggle/swarm-state";
+import type { ContainerSpec, FileReference, TaskSpec, View } from "@waggle/swarm-state";
 import { ControlError, invalid } from "../../errors.ts";
 
 /**
- * Checks that the networks, secrets and configs of a service exist. Call it in the transaction that writes the service.
+ * Checks that the networks, secrets, configs and artifacts of a service exist. Call it in the transaction that writes the service.
  * @throws ControlError `invalid-argument`, `not-found` with Docker's text.
  */
 export function validateReferences(view: View, { container, networks = [] }: TaskSpec): void {
@@ -17,6 +23,19 @@ export function validateReferences(view: View, { container, networks = [] }: Tas
   }
   validateFiles(view, "secret", container.secrets ?? []);
   validateFiles(view, "config", container.configs ?? []);
+  validateArtifacts(view, container);
+}
+
+function validateArtifacts(view: View, container: ContainerSpec): void {
+  const { image } = container;
+  if (image.startsWith(`${STORED_IMAGE_HOST}/`) && storedImageDigest(image) === undefined)
+    throw invalid(`the image ${image} is in the managers' store, so its name needs a digest`);
+  const missing = artifactsOf(container).find((digest) => findArtifact(view, digest) === undefined);
+  if (missing !== undefined) {
+    throw invalid(
+      `the managers store no image or bundle ${missing}: upload it with \`swarm-node deploy\``,
+    );
+  }
 }
 
 /** Whether the networks, secrets and configs of an earlier spec still exist. */

@@ -1,0 +1,49 @@
+import { isDigest } from "@waggle/swarm-state";
+import { EngineApiError, unimplemented } from "../errors.ts";
+import { readJson } from "../http/body.ts";
+import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
+import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import type { ArtifactsPort } from "../ports.ts";
+import { requireControl } from "./control.ts";
+import type { Router } from "./router.ts";
+
+/** The managers' store of images and bundles. Not part of Docker's API. */
+export function addArtifactRoutes(router: Router): void {
+  router.on("POST", "/blobs/missing", async (exchange) => {
+    const digests = await readJson(exchange.request);
+    if (!Array.isArray(digests))
+      throw new EngineApiError(400, "the body must be a list of digests");
+    return json(await storeOf(exchange).missing(digests.map(digestOf)));
+  });
+  router.on("PUT", "/blobs/:digest", upload);
+  router.on("PUT", "/artifacts/:digest", async (exchange) => {
+    await storeOf(exchange).create(digestOf(exchange.params["digest"]));
+    return empty(201);
+  });
+  router.on("POST", "/artifacts/:digest/keep", async (exchange) =>
+    json(await storeOf(exchange).has(digestOf(exchange.params["digest"]))),
+  );
+}
+
+async function upload(exchange: Exchange): Promise<Reply> {
+  const { request, params, query } = exchange;
+  const size = query.get("size") ?? "";
+  if (!/^\d{1,15}$/.test(size)) throw new EngineApiError(400, "size must be a number of bytes");
+  const blob = { digest: digestOf(params["digest"]), size: Number(size) };
+  // The space stays claimed meanwhile.
+  request.setTimeout(UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
+  await storeOf(exchange).upload(blob, request.iterator({ destroyOnReturn: false }));
+  return empty(201);
+}
+
+function storeOf({ ports }: Exchange): ArtifactsPort {
+  requireControl(ports);
+  const store = ports.artifacts?.();
+  if (store === undefined) throw unimplemented("this node cannot store images and bundles");
+  return store;
+}
+
+function digestOf(value: unknown): string {
+  if (typeof value === "string" && isDigest(value)) return value;
+  throw new EngineApiError(400, 'a digest must be "sha256:" and 64 hexadecimal digits');
+}

@@ -1,0 +1,95 @@
+import type { BlobReference, ManagerPeer } from "@waggle/swarm-state";
+import { parseAddress } from "@waggle/transport";
+import { NodeError } from "../../base/errors.ts";
+import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
+import { decodeJson } from "../../peer/json.ts";
+import { dialMoved } from "../../peer/network/dial-moved.ts";
+import type { NodeNetwork } from "../../peer/network/node-network.ts";
+import { PROTOCOLS } from "../../peer/network/protocols.ts";
+import { BLOB_SILENCE_MS } from "./limits.ts";
+import { answerSchema, type BlobHolder, type BlobRequest, encode } from "./messages.ts";
+
+/** How to reach other managers. */
+export interface BlobDialer {
+  readonly network: Pick<NodeNetwork, "dial" | "clock">;
+  readonly gossip: Pick<GossipNetwork, "addressOf">;
+}
+
+/** The blobs of a manager on another node. */
+export interface RemoteHolder extends BlobHolder {
+  /** Resolves when it has these blobs on its disk. It fetches them from the manager `from`. */
+  copy(blobs: readonly BlobReference[], from: string, signal: AbortSignal): Promise<void>;
+}
+
+export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteHolder {
+  const call = async (request: BlobRequest, signal: AbortSignal): Promise<void> =>
+    (await ask(dialer, manager, request, signal)).close();
+  return {
+    nodeId: manager.nodeId,
+    read: async (blob, offset, signal) => {
+      const request = { type: "read", ...blob, offset } as const;
+      const { size, next, close } = await ask(dialer, manager, request, signal);
+      async function* chunks(): AsyncGenerator<Uint8Array> {
+        try {
+          for (let at = offset; at < size;) {
+            const frame = await next();
+            at += frame.length;
+            yield frame;
+          }
+        } finally {
+          close();
+        }
+      }
+      return { size, chunks: chunks() };
+    },
+    verify: (blob, signal) => call({ type: "verify", ...blob }, signal),
+    copy: (blobs, from, signal) => call({ type: "copy", from, blobs }, signal),
+  };
+}
+
+interface Answered {
+  readonly size: number;
+  /** The next frame. */
+  readonly next: () => Promise<Uint8Array>;
+  readonly close: () => void;
+}
+
+/** @throws NodeError `unavailable`, `timeout`, `protocol`; errors of the transport. */
+async function ask(
+  { network, gossip }: BlobDialer,
+  { nodeId, address }: ManagerPeer,
+  request: BlobRequest,
+  signal: AbortSignal,
+): Promise<Answered> {
+  const addresses = { stored: parseAddress(address), announced: gossip.addressOf(nodeId) };
+  const connection = await dialMoved(network, addresses, PROTOCOLS.blobs.name, { nodeId, signal });
+  const close = (): void => {
+    signal.removeEventListener("abort", close);
+    connection.destroy();
+  };
+  signal.addEventListener("abort", close);
+  const frames = connection.frames[Symbol.asyncIterator]();
+  const next = async (): Promise<Uint8Array> => {
+    let failure = new NodeError("unavailable", "the connection was lost");
+    const cancel = network.clock.setTimer(BLOB_SILENCE_MS, () => {
+      failure = new NodeError("timeout", `it sent nothing for ${BLOB_SILENCE_MS / 1_000} s`);
+      close();
+    });
+    const frame = await frames.next().catch(() => undefined);
+    cancel();
+    if (frame === undefined || frame.done === true) throw failure;
+    return frame.value;
+  };
+  try {
+    signal.throwIfAborted();
+    await connection.send(encode(request));
+    for (;;) {
+      const answer = decodeJson(await next(), answerSchema, "answer");
+      if (answer.type === "done") return { size: answer.size, next, close };
+      if (answer.type === "failed") throw new NodeError("unavailable", answer.message);
+    }
+  } catch (error) {
+    close();
+    throw error;
+  }
+}

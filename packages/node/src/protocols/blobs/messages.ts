@@ -1,0 +1,54 @@
+import { isDigest } from "@waggle/swarm-state";
+import * as z from "zod";
+
+/*
+ * `blobs/1` has one request for each connection, in JSON. The manager answers in JSON, too: any number of times `busy`, and
+ * then `done` or `failed`. For `read`, frames with the bytes follow. The dialer closes the connection.
+ */
+
+const digest = z.string().refine(isDigest);
+const size = z.int().min(0);
+
+/** `artifact`: the reason why a worker may have the blob. Managers need none. */
+const wanted = { digest, artifact: digest.optional() };
+
+export const requestSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("read"), ...wanted, offset: size }),
+  /** The bytes did not match the digest: check the file, and replace it if it is damaged. */
+  z.object({ type: z.literal("verify"), ...wanted }),
+  /** Fetch these blobs from the manager with this id. Only managers may ask. */
+  z.object({
+    type: z.literal("copy"),
+    from: z.string(),
+    blobs: z.array(z.object({ digest, size })).readonly(),
+  }),
+]);
+
+export const answerSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("busy") }),
+  /** `size`: that of the whole blob, for `read`. */
+  z.object({ type: z.literal("done"), size }),
+  z.object({ type: z.literal("failed"), message: z.string() }),
+]);
+
+export type BlobRequest = z.output<typeof requestSchema>;
+export type BlobAnswer = z.output<typeof answerSchema>;
+export type WantedBlob = Pick<Extract<BlobRequest, { type: "verify" }>, "digest" | "artifact">;
+
+/** The size of a blob, and its bytes from the offset that was asked for. They are not checked yet. */
+export interface OpenBlob {
+  readonly size: number;
+  /** It holds a file or connection until the iteration ends. */
+  readonly chunks: AsyncIterable<Uint8Array>;
+}
+
+/** The blobs of one manager, on this node or another. */
+export interface BlobHolder {
+  readonly nodeId: string;
+  read(blob: WantedBlob, offset: number, signal: AbortSignal): Promise<OpenBlob>;
+  verify(blob: WantedBlob, signal: AbortSignal): Promise<void>;
+}
+
+export function encode(message: BlobRequest | BlobAnswer): Uint8Array {
+  return Buffer.from(JSON.stringify(message));
+}

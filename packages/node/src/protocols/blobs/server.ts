@@ -1,0 +1,99 @@
+import { isKeyOfNode } from "@waggle/swarm-manager";
+import { artifactsOf, findArtifact, hasEnded } from "@waggle/swarm-state";
+import type { BlobReference, SwarmStore, View } from "@waggle/swarm-state";
+import type { Connection } from "@waggle/transport";
+import type { Clock } from "../../base/clock.ts";
+import { messageOf, NodeError } from "../../base/errors.ts";
+import { decodeJson } from "../../peer/json.ts";
+import type { ConnectionHandler } from "../../peer/network/node-network.ts";
+import type { Peer } from "../../peer/network/peer.ts";
+import {
+  BLOB_BUSY_INTERVAL_MS,
+  BLOB_READER_IDLE_MS,
+  BLOB_REQUESTS_PER_WORKER_MAX,
+} from "./limits.ts";
+import { type BlobHolder, type BlobRequest, encode, requestSchema } from "./messages.ts";
+
+export interface BlobServerOptions {
+  readonly store: Pick<SwarmStore, "view">;
+  readonly own: BlobHolder;
+  /** Fetches blobs from the manager with this id. */
+  readonly copy: (blobs: readonly BlobReference[], from: string) => Promise<void>;
+  readonly clock: Clock;
+}
+
+/** Serves `blobs/1`. Without a peer, the connection has the shared key of managers. */
+export function createBlobServer(options: BlobServerOptions): ConnectionHandler {
+  const open = new Map<string, number>();
+  return (connection, peer) => {
+    const worker = peer?.role === "worker" ? peer : undefined;
+    if (worker !== undefined) {
+      const { nodeId } = worker;
+      const count = open.get(nodeId) ?? 0;
+      if (count >= BLOB_REQUESTS_PER_WORKER_MAX) {
+        connection.destroy();
+        return;
+      }
+      open.set(nodeId, count + 1);
+      void connection.closed.then(() => {
+        const left = (open.get(nodeId) ?? 1) - 1;
+        if (left === 0) open.delete(nodeId);
+        else open.set(nodeId, left);
+      });
+    }
+    serve(connection, worker, options).catch(() => connection.destroy());
+  };
+}
+
+async function serve(
+  connection: Connection,
+  worker: Peer | undefined,
+  { store, own, copy, clock }: BlobServerOptions,
+): Promise<void> {
+  const ended = new AbortController();
+  void connection.closed.then(() => ended.abort());
+  const inTime = <T>(wait: Promise<T>): Promise<T> =>
+    wait.finally(clock.setTimer(BLOB_READER_IDLE_MS, () => connection.destroy(), { ref: false }));
+  const frames = connection.frames[Symbol.asyncIterator]();
+  const first = await inTime(frames.next());
+  if (first.done === true) return;
+  const request = decodeJson(first.value, requestSchema, "request");
+  const work = async () => {
+    if (worker !== undefined) assertNeeded(store.view(), worker, request);
+    if (request.type === "read") return own.read(request, request.offset, ended.signal);
+    if (request.type === "verify") await own.verify(request, ended.signal);
+    else await copy(request.blobs, request.from);
+    return { size: 0, chunks: [] };
+  };
+  const result = await whileBusy(connection, clock, work()).catch(messageOf);
+  if (typeof result === "string") {
+    await inTime(connection.send(encode({ type: "failed", message: result })));
+  } else {
+    await inTime(connection.send(encode({ type: "done", size: result.size })));
+    for await (const chunk of result.chunks) await inTime(connection.send(chunk));
+  }
+  // The dialer closes the connection when it has read everything.
+  await inTime(frames.next());
+  connection.destroy();
+}
+
+function whileBusy<T>(connection: Connection, clock: Clock, work: Promise<T>): Promise<T> {
+  const later = (): (() => void) =>
+    clock.setTimer(BLOB_BUSY_INTERVAL_MS, () => {
+      connection.send(encode({ type: "busy" })).catch(() => undefined);
+      cancel = later();
+    });
+  let cancel = later();
+  return work.finally(() => cancel());
+}
+
+/** A worker gets only the blobs of its tasks. */
+function assertNeeded(view: View, worker: Peer, request: BlobRequest): void {
+  if (request.type !== "copy" && isKeyOfNode(view, worker)) {
+    const { artifact = "", digest } = request;
+    const isPart = findArtifact(view, artifact)?.blobs.some((blob) => blob.digest === digest);
+    for (const task of isPart === true ? view.tasksOfNode(worker.nodeId) : [])
+      if (!hasEnded(task) && artifactsOf(task.spec.container).includes(artifact)) return;
+  }
+  throw new NodeError("unavailable", "no task of this node needs it");
+}

@@ -1,0 +1,172 @@
+import type { ArtifactsPort } from "@waggle/engine-api";
+import type { FullControlApi } from "@waggle/swarm-manager";
+import { type BlobReference, findArtifact, hostnameOf } from "@waggle/swarm-state";
+import type { SwarmStore } from "@waggle/swarm-state";
+import type { NodeContext } from "../../base/context.ts";
+import { messageOf, NodeError } from "../../base/errors.ts";
+import { byLabel, counter, type Family, gauge } from "../../base/registry.ts";
+import { withResolvers } from "../../base/with-resolvers.ts";
+import type { NodeNetwork } from "../../peer/network/node-network.ts";
+import { PROTOCOLS } from "../../peer/network/protocols.ts";
+import { type BlobDialer, type RemoteHolder, remoteHolder } from "../../protocols/blobs/client.ts";
+import { createBlobServer } from "../../protocols/blobs/server.ts";
+import { BlobFiles } from "./blob-files.ts";
+import { ArtifactKeeper } from "./keeper.ts";
+import { STORE_COPY_TIMEOUT_MS } from "./limits.ts";
+import { uploadedBlobsOf } from "./manifest.ts";
+import { OwnBlobs } from "./own-blobs.ts";
+
+export interface ArtifactStoreOptions extends Pick<
+  NodeContext,
+  "dataDirectory" | "platform" | "logger" | "conditions"
+> {
+  readonly nodeId: string;
+  readonly network: NodeNetwork;
+  readonly gossip: BlobDialer["gossip"];
+  readonly store: Pick<SwarmStore, "view" | "subscribe">;
+  readonly control: FullControlApi;
+}
+
+/** A manager's images and bundles. It takes uploads, keeps a copy of every artifact, and serves `blobs/1`. */
+export class ArtifactStore implements ArtifactsPort {
+  readonly own: OwnBlobs;
+  readonly #options: ArtifactStoreOptions;
+  readonly #files: BlobFiles;
+  readonly #keeper: ArtifactKeeper;
+  readonly #stopped = new AbortController();
+
+  constructor(options: ArtifactStoreOptions) {
+    const { nodeId, store, network, platform, logger } = options;
+    const { clock } = platform;
+    const { signal } = this.#stopped;
+    const files = new BlobFiles(platform.disk, options.dataDirectory);
+    const onLost = (digest: string): void =>
+      this.#keeper.check(store.view().listBy("artifact", "blob", digest));
+    const own = new OwnBlobs({ nodeId, files, clock, logger, signal, onLost });
+    const others = (): RemoteHolder[] => this.#others();
+    this.#options = options;
+    this.#files = files;
+    this.own = own;
+    this.#keeper = new ArtifactKeeper({ ...options, files, own, others, clock, signal });
+    const copy = (blobs: readonly BlobReference[], from: string): Promise<void> =>
+      this.#watchingRoom(
+        own.fetch(
+          blobs,
+          others().filter((other) => other.nodeId === from),
+        ),
+      );
+    network.serve(PROTOCOLS.blobs.name, createBlobServer({ store, own, copy, clock }));
+  }
+
+  async missing(digests: readonly string[]): Promise<string[]> {
+    const missing = [];
+    for (const digest of digests) {
+      if ((await this.#files.sizeOf(digest)) === undefined) missing.push(digest);
+      else this.own.want(digest);
+    }
+    return missing;
+  }
+
+  async upload(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
+    await this.#watchingRoom(this.#files.write(blob, content));
+    this.own.want(blob.digest);
+    // They copy it while the client sends the next one. `create` reports failures.
+    for (const other of this.#others())
+      other.copy([blob], this.own.nodeId, this.#stopped.signal).catch(() => undefined);
+  }
+
+  async create(digest: string): Promise<void> {
+    const blobs = await uploadedBlobsOf(this.#files, digest);
+    for (const blob of blobs) this.own.want(blob.digest);
+    const holders = await this.#copyToMajority(blobs);
+    await this.#options.control.createArtifact({ blobs, holders });
+  }
+
+  async has(digest: string): Promise<boolean> {
+    const { control, store } = this.#options;
+    if (!(await control.keepArtifact({ digest }))) return false;
+    const artifact = findArtifact(store.view(), digest);
+    if (artifact?.holders.includes(this.own.nodeId) !== true) return true;
+    // The state may not know yet that files are gone, such as right after a restore.
+    const isComplete = (await this.missing(artifact.blobs.map((blob) => blob.digest))).length === 0;
+    if (!isComplete) this.#keeper.check([artifact]);
+    return isComplete;
+  }
+
+  get metrics(): readonly Family[] {
+    const copies = (): [string, number][] => {
+      const all = [...this.#options.store.view().list("artifact")];
+      const held = all.filter(({ holders }) => holders.includes(this.own.nodeId)).length;
+      return [
+        ["present", held],
+        ["missing", all.length - held],
+      ];
+    };
+    return [
+      gauge("artifacts", "Images and bundles, by whether this manager has a copy", () =>
+        byLabel("copy", copies()),
+      ),
+      gauge("artifact_room_bytes", "Disk space that further images and bundles may take", () => {
+        const { availableBytes } = this.#keeper;
+        return availableBytes && Math.max(0, availableBytes);
+      }),
+      counter(
+        "artifact_refusals_total",
+        "Uploads and copies that were refused for lack of disk space",
+        () => this.#files.room.refusals,
+      ),
+    ];
+  }
+
+  async stop(): Promise<void> {
+    this.#options.network.stopServing(PROTOCOLS.blobs.name);
+    this.#stopped.abort(new NodeError("unavailable", "this manager has stopped"));
+    await this.#keeper.stopped();
+  }
+
+  #others(): RemoteHolder[] {
+    const { store, nodeId } = this.#options;
+    return [...store.view().listBy("node", "role", "member")].flatMap(({ id, manager }) =>
+      id === nodeId || manager === undefined
+        ? []
+        : remoteHolder(this.#options, { nodeId: id, address: manager.address }),
+    );
+  }
+
+  /** A write changes the room, or finds that there is none. */
+  #watchingRoom(write: Promise<void>): Promise<void> {
+    return write.finally(() => this.#keeper.check([]));
+  }
+
+  /** Resolves to the managers that have the blobs, as soon as they are a majority. The others go on copying. */
+  #copyToMajority(blobs: readonly BlobReference[]): Promise<string[]> {
+    const { nodeId, store, platform } = this.#options;
+    const others = this.#others();
+    const needed = Math.floor((others.length + 1) / 2) + 1;
+    const holders = [nodeId];
+    const reasons: string[] = [];
+    const { promise, resolve, reject } = withResolvers<string[]>();
+    const fail = (why: string): void => {
+      const message = `${needed} managers must have a copy, and only ${holders.length} did (${why}). Nothing changed.`;
+      reject(new NodeError("unavailable", `${message} Repair the others, and try again.`));
+    };
+    const decide = (): void => {
+      if (holders.length >= needed) resolve([...holders]);
+      else if (others.length + 1 - reasons.length < needed) fail(reasons.join("; "));
+    };
+    for (const other of others) {
+      const node = store.view().get("node", other.nodeId);
+      void other
+        .copy(blobs, nodeId, this.#stopped.signal)
+        .then(
+          () => holders.push(other.nodeId),
+          (error: unknown) => reasons.push(`${node && hostnameOf(node)}: ${messageOf(error)}`),
+        )
+        .then(decide);
+    }
+    decide();
+    return promise.finally(
+      platform.clock.setTimer(STORE_COPY_TIMEOUT_MS, () => fail("the others are too slow")),
+    );
+  }
+}

@@ -1,0 +1,23 @@
+/** Space that blobs leave free on a manager's disk, for the Raft log and its snapshots. */
+export const STORE_RESERVE_BYTES = 1_000_000_000;
+
+/** Bytes of a blob between two syncs. The Raft log may have to wait for all that the disk has not written yet. */
+export const BLOB_SYNC_BYTES: number = 16 * 1024 * 1024;
+
+/** Bytes of a manifest, as in registries. */
+export const MANIFEST_BYTES_MAX: number = 4 * 1024 * 1024;
+
+/** Time for which a blob without an artifact stays after it was uploaded or asked for. */
+export const BLOB_KEEP_MS: number = 24 * 3_600_000;
+
+/** Time after which a manager reads a blob again, to find damage while others still have a good copy. */
+export const BLOB_VERIFY_MS: number = 7 * 24 * 3_600_000;
+
+/** Interval in which a manager compares all its files with the state. */
+export const STORE_CHECK_INTERVAL_MS = 600_000;
+
+/** Delay before it tries again to fetch what it lacks. */
+export const STORE_RETRY_MS = 10_000;
+
+/** Time in which a majority of the managers must copy an upload. */
+export const STORE_COPY_TIMEOUT_MS = 3_600_000;

@@ -1,0 +1,47 @@
+import { type BlobReference, isDigest } from "@waggle/swarm-state";
+import * as z from "zod";
+import { NodeError } from "../../base/errors.ts";
+import type { BlobFiles } from "./blob-files.ts";
+import { MANIFEST_BYTES_MAX } from "./limits.ts";
+
+const descriptor = z.object({ digest: z.string().refine(isDigest), size: z.int().min(0) });
+const manifestSchema = z.object({ config: descriptor, layers: z.array(descriptor) });
+
+/**
+ * The blobs of an uploaded manifest: itself first, and each one once.
+ * @throws NodeError `invalid-argument` if it is no manifest, or one of the files is missing.
+ */
+export async function uploadedBlobsOf(files: BlobFiles, digest: string): Promise<BlobReference[]> {
+  const size = await files.sizeOf(digest);
+  if (size === undefined) throw notUploaded(digest);
+  const manifest = size > MANIFEST_BYTES_MAX ? undefined : parse(await textOf(files, digest));
+  if (manifest === undefined)
+    throw new NodeError("invalid-argument", `${digest} is not an OCI manifest. Nothing changed.`);
+  const blobs = new Map([[digest, { digest, size }]]);
+  for (const blob of [manifest.config, ...manifest.layers]) {
+    if (!(await files.has(blob))) throw notUploaded(`${blob.digest} of ${blob.size} bytes`);
+    blobs.set(blob.digest, blob);
+  }
+  return [...blobs.values()];
+}
+
+async function textOf(files: BlobFiles, digest: string): Promise<string> {
+  const parts: Uint8Array[] = [];
+  for await (const chunk of (await files.read(digest)).chunks) parts.push(chunk);
+  return Buffer.concat(parts).toString();
+}
+
+function parse(text: string): z.output<typeof manifestSchema> | undefined {
+  try {
+    return manifestSchema.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}
+
+function notUploaded(blob: string): NodeError {
+  return new NodeError(
+    "invalid-argument",
+    `this manager lacks the blob ${blob}. Nothing changed. Upload it to this manager first.`,
+  );
+}

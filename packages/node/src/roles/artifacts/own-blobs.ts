@@ -1,0 +1,115 @@
+import type { BlobReference } from "@waggle/swarm-state";
+import type { Clock } from "../../base/clock.ts";
+import type { Logger } from "../../base/logger.ts";
+import { fetchBlob } from "../../protocols/blobs/fetch.ts";
+import type { BlobHolder, OpenBlob, WantedBlob } from "../../protocols/blobs/messages.ts";
+import type { BlobFiles } from "./blob-files.ts";
+import { BLOB_KEEP_MS, BLOB_VERIFY_MS } from "./limits.ts";
+
+export interface OwnBlobsOptions {
+  readonly nodeId: string;
+  readonly files: BlobFiles;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Aborted when the manager stops. */
+  readonly signal: AbortSignal;
+  /** Called when a blob turns out to be missing or damaged. */
+  readonly onLost: (digest: string) => void;
+}
+
+interface BlobUse {
+  readonly isUsed: (digest: string) => boolean;
+  /** Resolves when `isUsed` is up to date. */
+  readonly catchUp: () => Promise<unknown>;
+}
+
+/** Monotonic times. A restart begins them anew, which only delays a deletion or a check. */
+interface BlobTimes {
+  wantedAtMs: number;
+  verifiedAtMs: number;
+}
+
+/** Fetches, checks and deletes this manager's blobs. Callers that want the same work share it. */
+export class OwnBlobs implements BlobHolder {
+  readonly nodeId: string;
+  readonly #options: OwnBlobsOptions;
+  readonly #times = new Map<string, BlobTimes>();
+  readonly #fetches = new Map<string, Promise<void>>();
+  readonly #checks = new Map<string, Promise<void>>();
+
+  constructor(options: OwnBlobsOptions) {
+    this.nodeId = options.nodeId;
+    this.#options = options;
+  }
+
+  async read({ digest }: WantedBlob, offset: number): Promise<OpenBlob> {
+    try {
+      return await this.#options.files.read(digest, offset);
+    } catch (error) {
+      this.#options.onLost(digest);
+      throw error;
+    }
+  }
+
+  verify({ digest }: WantedBlob): Promise<void> {
+    const { files, clock, logger, onLost } = this.#options;
+    return shared(this.#checks, digest, async () => {
+      this.#timesOf(digest).verifiedAtMs = clock.monotonic();
+      if (!(await files.removeIfDamaged(digest))) return;
+      logger.warn("deleted a damaged blob; it is fetched from another manager", { digest });
+      onLost(digest);
+    });
+  }
+
+  /** Keeps the blob for a day, also without an artifact. */
+  want(digest: string): void {
+    this.#timesOf(digest).wantedAtMs = this.#options.clock.monotonic();
+  }
+
+  /** Fetches those of the blobs that are missing. */
+  async fetch(blobs: readonly BlobReference[], holders: readonly BlobHolder[]): Promise<void> {
+    const { files, clock, signal } = this.#options;
+    for (const blob of blobs) {
+      const { digest } = blob;
+      this.want(digest);
+      await shared(this.#fetches, digest, async () => {
+        if (await files.has(blob)) return;
+        await files.write(blob, fetchBlob({ digest }, { holders, clock, signal }));
+      });
+    }
+  }
+
+  /** Deletes the blobs that are neither used nor wanted, and checks those whose check is due. */
+  async tidy({ isUsed, catchUp }: BlobUse): Promise<void> {
+    const { files, clock, signal } = this.#options;
+    const present = new Set(await files.list());
+    if (present.size > 0) await catchUp();
+    const isOld = (atMs: number, ageMs: number): boolean => clock.monotonic() - atMs >= ageMs;
+    for (const digest of present) this.#timesOf(digest);
+    for (const [digest, { wantedAtMs, verifiedAtMs }] of this.#times) {
+      signal.throwIfAborted();
+      if (isOld(wantedAtMs, BLOB_KEEP_MS) && !isUsed(digest)) {
+        this.#times.delete(digest);
+        await files.remove(digest);
+      } else if (present.has(digest) && isOld(verifiedAtMs, BLOB_VERIFY_MS))
+        await this.verify({ digest });
+    }
+  }
+
+  #timesOf(digest: string): BlobTimes {
+    const nowMs = this.#options.clock.monotonic();
+    const times = this.#times.get(digest) ?? { wantedAtMs: nowMs, verifiedAtMs: nowMs };
+    this.#times.set(digest, times);
+    return times;
+  }
+}
+
+function shared(
+  running: Map<string, Promise<void>>,
+  digest: string,
+  work: () => Promise<void>,
+): Promise<void> {
+  const done = running.get(digest) ?? work().finally(() => running.delete(digest));
+  running.set(digest, done);
+  return done;
+}

@@ -1,0 +1,54 @@
+import { NodeError } from "../../base/errors.ts";
+import type { Disk } from "../../base/platform.ts";
+import { STORE_RESERVE_BYTES } from "./limits.ts";
+
+/** The bytes that a write in progress still needs. */
+interface Claim {
+  readonly bytes: number;
+}
+
+/** Keeps blobs from filling the disk under the Raft log. */
+export class StoreRoom {
+  /** How many writes were refused. */
+  refusals = 0;
+  readonly #disk: Pick<Disk, "freeBytes">;
+  readonly #directory: string;
+  readonly #claims = new Set<Claim>();
+
+  constructor(disk: Pick<Disk, "freeBytes">, directory: string) {
+    this.#disk = disk;
+    this.#directory = directory;
+  }
+
+  /** The bytes that further blobs may take. Negative if even the reserve is in use. */
+  async available(): Promise<number> {
+    let free = await this.#disk.freeBytes(this.#directory);
+    for (const { bytes } of this.#claims) free -= bytes;
+    return free - STORE_RESERVE_BYTES;
+  }
+
+  /** Repeat it during a long write, because other programs use the disk too. @throws NodeError `unavailable` */
+  async claim(claim: Claim): Promise<void> {
+    this.#claims.add(claim);
+    const available = await this.available();
+    if (available >= 0) return;
+    this.refusals += 1;
+    const lacking = `${Math.ceil(-available / 1e6)} MB`;
+    throw new NodeError(
+      "unavailable",
+      `${this.problem} Nothing was stored: ${lacking} are lacking.`,
+    );
+  }
+
+  release(claim: Claim): void {
+    this.#claims.delete(claim);
+  }
+
+  /** For users, when there is no room. */
+  get problem(): string {
+    return (
+      `The manager's disk has no room for images and bundles: ${STORE_RESERVE_BYTES / 1e9} GB of ${this.#directory} must stay` +
+      " free for the swarm's state. Free some space, for example with `docker system prune`."
+    );
+  }
+}

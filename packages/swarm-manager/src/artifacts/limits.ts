@@ -1,0 +1,14 @@
+/** Time for which an artifact stays when nothing names it and no client asks for it. */
+export const ARTIFACT_KEEP_MS: number = 24 * 3_600_000;
+
+/** A client's question renews that time only if this much of it has passed, so that most questions write nothing. */
+export const ARTIFACT_RENEW_MS = 3_600_000;
+
+/** Interval in which the leader looks for unused artifacts. */
+export const COLLECT_INTERVAL_MS = 600_000;
+
+/** Artifacts of a swarm. */
+export const ARTIFACTS_MAX = 10_000;
+
+/** Blobs of an artifact. An Engine accepts about 125 layers. */
+export const ARTIFACT_BLOBS_MAX = 256;

@@ -1,0 +1,35 @@
+import { artifactsOf, findArtifact, holdersOf, storedImageDigest } from "@waggle/swarm-state";
+import type { Node, Service, View } from "@waggle/swarm-state";
+import { artifactsToPassOn } from "../artifacts/copies.ts";
+import { problem } from "./context.ts";
+import type { Finding } from "./explanation.ts";
+import { counted } from "./words.ts";
+
+/** The stored image and the bundles of the service that no manager has any more. */
+export function lostArtifacts(view: View, { spec }: Service): readonly Finding[] {
+  const { container } = spec.task;
+  return artifactsOf(container).flatMap((digest) => {
+    const artifact = findArtifact(view, digest);
+    if (artifact !== undefined && holdersOf(view, artifact).length > 0) return [];
+    const what = digest === storedImageDigest(container.image) ? "image" : "bundle";
+    return problem("artifact-lost", `No manager has its ${what} ${digest.slice(0, 19)} any more.`, {
+      details: [
+        "Its tasks start only on nodes that still have a copy.",
+        "This happens after a recovery, or a restore from a backup without layers.",
+      ],
+      advice: ["Upload it again: run `swarm-node deploy` in the application's folder."],
+    });
+  });
+}
+
+/** Why a demoted node is still a manager. */
+export function waitingDemotion(view: View, node: Node): readonly Finding[] {
+  const { length } = artifactsToPassOn(view, node);
+  if (length === 0) return [];
+  const text = `It stays a manager until the others have copied its images and bundles: ${counted(length, "artifact")} left.`;
+  const advice = [
+    "If this lasts, run `swarm-node explain` for the other managers: a disk may be full.",
+    "To demote it without these copies, stop it.",
+  ];
+  return [problem("demotion-waits", text, { advice })];
+}
