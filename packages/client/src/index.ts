@@ -22,7 +22,7 @@ export type {
 export type { ServiceResult, Services, SpecOptions } from "./services.ts";
 export type { Stacks } from "./stacks.ts";
 export type { EventMessage, EventOptions, LogLine, LogOptions, Time } from "./streams.ts";
-export type { RestoreOptions, RotateOptions, Swarm } from "./swarm.ts";
+export type { BackupOptions, RestoreOptions, RotateOptions, Swarm } from "./swarm.ts";
 export type { Change } from "./update.ts";
 export type { WaitOptions } from "./wait.ts";
 export type {

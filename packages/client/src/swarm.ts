@@ -23,6 +23,14 @@ export interface RotateOptions extends CallOptions {
   readonly rotateCompromisedRoot?: boolean | undefined;
 }
 
+/** What to back up. */
+export interface BackupOptions extends CallOptions {
+  /** Default: the unlock key. */
+  readonly key?: string | undefined;
+  /** Adds the images and bundles that the managers store. */
+  readonly withLayers?: boolean | undefined;
+}
+
 /** How to restore a backup. The deadline includes the upload. */
 export interface RestoreOptions extends CallOptions {
   /** The key of the backup. */
@@ -52,8 +60,8 @@ export interface Swarm {
   unlockKey(options?: CallOptions): Promise<string>;
   /** Makes this manager the only one, after the majority was lost. */
   recover(request?: RecoveryRequestJson, options?: CallOptions): Promise<RecoveryJson>;
-  /** The bytes of an encrypted backup. The default key is the unlock key. Each part has the deadline. */
-  backup(options?: CallOptions & { readonly key?: string | undefined }): AsyncIterable<Uint8Array>;
+  /** The bytes of an encrypted backup. Each part has the deadline. */
+  backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
   /** Makes this node, which is in no swarm, the only manager of the swarm in a backup. */
   restore(backup: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<RestoreJson>;
   /** Ends the change to certificates of a swarm that began without them. With `force`, also if nodes have none yet. */
@@ -84,7 +92,11 @@ export function createSwarm(http: Connection): Swarm {
       (await http.json<{ UnlockKey: string }>("GET", "/swarm/unlockkey", options)).UnlockKey,
     recover: (body = {}, options) => http.json("POST", "/swarm/recover", { ...options, body }),
     backup: (options) =>
-      http.download("POST", "/swarm/backup", { ...options, body: { Key: options?.key } }),
+      http.download("POST", "/swarm/backup", {
+        ...options,
+        query: { withLayers: options?.withLayers },
+        body: { Key: options?.key },
+      }),
     restore: (content, { key, signal, timeoutMs, ...query }) =>
       http.json("POST", "/swarm/restore", {
         signal,

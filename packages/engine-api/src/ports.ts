@@ -111,8 +111,14 @@ export interface SwarmPort {
   dashboardLink?(): string;
   /** Starts a manager in the state `locked`. */
   unlock?(unlockKey: string): Promise<void>;
-  /** Returns the bytes of a backup that `key` encrypts. Empty: the unlock key. Default: not supported. */
-  backup?(key: string): Promise<AsyncIterable<Uint8Array>>;
+  /**
+   * Returns the bytes of a backup that `key` encrypts. Empty: the unlock key. `withLayers` adds the stored images and
+   * bundles. Default: not supported.
+   */
+  backup?(
+    key: string,
+    options?: { readonly withLayers: boolean },
+  ): Promise<AsyncIterable<Uint8Array>>;
   /** Makes a node without a swarm the only manager of the swarm in a backup. Default: not supported. */
   restore?(request: SwarmRestoreRequest): Promise<SwarmRestore>;
 }
@@ -144,6 +150,8 @@ export interface SwarmRestore {
   readonly workers: number;
   readonly services: number;
   readonly secrets: number;
+  /** The images and bundles of the state, and how many of them the backup contains. Default: none. */
+  readonly artifacts?: { readonly named: number; readonly saved: number } | undefined;
   readonly autolock: boolean;
 }
 

@@ -11,13 +11,19 @@ import { checkBackup, formatUnlockKey, parseUnlockKey } from "@waggle/node/maint
 
 const KEY_BYTES = 32;
 
+/** The options of `swarm-node backup`. */
+export interface SaveOptions {
+  readonly keyFile?: string | undefined;
+  readonly withLayers?: boolean | undefined;
+}
+
 /**
  * `swarm-node backup`. The file gets its name only when it is complete, on disk, and has the right checksum. A new key file
  * is written just before that, so a refused command leaves none.
  */
 export async function saveBackup(
   client: Client,
-  { file, keyFile }: { readonly file: string; readonly keyFile?: string | undefined },
+  { file, keyFile, withLayers }: SaveOptions & { readonly file: string },
   io: CliIo,
 ): Promise<void> {
   if (existsSync(file) || (keyFile !== undefined && resolve(keyFile) === resolve(file)))
@@ -29,7 +35,7 @@ export async function saveBackup(
   const key = keyFile === undefined ? "" : isNewKey ? createKey() : await readKeyFile(keyFile, io);
   const partial = `${file}.${process.pid}.partial`;
   try {
-    await writePrivate(partial, client.swarm.backup({ key, signal: io.signal }), file);
+    await writePrivate(partial, client.swarm.backup({ key, withLayers, signal: io.signal }), file);
     await checkBackup(createReadStream(partial));
     if (isNewKey) await writeKeyFile(keyFile, key, io);
     await rename(partial, file);

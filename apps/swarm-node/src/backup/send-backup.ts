@@ -12,6 +12,9 @@ import {
 } from "@waggle/node/maintenance";
 import { readKeyFile } from "./save-backup.ts";
 
+/** A backup with layers can have many gigabytes. */
+const RESTORE_TIMEOUT_MS = 3_600_000;
+
 /** The options of `swarm-node restore`. */
 export interface RestoreOptions {
   readonly keyFile?: string;
@@ -35,7 +38,10 @@ export async function sendBackup(
     keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile, io);
   const { listenAddr, advertiseAddr, availability, withoutNodes, dryRun } = options;
   const how = { key, listenAddr, advertiseAddr, availability, withoutNodes, dryRun };
-  const restored = await client.swarm.restore(createReadStream(file), how);
+  const restored = await client.swarm.restore(createReadStream(file), {
+    ...how,
+    timeoutMs: RESTORE_TIMEOUT_MS,
+  });
   io.out(options.format === "json" ? renderJson(restored) : describe(restored, options));
 }
 
@@ -62,6 +68,13 @@ async function askForKey(io: CliIo, usesUnlockKey: boolean): Promise<string> {
   }
 }
 
+function artifactLines({ Artifacts: artifacts }: RestoreJson): string[] {
+  if (artifacts === undefined) return [];
+  const { Named: named, Saved: saved } = artifacts;
+  const advice = saved < named ? "; `swarm-node deploy` uploads the others again" : "";
+  return [`Layers:    of ${saved} of ${named} images and bundles${advice}`];
+}
+
 function describe(restored: RestoreJson, options: RestoreOptions): string {
   const { dryRun, withoutNodes } = options;
   const { NodeID: id, Addr: address, CreatedAt: time, Workers: workers } = restored;
@@ -74,6 +87,7 @@ function describe(restored: RestoreJson, options: RestoreOptions): string {
     "",
     `Made:      ${time} (${ago(time)})`,
     `Contains:  services: ${restored.Services}, secrets: ${restored.Secrets}, workers: ${workers}`,
+    ...artifactLines(restored),
     `${dryRun ? "Removes:" : "Removed:"}   ${removed.join(", ") || "no nodes"}`,
     "",
   ];

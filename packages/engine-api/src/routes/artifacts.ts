@@ -27,12 +27,16 @@ export function addArtifactRoutes(router: Router): void {
 
 async function upload(exchange: Exchange): Promise<Reply> {
   const { request, params, query } = exchange;
+  const { socket } = request;
+  const store = storeOf(exchange);
   const size = query.get("size") ?? "";
   if (!/^\d{1,15}$/.test(size)) throw new EngineApiError(400, "size must be a number of bytes");
   const blob = { digest: digestOf(params["digest"]), size: Number(size) };
   // The space stays claimed meanwhile.
   request.setTimeout(UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
-  await storeOf(exchange).upload(blob, request.iterator({ destroyOnReturn: false }));
+  await store
+    .upload(blob, request.iterator({ destroyOnReturn: false }))
+    .finally(() => socket.setTimeout(0));
   return empty(201);
 }
 

@@ -22,11 +22,12 @@ export function addBackupRoutes(router: Router): void {
   router.onStrict("/swarm/restore", known, restore);
 }
 
-async function backup({ ports, request, response }: Exchange): Promise<Reply> {
+async function backup({ ports, request, response, query }: Exchange): Promise<Reply> {
   const key = backupRequest.read(await readJson(request), "");
   requireControl(ports);
   if (ports.swarm.backup === undefined) throw unimplemented("this node cannot make backups");
-  const chunks = await ports.swarm.backup(key);
+  const withLayers = strictBooleanParameter(query, "withLayers");
+  const chunks = await ports.swarm.backup(key, { withLayers });
   response.setHeader("Content-Type", "application/octet-stream");
   const writer = createStreamWriter(response);
   for await (const chunk of chunks) {
@@ -55,6 +56,7 @@ async function restore({ ports, request, query }: Exchange): Promise<Reply> {
     withoutNodes: strictBooleanParameter(query, "withoutNodes"),
     dryRun: strictBooleanParameter(query, "dryRun"),
   });
+  const { artifacts } = restored;
   return json({
     NodeID: restored.nodeId,
     Addr: restored.address,
@@ -63,6 +65,7 @@ async function restore({ ports, request, query }: Exchange): Promise<Reply> {
     Workers: restored.workers,
     Services: restored.services,
     Secrets: restored.secrets,
+    Artifacts: artifacts && { Named: artifacts.named, Saved: artifacts.saved },
     Autolock: restored.autolock,
   } satisfies RestoreJson);
 }

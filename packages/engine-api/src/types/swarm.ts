@@ -86,6 +86,8 @@ export interface RestoreJson {
   readonly Workers: number;
   readonly Services: number;
   readonly Secrets: number;
+  /** The images and bundles of the state, and how many of them the backup contains. Absent: none. */
+  readonly Artifacts?: { readonly Named: number; readonly Saved: number } | undefined;
   readonly Autolock: boolean;
 }
 

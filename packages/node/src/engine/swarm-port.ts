@@ -53,10 +53,11 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
     dashboardLink: () => dashboardLink(state),
     unlockKey: () => unlockKey(state),
     unlock: (key) => state.exclusively(() => unlock(context, state, key)),
-    backup: async (key) =>
+    backup: async (key, options) =>
       (await context.platform.load(import("../membership/backup/make-backup.ts"))).makeBackup(
         state.member,
         key,
+        options?.withLayers,
       ),
     restore: (request) => whenUnlocked(() => restore(context, state, request)),
   };

@@ -70,12 +70,16 @@ async function namesIn(disk: Disk, directory: string): Promise<readonly string[]
  * Deletes all data of a membership. Also called before a node becomes a member, because a crash while leaving can leave
  * an old log behind.
  */
-export async function deleteMemberData(disk: Disk, dataDirectory: string): Promise<void> {
+export async function deleteMemberData(
+  disk: Disk,
+  dataDirectory: string,
+  keep: readonly string[] = [],
+): Promise<void> {
   await removeIdentity(disk, dataDirectory);
   await deleteLogs(disk, dataDirectory);
   await endRelay(disk, dataDirectory);
   for (const name of MEMBER_FILES) {
-    await disk.remove(join(dataDirectory, name));
+    if (!keep.includes(name)) await disk.remove(join(dataDirectory, name));
   }
 }
 

@@ -1,3 +1,4 @@
+import type { SaveOptions } from "../../backup/save-backup.ts";
 import type { RestoreOptions } from "../../backup/send-backup.ts";
 import type { CliCommand, CliIo } from "../context.ts";
 import { formatOption } from "../output.ts";
@@ -15,7 +16,8 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
       "--key-file <path>",
       "file with the key that encrypts the backup; it is created if it does not exist (default: the unlock key of autolock)",
     )
-    .clientAction(async (client, file: string, options: { readonly keyFile?: string }) => {
+    .option("--with-layers", "add the images and bundles that the managers store")
+    .clientAction(async (client, file: string, options: SaveOptions) => {
       const { saveBackup } = await import("../../backup/save-backup.ts");
       await saveBackup(client, { ...options, file }, io);
     });

@@ -3,17 +3,19 @@ import { NodeError } from "../../base/errors.ts";
 import { encodeIdentity } from "../../base/identity/identity-file.ts";
 import { parseUnlockKey } from "../../base/identity/lock.ts";
 import type { Member } from "../member.ts";
+import { blobParts, blobsToSave } from "./backup-blobs.ts";
 import { sealBackup } from "./backup-file.ts";
 
 /**
  * Captures the state with all changes that were acknowledged before the call, and returns the bytes of a backup file. The
- * swarm continues meanwhile. The first part has this manager's identity, the others the snapshot.
+ * swarm continues meanwhile. The first part has this manager's identity, the others the snapshot and any blobs.
  * @param givenKey - As users see it. Empty: the swarm's unlock key.
  * @throws NodeError `not-manager`, `invalid-argument`; ControlError if there is no leader.
  */
 export async function makeBackup(
   member: Member | undefined,
   givenKey: string,
+  withLayers = false,
 ): Promise<AsyncIterable<Uint8Array>> {
   const manager = member?.manager;
   await manager?.control.getCluster();
@@ -38,9 +40,12 @@ export async function makeBackup(
   });
   const origin = { index: view.index, term: manager.log().term, identity };
   const snapshot = manager.store.snapshot();
+  const blobs = withLayers ? blobsToSave(view) : [];
+  const { artifacts } = manager;
   async function* parts(): AsyncGenerator<Uint8Array> {
     yield Buffer.from(JSON.stringify(origin));
     yield* snapshot;
+    yield* blobParts(blobs, (digest) => artifacts.read(digest));
   }
   const { stateVersion = 1 } = cluster ?? {};
   const header = {

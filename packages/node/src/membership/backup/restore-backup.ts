@@ -21,8 +21,15 @@ import {
   memberAddresses,
 } from "../../peer/network/member-addresses.ts";
 import type { NodeContext } from "../../base/context.ts";
-import { deleteMemberData, logFolderOf, undoOnFailure } from "../../roles/member-files.ts";
+import { BlobFiles } from "../../roles/artifacts/blob-files.ts";
+import {
+  BLOB_FOLDER,
+  deleteMemberData,
+  logFolderOf,
+  undoOnFailure,
+} from "../../roles/member-files.ts";
 import { type Member, startMember } from "../member.ts";
+import { restoreBlobs, Sections } from "./backup-blobs.ts";
 import { openBackup } from "./backup-file.ts";
 import { damaged } from "./frames.ts";
 
@@ -34,12 +41,14 @@ interface LoadedBackup {
   readonly last: { readonly index: number; readonly term: number };
   readonly identity: Identity;
   readonly createdAtMs: number;
+  /** How many artifacts have all their blobs in the file. */
+  readonly saved: number;
 }
 
 /**
  * Makes this node the only manager of the backup's swarm. It takes the id and the certificate of the manager that made the
  * backup, so that the workers accept it. Writing the identity file is the restore: a crash before it leaves an empty node.
- * @throws NodeError; nothing changed then.
+ * @throws NodeError; nothing changed then, except that blobs may wait for the next attempt.
  */
 export async function restoreBackup(
   context: NodeContext,
@@ -47,7 +56,7 @@ export async function restoreBackup(
 ): Promise<{ readonly member: Member; readonly result: SwarmRestore }> {
   const { dataDirectory, platform, logger } = context;
   const { disk } = platform;
-  const backup = await load(platform, request);
+  const backup = await load(platform, request, new BlobFiles(disk, dataDirectory));
   const { state } = backup;
   const { listen, advertise } = await chooseNewAddresses(context, request);
   if (!request.withoutNodes) await assertManagersLost(platform, state.store.view());
@@ -57,7 +66,7 @@ export async function restoreBackup(
     const identity = identityAt(memberAddresses(network.address, advertise), backup, platform);
     const { nodeId, manager, advertiseAddress: address } = identity;
     const self = { nodeId, raftId: manager.raftId, address };
-    await deleteMemberData(disk, dataDirectory);
+    await deleteMemberData(disk, dataDirectory, [BLOB_FOLDER]);
     const log = { to: join(dataDirectory, logFolderOf(manager)), keys: manager, self };
     const group = state.newGroup(log, () => restoreCluster(state.store, self, request));
     await restoreGroup({ ...group, last: backup.last });
@@ -78,7 +87,11 @@ export async function describeBackup(
   return { ...contentOf(await load(platform, request)), address: "" };
 }
 
-async function load(platform: Platform, { file, key }: SwarmRestoreRequest): Promise<LoadedBackup> {
+async function load(
+  platform: Platform,
+  { file, key }: SwarmRestoreRequest,
+  blobs?: BlobFiles,
+): Promise<LoadedBackup> {
   const { header, parts } = await openBackup(file, parseUnlockKey(key));
   const { value: first } = await parts.next();
   try {
@@ -90,9 +103,17 @@ async function load(platform: Platform, { file, key }: SwarmRestoreRequest): Pro
     }
     const { identity, ...last } = originSchema.parse(JSON.parse(first.toString()));
     const state = createDetachedState(platform);
-    await state.store.restore(last.index, parts);
+    const sections = new Sections(parts);
+    await state.store.restore(last.index, sections.next());
+    const saved = await restoreBlobs(sections, state.store.view(), blobs);
     const { createdAtMs } = header;
-    return { state, last, identity: identitySchema.parse(JSON.parse(identity)), createdAtMs };
+    return {
+      state,
+      last,
+      identity: identitySchema.parse(JSON.parse(identity)),
+      createdAtMs,
+      saved,
+    };
   } catch (cause) {
     throw isStoreError(cause) ? damaged("its state cannot be read", { cause }) : cause;
   } finally {
@@ -100,10 +121,17 @@ async function load(platform: Platform, { file, key }: SwarmRestoreRequest): Pro
   }
 }
 
-function contentOf({ state, identity, createdAtMs }: LoadedBackup): Omit<SwarmRestore, "address"> {
+function contentOf({
+  state,
+  identity,
+  createdAtMs,
+  saved,
+}: LoadedBackup): Omit<SwarmRestore, "address"> {
   const view = state.store.view();
   const removed = otherManagers(view, identity.nodeId);
+  const named = view.count("artifact");
   return {
+    ...(named > 0 && { artifacts: { named, saved } }),
     nodeId: identity.nodeId,
     createdAtMs,
     removedManagers: removed.map((node) => hostnameOf(node) || node.id),

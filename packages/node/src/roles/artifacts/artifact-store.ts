@@ -9,6 +9,7 @@ import { withResolvers } from "../../base/with-resolvers.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { type BlobDialer, type RemoteHolder, remoteHolder } from "../../protocols/blobs/client.ts";
+import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import { createBlobServer } from "../../protocols/blobs/server.ts";
 import { BlobFiles } from "./blob-files.ts";
 import { ArtifactKeeper } from "./keeper.ts";
@@ -91,6 +92,13 @@ export class ArtifactStore implements ArtifactsPort {
     const isComplete = (await this.missing(artifact.blobs.map((blob) => blob.digest))).length === 0;
     if (!isComplete) this.#keeper.check([artifact]);
     return isComplete;
+  }
+
+  /** The checked bytes of a blob, from this manager or another one. */
+  read(digest: string): AsyncIterable<Uint8Array> {
+    const { clock } = this.#options.platform;
+    const holders = [this.own, ...this.#others()];
+    return fetchBlob({ digest }, { holders, clock, signal: this.#stopped.signal });
   }
 
   get metrics(): readonly Family[] {

@@ -1,0 +1,196 @@
+// Images and bundles: from an upload to the managers' disks, and from there to the nodes.
+import { createHash } from "node:crypto";
+import { Readable } from "node:stream";
+import { storedImageName } from "@waggle/swarm-state";
+import { expect, test } from "vitest";
+import { DATA_DIRECTORY, type SimulatedHost } from "../../src/testing/host.ts";
+import { type Scenario, startScenario } from "./scenario.ts";
+
+const BLOBS = `${DATA_DIRECTORY}/blobs`;
+const DAY_MS = 24 * 3_600_000;
+const KEY = `SWMKEY-1-${"A".repeat(43)}`;
+
+function blobOf(bytes: Buffer) {
+  const digest = `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
+  return { digest, size: bytes.length, bytes, name: digest.slice(7) };
+}
+type Blob = ReturnType<typeof blobOf>;
+
+function imageOf(text: string, bytes = 100) {
+  const [config, layer] = [blobOf(Buffer.from("{}")), blobOf(Buffer.alloc(bytes, text))];
+  const json = JSON.stringify({ config, layers: [layer] }, ["config", "layers", "digest", "size"]);
+  const manifest = blobOf(Buffer.from(json));
+  return { digest: manifest.digest, layer, blobs: [config, layer, manifest] };
+}
+type Image = ReturnType<typeof imageOf>;
+
+const send = (run: Scenario, blob: Blob, host = 1) =>
+  run.call(host, ({ artifacts }) =>
+    artifacts.upload({ ...blob, content: Readable.from([blob.bytes]) }),
+  );
+
+async function upload(run: Scenario, { digest, blobs }: Image, host = 1): Promise<void> {
+  for (const blob of blobs) await send(run, blob, host);
+  await run.call(host, ({ artifacts }) => artifacts.create(digest));
+}
+
+const has = (run: Scenario, { digest }: Image, host = 1) =>
+  run.call(host, ({ artifacts }) => artifacts.has(digest));
+
+const specOf = ({ digest }: Image) => ({
+  Name: "web",
+  Mode: { Global: {} },
+  TaskTemplate: { ContainerSpec: { Image: storedImageName("web", digest) } },
+});
+
+const serve = (run: Scenario, image: Image) =>
+  run.call(1, ({ services }) => services.create(specOf(image)));
+
+const holds = async ({ disk }: SimulatedHost, { name }: Blob) =>
+  (await disk.list(BLOBS)).includes(name);
+
+const explain = async (run: Scenario, path: string, host = 1) =>
+  JSON.stringify(await run.call(host, (client) => client.request("GET", `${path}/explain`)));
+
+test("a service can name an image only when a majority of the managers has it", async () => {
+  const run = await startScenario(3, 0);
+  const image = imageOf("a");
+  await expect(send(run, { ...image.layer, bytes: Buffer.alloc(100) })).rejects.toThrow(
+    "the content is not the blob",
+  );
+  const missing = () => run.call(1, ({ artifacts }) => artifacts.missing([image.layer.digest]));
+  expect(await missing()).toEqual([image.layer.digest]);
+  expect(await run.settle(run.host(1).disk.list(BLOBS))).toEqual([]);
+
+  run.host(2).disk.isFull = run.host(3).disk.isFull = true;
+  await expect(upload(run, image)).rejects.toThrow(/only 1 did \(host-.: .* no room for images/);
+  expect(await missing()).toEqual([]);
+  expect(await has(run, image)).toBe(false);
+  await expect(serve(run, image)).rejects.toThrow("the managers store no image or bundle");
+
+  run.host(2).disk.isFull = false;
+  await upload(run, image);
+  expect(await has(run, image, 3)).toBe(true);
+  await serve(run, image);
+  await expect(send(run, image.layer, 3)).rejects.toThrow("no room for images and bundles");
+  await run.advance(1_000);
+  expect(await explain(run, "/nodes/host-3")).toContain("no room for images and bundles");
+
+  run.host(3).disk.isFull = false;
+  await run.advance(15_000);
+  expect(await run.settle(holds(run.host(3), image.layer))).toBe(true);
+  expect(await explain(run, "/nodes/host-3")).not.toContain("no room");
+});
+
+test("a late worker gets the blobs of its tasks and no others, also if a manager hangs", async () => {
+  const run = await startScenario(3, 0);
+  const [image, other] = [imageOf("abc", 600_000), imageOf("b")];
+  await upload(run, image);
+  await upload(run, other);
+  await serve(run, image);
+  const worker = run.swarm.addHost();
+  await run.settle(run.swarm.join(worker, "worker"));
+  await run.timeUntil(() => worker.tasks.running().length === 1);
+  for (const { digest } of [image, other])
+    await expect(run.settle(worker.tasks.readBlob(digest, other.layer.digest))).rejects.toThrow(
+      "no task of this node needs it",
+    );
+
+  // The sender's second chunk is never sent.
+  let bytes = 0;
+  run.swarm.network.onFrame = ({ protocol, bytes: { length } }) => {
+    if (protocol !== "blobs/1" || length < 1_000) return;
+    if (bytes === 0) for (const host of [1, 2, 3]) run.host(host).freeze(12_000);
+    bytes += length;
+  };
+  const read = await run.settle(worker.tasks.readBlob(image.digest, image.layer.digest));
+  expect(image.layer.bytes.equals(read)).toBe(true);
+});
+
+test("a manager replaces files that are damaged or gone", async () => {
+  const run = await startScenario(3, 0);
+  const image = imageOf("a");
+  await upload(run, image);
+  const host = run.host(3);
+  await run.settle(host.stop());
+  const files = host.disk.byHand();
+  await files.replace(`${BLOBS}/${image.layer.name}`, "x".repeat(100));
+  await files.remove(`${BLOBS}/${image.digest.slice(7)}`);
+  await run.settle(host.start());
+  const read = () => run.settle(host.tasks.readBlob(image.digest, image.layer.digest));
+  await expect(read()).rejects.toThrow("a manager sent a damaged copy");
+  await run.advance(15_000);
+  run.cutOff(3);
+  expect(image.layer.bytes.equals(await read())).toBe(true);
+  expect(await run.settle(host.disk.list(BLOBS))).toHaveLength(3);
+});
+
+test("a demoted manager stays until its successor has the blobs", async () => {
+  const run = await startScenario(1, 0);
+  const image = imageOf("a");
+  await upload(run, image);
+  const next = run.swarm.addHost();
+  await run.settle(run.swarm.join(next, "manager"));
+  await run.timeUntil(() => holds(next, image.layer));
+
+  await run.settle(next.stop());
+  await next.disk.byHand().remove(BLOBS);
+  await run.settle(next.start());
+  next.disk.isFull = true;
+  await run.advance(15_000);
+  await run.call(1, ({ nodes }) => nodes.update("host-1", (spec) => ({ ...spec, Role: "worker" })));
+  await run.advance(5_000);
+  expect(await explain(run, "/nodes/host-1")).toContain("It stays a manager until");
+  next.disk.isFull = false;
+  await run.timeUntil(async () => !(await holds(run.host(1), image.layer)));
+  expect(run.host(1).manager).toBeUndefined();
+  expect(await has(run, image, 2)).toBe(true);
+});
+
+test("what no spec names is deleted after a day, and so is an abandoned upload", async () => {
+  const run = await startScenario(1, 0);
+  const [previous, present] = [imageOf("a"), imageOf("b")];
+  const [unused, wanted, abandoned] = [imageOf("c"), imageOf("d"), imageOf("e")];
+  const all = [previous, present, unused, wanted];
+  for (const image of all) await upload(run, image);
+  await send(run, abandoned.layer);
+  await serve(run, previous);
+  await run.call(1, ({ services }) => services.update("web", () => specOf(present)));
+  const pass = async (ms: number): Promise<void> => {
+    run.swarm.suspend(ms);
+    await run.advance(610_000);
+  };
+  await pass(0);
+  await pass(DAY_MS / 2);
+  expect(await run.settle(holds(run.host(1), abandoned.layer))).toBe(true);
+  await has(run, wanted);
+  await pass(DAY_MS / 2);
+  await pass(0);
+  const kept = Promise.all([...all, abandoned].map(({ layer }) => holds(run.host(1), layer)));
+  expect(await run.settle(kept)).toEqual([true, true, false, true, false]);
+  expect(await has(run, unused)).toBe(false);
+});
+
+test.each([true, false])("a restore of a backup with layers: %s", async (withLayers) => {
+  const run = await startScenario(1, 0);
+  const image = imageOf("abc", 300_000);
+  await upload(run, image);
+  await serve(run, image);
+  const file = await run.call(1, ({ swarm }) =>
+    Readable.from(swarm.backup({ key: KEY, withLayers })).toArray(),
+  );
+  run.host(1).wipe();
+  await run.settle(run.host(1).start());
+  const restored = await run.call(1, ({ swarm }) =>
+    swarm.restore(Readable.from(file), { key: KEY }),
+  );
+  expect(restored.Artifacts).toEqual({ Named: 1, Saved: Number(withLayers) });
+  expect(await has(run, image)).toBe(withLayers);
+  if (!withLayers) {
+    await run.advance(15_000);
+    expect(await explain(run, "/services/web")).toContain("No manager has its image");
+    await upload(run, image);
+  }
+  await run.timeUntil(() => run.host(1).tasks.running().length === 1);
+  expect(await explain(run, "/services/web")).not.toContain("No manager");
+});
