@@ -51,6 +51,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   setpriv: "util-linux",
   ss: "iproute2",
   sshd: "openssh-server",
+  sudo: "sudo",
   systemd: "systemd",
   "systemd-analyze": "systemd",
   tc: "iproute2",

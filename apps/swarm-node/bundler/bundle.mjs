@@ -10,7 +10,8 @@ import { pageOptions } from "../../dashboard/build.mjs";
 const bundler = dirname(fileURLToPath(import.meta.url));
 const app = dirname(bundler);
 const packages = resolve(app, "../../packages");
-const outdir = join(app, "bundle");
+// `machine add` builds into a folder of its own.
+const outdir = process.env.WAGGLE_BUNDLE_FOLDER || join(app, "bundle");
 const libraries = join(bundler, "node_modules");
 
 refuseGlobalGitInstall();

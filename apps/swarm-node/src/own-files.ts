@@ -1,9 +1,11 @@
 import { readdir, readFile } from "node:fs/promises";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { NodeProgram } from "@waggle/node";
 import { VERSION } from "./version.ts";
 
-const isSource = import.meta.url.endsWith(".ts");
+/** Whether this program runs from the sources of a checkout. */
+export const isSource: boolean = import.meta.url.endsWith(".ts");
 
 /** The command that starts this program. */
 export function swarmNodeProgram(): [string, ...string[]] {
@@ -22,6 +24,11 @@ export function nodeProgram(): NodeProgram {
 /** The path of `swarm-node`, for instructions to users. */
 export function swarmNodeCommand(): string {
   return fileOf("../bin/swarm-node.cjs");
+}
+
+/** The folder with this program's package.json. */
+export function packageFolder(): string {
+  return dirname(fileOf("../package.json"));
 }
 
 /** The path of the demo's sample service. */

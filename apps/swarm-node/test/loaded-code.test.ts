@@ -20,13 +20,18 @@ function packagesOf(entry: string): string[] {
 }
 
 it("a client command loads no code of a node", () => {
-  expect(packagesOf("apps/swarm-node/src/main.ts")).toEqual([
+  expect(packagesOf("apps/swarm-node/src/cli/run-program.ts")).toEqual([
     "@waggle/client",
     "@waggle/node/host",
     "commander",
     "string-width",
   ]);
   expect(packagesOf("packages/node/src/host.ts")).toEqual(["zod"]);
+});
+
+it("dial-stdio does not load the command line", () => {
+  expect(packagesOf("apps/swarm-node/src/main.ts")).toEqual([]);
+  expect(packagesOf("apps/swarm-node/src/remote/dial-stdio.ts")).toEqual(["@waggle/node/host"]);
 });
 
 it("a worker loads no code of a manager", () => {

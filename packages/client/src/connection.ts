@@ -174,11 +174,13 @@ export class Connection {
       done: (error: Error | null, stream?: Duplex) => void,
     ): void => {
       new Promise<Duplex>((resolve) => resolve(options.connect())).then(
-        (stream) => done(null, stream),
+        (stream) => done(null, options.keepAlive === true ? asSocket(stream) : stream),
         (cause: unknown) => done(this.#unreachable(cause)),
       );
     };
-    return { createConnection };
+    if (options.keepAlive !== true) return { createConnection };
+    this.#agent ??= Object.assign(new Agent({ keepAlive: true }), { createConnection });
+    return { agent: this.#agent };
   }
 
   #unreachable(cause: unknown): ClientError {
@@ -197,6 +199,13 @@ export class Connection {
     const message = `the connection to the node${this.#at} ended before the answer was complete (${messageOf(cause)}).${outcome}`;
     return new ClientError("interrupted", message, { cause });
   }
+}
+
+/** Adds the methods of a socket that an agent calls. */
+function asSocket(stream: Duplex): Duplex {
+  for (const name of ["setKeepAlive", "setTimeout", "ref", "unref"])
+    if (!(name in stream)) Reflect.set(stream, name, () => stream);
+  return stream;
 }
 
 /** The path of an object. */

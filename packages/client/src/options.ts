@@ -1,10 +1,14 @@
 import type { Duplex } from "node:stream";
 import type { Clock } from "./clock.ts";
 
-/** How a client reaches its node: by a Unix socket, or by a function that opens a connection for each request. */
+/** How a client reaches its node: by a Unix socket, or by a function that opens a connection. */
 export type ClientOptions = (
   | { readonly socketPath: string }
-  | { readonly connect: () => Duplex | Promise<Duplex> }
+  | {
+      readonly connect: () => Duplex | Promise<Duplex>;
+      /** Uses a connection for further requests. While it is idle, its `unref` is in effect, if it has one. Default: false. */
+      readonly keepAlive?: boolean | undefined;
+    }
 ) & {
   /** The deadline of each request. Default: 60,000. */
   readonly timeoutMs?: number | undefined;

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { createHost, type Host } from "./host.ts";
 import { HOSTS_MAX } from "./limits.ts";
 import { addressOf, createNetwork } from "./network.ts";
+import { createOwnFiles } from "./own-files.ts";
 import { removeSet } from "./removal.ts";
 import { missingForHosts } from "./requirements.ts";
 import { claimSetDirectories, createSetDirectory, type SetDirectory } from "./set-directory.ts";
@@ -16,6 +17,11 @@ export interface HostsOptions {
   readonly names?: readonly string[];
   /** Flags of `dockerd`, such as `--live-restore`. */
   readonly engineFlags?: readonly string[];
+  /**
+   * Names of hosts with their own `/etc`, `/run`, `/usr/local`, `/var/lib` and `/var/log`, on which programs can be
+   * installed. Their Engine is at the usual socket too, and their commands start in `/`. Default: none.
+   */
+  readonly ownFiles?: readonly string[];
   /** Leaves the hosts when this process ends, until `removeKeptHosts()`. Default: false. */
   readonly keep?: boolean;
 }
@@ -43,7 +49,7 @@ export async function createHosts(options: HostsOptions): Promise<Hosts> {
 
   const directory = await createSetDirectory({ keep: options.keep ?? false });
   try {
-    const all = await createAll(directory, names, options.engineFlags ?? []);
+    const all = await createAll(directory, names, options);
     if (options.engines) await Promise.all(all.map((host) => host.startEngine()));
     return createSet(directory, all);
   } catch (error) {
@@ -79,7 +85,7 @@ function checkNames({ count, names }: HostsOptions): readonly string[] {
 async function createAll(
   { path, controlGroup }: SetDirectory,
   names: readonly string[],
-  engineFlags: readonly string[],
+  { engineFlags = [], ownFiles = [] }: HostsOptions,
 ): Promise<Host[]> {
   const switchFile = join(path, ".switch");
   const parts = names.map((name, index) => {
@@ -90,11 +96,17 @@ async function createAll(
     return { namespaces, switchFile, root, controlGroup: ownGroup, engineFlags };
   });
   await Promise.all(parts.map(({ root }) => mkdir(join(root, "files"), { recursive: true })));
+  // Before the network: a mount namespace would keep a copy of its mounts, and with it the network of a crashed host.
+  const mounts: (string | undefined)[] = [];
+  for (const { namespaces, root } of parts)
+    mounts.push(ownFiles.includes(namespaces.name) ? await createOwnFiles(root) : undefined);
   await createNetwork(
     switchFile,
     parts.map(({ namespaces }) => namespaces),
   );
-  return parts.map(createHost);
+  return parts.map((part, index) =>
+    createHost({ ...part, namespaces: { ...part.namespaces, mounts: mounts[index] } }),
+  );
 }
 
 function createSet(directory: SetDirectory, all: readonly Host[]): Hosts {

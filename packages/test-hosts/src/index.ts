@@ -7,3 +7,4 @@ export { type Registry, type RegistryOptions, startRegistry } from "./registry.t
 export { type HostsNeeds, missingForHosts } from "./requirements.ts";
 export { type Capture, startCapture } from "./capture.ts";
 export { filesWith } from "./files-with.ts";
+export { setUpSsh, type SshAccess } from "./sshd.ts";

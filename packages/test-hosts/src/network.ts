@@ -14,6 +14,8 @@ export interface HostNamespaces {
   /** Files that hold the namespaces. */
   readonly net: string;
   readonly uts: string;
+  /** Only of a host with own system folders. */
+  readonly mounts?: string | undefined;
 }
 
 export function addressOf(index: number): string {
@@ -22,10 +24,11 @@ export function addressOf(index: number): string {
 
 /** Argv that runs a program on a host. It replaces `nsenter`, so pid and signals are the program's own. */
 export function enter(
-  { net, uts }: Pick<HostNamespaces, "net" | "uts">,
+  { net, uts, mounts }: Pick<HostNamespaces, "net" | "uts" | "mounts">,
   argv: readonly string[],
 ): [string, ...string[]] {
-  return ["nsenter", `--net=${net}`, `--uts=${uts}`, ...argv];
+  const own = mounts === undefined ? [] : [`--mount=${mounts}`];
+  return ["nsenter", `--net=${net}`, `--uts=${uts}`, ...own, ...argv];
 }
 
 /**

@@ -1,7 +1,10 @@
 import { type Client, createClient } from "@waggle/client";
 import type { Command, Option } from "commander";
-import { COMPLETION_TIMEOUT_MS } from "../limits.ts";
-import { type CliIo, clientSocketPath } from "./context.ts";
+import { COMPLETION_SSH_TIMEOUT_MS, COMPLETION_TIMEOUT_MS } from "../limits.ts";
+import { LOCAL, readContexts } from "../remote/contexts.ts";
+import { createRemoteClient } from "../remote/managers.ts";
+import { Ssh } from "../remote/ssh.ts";
+import { type CliIo, clientSocketPath, selectContext } from "./context.ts";
 import { splitWords } from "./split-words.ts";
 
 type Candidate = readonly [word: string, description?: string];
@@ -74,10 +77,16 @@ async function candidatesAt(at: Position, last: string, io: CliIo): Promise<Cand
 
 /** Names come from other nodes, and a shell inserts them unquoted. So those with special characters are left out. */
 async function namesOf(kind: string, { values }: Position, io: CliIo): Promise<string[]> {
+  if (kind === "context") return [LOCAL, ...readContexts(io.env).all.map(({ name }) => name)];
   const list = NAMES[kind];
   if (list === undefined) return [];
-  const socketPath = clientSocketPath(values, io);
-  const client = createClient({ socketPath, timeoutMs: COMPLETION_TIMEOUT_MS });
+  const machines = selectContext(values, io)?.machines.map(
+    (address) => new Ssh(address, io.env, "never"),
+  );
+  const client =
+    machines === undefined
+      ? createClient({ socketPath: clientSocketPath(values, io), timeoutMs: COMPLETION_TIMEOUT_MS })
+      : createRemoteClient(machines, COMPLETION_SSH_TIMEOUT_MS);
   const names = await list(client).catch(() => []);
   client.close();
   return names.flatMap((name = "") => (/^[\w.-]+$/.test(name) ? [name] : []));

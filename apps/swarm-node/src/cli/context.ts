@@ -5,7 +5,9 @@ import { type Client, ClientError, createClient, isClientError } from "@waggle/c
 import { Command, InvalidArgumentError } from "commander";
 import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { codeOf, messageOf } from "../errors.ts";
+import { type Context, currentName, findContext } from "../remote/contexts.ts";
 import { awaitStartingNode } from "./await-starting-node.ts";
+import { variable } from "./variable.ts";
 
 /** Streams and environment of the command line. Tests pass their own. */
 export interface CliIo {
@@ -20,6 +22,19 @@ export interface CliIo {
 export interface GlobalOptions {
   readonly socket?: string;
   readonly dataDir?: string;
+  readonly context?: string;
+}
+
+/**
+ * The context that a command goes to, or `undefined` for a node of this machine. Options come first, then variables, then
+ * the current context. Among each, a socket or a data directory wins. @throws InvalidArgumentError
+ */
+export function selectContext(options: GlobalOptions, { env }: CliIo): Context | undefined {
+  if ((options.socket ?? options.dataDir) !== undefined) return undefined;
+  if (options.context !== undefined) return findContext(options.context, env);
+  if ((variable(env, "WAGGLE_SOCKET") ?? variable(env, "WAGGLE_DATA_DIR")) !== undefined)
+    return undefined;
+  return findContext(currentName(env), env);
 }
 
 /**
@@ -32,11 +47,6 @@ export function defaultDataDirectory(env: CliIo["env"]): string {
   if (isRoot()) return SYSTEM_DATA_DIRECTORY;
   const data = variable(env, "XDG_DATA_HOME") ?? join(homeDirectory(env), ".local", "share");
   return join(data, "waggle");
-}
-
-/** An empty variable counts as unset. */
-function variable(env: CliIo["env"], name: string): string | undefined {
-  return env[name] === "" ? undefined : env[name];
 }
 
 function homeDirectory(env: CliIo["env"]): string {
@@ -112,6 +122,22 @@ export async function withClient<T>(
   use: (client: Client) => Promise<T>,
 ): Promise<T> {
   const options = command.optsWithGlobals<GlobalOptions>();
+  const context = selectContext(options, io);
+  try {
+    if (context === undefined) return await withLocalClient(options, io, use);
+    const { withContext } = await import("../remote/with-machines.ts");
+    return await withContext(context, io, use);
+  } catch (error) {
+    if (!io.signal.aborted || !isClientError(error) || error.code !== "interrupted") throw error;
+    throw new Error("interrupted. The node may still carry out the request.", { cause: error });
+  }
+}
+
+async function withLocalClient<T>(
+  options: GlobalOptions,
+  io: CliIo,
+  use: (client: Client) => Promise<T>,
+): Promise<T> {
   const path = clientSocketPath(options, io);
   await awaitStartingNode(path, directoryOf(options, path, io), io);
   const client = createClient({ socketPath: path });
@@ -120,8 +146,6 @@ export async function withClient<T>(
   try {
     return await use(client);
   } catch (error) {
-    if (io.signal.aborted && isClientError(error) && error.code === "interrupted")
-      throw new Error("interrupted. The node may still carry out the request.", { cause: error });
     if (!isClientError(error) || error.code !== "unreachable") throw error;
     throw new ClientError(error.code, describeNoAnswer(path, error.cause), { cause: error.cause });
   } finally {

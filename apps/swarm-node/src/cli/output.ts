@@ -14,6 +14,10 @@ export function formatOption(usage = "--format <format>"): Option {
   return new Option(usage, "output format").choices(["table", "json"]).default("table");
 }
 
+export function jsonOption(): Option {
+  return new Option("--json", "short for --format json").implies({ format: "json" });
+}
+
 /** Prints data as text or as JSON. */
 export function print<T>(
   data: T,

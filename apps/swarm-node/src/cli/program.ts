@@ -4,13 +4,16 @@ import { addAutolockCommands } from "./commands/autolock.ts";
 import { addBackupCommands } from "./commands/backup.ts";
 import { addCaCommands } from "./commands/ca.ts";
 import { addCompletionCommands } from "./commands/completion.ts";
+import { addContextCommands } from "./commands/context.ts";
 import { addDashboardCommand } from "./commands/dashboard.ts";
 import { addDemoCommand } from "./commands/demo.ts";
+import { addDialStdioCommand } from "./commands/dial-stdio.ts";
 import { addDoctorCommands } from "./commands/doctor.ts";
 import { addEventsCommand } from "./commands/events.ts";
 import { addExplainCommands } from "./commands/explain.ts";
 import { addExecCommand } from "./commands/exec.ts";
 import { addFileCommands } from "./commands/files.ts";
+import { addMachineCommands } from "./commands/machine.ts";
 import { addNetworkCommands } from "./commands/network.ts";
 import { addNodeCommands } from "./commands/node.ts";
 import { addPlanCommands } from "./commands/plan.ts";
@@ -19,7 +22,9 @@ import { addServiceCommands } from "./commands/service.ts";
 import { addSwarmCommands } from "./commands/swarm.ts";
 import { addSystemdCommands } from "./commands/systemd.ts";
 import { CliCommand, type CliIo } from "./context.ts";
+import { guardMachine } from "./guard-machine.ts";
 import { FIRST_STEPS, helpConfiguration } from "./help.ts";
+import { jsonOption } from "./output.ts";
 import { suggestCommand } from "./suggest-command.ts";
 import { VERSION } from "../version.ts";
 
@@ -41,6 +46,7 @@ export function createProgram(io: CliIo): Command {
       outputError: (message, write) => write(suggestCommand(program, message)),
     })
     .hook("preAction", (_program, command) => refuseEmptyArguments(command))
+    .hook("preAction", (_program, command) => guardMachine(command, io))
     // Commands that are added later inherit this. Errors are thrown, and `main.ts` sets the exit code.
     .exitOverride();
   addRunCommand(program, io);
@@ -59,8 +65,11 @@ export function createProgram(io: CliIo): Command {
   addPlanCommands(program, io);
   addDoctorCommands(program, io);
   addDashboardCommand(program, io);
+  addDialStdioCommand(program, io);
   addCommonOptions(program);
   // These commands do not need a running node. `systemd install` has the options of `run`.
+  addContextCommands(program, io);
+  addMachineCommands(program, io);
   addSystemdCommands(program, io);
   addDemoCommand(program, io);
   addCompletionCommands(program, io);
@@ -69,9 +78,13 @@ export function createProgram(io: CliIo): Command {
 
 /** Adds `--json`, and the options that select a node. These can be written before or after the name of a command. */
 function addCommonOptions(command: Command): void {
-  if (command.options.some(({ long }) => long === "--format"))
-    command.addOption(new Option("--json", "short for --format json").implies({ format: "json" }));
+  if (command.options.some(({ long }) => long === "--format")) command.addOption(jsonOption());
+  const context = new Option(
+    "--context <context>",
+    "a swarm on other machines: the name of a context, ssh://USER@HOST, or local (default: $WAGGLE_CONTEXT, or the current context)",
+  );
   command
+    .addOption(context.hideHelp(command.name() === "run"))
     .option(
       "--socket <path>",
       "the node's API socket (default: $WAGGLE_SOCKET, or docker.sock in the data directory)",

@@ -16,11 +16,15 @@ export interface SystemdTarget {
 }
 
 /**
- * Writes the unit, starts it and enables it at boot. A running node is restarted if its unit changed. Returns whether
- * it changed.
+ * Writes the unit, starts it and enables it at boot. A running node is restarted if its unit changed, or with
+ * `mustRestart`. Returns whether it changed.
  * @throws NodeError `unavailable` if the node does not start, `invalid-argument` if the unit was not written by this program.
  */
-export async function installUnit(target: SystemdTarget, content: string): Promise<boolean> {
+export async function installUnit(
+  target: SystemdTarget,
+  content: string,
+  mustRestart = false,
+): Promise<boolean> {
   const file = join(target.folder, UNIT);
   const existing = await readUnit(file);
   const isChanged = existing !== content;
@@ -32,7 +36,7 @@ export async function installUnit(target: SystemdTarget, content: string): Promi
   }
   await systemctl(target, "enable", UNIT);
   try {
-    await systemctl(target, isChanged ? "restart" : "start", UNIT);
+    await systemctl(target, isChanged || mustRestart ? "restart" : "start", UNIT);
   } catch (cause) {
     throw new NodeError(
       "unavailable",
@@ -56,7 +60,8 @@ export async function uninstallUnit(target: SystemdTarget): Promise<boolean> {
   return true;
 }
 
-async function readUnit(file: string): Promise<string | undefined> {
+/** `undefined` if there is none. @throws NodeError `invalid-argument` if it was not written by this program. */
+export async function readUnit(file: string): Promise<string | undefined> {
   let content: string;
   try {
     content = await readFile(file, "utf8");

@@ -12,6 +12,7 @@ export {
 } from "./harness.ts";
 export { HostSwarm, type Machine } from "./host-swarm.ts";
 export { findLeftovers, readTraces, type Traces } from "./host-traces.ts";
+export { createLaptop, type Laptop } from "./laptop.ts";
 export { createNetworkLab, labHost } from "./network-lab.ts";
 export { askUdp, createRootlessNode, get, NAME_SERVER, untilAnswers } from "./rootless.ts";
 export { type CommandResult, type RunningCommand, startCommand } from "./run-command.ts";

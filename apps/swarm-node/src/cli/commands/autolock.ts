@@ -1,7 +1,9 @@
 import { createInterface } from "node:readline";
-import { Argument } from "commander";
-import { NodeError } from "../../errors.ts";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { Client } from "@waggle/client";
+import { Argument, type Command } from "commander";
+import { messageOf, NodeError } from "../../errors.ts";
+import type { Context } from "../../remote/contexts.ts";
+import { type CliCommand, type CliIo, selectContext, withClient } from "../context.ts";
 import { type FormatOptions, formatOption, print } from "../output.ts";
 
 interface KeyOptions extends FormatOptions {
@@ -48,14 +50,43 @@ export function addAutolockCommands(program: CliCommand, io: CliIo): void {
     });
   program
     .command("unlock")
-    .description("start a locked manager; reads the unlock key from standard input")
-    .clientAction(async (client) => {
-      const { Swarm: swarm } = await client.info();
-      if (swarm.LocalNodeState !== "locked")
-        throw new NodeError("invalid-argument", "this node is not locked");
-      await client.swarm.unlock(await readKey(io));
-      io.out("This manager is unlocked.\n");
+    .description(
+      "start a locked manager, or all of a context; reads the unlock key from standard input",
+    )
+    .action(async (_options: unknown, command: Command) => {
+      const context = selectContext(command.optsWithGlobals(), io);
+      if (context !== undefined) return unlockContext(context, io);
+      return withClient(command, io, async (client) => {
+        if (!(await isLocked(client)))
+          throw new NodeError("invalid-argument", "this node is not locked");
+        await client.swarm.unlock(await readKey(io));
+        io.out("This manager is unlocked.\n");
+      });
     });
+}
+
+async function isLocked(client: Client): Promise<boolean> {
+  return (await client.info()).Swarm.LocalNodeState === "locked";
+}
+
+/** A machine that fails does not keep the others locked. */
+async function unlockContext({ name, machines }: Context, io: CliIo): Promise<void> {
+  const { withContext } = await import("../../remote/with-machines.ts");
+  let key: Promise<string> | undefined;
+  const failures: string[] = [];
+  for (const machine of machines) {
+    io.signal.throwIfAborted();
+    await withContext({ machines: [machine] }, io, async (client) => {
+      if (!(await isLocked(client))) return;
+      await client.swarm.unlock(await (key ??= readKey(io)));
+      io.out(`${machine.url} is unlocked.\n`);
+    }).catch((error: unknown) => {
+      const reason = messageOf(error);
+      failures.push(reason.startsWith(machine.url) ? reason : `${machine.url}: ${reason}`);
+    });
+  }
+  if (failures.length > 0) throw new NodeError("unavailable", failures.join("\n"));
+  if (key === undefined) throw new NodeError("invalid-argument", `no manager of ${name} is locked`);
 }
 
 function describeKey({ unlockKey: key }: { readonly unlockKey: string }): string {

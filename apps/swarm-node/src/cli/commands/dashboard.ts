@@ -1,10 +1,11 @@
 import { write } from "node:fs";
 import { isatty } from "node:tty";
-import { InvalidArgumentError, Option } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import type { DashboardSettings } from "@waggle/node";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/host";
 import { loadDashboardPage } from "../../own-files.ts";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { Context } from "../../remote/contexts.ts";
+import { type CliCommand, type CliIo, selectContext, withClient } from "../context.ts";
 import { type FormatOptions, formatOption, print } from "../output.ts";
 
 const STDOUT = 1;
@@ -15,10 +16,26 @@ export function addDashboardCommand(program: CliCommand, io: CliIo): void {
     .command("dashboard")
     .description("print the link to the dashboard of this manager; its token controls the swarm")
     .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions) => {
-      const url = await client.swarm.dashboardLink();
+    .action(async (options: FormatOptions, command: Command) => {
+      const context = selectContext(command.optsWithGlobals(), io);
+      const url = await (context === undefined
+        ? withClient(command, io, ({ swarm }) => swarm.dashboardLink())
+        : forwardDashboard(context, io));
       print({ url }, () => `${url}\n`, options, io);
     });
+}
+
+/** Resolves to a link for this machine. Its port keeps the process alive. */
+async function forwardDashboard(context: Context, io: CliIo): Promise<string> {
+  const { withContext } = await import("../../remote/with-machines.ts");
+  const { forwardPort } = await import("../../remote/forward-port.ts");
+  return withContext(context, io, async (client) => {
+    const link = new URL(await client.swarm.dashboardLink());
+    const ssh = client.machine();
+    link.port = String(await forwardPort(ssh, link.host, io));
+    io.err(`The link leads to ${ssh.address.url} until you press Ctrl-C.\n`);
+    return link.href;
+  });
 }
 
 /** The option of `run`. */

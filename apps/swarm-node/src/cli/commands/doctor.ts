@@ -6,6 +6,7 @@ import {
   clientSocketPath,
   dataDirectory,
   type GlobalOptions,
+  selectContext,
   withClient,
 } from "../context.ts";
 import { collect, type Format, type FormatOptions, formatOption } from "../output.ts";
@@ -24,7 +25,7 @@ export function addDoctorCommands(program: Command, io: CliIo): void {
   const doctor = program
     .command("doctor")
     .description(
-      "find what is wrong with this machine, and print the commands that fix it; the node need not run",
+      "find what is wrong with this machine or those of a context, and print the commands that fix it; the node need not run",
     )
     .option("--listen-addr <address>", "as for `run`, if the node does not listen now")
     .option(
@@ -40,6 +41,16 @@ export function addDoctorCommands(program: Command, io: CliIo): void {
     .enablePositionalOptions()
     .action(async (_options: unknown, command: Command) => {
       const options = command.optsWithGlobals<DoctorOptions>();
+      const context = selectContext(options, io);
+      if (context !== undefined) {
+        const { checkContext } = await import("../../doctor/check-context.ts");
+        printFindings(
+          await checkContext(context, flagsOf(options), io),
+          options.format ?? "table",
+          io,
+        );
+        return;
+      }
       const { checkMachine } = await import("../../doctor/machine/check-machine.ts");
       const findings = await checkMachine({
         dataDirectory: dataDirectory(options, io),
@@ -66,4 +77,12 @@ export function addDoctorCommands(program: Command, io: CliIo): void {
     );
     printFindings(findings, options.format, io);
   });
+}
+
+function flagsOf({ listenAddr, manager, engine }: DoctorOptions): string[] {
+  return [
+    ...(listenAddr === undefined ? [] : [`--listen-addr=${listenAddr}`]),
+    ...manager.map((address) => `--manager=${address}`),
+    ...(engine === undefined ? [] : [`--engine=${engine}`]),
+  ];
 }

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
+import { delimiter, dirname } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
   forwardAbort,
@@ -178,6 +179,7 @@ function withAddressOptions(command: Command): Command {
 async function runNode(options: RunOptions, io: CliIo): Promise<void> {
   const files = { dataDirectory: dataDirectory(options, io), socketPath: socketPath(options, io) };
   const started = killIfStartHangs(io);
+  addNodeToPath();
   // First, so that client commands see that a node is starting.
   const { socketGroup } = options;
   const isForGroup = isRoot() || socketGroup !== undefined;
@@ -246,6 +248,14 @@ function killIfStartHangs({ signal, err }: CliIo): () => void {
     signal.removeEventListener("abort", onAbort);
     clearTimeout(timer);
   };
+}
+
+/** Tasks inherit the PATH. That of a service lacks a Node that is not in a folder of the system. */
+function addNodeToPath(): void {
+  const { PATH: path } = process.env;
+  const folder = dirname(process.execPath);
+  if (path && !path.split(delimiter).includes(folder))
+    process.env["PATH"] = path + delimiter + folder;
 }
 
 function readHostname(given: string): string {

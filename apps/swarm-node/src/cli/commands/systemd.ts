@@ -113,7 +113,7 @@ function runArguments(
 }
 
 /** @throws NodeError `unavailable` if the machine does not run systemd. */
-function findSystemd(io: CliIo): SystemdTarget {
+export function findSystemd(io: CliIo): SystemdTarget {
   if (!existsSync("/run/systemd/system")) {
     throw new NodeError(
       "unavailable",

@@ -1,0 +1,92 @@
+import { InvalidArgumentError } from "commander";
+import {
+  addToContext,
+  currentName,
+  findContext,
+  LOCAL,
+  readContextName,
+  readContexts,
+  writeContexts,
+} from "../../remote/contexts.ts";
+import { readSshAddress } from "../../remote/ssh-address.ts";
+import type { CliCommand, CliIo } from "../context.ts";
+import { type FormatOptions, formatOption, jsonOption, print, renderTable } from "../output.ts";
+
+/** `context`: the swarms on other machines that commands can go to. */
+export function addContextCommands(program: CliCommand, io: CliIo): void {
+  const group = program
+    .command("context")
+    .description("send commands to a swarm on other machines, over ssh");
+  group
+    .command("add")
+    .description("create a context, or add managers to one, and use it from now on")
+    .argument("<name>", "name of the context", readContextName)
+    .argument("<address...>", "ssh://USER@HOST[:PORT] of managers; the first that answers is used")
+    .action(async (name: string, addresses: string[]) => {
+      await addToContext({ name, machines: addresses.map(readSshAddress) }, io.env);
+      io.out(describeUse(name, io));
+    });
+  group
+    .command("ls")
+    .alias("list")
+    .description("list contexts; the current one has a star")
+    .addOption(formatOption())
+    .addOption(jsonOption())
+    .action((options: FormatOptions) => {
+      const [current, { all }] = [currentName(io.env), readContexts(io.env)];
+      const rows = [{ name: LOCAL, machines: [] }, ...all].map(({ name, machines }) => ({
+        name,
+        current: name === current,
+        machines: machines.map(({ url }) => url),
+      }));
+      const cells = rows.map((row) => [
+        row.current ? `${row.name} *` : row.name,
+        row.machines.join(" ") || "this machine",
+      ]);
+      print(rows, () => renderTable(["NAME", "MACHINES"], cells), options, io);
+    });
+  group
+    .command("use")
+    .description("choose where commands go from now on")
+    .argument("<context>", `name of a context, or ${LOCAL} for the node of this machine`)
+    .action(async (name: string) => {
+      findContext(name, io.env);
+      await writeContexts({ ...readContexts(io.env), current: name }, io.env);
+      io.out(describeUse(name, io));
+    });
+  group
+    .command("rm")
+    .alias("remove")
+    .description("forget a context, or some of its machines; nothing changes on the machines")
+    .argument("<context>", "name of a context", readContextName)
+    .argument("[address...]", "machines to forget (default: the whole context)")
+    .action((name: string, addresses: string[]) => remove(name, addresses, io));
+}
+
+async function remove(name: string, addresses: readonly string[], io: CliIo): Promise<void> {
+  const known = findContext(name, io.env)?.machines ?? [];
+  const urls = addresses.map((address) => readSshAddress(address).url);
+  const unknown = urls.find((url) => !known.some((machine) => machine.url === url));
+  if (unknown !== undefined) throw new InvalidArgumentError(`${name} has no machine ${unknown}.`);
+  const machines = urls.length === 0 ? [] : known.filter(({ url }) => !urls.includes(url));
+  const stored = readContexts(io.env);
+  const all = stored.all
+    .map((context) => (context.name === name ? { name, machines } : context))
+    .filter((context) => context.machines.length > 0);
+  const current = stored.current === name && machines.length === 0 ? LOCAL : stored.current;
+  await writeContexts({ current, all }, io.env);
+  io.out(`Removed ${machines.length === 0 ? `the context ${name}` : urls.join(", ")}.\n`);
+  if (current !== stored.current) io.out(describeUse(current, io));
+}
+
+/** Says where commands go after `name` has become the current context. */
+export function describeUse(name: string, { env }: CliIo): string {
+  const stronger = ["WAGGLE_SOCKET", "WAGGLE_DATA_DIR", "WAGGLE_CONTEXT"].find(
+    (variable) => env[variable] && env[variable] !== name,
+  );
+  const but =
+    stronger === undefined ? "" : `In this shell they do not, because ${stronger} is set.\n`;
+  return name === LOCAL
+    ? `Commands now go to the node of this machine.\n${but}`
+    : `Commands now go to the context ${name}. \`swarm-node context use ${LOCAL}\` goes back to this machine.\n${but}`;
+}

@@ -1,0 +1,52 @@
+import { json } from "node:stream/consumers";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { MachineOptions } from "../../machine/add-machine.ts";
+import type { SetupRequest } from "../../machine/setup.ts";
+import { currentName, LOCAL, readContextName } from "../../remote/contexts.ts";
+import { readSshAddress } from "../../remote/ssh-address.ts";
+import type { CliCommand, CliIo } from "../context.ts";
+import { advertiseOption, listenOption } from "./swarm.ts";
+
+const DEFAULT_CONTEXT = "default";
+
+/** `machine add`, and the hidden command that it runs on the machine. */
+export function addMachineCommands(program: CliCommand, io: CliIo): void {
+  const group = program.command("machine").description("set up other machines over ssh");
+  group
+    .command("add")
+    .description(
+      "install this release on a machine, start its node, and create the swarm of the context or join it. Run it again to" +
+        " update the machine; tasks continue to run",
+    )
+    .argument("<user@host>", "the machine, with :port if ssh does not use 22; it needs Node")
+    .option(
+      "--context <context>",
+      `the swarm's context, which is created if necessary (default: the current one, or "${DEFAULT_CONTEXT}")`,
+    )
+    .addOption(
+      new Option("--role <role>", "(default: manager, until the swarm has three)").choices([
+        "manager",
+        "worker",
+      ]),
+    )
+    .addOption(listenOption())
+    .addOption(advertiseOption())
+    .action(async (machine: string, _options: unknown, command: Command) => {
+      const options = command.optsWithGlobals<Partial<MachineOptions>>();
+      const address = readSshAddress(machine);
+      if (address.socket !== undefined)
+        throw new InvalidArgumentError("the node gets the usual socket: leave out the path.");
+      const current = currentName(io.env);
+      const name = options.context ?? (current === LOCAL ? DEFAULT_CONTEXT : current);
+      const { addMachine } = await import("../../machine/add-machine.ts");
+      await addMachine(address, { ...options, context: readContextName(name) }, io);
+    });
+  group
+    .command("setup", { hidden: true })
+    .description("start the node from a release that `machine add` has copied here")
+    .action(async () => {
+      const { setUpMachine } = await import("../../machine/setup.ts");
+      const result = await setUpMachine((await json(process.stdin)) as SetupRequest, io);
+      io.out(`\n${JSON.stringify(result)}\n`);
+    });
+}

@@ -1,0 +1,49 @@
+import { type Command, InvalidArgumentError } from "commander";
+import { LOCAL } from "../remote/contexts.ts";
+import { type CliIo, type GlobalOptions, selectContext } from "./context.ts";
+
+/** Commands that always act on this machine. */
+const HERE = ["run", "demo", "systemd install", "systemd uninstall"];
+
+/** Commands that change one node, so that any manager of a context will not do. */
+const OF_ONE_NODE = ["init", "join", "leave", "restore"];
+
+/** Keeps a command from acting silently on another machine than its user may expect. @throws InvalidArgumentError */
+export function guardMachine(command: Command, io: CliIo): void {
+  const { parent } = command;
+  const name = parent?.parent ? `${parent.name()} ${command.name()}` : command.name();
+  const options = command.optsWithGlobals<GlobalOptions>();
+  if (HERE.includes(name)) guardThisMachine(name, options, io);
+  else if (OF_ONE_NODE.includes(name)) guardOneNode(name, options, io);
+}
+
+function guardThisMachine(name: string, options: GlobalOptions, io: CliIo): void {
+  if ((options.context ?? LOCAL) !== LOCAL) {
+    throw new InvalidArgumentError(
+      `\`${name}\` acts only on this machine: leave out --context. To start a node on another one, use \`swarm-node machine add\`.`,
+    );
+  }
+  try {
+    const context = selectContext(options, io);
+    if (context === undefined) return;
+    io.err(
+      `\`${name}\` acts on this machine, but other commands go to the context ${context.name}. To change that: swarm-node context use ${LOCAL}\n`,
+    );
+  } catch {
+    // A damaged context must not keep a node from starting.
+  }
+}
+
+function guardOneNode(name: string, options: GlobalOptions, io: CliIo): void {
+  const context = selectContext(options, io);
+  if (context === undefined) return;
+  const urls = context.machines.map(({ url }) => url);
+  // `leave` deletes the node's state, and its user may have forgotten the current context.
+  const isNamed = Boolean(options.context ?? io.env["WAGGLE_CONTEXT"]);
+  if (urls.length > 1 || (name === "leave" && !isNamed)) {
+    throw new InvalidArgumentError(
+      `\`${name}\` changes one node, and commands go to the context ${context.name}. Name the node with --context: ${urls.join(", ")}, or ${LOCAL}.`,
+    );
+  }
+  if (!isNamed) io.err(`On ${urls.join()}, of the context ${context.name}:\n`);
+}

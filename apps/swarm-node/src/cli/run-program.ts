@@ -1,0 +1,33 @@
+import { isClientError } from "@waggle/client";
+import { CommanderError, InvalidArgumentError } from "commander";
+import { useCliTerms } from "./cli-terms.ts";
+import { createProgram } from "./program.ts";
+import { messageOf } from "../errors.ts";
+
+const interrupted = new AbortController();
+for (const signal of ["SIGINT", "SIGTERM"] as const) {
+  process.on(signal, () => interrupted.abort(signal));
+}
+// stdout was closed, for example in `swarm-node … | head`.
+process.stdout.on("error", () => process.exit(0));
+
+const program = createProgram({
+  out: (text) => process.stdout.write(text),
+  err: (text) => process.stderr.write(text),
+  env: process.env,
+  signal: interrupted.signal,
+});
+// Exit codes: 0 success, 1 failure, 2 wrong usage, 3 the node cannot be reached.
+try {
+  await program.parseAsync();
+} catch (error) {
+  if (error instanceof CommanderError) {
+    // Commander has printed its own errors already. This one comes from a command.
+    if (error instanceof InvalidArgumentError) process.stderr.write(`error: ${error.message}\n`);
+    process.exitCode = error.exitCode === 0 ? 0 : 2;
+  } else {
+    process.stderr.write(`swarm-node: ${useCliTerms(messageOf(error))}\n`);
+    const code = isClientError(error) ? error.code : "";
+    process.exitCode = ["unreachable", "interrupted", "timeout"].includes(code) ? 3 : 1;
+  }
+}

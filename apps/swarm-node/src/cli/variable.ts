@@ -1,0 +1,6 @@
+import type { CliIo } from "./context.ts";
+
+/** A variable of the environment. An empty one counts as unset. */
+export function variable(env: CliIo["env"], name: string): string | undefined {
+  return env[name] === "" ? undefined : env[name];
+}

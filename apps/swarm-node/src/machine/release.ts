@@ -1,0 +1,69 @@
+import { execFile } from "node:child_process";
+import { createHash } from "node:crypto";
+import { mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+import { isSource, packageFolder } from "../own-files.ts";
+import { VERSION } from "../version.ts";
+
+/** The files of this program. */
+export interface Release {
+  /** The version and a digest of the files, because two builds of a checkout have the same version. */
+  readonly name: string;
+  /** The input of {@link UNPACK}. */
+  readonly archive: Uint8Array;
+}
+
+/**
+ * A program for `node -e` that writes an archive into the folder that its argument names, so that a machine needs no
+ * other tool. The folder gets its name when it is complete and on disk.
+ */
+export const UNPACK: string = [
+  'const fs = require("fs"), path = require("path"), folder = process.argv[1], partial = folder + ".partial";',
+  'require("stream/consumers").buffer(process.stdin).then((archive) => {',
+  "if (fs.existsSync(folder)) return;",
+  "process.umask(0o022);",
+  'for (const [name, content] of JSON.parse(require("zlib").gunzipSync(archive))) {',
+  "const file = path.join(partial, name);",
+  "fs.mkdirSync(path.dirname(file), { recursive: true });",
+  'fs.writeFileSync(file, content, { encoding: "base64", flush: true }); }',
+  "fs.renameSync(partial, folder);",
+  "}).catch((error) => { console.error(error.message); process.exitCode = 1; });",
+].join(" ");
+
+/** Packs the running program. If that runs from its sources, they are built first. */
+export async function packRelease(): Promise<Release> {
+  const own = packageFolder();
+  const files = [
+    ["package.json", await readFile(join(own, "package.json"), "base64")],
+    ...(await readFolder(join(own, "bin"), "bin")),
+    ...(await (isSource ? buildBundle(own) : readFolder(join(own, "bundle"), "bundle"))),
+  ];
+  const json = JSON.stringify(files);
+  const digest = createHash("sha256").update(json).digest("hex").slice(0, 12);
+  return { name: `${VERSION}-${digest}`, archive: await promisify(gzip)(json) };
+}
+
+async function buildBundle(own: string): Promise<string[][]> {
+  const folder = await mkdtemp(join(tmpdir(), "waggle-bundle-"));
+  try {
+    const env = { ...process.env, WAGGLE_BUNDLE_FOLDER: folder };
+    await promisify(execFile)(process.execPath, [join(own, "bundler", "bundle.mjs")], { env });
+    return await readFolder(folder, "bundle");
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** The name and the content of each file, sorted. */
+async function readFolder(folder: string, as: string): Promise<string[][]> {
+  const files = [];
+  for (const name of (await readdir(folder)).sort()) {
+    const path = join(folder, name);
+    if ((await stat(path)).isDirectory()) files.push(...(await readFolder(path, `${as}/${name}`)));
+    else files.push([`${as}/${name}`, await readFile(path, "base64")]);
+  }
+  return files;
+}

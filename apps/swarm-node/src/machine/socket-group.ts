@@ -1,0 +1,34 @@
+import { stat } from "node:fs/promises";
+import { NodeError } from "../errors.ts";
+import { tryProgram } from "./programs.ts";
+
+const OWN_GROUP = "waggle";
+
+/** The options of `run` that give the socket of root's node to a group. By default it goes to `docker`, if that exists. */
+export async function provideSocketGroup(): Promise<string[]> {
+  if ((await tryProgram("getent", "group", "docker")) !== undefined) return [];
+  const found =
+    (await tryProgram("getent", "group", OWN_GROUP)) ??
+    (await tryProgram("groupadd", "--system", OWN_GROUP)) ??
+    (await tryProgram("addgroup", "-S", OWN_GROUP));
+  return found === undefined ? [] : [`--socket-group=${OWN_GROUP}`];
+}
+
+/** Adds a user to the group of the socket. Resolves to its name, or to `undefined` if the user needs no change. */
+export async function admitUser(user: string, socket: string): Promise<string | undefined> {
+  if ((await tryProgram("id", "-u", user)) === "0") return undefined;
+  const gid = String((await stat(socket)).gid);
+  if ((await tryProgram("id", "-G", user))?.split(" ").includes(gid) === true) return undefined;
+  const group = gid === "0" ? undefined : (await tryProgram("getent", "group", gid))?.split(":")[0];
+  if (group !== undefined) {
+    const added =
+      (await tryProgram("usermod", "--append", "--groups", group, user)) ??
+      (await tryProgram("addgroup", user, group));
+    if (added !== undefined) return group;
+  }
+  throw new NodeError(
+    "unavailable",
+    `the node runs, but ${user} could not be given the right to open ${socket}. Start the node with --socket-group and a` +
+      " group of that user, or log in as root.",
+  );
+}

@@ -1,0 +1,61 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { isRoot, isServed } from "@waggle/node/host";
+import { findSystemd } from "../cli/commands/systemd.ts";
+import { type CliIo, defaultDataDirectory } from "../cli/context.ts";
+import { installUnit, readUnit, UNIT } from "../systemd/install.ts";
+import { renderUnit, withOptionsOf } from "../systemd/unit.ts";
+import { DetachedNode } from "./detached-node.ts";
+import { tryProgram } from "./programs.ts";
+import { provideSocketGroup } from "./socket-group.ts";
+
+/** What is installed on this machine. */
+export interface Installation {
+  /** Has the releases. */
+  readonly folder: string;
+  /** The command that starts this release. */
+  readonly program: readonly [string, string];
+  /** Whether the last complete setup was of another release. */
+  readonly isUpdate: boolean;
+  /** Whether a node answers already. */
+  readonly isRunning: boolean;
+}
+
+/** Lets this release run as the node of this machine. Resolves to a sentence about how it runs. */
+export async function startService(installation: Installation, io: CliIo): Promise<string> {
+  const { folder, program, isUpdate, isRunning } = installation;
+  const dataDirectory = defaultDataDirectory(io.env);
+  const socket = join(dataDirectory, "docker.sock");
+  const systemd = (await hasLastingSystemd()) ? findSystemd(io) : undefined;
+  const unit = systemd && (await readUnit(join(systemd.folder, UNIT)));
+  const detached = new DetachedNode(folder);
+  const running = await detached.find();
+  if (isRunning && unit === undefined && running === undefined)
+    return "A node runs there that this command did not start. Restart it yourself to update it.";
+  const group = isRoot() ? await provideSocketGroup() : [];
+  const command = [...program, "run", `--data-dir=${dataDirectory}`, ...group] as const;
+  if (systemd !== undefined) {
+    await detached.stop();
+    const target = isRoot() ? "multi-user.target" : "default.target";
+    await installUnit(systemd, withOptionsOf(unit, renderUnit({ command, target })), isUpdate);
+    return `The node runs as ${UNIT}, and starts at each boot.`;
+  }
+  if (!(running?.command.startsWith(program.join(" ")) === true && (await isServed(socket)))) {
+    await detached.stop();
+    await detached.start(command, socket);
+  }
+  return (
+    "Without systemd, the node runs as a plain process: it will NOT return after a reboot or a crash, until you run this" +
+    ` command again. Its log is ${detached.logFile}.`
+  );
+}
+
+/** A user's systemd ends with the last login, unless the user may linger. */
+async function hasLastingSystemd(): Promise<boolean> {
+  if (!existsSync("/run/systemd/system")) return false;
+  return (
+    isRoot() ||
+    ((await tryProgram("loginctl", "--no-ask-password", "enable-linger")) !== undefined &&
+      (await tryProgram("systemctl", "--user", "show-environment")) !== undefined)
+  );
+}

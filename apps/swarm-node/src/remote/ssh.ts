@@ -1,0 +1,170 @@
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isatty } from "node:tty";
+import { promisify } from "node:util";
+import type { CliIo } from "../cli/context.ts";
+import { codeOf, messageOf } from "../errors.ts";
+import {
+  SSH_COMMAND_TIMEOUT_MS,
+  SSH_MESSAGE_CHARS_MAX,
+  SSH_PERSIST_SECONDS,
+  SSH_TIMEOUT_MS,
+} from "../limits.ts";
+import { configurationFolder } from "./contexts.ts";
+import { type SshAddress, sshTarget } from "./ssh-address.ts";
+import { explainExit, SshFailure } from "./ssh-failure.ts";
+
+/** A socket's path has at most 103 bytes on macOS. ssh appends 17 characters at first, and reads `%` and spaces itself. */
+const USABLE_CONTROL_PATH = /^\/[\w./+@-]{1,85}$/;
+
+/** A jump host's ssh can keep the pipes open after the command has ended. */
+const LAST_MESSAGES_MS = 200;
+
+/** When ssh may ask for a password, or about an unknown host key. Without a terminal it never does. */
+export type Questions = "now" | "as-last-resort" | "never";
+
+/** A running ssh. */
+export interface SshProcess {
+  readonly child: ChildProcessWithoutNullStreams;
+  /** Resolves when it has ended, to the reason unless it succeeded. */
+  readonly ended: Promise<SshFailure | undefined>;
+}
+
+/** The system's `ssh` for one machine. */
+export class Ssh {
+  readonly address: SshAddress;
+  questions: Questions;
+  readonly #env: CliIo["env"];
+  #defaults: Promise<string[]> | undefined;
+
+  constructor(address: SshAddress, env: CliIo["env"], questions: Questions = "as-last-resort") {
+    this.address = address;
+    this.questions = isatty(0) ? questions : "never";
+    this.#env = env;
+  }
+
+  /** Starts a script for `sh` on the machine. Scripts are one line, because the user's shell may be csh. */
+  start(script: string): Promise<SshProcess> {
+    return this.startWith(["-o", "ClearAllForwardings=yes"], [`sh -c ${quote(script)}`]);
+  }
+
+  /** Starts ssh with these options before the machine, and this command after it. */
+  async startWith(options: readonly string[], command: readonly string[]): Promise<SshProcess> {
+    this.#defaults ??= this.#findDefaults();
+    const all = [
+      ...[
+        "-T",
+        "-o",
+        "RemoteCommand=none",
+        ...(this.questions === "now" ? [] : ["-o", "BatchMode=yes"]),
+      ],
+      ...options,
+      ...(await this.#defaults),
+      ...sshTarget(this.address),
+      ...command,
+    ];
+    const child = spawn("ssh", all, { env: this.#env });
+    child.stdin.on("error", () => undefined);
+    return { child, ended: this.#awaitEnd(child) };
+  }
+
+  /** Runs a script to its end. */
+  async run(
+    script: string,
+    { input, signal }: { readonly input?: string | Uint8Array; readonly signal: AbortSignal },
+  ): Promise<{ readonly output: string; readonly failure: SshFailure | undefined }> {
+    signal.throwIfAborted();
+    const { child, ended } = await this.start(script);
+    const stop = (): void => {
+      child.kill();
+      child.stdout.destroy();
+    };
+    const timer = setTimeout(stop, SSH_COMMAND_TIMEOUT_MS);
+    signal.addEventListener("abort", stop);
+    try {
+      child.stdin.end(input);
+      return { output: await text(child.stdout), failure: await ended };
+    } catch {
+      const reason = signal.aborted ? "interrupted" : "the command there did not end in time";
+      throw new SshFailure(this.address, `${reason}. It is safe to try again.`);
+    } finally {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", stop);
+    }
+  }
+
+  /** Lets the next command log in again, so that it has the user's new groups. */
+  async logOut(): Promise<void> {
+    await (
+      await this.startWith(["-O", "stop"], [])
+    ).ended;
+  }
+
+  async #awaitEnd(child: ChildProcessWithoutNullStreams): Promise<SshFailure | undefined> {
+    let said = "";
+    child.stderr.setEncoding("utf8").on("data", (more: string) => {
+      said = (said + more).slice(-SSH_MESSAGE_CHARS_MAX);
+    });
+    const saidAll = new Promise((resolve) => child.stderr.on("close", resolve));
+    try {
+      const [code] = (await once(child, "exit")) as [number | null];
+      if (code !== 0)
+        await Promise.race([saidAll, sleep(LAST_MESSAGES_MS, 0, { ref: !child.killed })]);
+      child.stderr.destroy();
+      return code === 0 ? undefined : explainExit(this.address, code, said);
+    } catch (error) {
+      const isMissing = codeOf(error) === "ENOENT";
+      const reason = isMissing ? "this machine has no `ssh`. Install OpenSSH." : messageOf(error);
+      return new SshFailure(this.address, reason);
+    }
+  }
+
+  /** Options for what the user's configuration leaves open: deadlines, and one login for many commands. */
+  async #findDefaults(): Promise<string[]> {
+    const asked = promisify(execFile)("ssh", ["-G", ...sshTarget(this.address)], {
+      env: this.#env,
+      timeout: SSH_TIMEOUT_MS,
+    });
+    // If this fails, the connection does too, and says why.
+    const { stdout: settings } = await asked.catch(() => ({ stdout: "" }));
+    const options = [];
+    if (/^connecttimeout none$/m.test(settings)) options.push("ConnectTimeout=10");
+    if (/^serveraliveinterval 0$/m.test(settings)) options.push("ServerAliveInterval=10");
+    const path = /^controlpath /m.test(settings) ? undefined : await this.#controlPath(settings);
+    if (path !== undefined) {
+      const persist = `ControlPersist=${SSH_PERSIST_SECONDS}`;
+      options.push("ControlMaster=auto", `ControlPath=${path}`, persist);
+    }
+    return options.flatMap((option) => ["-o", option]);
+  }
+
+  /** A connection is shared only by commands with the same settings. `undefined` if there is no place for its socket. */
+  async #controlPath(settings: string): Promise<string | undefined> {
+    const runtime = this.#env["XDG_RUNTIME_DIR"];
+    const folder = runtime ? join(runtime, "waggle") : configurationFolder(this.#env);
+    if (folder === undefined || settings === "") return undefined;
+    const name = createHash("sha256").update(settings).digest("hex").slice(0, 12);
+    const path = join(folder, `ssh-${name}`);
+    if (!USABLE_CONTROL_PATH.test(path)) return undefined;
+    return mkdir(folder, { recursive: true, mode: 0o700 }).then(
+      () => path,
+      () => undefined,
+    );
+  }
+}
+
+/** The start of a script that runs `swarm-node`. The PATH of ssh's commands often lacks the folders that it is installed in. */
+export function withSwarmNode({ socket }: SshAddress): string {
+  const named = socket === undefined ? "" : ` WAGGLE_SOCKET=${quote(socket)}`;
+  return `export PATH="$HOME/.local/bin:$PATH:/usr/local/bin"${named};`;
+}
+
+/** Quotes a word for a shell. */
+export function quote(word: string): string {
+  return /^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}

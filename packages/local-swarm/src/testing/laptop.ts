@@ -1,0 +1,59 @@
+import { createHosts, type Host, type Hosts, setUpSsh, type SshAccess } from "@waggle/test-hosts";
+import { type CommandOptions, type RunningCommand, startCommand } from "./run-command.ts";
+import { swarmNodeProgram } from "./test-node.ts";
+
+/** A host from which a user controls bare servers over ssh. */
+export interface Laptop extends SshAccess, AsyncDisposable {
+  readonly hosts: Hosts;
+  readonly host: Host;
+  /** `h1`, `h2`, … The data directory of root's node is also at `waggle` in the `directory` of each. */
+  readonly servers: readonly Host[];
+  /** Starts `swarm-node` on the laptop. */
+  start(args: readonly string[], options?: CommandOptions): RunningCommand;
+  /** Resolves to the output of `swarm-node`. @throws if it fails. */
+  run(args: readonly string[], options?: CommandOptions): Promise<string>;
+  close(): Promise<void>;
+}
+
+/**
+ * Makes a laptop, and servers with sshd and Node but without systemd. With `engines`, each host has an Engine, which is
+ * at the usual socket of a server and in the laptop's `DOCKER_HOST`. The tags are `hosts` or `engines`, `sshd`, and `sudo`
+ * for the user `deploy`.
+ *
+ * ```ts
+ * const laptop = await createLaptop({ servers: 3, engines: true });
+ * for (const { name } of laptop.servers) await laptop.run(["machine", "add", `deploy@${name}`]); // or root@, guest@
+ * await laptop.run(["deploy", "--yes"], { cwd: project });
+ * await laptop.servers[0].run(["swarm-node", "node", "ls"]); // on a server, as root
+ * await laptop.servers[0].crash(); // back: reconnect(), startEngine(), laptop.startSshd(server), `machine add`
+ * await laptop.close();
+ * ```
+ *
+ * From the sources, each `machine add` builds the program first. With `WAGGLE_BUILT_PROGRAM` it does not.
+ */
+export async function createLaptop(options: {
+  readonly servers: number;
+  readonly engines: boolean;
+}): Promise<Laptop> {
+  const { engines } = options;
+  const ownFiles = Array.from({ length: options.servers }, (_, index) => `h${index + 1}`);
+  const names = [...ownFiles, "laptop"];
+  const hosts = await createHosts({ count: names.length, names, ownFiles, engines });
+  const [host, servers] = [hosts.get("laptop"), ownFiles.map((name) => hosts.get(name))];
+  const access = await setUpSsh(host, servers).catch(async (error: unknown) => {
+    await hosts.close();
+    throw error;
+  });
+  const env = { ...access.env, DOCKER_HOST: `unix://${host.engineSocket}` };
+  const start: Laptop["start"] = (args, more) => {
+    const [file, ...rest] = host.command([...swarmNodeProgram(), ...args]);
+    return startCommand(file, rest, { ...more, env: { ...env, ...more?.env } });
+  };
+  const run: Laptop["run"] = async (args, more) => {
+    const { code, stdout, stderr } = await start(args, more).result;
+    if (code === 0) return stdout;
+    throw new Error(`swarm-node ${args.join(" ")} failed (${code}): ${stdout}${stderr}`);
+  };
+  const close = (): Promise<void> => hosts.close();
+  return { ...access, env, hosts, host, servers, start, run, close, [Symbol.asyncDispose]: close };
+}
