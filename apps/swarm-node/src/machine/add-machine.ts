@@ -168,6 +168,8 @@ async function awaitReady(
 ): Promise<NodeJson> {
   const { NodeID: id } = (await machine.info()).Swarm;
   const ready = await waitFor(async () => {
+    // After a restart, the manager's view may still be that of before.
+    if ((await machine.info()).Swarm.LocalNodeState !== "active") return undefined;
     const node = await manager.nodes.inspect(id).catch(() => undefined);
     const isReachable =
       node?.Spec.Role === "worker" || node?.ManagerStatus?.Reachability === "reachable";

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
-import { open, readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, open, readFile, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { isServed } from "@waggle/node/host";
 import { NodeError } from "../errors.ts";
 import { isRunning, listProcesses } from "../processes/list-processes.ts";
@@ -12,11 +12,11 @@ export class DetachedNode {
   readonly #pidFile: string;
   readonly #folder: string;
 
-  /** @param folder - Has the releases, and gets the log. */
-  constructor(folder: string) {
+  /** @param folder - Has the releases. */
+  constructor(folder: string, dataDirectory: string) {
     this.#folder = folder;
-    this.logFile = join(folder, "node.log");
-    this.#pidFile = join(folder, "node.pid");
+    this.logFile = join(dataDirectory, "node.log");
+    this.#pidFile = join(dataDirectory, "node.pid");
   }
 
   /** The process, if it runs. After a reboot, another program may have the stored pid. */
@@ -42,6 +42,7 @@ export class DetachedNode {
 
   /** Resolves when the node serves its socket. */
   async start([file, ...args]: readonly [string, ...string[]], socket: string): Promise<void> {
+    await mkdir(dirname(this.logFile), { recursive: true, mode: 0o700 });
     const log = await open(this.logFile, "a", 0o600);
     const child = spawn(file, args, { detached: true, stdio: ["ignore", log.fd, log.fd] });
     child.unref();

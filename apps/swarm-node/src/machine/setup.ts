@@ -1,7 +1,13 @@
 import { copyFile, mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { createClient } from "@waggle/client";
-import { findEngine, isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import {
+  connectFailure,
+  findEngine,
+  isRoot,
+  sharedSocketOf,
+  SYSTEM_DATA_DIRECTORY,
+} from "@waggle/node/host";
 import type { CliIo } from "../cli/context.ts";
 import { NodeError } from "../errors.ts";
 import { MACHINE_RELEASES_KEPT } from "../limits.ts";
@@ -60,9 +66,14 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   return { notes, hasNewGroup: group !== undefined };
 }
 
-/** Resolves to whether a node runs. @throws NodeError if it is newer than this release, or in another swarm. */
+/** Resolves to whether a node runs. @throws NodeError if it is newer than this release, in another swarm, or closed to this user. */
 async function checkNode({ members }: SetupRequest, { env }: CliIo): Promise<boolean> {
   for (const socketPath of usualSockets(env)) {
+    if ((await connectFailure(socketPath)) === "EACCES")
+      throw new NodeError(
+        "invalid-argument",
+        `root runs a node there, which this user may not use. Log in as root, or add the user to the group of ${socketPath}.`,
+      );
     const { version } = (await pingNode(socketPath)) ?? {};
     if (version === undefined) continue;
     if (version.localeCompare(VERSION, "en", { numeric: true }) > 0)

@@ -3,8 +3,9 @@ import { join } from "node:path";
 import { isRoot, isServed } from "@waggle/node/host";
 import { findSystemd } from "../cli/commands/systemd.ts";
 import { type CliIo, defaultDataDirectory } from "../cli/context.ts";
+import { NodeError } from "../errors.ts";
 import { installUnit, readUnit, UNIT } from "../systemd/install.ts";
-import { renderUnit, withOptionsOf } from "../systemd/unit.ts";
+import { hasUsualSocket, renderUnit, withOptionsOf } from "../systemd/unit.ts";
 import { DetachedNode } from "./detached-node.ts";
 import { tryProgram } from "./programs.ts";
 import { provideSocketGroup } from "./socket-group.ts";
@@ -28,7 +29,13 @@ export async function startService(installation: Installation, io: CliIo): Promi
   const socket = join(dataDirectory, "docker.sock");
   const systemd = (await hasLastingSystemd()) ? findSystemd(io) : undefined;
   const unit = systemd && (await readUnit(join(systemd.folder, UNIT)));
-  const detached = new DetachedNode(folder);
+  if (unit !== undefined && !hasUsualSocket(unit, dataDirectory)) {
+    throw new NodeError(
+      "invalid-argument",
+      `its ${UNIT} has another --data-dir or --socket, and was not changed. Add it with \`swarm-node context add\`.`,
+    );
+  }
+  const detached = new DetachedNode(folder, dataDirectory);
   const running = await detached.find();
   if (isRunning && unit === undefined && running === undefined)
     return "A node runs there that this command did not start. Restart it yourself to update it.";

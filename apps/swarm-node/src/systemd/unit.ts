@@ -59,6 +59,12 @@ export function withOptionsOf(installed: string | undefined, unit: string): stri
   return unit.replace(start, (line, program: string) => (options ? program + options : line));
 }
 
+/** Whether the node of a unit has its socket in this data directory. */
+export function hasUsualSocket(unit: string, dataDirectory: string): boolean {
+  const option = quoteArgument(`--data-dir=${dataDirectory}`);
+  return unit.replaceAll("\n", " ").includes(` ${option} `) && !unit.includes("--socket=");
+}
+
 /** Quotes an argument for `ExecStart`, in which systemd replaces `%` and `$`. */
 function quoteArgument(text: string): string {
   if (text.includes("\r")) {
