@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { createSwarmSecret } from "@waggle/swarm-identity";
 import type { Connection } from "@waggle/transport";
 import { expect, it, onTestFinished } from "vitest";
+import { createConditions } from "../../src/base/conditions.ts";
 import { type RunningManager, startManager } from "../../src/roles/manager.ts";
 import type { NodeNetwork } from "../../src/peer/network/node-network.ts";
 import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
@@ -71,6 +72,7 @@ async function startFirst(
         probeNow: () => undefined,
       },
       logger: createSilentLogger(),
+      conditions: createConditions(createSilentLogger()),
       onManagersChanged: () => undefined,
       onEnded: () => undefined,
       onDiskStalled: () => undefined,
@@ -84,7 +86,7 @@ it("a manager that stops serves its peers until Raft has ended, and no other cli
     if (protocol === "raft/1") hasRaftEnded = refuses(handlers.get(protocol)!);
   });
   const manager = await start(LOG_KEY);
-  expect(served.size).toBe(7);
+  expect(served.size).toBe(8);
   const stopped = manager.stop();
   expect([...served.keys()]).toEqual(["raft/1", "raft-snapshot/1"]);
   await stopped;

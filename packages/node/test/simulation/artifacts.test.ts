@@ -82,7 +82,7 @@ test("a service can name an image only when a majority of the managers has it", 
   expect(await explain(run, "/nodes/host-3")).not.toContain("no room");
 });
 
-test("a late worker gets the blobs of its tasks and no others, also if a manager hangs", async () => {
+test("a late worker gets the blobs of its tasks and no others, also if managers hang", async () => {
   const run = await startScenario(3, 0);
   const [image, other] = [imageOf("abc", 600_000), imageOf("b")];
   await upload(run, image);
@@ -96,12 +96,11 @@ test("a late worker gets the blobs of its tasks and no others, also if a manager
       "no task of this node needs it",
     );
 
-  // The sender's second chunk is never sent.
-  let bytes = 0;
+  let sent = 0;
   run.swarm.network.onFrame = ({ protocol, bytes: { length } }) => {
     if (protocol !== "blobs/1" || length < 1_000) return;
-    if (bytes === 0) for (const host of [1, 2, 3]) run.host(host).freeze(12_000);
-    bytes += length;
+    if (sent === 0) for (const host of [1, 2, 3]) run.host(host).freeze(12_000);
+    sent += length;
   };
   const read = await run.settle(worker.tasks.readBlob(image.digest, image.layer.digest));
   expect(image.layer.bytes.equals(read)).toBe(true);

@@ -1,11 +1,10 @@
-import type { SwarmStore, Transaction, View } from "@waggle/swarm-state";
-import type { Artifact } from "@waggle/swarm-state";
+import type { Artifact, SwarmStore, Transaction, View } from "@waggle/swarm-state";
 import { type Clock, nextTurn } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import { ARTIFACT_KEEP_MS, COLLECT_INTERVAL_MS } from "./limits.ts";
 
 /** The kinds of objects that name artifacts. */
-const USERS = ["service", "task"] as const;
+const USERS = ["revision", "service", "task"] as const;
 
 /** Artifacts in one transaction. */
 const PORTION = 100;

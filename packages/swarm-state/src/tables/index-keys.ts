@@ -103,6 +103,10 @@ export function indexEntries(object: SwarmObject): readonly string[] {
       return [...new Set(entriesOfService(object)), ...entriesOfLabels(object.spec.labels)];
     case "network":
       return [...entriesOfNetwork(object), ...entriesOfLabels(object.spec.labels)];
+    case "revision": {
+      const digests = object.spec.services.flatMap(({ spec }) => artifactsOf(spec.task.container));
+      return Array.from(new Set(digests), (digest) => indexEntry("artifact", digest));
+    }
     case "artifact":
       return object.blobs.map(({ digest }) => indexEntry("blob", digest));
     case "secret":

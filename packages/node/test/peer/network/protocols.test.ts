@@ -37,7 +37,7 @@ async function usable(
 }
 
 const ALL_BUT_JOIN =
-  "raft raft-snapshot manager session renew attach gossip holder logs task-access doctor";
+  "raft raft-snapshot manager session renew attach blobs gossip holder logs task-access doctor";
 const expired = { nowMs: Date.now() - 365 * DAY_MS };
 const demoted = credentialsOf("manager");
 const trust = { ...TRUST, revoked: [{ ...readCertificate(demoted.chain), untilMs: 0 }] };
@@ -53,13 +53,13 @@ describe.each([
   [
     "a worker",
     credentialsOf("worker"),
-    "session renew attach gossip holder",
+    "session renew attach blobs gossip holder",
     "gossip holder logs task-access doctor",
   ],
   [
     "a demoted manager",
     demoted,
-    "session renew attach gossip holder",
+    "session renew attach blobs gossip holder",
     "gossip holder logs task-access doctor",
   ],
   ["an expired manager", credentialsOf("manager", expired), "session renew", ""],
