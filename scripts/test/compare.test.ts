@@ -16,7 +16,8 @@ import * as samples from "../compare/samples.ts";
 const NOT_OF_SWARM = /^(Exec|Recovery|Backup|Plan|Rebalance)/;
 
 /** Docker Swarm has no such fields. */
-const OWN_FIELDS = new Set(["ContainerSpec.Bundle"]);
+const OWN_FIELDS =
+  /^(ContainerSpec\.(Bundle|Privileged|Devices)$|PortConfig\.HostIP$|DeviceMapping\.)/;
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -49,7 +50,7 @@ test("each field of the API's tables has a sample", () => {
   const untried = tables.flatMap(({ name, codec, read }) => {
     const tried = read.mock.calls.flatMap(([json]) => Object.keys(json ?? {}));
     const fields = [...codec.outcomes.keys()].filter((field) => !tried.includes(field));
-    return fields.map((field) => `${name}.${field}`).filter((path) => !OWN_FIELDS.has(path));
+    return fields.map((field) => `${name}.${field}`).filter((path) => !OWN_FIELDS.test(path));
   });
   expect(tables.length).toBeGreaterThan(40);
   expect(untried, "add them to scripts/compare/samples.ts").toEqual([]);

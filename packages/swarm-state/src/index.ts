@@ -49,6 +49,7 @@ export type {
 } from "./objects/service.ts";
 export type {
   ContainerSpec,
+  Device,
   FileReference,
   FileTarget,
   HealthCheck,
@@ -57,6 +58,7 @@ export type {
 } from "./objects/container-spec.ts";
 export type { AttachedContainer, Attachment } from "./objects/attachment.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";
+export { HOST_ACCESS_FEATURE, needsHostAccess } from "./objects/host-access.ts";
 export type { TargetPort } from "./objects/target-ports.ts";
 export { CLIENT_ADDRESS_LABEL, directNetworkOf } from "./objects/client-address.ts";
 export type { Mount } from "./objects/mount.ts";

@@ -91,6 +91,34 @@ it(
   },
 );
 
+it("has options that Docker Swarm lacks", async () => {
+  await cli(
+    `service create -d --name own --replicas 0 --privileged --device /dev/fuse --device /dev/sdb:/dev/a:r --shm-size 1k
+     --platform linux/arm64 -p 127.0.0.1:81:80 -p [::1]:81:80 --mount type=tmpfs,target=/t,tmpfs-opt=exec,tmpfs-opt=uid=1 image`,
+  );
+  await cli("service update -d --device-rm /dev/fuse own");
+  const port = { PublishedPort: 81, TargetPort: 80, PublishMode: "host" };
+  expect(await specOf("own")).toMatchObject({
+    TaskTemplate: {
+      ContainerSpec: {
+        Privileged: true,
+        Devices: [{ PathOnHost: "/dev/sdb", PathInContainer: "/dev/a", CgroupPermissions: "r" }],
+        Mounts: [
+          { Target: "/t", TmpfsOptions: { Options: [["exec"], ["uid", "1"]] } },
+          { Type: "tmpfs", Target: "/dev/shm", TmpfsOptions: { SizeBytes: 1024 } },
+        ],
+      },
+      Placement: { Platforms: [{ OS: "linux", Architecture: "arm64" }] },
+    },
+    EndpointSpec: {
+      Ports: [
+        { ...port, HostIP: "127.0.0.1" },
+        { ...port, HostIP: "::1" },
+      ],
+    },
+  });
+});
+
 describe("the options of earlier releases", () => {
   it("add variables and labels in an update, replace constraints, and keep the rest", async () => {
     await cli(
@@ -159,7 +187,7 @@ it.each([
   ["--secret on image", "secret on not found. Nothing changed."],
   ["--secret src=one,mode=999 image", "an octal number"],
   ["--network no-net image", "`swarm-node network create` creates it"],
-  ["-p 127.0.0.1:80:80 image", "They open on all addresses"],
+  ["-p 127.0.1:80:80 image", "is not an IP address"],
   ["-p 80-82:80 image", "the same number of ports"],
   ["-p 70000:80 image", "from 0 to 65535"],
   ["--limit-memory 1,5g image", "a size such as 512m"],

@@ -1,5 +1,5 @@
 import { DEFAULT_STOP_GRACE_PERIOD_MS } from "@waggle/swarm-state";
-import type { ContainerSpec, FileReference, HealthCheck } from "@waggle/swarm-state";
+import type { ContainerSpec, Device, FileReference, HealthCheck } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
 import { field, record, shown } from "../json/record.ts";
 import {
@@ -48,6 +48,14 @@ const dns: Codec<DnsConfig | undefined> = {
 
 const ulimit = record("Ulimit", {
   fields: { name: shown("Name", text), soft: shown("Soft", integer), hard: shown("Hard", integer) },
+});
+
+const device = record<Device>("DeviceMapping", {
+  fields: {
+    source: field("PathOnHost", text),
+    target: field("PathInContainer", text),
+    permissions: field("CgroupPermissions", text),
+  },
 });
 
 const fileTarget = record("FileTarget", {
@@ -112,6 +120,8 @@ export const containerSpec: Codec<PlainContainerSpec> = record<PlainContainerSpe
       capabilityDrop: field("CapabilityDrop", optional(texts)),
       ulimits: field("Ulimits", optional(list(ulimit))),
       oomScoreAdjust: field("OomScoreAdj", optional(integer)),
+      privileged: field("Privileged", optional(flag)),
+      devices: field("Devices", optional(list(device))),
     },
     settled: { Isolation: { values: ["", "default"], shows: "default" } },
   },

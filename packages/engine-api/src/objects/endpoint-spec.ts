@@ -1,10 +1,10 @@
 import type { EndpointSpec, PortConfig } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
 import { field, record } from "../json/record.ts";
-import { count, invalid, list, text, word } from "../json/values.ts";
+import { count, invalid, list, optional, text, word } from "../json/values.ts";
 import type { EndpointSpecJson, PortJson } from "../types/service-spec.ts";
 
-export const portConfig: Codec<PortConfig, PortJson> = record("PortConfig", {
+export const portConfig: Codec<PortConfig, PortJson> = record<PortConfig, PortJson>("PortConfig", {
   fields: {
     name: field("Name", text),
     protocol: field("Protocol", word(invalid("protocol"), ["tcp", "udp", "sctp"], "tcp")),
@@ -14,6 +14,7 @@ export const portConfig: Codec<PortConfig, PortJson> = record("PortConfig", {
       "PublishMode",
       word(invalid("publish mode"), ["ingress", "host"], "ingress"),
     ),
+    address: field("HostIP", optional(text)),
   },
 });
 

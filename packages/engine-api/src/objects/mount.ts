@@ -1,7 +1,17 @@
 import type { LogDriver, Mount } from "@waggle/swarm-state";
-import type { Codec } from "../json/codec.ts";
+import { type Codec, convert } from "../json/codec.ts";
 import { field, record } from "../json/record.ts";
-import { count, flag, invalid, optional, text, textMap, word } from "../json/values.ts";
+import {
+  count,
+  flag,
+  invalid,
+  list,
+  optional,
+  text,
+  textMap,
+  texts,
+  word,
+} from "../json/values.ts";
 
 const bindOptions = record<NonNullable<Mount["bind"]>>("BindOptions", {
   fields: {
@@ -27,12 +37,18 @@ const volumeOptions = record<NonNullable<Mount["volume"]>>("VolumeOptions", {
   },
 });
 
+/** Docker writes `uid=1000` as `["uid", "1000"]`. */
+const mountOption = convert(texts, {
+  read: (parts) => parts.join("="),
+  write: (option) => option.split("="),
+});
+
 const tmpfsOptions = record<NonNullable<Mount["tmpfs"]>>("TmpfsOptions", {
   fields: {
     sizeBytes: field("SizeBytes", optional(count)),
     mode: field("Mode", optional(count)),
+    options: field("Options", optional(list(mountOption))),
   },
-  refused: { Options: "only the size and the mode of a tmpfs can be set" },
 });
 
 const mountType = word(

@@ -65,6 +65,8 @@ function refuseHostPorts({ networks = [] }: TaskSpec, ports: readonly PortConfig
       `${reason} together with networks of the swarm or ports of mode "ingress": publish all ports in mode "ingress"`,
     );
   }
+  if (ofNode.some(({ address }) => address !== undefined))
+    throw unimplemented(`${reason} with HostIP, because a process chooses its address itself`);
   const renumbered = ofNode.find(({ targetPort, publishedPort }) => targetPort !== publishedPort);
   if (renumbered === undefined) return;
   const { targetPort } = renumbered;
@@ -73,7 +75,11 @@ function refuseHostPorts({ networks = [] }: TaskSpec, ports: readonly PortConfig
   );
 }
 
-function refuseMount({ bind = {} }: Mount): void {
+function refuseMount({ bind = {}, tmpfs }: Mount): void {
+  if (tmpfs?.options !== undefined)
+    throw unimplemented(
+      'a tmpfs of image "process" has only a size and a mode: remove its options',
+    );
   const { propagation = "rprivate", readOnlyForceRecursive = false } = bind;
   if (!/^r?(?:private|slave)$/.test(propagation)) {
     throw unimplemented(

@@ -38,6 +38,8 @@ export type PortJson = Optional<{
   TargetPort: number;
   PublishedPort: number;
   PublishMode: "ingress" | "host";
+  /** Only in Waggle, in mode `host`: the one address of the node on which the port opens. */
+  HostIP: string;
 }>;
 
 /** The part of a service's spec that each task has. */
@@ -113,6 +115,12 @@ export type ContainerSpecJson = { readonly Image: string } & Optional<{
   CapabilityDrop: readonly string[];
   Ulimits: readonly Readonly<{ Name: string; Soft: number; Hard: number }>[];
   OomScoreAdj: number;
+  /** Only in Waggle: all capabilities, and all devices of the node. */
+  Privileged: boolean;
+  /** Only in Waggle. By default a device has the same path in the container, and the permissions `rwm`. */
+  Devices: readonly ({ readonly PathOnHost: string } & Optional<
+    Record<"PathInContainer" | "CgroupPermissions", string>
+  >)[];
   Isolation: "default";
 }>;
 
@@ -148,5 +156,10 @@ export type MountJson = Optional<{
     Subpath: string;
     DriverConfig: DriverJson;
   }>;
-  TmpfsOptions: Optional<{ SizeBytes: number; Mode: number }>;
+  TmpfsOptions: Optional<{
+    SizeBytes: number;
+    Mode: number;
+    /** Such as `[["exec"], ["uid", "1000"]]`. */
+    Options: readonly (readonly string[])[];
+  }>;
 }>;

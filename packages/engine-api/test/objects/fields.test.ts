@@ -16,7 +16,7 @@ const docker: readonly (readonly [table: string, fields: string])[] = [
   ["GlobalJob", ""],
   ["UpdateConfig", "Parallelism Delay FailureAction Monitor MaxFailureRatio Order"],
   ["EndpointSpec", "Mode Ports"],
-  ["PortConfig", "Name Protocol TargetPort PublishedPort PublishMode"],
+  ["PortConfig", "Name Protocol TargetPort PublishedPort PublishMode HostIP"],
   [
     "TaskSpec",
     "ContainerSpec PluginSpec NetworkAttachmentSpec Resources RestartPolicy Placement Networks" +
@@ -38,8 +38,9 @@ const docker: readonly (readonly [table: string, fields: string])[] = [
     "ContainerSpec",
     "Image Labels Command Args Hostname Env Dir Bundle User Groups Privileges Init StopSignal TTY OpenStdin" +
       " ReadOnly Mounts StopGracePeriod Healthcheck Hosts DNSConfig Secrets Configs Isolation Sysctls" +
-      " CapabilityAdd CapabilityDrop Ulimits OomScoreAdj",
+      " CapabilityAdd CapabilityDrop Ulimits OomScoreAdj Privileged Devices",
   ],
+  ["DeviceMapping", "PathOnHost PathInContainer CgroupPermissions"],
   ["Privileges", "CredentialSpec SELinuxContext Seccomp AppArmor NoNewPrivileges"],
   ["SELinuxContext", "Disable User Role Type Level"],
   ["SeccompOpts", "Mode Profile"],

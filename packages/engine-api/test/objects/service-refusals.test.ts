@@ -19,11 +19,6 @@ test.each([
   [{ Isolation: "hyperv" }, 501, /ContainerSpec.Isolation can only be "default"/],
   [{ Mounts: [{ Type: "a" }] }, 400, /^invalid MountType: "a"$/],
   [{ Mounts: [{ Type: "npipe" }] }, 501, /npipe are not supported: Linux has no Windows pipes/],
-  [
-    { Mounts: [{ Type: "tmpfs", TmpfsOptions: { Options: [["uid"]] } }] },
-    501,
-    /TmpfsOptions.Options/,
-  ],
   [{ Privileges: { CredentialSpec: { File: "x" } } }, 501, /only Windows has credential specs/],
   [{ Privileges: { Seccomp: { Mode: "x" } } }, 400, /^invalid Seccomp mode: "x"$/],
   [{ Configs: [{ Runtime: { a: 1 }, ConfigID: "x" }] }, 501, /ConfigReference.Runtime/],

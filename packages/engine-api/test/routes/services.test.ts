@@ -337,6 +337,16 @@ test.each([
     /^must specify only one service mode$/,
   ],
   [
+    "an address for a port of a process",
+    {
+      EndpointSpec: {
+        Ports: [{ TargetPort: 80, PublishedPort: 80, PublishMode: "host", HostIP: "::1" }],
+      },
+    },
+    501,
+    /not supported for image "process" with HostIP/,
+  ],
+  [
     "another number for a port of a process's node",
     { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 81, PublishMode: "host" }] } },
     501,

@@ -132,6 +132,32 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     expect(await executor.heldTaskIds!()).toEqual([]);
   });
 
+  test("gives a container devices, privileges, shared memory and a port on one address", async () => {
+    const executor = await openExecutor(host);
+    const tmpfs = { type: "tmpfs", source: "", readOnly: false } as const;
+    const script = `
+      stat -c '%t,%T' /dev/nothing; df -k /dev/shm | grep -c ' 131072 '; stat -c '%u %a' /scratch
+      grep /scratch /proc/mounts | grep -c noexec; echo end; sleep 1000`;
+    const container = {
+      ...shell(script),
+      devices: [{ source: "/dev/null", target: "/dev/nothing", permissions: "" }],
+      mounts: [
+        { ...tmpfs, target: "/dev/shm", tmpfs: { sizeBytes: 128 << 20 } },
+        { ...tmpfs, target: "/scratch", tmpfs: { mode: 0o750, options: ["exec", "uid=1000"] } },
+      ],
+    };
+    const port = { name: "", protocol: "tcp", targetPort: 80, publishMode: "host" } as const;
+    const hostPorts = [{ ...port, publishedPort: 8080, address: "127.0.0.1" }];
+    const task = await startTask(executor, { container, task: { hostPorts } });
+    await untilLine(task, "end");
+    expect(await logTexts(task)).toEqual(["1,3", "1", "1000 750", "0", "end"]);
+    expect(await host.docker(["ps", "--format", "{{.Ports}}"])).toBe("127.0.0.1:8080->80/tcp");
+
+    const writable = shell("grep -q '^sysfs /sys sysfs rw' /proc/mounts");
+    const privileged = await startTask(executor, { container: { ...writable, privileged: true } });
+    expect(await privileged.wait(step)).toEqual({ exitCode: 0 });
+  });
+
   test("a health check decides when a task runs, and ends it", async () => {
     const executor = await openExecutor(host);
     const script = "trap 'exit 0' TERM; touch /tmp/ok; sleep 100 & wait";

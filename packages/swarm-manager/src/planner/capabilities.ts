@@ -3,6 +3,8 @@ import {
   bundlesOf,
   CLIENT_ADDRESS_LABEL,
   executorFor,
+  HOST_ACCESS_FEATURE,
+  needsHostAccess,
   processFeaturesOf,
   STORED_IMAGES_FEATURE,
   storedImageDigest,
@@ -13,6 +15,7 @@ import type {
   NodeDescription,
   ProcessFeature,
   Service,
+  Task,
   TaskSpec,
   View,
 } from "@waggle/swarm-state";
@@ -42,12 +45,16 @@ const BUILT_IN_LOG_DRIVERS: ReadonlySet<string> = new Set([
   "syslog",
 ]);
 
-/** Returns what tasks with this spec need from a node. */
+/** What decides about the needs of a task. */
+type Demands = Pick<Task, "spec" | "hostPorts">;
+
+/** Returns what such a task needs from a node. */
 export function capabilitiesFor(
-  spec: TaskSpec,
+  task: Demands,
   service: Service | undefined,
   view: View,
 ): Capability[] {
+  const { spec } = task;
   const { image } = spec.container;
   const isProcess = executorFor(image) === "process";
   const needs: Capability[] = [
@@ -87,6 +94,11 @@ export function capabilitiesFor(
       name: "support for bundles: update the node",
     });
   if (isProcess) return [...needs, ...processLimits(spec), ...processFeatures(spec)];
+  if (needsHostAccess(task))
+    needs.push({
+      isOffered: ({ features = [] }) => features.includes(HOST_ACCESS_FEATURE),
+      name: "support for privileged containers, devices, options of a tmpfs and ports on one address: update the node",
+    });
   for (const { volume } of spec.container.mounts ?? []) {
     const driver = volume?.driver?.name ?? "";
     if (driver !== "" && driver !== "local") needs.push(plugin("Volume", driver));
@@ -152,11 +164,11 @@ function plugin(type: "Volume" | "Log", name: string): Capability {
 /** Returns the first capability that the tasks need and the node does not have. */
 export function missingCapability(
   node: Node,
-  spec: TaskSpec,
+  task: Demands,
   service: Service | undefined,
   view: View,
 ): Capability | undefined {
-  return capabilitiesFor(spec, service, view).find((need) => !isCapable(node, need));
+  return capabilitiesFor(task, service, view).find((need) => !isCapable(node, need));
 }
 
 /** Whether the node's description includes the capability. */

@@ -56,7 +56,7 @@ export function createNodeFilters(
     readyFilter,
     conditionFilter(task, service),
     ...resourceFilters(task),
-    ...capabilitiesFor(task.spec, service, book.view).map((need): NodeFilter => ({
+    ...capabilitiesFor(task, service, book.view).map((need): NodeFilter => ({
       name: "capability",
       passes: ({ node }) => isCapable(node, need),
       explain: missingPlugin,

@@ -47,6 +47,16 @@ export interface ResourceLimit {
   readonly hard: number;
 }
 
+/** A device of the node that a container may use. */
+export interface Device {
+  /** Its path on the node. */
+  readonly source: string;
+  /** Its path in the container. Empty: the same. */
+  readonly target: string;
+  /** Some of the letters `r`, `w` and `m` (mknod). Empty: all. */
+  readonly permissions: string;
+}
+
 /** Changes to the Engine's default security settings of a container. */
 export interface Privileges {
   readonly noNewPrivileges?: boolean | undefined;
@@ -117,6 +127,9 @@ export interface ContainerSpec {
   readonly ulimits?: readonly ResourceLimit[] | undefined;
   readonly oomScoreAdjust?: number | undefined;
   readonly privileges?: Privileges | undefined;
+  /** The container has all capabilities and all devices of its node. */
+  readonly privileged?: boolean | undefined;
+  readonly devices?: readonly Device[] | undefined;
   /**
    * Credentials for the image's registry, in the format of Docker's `X-Registry-Auth` header. Never included in API
    * responses.
@@ -213,6 +226,14 @@ const fieldsSchema = record<ContainerSpec>({
   ),
   oomScoreAdjust: optional(integer(-1000, 1000), since2),
   privileges: optional(privilegesSchema, since2),
+  privileged: optional(flag, { since: 8 }),
+  devices: optional(
+    list(
+      record<Device>({ source: longText, target: longText, permissions: shortText }),
+      LIST_ITEMS_MAX,
+    ),
+    { since: 8 },
+  ),
   registryAuth: optional(longText, since2),
   templates: optional(longTexts, { since: 7 }),
 });

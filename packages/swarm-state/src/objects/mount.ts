@@ -1,7 +1,7 @@
 import { optional, record } from "../schema/composites.ts";
 import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { count, labels, longText, shortText } from "./fields.ts";
+import { count, labels, longText, longTexts, shortText } from "./fields.ts";
 import type { Labels } from "./meta.ts";
 
 /** Storage that is mounted at `target` in the container. */
@@ -37,6 +37,8 @@ export interface Mount {
         readonly sizeBytes?: number | undefined;
         /** Permission bits, e.g. 0o1777. */
         readonly mode?: number | undefined;
+        /** Further options of `mount`, e.g. `exec` or `uid=1000`. */
+        readonly options?: readonly string[] | undefined;
       }
     | undefined;
 }
@@ -72,6 +74,10 @@ export const mountSchema: Schema<Mount> = record<Mount>({
     }),
   ),
   tmpfs: optional(
-    record<NonNullable<Mount["tmpfs"]>>({ sizeBytes: optional(count), mode: optional(count) }),
+    record<NonNullable<Mount["tmpfs"]>>({
+      sizeBytes: optional(count),
+      mode: optional(count),
+      options: optional(longTexts, { since: 8 }),
+    }),
   ),
 });

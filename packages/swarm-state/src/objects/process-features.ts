@@ -62,6 +62,8 @@ const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
   readOnly: { refusedAs: "ReadOnly" },
   openStdin: { refusedAs: "OpenStdin", onlyIfNew: true },
   sysctls: { refusedAs: "Sysctls" },
+  privileged: { refusedAs: "Privileged" },
+  devices: { refusedAs: "Devices" },
 };
 
 const FIELDS = Object.entries(SUPPORT) as readonly [keyof ContainerSpec, Support][];

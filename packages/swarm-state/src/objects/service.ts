@@ -59,6 +59,8 @@ export interface PortConfig {
   /** 0: the managers choose a port. */
   readonly publishedPort: number;
   readonly publishMode: "ingress" | "host";
+  /** Only in mode `host`: the one IP address of the node on which the port opens. Absent: all. */
+  readonly address?: string | undefined;
 }
 
 /** How clients reach a service: by a virtual IP or by DNS round-robin, and by its published ports. */
@@ -143,6 +145,7 @@ export const portSchema: Schema<PortConfig> = record<PortConfig>({
   targetPort: portNumber,
   publishedPort: portNumber,
   publishMode: oneOf(["ingress", "host"]),
+  address: optional(shortText, { since: 8 }),
 });
 
 const ports = list(portSchema, LIST_ITEMS_MAX);
@@ -150,7 +153,8 @@ const ports = list(portSchema, LIST_ITEMS_MAX);
 /** Managers with state version 1 store ports but do not publish them, so a list with ports needs version 2. */
 const portsToPublish: Schema<readonly PortConfig[]> = {
   ...ports,
-  newest: ({ length }) => (length === 0 ? undefined : { stateVersion: 2, path: "" }),
+  newest: (all) =>
+    ports.newest?.(all) ?? (all.length === 0 ? undefined : { stateVersion: 2, path: "" }),
 };
 
 /** Schema of {@link ServiceSpec}. */

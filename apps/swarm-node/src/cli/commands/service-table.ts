@@ -35,8 +35,9 @@ function portsText(ports: readonly PortJson[]): string {
       Number(a.Protocol === "udp") - Number(b.Protocol === "udp") ||
       (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0),
   );
-  for (const { PublishMode, PublishedPort: outer = 0, TargetPort: inner = 0, Protocol } of sorted) {
-    const [prefix, suffix] = [PublishMode === "host" ? "host" : "*", Protocol ?? "tcp"];
+  for (const port of sorted) {
+    const { PublishMode, HostIP, PublishedPort: outer = 0, TargetPort: inner = 0, Protocol } = port;
+    const [prefix, suffix] = [HostIP ?? (PublishMode === "host" ? "host" : "*"), Protocol ?? "tcp"];
     const last = ranges.at(-1);
     const isSameKind = last?.prefix === prefix && last.suffix === suffix;
     if (isSameKind && outer - last.outer === last.more + 1 && inner - last.inner === last.more + 1)

@@ -120,6 +120,7 @@ const MOUNT_FIELDS: Fields<MountJson> = {
     "volume-driver": (Name) => ({ VolumeOptions: { DriverConfig: { Name } } }),
     "volume-opt": (text) => ({ VolumeOptions: { DriverConfig: { Options: pairs([text]) } } }),
     "tmpfs-size": (text) => ({ TmpfsOptions: { SizeBytes: bytes(text) } }),
+    "tmpfs-opt": (text) => ({ TmpfsOptions: { Options: [text.split("=")] } }),
     "tmpfs-mode": (text) => ({ TmpfsOptions: { Mode: fileMode(text) } }),
   },
   switches: {
@@ -144,6 +145,18 @@ export const mounts: Items<MountJson> = {
   removedBy: "target",
 };
 
+export const devices: Items<ItemOf<ContainerSpecJson["Devices"]>> = {
+  read: (text) => {
+    const [, PathOnHost, PathInContainer, CgroupPermissions] =
+      /^(\/[^:]+)(?::(\/[^:]+))?(?::([rwm]{1,3}))?$/.exec(text) ?? [];
+    if (PathOnHost === undefined)
+      refuse("write a path such as /dev/fuse, or /dev/sdb:/dev/xvda:r.");
+    return [{ PathOnHost, PathInContainer, CgroupPermissions }];
+  },
+  keyOf: ({ PathOnHost, PathInContainer = PathOnHost }) => PathInContainer,
+  removedBy: "target",
+};
+
 const protocol = oneOf("tcp", "udp", "sctp");
 
 const PORT_FIELDS: Fields<PortJson> = {
@@ -152,6 +165,7 @@ const PORT_FIELDS: Fields<PortJson> = {
     target: (text) => ({ TargetPort: port(text) }),
     protocol: (text) => ({ Protocol: protocol(text) }),
     mode: (text) => ({ PublishMode: oneOf("ingress", "host")(text) }),
+    address: (text) => ({ HostIP: address(text) }),
   },
 };
 
@@ -160,9 +174,13 @@ export const ports: Items<PortJson> = {
     (text.includes("=") ? [fields(text, PORT_FIELDS)] : readShortPorts(text)).map((given) =>
       given.TargetPort === undefined
         ? refuse("a port needs target=PORT.")
-        : { Protocol: "tcp", PublishMode: "ingress", ...given },
+        : {
+            Protocol: "tcp",
+            PublishMode: given.HostIP === undefined ? "ingress" : "host",
+            ...given,
+          },
     ),
-  keyOf: (given) => `${given.PublishedPort ?? 0}:${targetOf(given)}`,
+  keyOf: (given) => `${given.HostIP}:${given.PublishedPort ?? 0}:${targetOf(given)}`,
   removedBy: "target[/udp]",
   removes: (text) => {
     const targets = ports.read(text).map(targetOf);
@@ -174,11 +192,12 @@ function targetOf(given: PortJson): string {
   return `${given.TargetPort}/${given.Protocol}/${given.PublishMode}`;
 }
 
-/** `80`, `8080:80/udp` or `8080-8082:80-82`. */
+/** `80`, `8080:80/udp`, `8080-8082:80-82` or `127.0.0.1:8080:80`. */
 function readShortPorts(text: string): PortJson[] {
-  const [, outer, inner, kind = "tcp"] = /^(?:([\d-]+):)?([\d-]+)(?:\/(\w+))?$/.exec(text) ?? [];
+  const [, ip, outer, inner, kind = "tcp"] =
+    /^(?:(?:\[?([\da-f.:]+)]?:)?([\d-]+):)?([\d-]+)(?:\/(\w+))?$/i.exec(text) ?? [];
   if (inner === undefined)
-    refuse("write ports such as 8080:3000, 5353:53/udp or 3000. They open on all addresses.");
+    refuse("write ports such as 8080:3000, 5353:53/udp, 3000 or 127.0.0.1:8080:3000.");
   const [targets, published] = [portRange(inner), outer === undefined ? [] : portRange(outer)];
   if (outer !== undefined && published.length !== targets.length)
     refuse("both ranges must have the same number of ports.");
@@ -186,6 +205,7 @@ function readShortPorts(text: string): PortJson[] {
     Protocol: protocol(kind.toLowerCase()),
     TargetPort: target,
     PublishedPort: published[index],
+    ...(ip !== undefined && { HostIP: address(ip) }),
   }));
 }
 

@@ -53,6 +53,8 @@ export const SERVICE_OPTIONS: Readonly<Record<string, readonly (Flag | readonly 
     toggle("-t, --tty", container.at("TTY"), "give the container a terminal"),
     capability("--cap-drop <capability>", "CapabilityDrop", "CapabilityAdd", "drop a Linux capability, or ALL"),
     capability("--cap-add <capability>", "CapabilityAdd", "CapabilityDrop", "add a Linux capability, or ALL"),
+    toggle("--privileged", container.at("Privileged"), "give the container all capabilities, and all devices of its node"),
+    list("--device <path[:target][:rwm]>", container.at("Devices"), items.devices, "device of the node, such as /dev/fuse"),
     map("--sysctl <key=value>", container.at("Sysctls"), "kernel parameter"),
     value("--stop-signal <signal>", container.at("StopSignal"), String, "signal that stops a task"),
     value("--stop-grace-period <duration>", container.at("StopGracePeriod"), duration, "time between the stop signal and SIGKILL"),
@@ -63,10 +65,11 @@ export const SERVICE_OPTIONS: Readonly<Record<string, readonly (Flag | readonly 
     list("--mount <mount>", container.at("Mounts"), items.mounts, "type=volume|bind|tmpfs,source=…,target=…[,readonly]"),
     list("--secret <secret>", container.at("Secrets"), items.secrets, "a secret's name, or source=…,target=…,uid=…,gid=…,mode=…"),
     list("--config <config>", container.at("Configs"), items.configs, "a config's name, or source=…,target=…,uid=…,gid=…,mode=…"),
+    { usage: "--shm-size <size>", help: "size of /dev/shm, such as 1g; it is a mount of type tmpfs", read: (text) => add(container.at("Mounts"), items.mounts, [{ Type: "tmpfs", Target: "/dev/shm", TmpfsOptions: { SizeBytes: bytes(text) } }]) },
     toggle("--read-only", container.at("ReadOnly"), "make the container's root file system read-only"),
   ],
   Networks: [
-    list("-p, --publish <port>", endpoint.at("Ports"), items.ports, "port on all nodes, such as 8080:80, 53:53/udp or published=80,target=80,mode=host; a process listens on $PORT"),
+    list("-p, --publish <port>", endpoint.at("Ports"), items.ports, "port on all nodes, such as 8080:80 or 53:53/udp, or on those of the tasks, such as 127.0.0.1:8080:80 or published=80,target=80,mode=host; a process listens on $PORT"),
     list("--network <network>", task.at("Networks"), items.networks, "a network's name, or name=…,alias=…"),
     value("--endpoint-mode <mode>", endpoint.at("Mode"), oneOf("vip", "dnsrr"), "whether the service's name resolves to one virtual address, or to its tasks"),
     list("--host <name:address>", container.at("Hosts"), items.hosts, "entry in /etc/hosts"),
@@ -96,6 +99,7 @@ export const SERVICE_OPTIONS: Readonly<Record<string, readonly (Flag | readonly 
     { usage: "--constraint <expression>", only: "update", help: "replace all conditions for nodes (repeatable)", read: replaceConstraints },
     list("--constraint <expression>", constraints, expressions, "condition for nodes, such as node.role==worker"),
     list("--placement-pref <spread=label>", placement.at("Preferences"), items.preferences, "label over whose values tasks are spread, such as spread=node.labels.zone"),
+    value("--platform <os/architecture>", placement.at("Platforms"), platforms, "use only nodes of this platform, such as linux/arm64; empty: all"),
     value("--replicas-max-per-node <number>", placement.at("MaxReplicas"), count, "most tasks on one node; 0: no limit"),
   ],
   Restarts: [
@@ -141,6 +145,13 @@ function alsoInUpdate(flags: readonly Flag[]): Flag[] {
 function forceUpdate(...[spec]: Parameters<Change>): ReturnType<Change> {
   const counter = task.at("ForceUpdate");
   return counter.write(spec, (counter.read(spec) ?? 0) + 1);
+}
+
+function platforms(text: string): { OS: string; Architecture: string }[] {
+  if (text === "") return [];
+  const [OS = "", Architecture = refuse("write OS/ARCHITECTURE, such as linux/arm64.")] =
+    text.split("/");
+  return [{ OS, Architecture }];
 }
 
 function replaceConstraints(text: string, isFirst: boolean): Change {

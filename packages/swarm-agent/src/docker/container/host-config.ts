@@ -2,20 +2,19 @@ import type { Privileges } from "@waggle/swarm-state";
 import type { ContainerPlan } from "./create-body.ts";
 import { inOrder } from "../../internal/task-networks.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
-import { mountOf } from "./mounts.ts";
+import { mountsOf } from "./mounts.ts";
 import { portKey } from "./ports.ts";
 
 /** The `HostConfig` of a new container. `expand` replaces placeholders. */
 export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => string): object {
   const { task, files } = plan;
   const { container, limits, logDriver } = task.spec;
-  const mounts = (container.mounts ?? []).map((mount) => mountOf(mount, expand));
   return {
     // The managers restart tasks.
     RestartPolicy: { Name: "no" },
     NetworkMode: networkModeOf(plan),
     PortBindings: bindingsOf(plan),
-    Mounts: mounts,
+    ...mountsOf(container.mounts ?? [], expand),
     // Only binds, not mounts, support the option `z`, which labels files for SELinux.
     Binds: files.map(({ source, target }) => `${source}:${target}:ro,z`),
     ReadonlyRootfs: container.readOnly,
@@ -32,6 +31,12 @@ export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => stri
       Hard: hard,
     })),
     Sysctls: container.sysctls ?? {},
+    Privileged: container.privileged === true,
+    Devices: (container.devices ?? []).map(({ source, target, permissions }) => ({
+      PathOnHost: source,
+      PathInContainer: target || source,
+      CgroupPermissions: permissions || "rwm",
+    })),
     CapAdd: container.capabilityAdd ?? [],
     CapDrop: container.capabilityDrop ?? [],
     GroupAdd: container.groups ?? [],
@@ -65,7 +70,7 @@ function bindingsOf({
   const bindings: Record<string, object[]> = {};
   for (const port of task.hostPorts ?? []) {
     const HostPort = port.publishedPort === 0 ? "" : String(port.publishedPort);
-    (bindings[portKey(port)] ??= []).push({ HostPort });
+    (bindings[portKey(port)] ??= []).push({ HostIp: port.address, HostPort });
   }
   for (const port of localPorts)
     (bindings[portKey(port)] ??= []).push({

@@ -1,10 +1,34 @@
 import type { Labels, Mount } from "@waggle/swarm-state";
 
+/** The fields `Mounts` and `Tmpfs` of a container. Only the second takes all options of a tmpfs, on every Engine. */
+export function mountsOf(mounts: readonly Mount[], expand: (text: string) => string): object {
+  const hasOptions = ({ type, tmpfs }: Mount): boolean =>
+    type === "tmpfs" && tmpfs?.options !== undefined;
+  return {
+    Mounts: mounts.filter((mount) => !hasOptions(mount)).map((mount) => mountOf(mount, expand)),
+    Tmpfs: Object.fromEntries(
+      mounts.filter(hasOptions).map((mount) => [expand(mount.target), tmpfsOptionsOf(mount)]),
+    ),
+  };
+}
+
+function tmpfsOptionsOf({
+  readOnly,
+  tmpfs: { sizeBytes, mode, options = [] } = {},
+}: Mount): string {
+  return [
+    readOnly ? "ro" : "rw",
+    ...(sizeBytes === undefined ? [] : [`size=${sizeBytes}`]),
+    ...(mode === undefined ? [] : [`mode=${mode.toString(8)}`]),
+    ...options,
+  ].join(",");
+}
+
 /**
  * A mount in the Engine's format. Replaces placeholders in source, target, and the labels and driver options of a
  * volume.
  */
-export function mountOf(mount: Mount, expand: (text: string) => string): object {
+function mountOf(mount: Mount, expand: (text: string) => string): object {
   const { type, source, target, readOnly } = mount;
   return {
     Type: type,

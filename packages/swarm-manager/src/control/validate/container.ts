@@ -1,5 +1,5 @@
 import { bundlesOf, executorFor } from "@waggle/swarm-state";
-import type { ContainerSpec, HealthCheck, Mount } from "@waggle/swarm-state";
+import type { ContainerSpec, Device, HealthCheck, Mount } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
 import { isImageReference } from "./image-reference.ts";
 import { validateDuration } from "./duration.ts";
@@ -20,13 +20,14 @@ export function validateContainer(container: ContainerSpec): void {
   }
   validateDuration("stop-grace-period", stopGracePeriodMs);
   validateMounts(mounts);
+  for (const device of container.devices ?? []) validateDevice(device);
   validateBundles(container);
   if (healthCheck !== undefined) validateHealthCheck(healthCheck);
 }
 
 function validateMounts(mounts: readonly Mount[]): void {
   const targets = new Set<string>();
-  for (const { type, source, target } of mounts) {
+  for (const { type, source, target, tmpfs } of mounts) {
     if (target === "") throw invalid("ContainerSpec: a mount needs a target");
     if (targets.has(target)) throw invalid(`ContainerSpec: duplicate mount point: ${target}`);
     targets.add(target);
@@ -36,7 +37,22 @@ function validateMounts(mounts: readonly Mount[]): void {
     if (type === "tmpfs" && source !== "") {
       throw invalid(`ContainerSpec: a tmpfs mount has no source, but ${target} names ${source}`);
     }
+    const option = tmpfs?.options?.find((each) => !TMPFS_OPTION.test(each));
+    if (option !== undefined) {
+      throw invalid(
+        `ContainerSpec: ${JSON.stringify(option)} is not an option of a tmpfs: use exec, suid, dev, atime, each also with "no", or uid, gid and nr_inodes with a number`,
+      );
+    }
   }
+}
+
+const TMPFS_OPTION = /^(?:(?:no)?(?:exec|suid|dev|atime)|(?:uid|gid|nr_inodes)=\d+)$/;
+
+function validateDevice({ source, target, permissions }: Device): void {
+  if (!source.startsWith("/") || !(target || source).startsWith("/"))
+    throw invalid(`ContainerSpec: the paths of device ${JSON.stringify(source)} must be absolute`);
+  if (!/^[rwm]{0,3}$/.test(permissions))
+    throw invalid(`ContainerSpec: the permissions of device ${source} must be some of r, w and m`);
 }
 
 function validateBundles(container: ContainerSpec): void {

@@ -1,4 +1,4 @@
-import { portKey } from "@waggle/swarm-state";
+import { parseIpv4, parseIpv6, portKey } from "@waggle/swarm-state";
 import type { EndpointSpec, PortConfig, Service, View } from "@waggle/swarm-state";
 import { ControlError, invalid } from "../../errors.ts";
 
@@ -10,11 +10,12 @@ export function validateEndpoint(endpoint: EndpointSpec | undefined): void {
   const published = new Set<string>();
   for (const port of endpoint.ports) {
     validatePort(port);
+    validateAddress(port);
     if (endpoint.mode === "dnsrr" && port.publishMode === "ingress") {
       throw invalid("EndpointSpec: port published with ingress mode can't be used with dnsrr mode");
     }
     if (port.publishedPort === 0) continue;
-    const key = `${port.publishedPort}/${port.protocol}`;
+    const key = `${port.address ?? ""} ${port.publishedPort}/${port.protocol}`;
     if (published.has(key)) throw invalid("EndpointSpec: duplicate published ports provided");
     published.add(key);
   }
@@ -48,6 +49,16 @@ function validatePort({ targetPort, publishedPort }: PortConfig): void {
   if (publishedPort < 0 || publishedPort > PORT_MAX) {
     throw invalid(`EndpointSpec: invalid published port ${publishedPort}`);
   }
+}
+
+function validateAddress({ address, publishMode }: PortConfig): void {
+  if (address === undefined) return;
+  if ((parseIpv4(address) ?? parseIpv6(address)) === undefined)
+    throw invalid(`EndpointSpec: HostIP ${JSON.stringify(address)} is not an IP address`);
+  if (publishMode !== "host")
+    throw invalid(
+      `EndpointSpec: a port in mode "ingress" opens on all addresses: use mode "host" to open it only on ${address}`,
+    );
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Node, Service, View } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
+import { hostPortsOf } from "../host-ports.ts";
 import { hindranceOn } from "../hindrance.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
 import { toReplica } from "../replicas.ts";
@@ -48,7 +49,8 @@ export function decideOnNode(view: View, service: Service, replica: Replica): De
   const { task: spec } = service.spec;
   // A new task could not start. An update passes the node, and comes back to it later.
   if (hindranceOn(node, spec, networksOf(spec, service)) !== undefined) return "keep";
-  if (missingCapability(node, spec, service, view) === undefined) return "run";
+  const task = { spec, hostPorts: hostPortsOf(service.spec) };
+  if (missingCapability(node, task, service, view) === undefined) return "run";
   // A Docker Engine is unavailable for a moment during its upgrade. Keep its tasks, unless they are outdated.
   return replica.live.some((task) => isTaskDirty(service, task, node)) ? "stop" : "keep";
 }

@@ -26,7 +26,7 @@ export function evictTasks(view: View, out: PlanBuilder, usage: UsedNode): void 
   );
   for (const task of tasks.sort(byAge)) {
     // While a Docker Engine is down, its generic resources are unknown. Its tasks stay.
-    if (missingCapability(node, task.spec, view.get("service", task.serviceId), view) !== undefined)
+    if (missingCapability(node, task, view.get("service", task.serviceId), view) !== undefined)
       continue;
     reserve(kept, task, 1);
     if (hasEnough(usage, kept)) continue;

@@ -28,6 +28,12 @@ const mount = (target: string, source = "data"): Mount => ({
   target,
   readOnly: false,
 });
+const withAddress = (address: string, publishMode: "host" | "ingress") => {
+  const port = { name: "", protocol: "tcp", targetPort: 80, publishedPort: 80 } as const;
+  return serviceSpec("web", {
+    endpoint: { mode: "vip", ports: [{ ...port, publishMode, address }] },
+  });
+};
 const withConstraint = (text: string): ServiceSpec =>
   withTask({ placement: { ...serviceSpec().task.placement, constraints: [text] } });
 const withUpdate = (change: Partial<NonNullable<ServiceSpec["update"]>>): ServiceSpec =>
@@ -115,6 +121,30 @@ test.each<[string, ServiceSpec]>([
   [
     "Number of replicas must be non-negative",
     serviceSpec("web", { mode: { type: "replicated", replicas: -1 } }),
+  ],
+  ['EndpointSpec: HostIP "localhost" is not an IP address', withAddress("localhost", "host")],
+  ['EndpointSpec: a port in mode "ingress" opens on all addresses', withAddress("::1", "ingress")],
+  [
+    'ContainerSpec: the paths of device "fuse" must be absolute',
+    withContainer({ devices: [{ source: "fuse", target: "", permissions: "" }] }),
+  ],
+  [
+    "ContainerSpec: the permissions of device /a must be some of r, w and m",
+    withContainer({ devices: [{ source: "/a", target: "", permissions: "x" }] }),
+  ],
+  [
+    'ContainerSpec: "exec,bind" is not an option of a tmpfs',
+    withContainer({
+      mounts: [
+        {
+          type: "tmpfs",
+          source: "",
+          target: "/a",
+          readOnly: false,
+          tmpfs: { options: ["exec,bind"] },
+        },
+      ],
+    }),
   ],
   [
     "EndpointSpec: duplicate published ports provided",

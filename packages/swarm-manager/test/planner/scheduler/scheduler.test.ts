@@ -352,6 +352,21 @@ describe("filters", () => {
     expect(schedule(nodes, spec, 2).places).toEqual(["n2", "n2"]);
   });
 
+  it("gives devices, privileges and ports on one address only to a node that knows them", () => {
+    const nodes = [engineNode("n1"), engineNode("n2", { features: ["host-access"] })];
+    const spec = withImage("nginx");
+    const devices = [{ source: "/dev/fuse", target: "", permissions: "" }];
+    for (const more of [{ privileged: true }, { devices }]) {
+      const container = { ...spec.container, ...more };
+      expect(schedule(nodes, { ...spec, container }, 2).places).toEqual(["n2", "n2"]);
+    }
+    // The task counts, also if its service no longer has the port.
+    const state = new FakeState(engineNode("n1"), makeService("web", 1));
+    state.put(makeTask("a", 1, { ...fresh, spec, hostPorts: [{ ...port, address: "127.0.0.1" }] }));
+    state.run(createScheduler());
+    expect(state.task("a").status.error).toContain("ports on one address: update the node");
+  });
+
   it("gives no two tasks with the same port to one node", () => {
     const state = new FakeState(makeNode("n1"), makeService("web", 2));
     state.put(makeTask("old", 1, { hostPorts: [port] }));
