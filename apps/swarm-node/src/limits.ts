@@ -90,3 +90,27 @@ export const MACHINE_MANAGERS = 3;
 
 /** Releases that stay on a machine. The relay of an earlier one may still run. */
 export const MACHINE_RELEASES_KEPT = 3;
+
+/** How long `deploy` waits for a registry to name the digest of an image. */
+export const REGISTRY_TIMEOUT_MS = 5_000;
+
+/** How long `deploy` waits for the local Engine's first answer, and for a plugin or credential helper of `docker`. */
+export const DOCKER_ANSWER_TIMEOUT_MS = 10_000;
+
+/** Time until an Engine must begin to answer a build, or to send an image. It first stores the context, or packs the image. */
+export const ENGINE_WORK_TIMEOUT_MS = 3_600_000;
+
+/** Images and folders that `deploy` builds and uploads at the same time. */
+export const SOURCES_AT_ONCE = 4;
+
+/** Characters at the end of a build's output that are shown if it fails. */
+export const BUILD_OUTPUT_CHARS_MAX = 16_384;
+
+/** Time between two lines about the progress of a build. */
+export const BUILD_PROGRESS_INTERVAL_MS = 2_000;
+
+/** Bytes of the configuration of an image. */
+export const IMAGE_CONFIG_BYTES_MAX = 4 * 1024 * 1024;
+
+/** Digests that `deploy` remembers between runs. It forgets those that it has not used for the longest time. */
+export const DIGEST_CACHE_ENTRIES_MAX = 2_000;

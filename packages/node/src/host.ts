@@ -16,6 +16,7 @@ export {
 export {
   USUAL_ENGINE_SOCKET,
   awaitEngine,
+  contextHost,
   findEngine,
   type EngineSearch,
 } from "./system/find-engine.ts";

@@ -110,7 +110,8 @@ export {
   storedImageName,
 } from "./objects/artifact.ts";
 export type { Artifact, BlobReference } from "./objects/artifact.ts";
-export { BUNDLES_FEATURE, bundlesOf } from "./objects/bundle.ts";
+export { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX } from "./limits.ts";
+export { BUNDLE_MEDIA_TYPE, BUNDLES_FEATURE, bundlesOf } from "./objects/bundle.ts";
 export { ENGINE_PLATFORM_FEATURE, platformFor } from "./objects/engine-platform.ts";
 export { executorFor, PROCESS_IMAGE } from "./objects/executors.ts";
 export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";

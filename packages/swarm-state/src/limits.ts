@@ -99,3 +99,9 @@ export const TEMPLATE_DEPTH_MAX = 200;
 
 /** Variables of a template that are in scope at the same time. */
 export const TEMPLATE_VARIABLES_MAX = 200;
+
+/** Files, folders and links in one bundle. */
+export const BUNDLE_FILES_MAX = 500_000;
+
+/** Bytes of all layers of one bundle. */
+export const BUNDLE_BYTES_MAX: number = 4 * 1024 ** 3;

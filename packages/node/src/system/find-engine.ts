@@ -74,7 +74,7 @@ const configSchema = z.object({ currentContext: z.string() });
 const contextSchema = z.object({ Endpoints: z.object({ docker: z.object({ Host: z.string() }) }) });
 
 /** The address in the current context of the `docker` command. Rejects if there is none. */
-async function contextHost(env: Variables): Promise<string> {
+export async function contextHost(env: Variables): Promise<string> {
   const folder = env["DOCKER_CONFIG"] ?? join(env["HOME"] ?? "/", ".docker");
   const read = async (...path: string[]): Promise<unknown> =>
     JSON.parse(await readFile(join(folder, ...path), "utf8"));

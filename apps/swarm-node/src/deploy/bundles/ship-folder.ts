@@ -1,0 +1,34 @@
+import { type BlobReference, BUNDLE_MEDIA_TYPE } from "@waggle/swarm-state";
+import { ArtifactUpload, LAYER_TYPE, measure } from "../artifact.ts";
+import { archiveOf } from "../folder.ts";
+import type { Shipment } from "../shipment.ts";
+import { type BundleLayer, layersOf } from "./layers.ts";
+
+/** Stores a folder as a bundle, and returns its digest. */
+export async function shipFolder(
+  shipment: Shipment,
+  { name, path }: { readonly name: string; readonly path: string },
+): Promise<string> {
+  const upload = new ArtifactUpload(shipment, name);
+  const layers = [];
+  for (const layer of await layersOf(path, shipment.leaveOut ?? [])) {
+    const blob = await blobOf(shipment, layer);
+    const missing = await upload.missing([blob.digest]);
+    if (missing.size > 0) await upload.sendLayer(blob, archiveOf(layer.entries));
+    layers.push({ mediaType: LAYER_TYPE, ...blob });
+  }
+  const config = { mediaType: BUNDLE_MEDIA_TYPE, content: Buffer.from("{}") };
+  return (await upload.finish(config, layers)).digest;
+}
+
+/** Reads the files only if one of them has changed since an earlier run. */
+async function blobOf(
+  { cache }: Shipment,
+  { entries, fingerprint }: BundleLayer,
+): Promise<BlobReference> {
+  if (fingerprint === undefined) return measure(archiveOf(entries));
+  const key = `folder ${fingerprint}`;
+  const blob = cache.get(key) ?? (await measure(archiveOf(entries)));
+  cache.set(key, blob);
+  return blob;
+}

@@ -1,0 +1,37 @@
+import type { Build } from "@waggle/compose";
+
+/** One image to build. */
+export interface BuildPlan {
+  readonly build: Build;
+  /** The first belongs to this source alone. */
+  readonly tags: readonly [string, ...string[]];
+  /** Undefined: that of the Engine. */
+  readonly platform: string | undefined;
+  /** Gets the output of the build as it comes. */
+  readonly onOutput: (text: string) => void;
+}
+
+/** Whether a context is the address of a repository or archive, which the builder fetches itself. */
+export function isRemote(context: string): boolean {
+  return !context.startsWith("/");
+}
+
+/** The arguments that have a value. The others keep the default of the Dockerfile. */
+export function argumentsOf({ args = {} }: Build): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(args).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
+  );
+}
+
+export function ulimitsOf({ ulimits = {} }: Build): { Name: string; Soft: number; Hard: number }[] {
+  return Object.entries(ulimits).map(([Name, limit]) =>
+    typeof limit === "number"
+      ? { Name, Soft: limit, Hard: limit }
+      : { Name, Soft: limit.soft ?? 0, Hard: limit.hard ?? 0 },
+  );
+}
+
+/** In the form `NAME:ADDRESS`, which all builders know. */
+export function extraHostsOf({ extra_hosts: hosts = [] }: Build): string[] {
+  return hosts.map((host) => host.replace("=", ":"));
+}

@@ -1,0 +1,62 @@
+import type { Source } from "@waggle/compose/stack";
+import { messageOf } from "../errors.ts";
+import { SOURCES_AT_ONCE } from "../limits.ts";
+import { openDigestCache } from "./digest-cache.ts";
+import { Builders } from "./images/builders.ts";
+import { resolveImage } from "./images/resolve-image.ts";
+import type { Shipment, ShipOptions } from "./shipment.ts";
+
+/**
+ * Makes the images and folders of a stack available to the nodes, and returns the reference of each for the specs. The same
+ * content gives the same reference. The first failure ends all work; it changes no service.
+ */
+export async function shipSources(
+  sources: readonly Source[],
+  options: ShipOptions,
+): Promise<Map<Source, string>> {
+  const { io } = options;
+  const stop = new AbortController();
+  const interrupt = (): void => stop.abort(new Error("interrupted. No service was changed."));
+  if (io.signal.aborted) interrupt();
+  io.signal.addEventListener("abort", interrupt);
+  const shipment: Shipment = {
+    ...options,
+    cache: await openDigestCache(io.env),
+    signal: stop.signal,
+    say: (name, text) => io.err(`${name}: ${text}\n`),
+  };
+  const builders = new Builders(shipment);
+  const references = new Map<Source, string>();
+  const work = async (queue: Source[]): Promise<void> => {
+    for (let source = queue.shift(); source && !stop.signal.aborted; source = queue.shift()) {
+      try {
+        references.set(source, await ship(shipment, builders, source));
+      } catch (cause) {
+        const reason = messageOf(cause).replace(/[.\s]+$/, "");
+        stop.abort(new Error(`${source.name}: ${reason}. No service was changed.`, { cause }));
+      }
+    }
+  };
+  // Asking a registry is mostly waiting, so it does not queue behind builds.
+  const images = sources.filter(({ kind }) => kind === "image");
+  const others = sources.filter(({ kind }) => kind !== "image");
+  await Promise.all([
+    ...Array.from({ length: 4 * SOURCES_AT_ONCE }, () => work(images)),
+    ...Array.from({ length: SOURCES_AT_ONCE }, () => work(others)),
+  ]);
+  io.signal.removeEventListener("abort", interrupt);
+  await Promise.all([builders.close(), shipment.cache.save()]);
+  stop.signal.throwIfAborted();
+  return references;
+}
+
+async function ship(shipment: Shipment, builders: Builders, source: Source): Promise<string> {
+  switch (source.kind) {
+    case "image":
+      return resolveImage(shipment, builders, source);
+    case "build":
+      return (await import("./images/ship-build.ts")).shipBuild(shipment, builders, source);
+    case "folder":
+      return (await import("./bundles/ship-folder.ts")).shipFolder(shipment, source);
+  }
+}
