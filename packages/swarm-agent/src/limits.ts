@@ -139,3 +139,21 @@ export const RECONNECT_SPREAD_MS_PER_NODE = 1;
 
 /** Additional time to connect per node of the swarm, in milliseconds: all others may wait for a handshake too. */
 export const DIAL_TIMEOUT_MS_PER_NODE = 5;
+
+/** Time after its last use for which a node keeps a bundle. */
+export const BUNDLE_KEPT_MS: number = 24 * 60 * 60 * 1000;
+
+/** Time between two searches for unused bundles. */
+export const BUNDLE_SWEEP_INTERVAL_MS: number = 60 * 60 * 1000;
+
+/** Time between two reports of the progress of a bundle. */
+export const BUNDLE_PROGRESS_INTERVAL_MS = 3_000;
+
+/** Time after which a new bundle is written to the disk for certain. Until then, a power failure means fetching it again. */
+export const BUNDLE_SYNC_DELAY_MS = 30_000;
+
+/** Bytes of the manifest of a bundle. */
+export const BUNDLE_MANIFEST_BYTES_MAX: number = 16 * 1024;
+
+/** Free disk space that unpacking a bundle must leave, for the node's own data. */
+export const BUNDLE_DISK_RESERVE_BYTES: number = 256 * 1024 * 1024;

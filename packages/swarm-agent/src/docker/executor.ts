@@ -1,6 +1,7 @@
 import { hostname, uptime } from "node:os";
 import { resolve } from "node:path";
 import { executorFor } from "@waggle/swarm-state";
+import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
 import type { Executor } from "../executor.ts";
 import type { AgentLogger } from "../events.ts";
@@ -42,7 +43,7 @@ export interface DockerExecutor extends Executor {
 export function createDockerExecutor(options: DockerExecutorOptions): DockerExecutor {
   validateDockerOptions(options);
   const parts = createParts(options);
-  const { engine, files, images, watch } = parts;
+  const { bundles, engine, files, images, watch } = parts;
   const ownLabel = `${NODE_LABEL}=${options.nodeId}`;
   const conditions = new EngineConditions(parts);
   const stopEnded = createEndedStopper(parts, options.nodeId);
@@ -77,6 +78,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     open: ({ onChange, hasEnded }) => {
       opened?.abort();
       opened = new AbortController();
+      bundles.open();
       void conditions.watchDisk(onChange, opened.signal);
       void conditions.watchFirewall(options.nodeId, onChange, opened.signal);
       const hourly = {
@@ -91,10 +93,11 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       return watch.open({ onChange, onRunning });
     },
     conditions: () => conditions.current(),
-    describe: () => describeEngine(watch.info()),
+    describe: () => describeEngine(watch.info(), bundles.features),
     close: () => {
       opened?.abort();
       images.close();
+      bundles.close();
       watch.close();
       return Promise.resolve();
     },
@@ -125,6 +128,11 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     processes: createLocalProcesses(socketPath, options.directory),
     images: new ImageStore({ engine, clock, logger, artifacts: options.artifacts }),
     files,
+    bundles: new BundleStore({
+      directory: resolve(options.directory ?? "", "bundles"),
+      artifacts: options.directory === undefined ? undefined : options.artifacts,
+      clock,
+    }),
     sockets: new TaskSockets({ engineSocket: socketPath, apiSockets, files, clock }),
     engineNetworks: new EngineNetworks(engine, nodeId, usesNftables),
     relay: options.relay,

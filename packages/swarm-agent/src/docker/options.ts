@@ -31,7 +31,7 @@ export interface DockerExecutorOptions {
    */
   readonly memoryFolder?: string;
   /**
-   * An existing folder for one small file. With it, a restarted agent notices containers that have ended, although the
+   * An existing folder for bundles, and for one small file. With that, a restarted agent notices containers that have ended, although the
    * Engine is still down. Default: none.
    */
   readonly directory?: string;

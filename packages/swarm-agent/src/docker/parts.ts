@@ -1,3 +1,4 @@
+import type { BundleStore } from "../bundles/bundle-store.ts";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import type { TemplateNode } from "../internal/templates.ts";
@@ -17,6 +18,7 @@ export interface ExecutorParts {
   readonly watch: EngineWatch;
   readonly processes: LocalProcesses;
   readonly images: ImageStore;
+  readonly bundles: BundleStore;
   readonly files: TaskFiles;
   readonly sockets: TaskSockets;
   readonly engineNetworks: EngineNetworks;

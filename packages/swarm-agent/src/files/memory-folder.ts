@@ -15,13 +15,13 @@ export function memoryFolders(name: string): readonly string[] {
 }
 
 /**
- * Creates the first candidate that is in memory, accessible only to this user.
+ * Creates the first candidate that is in memory. By default only this user can open it.
  * @throws ExecutorError `platform-unsupported` if no candidate works.
  */
-export async function createMemoryFolder(candidates: readonly string[]): Promise<string> {
+export async function createMemoryFolder(candidates: readonly string[], mode = 0o700): Promise<string> {
   const problems: string[] = [];
   for (const path of candidates) {
-    const problem = await create(path).catch(textOf);
+    const problem = await create(path, mode).catch(textOf);
     if (problem === undefined) return path;
     problems.push(`${path} ${problem}`);
   }
@@ -37,11 +37,11 @@ export async function isOwnFolder(path: string): Promise<boolean> {
   return found?.isDirectory() === true && found.uid === process.getuid?.();
 }
 
-async function create(path: string): Promise<string | undefined> {
+async function create(path: string, mode: number): Promise<string | undefined> {
   const parent = join(path, "..");
   if (!IN_MEMORY.has((await statfs(parent)).type)) return "is on a disk";
   await mkdir(path, { recursive: true, mode: 0o700 });
   if (!(await isOwnFolder(path))) return "belongs to another user";
-  await chmod(path, 0o700);
+  await chmod(path, mode);
   return undefined;
 }

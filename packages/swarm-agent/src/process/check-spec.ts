@@ -8,7 +8,7 @@ import { signalNumber } from "./signals.ts";
  * @throws ExecutorError `spec-unsupported`.
  */
 export function checkSpec(task: Task, features: readonly ProcessFeature[]): void {
-  const { command, args, stopSignal, user, secrets, configs } = task.spec.container;
+  const { command, args, stopSignal, user, bundle } = task.spec.container;
   if (command.length + args.length === 0) {
     throw unsupported(`image "${task.spec.container.image}" needs a command: add one`);
   }
@@ -21,11 +21,10 @@ export function checkSpec(task: Task, features: readonly ProcessFeature[]): void
   if (missing !== undefined) {
     throw unsupported(`this node lacks the feature "${missing}": the task needs another node`);
   }
-  const hasFiles = secrets !== undefined || configs !== undefined;
-  // Only root could open the private folder.
-  if (hasFiles && user !== "" && process.getuid?.() === 0 && !features.includes("process-mounts")) {
+  const leavesRoot = bundle !== undefined && user === "" && process.getuid?.() === 0;
+  if (leavesRoot && !features.includes("process-privileges")) {
     throw unsupported(
-      "this node cannot give secrets and configs to another user, because it may not mount: omit the user, or give the node CAP_SYS_ADMIN",
+      'this node needs Linux and util-linux to run a bundle as another user than root: install them, or set the user "root"',
     );
   }
   signalNumber(stopSignal);

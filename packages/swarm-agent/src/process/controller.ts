@@ -9,6 +9,7 @@ import { textOf } from "../internal/text.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { GRACE_PERIOD_MS_MAX } from "../limits.ts";
 import { killExecs } from "./access/exec-records.ts";
+import type { ProcessBundles } from "./bundle.ts";
 import { startFailed } from "./command.ts";
 import { watchFolder } from "./folder-watch.ts";
 import type { FolderWatch } from "./folder-watch.ts";
@@ -38,6 +39,7 @@ export interface ProcessControllerOptions {
   readonly network: ProcessNetwork;
   readonly limits: ProcessLimits;
   readonly mounts: ProcessMounts;
+  readonly bundles?: ProcessBundles | undefined;
   /** Resolves the command, its environment and its working directory. Rejects if that is not possible. */
   readonly plan: (task: Task) => Promise<Launch>;
   readonly onHeld?: (() => Promise<void>) | undefined;
@@ -99,6 +101,7 @@ class ProcessController implements Controller {
     await this.#options.limits.check();
     await this.#files.create().catch(failAs("temporary", "could not create the task's folder"));
     await this.#options.onHeld?.();
+    await this.#options.bundles?.provide(options);
     await this.#options.network.join(options);
   }
 
@@ -110,6 +113,7 @@ class ProcessController implements Controller {
     // If the shell did not start in time, start another one. The file `shim` ensures that only one of them runs the
     // command.
     if (state.kind === "never-started" || state.kind === "launching") {
+      await this.#options.bundles?.provide(options);
       const planned = await this.#options.plan(this.#options.task);
       signal.throwIfAborted();
       await this.#files.create();
@@ -366,6 +370,7 @@ class ProcessController implements Controller {
     await this.#options.limits.remove();
     await this.#options.network.remove();
     await this.#options.mounts.remove();
+    await this.#options.bundles?.release();
     await this.#collector.collect({ final: true }).catch(() => undefined);
     this.#outputEnded = true;
     this.#output?.close();

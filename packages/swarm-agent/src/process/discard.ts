@@ -3,6 +3,7 @@ import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import { delay } from "../internal/delay.ts";
 import { killExecs } from "./access/exec-records.ts";
+import { removeBundleCopy } from "./bundle.ts";
 import type { ProcessTable } from "./identity.ts";
 import { removeGroups } from "./groups/control-groups.ts";
 import { KILLED_POLL_MS, KILL_TIMEOUT_MS } from "./limits.ts";
@@ -34,5 +35,6 @@ export async function discardProcess(
   await removeGroups(await files.groups(), clock);
   await removeNamespace(taskId);
   await removePrivateFolder(files);
+  await removeBundleCopy(files);
   await files.remove();
 }

@@ -8,12 +8,14 @@ import {
   TEMPLATES_FEATURE,
 } from "@waggle/swarm-state";
 import type { ProcessFeature, Task } from "@waggle/swarm-state";
+import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { Controller, Executor } from "../executor.ts";
 import { unsupported } from "../internal/failures.ts";
 import { ignoreMissing } from "../internal/system.ts";
 import { isTaskId } from "../worker/task-id.ts";
+import { holdBundles } from "./bundle.ts";
 import { checkSpec } from "./check-spec.ts";
 import { resolveTaskCommand } from "./command.ts";
 import { openProcessController } from "./controller.ts";
@@ -28,7 +30,7 @@ import { applyHostname, applyKernelSettings } from "./kernel-settings.ts";
 import type { Launch } from "./launch.ts";
 import { logSettings } from "./logs/log-options.ts";
 import { createProcessMounts } from "./mounts/process-mounts.ts";
-import type { ProcessMounts } from "./mounts/process-mounts.ts";
+import type { ProcessMounts, ProcessMountsOptions } from "./mounts/process-mounts.ts";
 import { createProcessNetwork } from "./network/process-network.ts";
 import { withStoredVariables } from "./network/task-variables.ts";
 import { STOP_GRACE_PERIOD_MS_DEFAULT, validateProcessOptions } from "./options.ts";
@@ -56,6 +58,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   }
   const directory = resolve(options.directory);
   const clock = options.clock ?? createSystemClock();
+  const { artifacts } = options;
   const table = createProcessTable();
   const groups = createControlGroups();
   let processLimits: readonly LimitedResource[] = [];
@@ -63,23 +66,29 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   const defaultGraceMs = options.stopGracePeriodMs ?? STOP_GRACE_PERIOD_MS_DEFAULT;
   let features: readonly ProcessFeature[] | undefined;
   const files = (taskId: string): TaskFiles => createTaskFiles(join(directory, taskId), table);
+  // No task id has a dot.
+  const store = new BundleStore({ directory: join(directory, "bundles.d"), artifacts, clock });
   return {
     name: "process",
     supports: (task) => executorFor(task.spec.container.image) === "process",
-    controller: async (task, context): Promise<Controller> => {
-      assertTaskId(task.id);
+    controller: async (assigned, context): Promise<Controller> => {
+      assertTaskId(assigned.id);
       await mkdir(directory, { recursive: true, mode: 0o700 });
-      const { stopSignal, stopGracePeriodMs } = task.spec.container;
-      const taskFiles = files(task.id);
+      const { stopSignal, stopGracePeriodMs } = assigned.spec.container;
+      const taskFiles = files(assigned.id);
       const offered = (features ??= await findFeatures(path));
+      const mayMount = offered.includes("process-mounts");
+      const bundles = holdBundles(store, assigned, { files: taskFiles, mayMount });
+      const { task, folder } = bundles;
       const node = nodeOf(options);
       const ownName = offered.includes("process-hostname") ? taskHostname(task, node) : "";
-      const mayMount = offered.includes("process-mounts");
+      const reader = readerOf(task, options);
       const own = { files: taskFiles, contents: context?.files, hostname: ownName };
-      const mounts = createProcessMounts({ ...own, task, node, path, mayMount });
+      const mounts = createProcessMounts({ ...own, task, node, path, mayMount, reader });
       return openProcessController({
         task,
         mounts,
+        bundles,
         files: taskFiles,
         network: createProcessNetwork({
           task,
@@ -92,9 +101,9 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
         table,
         clock,
         onHeld: options.onHeld,
-        plan: (planned) => planLaunch(planned, { taskFiles, mounts, ownName }, options),
+        plan: (planned) => planLaunch(planned, { taskFiles, mounts, ownName, folder }, options),
         check: async (checked) => {
-          checkSpec(checked, offered);
+          checkSpec(assigned, offered);
           await userOf(checked, options);
         },
         stopSignal: signalNumber(stopSignal),
@@ -102,10 +111,12 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       });
     },
     open: async () => {
+      store.open();
       processLimits = await groups.resources();
       features ??= await findFeatures(path);
     },
-    describe: () => ({ processLimits, features: [...(features ?? []), TEMPLATES_FEATURE] }),
+    describe: () => ({ processLimits, features: [...(features ?? []), TEMPLATES_FEATURE, ...store.features] }),
+    close: () => Promise.resolve(store.close()),
     heldTaskIds: async () =>
       (await readdir(directory).catch(ignoreMissing))?.filter(isTaskId) ?? [],
     discard: async (taskId) => {
@@ -128,17 +139,19 @@ interface LaunchParts {
   readonly mounts: ProcessMounts;
   /** Empty: the task has the host name of its node. */
   readonly ownName: string;
+  /** The task's bundle, as it sees it. */
+  readonly folder: string | undefined;
 }
 
 async function planLaunch(
   planned: Task,
-  { taskFiles, mounts, ownName }: LaunchParts,
+  { taskFiles, mounts, ownName, folder }: LaunchParts,
   options: ProcessExecutorOptions,
 ): Promise<Launch> {
   const task = await withStoredVariables(taskFiles.variables, planned);
   const node = nodeOf(options);
   const { command, args, dir } = task.spec.container;
-  const base = resolve(options.defaultWorkingDirectory ?? process.cwd());
+  const base = folder ?? resolve(options.defaultWorkingDirectory ?? process.cwd());
   const cwd = dir === "" ? base : resolve(base, dir);
   const nodeEnvironment = options.nodeEnvironment ?? process.env;
   const { become, uid, environment: ofUser } = await userOf(task, options);
@@ -167,6 +180,11 @@ async function planLaunch(
 
 function userOf(task: Task, options: ProcessExecutorOptions): Promise<ProcessUser> {
   return resolveUser(task.spec.container, pathOf(options));
+}
+
+function readerOf(task: Task, options: ProcessExecutorOptions): ProcessMountsOptions["reader"] {
+  if (task.spec.container.user === "" || process.getuid?.() !== 0) return undefined;
+  return async () => (await userOf(task, options)).uid ?? 0;
 }
 
 function pathOf({ nodeEnvironment = process.env }: ProcessExecutorOptions): string {

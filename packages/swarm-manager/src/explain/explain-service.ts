@@ -4,6 +4,7 @@ import { hostPortsOf } from "../planner/host-ports.ts";
 import { isResult, readReplica, replicaOf } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
 import { lostArtifacts } from "./artifacts.ts";
+import { readsNodeKeys } from "./bundles.ts";
 import { closedPorts } from "./conditions.ts";
 import { info, problem, ranked } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
@@ -41,6 +42,7 @@ export async function explainService(
     ...explainUpdate(context, service, survey),
     ...lostArtifacts(view, service),
     ...(await closedPorts(context, service)),
+    ...readsNodeKeys(view, service, survey.nodeIds),
   ];
   for (const group of survey.groups) findings.push(await explainGroup(view, group));
   if (mode.type === "global" || mode.type === "global-job")

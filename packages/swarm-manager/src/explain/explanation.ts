@@ -26,6 +26,7 @@ export type FindingCause =
   | "moved"
   | "no-replicas"
   | "node-without-task"
+  | "reads-node-keys"
   | "updating"
   | "update-paused"
   | "rolled-back"

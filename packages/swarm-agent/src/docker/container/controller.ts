@@ -54,6 +54,7 @@ export class ContainerController implements Controller {
     this.#name = taskNameOf(preparation.task);
     this.#process = new ContainerProcess(preparation.parts, preparation.task.status.container);
     this.#connectedPid = this.#process.pid;
+    preparation.parts.bundles.hold(preparation.task);
   }
 
   async prepare(options: StepOptions): Promise<void> {
@@ -153,6 +154,7 @@ export class ContainerController implements Controller {
       throw toStepError(error, "stop-failed", "removing container failed: ");
     }
     await parts.files.remove(task.id);
+    await parts.bundles.release(task.id);
     this.#removed = true;
     await this.release();
   }

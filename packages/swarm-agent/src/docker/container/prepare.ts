@@ -30,16 +30,17 @@ export async function planContainer(
   const networks = await joinNetworks(preparation, options);
   const files = await writeFiles(preparation, options);
   const localPorts = await reservePorts(preparation, options);
-  const forEngine = await withoutNdots(await parts.sockets.provide(task));
+  const forEngine = await withoutNdots(await parts.sockets.provide(parts.bundles.withLocalMounts(task)));
   return { task: forEngine, node: parts.node, networks, localPorts, files, apiMinor };
 }
 
-/** Writes the task's secrets, configs and `resolv.conf`. Called again before the start, because a reboot deletes them. */
+/** Writes the task's bundles, secrets, configs and `resolv.conf`. Called again before the start, because a reboot deletes them. */
 export async function writeFiles(
   { task, context, parts }: Preparation,
   options: StepOptions,
 ): Promise<readonly MountedFile[]> {
   const { secrets = [], configs = [] } = task.spec.container;
+  await parts.bundles.provide(task.id, options);
   const resolver = await writeResolverFile(task, parts.files);
   if (secrets.length + configs.length === 0) return resolver;
   const { rootUid, rootGid } =

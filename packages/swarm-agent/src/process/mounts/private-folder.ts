@@ -12,11 +12,11 @@ import type { ProcessMountsOptions } from "./process-mounts.ts";
 
 /**
  * Returns the folder for the secrets and configs of a task without a mount namespace, and creates it if needed. Only the
- * node's user can open it.
+ * node's user can open it. If the task has another user, all can enter it, and the files belong to that user.
  * @throws ExecutorError `platform-unsupported` on Linux without a file system in memory.
  */
-export async function providePrivateFolder(files: TaskFiles): Promise<string> {
-  if (process.platform === "linux") return createMemoryFolder(inMemory(files));
+export async function providePrivateFolder({ files, reader }: Pick<ProcessMountsOptions, "files" | "reader">): Promise<string> {
+  if (process.platform === "linux") return createMemoryFolder(inMemory(files), reader === undefined ? 0o700 : 0o711);
   // macOS has no file system in memory.
   const folder = join(files.directory, "files");
   await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -25,17 +25,19 @@ export async function providePrivateFolder(files: TaskFiles): Promise<string> {
 
 /** Writes each secret and config to its target below the folder. @throws ExecutorError `temporary`, `spec-unsupported`. */
 export async function fillPrivateFolder(
-  { task, node, files, contents }: ProcessMountsOptions,
+  options: ProcessMountsOptions,
   step: StepOptions,
 ): Promise<void> {
-  const folder = await providePrivateFolder(files);
+  const { task, node, contents } = options;
+  const folder = await providePrivateFolder(options);
+  const uid = await options.reader?.();
   for (const file of referencedFiles(task.spec.container)) {
     const content = await readContent({ ...file, task, node }, { ...step, contents });
     const path = join(folder, file.target);
-    await mkdir(dirname(path), { recursive: true, mode: 0o700 }).catch(
+    await mkdir(dirname(path), { recursive: true, mode: 0o711 }).catch(
       failAs("start-failed", `could not create the folder of ${file.target}`),
     );
-    await writeOwned(path, content, file.owner);
+    await writeOwned(path, content, uid === undefined ? file.owner : { uid, gid: 0, mode: 0o400 | (file.owner.mode & 0o100) });
   }
 }
 

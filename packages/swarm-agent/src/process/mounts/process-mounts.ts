@@ -47,6 +47,8 @@ export interface ProcessMountsOptions {
   readonly contents: FileContents | undefined;
   /** Whether the node can create mount namespaces. */
   readonly mayMount: boolean;
+  /** Finds the id of the task's user, if a node that runs as root was given one. Only needed without `mayMount`. */
+  readonly reader?: (() => Promise<number>) | undefined;
   /** The task's own host name, for its `/etc/hosts`. Needs `mayMount`. Default: none. */
   readonly hostname?: string;
   /** Where to find `nsenter`, `unshare` and `mount`, in the format of `PATH`. */
@@ -106,7 +108,7 @@ function inFolder(options: ProcessMountsOptions): ProcessMounts {
   return {
     ...NO_MOUNTS,
     // A late health check must not create the folder again.
-    environment: async () => (isRemoved ? {} : variablesFor(await providePrivateFolder(files))),
+    environment: async () => (isRemoved ? {} : variablesFor(await providePrivateFolder(options))),
     create: async (step, launch) => {
       try {
         await fillPrivateFolder(options, step);

@@ -1,0 +1,164 @@
+import { readFile, statfs, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { type BlobReference, BUNDLES_FEATURE, bundlesOf, isDigest } from "@waggle/swarm-state";
+import type { Mount, Task } from "@waggle/swarm-state";
+import type { ArtifactSource } from "../artifacts.ts";
+import type { AgentClock } from "../clock.ts";
+import { ExecutorError, isExecutorError } from "../errors.ts";
+import type { StepOptions } from "../executor.ts";
+import { unsupported } from "../internal/failures.ts";
+import { forwardAbort } from "../internal/forward-abort.ts";
+import { repeat } from "../internal/repeat.ts";
+import { textOf } from "../internal/text.ts";
+import {
+  BUNDLE_DISK_RESERVE_BYTES,
+  BUNDLE_PROGRESS_INTERVAL_MS,
+  BUNDLE_SWEEP_INTERVAL_MS,
+} from "../limits.ts";
+import { FolderCache } from "./folder-cache.ts";
+import { Tree } from "./tree.ts";
+
+export interface BundleStoreOptions {
+  /** An absolute path. Created when it is needed. */
+  readonly directory: string;
+  /** `undefined`: refuse tasks with bundles. */
+  readonly artifacts: ArtifactSource | undefined;
+  readonly clock: AgentClock;
+}
+
+/**
+ * The unpacked bundles of one executor. Each layer is unpacked once, and a bundle consists of hard links to the files of its
+ * layers. So a change of code neither fetches nor stores the dependencies again.
+ */
+export class BundleStore {
+  /** For the node's description. */
+  readonly features: readonly string[];
+  readonly #options: BundleStoreOptions;
+  readonly #cache: FolderCache;
+  /** The bundles of each task. */
+  readonly #held = new Map<string, readonly string[]>();
+  #receivedBytes = 0;
+  #opened: AbortController | undefined;
+
+  constructor(options: BundleStoreOptions) {
+    this.#options = options;
+    this.#cache = new FolderCache(options.directory, options.clock);
+    this.features = options.artifacts === undefined ? [] : [BUNDLES_FEATURE];
+  }
+
+  /** Starts to remove unused bundles. The first search waits, so that the tasks of an earlier agent are held by then. */
+  open(): void {
+    this.close();
+    if (this.#options.artifacts === undefined) return;
+    const { signal } = (this.#opened = new AbortController());
+    const { clock } = this.#options;
+    void repeat({ clock, intervalMs: BUNDLE_SWEEP_INTERVAL_MS, signal }, () => this.sweep(signal));
+  }
+
+  close(): void {
+    this.#opened?.abort();
+  }
+
+  pathOf(digest: string): string {
+    return join(this.#cache.folderOf(digest), "files");
+  }
+
+  /** Replaces mounts of bundles by read-only mounts of their folders. */
+  withLocalMounts(task: Task): Task {
+    const { container } = task.spec;
+    const mounts = container.mounts?.map((mount): Mount =>
+      mount.type === "bundle"
+        ? { type: "bind", source: this.pathOf(mount.source), target: mount.target, readOnly: true }
+        : mount,
+    );
+    return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
+  }
+
+  /** Keeps the bundles of a task until `release`. */
+  hold({ id, spec }: Task): void {
+    const digests = bundlesOf(spec.container);
+    if (digests.length > 0) this.#held.set(id, digests);
+  }
+
+  async release(taskId: string): Promise<void> {
+    const digests = this.#held.get(taskId) ?? [];
+    this.#held.delete(taskId);
+    for (const digest of digests) await this.#cache.touch(digest);
+  }
+
+  /**
+   * Fetches those bundles of a held task that are not here yet.
+   * @throws ExecutorError `temporary`, `spec-unsupported`.
+   */
+  async provide(taskId: string, { signal, onProgress }: StepOptions): Promise<void> {
+    for (const digest of this.#held.get(taskId) ?? []) {
+      const name = `bundle ${digest.slice("sha256:".length).slice(0, 12)}`;
+      // Also ends the streams that a failure leaves unread.
+      const over = new AbortController();
+      const stopForwarding = forwardAbort(signal, over);
+      this.#report(over.signal, () => onProgress?.(`fetching ${name}`));
+      try {
+        if (!isDigest(digest)) throw unsupported("its digest is invalid");
+        await this.#cache.provide(digest, over.signal, (folder) => this.#assemble(digest, folder, over.signal));
+      } catch (cause) {
+        signal.throwIfAborted();
+        const code = isExecutorError(cause) ? cause.code : "temporary";
+        throw new ExecutorError(code, `could not unpack ${name}: ${textOf(cause)}`, { cause });
+      } finally {
+        stopForwarding();
+        over.abort();
+      }
+    }
+  }
+
+  /** Deletes the bundles and layers that no task has used for a day. */
+  async sweep(signal: AbortSignal): Promise<void> {
+    for (const digest of new Set([...this.#held.values()].flat())) {
+      const list = join(this.#cache.folderOf(digest), "layers");
+      const layers = (await readFile(list, "utf8").catch(() => "")).split("\n").filter(isDigest);
+      for (const each of [digest, ...layers]) await this.#cache.touch(each);
+    }
+    await this.#cache.sweep(signal);
+  }
+
+  /** Reports only while bytes arrive, so that the deadline of the step ends a transfer that stands still. */
+  #report(signal: AbortSignal, report: () => void): void {
+    let seen = this.#receivedBytes;
+    const { clock } = this.#options;
+    void repeat({ clock, intervalMs: BUNDLE_PROGRESS_INTERVAL_MS, signal }, () => {
+      if (this.#receivedBytes > seen) report();
+      seen = this.#receivedBytes;
+    });
+  }
+
+  async #assemble(digest: string, folder: string, signal: AbortSignal): Promise<void> {
+    const { readLayers, unpackLayer } = await import("./unpack.ts");
+    const layers = await readLayers(digest, this.#fetch(digest, digest, signal));
+    const tree = await Tree.create(join(folder, "files"));
+    for (const layer of layers) {
+      await this.#cache.provide(layer.digest, signal, async (own) => {
+        await requireSpace(own, layer);
+        const content = this.#fetch(digest, layer.digest, signal);
+        await unpackLayer(layer, content, await Tree.create(join(own, "files")));
+      });
+      await tree.addTree(this.pathOf(layer.digest));
+    }
+    await writeFile(join(folder, "layers"), layers.map((layer) => layer.digest).join("\n"));
+  }
+
+  async *#fetch(artifact: string, digest: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    const { artifacts } = this.#options;
+    if (artifacts === undefined) throw unsupported("this node has no source of bundles");
+    for await (const chunk of await artifacts.openBlob(artifact, digest, signal)) {
+      this.#receivedBytes += chunk.length;
+      yield chunk;
+    }
+  }
+}
+
+async function requireSpace(folder: string, { size }: BlobReference): Promise<void> {
+  const { bavail, bsize } = await statfs(folder);
+  const lackingBytes = size + BUNDLE_DISK_RESERVE_BYTES - bavail * bsize;
+  if (lackingBytes > 0)
+    throw new Error(`the node's disk is too full: free ${Math.ceil(lackingBytes / 1e6)} MB`);
+}

@@ -1,0 +1,112 @@
+import { mkdir, readdir, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { uptime } from "node:os";
+import { join } from "node:path";
+import type { AgentClock } from "../clock.ts";
+import { orAborted } from "../internal/or-aborted.ts";
+import { ignoreMissing, isAccessible, runProgram } from "../internal/system.ts";
+import { BUNDLE_KEPT_MS, BUNDLE_SYNC_DELAY_MS } from "../limits.ts";
+
+/**
+ * Folders that are named by a digest, and are either complete or absent. The time of each is that of its last use.
+ *
+ *     HEX/files/    the content
+ *     HEX/made      written before it gets its name
+ *     HEX/synced    written when the content is on the disk
+ *     HEX.draft/    being made or deleted
+ */
+export class FolderCache {
+  readonly #directory: string;
+  readonly #clock: AgentClock;
+  /** The work on each folder. It never rejects. */
+  readonly #busy = new Map<string, Promise<unknown>>();
+  readonly #unsynced: string[] = [];
+
+  constructor(directory: string, clock: AgentClock) {
+    this.#directory = directory;
+    this.#clock = clock;
+  }
+
+  /** Has the content in `files`. The caller may keep further files in it. */
+  folderOf(digest: string): string {
+    return join(this.#directory, digest.slice("sha256:".length));
+  }
+
+  /** Unless the folder exists, `fill` must create `files` in the folder that it gets. */
+  provide(
+    digest: string,
+    signal: AbortSignal,
+    fill: (folder: string) => Promise<void>,
+  ): Promise<void> {
+    const folder = this.folderOf(digest);
+    return this.#alone(folder, signal, async (draft) => {
+      if (!(await isIntact(folder))) {
+        await remove(folder, draft);
+        await mkdir(draft, { recursive: true, mode: 0o700 });
+        try {
+          await fill(draft);
+          await writeFile(join(draft, "made"), "");
+          await rename(draft, folder);
+          this.#syncSoon(folder);
+        } finally {
+          await rm(draft, { recursive: true, force: true });
+        }
+      }
+      await this.touch(digest);
+    });
+  }
+
+  /** Never rejects: a disk that has become read-only must not keep a task from starting. */
+  async touch(digest: string): Promise<void> {
+    const now = new Date(this.#clock.now());
+    await utimes(this.folderOf(digest), now, now).catch(() => undefined);
+  }
+
+  /** Deletes the folders that have not been used for a day, and drafts of earlier agents. */
+  async sweep(signal: AbortSignal): Promise<void> {
+    for (const name of (await readdir(this.#directory).catch(ignoreMissing)) ?? []) {
+      const folder = join(this.#directory, name.replace(/\.draft$/, ""));
+      await this.#alone(folder, signal, async (draft) => {
+        const usedAtMs = (await stat(folder).catch(ignoreMissing))?.mtimeMs ?? -Infinity;
+        if (this.#clock.now() - usedAtMs > BUNDLE_KEPT_MS) await remove(folder, draft);
+      });
+    }
+  }
+
+  /** One call for the whole file system is far cheaper than one for each file, and no task waits for it. */
+  #syncSoon(folder: string): void {
+    if (this.#unsynced.push(folder) > 1) return;
+    const sync = async (folders: readonly string[]): Promise<void> => {
+      await runProgram("sync", process.platform === "linux" ? ["-f", this.#directory] : []);
+      for (const each of folders) await writeFile(join(each, "synced"), "");
+    };
+    // After a failure, the folders are fetched again when the machine has restarted.
+    this.#clock.setTimer(BUNDLE_SYNC_DELAY_MS, () => void sync(this.#unsynced.splice(0)).catch(() => undefined));
+  }
+
+  async #alone(
+    folder: string,
+    signal: AbortSignal,
+    work: (draft: string) => Promise<void>,
+  ): Promise<void> {
+    for (let other = this.#busy.get(folder); other; other = this.#busy.get(folder))
+      await orAborted(other, signal);
+    const done = work(`${folder}.draft`).finally(() => this.#busy.delete(folder));
+    this.#busy.set(folder, done.catch(() => undefined));
+    await done;
+  }
+}
+
+/** Files that were not synced before the machine stopped may be empty. */
+async function isIntact(folder: string): Promise<boolean> {
+  if (!(await isAccessible(join(folder, "files")))) return false;
+  if (await isAccessible(join(folder, "synced"))) return true;
+  const made = await stat(join(folder, "made")).catch(ignoreMissing);
+  return made !== undefined && made.mtimeMs > Date.now() - uptime() * 1000;
+}
+
+/** It loses its name first, so that a crash leaves no part of it under that name. */
+async function remove(folder: string, draft: string): Promise<void> {
+  await rm(draft, { recursive: true, force: true });
+  await rename(folder, draft).catch(ignoreMissing);
+  await rm(draft, { recursive: true, force: true });
+}

@@ -1,0 +1,86 @@
+import { chmod, constants, copyFile, link, mkdir, open, readdir, readlink, symlink } from "node:fs/promises";
+import { join, posix } from "node:path";
+import { BUNDLE_FILES_MAX } from "@waggle/swarm-state";
+import { unsupported } from "../internal/failures.ts";
+import { systemCodeOf } from "../internal/text.ts";
+
+/**
+ * Fills a new folder from a source that is not trusted. Nothing is written through a link or over another entry, and no link
+ * leads out. Everybody may read the files, and nobody may write them.
+ *
+ * Its methods throw ExecutorError `spec-unsupported` for an entry that breaks these rules, and the errors of the system.
+ */
+export class Tree {
+  readonly #root: string;
+  /** Those that this tree has made, which therefore are no links. */
+  readonly #folders = new Set<string>(["."]);
+  #entries = 0;
+
+  private constructor(root: string) {
+    this.#root = root;
+  }
+
+  static async create(root: string): Promise<Tree> {
+    await makeFolder(root);
+    return new Tree(root);
+  }
+
+  async addFolder(name: string): Promise<void> {
+    if (this.#folders.has(name)) return;
+    await this.#add(name, makeFolder);
+    this.#folders.add(name);
+  }
+
+  addFile(name: string, isProgram: boolean, content: AsyncIterable<Uint8Array>): Promise<void> {
+    return this.#add(name, async (path) => {
+      const file = await open(path, "wx");
+      try {
+        for await (const chunk of content) await file.writeFile(chunk);
+        await file.chmod(isProgram ? 0o555 : 0o444);
+      } finally {
+        await file.close();
+      }
+    });
+  }
+
+  async addLink(name: string, target: string): Promise<void> {
+    // Only at its start may a target go up: after a part that is itself a link, `..` could lead anywhere.
+    const steps = /^(?:\.\.(?:\/|$))*/.exec(target)?.[0] ?? "";
+    const rest = target.slice(steps.length).split("/");
+    const top = posix.join(posix.dirname(name), steps);
+    if (target.startsWith("/") || rest.includes("..") || top.split("/")[0] === "..")
+      throw unsupported(`the link ${name} leads out of the folder`);
+    await this.#add(name, (path) => symlink(target, path));
+  }
+
+  /** Adds the contents of another tree. On the same file system, both share their files. */
+  async addTree(root: string, folder = "."): Promise<void> {
+    for (const entry of await readdir(join(root, folder), { withFileTypes: true })) {
+      const name = posix.join(folder, entry.name);
+      if (entry.isSymbolicLink()) await this.addLink(name, await readlink(join(root, name)));
+      else if (entry.isDirectory()) await this.addFolder(name).then(() => this.addTree(root, name));
+      else await this.#add(name, (path) => share(join(root, name), path));
+    }
+  }
+
+  async #add(name: string, create: (path: string) => Promise<void>): Promise<void> {
+    if (name.split("/").some((part) => ["", ".", ".."].includes(part)) || name.includes("\0"))
+      throw unsupported(`the path ${JSON.stringify(name)} is not inside the folder`);
+    if (++this.#entries > BUNDLE_FILES_MAX)
+      throw unsupported(`it has more than ${BUNDLE_FILES_MAX} files`);
+    await this.addFolder(posix.dirname(name));
+    await create(join(this.#root, name)).catch((cause: unknown) => {
+      throw systemCodeOf(cause) === "EEXIST" ? unsupported(`it has ${name} twice`, { cause }) : cause;
+    });
+  }
+}
+
+/** The mode does not depend on the agent's umask. */
+async function makeFolder(path: string): Promise<void> {
+  await mkdir(path, { mode: 0o755 });
+  await chmod(path, 0o755);
+}
+
+async function share(from: string, to: string): Promise<void> {
+  await link(from, to).catch(() => copyFile(from, to, constants.COPYFILE_EXCL));
+}

@@ -1,0 +1,86 @@
+import { createHash } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { Mount, Task } from "@waggle/swarm-state";
+import type { BundleStore } from "../bundles/bundle-store.ts";
+import { Tree } from "../bundles/tree.ts";
+import type { StepOptions } from "../executor.ts";
+import { isOwnFolder } from "../files/memory-folder.ts";
+import { failAs } from "../internal/failures.ts";
+import { isAccessible } from "../internal/system.ts";
+import type { TaskFiles } from "./task-files.ts";
+
+/** Where a task with a mount namespace sees its bundle. */
+const MOUNT_POINT = "/run/bundle";
+
+/** `nobody`. Numbers work on a node without that account too. */
+const UNPRIVILEGED_USER = "65534:65534";
+
+/** The bundles of one process. */
+export interface ProcessBundles {
+  /** The task with its default user, and with folders of this node instead of bundles. */
+  readonly task: Task;
+  /** Where the task sees the bundle that is its working directory, if it has one. */
+  readonly folder: string | undefined;
+  /** Idempotent. @throws ExecutorError `temporary`, `spec-unsupported`. */
+  provide(options: StepOptions): Promise<void>;
+  /** Call it when the task has ended. Idempotent. */
+  release(): Promise<void>;
+}
+
+/**
+ * On a node that runs as root, a process with a bundle is by default another user, to whom the data directory is closed. It gets
+ * the bundle as a mount, or as a copy if the node may not mount. Other nodes cannot change the user.
+ */
+export function holdBundles(
+  store: BundleStore,
+  task: Task,
+  { files, mayMount }: { readonly files: TaskFiles; readonly mayMount: boolean },
+): ProcessBundles {
+  store.hold(task);
+  const { bundle, mounts = [], user } = task.spec.container;
+  const isRoot = process.getuid?.() === 0;
+  const stored = bundle === undefined ? undefined : store.pathOf(bundle);
+  const isCopied = stored !== undefined && isRoot && !mayMount;
+  const own: Mount | undefined =
+    stored !== undefined && mayMount
+      ? { type: "bind", source: stored, target: MOUNT_POINT, readOnly: true }
+      : undefined;
+  const container = {
+    ...task.spec.container,
+    ...(own && { mounts: [own, ...mounts] }),
+    user: bundle !== undefined && isRoot && user === "" ? UNPRIVILEGED_USER : user,
+  };
+  return {
+    task: store.withLocalMounts({ ...task, spec: { ...task.spec, container } }),
+    folder: isCopied ? join(copyOf(files), "files") : (own?.target ?? stored),
+    provide: async (options) => {
+      await store.provide(task.id, options);
+      if (isCopied) await copy(stored, files).catch(failAs("temporary", "could not copy the bundle"));
+    },
+    release: async () => {
+      if (isCopied) await removeBundleCopy(files);
+      await store.release(task.id);
+    },
+  };
+}
+
+/** Idempotent. */
+export async function removeBundleCopy(files: TaskFiles): Promise<void> {
+  if (await isOwnFolder(copyOf(files))) await rm(copyOf(files), { recursive: true, force: true });
+}
+
+async function copy(stored: string, files: TaskFiles): Promise<void> {
+  const folder = copyOf(files);
+  if ((await isOwnFolder(folder)) && (await isAccessible(join(folder, "complete")))) return;
+  await removeBundleCopy(files);
+  // Fails if another user has taken the name.
+  const parent = await Tree.create(folder);
+  await (await Tree.create(join(folder, "files"))).addTree(stored);
+  await parent.addFolder("complete");
+}
+
+/** The name follows from the task's folder, so that a later agent finds it without a record. */
+function copyOf({ directory }: TaskFiles): string {
+  return `/var/tmp/waggle-bundle-${createHash("sha256").update(directory).digest("hex").slice(0, 24)}`;
+}
