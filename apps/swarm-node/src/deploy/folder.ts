@@ -102,6 +102,6 @@ function add(archive: Pack, { header, path, content = "" }: ArchiveEntry): Promi
     const file = createReadStream(path, { highWaterMark: STREAMED_FROM_BYTES }).on("error", reject);
     const sink = archive.entry({ ...header }, done).on("error", reject);
     sink.on("close", () => file.destroy());
-    file.pipe(sink as unknown as NodeJS.WritableStream);
+    file.pipe(sink);
   });
 }

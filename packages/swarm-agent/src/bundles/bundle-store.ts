@@ -99,7 +99,9 @@ export class BundleStore {
       this.#report(over.signal, () => onProgress?.(`fetching ${name}`));
       try {
         if (!isDigest(digest)) throw unsupported("its digest is invalid");
-        await this.#cache.provide(digest, over.signal, (folder) => this.#assemble(digest, folder, over.signal));
+        await this.#cache.provide(digest, over.signal, (folder) =>
+          this.#assemble(digest, folder, over.signal),
+        );
       } catch (cause) {
         signal.throwIfAborted();
         const code = isExecutorError(cause) ? cause.code : "temporary";

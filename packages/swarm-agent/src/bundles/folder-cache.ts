@@ -80,7 +80,10 @@ export class FolderCache {
       for (const each of folders) await writeFile(join(each, "synced"), "");
     };
     // After a failure, the folders are fetched again when the machine has restarted.
-    this.#clock.setTimer(BUNDLE_SYNC_DELAY_MS, () => void sync(this.#unsynced.splice(0)).catch(() => undefined));
+    this.#clock.setTimer(
+      BUNDLE_SYNC_DELAY_MS,
+      () => void sync(this.#unsynced.splice(0)).catch(() => undefined),
+    );
   }
 
   async #alone(
@@ -91,7 +94,10 @@ export class FolderCache {
     for (let other = this.#busy.get(folder); other; other = this.#busy.get(folder))
       await orAborted(other, signal);
     const done = work(`${folder}.draft`).finally(() => this.#busy.delete(folder));
-    this.#busy.set(folder, done.catch(() => undefined));
+    this.#busy.set(
+      folder,
+      done.catch(() => undefined),
+    );
     await done;
   }
 }

@@ -1,4 +1,14 @@
-import { chmod, constants, copyFile, link, mkdir, open, readdir, readlink, symlink } from "node:fs/promises";
+import {
+  chmod,
+  constants,
+  copyFile,
+  link,
+  mkdir,
+  open,
+  readdir,
+  readlink,
+  symlink,
+} from "node:fs/promises";
 import { join, posix } from "node:path";
 import { BUNDLE_FILES_MAX } from "@waggle/swarm-state";
 import { unsupported } from "../internal/failures.ts";
@@ -70,7 +80,9 @@ export class Tree {
       throw unsupported(`it has more than ${BUNDLE_FILES_MAX} files`);
     await this.addFolder(posix.dirname(name));
     await create(join(this.#root, name)).catch((cause: unknown) => {
-      throw systemCodeOf(cause) === "EEXIST" ? unsupported(`it has ${name} twice`, { cause }) : cause;
+      throw systemCodeOf(cause) === "EEXIST"
+        ? unsupported(`it has ${name} twice`, { cause })
+        : cause;
     });
   }
 }

@@ -18,7 +18,10 @@ export function memoryFolders(name: string): readonly string[] {
  * Creates the first candidate that is in memory. By default only this user can open it.
  * @throws ExecutorError `platform-unsupported` if no candidate works.
  */
-export async function createMemoryFolder(candidates: readonly string[], mode = 0o700): Promise<string> {
+export async function createMemoryFolder(
+  candidates: readonly string[],
+  mode = 0o700,
+): Promise<string> {
   const problems: string[] = [];
   for (const path of candidates) {
     const problem = await create(path, mode).catch(textOf);

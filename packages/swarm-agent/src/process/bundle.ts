@@ -56,7 +56,8 @@ export function holdBundles(
     folder: isCopied ? join(copyOf(files), "files") : (own?.target ?? stored),
     provide: async (options) => {
       await store.provide(task.id, options);
-      if (isCopied) await copy(stored, files).catch(failAs("temporary", "could not copy the bundle"));
+      if (isCopied)
+        await copy(stored, files).catch(failAs("temporary", "could not copy the bundle"));
     },
     release: async () => {
       if (isCopied) await removeBundleCopy(files);

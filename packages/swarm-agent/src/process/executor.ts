@@ -11,7 +11,7 @@ import type { ProcessFeature, Task } from "@waggle/swarm-state";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
-import type { Controller, Executor } from "../executor.ts";
+import type { Controller, Executor, TaskContext } from "../executor.ts";
 import { unsupported } from "../internal/failures.ts";
 import { ignoreMissing } from "../internal/system.ts";
 import { isTaskId } from "../worker/task-id.ts";
@@ -19,11 +19,13 @@ import { holdBundles } from "./bundle.ts";
 import { checkSpec } from "./check-spec.ts";
 import { resolveTaskCommand } from "./command.ts";
 import { openProcessController } from "./controller.ts";
+import type { ProcessControllerOptions } from "./controller.ts";
 import { discardProcess } from "./discard.ts";
 import { PATH_DEFAULT, environmentOf } from "./environment.ts";
 import { findFeatures } from "./features.ts";
 import { createProcessTable } from "./identity.ts";
 import { createControlGroups } from "./groups/control-groups.ts";
+import type { ControlGroups } from "./groups/control-groups.ts";
 import type { LimitedResource } from "./groups/hierarchies.ts";
 import { createProcessLimits } from "./groups/process-limits.ts";
 import { applyHostname, applyKernelSettings } from "./kernel-settings.ts";
@@ -63,7 +65,6 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   const groups = createControlGroups();
   let processLimits: readonly LimitedResource[] = [];
   const path = process.env["PATH"] ?? PATH_DEFAULT;
-  const defaultGraceMs = options.stopGracePeriodMs ?? STOP_GRACE_PERIOD_MS_DEFAULT;
   let features: readonly ProcessFeature[] | undefined;
   const files = (taskId: string): TaskFiles => createTaskFiles(join(directory, taskId), table);
   // No task id has a dot.
@@ -74,49 +75,23 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
     controller: async (assigned, context): Promise<Controller> => {
       assertTaskId(assigned.id);
       await mkdir(directory, { recursive: true, mode: 0o700 });
-      const { stopSignal, stopGracePeriodMs } = assigned.spec.container;
-      const taskFiles = files(assigned.id);
       const offered = (features ??= await findFeatures(path));
-      const mayMount = offered.includes("process-mounts");
-      const bundles = holdBundles(store, assigned, { files: taskFiles, mayMount });
-      const { task, folder } = bundles;
-      const node = nodeOf(options);
-      const ownName = offered.includes("process-hostname") ? taskHostname(task, node) : "";
-      const reader = readerOf(task, options);
-      const own = { files: taskFiles, contents: context?.files, hostname: ownName };
-      const mounts = createProcessMounts({ ...own, task, node, path, mayMount, reader });
-      return openProcessController({
-        task,
-        mounts,
-        bundles,
-        files: taskFiles,
-        network: createProcessNetwork({
-          task,
-          networks: options.networks,
-          relay: options.relay && { tasks: options.relay, variablesFile: taskFiles.variables },
-          resolverFile: taskFiles.resolver,
-          path,
-        }),
-        limits: createProcessLimits({ task, files: taskFiles, groups, clock }),
-        table,
-        clock,
-        onHeld: options.onHeld,
-        plan: (planned) => planLaunch(planned, { taskFiles, mounts, ownName, folder }, options),
-        check: async (checked) => {
-          checkSpec(assigned, offered);
-          await userOf(checked, options);
-        },
-        stopSignal: signalNumber(stopSignal),
-        stopGracePeriodMs: stopGracePeriodMs >= 0 ? stopGracePeriodMs : defaultGraceMs,
-      });
+      const parts = { taskFiles: files(assigned.id), offered, store, table, groups, clock, path };
+      return openController(assigned, context, parts, options);
     },
     open: async () => {
       store.open();
       processLimits = await groups.resources();
       features ??= await findFeatures(path);
     },
-    describe: () => ({ processLimits, features: [...(features ?? []), TEMPLATES_FEATURE, ...store.features] }),
-    close: () => Promise.resolve(store.close()),
+    describe: () => ({
+      processLimits,
+      features: [...(features ?? []), TEMPLATES_FEATURE, ...store.features],
+    }),
+    close: () => {
+      store.close();
+      return Promise.resolve();
+    },
     heldTaskIds: async () =>
       (await readdir(directory).catch(ignoreMissing))?.filter(isTaskId) ?? [],
     discard: async (taskId) => {
@@ -124,6 +99,57 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       await discardProcess(taskId, files(taskId), table, clock);
     },
   };
+}
+
+interface ControllerParts extends Pick<ProcessControllerOptions, "table" | "clock"> {
+  readonly taskFiles: TaskFiles;
+  readonly offered: readonly ProcessFeature[];
+  readonly store: BundleStore;
+  readonly groups: ControlGroups;
+  /** Where to find programs, in the format of `PATH`. */
+  readonly path: string;
+}
+
+function openController(
+  assigned: Task,
+  context: TaskContext | undefined,
+  { taskFiles, offered, store, table, groups, clock, path }: ControllerParts,
+  options: ProcessExecutorOptions,
+): Promise<Controller> {
+  const defaultGraceMs = options.stopGracePeriodMs ?? STOP_GRACE_PERIOD_MS_DEFAULT;
+  const { stopSignal, stopGracePeriodMs } = assigned.spec.container;
+  const mayMount = offered.includes("process-mounts");
+  const bundles = holdBundles(store, assigned, { files: taskFiles, mayMount });
+  const { task, folder } = bundles;
+  const node = nodeOf(options);
+  const ownName = offered.includes("process-hostname") ? taskHostname(task, node) : "";
+  const reader = readerOf(task, options);
+  const own = { files: taskFiles, contents: context?.files, hostname: ownName };
+  const mounts = createProcessMounts({ ...own, task, node, path, mayMount, reader });
+  return openProcessController({
+    task,
+    mounts,
+    bundles,
+    files: taskFiles,
+    network: createProcessNetwork({
+      task,
+      networks: options.networks,
+      relay: options.relay && { tasks: options.relay, variablesFile: taskFiles.variables },
+      resolverFile: taskFiles.resolver,
+      path,
+    }),
+    limits: createProcessLimits({ task, files: taskFiles, groups, clock }),
+    table,
+    clock,
+    onHeld: options.onHeld,
+    plan: (planned) => planLaunch(planned, { taskFiles, mounts, ownName, folder }, options),
+    check: async (checked) => {
+      checkSpec(assigned, offered);
+      await userOf(checked, options);
+    },
+    stopSignal: signalNumber(stopSignal),
+    stopGracePeriodMs: stopGracePeriodMs >= 0 ? stopGracePeriodMs : defaultGraceMs,
+  });
 }
 
 function nodeOf(options: ProcessExecutorOptions): TemplateNode {

@@ -54,7 +54,8 @@ export async function layersOf(
 function portable(root: string, entry: FolderEntry): ArchiveEntry {
   const { header, ...content } = archiveEntryOf(entry);
   const mode = header.type === "file" && (entry.stats.mode & 0o100) === 0 ? 0o644 : 0o755;
-  const link = header.linkname === undefined ? {} : { linkname: inside(root, entry, header.linkname) };
+  const link =
+    header.linkname === undefined ? {} : { linkname: inside(root, entry, header.linkname) };
   return { ...content, header: { ...header, ...link, mode, mtime: new Date(0) } };
 }
 

@@ -49,11 +49,13 @@ export function buildxArguments(
     ulimit: ulimitsOf(build).map(({ Name, Soft, Hard }) => `${Name}=${Soft}:${Hard}`),
     allow: [...(build.entitlements ?? []), ...(build.privileged ? ["security.insecure"] : [])],
     ssh: build.ssh?.map((key) => key.replace(": ", "=")),
-    secret: build.secrets?.map(({ source, target = source }) => {
+    secret: build.secrets?.map(({ source = "", target = source }) => {
       const { file, environment } = secrets[source] ?? {};
       if (environment !== undefined) return `id=${target},type=env,env=${environment}`;
       if (file !== undefined) return `id=${target},type=file,"src=${file.replaceAll('"', '""')}"`;
-      throw new Error(`a build can use the secret ${source} only if it has "file" or "environment"`);
+      throw new Error(
+        `a build can use the secret ${source} only if it has "file" or "environment"`,
+      );
     }),
   };
   const flags = Object.entries(options).flatMap(([name, values = false]) =>

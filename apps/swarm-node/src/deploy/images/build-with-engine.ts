@@ -54,7 +54,9 @@ export async function buildWithEngine(
   const { dockerfile, content } = await contextOf(plan.build);
   const bases = [...dockerfile.matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)];
   const accounts = await Promise.all(bases.map(([, base = ""]) => credentialsFor(base, io.env)));
-  const byRegistry = accounts.flatMap((each) => (each ? [[each.serveraddress, each] as const] : []));
+  const byRegistry = accounts.flatMap((each) =>
+    each ? [[each.serveraddress, each] as const] : [],
+  );
   const headers = {
     "content-type": "application/x-tar",
     "x-registry-config": encodeHeader(Object.fromEntries(byRegistry)),
@@ -90,7 +92,9 @@ async function contextOf(
   const file = candidates.find((each) => existsSync(each)) ?? resolve(context, name);
   const dockerfile = inline ?? (await readFile(file, "utf8"));
   const patterns = await readIgnoreFile(`${file}.dockerignore`, join(context, ".dockerignore"));
-  const files = (await listFolder(context, patterns)).filter((each) => each.name !== ".dockerignore");
+  const files = (await listFolder(context, patterns)).filter(
+    (each) => each.name !== ".dockerignore",
+  );
   const entries = [
     ...files.map(archiveEntryOf),
     { header: { name: SENT_DOCKERFILE }, content: dockerfile },

@@ -25,7 +25,9 @@ export class Builders {
   async hasBuildx(): Promise<boolean> {
     const { env } = this.#shipment.io;
     if (env["DOCKER_BUILDKIT"] === "0") return false;
-    return (await (this.#buildx ??= askProgram(["docker", "buildx", "version"], env))) !== undefined;
+    return (
+      (await (this.#buildx ??= askProgram(["docker", "buildx", "version"], env))) !== undefined
+    );
   }
 
   /** Those of the nodes, the most frequent first. */

@@ -30,7 +30,8 @@ export async function credentialsFor(
   const helper = config.credHelpers?.[serveraddress] ?? config.credsStore ?? "";
   if (helper !== "") {
     const answer = await askProgram([`docker-credential-${helper}`, "get"], env, serveraddress);
-    const { Username: username = "", Secret: password = "" } = parse<Record<string, string>>(answer);
+    const { Username: username = "", Secret: password = "" } =
+      parse<Record<string, string>>(answer);
     if (password === "") return undefined;
     if (username === "<token>") return { serveraddress, identitytoken: password };
     return { serveraddress, username, password };

@@ -22,6 +22,12 @@ export interface EngineImage {
   readonly RootFS: { readonly Layers?: readonly string[] };
 }
 
+interface EngineVersion {
+  readonly Os?: string;
+  readonly Arch?: string;
+  readonly Platform?: { readonly Name: string };
+}
+
 /** The Engine that the `docker` command would use, if it answers. Close its `api`. */
 export async function findLocalEngine(env: CliIo["env"]): Promise<Engine | undefined> {
   const { DOCKER_HOST: named = "" } = env;
@@ -34,18 +40,13 @@ export async function findLocalEngine(env: CliIo["env"]): Promise<Engine | undef
 
 /** The Engine at a socket, or behind the socket of a node. */
 export async function engineAt(api: Client): Promise<Engine | undefined> {
-  const options = { timeoutMs: DOCKER_ANSWER_TIMEOUT_MS };
-  try {
-    // A node without an Engine tells its version too.
-    const query = { filters: JSON.stringify({ reference: ["waggle.invalid/none"] }) };
-    const [{ Os, Arch }] = await Promise.all([
-      api.version(options),
-      api.request("GET", "/images/json", { ...options, query }),
-    ]);
-    return { api, platform: platformOf(Os, Arch) };
-  } catch {
-    return undefined;
-  }
+  const version = await api.version({ timeoutMs: DOCKER_ANSWER_TIMEOUT_MS }).catch(() => undefined);
+  const { Os, Arch, Platform } = (version ?? {}) as EngineVersion;
+  // A node with an Engine adds itself to its components. Without one, it stands for the Engine.
+  const isBareNode =
+    Platform?.Name === "Waggle" && !version?.Components?.some(({ Name }) => Name === "Waggle");
+  if (Os === undefined || Arch === undefined || isBareNode) return undefined;
+  return { api, platform: platformOf(Os, Arch) };
 }
 
 export async function inspectImage({ api }: Engine, image: string): Promise<EngineImage> {
@@ -56,7 +57,7 @@ export async function inspectImage({ api }: Engine, image: string): Promise<Engi
 export async function platformsOfNodes(client: Client): Promise<readonly string[]> {
   const counts = new Map<string, number>();
   for (const { Description } of await client.nodes.list()) {
-    const { OS = "", Architecture = "" } = Description?.Platform ?? {};
+    const { OS = "", Architecture = "" } = Description.Platform ?? {};
     const platform = platformOf(OS, Architecture);
     if (Architecture !== "") counts.set(platform, (counts.get(platform) ?? 0) + 1);
   }

@@ -62,12 +62,14 @@ async function askRegistry(
     const options = { headers, signal, timeoutMs: REGISTRY_TIMEOUT_MS };
     const answer = await client.request("GET", `/distribution/${image}/json`, options);
     const { digest } = (answer as { Descriptor: { digest: string } }).Descriptor;
-    return isDigest(digest) ? { digest } : { isAbsent: false, why: "the manager reached no registry" };
+    return isDigest(digest)
+      ? { digest }
+      : { isAbsent: false, why: "the manager reached no registry" };
   } catch (error) {
     signal.throwIfAborted();
     if (!isClientError(error)) throw error;
     const why = error.code === "timeout" ? "its registry did not answer in time" : messageOf(error);
-    return { isAbsent: [401, 403, 404].includes(error.status ?? 0), why };
+    return { isAbsent: [401, 403, 404].includes(error.status), why };
   }
 }
 

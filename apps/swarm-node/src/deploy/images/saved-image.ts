@@ -47,7 +47,8 @@ export class SavedImage {
       for await (const entry of parser) {
         const { name, size, type } = entry.header;
         const content = entry as AsyncIterable<Buffer>;
-        if (type !== "file" || size === 0 || !(await this.#take(name, size, content))) entry.resume();
+        if (type !== "file" || size === 0 || !(await this.#take(name, size, content)))
+          entry.resume();
       }
     } finally {
       source.destroy();
@@ -64,7 +65,9 @@ export class SavedImage {
     const found = [...this.#layers.values()];
     const layers = this.#digests.flatMap(
       (digest, index) =>
-        found.find((layer) => layer.digest === digest) ?? this.#layers.get(Layers[index] ?? "") ?? [],
+        found.find((layer) => layer.digest === digest) ??
+        this.#layers.get(Layers[index] ?? "") ??
+        [],
     );
     if (config !== undefined && layers.length === this.#digests.length) return { config, layers };
     throw new Error("the Engine has exported only a part of the image. Pull or build it again");
@@ -80,7 +83,11 @@ export class SavedImage {
       return true;
     }
     const known = this.#shipment.cache.get(`layer ${name}`);
-    if (known !== undefined && this.#digests.includes(known.digest) && !this.#missing.has(known.digest)) {
+    if (
+      known !== undefined &&
+      this.#digests.includes(known.digest) &&
+      !this.#missing.has(known.digest)
+    ) {
       this.#layers.set(name, { mediaType: LAYER_TYPE, ...known });
       return false;
     }

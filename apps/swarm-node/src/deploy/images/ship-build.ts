@@ -84,9 +84,14 @@ async function platformFor(
       ? ofNodes
       : ofNodes.flatMap((each) => offered.filter((other) => isSamePlatform(each, other)));
   if (chosen === undefined && offered.length > 0)
-    throw new Error(`build.platforms has none of the nodes' platforms. Add ${ofNodes.join(" or ")}`);
+    throw new Error(
+      `build.platforms has none of the nodes' platforms. Add ${ofNodes.join(" or ")}`,
+    );
   if (ofNodes.length > 1)
-    say(name, `the image runs only on ${chosen}. Add "platform: ${chosen}" to keep its tasks off other nodes`);
+    say(
+      name,
+      `the image runs only on ${chosen}. Add "platform: ${chosen}" to keep its tasks off other nodes`,
+    );
   return chosen;
 }
 
@@ -99,7 +104,11 @@ async function withOutput(
   let output = "";
   let shown = "";
   const timer = setInterval(() => {
-    const line = output.trimEnd().split(/[\r\n]/).at(-1) ?? "";
+    const line =
+      output
+        .trimEnd()
+        .split(/[\r\n]/)
+        .at(-1) ?? "";
     if (line !== shown) say(name, (shown = line));
   }, BUILD_PROGRESS_INTERVAL_MS);
   try {

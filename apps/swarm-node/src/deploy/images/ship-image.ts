@@ -9,7 +9,12 @@ const CONFIG_TYPE = "application/vnd.oci.image.config.v1+json";
 
 /** A name for an image that Engines accept. */
 export function repositoryOf(name: string): string {
-  return name.toLowerCase().match(/[a-z\d]+(?:[._-][a-z\d]+)*/g)?.join("-") ?? "image";
+  return (
+    name
+      .toLowerCase()
+      .match(/[a-z\d]+(?:[._-][a-z\d]+)*/g)
+      ?.join("-") ?? "image"
+  );
 }
 
 /** Copies an image of an Engine to the managers' store, and returns its name there. An unchanged image is not read. */

@@ -30,7 +30,9 @@ export async function planContainer(
   const networks = await joinNetworks(preparation, options);
   const files = await writeFiles(preparation, options);
   const localPorts = await reservePorts(preparation, options);
-  const forEngine = await withoutNdots(await parts.sockets.provide(parts.bundles.withLocalMounts(task)));
+  const forEngine = await withoutNdots(
+    await parts.sockets.provide(parts.bundles.withLocalMounts(task)),
+  );
   return { task: forEngine, node: parts.node, networks, localPorts, files, apiMinor };
 }
 

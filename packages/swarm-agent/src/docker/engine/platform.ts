@@ -10,12 +10,15 @@ export function platformOf(info: EngineInfo | undefined): EngineInfo["platform"]
   return isKnown ? { os, architecture } : { os: platform(), architecture: machine() };
 }
 
-/** The description of the Engine, with its platform if that is not the one of this machine. */
-export function describeEngine(info: EngineInfo | undefined): ExecutorDescription | undefined {
+/** The description of the Engine, with `added` features, and with its platform if that is not the one of this machine. */
+export function describeEngine(
+  info: EngineInfo | undefined,
+  added: readonly string[] = [],
+): ExecutorDescription | undefined {
+  if (info === undefined) return undefined;
   const { os, architecture } = platformOf(info);
-  if (info === undefined || (os === platform() && architecture === machine()))
-    return info?.description;
-  const { features = [] } = info.description;
-  const own = `${ENGINE_PLATFORM_FEATURE}${os}/${architecture}`;
-  return { ...info.description, features: [...features, own] };
+  const features = [...(info.description.features ?? []), ...added];
+  if (os !== platform() || architecture !== machine())
+    features.push(`${ENGINE_PLATFORM_FEATURE}${os}/${architecture}`);
+  return { ...info.description, features };
 }

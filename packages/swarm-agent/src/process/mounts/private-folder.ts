@@ -15,8 +15,12 @@ import type { ProcessMountsOptions } from "./process-mounts.ts";
  * node's user can open it. If the task has another user, all can enter it, and the files belong to that user.
  * @throws ExecutorError `platform-unsupported` on Linux without a file system in memory.
  */
-export async function providePrivateFolder({ files, reader }: Pick<ProcessMountsOptions, "files" | "reader">): Promise<string> {
-  if (process.platform === "linux") return createMemoryFolder(inMemory(files), reader === undefined ? 0o700 : 0o711);
+export async function providePrivateFolder({
+  files,
+  reader,
+}: Pick<ProcessMountsOptions, "files" | "reader">): Promise<string> {
+  if (process.platform === "linux")
+    return createMemoryFolder(inMemory(files), reader === undefined ? 0o700 : 0o711);
   // macOS has no file system in memory.
   const folder = join(files.directory, "files");
   await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -37,7 +41,11 @@ export async function fillPrivateFolder(
     await mkdir(dirname(path), { recursive: true, mode: 0o711 }).catch(
       failAs("start-failed", `could not create the folder of ${file.target}`),
     );
-    await writeOwned(path, content, uid === undefined ? file.owner : { uid, gid: 0, mode: 0o400 | (file.owner.mode & 0o100) });
+    await writeOwned(
+      path,
+      content,
+      uid === undefined ? file.owner : { uid, gid: 0, mode: 0o400 | (file.owner.mode & 0o100) },
+    );
   }
 }
 

@@ -1,0 +1,87 @@
+import { chmod, symlink, utimes, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { extract } from "tar-stream";
+import { expect, test } from "vitest";
+import { createLaptop, createManager, folderWith } from "./shipping.ts";
+
+const FILES = {
+  "server.js": "one",
+  "bin/run": "#!/bin/sh",
+  "node_modules/a/index.js": "x".repeat(600_000),
+};
+
+async function setup() {
+  const manager = createManager();
+  const { ship } = await createLaptop(manager.client);
+  const shipFolder = (path: string, options = {}) =>
+    ship({ kind: "folder", name: "shop_api", path }, options);
+  const layersOf = (digest: string): Promise<string[][]> =>
+    Promise.all(
+      manager.manifestOf(digest).layers.map((each) => list(manager.blobs.get(each.digest)!)),
+    );
+  return { ...manager, shipFolder, layersOf };
+}
+
+async function list(archive: Buffer): Promise<string[]> {
+  const parser = extract();
+  parser.end(archive);
+  const lines = [];
+  for await (const entry of parser) {
+    const { name, type, mode, linkname } = entry.header;
+    if (type === "symlink") lines.push(`${name} -> ${linkname}`);
+    else if (type === "file") lines.push(mode === 0o755 ? `${name}*` : name);
+    entry.resume();
+  }
+  return lines;
+}
+
+test("two copies of a folder are the same bundle, which is uploaded once", async () => {
+  const { shipFolder, uploads } = await setup();
+  const [first, second] = [await folderWith(FILES), await folderWith(FILES)];
+  await utimes(join(second, "server.js"), 1, 1);
+  await chmod(join(second, "server.js"), 0o600);
+  const planned = await shipFolder(first, { dryRun: true });
+  expect(uploads).toEqual([]);
+  expect([await shipFolder(first), await shipFolder(second)]).toEqual([planned, planned]);
+  expect(uploads).toHaveLength(4);
+});
+
+test("a change of code does not upload the dependencies again", async () => {
+  const { shipFolder, uploads, manifestOf, layersOf } = await setup();
+  const folder = await folderWith(FILES);
+  const before = await shipFolder(folder);
+  await writeFile(join(folder, "server.js"), "two");
+  uploads.length = 0;
+  const after = await shipFolder(folder);
+  expect(after).not.toBe(before);
+  expect(await layersOf(after)).toEqual([["node_modules/a/index.js"], ["bin/run*", "server.js"]]);
+  expect(manifestOf(after).layers.map(({ digest }) => uploads.includes(digest))).toEqual([
+    false,
+    true,
+  ]);
+});
+
+test("a bundle lacks what .dockerignore names, files of variables and secrets, and .git", async () => {
+  const { shipFolder, layersOf } = await setup();
+  const names = ["a.log", "src/b.log", "docs/x", "docs/keep/y", "password.txt", ".git/HEAD"];
+  const folder = await folderWith({
+    ...Object.fromEntries([...names, ".env", "src/.env.local"].map((name) => [name, ""])),
+    ".dockerignore": "\uFEFF*.log\r\ndocs\r\n!docs/keep\r\n!.env\r\n",
+  });
+  const digest = await shipFolder(folder, { leaveOut: [join(folder, "password.txt")] });
+  expect(await layersOf(digest)).toEqual([[".dockerignore", "docs/keep/y", "src/b.log"]]);
+});
+
+test("links inside the folder stay, and others are refused", async () => {
+  const { shipFolder, layersOf } = await setup();
+  const folder = await folderWith({ "lib/a": "" });
+  await symlink(join(folder, "lib/a"), join(folder, "lib/absolute"));
+  await symlink("./lib", join(folder, "relative"));
+  expect(await layersOf(await shipFolder(folder))).toEqual([
+    ["lib/a", "lib/absolute -> a", "relative -> lib"],
+  ]);
+  await symlink("../..", join(folder, "lib/out"));
+  await expect(shipFolder(folder)).rejects.toThrow(
+    /^shop_api: the link .*lib\/out leads out of the folder.*\.dockerignore\. No service was changed\.$/,
+  );
+});
