@@ -27,7 +27,7 @@ const ONLY_WITH_BUILDX = [
 const NEEDS_BUILDKIT =
   /^#\s*syntax\s*=|^\s*(?:(?:RUN|COPY|ADD)\s+)?(?:--\S+\s+)*--(?:mount|network|security|chmod|link|parents|exclude|checksum|keep-git-dir)\b|^\s*(?:RUN|COPY)\s.*<<-?["']?\w|\b(?:BUILD|TARGET)(?:PLATFORM|OS|ARCH)\b/im;
 
-/** The Dockerfile may be inline, ignored or outside of the context, so it always travels under this name. */
+/** A Dockerfile that is inline, ignored or outside of the context travels under this name. */
 const SENT_DOCKERFILE = ".waggle.Dockerfile";
 
 /** A line of the answer to `POST /build`. */
@@ -51,7 +51,7 @@ export async function buildWithEngine(
   { api }: Engine,
   plan: BuildPlan,
 ): Promise<string> {
-  const { dockerfile, content } = await contextOf(plan.build);
+  const { dockerfile, name, content } = await contextOf(plan.build);
   const bases = [...dockerfile.matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)];
   const accounts = await Promise.all(bases.map(([, base = ""]) => credentialsFor(base, io.env)));
   const byRegistry = accounts.flatMap((each) =>
@@ -61,7 +61,7 @@ export async function buildWithEngine(
     "content-type": "application/x-tar",
     "x-registry-config": encodeHeader(Object.fromEntries(byRegistry)),
   };
-  const path = `/build?${queryOf(plan, NEEDS_BUILDKIT.test(dockerfile))}`;
+  const path = `/build?${queryOf(plan, name, NEEDS_BUILDKIT.test(dockerfile))}`;
   const options = { headers, content, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
   const input = Readable.from(api.stream("POST", path, options));
   const readTrace = createTraceReader();
@@ -82,32 +82,42 @@ export async function buildWithEngine(
 
 async function contextOf(
   build: Build,
-): Promise<{ dockerfile: string; content?: AsyncIterable<Uint8Array> }> {
+): Promise<{ dockerfile: string; name: string; content?: AsyncIterable<Uint8Array> }> {
   const { context, dockerfile: name = "Dockerfile", dockerfile_inline: inline } = build;
   if (isRemote(context)) {
-    if (inline === undefined) return { dockerfile: "" };
+    if (inline === undefined) return { dockerfile: "", name };
     throw new Error("dockerfile_inline with a remote context needs docker buildx");
   }
   const candidates = [name, name.toLowerCase()].map((each) => resolve(context, each));
   const file = candidates.find((each) => existsSync(each)) ?? resolve(context, name);
   const dockerfile = inline ?? (await readFile(file, "utf8"));
   const patterns = await readIgnoreFile(`${file}.dockerignore`, join(context, ".dockerignore"));
-  const files = (await listFolder(context, patterns)).filter(
-    (each) => each.name !== ".dockerignore",
-  );
+  const files = await listFolder(context, patterns);
+  const listed = files.find(({ path, stats }) => path === file && stats.isFile());
+  if (inline === undefined && listed !== undefined)
+    return { dockerfile, name: listed.name, content: archiveOf(files.map(archiveEntryOf)) };
+  // The classic builder keeps both out of `COPY .` if they are ignored. BuildKit takes an uploaded context as it is.
+  const ignore = {
+    header: { name: ".dockerignore" },
+    content: `.dockerignore\n${SENT_DOCKERFILE}`,
+  };
   const entries = [
-    ...files.map(archiveEntryOf),
+    ...files.filter((each) => each.name !== ignore.header.name).map(archiveEntryOf),
     { header: { name: SENT_DOCKERFILE }, content: dockerfile },
-    // The Engine then keeps both out of `COPY .`.
-    { header: { name: ".dockerignore" }, content: `.dockerignore\n${SENT_DOCKERFILE}\n` },
+    ...(NEEDS_BUILDKIT.test(dockerfile) ? [] : [ignore]),
   ];
-  return { dockerfile, content: archiveOf(entries) };
+  return { dockerfile, name: SENT_DOCKERFILE, content: archiveOf(entries) };
 }
 
-function queryOf({ build, tags, platform }: BuildPlan, needsBuildKit: boolean): string {
-  const { context, dockerfile } = build;
+function queryOf(
+  { build, tags, platform }: BuildPlan,
+  dockerfile: string,
+  needsBuildKit: boolean,
+): string {
+  const { context } = build;
   const parameters = {
-    ...(isRemote(context) ? { remote: context, dockerfile } : { dockerfile: SENT_DOCKERFILE }),
+    dockerfile,
+    remote: isRemote(context) ? context : undefined,
     version: needsBuildKit ? 2 : 1,
     t: tags,
     platform,
