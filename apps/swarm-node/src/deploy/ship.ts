@@ -1,17 +1,10 @@
-import type { Build } from "@waggle/compose";
+import type { Source } from "@waggle/compose/stack";
 import { messageOf } from "../errors.ts";
 import { SOURCES_AT_ONCE } from "../limits.ts";
 import { openDigestCache } from "./digest-cache.ts";
 import { Builders } from "./images/builders.ts";
 import { resolveImage } from "./images/resolve-image.ts";
 import type { Shipment, ShipOptions } from "./shipment.ts";
-
-/** An image or a folder that services of a stack need. */
-export type Source = { readonly name: string } & Readonly<
-  | { kind: "build"; build: Build; image?: string | undefined; platform?: string | undefined }
-  | { kind: "image"; image: string; platform?: string | undefined; pullPolicy?: string | undefined }
-  | { kind: "folder"; path: string }
->;
 
 /**
  * Makes the images and folders of a stack available to the nodes, and returns the reference of each for the specs. The same

@@ -4,11 +4,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import type { Client } from "@waggle/client";
+import type { Source } from "@waggle/compose/stack";
 import { onTestFinished } from "vitest";
 import { shipSources } from "../../src/deploy/ship.ts";
 import type { ShipOptions } from "../../src/deploy/shipment.ts";
-
-type Source = Parameters<typeof shipSources>[0][number];
 
 export function digestOf(bytes: Uint8Array): string {
   return `sha256:${createHash("sha256").update(bytes).digest("hex")}`;

@@ -1,4 +1,5 @@
 import { isClientError } from "@waggle/client";
+import type { Source } from "@waggle/compose/stack";
 import { isDigest } from "@waggle/swarm-state";
 import { messageOf } from "../../errors.ts";
 import { REGISTRY_TIMEOUT_MS } from "../../limits.ts";
@@ -7,12 +8,7 @@ import type { Builders } from "./builders.ts";
 import { credentialsFor, encodeHeader } from "./credentials.ts";
 import { inspectImage, isSamePlatform } from "./engines.ts";
 
-interface ImageSource {
-  readonly name: string;
-  readonly image: string;
-  readonly platform?: string | undefined;
-  readonly pullPolicy?: string | undefined;
-}
+type ImageSource = Extract<Source, { kind: "image" }>;
 
 /** What a registry says about a tag. `isAbsent`: it has answered, and has no such image for this user. */
 type Answer = { readonly digest: string } | { readonly isAbsent: boolean; readonly why: string };

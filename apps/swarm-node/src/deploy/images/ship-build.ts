@@ -1,4 +1,4 @@
-import type { Build } from "@waggle/compose";
+import type { Source } from "@waggle/compose/stack";
 import { messageOf } from "../../errors.ts";
 import { BUILD_OUTPUT_CHARS_MAX, BUILD_PROGRESS_INTERVAL_MS } from "../../limits.ts";
 import type { Shipment } from "../shipment.ts";
@@ -9,12 +9,7 @@ import type { Builders } from "./builders.ts";
 import { type Engine, inspectImage, isSamePlatform } from "./engines.ts";
 import { repositoryOf, shipImage } from "./ship-image.ts";
 
-interface BuildSource {
-  readonly name: string;
-  readonly build: Build;
-  readonly image?: string | undefined;
-  readonly platform?: string | undefined;
-}
+type BuildSource = Extract<Source, { kind: "build" }>;
 
 /** Builds an image, stores it on the managers, and returns its name there. */
 export async function shipBuild(
