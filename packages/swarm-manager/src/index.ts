@@ -140,3 +140,13 @@ export type {
   ProposedChange,
 } from "./explain/explanation.ts";
 export { restoreCluster, type RestoreClusterOptions } from "./membership/restore-cluster.ts";
+export type {
+  DeployRequest,
+  StackChange,
+  StackPlan,
+  StackReads,
+  StackServiceStatus,
+  StackSpec,
+  StackView,
+  StackWrites,
+} from "./stacks/stack-api.ts";

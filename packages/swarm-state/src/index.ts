@@ -62,7 +62,7 @@ export { HOST_ACCESS_FEATURE, needsHostAccess } from "./objects/host-access.ts";
 export type { TargetPort } from "./objects/target-ports.ts";
 export { CLIENT_ADDRESS_LABEL, directNetworkOf } from "./objects/client-address.ts";
 export type { Mount } from "./objects/mount.ts";
-export { taskSpecsOfRevisions, toStackService } from "./objects/revision.ts";
+export { toStackService } from "./objects/revision.ts";
 export type { Revision, RevisionSpec, StackDependency, StackService } from "./objects/revision.ts";
 export type { Deployment, DeploymentFailure, ServiceProgress, Stack } from "./objects/stack.ts";
 export type { Config, FileContent, Secret } from "./objects/file-content.ts";

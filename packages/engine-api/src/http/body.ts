@@ -1,11 +1,19 @@
 import type { IncomingMessage } from "node:http";
 import { EngineApiError, messageOf } from "../errors.ts";
 import { JsonCounter } from "./json-counter.ts";
-import { REQUEST_BODY_BYTES_MAX, REQUEST_TIMEOUT_MS } from "../limits.ts";
+import { JSON_VALUES_MAX, REQUEST_BODY_BYTES_MAX, REQUEST_TIMEOUT_MS } from "../limits.ts";
+
+/** How large a body may be. */
+interface BodyLimits {
+  readonly bytes: number;
+  readonly values: number;
+}
+
+const USUAL_LIMITS: BodyLimits = { bytes: REQUEST_BODY_BYTES_MAX, values: JSON_VALUES_MAX };
 
 /** Reads a JSON body. As in Docker, an empty body means an empty object. @throws EngineApiError 400, 413 */
-export async function readJson(request: IncomingMessage): Promise<unknown> {
-  return parseJson(request, await readBytes(request));
+export async function readJson(request: IncomingMessage, limits?: BodyLimits): Promise<unknown> {
+  return parseJson(request, await readBytes(request, limits));
 }
 
 /** Parses a received JSON body. @throws EngineApiError 400 */
@@ -38,25 +46,25 @@ export function limitRequestTime(request: IncomingMessage): void {
 }
 
 /** Reads a whole JSON body, without parsing it. @throws EngineApiError 413 if it is too large, 400 if it is nested too deeply. */
-export function readBytes(request: IncomingMessage): Promise<Buffer> {
+export function readBytes(request: IncomingMessage, limits?: BodyLimits): Promise<Buffer> {
   limitRequestTime(request);
   // Do not destroy the request: that would close the connection before the response is sent.
-  return collectJson(request.iterator({ destroyOnReturn: false }));
+  return collectJson(request.iterator({ destroyOnReturn: false }), limits);
 }
 
 /** Like {@link readBytes}, for a body from another source and without a time limit. */
-export async function collectJson(body: AsyncIterable<unknown>): Promise<Buffer> {
+export async function collectJson(
+  body: AsyncIterable<unknown>,
+  limits: BodyLimits = USUAL_LIMITS,
+): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  const counter = new JsonCounter();
+  const counter = new JsonCounter(limits.values);
   let length = 0;
   for await (const chunk of body) {
     const bytes = chunk as Buffer;
     length += bytes.length;
-    if (length > REQUEST_BODY_BYTES_MAX) {
-      throw new EngineApiError(
-        413,
-        `the request body is over the limit of ${REQUEST_BODY_BYTES_MAX} bytes`,
-      );
+    if (length > limits.bytes) {
+      throw new EngineApiError(413, `the request body is over the limit of ${limits.bytes} bytes`);
     }
     counter.add(bytes);
     chunks.push(bytes);

@@ -14,10 +14,15 @@ const CLOSING_BRACE = 0x7d;
  * event loop, and with it the manager's heartbeats.
  */
 export class JsonCounter {
+  readonly #valuesMax: number;
   #values = 1;
   #depth = 0;
   #isInString = false;
   #isEscaped = false;
+
+  constructor(valuesMax: number = JSON_VALUES_MAX) {
+    this.#valuesMax = valuesMax;
+  }
 
   /** Counts the next part. @throws EngineApiError 413 for too many values, 400 for too many levels. */
   add(bytes: Uint8Array): void {
@@ -28,10 +33,10 @@ export class JsonCounter {
       else if (byte === OPENING_BRACE || byte === OPENING_BRACKET) this.#open();
       else if (byte === CLOSING_BRACE || byte === CLOSING_BRACKET) this.#depth -= 1;
     }
-    if (this.#values > JSON_VALUES_MAX) {
+    if (this.#values > this.#valuesMax) {
       throw new EngineApiError(
         413,
-        `the request body has more than ${JSON_VALUES_MAX} values. Nothing changed`,
+        `the request body has more than ${this.#valuesMax} values. Nothing changed`,
       );
     }
   }

@@ -15,7 +15,13 @@ import type {
   PlannedTaskJson,
 } from "../types/diagnosis.ts";
 
-export function writeExplanation({ summary, findings, ...object }: Explanation): ExplanationJson {
+type OfAnyKind<T> = Omit<T, "kind"> & { readonly kind: string };
+
+export function writeExplanation({
+  summary,
+  findings,
+  ...object
+}: OfAnyKind<Explanation>): ExplanationJson {
   return {
     ...writeNamed(object),
     Summary: visibleText(summary),
@@ -37,7 +43,7 @@ export function writePreview(preview: ChangePreview): PlanJson {
   };
 }
 
-function writeNamed({ kind, id, name }: NamedObject): NamedJson {
+function writeNamed({ kind, id, name }: OfAnyKind<NamedObject>): NamedJson {
   return { Kind: kind, ID: id, Name: visibleText(name) };
 }
 

@@ -40,7 +40,7 @@ export function lookUpNetwork(networks: readonly Network[], wanted: string): Net
  * combined.
  */
 export async function resolveNetworks(ports: EnginePorts, spec: ServiceSpec): Promise<ServiceSpec> {
-  const { networks: named = [], container, ...task } = spec.task;
+  const { networks: named = [] } = spec.task;
   if (named.length === 0) return spec;
   const names = named.map(({ networkId }) => networkId);
   const networks = await networksCalled(requireControl(ports), names);
@@ -50,6 +50,15 @@ export async function resolveNetworks(ports: EnginePorts, spec: ServiceSpec): Pr
     const networkId = await resolveTarget(ports, networks, reference.networkId);
     resolved.push({ ...reference, networkId });
   }
+  return withTargets(spec, resolved);
+}
+
+/**
+ * Replaces the networks of the spec. A predefined one becomes a setting of the container.
+ * @throws EngineApiError 400 for networks that cannot be combined.
+ */
+export function withTargets(spec: ServiceSpec, resolved: readonly NetworkReference[]): ServiceSpec {
+  const { networks: _named, container, ...task } = spec.task;
   const ofEngine = resolved.find(({ networkId }) => asEngineNetwork(networkId) !== undefined);
   if (ofEngine === undefined) {
     return { ...spec, task: { ...task, container, networks: uniqueNetworks(resolved) } };

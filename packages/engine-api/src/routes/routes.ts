@@ -17,13 +17,14 @@ import { passOnRoute } from "./pass-on-route.ts";
 import { addRebalanceRoute } from "./rebalance.ts";
 import { createRouter, type FoundRoute } from "./router.ts";
 import { addServiceRoutes } from "./services.ts";
+import { addStackRoutes } from "./stacks.ts";
 import { addSwarmRoutes } from "./swarm.ts";
 import { addSystemRoutes } from "./system.ts";
 import { addTaskRoutes } from "./tasks.ts";
 import { addRoutesWithoutEngine } from "./without-engine.ts";
 
 /** A Docker Engine would answer these for its own swarm mode. */
-const SWARM_PATH = /^\/(?:swarm|nodes|services|tasks|secrets|configs)(?:\/|$)/;
+const SWARM_PATH = /^\/(?:swarm|nodes|services|stacks|tasks|secrets|configs)(?:\/|$)/;
 
 /** All routes of the API. */
 export type Routes = (method: string, path: string, ports: EnginePorts) => FoundRoute | undefined;
@@ -42,6 +43,7 @@ export function createRoutes(): Routes {
   addServiceRoutes(router);
   addRebalanceRoute(router);
   addExplainRoutes(router);
+  addStackRoutes(router);
   addTaskRoutes(router);
   addLogRoutes(router);
   addFileRoutes(router);

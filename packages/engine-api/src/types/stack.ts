@@ -11,7 +11,7 @@ export type StackSpecJson = {
   readonly Services: readonly StackServiceJson[];
 } & Optional<{
   Networks: readonly NetworkSpecJson[];
-  /** Stored under their name with a suffix that depends on their content. */
+  /** Stored under their name with a suffix, which changes with their content. */
   Secrets: readonly FileSpecJson[];
   Configs: readonly FileSpecJson[];
 }>;
@@ -45,7 +45,7 @@ export type DeployRequestJson = Optional<{
   Author: string;
   /** Default: `rollback`. */
   OnFailure: "rollback" | "stop";
-  /** How long a service may take to become ready, in nanoseconds. */
+  /** How long a service may be without progress, in nanoseconds. Default: ten minutes. */
   Timeout: number;
 }>;
 

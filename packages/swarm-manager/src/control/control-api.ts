@@ -15,6 +15,7 @@ import type {
   ServiceSpec,
   Task,
 } from "@waggle/swarm-state";
+import type { StackReads, StackWrites } from "../stacks/stack-api.ts";
 import type { RootRequest } from "../authority/root-rotation.ts";
 import type {
   ChangePreview,
@@ -165,7 +166,7 @@ export interface ReadOptions {
 }
 
 /** Reads of the control API. They are linearizable on every manager. Lists without a selection are complete. */
-export interface ControlReads {
+export interface ControlReads extends StackReads {
   /**
    * Ids of the objects that a user may mean: the one with this id, else those with this name, else those whose id starts
    * with the text. Does not read other objects.
@@ -203,7 +204,7 @@ export interface ControlReads {
  * Writes of the control API. They run on the leader. An update names the version of the object that the caller read,
  * and fails if the spec has changed since.
  */
-export interface ControlWrites extends ArtifactWrites {
+export interface ControlWrites extends ArtifactWrites, StackWrites {
   updateCluster(request: {
     readonly version: number;
     readonly spec: ClusterSpec;

@@ -10,6 +10,7 @@ import { networkReads, networkWrites } from "./methods/network.ts";
 import { nodeReads, nodeWrites } from "./methods/node.ts";
 import { rebalanceWrites } from "./methods/rebalance-service.ts";
 import { serviceReads, serviceWrites } from "./methods/service.ts";
+import { stackReads, stackWrites } from "./methods/stack.ts";
 import { taskReads } from "./methods/task.ts";
 
 /** All reads of the control API. The API and its retries are generated from this table. */
@@ -22,6 +23,7 @@ export const READ_METHODS: ReadMethods<ControlReads> = {
   ...fileReads,
   ...findReads,
   ...explainReads,
+  ...stackReads,
 };
 
 /**
@@ -37,6 +39,7 @@ export const WRITE_METHODS: WriteMethods<ControlWrites> = {
   ...since(3, rebalanceWrites),
   ...since(5, attachmentWrites),
   ...since(8, artifactWrites),
+  ...since(8, stackWrites),
 };
 
 function since<T extends Partial<WriteMethods<ControlWrites>>>(stateVersion: number, writes: T): T {

@@ -30,6 +30,8 @@ export type FindingCause =
   | "updating"
   | "update-paused"
   | "rolled-back"
+  | "deploying"
+  | "deployment-failed"
   | "node-down"
   | "node-was-down"
   | "node-restarting"

@@ -157,7 +157,7 @@ function reasonToStop({ desiredState, stopCause }: Task): string {
   return desiredState === "remove" ? "scaled down" : (stopCause?.replace("-", " ") ?? "");
 }
 
-async function explainMisfits(
+export async function explainMisfits(
   context: ExplainContext,
   pending: readonly Task[],
 ): Promise<readonly Finding[]> {
@@ -177,7 +177,7 @@ async function explainMisfits(
 }
 
 /** A global service that no node can run gets no task that could stay pending. */
-async function explainNoTask(
+export async function explainNoTask(
   context: ExplainContext,
   service: Service | undefined,
 ): Promise<readonly Finding[]> {

@@ -14,6 +14,7 @@ import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";
 import { StateVersionReconciler } from "../membership/state-version-reconciler.ts";
 import { managerClient } from "../requests.ts";
+import { StackReconciler } from "../stacks/reconciler.ts";
 import type { SteadyClock } from "../steady-clock.ts";
 import { MANAGER_CALLS } from "./calls.ts";
 import { createJoinService, type JoinService } from "../membership/join-service.ts";
@@ -94,7 +95,12 @@ export function createServices(
     ...shared,
     self,
     monitor,
-    reconcilers: [versions, createArtifactCollector(shared), ...authority],
+    reconcilers: [
+      versions,
+      createArtifactCollector(shared),
+      new StackReconciler(shared),
+      ...authority,
+    ],
     membership,
     asFirst: { availability: options.availability ?? "active", hostname: options.hostname },
     newCluster: options.newCluster ?? {},

@@ -2,7 +2,6 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import type { View } from "../store.ts";
 import type { FileReference, FileTarget } from "./container-spec.ts";
 import { count, labels, longText, longTexts, shortText } from "./fields.ts";
 import { metaFields } from "./meta.ts";
@@ -11,7 +10,7 @@ import { networkSpecSchema } from "./network.ts";
 import type { NetworkSpec } from "./network.ts";
 import { serviceSpecSchema } from "./service.ts";
 import type { ServiceSpec } from "./service.ts";
-import type { NetworkReference, TaskSpec } from "./task-spec.ts";
+import type { NetworkReference } from "./task-spec.ts";
 
 /** What a deployment waits for before it writes a service. */
 export interface StackDependency {
@@ -65,12 +64,6 @@ export function toStackService(
     configs: configs.map(({ name, file }) => ({ name, file })),
     dependsOn: [],
   };
-}
-
-/** The task specs of all kept revisions. A rollback needs what they name, such as images. */
-export function* taskSpecsOfRevisions(view: Pick<View, "list">): Generator<TaskSpec> {
-  for (const revision of view.list("revision"))
-    for (const { spec } of revision.spec.services) yield spec.task;
 }
 
 const listOf = <T>(item: Schema<T>): Schema<readonly T[]> => list(item, LIST_ITEMS_MAX);

@@ -21,7 +21,10 @@ export const explainReads: ReadMethods<Pick<ControlReads, "explain" | "previewCh
       }
       if (kind === "service") {
         const { explainService } = await import("../../explain/explain-service.ts");
-        return explainService(facts, requireObject(view, kind, id));
+        const { explainDeployment } = await import("../../stacks/explain-stack.ts");
+        const service = requireObject(view, kind, id);
+        const own = await explainService(facts, service);
+        return { ...own, findings: [...own.findings, ...explainDeployment(view, service)] };
       }
       const { explainNode } = await import("../../explain/explain-node.ts");
       const { gossip } = context;
@@ -34,21 +37,22 @@ export const explainReads: ReadMethods<Pick<ControlReads, "explain" | "previewCh
   previewChange: (_view, change, context) =>
     withFork(context, async (work) => {
       const { previewChange } = await import("../../explain/preview-change.ts");
-      const endMs = nowOf(context) + PREVIEW_MS_MAX;
-      const isLate = (): boolean => nowOf(context) > endMs;
       const { newId, membership } = context;
-      return previewChange({ ...work, newId, membership, isLate }, change);
+      return previewChange({ ...work, newId, membership }, change);
     }),
 };
 
-interface ForkWork {
+export interface ForkWork {
   readonly fork: StateFork;
   /** The time of the fork's transactions. */
   readonly time: { nowMs: number };
   readonly pause: () => Promise<void> | undefined;
+  /** Whether the time for a preview is over. */
+  readonly isLate: () => boolean;
 }
 
-async function withFork<T>(
+/** Runs `use` on a private copy of the state. */
+export async function withFork<T>(
   context: ControlContext,
   use: (work: ForkWork) => Promise<T>,
 ): Promise<T> {
@@ -64,8 +68,10 @@ async function withFork<T>(
     throw new ControlError("unavailable", message, { cause });
   }
   const turns = clock && createTurns(clock);
+  const endMs = nowOf(context) + PREVIEW_MS_MAX;
+  const isLate = (): boolean => nowOf(context) > endMs;
   try {
-    return await use({ fork, time, pause: () => turns?.pause() });
+    return await use({ fork, time, pause: () => turns?.pause(), isLate });
   } catch (error) {
     throw controlErrorOf(error);
   } finally {

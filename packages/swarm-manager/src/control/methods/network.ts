@@ -60,12 +60,7 @@ export const networkWrites: WriteMethods<Pick<ControlWrites, "createNetwork" | "
       validateNetwork(request.spec);
       const spec = readParameters(networkSpecSchema, "spec", request.spec);
       const id = newId();
-      await store.update((tx) => {
-        if (spec.ingress) refuseSecondIngress(tx);
-        if (tx.byName("network", spec.name) !== undefined)
-          throw new ControlError("already-exists", `network with name ${spec.name} already exists`);
-        createNetwork(tx, id, spec);
-      });
+      await store.update((tx) => writeNewNetwork(tx, id, spec));
       return requireObject(store.view(), "network", id);
     },
   },
@@ -73,14 +68,26 @@ export const networkWrites: WriteMethods<Pick<ControlWrites, "createNetwork" | "
     request: record<Parameters<ControlWrites["removeNetwork"]>[0]>({ id: requestId }),
     run: async ({ store }, { id }) => {
       await store.update((tx) => {
-        const network = requireObject(tx, "network", id);
-        refuseInUse(tx, network);
-        refuseAttached(tx, network);
+        refuseRemoval(tx, requireObject(tx, "network", id));
         tx.delete("network", id);
       });
     },
   },
 };
+
+/** `spec` must be valid. */
+export function writeNewNetwork(tx: Transaction, id: string, spec: NetworkSpec): void {
+  if (spec.ingress) refuseSecondIngress(tx);
+  if (tx.byName("network", spec.name) !== undefined)
+    throw new ControlError("already-exists", `network with name ${spec.name} already exists`);
+  createNetwork(tx, id, spec);
+}
+
+/** @throws ControlError `failed-precondition` while the network is in use. */
+export function refuseRemoval(view: View, network: Network): void {
+  refuseInUse(view, network);
+  refuseAttached(view, network);
+}
 
 /** The ingress network, which carries traffic to published ports. Created when the first service needs it. */
 export function requireIngress(tx: Transaction, newId: () => string): Network {

@@ -147,7 +147,7 @@ function validateStopping(
   if (stopGracePeriodMs !== before?.stopGracePeriodMs) validateGracePeriod(stopGracePeriodMs);
 }
 
-function isJob({ mode }: ServiceSpec): boolean {
+export function isJob({ mode }: ServiceSpec): boolean {
   return mode.type === "replicated-job" || mode.type === "global-job";
 }
 
@@ -156,7 +156,8 @@ const REPEATED_SPEC_STATE_VERSION = 7;
 
 interface ServiceUpdate {
   readonly id: string;
-  readonly version: number;
+  /** Absent if the service was read in this transaction. */
+  readonly version?: number;
   readonly spec: ServiceSpec;
   readonly rollback?: boolean | undefined;
   readonly newId: () => string;
@@ -174,7 +175,7 @@ export function writeServiceUpdate(
   }
   const stored = isRollback ? wanted : service.spec;
   const spec = withValidTemplates(validSpec(wanted), stored);
-  requireSpecSeen(service, version);
+  if (version !== undefined) requireSpecSeen(service, version);
   if (spec.name !== service.spec.name) {
     throw new ControlError("unimplemented", "renaming services is not supported");
   }
@@ -244,7 +245,7 @@ function rollbackStarted(nowMs: number): UpdateStatus {
 }
 
 /** Whether tasks of one spec need not be replaced for the other one. */
-function needsSameTasks(a: ServiceSpec, b: ServiceSpec): boolean {
+export function needsSameTasks(a: ServiceSpec, b: ServiceSpec): boolean {
   return (
     hasSameSpec(a.task, b.task) &&
     deepEqual(hostPortsOf(a), hostPortsOf(b)) &&

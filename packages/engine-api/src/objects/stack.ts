@@ -1,0 +1,50 @@
+import type { StackPlan, StackView } from "@waggle/swarm-manager";
+import type { Deployment } from "@waggle/swarm-state";
+import { toTime } from "../json/times.ts";
+import { visibleText } from "../json/visible-text.ts";
+import type { RevisionJson, StackJson, StackPlanJson } from "../types/stack.ts";
+
+export function writeStack(stack: StackView): StackJson {
+  return {
+    ID: stack.id,
+    Name: stack.name,
+    UpdatedAt: toTime(stack.updatedAtMs),
+    Revision: writeRevision(stack.deployment),
+    GoodRevision: stack.lastGood,
+    Services: stack.services.map(({ name, serviceId, state, message }) => ({
+      Name: name,
+      ID: serviceId,
+      State: state,
+      Message: visibleText(message),
+    })),
+  };
+}
+
+export function writeRevision({ failure, ...deployment }: Deployment): RevisionJson {
+  return {
+    Number: deployment.number,
+    CreatedAt: toTime(deployment.createdAtMs),
+    Author: visibleText(deployment.author),
+    State: deployment.state,
+    RollbackTo: deployment.rollbackTo,
+    Failure: failure && {
+      Service: failure.service,
+      Message: visibleText(failure.message),
+      TaskID: failure.taskId,
+    },
+  };
+}
+
+export function writeStackPlan({ version, changes, warnings }: StackPlan): StackPlanJson {
+  return {
+    Version: version,
+    Changes: changes.map(({ kind, name, action, details, restarts }) => ({
+      Kind: kind,
+      Name: name,
+      Action: action,
+      Details: details.map(visibleText),
+      Restarts: restarts,
+    })),
+    Warnings: warnings.map(visibleText),
+  };
+}

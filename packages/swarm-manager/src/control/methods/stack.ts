@@ -1,0 +1,106 @@
+import {
+  deploymentSchema,
+  fileContentSchema,
+  integer,
+  list,
+  networkSpecSchema,
+  number,
+  oneOf,
+  optional,
+  record,
+  stackServiceSchema,
+  text,
+} from "@waggle/swarm-state/schema";
+import type { Schema } from "@waggle/swarm-state/schema";
+import { nextTurn } from "../../clock.ts";
+import { checkParameters } from "../../requests.ts";
+import { deployStack } from "../../stacks/deploy.ts";
+import { STACK_OBJECTS_MAX, STACK_SERVICES_MAX, STACK_TEXT_MAX } from "../../stacks/limits.ts";
+import { deploymentsOf, requireStack } from "../../stacks/members.ts";
+import { removeStack } from "../../stacks/remove.ts";
+import type {
+  DeployRequest,
+  StackReads,
+  StackSpec,
+  StackView,
+  StackWrites,
+} from "../../stacks/stack-api.ts";
+import { stackView } from "../../stacks/status.ts";
+import { DURATION_MS_MAX } from "../limits.ts";
+import type { ReadMethods, WriteMethods } from "../method.ts";
+import { withFork } from "./explain.ts";
+
+type Wanted = StackSpec["services"][number];
+
+const jobs = record<Pick<Wanted, "preStart">>({
+  preStart: list(stackServiceSchema, STACK_SERVICES_MAX),
+});
+
+const wantedSchema: Schema<Wanted> = {
+  check: (value, path) => {
+    stackServiceSchema.check(value, path);
+    jobs.check(value, path);
+  },
+  read: (value, path) => ({ ...stackServiceSchema.read(value, path), ...jobs.read(value, path) }),
+};
+
+const shortText = text(STACK_TEXT_MAX);
+
+const deployRequest = record<DeployRequest>({
+  name: shortText,
+  spec: optional(
+    record<StackSpec>({
+      services: list(wantedSchema, STACK_SERVICES_MAX),
+      networks: list(networkSpecSchema, STACK_OBJECTS_MAX),
+      secrets: list(fileContentSchema, STACK_OBJECTS_MAX),
+      configs: list(fileContentSchema, STACK_OBJECTS_MAX),
+    }),
+  ),
+  rollbackTo: optional(integer(1)),
+  version: optional(integer(0)),
+  author: optional(shortText),
+  onFailure: optional(oneOf(["rollback", "stop"])),
+  timeoutMs: optional(number(1, DURATION_MS_MAX)),
+});
+
+/** Plans and explanations are loaded on demand, as for other objects. */
+export const stackReads: ReadMethods<StackReads> = {
+  listStacks: async (view, _none, { store, clock }) => {
+    const views: StackView[] = [];
+    for (const { id } of [...view.list("stack")]) {
+      if (views.length > 0 && clock !== undefined) await nextTurn(clock);
+      const stack = store.view().get("stack", id);
+      if (stack !== undefined) views.push(stackView(store.view(), stack));
+    }
+    return views.sort((a, b) => (a.name < b.name ? -1 : 1));
+  },
+  getStack: (view, name) => stackView(view, requireStack(view, name)),
+  listDeployments: (view, name) => deploymentsOf(requireStack(view, name)),
+  planStack: (_view, request, context) =>
+    withFork(context, async (work) => {
+      checkParameters(deployRequest, "request", request);
+      const { planStack } = await import("../../stacks/plan.ts");
+      return planStack({ ...work, newId: context.newId }, request);
+    }),
+  explainStack: (_view, name, context) =>
+    withFork(context, async ({ fork, time, pause }) => {
+      const { explainStack } = await import("../../stacks/explain-stack.ts");
+      const view = fork.view();
+      return explainStack({ view, nowMs: time.nowMs, pause }, requireStack(view, name));
+    }),
+};
+
+export const stackWrites: WriteMethods<StackWrites> = {
+  deployStack: {
+    request: deployRequest,
+    answer: deploymentSchema,
+    run: (context, request) => {
+      checkParameters(deployRequest, "request", request);
+      return deployStack(context, request);
+    },
+  },
+  removeStack: {
+    request: record<{ readonly name: string }>({ name: shortText }),
+    run: ({ store }, { name }) => removeStack(store, name),
+  },
+};

@@ -1,0 +1,133 @@
+import type { DeploymentFailure, ServiceProgress, Stack, Transaction } from "@waggle/swarm-state";
+import { writeNewNetwork } from "../control/methods/network.ts";
+import { controlErrorOf, isControlError } from "../errors.ts";
+import { isLive } from "../planner/task-facts.ts";
+import { beginDeployment } from "./deployments.ts";
+import { FAILED_TASK_KEPT_MS, STEP_CHARACTERS_MAX, STEPS_PER_TRANSACTION_MAX } from "./limits.ts";
+import { deploymentsOf, lastGoodOf } from "./members.ts";
+import { nextSteps } from "./next-steps.ts";
+import type { Step } from "./next-steps.ts";
+import { removableNetworks } from "./remove.ts";
+import { Rollout } from "./rollout.ts";
+import { update, writeService } from "./write-service.ts";
+import type { Writing } from "./write-service.ts";
+
+type End = Extract<Step, { type: "end" }>;
+
+/**
+ * Takes the next steps of the stack's deployment, and records them in the same transaction. Returns when to call it
+ * again, unless the stack or what belongs to it changes before.
+ */
+export function advance(
+  tx: Transaction,
+  stack: Stack,
+  { newId, graceUntilMs }: { readonly newId: () => string; readonly graceUntilMs: number },
+): number {
+  const rollout = Rollout.of(tx, stack);
+  const writing = { tx, rollout, newId };
+  const { timeoutMs } = stack.deployment;
+  const { steps, wakeAtMs } = nextSteps(rollout, { nowMs: tx.nowMs, timeoutMs, graceUntilMs });
+  if (steps.length === 0) return wakeAtMs;
+  let ending: End | undefined;
+  for (const step of portionOf(steps)) ending ??= attempt(writing, step);
+  const advanced = { ...stack, progress: [...rollout.progress.values()] };
+  tx.update(ending === undefined ? advanced : end(writing, advanced, ending));
+  return wakeAtMs;
+}
+
+/** As many steps as fit into one transaction. */
+function portionOf(steps: readonly Step[]): Step[] {
+  let writes = 0;
+  let characters = 0;
+  return steps.filter((step) => {
+    if (step.type === "record") return true;
+    if (++writes > STEPS_PER_TRANSACTION_MAX) return false;
+    characters += JSON.stringify(step).length;
+    return writes === 1 || characters <= STEP_CHARACTERS_MAX;
+  });
+}
+
+/** The spec was valid when it was submitted. But since then, somebody may have taken a port or removed a secret. */
+function attempt(writing: Writing, step: Step): End | undefined {
+  if (step.type === "end") return step;
+  try {
+    take(writing, step);
+    return undefined;
+  } catch (thrown) {
+    const error = controlErrorOf(thrown);
+    if (!isControlError(error)) throw error;
+    const failure = { service: subjectOf(step), message: error.message };
+    if (!writing.rollout.progress.has(failure.service)) return { type: "end", failure };
+    record(writing, failure.service, { state: "failed", failure });
+    return undefined;
+  }
+}
+
+function subjectOf(step: Exclude<Step, End>): string {
+  if (step.type === "record") return step.name;
+  if (step.type === "create-network") return step.spec.name;
+  return (step.type === "write" ? step.wanted : step.service).spec.name;
+}
+
+/** @throws the errors of the control API. */
+export function take(writing: Writing, step: Exclude<Step, End>): void {
+  const { tx, rollout, newId } = writing;
+  const name = subjectOf(step);
+  switch (step.type) {
+    case "create-network":
+      writeNewNetwork(tx, newId(), step.spec);
+      break;
+    case "write":
+      record(writing, name, { ...writeService(writing, step.wanted), state: "updating" });
+      break;
+    case "resume":
+      update(writing, step.service, { spec: step.service.spec });
+      break;
+    case "record":
+      record(writing, name, step.change);
+      break;
+    case "remove": {
+      const { id } = step.service;
+      // Several services may wait for the same one.
+      if (tx.get("service", id) !== undefined) tx.delete("service", id);
+      record(writing, name, { serviceId: undefined });
+      if (step.before === undefined) break;
+      const { predecessors = [] } = rollout.progress.get(step.before) ?? {};
+      record(writing, step.before, { state: "waiting", predecessors: [...predecessors, id] });
+    }
+  }
+}
+
+function record({ tx, rollout }: Writing, name: string, change: Partial<ServiceProgress>): void {
+  const before = rollout.progress.get(name);
+  if (before === undefined) return;
+  const sinceMs = change.state === undefined ? before.sinceMs : tx.nowMs;
+  rollout.progress.set(name, { ...before, ...change, sinceMs });
+  const task = tx.get("task", change.failure?.taskId ?? "");
+  if (task !== undefined) tx.update({ ...task, keptUntilMs: tx.nowMs + FAILED_TASK_KEPT_MS });
+}
+
+/** A failed deployment and its rollback are written together, so that no leader finds only the first. */
+function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End): Stack {
+  const state = failure === undefined ? "deployed" : "failed";
+  const ended: Stack = { ...stack, deployment: { ...stack.deployment, state, failure } };
+  if (failure === undefined) {
+    for (const { id } of removableNetworks(rollout)) tx.delete("network", id);
+    return ended;
+  }
+  const { author, onFailure, timeoutMs } = stack.deployment;
+  const good = lastGoodOf(stack.history);
+  if (isFinal === true || rollout.isRollback || onFailure === "stop" || good === undefined)
+    return ended;
+  stopJob(tx, rollout, failure);
+  const { revisionId, number: rollbackTo } = good;
+  const order = { revisionId, rollbackTo, author, onFailure, timeoutMs };
+  return { ...stack, ...beginDeployment(tx, deploymentsOf(ended), order) };
+}
+
+/** A rollback leaves jobs alone. But the one that failed must not be tried again beside the restored version. */
+function stopJob(tx: Transaction, rollout: Rollout, failure: DeploymentFailure): void {
+  const job = tx.get("service", rollout.progress.get(failure.service)?.serviceId ?? "");
+  if (job?.jobStatus === undefined) return;
+  if ([...tx.tasksOfService(job.id)].some(isLive)) tx.delete("service", job.id);
+}

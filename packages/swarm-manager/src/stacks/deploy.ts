@@ -1,0 +1,98 @@
+import type { Deployment, Revision, RevisionSpec, Stack, Transaction } from "@waggle/swarm-state";
+import type { ControlContext } from "../control/method.ts";
+import { withFork } from "../control/methods/explain.ts";
+import { ControlError, precondition } from "../errors.ts";
+import { deepEqual } from "../internal/deep-equal.ts";
+import { beginDeployment } from "./deployments.ts";
+import { managed, writeFile } from "./files.ts";
+import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
+import { contentOf, deploymentsOf, FILE_KINDS, findStack, membersOf } from "./members.ts";
+import { propose, runningContent } from "./proposal.ts";
+import type { Proposal } from "./proposal.ts";
+import { rehearse } from "./rehearse.ts";
+import type { DeployRequest } from "./stack-api.ts";
+
+/**
+ * Checks the whole request on a fork. Then writes each secret and config, since one can nearly fill a transaction, and
+ * last the revision. Only that write takes effect.
+ */
+export async function deployStack(
+  context: ControlContext,
+  request: DeployRequest,
+): Promise<Deployment> {
+  const { store, newId } = context;
+  const { name } = request;
+  // Fails on a follower, and waits for writes in flight.
+  await store.update(() => undefined);
+  const checked = await withFork(context, async (work) => {
+    const view = work.fork.view();
+    const latest = findStack(view, name)?.deployment;
+    const proposal = await propose({ ...work, view, newId }, request);
+    const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
+    if (isSame && latest.state === "deploying") return { latest };
+    const changes = await rehearse({ ...work, newId }, name, proposal);
+    return isSame && latest.state === "deployed" && changes.length === 0
+      ? { latest }
+      : { latest, proposal };
+  });
+  const { latest, proposal } = checked;
+  if (proposal === undefined) return checked.latest;
+  const version = latest?.number ?? 0;
+  requireVersion(name, version, request.version);
+  const takenOver = FILE_KINDS.flatMap((kind) =>
+    latest === undefined ? membersOf(store.view(), kind, name) : [],
+  ).map((file) => ({ ...file, spec: managed(file.spec) }));
+  for (const file of [...takenOver, ...proposal.files])
+    await store.update((tx) => writeFile(tx, file));
+  return store.update((tx) => {
+    requireVersion(name, findStack(tx, name)?.deployment.number ?? 0, version);
+    return writeDeployment(tx, { request, proposal, newId });
+  });
+}
+
+function requireVersion(name: string, present: number, seen: number | undefined): void {
+  if (seen === undefined || seen === present) return;
+  throw precondition(
+    `stack ${name} was deployed or removed in the meantime. Nothing was changed. Look at the new plan, and try again.`,
+  );
+}
+
+interface Submission {
+  readonly request: DeployRequest;
+  readonly proposal: Proposal;
+  readonly newId: () => string;
+}
+
+function writeDeployment(tx: Transaction, { request, proposal, newId }: Submission): Deployment {
+  const { name, author = "", onFailure = "rollback", timeoutMs = DEPLOYMENT_TIMEOUT_MS } = request;
+  if (proposal.files.some(({ kind, id }) => tx.get(kind, id) === undefined))
+    throw new ControlError("unavailable", "a secret or config was removed just now. Try again.");
+  const create = (spec: RevisionSpec): string => {
+    const id = newId();
+    tx.create<Revision>({ kind: "revision", id, spec });
+    return id;
+  };
+  const stack = findStack(tx, name);
+  const settings = { author, onFailure, timeoutMs };
+  const before = stack === undefined ? [] : [...deploymentsOf(stack)];
+  const running = stack === undefined ? runningContent(tx, name) : undefined;
+  if (running !== undefined) {
+    const found = { number: 1, createdAtMs: tx.nowMs, state: "deployed" } as const;
+    before.push({
+      ...settings,
+      ...found,
+      author: "docker stack deploy",
+      revisionId: create(running),
+    });
+  }
+  const { content, restores } = proposal;
+  const revisionId = restores?.revisionId ?? create(content);
+  const begun = beginDeployment(tx, before, {
+    ...settings,
+    revisionId,
+    rollbackTo: restores?.number,
+  });
+  if (stack === undefined) tx.create<Stack>({ kind: "stack", id: newId(), name, ...begun });
+  else tx.update({ ...stack, ...begun });
+  return begun.deployment;
+}

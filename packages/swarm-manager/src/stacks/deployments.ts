@@ -1,0 +1,41 @@
+import type { Deployment, Stack, Transaction } from "@waggle/swarm-state";
+import { DEPLOYMENTS_KEPT } from "./limits.ts";
+import { contentOf, deploymentsOf, lastGoodOf } from "./members.ts";
+import { firstProgress } from "./rollout.ts";
+
+/** What the user, or a failure, decides about a deployment. */
+export type Order = Omit<Deployment, "number" | "createdAtMs" | "state" | "failure">;
+
+/** The fields of a stack in which the next deployment begins. Deletes the revisions that are no longer kept. */
+export function beginDeployment(
+  tx: Transaction,
+  before: readonly Deployment[],
+  order: Order,
+): Pick<Stack, "deployment" | "history" | "progress"> {
+  const number = (before.at(-1)?.number ?? 0) + 1;
+  const deployment: Deployment = { ...order, number, createdAtMs: tx.nowMs, state: "deploying" };
+  const good = lastGoodOf(before);
+  const history = before
+    .filter((each) => each === good || each.number > number - DEPLOYMENTS_KEPT)
+    .map((each): Deployment =>
+      each.state === "deploying" ? { ...each, state: "replaced" } : each,
+    );
+  deleteRevisions(tx, before, [...history, deployment]);
+  return { deployment, history, progress: firstProgress(tx, contentOf(tx, deployment), tx.nowMs) };
+}
+
+/** Deletes the stack and its revisions, but not what they describe. */
+export function deleteStack(tx: Transaction, stack: Stack): void {
+  deleteRevisions(tx, deploymentsOf(stack), []);
+  tx.delete("stack", stack.id);
+}
+
+function deleteRevisions(
+  tx: Transaction,
+  all: readonly Deployment[],
+  kept: readonly Deployment[],
+): void {
+  const ids = new Set(all.map(({ revisionId }) => revisionId));
+  for (const { revisionId } of kept) ids.delete(revisionId);
+  for (const id of ids) tx.delete("revision", id);
+}

@@ -1,0 +1,44 @@
+/** Services of one stack, including the jobs before them. More are refused: their revision is written in one turn. */
+export const STACK_SERVICES_MAX = 600;
+
+/** Networks, secrets and configs of one stack, each. More are refused. */
+export const STACK_OBJECTS_MAX = 600;
+
+/** Characters of the name and of the author in a request. More are refused. */
+export const STACK_TEXT_MAX = 256;
+
+/** Deployments that a stack keeps, with their revisions. The last good one is kept in addition. */
+export const DEPLOYMENTS_KEPT = 10;
+
+/** How long a service of a deployment may be without progress, unless the request says otherwise. */
+export const DEPLOYMENT_TIMEOUT_MS = 600_000;
+
+/** A service has failed if its new tasks still fail this long after the first one: with the default delay, the third. */
+export const FAILING_MS_MAX = 10_000;
+
+/** The same for a service that depends on one with new tasks, such as a database that may not answer yet. */
+export const FAILING_DEPENDENT_MS_MAX = 30_000;
+
+/** A service has failed if a new task fits on no node for this long, and no node that could run it is away. */
+export const UNPLACED_MS_MAX = 20_000;
+
+/** A new leader lets no deadline end for this long, since tasks could not start while there was none. */
+export const NEW_LEADER_GRACE_MS = 60_000;
+
+/** How long the task that made a deployment fail keeps its output. */
+export const FAILED_TASK_KEPT_MS = 900_000;
+
+/** Age at which an unused secret or config of a stack is deleted. A younger one may belong to a request in progress. */
+export const UNUSED_FILE_AGE_MS = 60_000;
+
+/** Objects that one transaction of a deployment writes or deletes. */
+export const STEPS_PER_TRANSACTION_MAX = 20;
+
+/** Characters of specs in such a transaction, unless it has only one. */
+export const STEP_CHARACTERS_MAX = 100_000;
+
+/** Minimum time between two looks at the stacks. One look then handles many changes. */
+export const RECONCILE_SPACING_MS = 10;
+
+/** Delay before the leader looks at a stack again after an error. */
+export const RECONCILE_RETRY_MS = 1_000;

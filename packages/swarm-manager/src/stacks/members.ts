@@ -1,0 +1,52 @@
+import { STACK_LABEL } from "@waggle/swarm-state";
+import type { Deployment, ObjectOf, RevisionSpec, Stack, View } from "@waggle/swarm-state";
+import { ControlError } from "../errors.ts";
+import { requireObject } from "../require.ts";
+
+export type FileKind = "secret" | "config";
+export type MemberKind = "service" | "network" | FileKind;
+
+export const FILE_KINDS: readonly FileKind[] = ["secret", "config"];
+/** In the order in which they can be removed. */
+export const MEMBER_KINDS: readonly MemberKind[] = ["service", "network", ...FILE_KINDS];
+
+/** Marks the secrets and configs that the managers delete when they are unused. Its value is the name in the spec. */
+export const FILE_LABEL = "waggle.stack.file";
+
+/** The objects with the label of the stack. */
+export function membersOf<K extends MemberKind>(view: View, kind: K, stack: string): ObjectOf<K>[] {
+  return [...view.listBy(kind, "label", `${STACK_LABEL}=${stack}`)];
+}
+
+export function hasMembers(view: View, stack: string): boolean {
+  return MEMBER_KINDS.some((kind) => view.countBy(kind, "label", `${STACK_LABEL}=${stack}`) > 0);
+}
+
+/** Unlike the names of other objects, that of a stack is also the value of a label. So case matters. */
+export function findStack(view: View, name: string): Stack | undefined {
+  const stack = view.byName("stack", name);
+  return stack?.name === name ? stack : undefined;
+}
+
+/** @throws ControlError `not-found` */
+export function requireStack(view: View, name: string): Stack {
+  const stack = findStack(view, name);
+  if (stack !== undefined) return stack;
+  const why = hasMembers(view, name)
+    ? "has no revisions: `swarm-node deploy` has not deployed it"
+    : "not found";
+  throw new ControlError("not-found", `stack ${name} ${why}`);
+}
+
+/** Oldest first. */
+export function deploymentsOf({ history, deployment }: Stack): readonly Deployment[] {
+  return [...history, deployment];
+}
+
+export function lastGoodOf(deployments: readonly Deployment[]): Deployment | undefined {
+  return deployments.findLast(({ state }) => state === "deployed");
+}
+
+export function contentOf(view: View, { revisionId }: Deployment): RevisionSpec {
+  return requireObject(view, "revision", revisionId).spec;
+}

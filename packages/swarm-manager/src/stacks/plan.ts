@@ -1,0 +1,58 @@
+import type { Service } from "@waggle/swarm-state";
+import type { ForkWork } from "../control/methods/explain.ts";
+import { hostnameWarnings } from "../control/methods/hostname-warnings.ts";
+import { networkWarnings } from "../control/methods/network-warnings.ts";
+import type { ExplainContext } from "../explain/context.ts";
+import { FINDINGS_MAX } from "../explain/limits.ts";
+import { explainMisfits, explainNoTask } from "../explain/preview-change.ts";
+import { Simulation } from "../explain/simulation.ts";
+import { isLive } from "../planner/task-facts.ts";
+import { findStack } from "./members.ts";
+import { propose } from "./proposal.ts";
+import { rehearse } from "./rehearse.ts";
+import type { DeployRequest, StackPlan } from "./stack-api.ts";
+
+/** Rehearses the deployment, and then runs the planners on the fork to see which tasks would not fit. */
+export async function planStack(
+  work: ForkWork & { readonly newId: () => string },
+  request: DeployRequest,
+): Promise<StackPlan> {
+  const { fork, time, pause } = work;
+  const view = fork.view();
+  const latest = findStack(view, request.name)?.deployment;
+  const proposal = await propose({ ...work, view }, request);
+  const simulation = new Simulation(work);
+  await simulation.prepare();
+  const changes = await rehearse(work, request.name, proposal);
+  const written = changes
+    .filter(({ kind }) => kind === "service" || kind === "job")
+    .flatMap(({ name }) => view.byName("service", name) ?? []);
+  await simulation.run();
+  const warnings = new Set<string>();
+  if (latest?.state === "deploying" && changes.length > 0)
+    warnings.add(`Revision ${latest.number} is still being deployed, and would be replaced.`);
+  if (proposal.restores !== undefined)
+    warnings.add("A rollback runs no jobs and undoes none: data stay as they are.");
+  for (const service of written)
+    if (warnings.size < FINDINGS_MAX)
+      for (const text of await warningsOf({ view, nowMs: time.nowMs, pause }, service))
+        warnings.add(text);
+  return { version: latest?.number ?? 0, changes, warnings: [...warnings] };
+}
+
+async function warningsOf(context: ExplainContext, service: Service): Promise<string[]> {
+  const { view } = context;
+  await context.pause();
+  const pending = [...view.tasksOfService(service.id)].filter(
+    (task) => isLive(task) && task.status.state === "pending",
+  );
+  const findings = [
+    ...(await explainNoTask(context, service)),
+    ...(await explainMisfits(context, pending)),
+  ];
+  return [
+    ...findings.map(({ text, details }) => [text, ...details].join(" ")),
+    ...networkWarnings(view, service.spec),
+    ...hostnameWarnings(view, service.spec),
+  ];
+}

@@ -1,0 +1,61 @@
+import type { ServiceProgress, Stack, StackDependency, View } from "@waggle/swarm-state";
+import { isJob } from "../control/methods/service.ts";
+import { deploymentsOf, lastGoodOf } from "./members.ts";
+import { Rollout } from "./rollout.ts";
+import type { StackServiceStatus, StackView } from "./stack-api.ts";
+import { hasReached, progressText } from "./survey.ts";
+
+const CONDITIONS: Readonly<Record<StackDependency["condition"], string>> = {
+  started: "has started",
+  healthy: "is healthy",
+  completed: "has completed",
+};
+
+export function stackView(view: View, stack: Stack): StackView {
+  const { id, name, updatedAtMs, deployment, progress } = stack;
+  const rollout = Rollout.of(view, stack);
+  const services = progress.map((entry) => statusOf(rollout, stack, entry));
+  const lastGood = lastGoodOf(deploymentsOf(stack))?.number;
+  return { id, name, updatedAtMs, deployment, lastGood, services };
+}
+
+/** During a deployment, how far that is with the service. After it, how the service is now. */
+export function statusOf(
+  rollout: Rollout,
+  { deployment }: Stack,
+  progress: ServiceProgress,
+): StackServiceStatus {
+  const { name, state, failure } = progress;
+  const service = rollout.view.byName("service", name);
+  const status = (now: typeof state, message: string): StackServiceStatus => ({
+    name,
+    serviceId: service?.id,
+    state: now,
+    message,
+  });
+  const wanted = rollout.services.get(name);
+  const isDeploying = deployment.state === "deploying";
+  if (failure !== undefined) return status("failed", failure.message);
+  if (rollout.isRollback && wanted !== undefined && isJob(wanted.spec))
+    return status("ready", "is not run by a rollback: data stay as they are");
+  if (state === "waiting" && !isDeploying)
+    return status(state, "was not reached by the deployment");
+  if (state === "waiting") {
+    const awaited = wanted && rollout.awaitedBy(wanted);
+    if (awaited)
+      return status(state, `waits until ${awaited.service} ${CONDITIONS[awaited.condition]}`);
+    return status(
+      state,
+      progress.predecessors ? "waits until the old tasks have stopped" : "is next",
+    );
+  }
+  const survey = rollout.survey(name);
+  if (service === undefined || survey === undefined) return status("failed", "was removed");
+  const text = progressText(service, survey);
+  if (isDeploying) return status(state, text);
+  if (survey.lastAttempt !== undefined) return status("failed", text);
+  return status(
+    hasReached(survey, isJob(service.spec) ? "completed" : "healthy") ? "ready" : "updating",
+    text,
+  );
+}
