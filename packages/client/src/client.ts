@@ -23,6 +23,7 @@ import { createServices, type Services } from "./services.ts";
 import { createStacks, type Stacks } from "./stacks.ts";
 import { type EventMessage, type EventOptions, readEvents } from "./streams.ts";
 import { createSwarm, type Swarm } from "./swarm.ts";
+import { createVolumes, type Volumes } from "./volumes.ts";
 
 /** The API of one node. Most calls need a manager. All of them fail with a {@link ClientError}. */
 export interface Client {
@@ -34,6 +35,7 @@ export interface Client {
   readonly secrets: Files;
   readonly configs: Files;
   readonly networks: Networks;
+  readonly volumes: Volumes;
   readonly artifacts: Artifacts;
   info(options?: CallOptions): Promise<InfoJson>;
   version(options?: CallOptions): Promise<VersionJson>;
@@ -65,6 +67,7 @@ export function createClient(clientOptions: ClientOptions): Client {
     secrets: createFiles(http, "/secrets"),
     configs: createFiles(http, "/configs"),
     networks: createNetworks(http),
+    volumes: createVolumes(http),
     artifacts: createArtifacts(http),
     info: (options) => http.json("GET", "/info", options),
     version: (options) => http.json("GET", "/version", options),

@@ -46,6 +46,7 @@ export type {
   NetworkSpecJson,
   NodeJson,
   NodeSpecJson,
+  PinnedVolumeJson,
   PlanJson,
   PlanRequestJson,
   PortJson,
@@ -70,4 +71,12 @@ export type {
   TaskSpecJson,
   UpdateConfigJson,
   VersionJson,
+  VolumeMoveJson,
+  VolumeNodeJson,
 } from "@waggle/engine-api";
+export type {
+  VolumeImportOptions,
+  VolumeMoveOptions,
+  Volumes,
+  VolumeWaitOptions,
+} from "./volumes.ts";

@@ -24,7 +24,7 @@ export interface Collection<T> {
 export interface Nodes extends Collection<NodeJson> {
   /** Changes role, availability or labels. */
   update(name: string, change: Change<NodeJson>, options?: CallOptions): Promise<void>;
-  /** Without `force`, the node must be down. */
+  /** Without `force`, the node must be down, and have no pinned volumes. */
   remove(
     name: string,
     options?: CallOptions & { readonly force?: boolean | undefined },

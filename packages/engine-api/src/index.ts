@@ -136,3 +136,4 @@ export type {
   StackServiceStatusJson,
   StackSpecJson,
 } from "./types/stack.ts";
+export type { PinnedVolumeJson, VolumeMoveJson, VolumeNodeJson } from "./types/volume.ts";

@@ -99,3 +99,6 @@ export const ARCHIVE_HELD_BYTES: number = 1024 * 1024;
 export const PAGE_OBJECTS_MAX = 10_000;
 /** Time for which a client that has closed its side may get no data. Then its connection is closed. */
 export const HALF_CLOSED_IDLE_MS = 10_000;
+
+/** The import of a volume ends if its upload stands still for this time. */
+export const VOLUME_UPLOAD_IDLE_MS_MAX = 300_000;

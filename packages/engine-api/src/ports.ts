@@ -1,5 +1,13 @@
 import type { ControlApi, NewClusterSettings } from "@waggle/swarm-manager";
-import type { Availability, LogLine, Network, Task, TaskAccess } from "@waggle/swarm-state";
+import type {
+  Availability,
+  LogLine,
+  Network,
+  Node,
+  Task,
+  TaskAccess,
+  VolumeAccess,
+} from "@waggle/swarm-state";
 import type { EventHistory } from "./events/event-history.ts";
 import type { GossipJson, LoadJson, ManagersJson } from "./objects/monitoring.ts";
 
@@ -297,6 +305,8 @@ export interface EnginePorts {
   readonly logs: LogsPort;
   /** Default: `docker exec` and `docker cp` reach only the containers of the node's Docker Engine. */
   readonly tasks?: TasksPort | undefined;
+  /** Reaches the volumes of a node, until `signal` is aborted. Default: volumes cannot be exported or imported. */
+  volumes?(node: Node, signal: AbortSignal): Promise<VolumeAccess>;
   readonly system: SystemPort;
   /**
    * Returns the node's Docker Engine while it is available. Requests that do not concern the swarm are forwarded to it.

@@ -1,10 +1,12 @@
 import { hasEnded, RESTART_RECORDED } from "@waggle/swarm-state";
+import { TaskAccessError } from "@waggle/swarm-state";
 import type {
   ManagerPeer,
   NodeCondition,
   NodeDescription,
   TaskAccess,
   TaskStatus,
+  VolumeAccess,
 } from "@waggle/swarm-state";
 import { createSystemClock } from "./clock.ts";
 import type { AgentClock } from "./clock.ts";
@@ -73,6 +75,8 @@ export interface Agent {
    * @throws TaskAccessError `not-running`, `unimplemented`.
    */
   taskAccess(taskId: string, options: StepOptions): Promise<TaskAccess>;
+  /** Reads and writes the node's volumes. Aborting `signal` ends all calls. @throws TaskAccessError `unavailable`. */
+  volumeAccess(options: StepOptions): Promise<VolumeAccess>;
   /** Sends the node's description now if it changed. The agent also does this every 20 seconds. */
   refreshDescription(): void;
   /**
@@ -294,6 +298,14 @@ class NodeAgent implements Agent {
   async taskAccess(taskId: string, options: StepOptions): Promise<TaskAccess> {
     if (this.#worker === undefined) throw new AgentError("not-running", "the agent is not started");
     return this.#worker.access(taskId, options);
+  }
+
+  async volumeAccess(options: StepOptions): Promise<VolumeAccess> {
+    for (const executor of this.#options.executors) {
+      const volumes = await executor.volumes?.(options);
+      if (volumes !== undefined) return volumes;
+    }
+    throw new TaskAccessError("unavailable", "it has no Docker Engine");
   }
 
   refreshDescription(): void {

@@ -9,6 +9,7 @@ import type {
   PortConfig,
   Task,
   TaskAccess,
+  VolumeAccess,
 } from "@waggle/swarm-state";
 
 export type { LogLine };
@@ -149,6 +150,8 @@ export interface Executor {
   describe?(): ExecutorDescription | undefined;
   /** The problems that the executor has now. They become conditions of the node. Optional. */
   conditions?(): readonly NodeCondition[];
+  /** For moves, exports and imports of volumes. Aborting `signal` ends all calls. Optional. */
+  volumes?(options: StepOptions): Promise<VolumeAccess | undefined>;
   /** Called when the agent stops. Must not stop tasks. */
   close?(): Promise<void>;
 }

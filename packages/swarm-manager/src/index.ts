@@ -150,3 +150,10 @@ export type {
   StackView,
   StackWrites,
 } from "./stacks/stack-api.ts";
+export type {
+  VolumeMoveRequest,
+  VolumeReads,
+  VolumeView,
+  VolumeWrites,
+} from "./control/volume-api.ts";
+export type { OpenVolumes } from "./volumes/attempt.ts";

@@ -228,3 +228,14 @@ export {
   TEMPLATES_FEATURE,
   withTemplates,
 } from "./templates/spec-templates.ts";
+export {
+  isVolumeName,
+  localSourcesOf,
+  localVolumesOf,
+  PIN_VOLUMES_LABEL,
+} from "./objects/local-volumes.ts";
+export type { VolumeUser } from "./objects/local-volumes.ts";
+export { volumeId, volumeNamed, VOLUMES_SINCE } from "./objects/volume.ts";
+export type { Volume, VolumeMove } from "./objects/volume.ts";
+export { uploadName, VOLUMES_FEATURE } from "./volume-access.ts";
+export type { VolumeAccess, VolumeCopy, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";

@@ -21,6 +21,7 @@ import { addRunCommand } from "./commands/run.ts";
 import { addServiceCommands } from "./commands/service.ts";
 import { addSwarmCommands } from "./commands/swarm.ts";
 import { addSystemdCommands } from "./commands/systemd.ts";
+import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand, type CliIo } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
 import { FIRST_STEPS, helpConfiguration } from "./help.ts";
@@ -59,6 +60,7 @@ export function createProgram(io: CliIo): Command {
   addFileCommands(program, "secret", io);
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);
+  addVolumeCommands(program, io);
   addExecCommand(program, io);
   addEventsCommand(program, io);
   addExplainCommands(program, io);

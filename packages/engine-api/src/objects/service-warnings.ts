@@ -1,20 +1,22 @@
-import type { Mount, ServiceSpec } from "@waggle/swarm-state";
+import { localSourcesOf, PIN_VOLUMES_LABEL } from "@waggle/swarm-state";
+import type { ServiceSpec } from "@waggle/swarm-state";
 
-/** Warnings for a valid service that may not do what the user expects. Null if there are none. */
-export function serviceWarnings({ name, task }: ServiceSpec): readonly string[] | null {
-  const isPinned = task.placement.constraints.some((text) => /^node\.(id|hostname) *==/.test(text));
-  const local = (task.container.mounts ?? []).filter(isLocalVolume);
+/**
+ * Warnings for a valid service that may not do what the user expects. Null if there are none.
+ * @param pinsByDefault The setting of the swarm.
+ */
+export function serviceWarnings(
+  { name, labels, task }: ServiceSpec,
+  pinsByDefault = false,
+): readonly string[] | null {
+  const isPinned =
+    (labels[PIN_VOLUMES_LABEL] ?? String(pinsByDefault)) === "true" ||
+    task.placement.constraints.some((text) => /^node\.(id|hostname) *==/.test(text));
+  const local = localSourcesOf(task);
   if (isPinned || local.length === 0) return null;
   return local.map(
-    ({ source }) =>
+    (source) =>
       `The data of volume ${source} stay on the node that the task runs on: if ${name} moves to another node, it starts there` +
-      " without them. Use a volume on shared storage, or a constraint such as node.hostname==NAME.",
+      ` without them. Use the label ${PIN_VOLUMES_LABEL}=true, or a volume on shared storage.`,
   );
-}
-
-/** The driver `local` uses shared storage only with options such as `type=nfs`. */
-function isLocalVolume({ type, source, volume }: Mount): boolean {
-  if (type !== "volume" || source === "") return false;
-  const { name = "", options = {} } = volume?.driver ?? {};
-  return (name === "" || name === "local") && options["type"] === undefined;
 }

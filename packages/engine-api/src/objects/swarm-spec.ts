@@ -77,6 +77,8 @@ const swarmFields = record("SwarmSpec", {
     dispatcher: shown("Dispatcher", dispatcherConfig),
     certificates: shown("CAConfig", caConfig),
     taskDefaults: shown("TaskDefaults", taskDefaults),
+    // Not in Docker's API either.
+    pinVolumes: field("PinVolumes", nullable(flag)),
     autolock: shown(
       "EncryptionConfig",
       wrapped("EncryptionConfig", shown("AutoLockManagers", flag)),
@@ -90,10 +92,8 @@ const swarmFields = record("SwarmSpec", {
  * @throws EngineApiError 400, 501
  */
 export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
-  const { name, labels, historyLimit, raft, dispatcher, certificates, autolock } = swarmFields.read(
-    json,
-    "",
-  );
+  const fields = swarmFields.read(json, "");
+  const { name, labels, historyLimit, raft, dispatcher, certificates, autolock } = fields;
   if (name !== "" && name !== "default") {
     throw new EngineApiError(400, 'swarm spec must be named "default"');
   }
@@ -116,6 +116,7 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     ...(autolock ? { autolock: true } : {}),
     ...(nodeDownMs === DEFAULT_NODE_DOWN_MS ? {} : { nodeDownMs }),
     ...(nodeRestartMs === DEFAULT_NODE_RESTART_MS ? {} : { nodeRestartMs }),
+    ...((fields.pinVolumes ?? before.pinVolumes) === true ? { pinVolumes: true } : {}),
   };
 }
 
@@ -151,6 +152,7 @@ export function writeSwarmSpec(spec: ClusterSpec): SwarmSpecJson {
         key: "",
       },
       taskDefaults: {},
+      pinVolumes: spec.pinVolumes,
       autolock: spec.autolock ?? false,
     },
     { insertDefaults: false },

@@ -21,6 +21,7 @@ import { addStackRoutes } from "./stacks.ts";
 import { addSwarmRoutes } from "./swarm.ts";
 import { addSystemRoutes } from "./system.ts";
 import { addTaskRoutes } from "./tasks.ts";
+import { addVolumeRoutes } from "./volumes.ts";
 import { addRoutesWithoutEngine } from "./without-engine.ts";
 
 /** A Docker Engine would answer these for its own swarm mode. */
@@ -39,6 +40,7 @@ export function createRoutes(): Routes {
   addSwarmRoutes(router);
   addBackupRoutes(router);
   addArtifactRoutes(router);
+  addVolumeRoutes(router);
   addNodeRoutes(router);
   addServiceRoutes(router);
   addRebalanceRoute(router);

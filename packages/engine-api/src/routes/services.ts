@@ -93,10 +93,20 @@ async function create(exchange: Exchange): Promise<Reply> {
   const service = await control.createService({ spec: named });
   const warnings = [
     ...posted.warnings,
-    ...(serviceWarnings(service.spec) ?? []),
+    ...(await warningsOfVolumes(control, service)),
     ...(await warningsOfNodes(control, service)),
   ];
   return json({ ID: service.id, Warnings: warnings.length > 0 ? warnings : null }, 201);
+}
+
+/** Reads the setting of the swarm only if it matters. If that fails, the warnings stand. */
+async function warningsOfVolumes(
+  control: FullControlApi,
+  { spec }: Service,
+): Promise<readonly string[]> {
+  if (serviceWarnings(spec) === null) return [];
+  const cluster = await control.getCluster().catch(() => undefined);
+  return serviceWarnings(spec, cluster?.spec.pinVolumes) ?? [];
 }
 
 /** The service was written, so a failure to read its warnings must not fail the request. */

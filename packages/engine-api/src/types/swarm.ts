@@ -15,6 +15,8 @@ export type SwarmSpecJson = Optional<{
     SigningCAKey: string;
   }>;
   EncryptionConfig: Optional<{ AutoLockManagers: boolean }>;
+  /** Whether services pin their local volumes by default. Not part of Docker's API. Absent in an update: unchanged. */
+  PinVolumes: boolean;
 }>;
 
 /** A swarm without its join tokens. */

@@ -28,6 +28,12 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
       access: async (task, { signal }) =>
         (await import("./connect-task.ts")).connectTask(state, task, signal),
     },
+    volumes: async (node, signal) => {
+      const { connectVolumes } = await import("../protocols/volumes/client.ts");
+      const network = state.member?.network;
+      if (network === undefined) throw new NodeError("unavailable", "this node has left the swarm");
+      return connectVolumes(network, node, signal);
+    },
     system: {
       info: () => ({
         ...facts,

@@ -54,6 +54,7 @@ import { createManagerChannels } from "../peer/rpc/manager-channels.ts";
 import { ArtifactStore } from "./artifacts/artifact-store.ts";
 import { serveManager } from "./serve-manager.ts";
 import { hadLog, logFolderOf, witnessOf } from "./member-files.ts";
+import { connectVolumes } from "../protocols/volumes/client.ts";
 
 export type ManagerIdentity = Identity & {
   readonly manager: ManagerKeys;
@@ -218,6 +219,7 @@ function settingsOf(
     crypto: authorityCrypto(platform),
     sharedSecret: swarmSecret && toBase64(swarmSecret),
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
+    openVolumes: (node, signal) => connectVolumes(options.network, node, signal),
     holdStateVersion: options.holdsUpgrade,
     onEnded: options.onEnded,
   };

@@ -23,6 +23,7 @@ import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";
 import type { NodeContext } from "../base/context.ts";
 import { serveTaskAccess } from "../protocols/task-access/serve-tasks.ts";
+import { serveVolumes } from "../protocols/volumes/serve-volumes.ts";
 
 type NodeName = Pick<Identity, "nodeId" | "advertiseAddress">;
 
@@ -90,6 +91,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   );
   network.serve(PROTOCOLS.logs.name, (connection) => void logs(connection));
   serveTaskAccess(network, agent, options.logger);
+  serveVolumes(network, agent, options.logger);
   network.serve(PROTOCOLS.doctor.name, (connection) => {
     const { host } = parseAddress(identity.current.advertiseAddress);
     import("../protocols/doctor/serve-probes.ts")

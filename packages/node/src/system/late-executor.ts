@@ -21,6 +21,7 @@ export function lateExecutor(
     heldTaskIds: async () => (await inner?.heldTaskIds?.()) ?? [],
     discard: async (taskId) => inner?.discard?.(taskId),
     removeUnused: async () => inner?.removeUnused?.(),
+    volumes: async (options) => inner?.volumes?.(options),
     open: (listeners) => {
       isOpen = true;
       void found.then(async (socketPath) => {

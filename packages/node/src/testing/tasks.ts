@@ -8,8 +8,16 @@ import type {
 import { ExecutorError } from "@waggle/swarm-agent";
 import type { TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { Random } from "@waggle/simkit";
-import { artifactsOf, BUNDLES_FEATURE, executorFor, type Task } from "@waggle/swarm-state";
+import {
+  artifactsOf,
+  BUNDLES_FEATURE,
+  executorFor,
+  localVolumesOf,
+  VOLUMES_FEATURE,
+  type Task,
+} from "@waggle/swarm-state";
 import { messageOf } from "../base/errors.ts";
+import { SimulatedVolumes } from "./volumes.ts";
 
 /** How a task behaves, decided when it starts. */
 interface Fate {
@@ -46,6 +54,7 @@ const HEALTHY: Fate = { endsAfterMs: Infinity, exitCode: 0, ignoresStop: false }
 
 /** Runs the tasks of one host. They go on while the agent is restarted, and end with the power. */
 export class SimulatedTasks {
+  readonly volumes: SimulatedVolumes = new SimulatedVolumes();
   readonly #options: TasksOptions;
   readonly #processes = new Map<string, Process>();
   readonly #prepared = new Map<string, Task>();
@@ -114,8 +123,12 @@ export class SimulatedTasks {
       return {
         name,
         supports,
-        describe: () => ({ features: ["process-files", BUNDLES_FEATURE] }),
+        describe: () => ({ features: [VOLUMES_FEATURE, "process-files", BUNDLES_FEATURE] }),
         controller: (task, context) => agent.call(() => this.#controllerOf(task, agent, context)),
+        volumes: () => {
+          const pause = (ms: number) => this.#sleep(ms).then(() => agent.call(() => undefined));
+          return Promise.resolve(this.volumes.access(pause));
+        },
         heldTaskIds: () =>
           Promise.resolve([...this.#prepared.values()].filter(supports).map(({ id }) => id)),
         discard: async (taskId) => {
@@ -144,7 +157,7 @@ export class SimulatedTasks {
           await context?.files.get("secret", secretId, { signal });
         for (const digest of artifactsOf(task.spec.container)) await this.#download(digest, signal);
         await networks?.join(task, { signal });
-        await call(() => this.#prepared.set(id, task));
+        await call(() => this.#prepare(task));
       },
       start: async ({ signal }) => {
         if (this.#processes.has(id)) return;
@@ -199,6 +212,15 @@ export class SimulatedTasks {
     } catch (cause) {
       throw new ExecutorError("temporary", messageOf(cause), { cause });
     }
+  }
+
+  /** As a Docker Engine does, it creates the volumes that are missing. */
+  #prepare(task: Task): void {
+    const { contents } = this.volumes;
+    if (task.requiredVolumes?.some((name) => !contents.has(name)) === true)
+      throw new ExecutorError("start-failed", "simulated: a pinned volume has vanished");
+    for (const name of localVolumesOf(task)) contents.set(name, contents.get(name) ?? "");
+    this.#prepared.set(task.id, task);
   }
 
   #start(task: Task): void {

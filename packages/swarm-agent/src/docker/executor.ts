@@ -26,6 +26,7 @@ import { SOCKET_PATH_DEFAULT, validateDockerOptions } from "./options.ts";
 import type { DockerExecutorOptions } from "./options.ts";
 import type { ExecutorParts } from "./parts.ts";
 import { TaskSockets } from "./socket/task-sockets.ts";
+import type { EngineVolumes } from "./volumes/engine-volumes.ts";
 
 const silent: AgentLogger = { info: () => undefined, warn: () => undefined };
 
@@ -47,6 +48,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
   const ownLabel = `${NODE_LABEL}=${options.nodeId}`;
   const conditions = new EngineConditions(parts);
   const stopEnded = createEndedStopper(parts, options.nodeId);
+  let volumes: EngineVolumes | undefined;
   let opened: AbortController | undefined;
   return {
     name: "docker",
@@ -71,6 +73,11 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       await files.remove(taskId);
     },
     removeUnused: () => parts.engineNetworks.removeUnused(),
+    volumes: async ({ signal }) => {
+      const { EngineVolumes } = await import("./volumes/engine-volumes.ts");
+      volumes ??= new EngineVolumes(engine, options.nodeId);
+      return volumes.access(signal);
+    },
     openAttachments: async (attachmentOptions) => {
       const { Attachments } = await import("./attachments/attachments.ts");
       return new Attachments(parts, attachmentOptions);

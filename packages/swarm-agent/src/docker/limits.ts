@@ -113,3 +113,9 @@ export const STORED_IMAGE_KEEP_MS: number = 24 * 3_600_000;
 
 /** Interval in which it looks for such images. */
 export const STORED_IMAGE_CHECK_MS = 3_600_000;
+
+/** The start of an archive for a volume that must contain the header of its first entry. */
+export const VOLUME_HEAD_BYTES: number = 16 * 1024;
+
+/** While a volume is verified, a checksum is reported after each such part, as a sign of progress. */
+export const VOLUME_CHECKSUM_STEP_BYTES: number = 512 * 1024;

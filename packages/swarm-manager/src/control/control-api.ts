@@ -24,6 +24,7 @@ import type {
   ProposedChange,
 } from "../explain/explanation.ts";
 import type { ArtifactWrites } from "./methods/artifact.ts";
+import type { VolumeReads, VolumeWrites } from "./volume-api.ts";
 
 /** A node with its current role in the Raft group, which is not part of the stored state. */
 export interface NodeView {
@@ -166,7 +167,7 @@ export interface ReadOptions {
 }
 
 /** Reads of the control API. They are linearizable on every manager. Lists without a selection are complete. */
-export interface ControlReads extends StackReads {
+export interface ControlReads extends StackReads, VolumeReads {
   /**
    * Ids of the objects that a user may mean: the one with this id, else those with this name, else those whose id starts
    * with the text. Does not read other objects.
@@ -204,7 +205,7 @@ export interface ControlReads extends StackReads {
  * Writes of the control API. They run on the leader. An update names the version of the object that the caller read,
  * and fails if the spec has changed since.
  */
-export interface ControlWrites extends ArtifactWrites, StackWrites {
+export interface ControlWrites extends ArtifactWrites, StackWrites, VolumeWrites {
   updateCluster(request: {
     readonly version: number;
     readonly spec: ClusterSpec;
@@ -227,7 +228,7 @@ export interface ControlWrites extends ArtifactWrites, StackWrites {
     readonly version: number;
     readonly spec: NodeSpec;
   }): Promise<Node>;
-  /** Fails if the node is not down, unless `force` is set. A manager must be demoted first. */
+  /** Fails if the node is not down or has pinned volumes, unless `force` is set. A manager must be demoted first. */
   removeNode(request: { readonly id: string; readonly force: boolean }): Promise<void>;
 
   createService(request: { readonly spec: ServiceSpec }): Promise<Service>;

@@ -12,6 +12,7 @@ import { rebalanceWrites } from "./methods/rebalance-service.ts";
 import { serviceReads, serviceWrites } from "./methods/service.ts";
 import { stackReads, stackWrites } from "./methods/stack.ts";
 import { taskReads } from "./methods/task.ts";
+import { volumeReads, volumeWrites } from "./methods/volume.ts";
 
 /** All reads of the control API. The API and its retries are generated from this table. */
 export const READ_METHODS: ReadMethods<ControlReads> = {
@@ -24,6 +25,7 @@ export const READ_METHODS: ReadMethods<ControlReads> = {
   ...findReads,
   ...explainReads,
   ...stackReads,
+  ...volumeReads,
 };
 
 /**
@@ -40,6 +42,7 @@ export const WRITE_METHODS: WriteMethods<ControlWrites> = {
   ...since(5, attachmentWrites),
   ...since(8, artifactWrites),
   ...since(8, stackWrites),
+  ...since(8, volumeWrites),
 };
 
 function since<T extends Partial<WriteMethods<ControlWrites>>>(stateVersion: number, writes: T): T {

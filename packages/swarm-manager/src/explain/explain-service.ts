@@ -122,7 +122,7 @@ export async function nodesWithoutTask(
   withTask: ReadonlySet<string>,
 ): Promise<readonly Finding[]> {
   const { id: serviceId, spec } = service;
-  const task = { serviceId, slot: 0, spec: spec.task, hostPorts: hostPortsOf(spec) };
+  const task = { serviceId, service: spec, slot: 0, spec: spec.task, hostPorts: hostPortsOf(spec) };
   const tryOn = createTrial(context, task, service);
   const turnedAway = new TurnedAway();
   let count = 0;

@@ -45,6 +45,10 @@ export type FindingCause =
   | "node-drained"
   | "node-paused"
   | "node-turns-away"
+  | "volume-pinned"
+  | "volume-not-pinned"
+  | "waits-for-volume"
+  | "left-data"
   | "manager-unreachable";
 
 /** One reason for the state of an object. Its texts are for people, and can contain names and errors of users. */
@@ -104,7 +108,7 @@ export interface ChangePreview {
   readonly stopped: PreviewedTasks;
   /** Tasks that would fit on no node. */
   readonly pending: PreviewedTasks;
-  /** Why they would not fit, for each service. */
+  /** Why they would not fit, for each service; and which tasks would leave their data. */
   readonly problems: readonly Finding[];
   readonly notes: readonly string[];
   /** False if the change is too large, and only its first part was computed. */

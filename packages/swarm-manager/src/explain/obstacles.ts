@@ -32,6 +32,15 @@ export interface Attempt {
 export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obstacle[] {
   const { task, usage } = attempt;
   switch (filter.name) {
+    case "volume":
+      return [{ text: filter.explain("this node"), remedy: "see `swarm-node volume ls`" }];
+    case "shared-volume":
+      return [
+        {
+          text: filter.details ?? "",
+          remedy: "change one of these services, since they must run on one node",
+        },
+      ];
     case "availability":
       return unavailable(attempt);
     case "conditions":

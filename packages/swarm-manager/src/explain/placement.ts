@@ -12,6 +12,7 @@ import type { Finding } from "./explanation.ts";
 import { OBSTACLES_MAX } from "./limits.ts";
 import { obstaclesOf } from "./obstacles.ts";
 import type { Obstacle } from "./obstacles.ts";
+import { waitsForVolume } from "./volumes.ts";
 import { counted, namedNode, nodeNames } from "./words.ts";
 
 /** Returns a function that tries the scheduler's filters on a node. Its result is empty if the task fits there. */
@@ -96,6 +97,8 @@ function distanceOf({ obstacles }: Candidate): number {
 export async function explainPending(context: ExplainContext, task: Task): Promise<Finding> {
   const { view } = context;
   const tryOn = createTrial(context, task, view.get("service", task.serviceId));
+  const waiting = waitsForVolume(view, task, tryOn);
+  if (waiting !== undefined) return waiting;
   const own = view.get("node", task.nodeId);
   const turnedAway = new TurnedAway();
   for (const node of own === undefined ? view.list("node") : [own]) {

@@ -19,6 +19,7 @@ import { FINDINGS_MAX, PREVIEWED_TASKS_MAX } from "./limits.ts";
 import { explainPending } from "./placement.ts";
 import { Simulation } from "./simulation.ts";
 import type { SimulationOptions } from "./simulation.ts";
+import { wouldLeaveData } from "./volumes.ts";
 import { counted, durationText, namedNode, namedTask, serviceOf } from "./words.ts";
 
 type PreviewOptions = SimulationOptions & Pick<ControlContext, "membership">;
@@ -75,6 +76,7 @@ export async function previewChange(
     stopped: await list(outcome.stopped, reasonToStop),
     pending: await list(outcome.pending, ({ status }) => status.error),
     problems: [
+      ...(await wouldLeaveData(context, outcome.started)),
       ...(isComplete ? await explainNoTask(context, view.get("service", serviceId)) : []),
       ...(await explainMisfits(context, outcome.pending)),
     ].slice(0, FINDINGS_MAX),
@@ -170,8 +172,10 @@ export async function explainMisfits(
   }
   const findings: Finding[] = [];
   for (const { sample, count } of [...byService.values()].slice(0, FINDINGS_MAX)) {
-    const text = `${counted(count, "task")} of ${sample.service.name} would stay pending.`;
-    findings.push({ ...(await explainPending(context, sample)), text, atMs: undefined });
+    const finding = await explainPending(context, sample);
+    const reason = finding.cause === "waits-for-volume" ? ` ${finding.text}` : "";
+    const text = `${counted(count, "task")} of ${sample.service.name} would stay pending.${reason}`;
+    findings.push({ ...finding, text, atMs: undefined });
   }
   return findings;
 }

@@ -10,6 +10,7 @@ import type { Finding } from "./explanation.ts";
 import { RECENT_RESTART_MS, SHOWN_ERROR_CHARS_MAX } from "./limits.ts";
 import { heldFinding, outageAt } from "./outage.ts";
 import { explainPending } from "./placement.ts";
+import { volumeTopics } from "./volumes.ts";
 import {
   counted,
   durationText,
@@ -64,7 +65,7 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
       }),
     );
   }
-  return topics;
+  return [...topics, ...volumeTopics(view, task, history)];
 }
 
 function isOfOtherRun(a: Task, b: Task): boolean {

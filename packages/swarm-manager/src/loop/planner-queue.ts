@@ -133,10 +133,13 @@ export class Ids implements ChangedIds {
   readonly wokenServices: Set<string> = new Set<string>();
   readonly nodes: Set<string> = new Set<string>();
   readonly tasks: Set<string> = new Set<string>();
+  hasVolumes?: boolean;
   portion?: NonNullable<ChangedIds["portion"]>;
 
   get size(): number {
-    return this.services.size + this.nodes.size + this.tasks.size;
+    return (
+      this.services.size + this.nodes.size + this.tasks.size + (this.hasVolumes === true ? 1 : 0)
+    );
   }
 
   add(kind: Wake["kind"], id: string): void {
@@ -147,6 +150,7 @@ export class Ids implements ChangedIds {
     const { kind, id } = object;
     const isLastStateSeen = !this.tasks.has(id);
     if (kind === "service" || kind === "node" || kind === "task") this.add(kind, id);
+    if (kind === "volume") this.hasVolumes = true;
     // Planners cannot read deleted tasks. Unless they have seen the task end, they must check its service and node.
     if (type !== "delete" || kind !== "task") return;
     if (isLastStateSeen && hasEnded(object) && !isLive(object)) return;

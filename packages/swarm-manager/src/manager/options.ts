@@ -10,6 +10,7 @@ import type { EndReason } from "./follow-raft.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
 import type { RaftPort } from "../ports/raft.ts";
+import type { OpenVolumes } from "../volumes/attempt.ts";
 
 /** Options of {@link createManager}. */
 export interface ManagerOptions {
@@ -51,6 +52,8 @@ export interface ManagerOptions {
   readonly hasOtherHolder?: DispatcherOptions["hasOtherHolder"];
   /** Called on the leader after each run of a planner, for metrics. Must not throw. Default: nothing. */
   readonly onPlannerRun?: ((run: PlannerRun) => void) | undefined;
+  /** Reaches the volumes of a node, for moves. Default: moves fail. */
+  readonly openVolumes?: OpenVolumes | undefined;
   /** Called when this node stops being a manager. Default: nothing. */
   readonly onEnded?: (reason: EndReason) => void;
 }

@@ -26,6 +26,7 @@ import type { PeerDirectory } from "../membership/peer-directory.ts";
 import { createRaftMembership, isRaftMember } from "../membership/raft-membership.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { retireMember } from "../membership/retire-member.ts";
+import { VolumeMover } from "../volumes/mover.ts";
 
 /** The parts of a manager. */
 export interface Services {
@@ -99,6 +100,7 @@ export function createServices(
       versions,
       createArtifactCollector(shared),
       new StackReconciler(shared),
+      new VolumeMover({ ...shared, open: options.openVolumes }),
       ...authority,
     ],
     membership,

@@ -1,5 +1,5 @@
 import { NO_RESOURCES } from "@waggle/swarm-state";
-import type { Service, Task } from "@waggle/swarm-state";
+import type { Service, Task, VolumeUser } from "@waggle/swarm-state";
 import type { AddressBook } from "./address-book.ts";
 import { capabilitiesFor, isCapable } from "./capabilities.ts";
 import { freeUnits, unitsOf } from "./generic-resources.ts";
@@ -8,9 +8,13 @@ import { portsOnNode } from "./node-usage.ts";
 import type { UsedNode } from "./node-usage.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
 import { hasOverlay, networksOf } from "./task-networks.ts";
+import { volumeFilters } from "./volumes/filters.ts";
+import { VolumePins } from "./volumes/pins.ts";
 
 /** The kinds of conditions that a node must meet. */
 export type FilterName =
+  | "volume"
+  | "shared-volume"
   | "availability"
   | "conditions"
   | "units"
@@ -44,15 +48,17 @@ export interface NodeFilters {
 }
 
 /** What the filters read of a task. */
-export type FilteredTask = Pick<Task, "serviceId" | "slot" | "spec" | "hostPorts">;
+export type FilteredTask = VolumeUser & Pick<Task, "hostPorts">;
 
 /** Creates the filters in order. Errors name the first condition that a node does not meet. */
 export function createNodeFilters(
   task: FilteredTask,
   service: Service | undefined,
   book: AddressBook,
+  pins: VolumePins = new VolumePins(book.view),
 ): NodeFilters {
   const filters = [
+    ...volumeFilters(pins, task, service),
     readyFilter,
     conditionFilter(task, service),
     ...resourceFilters(task),

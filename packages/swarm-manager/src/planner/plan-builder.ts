@@ -1,11 +1,11 @@
-import type { ObjectDraft, SwarmObject, Task, View } from "@waggle/swarm-state";
+import type { ObjectDraft, SwarmObject, Task, View, Volume } from "@waggle/swarm-state";
 import { CHANGES_PER_PLAN_MAX, REASONS_PER_PLAN_MAX } from "./limits.ts";
 import type { Plan, PlannedChange, Reason, Wake } from "./planner.ts";
 
 /** Collects the changes of one plan. */
 export interface PlanBuilder {
   readonly nowMs: number;
-  create(group: string, object: ObjectDraft<Task>): void;
+  create(group: string, object: ObjectDraft<Task | Volume>): void;
   update(group: string, object: SwarmObject, condition?: (view: View) => boolean): void;
   /** An update that must be written before all others. */
   updateFirst(group: string, object: SwarmObject): void;

@@ -1,11 +1,11 @@
-import type { ObjectDraft, SwarmObject, Task, View } from "@waggle/swarm-state";
+import type { ObjectDraft, SwarmObject, Task, View, Volume } from "@waggle/swarm-state";
 
 /**
  * A change that a planner wants to write. Consecutive changes with the same `group` are written in one transaction or
  * not at all. If one of their objects has changed since the planner read it, the group is dropped and planned again.
  */
 export type PlannedChange =
-  | { readonly type: "create"; readonly group: string; readonly object: ObjectDraft<Task> }
+  | { readonly type: "create"; readonly group: string; readonly object: ObjectDraft<Task | Volume> }
   | {
       readonly type: "update" | "delete";
       readonly group: string;
@@ -62,6 +62,8 @@ export interface ChangedIds {
   /** Includes the nodes of deleted tasks. */
   readonly nodes: ReadonlySet<string>;
   readonly tasks: ReadonlySet<string>;
+  /** Whether a volume has changed. Default: no. */
+  readonly hasVolumes?: boolean;
   /** Present while the whole state is read in portions; see {@link Planner.portionsOf}. */
   readonly portion?: { readonly isFirst: boolean; readonly isLast: boolean };
 }

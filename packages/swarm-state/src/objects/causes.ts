@@ -21,6 +21,7 @@ const STOP_CAUSES = [
   "duplicate",
   "job-restarted",
   "job-completed",
+  "volume",
 ] as const;
 
 /**
@@ -35,6 +36,7 @@ const STOP_CAUSES = [
  * - `duplicate`: an update left two tasks in its replica, and the other one stays
  * - `job-restarted`: it belongs to an earlier run of its job
  * - `job-completed`: another task of its replica has completed
+ * - `volume`: its volume is moved, replaced or released
  */
 export type StopCause = (typeof STOP_CAUSES)[number];
 

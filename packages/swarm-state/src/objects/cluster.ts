@@ -27,6 +27,8 @@ export interface ClusterSpec extends Annotations {
   readonly nodeDownMs?: number | undefined;
   /** Time that a node gets to return from an announced restart. Default: `DEFAULT_NODE_RESTART_MS`. */
   readonly nodeRestartMs?: number | undefined;
+  /** Whether services without the label `waggle.pin-volumes` pin their local volumes. Default: no. */
+  readonly pinVolumes?: boolean | undefined;
 }
 
 /** The subnets that new networks get. Fixed when the swarm is created. */
@@ -67,6 +69,7 @@ export const clusterSpecSchema: Schema<ClusterSpec> = record<ClusterSpec>({
   autolock: optional(flag, { since: 4 }),
   nodeDownMs: optional(amount, { since: 6 }),
   nodeRestartMs: optional(amount, { since: 6 }),
+  pinVolumes: optional(flag, { since: 8 }),
 });
 
 /** Schema of {@link Cluster}. */

@@ -17,6 +17,8 @@ import { stackSchema } from "./stack.ts";
 import type { Stack } from "./stack.ts";
 import { taskSchema } from "./task.ts";
 import type { Task } from "./task.ts";
+import { volumeSchema } from "./volume.ts";
+import type { Volume } from "./volume.ts";
 
 /** Any object of a swarm's state; `kind` says which. */
 export type SwarmObject =
@@ -29,7 +31,8 @@ export type SwarmObject =
   | Config
   | Artifact
   | Stack
-  | Revision;
+  | Revision
+  | Volume;
 /** The kinds of objects. */
 export type ObjectKind = SwarmObject["kind"];
 /** The type of the objects of kind `K`. */
@@ -60,6 +63,7 @@ export const KINDS: { readonly [K in ObjectKind]: KindDefinition<K> } = {
   stack: { schema: stackSchema, since: 8, uniqueName: true },
   revision: { schema: revisionSchema, since: 8, uniqueName: false },
   artifact: { schema: artifactSchema, since: 8, uniqueName: false },
+  volume: { schema: volumeSchema, since: 8, uniqueName: false },
 };
 
 export const OBJECT_KINDS: readonly ObjectKind[] = Object.keys(KINDS) as ObjectKind[];

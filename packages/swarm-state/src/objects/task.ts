@@ -128,6 +128,8 @@ export interface Task extends ObjectMeta {
   readonly movedFrom?: TaskOrigin | undefined;
   /** The task made a deployment fail. Until this time it keeps its output, even if its service is removed. */
   readonly keptUntilMs?: number | undefined;
+  /** Pinned volumes that its node has had. If one is missing, the agent rejects the task. */
+  readonly requiredVolumes?: readonly string[] | undefined;
 }
 
 /**
@@ -209,6 +211,7 @@ export const taskSchema: Schema<Task> = record<Task>({
   mayStay: optional(flag, { since: 6 }),
   movedFrom: cause(taskOriginSchema),
   keptUntilMs: optional(number(), { since: 8 }),
+  requiredVolumes: optional(list(shortText, LIST_ITEMS_MAX), { since: 8 }),
 });
 
 const annotationsBySpec = new WeakMap<Annotations, Annotations>();

@@ -20,3 +20,4 @@ export { deploymentSchema } from "../objects/stack.ts";
 export { taskSchema, taskStatusSchema } from "../objects/task.ts";
 export { trustSchema } from "../session/trust.ts";
 export { attachedContainerSchema, attachmentSchema } from "../objects/attachment.ts";
+export { volumeSchema } from "../objects/volume.ts";

@@ -1,4 +1,5 @@
 import { artifactsOf } from "../objects/artifact.ts";
+import { localSourcesOf, localVolumesOf } from "../objects/local-volumes.ts";
 import type { Network } from "../objects/network.ts";
 import { offersOverlay } from "../objects/node.ts";
 import type { Node } from "../objects/node.ts";
@@ -15,9 +16,9 @@ import { textKeys } from "./text-index.ts";
  *
  * | index | key | finds |
  * | --- | --- | --- |
- * | `service`, `node` | an id | tasks of the service or node |
+ * | `service`, `node` | an id | tasks of the service or node; volumes of the node |
  * | `replica` | {@link replicaKey} | tasks of the replica, including ended ones |
- * | `state` | `new`, `pending`; `down` | tasks that wait for the scheduler; nodes that are down |
+ * | `state` | `new`, `pending`; `down`; `moving` | tasks that wait for the scheduler; nodes that are down; volumes with a move |
  * | `desired` | a value of {@link shownDesiredState} | tasks with the desired state |
  * | `role` | `manager`, `worker`; `member` | nodes with the desired role; nodes in the Raft group |
  * | `running` | an id | running tasks of the service |
@@ -34,6 +35,7 @@ import { textKeys } from "./text-index.ts";
  * | `label` | `NAME`, `NAME=VALUE` | nodes, services, networks, secrets and configs with the label |
  * | `engine-label` | `NAME`, `NAME=VALUE` | nodes whose Engine has the label |
  * | `id-part`, `name-part` | one of {@link textKeys} | networks whose id or name contains the key |
+ * | `volume` | a name | tasks with the local volume; services that name it, perhaps as a template |
  * | `vxlan` | a VXLAN id | the network with this VXLAN id |
  */
 export type IndexName =
@@ -59,6 +61,7 @@ export type IndexName =
   | "engine-label"
   | "id-part"
   | "name-part"
+  | "volume"
   | "vxlan";
 
 /** The label with which the docker command line marks the objects of a stack. */
@@ -109,6 +112,11 @@ export function indexEntries(object: SwarmObject): readonly string[] {
     }
     case "artifact":
       return object.blobs.map(({ digest }) => indexEntry("blob", digest));
+    case "volume":
+      return [
+        indexEntry("node", object.nodeId),
+        ...(object.move ? [indexEntry("state", "moving")] : []),
+      ];
     case "secret":
     case "config":
       return entriesOfLabels(object.spec.labels);
@@ -132,6 +140,7 @@ function entriesOfTask(task: Task): string[] {
   for (const id of task.relayNetworkIds ?? []) entries.push(indexEntry("network", id));
   for (const digest of artifactsOf(task.spec.container))
     entries.push(indexEntry("artifact", digest));
+  for (const name of localVolumesOf(task)) entries.push(indexEntry("volume", name));
   entries.push(indexEntry("replica", replicaKey(task)));
   if (task.serviceId !== "") entries.push(indexEntry("service", task.serviceId));
   if (task.nodeId !== "") entries.push(indexEntry("node", task.nodeId));
@@ -204,6 +213,7 @@ function* entriesOfService({ spec, previousSpec, endpoint }: Service): Generator
   for (const { id } of container.configs ?? []) yield indexEntry("config", id);
   for (const { task } of previousSpec === undefined ? [spec] : [spec, previousSpec])
     for (const digest of artifactsOf(task.container)) yield indexEntry("artifact", digest);
+  for (const source of localSourcesOf(spec.task)) yield indexEntry("volume", source);
   for (const { networkId } of networks) yield indexEntry("network", networkId);
   yield* entriesOfAddresses(endpoint?.virtualAddresses);
   for (const port of endpoint?.ports ?? spec.endpoint?.ports ?? [])
@@ -221,6 +231,7 @@ export function hasSameEntries(before: SwarmObject, after: SwarmObject): boolean
       hasSameAddresses(before, after) &&
       hasSameStateEntry(before.status.state, after.status.state) &&
       before.relayNetworkIds?.join() === after.relayNetworkIds?.join() &&
+      hasSameMounts(before, after) &&
       before.slot === after.slot &&
       before.serviceId === after.serviceId &&
       before.jobIteration === after.jobIteration &&
@@ -237,6 +248,12 @@ export function hasSameEntries(before: SwarmObject, after: SwarmObject): boolean
     (before.manager === undefined) === (after.manager === undefined) &&
     hasSameAddresses(before, after)
   );
+}
+
+/** The labels of the service can be part of a volume's name. */
+function hasSameMounts(before: Task, after: Task): boolean {
+  const { mounts } = before.spec.container;
+  return mounts === after.spec.container.mounts && (!mounts || before.service === after.service);
 }
 
 function hasSameStateEntry(before: TaskState, after: TaskState): boolean {

@@ -25,6 +25,7 @@ export function nameOf(object: SwarmObject): string | undefined {
       return foldName(object.name);
     case "task":
     case "revision":
+    case "volume":
     case "artifact":
       return undefined;
     default:

@@ -39,13 +39,27 @@ export function nodeWaitsSpec({ downAfter, restartWait }: NodeWaits): SwarmSpecJ
 export function addUpdateCommand(program: Command, io: CliIo): void {
   program
     .command("update")
-    .description("change how long the swarm waits for nodes that crash or restart")
+    .description(
+      "change how long the swarm waits for nodes that crash or restart, and whether it pins volumes",
+    )
     .addOption(downAfterOption())
     .addOption(restartWaitOption())
-    .action(async (options: NodeWaits, command: Command) => {
-      if (!hasNodeWaits(options)) command.error("error: use --down-after or --restart-wait");
+    .option(
+      "--pin-volumes",
+      "keep tasks on the node of their local volumes, also without the label waggle.pin-volumes",
+    )
+    .option(
+      "--no-pin-volumes",
+      "pin only the volumes of services with that label; existing pins stay (new swarms)",
+    )
+    .action(async (options: NodeWaits & { readonly pinVolumes?: boolean }, command: Command) => {
+      const { pinVolumes: PinVolumes } = options;
+      if (!hasNodeWaits(options) && PinVolumes === undefined)
+        command.error(
+          "error: use --down-after or --restart-wait, or --pin-volumes or --no-pin-volumes",
+        );
       await withClient(command, io, (client) =>
-        client.swarm.update((spec) => ({ ...spec, ...nodeWaitsSpec(options) })),
+        client.swarm.update((spec) => ({ ...spec, ...nodeWaitsSpec(options), PinVolumes })),
       );
       io.out("Swarm updated.\n");
     });

@@ -29,12 +29,12 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
     list: (client, filters) => client.nodes.list({ filters }),
     inspect: findNode,
     remove: async (client, name, { force }) =>
-      client.nodes.remove(await resolveSelf(client, name), { force }),
+      removeNode(client, await resolveSelf(client, name), force, io),
     idOf: ({ ID }) => ID,
     printList: (nodes, client) => printNodes(nodes, client, io),
   };
   const { rm } = addObjectCommands(node, kind, io);
-  rm.option("-f, --force", "also remove nodes that are not down", false);
+  rm.option("-f, --force", "also remove nodes that are not down, or have pinned volumes", false);
   node
     .command("ps")
     .description("list the tasks of a node")
@@ -61,6 +61,19 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
       if (found.Spec.Role === "manager" && options.role === "worker") io.err(DEMOTION_NOTE);
       io.out(`${name}\n`);
     });
+}
+
+/** Without `force`, the managers refuse a node with pinned volumes, and name them. */
+async function removeNode(client: Client, name: string, force: boolean, io: CliIo): Promise<void> {
+  // Managers of earlier releases have no volumes.
+  const volumes = force ? await client.volumes.list().catch(() => []) : [];
+  const id = volumes.length === 0 ? name : (await client.nodes.inspect(name)).ID;
+  await client.nodes.remove(id, { force });
+  for (const { Name: volume } of volumes.filter(({ Node: node }) => node?.ID === id))
+    io.err(
+      `Volume ${volume} was on this node, so its tasks wait. If the machine joins again: \`swarm-node volume move ${volume} NODE --no-copy\`.` +
+        ` To restore an export: \`swarm-node volume import ${volume} FILE --node NODE\`. To start empty: \`swarm-node volume release ${volume}\`.\n`,
+    );
 }
 
 function changedSpec(spec: NodeSpecJson, options: NodeUpdateOptions): NodeSpecJson {

@@ -58,6 +58,8 @@ export const PROTOCOLS = {
     listeners: MEMBERS,
     sharedKeys: MANAGERS,
   },
+  /** Moves, exports and imports of volumes. */
+  volumes: { name: "volumes/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS },
   /** The probes of `doctor network`. */
   doctor: { name: "doctor/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS },
   /** Both sides must prove the join token. */

@@ -52,8 +52,8 @@ export function createAccessServer({
   };
 }
 
-/** Returns a cancel function. */
-function closeLater(channel: Channel, clock: Clock): () => void {
+/** Closes the channel unless the other side does in time. Returns a cancel function. */
+export function closeLater(channel: Channel, clock: Clock): () => void {
   const cancel = clock.setTimer(ACCESS_TIMEOUT_MS, () => channel.close(), { ref: false });
   channel.signal.addEventListener("abort", cancel, { once: true });
   return cancel;

@@ -6,6 +6,7 @@ import type { LocalPort } from "../../task-relay.ts";
 import { readEngineInfo } from "../engine/info.ts";
 import type { MountedFile } from "../files/task-files.ts";
 import type { ExecutorParts } from "../parts.ts";
+import { checkRequiredVolumes } from "../volumes/required.ts";
 import type { ContainerPlan } from "./create-body.ts";
 import { withoutNdots, writeResolverFile } from "./ndots.ts";
 import { checkEngineVersion } from "./required-version.ts";
@@ -27,6 +28,7 @@ export async function planContainer(
   const apiMinor = await parts.engine.apiMinor();
   checkEngineVersion(task, apiMinor);
   if (!options.hasImage) await parts.images.provide(image, { ...options, registryAuth });
+  await checkRequiredVolumes(parts.engine, task, options.signal);
   const networks = await joinNetworks(preparation, options);
   const files = await writeFiles(preparation, options);
   const localPorts = await reservePorts(preparation, options);

@@ -16,6 +16,7 @@ import {
   validateNodeRemoval,
   validatePromotion,
 } from "../validate/node.ts";
+import { requireNoVolumes } from "../validate/volume.ts";
 
 export const nodeReads: ReadMethods<Pick<ControlReads, "listNodes" | "countNodes" | "getNode">> = {
   listNodes: (view, selection = {}, context) => {
@@ -65,6 +66,7 @@ export const nodeWrites: WriteMethods<Pick<ControlWrites, "updateNode" | "remove
       await store.update((tx) => {
         const node = requireObject(tx, "node", id);
         validateNodeRemoval(node, { force, membership });
+        if (!force) requireNoVolumes(tx, node);
         deleteNode(tx, node);
       });
     },

@@ -1,3 +1,4 @@
+import { localVolumesOf } from "@waggle/swarm-state";
 import type { Service, Transaction, View } from "@waggle/swarm-state";
 import { flag, integer, list, record, text } from "@waggle/swarm-state/schema";
 import { createTurns } from "../../clock.ts";
@@ -5,6 +6,7 @@ import { planMoves } from "../../planner/rebalance.ts";
 import type { TaskMove } from "../../planner/rebalance.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
+import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import { requestId } from "../../requests.ts";
 import type { ControlWrites, Rebalance } from "../control-api.ts";
 import { invalid, precondition } from "../../errors.ts";
@@ -102,8 +104,12 @@ function whyNot(view: View, { id, spec, updateStatus }: Service): string | undef
   if (phase === "paused")
     return "its last update is paused: continue with `docker service update`, or roll it back";
   if (phase !== "idle") return "it is being updated";
-  for (const task of view.tasksOfService(id))
-    if (task.mustMove === true && isLive(task)) return "its tasks are being moved already";
+  for (const task of view.tasksOfService(id)) {
+    if (!isLive(task)) continue;
+    if (task.mustMove === true) return "its tasks are being moved already";
+    const [volume] = pinnedVolumesOf(view, task);
+    if (volume !== undefined) return `its volume ${volume.name} is pinned to a node`;
+  }
   return undefined;
 }
 
@@ -133,7 +139,10 @@ function toRebalance({ moves, ...rest }: PlannedRebalance): Rebalance {
       slot: task.slot,
       fromNodeId: from.id,
       toNodeId: to.id,
-      reason,
+      reason: [
+        reason,
+        ...localVolumesOf(task).map((name) => `leaves the data of volume ${name}`),
+      ].join("; "),
     })),
   };
 }

@@ -55,6 +55,7 @@ export function nameOf(object: SwarmObject): string {
   if (object.kind === "node") return hostnameOf(object);
   if (object.kind === "stack") return object.name;
   if (object.kind === "revision") return object.id;
+  if (object.kind === "volume") return object.name;
   if (object.kind === "artifact") return object.digest;
   return object.kind === "task" ? taskName(object) : object.spec.name;
 }

@@ -97,7 +97,8 @@ export class SteadyServices {
   /** Records the tasks that a plan creates. */
   planned(changes: readonly PlannedChange[]): void {
     for (const { type, object } of changes)
-      if (type === "create") this.#services.get(object.serviceId)?.awaited.add(object.id);
+      if (type === "create" && object.kind === "task")
+        this.#services.get(object.serviceId)?.awaited.add(object.id);
   }
 
   /**

@@ -22,6 +22,8 @@ import { RecentFailures } from "./recent-failures.ts";
 import { isLive, isUnassigned } from "../task-facts.ts";
 import { hasOverlay, isInNetwork, networksOf } from "../task-networks.ts";
 import { relayFieldsOf } from "../task-relay.ts";
+import { VolumePins } from "../volumes/pins.ts";
+import { PinWriter } from "../volumes/pin-writer.ts";
 import { UsageTable } from "./usage-table.ts";
 import type { WaitingGroup } from "./waiting-group.ts";
 import { WaitingTasks } from "./waiting-tasks.ts";
@@ -29,7 +31,7 @@ import { WaitingTasks } from "./waiting-tasks.ts";
 /**
  * Assigns nodes and network addresses to waiting tasks.
  *
- * First, nodes are filtered: ready and active, free resources, capabilities, constraints, platform, host ports, tasks
+ * First, nodes are filtered: pinned volumes, ready and active, free resources, capabilities, constraints, platform, host ports, tasks
  * per node, free addresses. Then they are ranked: spread labels first, then nodes without repeated failures of this
  * service version, then the fewest tasks of the service, then the fewest tasks overall, then the lowest id. So the same
  * state always gives the same plan. Tasks of global services are created for a node; they are assigned first, and wait
@@ -61,12 +63,15 @@ export function createScheduler(): Planner {
       plannedAtMs = nowMs;
       usage.update(view, changed);
       waiting.update(view, changed);
+      const pins = new VolumePins(view);
+      const pinWriter = new PinWriter(pins, out);
+      pinWriter.observe(changed);
       // While a large state is read in portions, the free resources of the nodes are not known yet.
       if (!usage.isComplete) return out.build();
       if (changed !== undefined && !mayMatter(view, changed)) return out.build();
       for (const changedNode of usage.changedNodes(changed)) evictTasks(view, out, changedNode);
       const book = new AddressBook(view, nowMs, recent);
-      const context = { view, out, usage, book, failures };
+      const context = { view, out, usage, book, failures, pins, pinWriter };
       checkSingleTasks(
         context,
         waiting,
@@ -82,6 +87,7 @@ export function createScheduler(): Planner {
 
 /** Only the progress of assigned tasks never affects waiting ones. */
 function mayMatter(view: View, changed: ChangedIds): boolean {
+  if (changed.hasVolumes === true) return true;
   if (changed.nodes.size > 0 || changed.services.size > 0 || changed.portion?.isLast === true)
     return true;
   for (const id of changed.tasks) {
@@ -96,6 +102,8 @@ interface PlacementContext {
   readonly out: PlanBuilder;
   readonly usage: UsageTable;
   readonly book: AddressBook;
+  readonly pins: VolumePins;
+  readonly pinWriter: PinWriter;
   /** Of deleted tasks. */
   readonly failures: RecentFailures;
 }
@@ -163,7 +171,7 @@ function placeGroup(
   { sample, room }: { readonly sample: Task; readonly room: PlanRoom },
 ): Misfit | undefined {
   const service = context.view.get("service", sample.serviceId);
-  const filters = createNodeFilters(sample, service, context.book);
+  const filters = createNodeFilters(sample, service, context.book, context.pins);
   const count = Math.min(group.size, room.left);
   const chooser = createChooser(context, sample, { filters, count });
   const placed = new Set<Task>();
@@ -285,6 +293,7 @@ function assign(
   const addresses = context.book.take(task.id, node, networkIds);
   if (addresses === undefined) return false;
   const { nowMs } = context.out;
+  const claim = context.pinWriter.claim(task, service, node);
   const assigned: Task = {
     ...task,
     nodeId: node.id,
@@ -299,11 +308,14 @@ function assign(
     addresses: addresses.length > 0 ? addresses : undefined,
     ...relayFieldsOf(context.view, task, { node, service }),
     genericResources: claimUnits(usage.node, usage.generic, task.spec),
+    ...(claim?.required && { requiredVolumes: claim.required }),
   };
   // This plan may also assign an address to the node; that change is written first.
   const isNodeReady = (view: View): boolean =>
     addresses.every(({ networkId }) => isInNetwork(view.get("node", node.id) ?? {}, networkId));
-  context.out.update(task.id, assigned, addresses.length > 0 ? isNodeReady : undefined);
+  const mayWrite = (view: View): boolean => isNodeReady(view) && claim?.holds(view) !== false;
+  context.out.update(task.id, assigned, addresses.length > 0 || claim ? mayWrite : undefined);
+  claim?.write();
   context.usage.plan(assigned);
   return true;
 }

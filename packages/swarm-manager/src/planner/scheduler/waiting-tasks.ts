@@ -1,4 +1,4 @@
-import { hasEnded, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, localSourcesOf, type Task, type View } from "@waggle/swarm-state";
 import { addTo, deleteFrom } from "../../internal/map-of-sets.ts";
 import { NO_FREE_ADDRESS } from "../address-book.ts";
 import { versionKey } from "../node-usage.ts";
@@ -12,7 +12,7 @@ import { WaitingGroup } from "./waiting-group.ts";
  */
 export class WaitingTasks {
   readonly #tasks = new Map<string, Task>();
-  /** Tasks without a node, by {@link versionKey}. */
+  /** Tasks without a node, by {@link groupKey}. */
   readonly #groups = new Map<string, WaitingGroup>();
   /** Tasks of global services, by each of their {@link causesOf}. */
   readonly #byCause = new Map<string, Set<Task>>();
@@ -87,7 +87,7 @@ export class WaitingTasks {
       for (const cause of causesOf(task)) addTo(this.#byCause, cause, task);
       return;
     }
-    const key = versionKey(task);
+    const key = groupKey(task);
     const group = this.#groups.get(key) ?? new WaitingGroup();
     group.add(task);
     this.#groups.set(key, group);
@@ -100,11 +100,17 @@ export class WaitingTasks {
       for (const cause of causesOf(task)) deleteFrom(this.#byCause, cause, task);
       return;
     }
-    const key = versionKey(task);
+    const key = groupKey(task);
     const group = this.#groups.get(key);
     group?.delete(task);
     if (group?.size === 0) this.#groups.delete(key);
   }
+}
+
+/** Replicas with volumes of their own do not fit on the same nodes. */
+function groupKey(task: Task): string {
+  const hasOwnVolume = localSourcesOf(task.spec).some((source) => source.includes("{{"));
+  return hasOwnVolume ? `${versionKey(task)}/${task.slot}` : versionKey(task);
 }
 
 function needsNode(task: Task): boolean {

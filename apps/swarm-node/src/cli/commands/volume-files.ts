@@ -1,0 +1,43 @@
+import { existsSync } from "node:fs";
+import { open, rename, rm, writeFile } from "node:fs/promises";
+import { pipeline } from "node:stream/promises";
+import { codeOf, NodeError } from "../../errors.ts";
+
+/** Writes to standard output, or to a new file that gets its name only when it is complete and on disk. */
+export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"): Promise<void> {
+  if (file === "-") {
+    if (process.stdout.isTTY) throw refusal("the archive would go to a terminal. Use -o FILE");
+    return pipeline(archive, process.stdout, { end: false });
+  }
+  if (existsSync(file)) throw refusal(`${file} exists already. Choose another name`);
+  const partial = `${file}.${process.pid}.partial`;
+  const handle = await open(partial, "wx", 0o600).catch((cause: unknown) => {
+    throw refusal(`cannot create ${file} (${codeOf(cause)})`);
+  });
+  try {
+    await writeFile(handle, archive);
+    await handle.sync();
+    await rename(partial, file);
+  } finally {
+    await handle.close();
+    await rm(partial, { force: true });
+  }
+}
+
+/** The bytes of a file, or of standard input. */
+export async function openArchive(file = "-"): Promise<AsyncIterable<Uint8Array>> {
+  if (file === "-") {
+    if (process.stdin.isTTY) throw refusal("name a file, or pass the archive on standard input");
+    return process.stdin;
+  }
+  const handle = await open(file).catch((cause: unknown) => {
+    throw refusal(`cannot read ${file} (${codeOf(cause)})`);
+  });
+  if (!(await handle.stat()).isDirectory()) return handle.createReadStream();
+  await handle.close();
+  throw refusal(`${file} is a folder. Pack it with \`tar -C FOLDER -cf FILE .\``);
+}
+
+function refusal(reason: string): NodeError {
+  return new NodeError("invalid-argument", `${reason}. Nothing changed.`);
+}

@@ -1,0 +1,185 @@
+import type { Client, PinnedVolumeJson, VolumeNodeJson } from "@waggle/client";
+import { Option } from "commander";
+import type { CliCommand, CliIo } from "../context.ts";
+import { NODE_NAME, resolveSelf } from "../objects.ts";
+import {
+  byName,
+  type FormatOptions,
+  formatOption,
+  oneLine,
+  print,
+  renderTable,
+} from "../output.ts";
+
+interface MoveOptions {
+  readonly replace: boolean;
+  readonly detach: boolean;
+}
+
+const NAME = "name of the volume";
+const DETACH = "do not wait; the managers go on, and `volume ls` shows how far they are";
+
+/** `volume ls | move | export | import | release` */
+export function addVolumeCommands(program: CliCommand, io: CliIo): void {
+  const volume = program
+    .command("volume")
+    .description("manage the local volumes that are pinned to a node");
+  volume
+    .command("ls")
+    .alias("list")
+    .description("list pinned volumes with their nodes")
+    .addOption(formatOption())
+    .clientAction(async (client, options: FormatOptions) =>
+      print((await client.volumes.list()).sort(byName), renderVolumes, options, io),
+    );
+  volume
+    .command("move")
+    .description(
+      "stop the tasks of a volume, copy it to another node, and start them there. The old copy stays",
+    )
+    .argument("<name>", NAME)
+    .argument("<node>", `${NODE_NAME}; the volume's own node cancels a move`)
+    .option(
+      "--replace",
+      "delete a volume of this name that the node has, such as an old copy",
+      false,
+    )
+    .addOption(
+      new Option("--no-copy", "use the volume that the node has, as it is").conflicts("replace"),
+    )
+    .option("-d, --detach", DETACH, false)
+    .clientAction(
+      async (client, name: string, node: string, options: MoveOptions & { copy: boolean }) => {
+        const how = { replace: options.replace, noCopy: !options.copy };
+        await follow(
+          client,
+          await client.volumes.move(name, await resolveSelf(client, node), how),
+          options,
+          io,
+        );
+      },
+    );
+  addArchiveCommands(volume, io);
+  volume
+    .command("release")
+    .description(
+      "remove the pin of a volume: its next task chooses a node, and starts without the data",
+    )
+    .argument("<name>", NAME)
+    .clientAction(async (client, name: string) => {
+      await client.volumes.release(name);
+      io.out(
+        `Volume ${name} is released. No data were deleted: a task finds what its node has under this name.\n`,
+      );
+    });
+}
+
+function addArchiveCommands(volume: CliCommand, io: CliIo): void {
+  const files = () => import("./volume-files.ts");
+  volume
+    .command("export")
+    .description("write the content of a volume as a tar archive")
+    .argument("<name>", NAME)
+    .option("-o, --output <file>", "a new file (default: standard output)")
+    .clientAction(async (client, name: string, { output }: { readonly output?: string }) => {
+      const { saveArchive } = await files();
+      await saveArchive(client.volumes.export(name), output);
+      const { Services: services } = await client.volumes.inspect(name);
+      const filters = { service: services, "desired-state": "running" };
+      const tasks = services.length === 0 ? [] : await client.tasks.list({ filters });
+      if (tasks.some(({ Status }) => Status.State === "running"))
+        io.err(
+          `Tasks of ${services.join(", ")} ran during the export. A copy of a running database is no backup: stop it, or use its dump command.\n`,
+        );
+    });
+  volume
+    .command("import")
+    .description(
+      "make a tar archive the content of a volume, and pin the volume; its tasks are stopped meanwhile",
+    )
+    .argument("<name>", NAME)
+    .argument("[file]", "an uncompressed tar archive (default: standard input)")
+    .option("--node <node>", `${NODE_NAME} (default: the volume's node)`)
+    .option(
+      "--replace",
+      "delete a volume of this name that the node has, once the upload is complete",
+      false,
+    )
+    .option("-d, --detach", DETACH, false)
+    .clientAction(
+      async (
+        client,
+        name: string,
+        file: string | undefined,
+        options: MoveOptions & { node?: string },
+      ) => {
+        const { openArchive } = await files();
+        const node = options.node && (await resolveSelf(client, options.node));
+        const begun = await client.volumes.import(name, await openArchive(file), {
+          node,
+          replace: options.replace,
+        });
+        await follow(client, begun, options, io);
+      },
+    );
+}
+
+/** Shows the progress of a move until it has ended. */
+async function follow(
+  client: Client,
+  begun: PinnedVolumeJson,
+  { detach }: MoveOptions,
+  io: CliIo,
+): Promise<void> {
+  const { Name: name } = begun;
+  if (detach) {
+    io.out(`${name}\n`);
+    return;
+  }
+  let shown = "";
+  const onProgress = (volume: PinnedVolumeJson): void => {
+    const line = `${name}: ${oneLine(statusOf(volume))}\n`;
+    if (line !== shown) io.err((shown = line));
+  };
+  const { Node: node } = await client.volumes
+    .waitForMove(begun, { onProgress, signal: io.signal })
+    .catch((cause: unknown) => {
+      if (!io.signal.aborted) throw cause;
+      throw new Error("interrupted. The managers go on: see `swarm-node volume ls`.", { cause });
+    });
+  io.out(`Volume ${name} is on node ${nodeText(node)}.\n`);
+  if (begun.Node !== undefined && begun.Node.ID !== node?.ID)
+    io.out(`Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`);
+}
+
+function renderVolumes(volumes: readonly PinnedVolumeJson[]): string {
+  const rows = volumes.map((volume) => [
+    volume.Name,
+    nodeText(volume.Node),
+    volume.Services.join(", "),
+    volume.FormerNodes.filter(({ State }) => State !== "removed")
+      .map(nodeText)
+      .join(", "),
+    statusOf(volume),
+  ]);
+  return renderTable(["NAME", "NODE", "SERVICES", "FORMER NODES", "STATUS"], rows);
+}
+
+function nodeText(node: VolumeNodeJson | undefined): string {
+  return node === undefined ? "" : node.Hostname || node.ID;
+}
+
+function statusOf({ Node: node, Move: move, Failure: failure }: PinnedVolumeJson): string {
+  if (move !== undefined) {
+    const copied = move.CopiedBytes === 0 ? "" : `, ${(move.CopiedBytes / 1e6).toFixed(1)} MB`;
+    const problem = move.Problem === undefined ? "" : ` (last attempt: ${move.Problem})`;
+    return `moving to ${nodeText(move.To)}: ${move.Phase}${copied}${problem}`;
+  }
+  const state =
+    node === undefined
+      ? "released"
+      : node.State === "active"
+        ? "pinned"
+        : `pinned; node: ${node.State}`;
+  return failure === undefined ? state : `${state}; last move failed: ${failure}`;
+}

@@ -1,0 +1,77 @@
+import { join } from "node:path";
+import { HostSwarm, type Machine, waitUntil } from "@waggle/local-swarm/testing";
+import { loadTestImage } from "@waggle/test-hosts";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { swarmNode } from "./swarm-node-command.ts";
+
+const FILL =
+  "echo 42 >orders; ln orders hard; ln -s orders soft; mkdir empty; chmod 640 orders; chown -R 1000:1000 .; chmod 700 .";
+const SHOW = "stat -c '%n %a %u %h' . orders hard empty; cat soft";
+
+describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
+  let swarm: HostSwarm;
+  let manager: Machine;
+  let worker: Machine;
+
+  /** Runs a script in the volume, as soon as the task runs on the machine. */
+  const inTask = async ({ host }: Machine, script: string): Promise<string> => {
+    const id = await waitUntil(
+      "the task",
+      async () => (await host.docker(["ps", "-q"])).trim() || undefined,
+    );
+    return host.docker(["exec", "-w", "/data", id, "sh", "-c", script]);
+  };
+  const explanation = async (): Promise<string> =>
+    JSON.stringify(await manager.node.client.services.explain("db"));
+  const untilExplained = (text: string) =>
+    waitUntil(text, async () => (await explanation()).includes(text) || undefined);
+
+  beforeAll(async () => {
+    swarm = await HostSwarm.create({ managers: 1, workers: 1 });
+    [manager, worker] = swarm.machines as [Machine, Machine];
+    await Promise.all([swarm.start(), loadTestImage(swarm.hosts.all)]);
+  });
+  afterAll(() => swarm.close());
+
+  test("waits after a drain, moves with its files, and is restored after it has vanished", async () => {
+    const { nodes, services, volumes } = manager.node.client;
+    const setAvailability = ({ host }: Machine, Availability: "active" | "drain") =>
+      nodes.update(host.name, (spec) => ({ ...spec, Availability }));
+    await setAvailability(manager, "drain");
+    const Mounts = [{ Type: "volume", Source: "data", Target: "/data" }] as const;
+    const ContainerSpec = {
+      Image: "waggle-test:1",
+      Args: ["sleep", "1000"],
+      StopSignal: "SIGKILL",
+      Mounts,
+    };
+    const TaskTemplate = { ContainerSpec, RestartPolicy: { Delay: 1e9 } };
+    await services.create({ Name: "db", Labels: { "waggle.pin-volumes": "true" }, TaskTemplate });
+    const files = await inTask(worker, `${FILL}; ${SHOW}`);
+    expect(files).toContain(". 700 1000");
+
+    await setAvailability(manager, "active");
+    await setAvailability(worker, "drain");
+    await untilExplained("swarm-node volume move data NODE");
+    await swarmNode(manager.node, "volume", "move", "data", "self");
+    expect(await inTask(manager, SHOW)).toBe(files);
+
+    const archive = join(manager.host.directory, "data.tar");
+    await swarmNode(manager.node, "volume", "export", "data", "-o", archive);
+    await setAvailability(worker, "active");
+    const moveBack = async (replace: boolean) =>
+      volumes.waitForMove(await volumes.move("data", worker.host.name, { replace }));
+    await expect(moveBack(false)).rejects.toThrow("has a volume data already");
+    await setAvailability(worker, "drain");
+    await setAvailability(manager, "drain");
+    await untilExplained("which is drained");
+    await moveBack(true);
+
+    await worker.host.docker(["volume", "rm", "data"]);
+    await setAvailability(worker, "active");
+    await untilExplained("the pinned volume data has vanished");
+    await swarmNode(manager.node, "volume", "import", "data", archive);
+    expect(await inTask(worker, SHOW)).toBe(files);
+    await expect.poll(() => worker.host.docker(["volume", "ls", "-q"])).toBe("data\n");
+  });
+});

@@ -1,0 +1,97 @@
+import type { PinnedVolumeJson } from "@waggle/engine-api";
+import { type Connection, pathOf } from "./connection.ts";
+import { ClientError, isClientError } from "./errors.ts";
+import type { CallOptions } from "./options.ts";
+
+const IMPORT_TIMEOUT_MS = 86_400_000;
+const POLL_MS = 200;
+
+/** How to move a volume. */
+export interface VolumeMoveOptions extends CallOptions {
+  /** Deletes a volume of this name that the target has. Otherwise the move fails then. */
+  readonly replace?: boolean | undefined;
+  /** Uses the volume that the target has, as it is. */
+  readonly noCopy?: boolean | undefined;
+}
+
+/** How to import a volume. The deadline includes the upload; its default is a day. */
+export interface VolumeImportOptions extends Omit<VolumeMoveOptions, "noCopy"> {
+  /** Default: the volume's node. */
+  readonly node?: string | undefined;
+}
+
+/** How to wait for a move. The deadline is that of each request, and of a manager that does not answer. */
+export interface VolumeWaitOptions extends CallOptions {
+  /** Called with each state of the volume while it moves. */
+  readonly onProgress?: ((volume: PinnedVolumeJson) => void) | undefined;
+}
+
+/** The local volumes that are pinned to a node. */
+export interface Volumes {
+  list(options?: CallOptions): Promise<PinnedVolumeJson[]>;
+  inspect(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
+  /** Begins a move, which the managers carry out. A move to the volume's own node cancels the current one. */
+  move(name: string, node: string, options?: VolumeMoveOptions): Promise<PinnedVolumeJson>;
+  /** The content as a tar archive. Each part has the deadline. */
+  export(name: string, options?: CallOptions): AsyncIterable<Uint8Array>;
+  /** Uploads a tar archive, and begins a move that makes it the content of the volume. */
+  import(
+    name: string,
+    archive: AsyncIterable<Uint8Array>,
+    options?: VolumeImportOptions,
+  ): Promise<PinnedVolumeJson>;
+  /** Waits for the end of the move in a result of `move` or `import`. Rejects with `refused` if it has failed or was cancelled. */
+  waitForMove(begun: PinnedVolumeJson, options?: VolumeWaitOptions): Promise<PinnedVolumeJson>;
+  /** Removes the pin, so that the next task chooses a node. Deletes no data. */
+  release(name: string, options?: CallOptions): Promise<void>;
+}
+
+export function createVolumes(http: Connection): Volumes {
+  return {
+    list: (options) => http.json("GET", "/swarm/volumes", options),
+    inspect: (name, options) => http.json("GET", path(name), options),
+    move: (name, node, { replace, noCopy, ...options } = {}) =>
+      http.json("POST", `${path(name)}/move`, { ...options, query: { node, replace, noCopy } }),
+    export: (name, options) => http.download("GET", `${path(name)}/export`, options),
+    import: (name, content, { signal, timeoutMs = IMPORT_TIMEOUT_MS, ...query } = {}) =>
+      http.json("POST", `${path(name)}/import`, { signal, timeoutMs, query, content }),
+    waitForMove: (begun, options = {}) => waitForMove(http, begun, options),
+    release: (name, options) => http.send("POST", `${path(name)}/release`, options),
+  };
+}
+
+function path(name: string): string {
+  return pathOf("/swarm/volumes", name);
+}
+
+async function waitForMove(
+  http: Connection,
+  begun: PinnedVolumeJson,
+  { onProgress, ...options }: VolumeWaitOptions,
+): Promise<PinnedVolumeJson> {
+  const { clock } = http;
+  const { Name: name, Move: move } = begun;
+  let volume = begun;
+  let answeredAtMs = clock.now();
+  while (move !== undefined && volume.Move?.ID === move.ID) {
+    onProgress?.(volume);
+    await new Promise<void>((resolve) => void clock.setTimer(POLL_MS, resolve));
+    try {
+      volume = await http.json("GET", path(name), options);
+      answeredAtMs = clock.now();
+    } catch (error) {
+      // The move outlasts an election, and a restart of this manager.
+      const mayPass = isClientError(error) && (error.code !== "refused" || error.status === 503);
+      if (!mayPass || clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs))
+        throw error;
+    }
+  }
+  const isElsewhere = move !== undefined && volume.Node?.ID !== move.To.ID;
+  if (volume.Failure === undefined && !isElsewhere) return volume;
+  const stays =
+    volume.Node === undefined ? "" : ` It stays on node ${volume.Node.Hostname || volume.Node.ID}.`;
+  throw new ClientError(
+    "refused",
+    `volume ${name} has not arrived: ${volume.Failure ?? "the move was cancelled"}.${stays}`,
+  );
+}

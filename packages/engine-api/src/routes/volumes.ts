@@ -1,0 +1,164 @@
+import { randomBytes } from "node:crypto";
+import { PassThrough } from "node:stream";
+import type { FullControlApi, VolumeView } from "@waggle/swarm-manager";
+import { hostnameOf, isVolumeName, uploadName } from "@waggle/swarm-state";
+import type { VolumeAccess } from "@waggle/swarm-state";
+import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
+import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
+import { strictBooleanParameter } from "../http/query.ts";
+import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
+import { visibleText } from "../json/visible-text.ts";
+import { VOLUME_UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import { findId } from "../lookup.ts";
+import type { PinnedVolumeJson, VolumeNodeJson } from "../types/volume.ts";
+import { findById, requireControl } from "./control.ts";
+import type { Router } from "./router.ts";
+
+/** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
+export function addVolumeRoutes(router: Router): void {
+  router.on("GET", "/swarm/volumes", async ({ ports }) => {
+    const control = requireControl(ports);
+    return json(await writeVolumes(control, await control.listVolumes()));
+  });
+  router.on("GET", "/swarm/volumes/:name", inspect);
+  router.on("GET", "/swarm/volumes/:name/export", exportVolume);
+  router.onStrict("/swarm/volumes/:name/import", ["node", "replace"], importVolume);
+  router.onStrict("/swarm/volumes/:name/move", ["node", "replace", "noCopy"], async (exchange) => {
+    const { ports, query } = exchange;
+    const control = requireControl(ports);
+    await control.moveVolume({
+      name: nameOf(exchange),
+      nodeId: await findId(control, "node", query.get("node") ?? ""),
+      replace: strictBooleanParameter(query, "replace"),
+      withoutCopy: strictBooleanParameter(query, "noCopy"),
+    });
+    return inspect(exchange);
+  });
+  router.onStrict("/swarm/volumes/:name/release", [], async (exchange) => {
+    await requireControl(exchange.ports).releaseVolume({ name: nameOf(exchange) });
+    return empty();
+  });
+}
+
+function nameOf({ params }: Exchange): string {
+  const { name = "" } = params;
+  if (isVolumeName(name)) return name;
+  throw new EngineApiError(400, "a volume's name has 2 to 255 letters, digits and signs _.-");
+}
+
+async function inspect(exchange: Exchange): Promise<Reply> {
+  const control = requireControl(exchange.ports);
+  const [volume] = await writeVolumes(control, [await control.getVolume(nameOf(exchange))]);
+  return json(volume);
+}
+
+async function exportVolume(exchange: Exchange): Promise<Reply> {
+  const { ports, response } = exchange;
+  const { volume } = await requireControl(ports).getVolume(nameOf(exchange));
+  const { name, nodeId, move } = volume;
+  if (nodeId === "" || move?.toNodeId === nodeId)
+    throw new EngineApiError(409, `volume ${name} was released, or is being imported`);
+  const access = await open(exchange, nodeId);
+  // `sendError` replaces it. After the first write, an error can only close the connection.
+  response.setHeader("Content-Type", "application/x-tar");
+  const writer = createStreamWriter(response);
+  for await (const data of access.read(name)) await writer.write(data);
+  response.end();
+  return { type: "handled" };
+}
+
+/** The archive goes into a volume of its own first. So a broken upload stops no task, and replaces nothing. */
+async function importVolume(exchange: Exchange): Promise<Reply> {
+  const { ports, request, query } = exchange;
+  const control = requireControl(ports);
+  const name = nameOf(exchange);
+  const replace = strictBooleanParameter(query, "replace");
+  const nodeId = await targetOf(control, name, query.get("node") ?? "");
+  const access = await open(exchange, nodeId);
+  const existing = await access.inspect(name);
+  if (existing !== undefined && !replace)
+    throw new EngineApiError(
+      409,
+      `the node has a volume ${name} already. Nothing changed. Add --replace to delete its data.`,
+    );
+  const uploadId = randomBytes(13).toString("hex").slice(1);
+  const options = { moveId: uploadId, attempt: 0, replaces: false, labels: existing?.labels ?? {} };
+  request.setTimeout(VOLUME_UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
+  // Not the request itself: after a refusal its rest is discarded, so that the client gets the answer.
+  const archive = request.pipe(new PassThrough());
+  try {
+    await access.write(uploadName(uploadId), archive, options);
+  } finally {
+    request.unpipe(archive).resume();
+    archive.destroy();
+  }
+  try {
+    await control.moveVolume({ name, nodeId, replace, uploadId });
+  } catch (error) {
+    // After 500, the move may have begun.
+    if (toApiError(error).status !== 500)
+      await access.discard(uploadName(uploadId), uploadId).catch(() => undefined);
+    throw error;
+  }
+  return inspect(exchange);
+}
+
+async function targetOf(control: FullControlApi, name: string, node: string): Promise<string> {
+  if (node !== "") return findId(control, "node", node);
+  const found = (await control.listVolumes()).find(({ volume }) => volume.name === name);
+  if (found !== undefined && found.volume.nodeId !== "") return found.volume.nodeId;
+  throw new EngineApiError(
+    400,
+    `volume ${name} has no node yet. Nothing changed. Choose one with --node.`,
+  );
+}
+
+/** The access ends when the client disconnects. */
+async function open({ ports, response }: Exchange, nodeId: string): Promise<VolumeAccess> {
+  if (ports.volumes === undefined)
+    throw unimplemented("this node cannot reach the volumes of nodes");
+  const { node } = (await findById(nodeId, (id) => requireControl(ports).getNode(id))) ?? {};
+  if (node !== undefined && node.status.state !== "down")
+    return ports.volumes(node, signalOf(response));
+  const fate = node === undefined ? `${nodeId} was removed` : `${hostnameOf(node)} is down`;
+  throw new EngineApiError(
+    409,
+    `node ${fate}. Nothing changed. An import can go to another one, with --node.`,
+  );
+}
+
+async function writeVolumes(
+  control: FullControlApi,
+  views: readonly VolumeView[],
+): Promise<PinnedVolumeJson[]> {
+  const ids = new Set(
+    views.flatMap(({ volume }) => [
+      volume.nodeId,
+      volume.move?.toNodeId ?? "",
+      ...(volume.formerNodeIds ?? []),
+    ]),
+  );
+  ids.delete("");
+  const found = ids.size === 0 ? [] : await control.listNodes({ idPrefixes: [...ids] });
+  const nodes = new Map(found.map(({ node }) => [node.id, node]));
+  const nodeOf = (ID: string): VolumeNodeJson => {
+    const node = nodes.get(ID);
+    if (node === undefined) return { ID, Hostname: "", State: "removed" };
+    const State = node.status.state === "ready" ? node.spec.availability : node.status.state;
+    return { ID, Hostname: visibleText(hostnameOf(node)), State };
+  };
+  return views.map(({ volume: { name, nodeId, formerNodeIds = [], move, failure }, services }) => ({
+    Name: name,
+    Node: nodeId === "" ? undefined : nodeOf(nodeId),
+    Services: services,
+    FormerNodes: formerNodeIds.map(nodeOf),
+    Move: move && {
+      ID: move.id,
+      To: nodeOf(move.toNodeId),
+      Phase: move.phase,
+      CopiedBytes: move.copiedBytes,
+      Problem: move.problem && visibleText(move.problem.message),
+    },
+    Failure: failure && visibleText(failure),
+  }));
+}

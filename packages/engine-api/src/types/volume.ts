@@ -1,0 +1,33 @@
+/** A node that has, or gets, the data of a volume. */
+export interface VolumeNodeJson {
+  readonly ID: string;
+  /** Empty if the node was removed. */
+  readonly Hostname: string;
+  /** The node's state or, if it is ready, its availability; or `removed`. */
+  readonly State: string;
+}
+
+/** A move or an import that is under way. */
+export interface VolumeMoveJson {
+  readonly ID: string;
+  readonly To: VolumeNodeJson;
+  /** `checking`, `stopping`, `copying` or `verifying`. */
+  readonly Phase: string;
+  readonly CopiedBytes: number;
+  /** Why the last attempt failed. Another one follows. */
+  readonly Problem?: string | undefined;
+}
+
+/** A local volume whose tasks run only on its node. Not part of Docker's API. */
+export interface PinnedVolumeJson {
+  readonly Name: string;
+  /** Absent if the volume was released. */
+  readonly Node?: VolumeNodeJson | undefined;
+  /** Names of the services that mount it. */
+  readonly Services: readonly string[];
+  /** Nodes that had it before. Each keeps its copy until a user removes it. */
+  readonly FormerNodes: readonly VolumeNodeJson[];
+  readonly Move?: VolumeMoveJson | undefined;
+  /** Why the last move or import failed. */
+  readonly Failure?: string | undefined;
+}

@@ -1,0 +1,52 @@
+import { isVolumeName } from "@waggle/swarm-state";
+import type { VolumeFacts } from "@waggle/swarm-state";
+import * as z from "zod";
+
+/*
+ * One connection carries one request, over a `Channel`:
+ *
+ *   manager → node   the request; for `write`, then the archive
+ *   node → manager   the archive for `read`, or one frame per checksum; then the answer
+ *
+ * The manager closes the connection after the answer, or to cancel the request.
+ */
+
+const name = z.string().refine(isVolumeName);
+const moveId = z.string().regex(/^[0-9a-z]{25}$/);
+const labels = z.record(z.string(), z.string());
+
+export const requestSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.enum(["inspect", "read", "checksums"]), name }),
+  z.object({ type: z.literal("discard"), name, moveId }),
+  z.object({
+    type: z.literal("write"),
+    name,
+    moveId,
+    attempt: z.number().int(),
+    replaces: z.boolean(),
+    labels,
+  }),
+]);
+
+export type VolumeRequest = z.output<typeof requestSchema>;
+
+const factsSchema: z.ZodType<VolumeFacts> = z.object({
+  identity: z.string(),
+  isLocal: z.boolean(),
+  labels,
+  moveId: z.string().optional(),
+  users: z.array(z.string()),
+});
+
+export const answerSchema = z.object({
+  facts: factsSchema.optional(),
+  error: z
+    .object({
+      // A later release may have more codes.
+      code: z.enum(["not-found", "invalid-argument", "unavailable", "failed"]).catch("failed"),
+      message: z.string(),
+    })
+    .optional(),
+});
+
+export type VolumeAnswer = z.output<typeof answerSchema>;

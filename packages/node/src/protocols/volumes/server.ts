@@ -1,0 +1,62 @@
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { VolumeAccess, VolumeFacts } from "@waggle/swarm-state";
+import type { Connection } from "@waggle/transport";
+import type { Clock } from "../../base/clock.ts";
+import { messageOf } from "../../base/errors.ts";
+import type { Logger } from "../../base/logger.ts";
+import { Channel } from "../task-access/channel.ts";
+import { closeLater } from "../task-access/server.ts";
+import { requestSchema, type VolumeRequest } from "./messages.ts";
+
+export interface VolumeServerOptions {
+  readonly open: (signal: AbortSignal) => Promise<VolumeAccess>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Serves one request of a manager for a volume of this node. Never rejects. */
+export async function serveVolume(
+  connection: Connection,
+  { open, clock, logger }: VolumeServerOptions,
+): Promise<void> {
+  const channel = new Channel(connection);
+  let answer: object;
+  try {
+    const cancelTimeout = closeLater(channel, clock);
+    const request = await channel.nextMessage(requestSchema).finally(cancelTimeout);
+    if (request.type !== "inspect")
+      logger.info("volume access", { action: request.type, volume: request.name });
+    answer = { facts: await serve(channel, request, await open(channel.signal)) };
+  } catch (error) {
+    const code = error instanceof TaskAccessError ? error.code : "failed";
+    answer = { error: { code, message: messageOf(error) } };
+  }
+  channel.endData();
+  channel.sendMessage(answer);
+  closeLater(channel, clock);
+}
+
+async function serve(
+  channel: Channel,
+  request: VolumeRequest,
+  volumes: VolumeAccess,
+): Promise<VolumeFacts | undefined> {
+  const { name } = request;
+  switch (request.type) {
+    case "inspect":
+      return volumes.inspect(name);
+    case "read":
+      for await (const data of volumes.read(name)) await channel.sendData(data);
+      break;
+    case "checksums":
+      for await (const checksum of volumes.checksums(name))
+        await channel.sendData(Buffer.from(checksum));
+      break;
+    case "write":
+      await volumes.write(name, channel.bytes(), request);
+      break;
+    case "discard":
+      await volumes.discard(name, request.moveId);
+  }
+  return undefined;
+}

@@ -1,0 +1,123 @@
+// Moves of volumes, with a crash at each step.
+import { volumeNamed } from "@waggle/swarm-state";
+import { expect, test, vi } from "vitest";
+import { type Scenario, startScenario } from "./scenario.ts";
+
+const ORDERS = "all orders of the year";
+const [SOURCE, TARGET] = [4, 5];
+
+const volumeOf = (run: Scenario) => {
+  const view = run.swarm.leader?.manager?.store.view();
+  return view && volumeNamed(view, "data");
+};
+const contentOn = (run: Scenario, host: number) => run.host(host).tasks.volumes.contents;
+const hostsWithTask = (run: Scenario) => run.processes().map((each) => Number.parseInt(each));
+const move = (run: Scenario, host: number, options = {}) =>
+  run.call(1, ({ volumes }) => volumes.move("data", `host-${host}`, options));
+
+/** Three managers, and a database with data on the first of two workers. */
+async function startDatabase(): Promise<Scenario> {
+  const run = await startScenario(3, 2);
+  await run.changeNode(TARGET, { availability: "pause" });
+  const ContainerSpec = {
+    Image: "postgres",
+    Mounts: [{ Type: "volume", Source: "data", Target: "/data" }],
+  } as const;
+  const TaskTemplate = { ContainerSpec, Placement: { Constraints: ["node.role==worker"] } };
+  const Labels = { "waggle.pin-volumes": "true" };
+  await run.call(1, ({ services }) => services.create({ Name: "db", Labels, TaskTemplate }));
+  await run.timeUntil(() => volumeOf(run)?.isCreated === true);
+  await run.changeNode(TARGET, { availability: "active" });
+  contentOn(run, SOURCE).set("data", ORDERS);
+  return run;
+}
+
+/** Waits until the task runs after the move, and checks at each step that no task runs beside other data. */
+async function untilMoved(run: Scenario): Promise<void> {
+  await run.timeUntil(async () => {
+    // The server of a node is loaded on demand.
+    await vi.dynamicImportSettled();
+    const hosts = hostsWithTask(run);
+    expect(hosts.map((host) => contentOn(run, host).get("data"))).toEqual(
+      hosts.length === 0 ? [] : [ORDERS],
+    );
+    const volume = volumeOf(run);
+    return (
+      volume !== undefined &&
+      volume.move === undefined &&
+      run.host(hosts[0] ?? 1).nodeId === volume.nodeId
+    );
+  });
+}
+
+async function untilPhase(run: Scenario, phase: string): Promise<void> {
+  await run.timeUntil(async () => {
+    await vi.dynamicImportSettled();
+    return volumeOf(run)?.move?.phase === phase;
+  }, 5);
+  if (phase === "copying") await run.advance(500);
+}
+
+test.each(["leader", "source", "target"])(
+  "a move survives a crash of the %s in each phase",
+  async (who) => {
+    const run = await startDatabase();
+    let [from, to] = [SOURCE, TARGET];
+    for (const phase of ["checking", "stopping", "copying", "verifying"]) {
+      // The old copy of the last round is there.
+      if (phase !== "checking") contentOn(run, to).set("data", "outdated");
+      await move(run, to, { replace: true });
+      await untilPhase(run, phase);
+      const victim = { leader: run.swarm.leader!.number, source: from, target: to }[who]!;
+      run.host(victim).crash("power");
+      await run.advance(5_000);
+      await run.start(victim);
+      await untilMoved(run);
+      expect([phase, hostsWithTask(run), contentOn(run, from).get("data")]).toEqual([
+        phase,
+        [to],
+        ORDERS,
+      ]);
+      [from, to] = [to, from];
+    }
+  },
+);
+
+test("a target that has the volume is refused before any task stops", async () => {
+  const run = await startDatabase();
+  const before = run.processes();
+  contentOn(run, TARGET).set("data", "foreign");
+  await move(run, TARGET);
+  await untilMoved(run);
+  expect(volumeOf(run)?.failure).toContain("has a volume data already");
+  await run.advance(1_000);
+  expect([run.processes(), contentOn(run, TARGET).get("data")]).toEqual([before, "foreign"]);
+});
+
+test("a damaged or cancelled copy is deleted, and the task returns to the source", async () => {
+  const run = await startDatabase();
+  await move(run, TARGET);
+  await untilPhase(run, "verifying");
+  contentOn(run, TARGET).set("data", "damaged");
+  await untilMoved(run);
+  expect(volumeOf(run)?.failure).toBe("the copy differs from the original");
+  await run.timeUntil(() => !contentOn(run, TARGET).has("data"));
+
+  await move(run, TARGET);
+  await untilPhase(run, "copying");
+  await move(run, SOURCE);
+  await untilMoved(run);
+  await run.timeUntil(() => !contentOn(run, TARGET).has("data"));
+  expect(hostsWithTask(run)).toEqual([SOURCE]);
+});
+
+test("a move to a node that stays down is given up", async () => {
+  const run = await startDatabase();
+  await move(run, TARGET);
+  await untilPhase(run, "copying");
+  run.kill(TARGET);
+  await run.advance(1_000);
+  await run.swarm.skip(400_000);
+  await untilMoved(run);
+  expect([hostsWithTask(run), volumeOf(run)?.failure]).toEqual([[SOURCE], expect.any(String)]);
+});

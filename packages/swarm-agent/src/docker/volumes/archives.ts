@@ -1,0 +1,78 @@
+import { createHash } from "node:crypto";
+import { Readable } from "node:stream";
+import { TaskAccessError } from "@waggle/swarm-state";
+import { extract, pack } from "tar-stream";
+import type { Header } from "tar-stream";
+import { VOLUME_CHECKSUM_STEP_BYTES, VOLUME_HEAD_BYTES } from "../limits.ts";
+
+const BLOCK_BYTES = 512;
+
+/** Reads the start of an archive. Returns its first entry, and the whole archive. @throws TaskAccessError `invalid-argument` */
+export async function peek(
+  archive: AsyncIterable<Uint8Array>,
+): Promise<{ readonly first: Header; readonly whole: AsyncIterable<Uint8Array> }> {
+  const rest = archive[Symbol.asyncIterator]();
+  let head = Buffer.alloc(0);
+  while (head.length < VOLUME_HEAD_BYTES) {
+    const next = await rest.next();
+    if (next.done === true) break;
+    head = Buffer.concat([head, next.value]);
+  }
+  const first = await new Promise<Header | undefined>((resolve) => {
+    const parser = extract();
+    parser.on("entry", (header, content) => {
+      content.on("error", () => undefined);
+      resolve(header);
+      parser.destroy();
+    });
+    parser.on("error", () => undefined).on("close", () => resolve(undefined));
+    parser.end(head);
+  });
+  if (first === undefined)
+    throw new TaskAccessError(
+      "invalid-argument",
+      "the data are not an uncompressed tar archive with at least one entry",
+    );
+  async function* whole(): AsyncGenerator<Uint8Array> {
+    yield head;
+    yield* { [Symbol.asyncIterator]: () => rest };
+  }
+  return { first, whole: whole() };
+}
+
+/** An archive with only a folder of this name, and the owner and mode of the entry. */
+export function folderLike(
+  { mode, uid, gid, mtime }: Header,
+  name: string,
+): AsyncIterable<Uint8Array> {
+  const packer = pack();
+  packer.entry({ name, type: "directory", mode, uid, gid, mtime });
+  packer.finalize();
+  return packer as AsyncIterable<Uint8Array>;
+}
+
+/** Checksums of a growing part of the archive. They leave out times and formats, which differ between Engines. */
+export async function* checksumsOf(archive: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  const hash = createHash("sha256");
+  const parser = extract();
+  const source = Readable.from(archive, { objectMode: false });
+  source.on("error", (error) => parser.destroy(error)).pipe(parser);
+  let bytes = 0;
+  function* add(data: Uint8Array | string): Generator<string> {
+    hash.update(data);
+    bytes += Math.max(data.length, BLOCK_BYTES);
+    if (bytes < VOLUME_CHECKSUM_STEP_BYTES) return;
+    bytes = 0;
+    yield hash.copy().digest("hex");
+  }
+  try {
+    for await (const entry of parser) {
+      const { name, type, mode, uid, gid, linkname, size } = entry.header;
+      yield* add(JSON.stringify([name, type, mode & 0o7777, uid, gid, linkname, size]));
+      for await (const data of entry) yield* add(data as Uint8Array);
+    }
+  } finally {
+    source.destroy();
+  }
+  yield hash.digest("hex");
+}

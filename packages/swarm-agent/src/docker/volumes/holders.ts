@@ -1,0 +1,74 @@
+import { Readable } from "node:stream";
+import type { EngineClient } from "../engine/client.ts";
+import { readBody } from "../engine/connection.ts";
+import { listContainers, removeContainer } from "../engine/containers.ts";
+import { isRefusal } from "../engine/errors.ts";
+import { textAt } from "../engine/json.ts";
+
+/** Where a holder has its volume. */
+export const HOLDER_FOLDER = "volume";
+/** Its value is the id of the node. */
+export const HOLDER_LABEL = "waggle.volume-holder";
+
+const EMPTY_IMAGE = "waggle-empty";
+const EMPTY_ARCHIVE = new Uint8Array(1024);
+
+/** Containers that only mount a volume, for the Engine's archive routes. They are never started. */
+export class Holders {
+  readonly #engine: EngineClient;
+  readonly #nodeId: string;
+  #open = 0;
+  #swept: Promise<void> = Promise.resolve();
+
+  constructor(engine: EngineClient, nodeId: string) {
+    this.#engine = engine;
+    this.#nodeId = nodeId;
+  }
+
+  /** Returns the id of a new container. Pass it to `close`. @throws EngineError */
+  async open(volume: string): Promise<string> {
+    if (this.#open++ === 0) this.#swept = this.#sweep().catch(() => undefined);
+    try {
+      await this.#swept;
+      return await this.#create(volume).catch(async (error: unknown) => {
+        if (!isRefusal(error, 404, /no such image|image not known/i)) throw error;
+        const query = { fromSrc: "-", repo: EMPTY_IMAGE };
+        const archive = Readable.from([EMPTY_ARCHIVE]);
+        await readBody(await this.#engine.stream("POST", "/images/create", { query, archive }));
+        return this.#create(volume);
+      });
+    } catch (error) {
+      this.#open--;
+      throw error;
+    }
+  }
+
+  /** Never rejects. A container that stays is removed before the next copy. */
+  async close(id: string): Promise<void> {
+    await removeContainer(this.#engine, id).catch(() => undefined);
+    this.#open--;
+  }
+
+  async #create(volume: string): Promise<string> {
+    const mount = {
+      Type: "volume",
+      Source: volume,
+      Target: `/${HOLDER_FOLDER}`,
+      VolumeOptions: { NoCopy: true },
+    };
+    const body = {
+      Image: EMPTY_IMAGE,
+      Cmd: ["none"],
+      Labels: { [HOLDER_LABEL]: this.#nodeId },
+      HostConfig: { NetworkMode: "none", Mounts: [mount] },
+    };
+    return textAt(await this.#engine.call("POST", "/containers/create", { body }), "Id");
+  }
+
+  /** Removes those that a crash has left. */
+  async #sweep(): Promise<void> {
+    const label = [`${HOLDER_LABEL}=${this.#nodeId}`];
+    for (const { id } of await listContainers(this.#engine, { label }))
+      await removeContainer(this.#engine, id);
+  }
+}

@@ -1,0 +1,38 @@
+import type { Task } from "@waggle/swarm-state";
+import { ExecutorError } from "../../errors.ts";
+import type { EngineClient } from "../engine/client.ts";
+import { ignoring } from "../engine/containers.ts";
+import { isRefusal } from "../engine/errors.ts";
+
+/** The Engine's JSON of a volume. `undefined` if it does not exist. */
+export function inspectVolume(
+  engine: EngineClient,
+  name: string,
+  signal?: AbortSignal,
+): Promise<unknown> {
+  return engine.call("GET", volumePath(name), { signal }).catch(ignoring(isNoSuchVolume));
+}
+
+export function volumePath(name: string): string {
+  return `/volumes/${encodeURIComponent(name)}`;
+}
+
+export function isNoSuchVolume(error: unknown): boolean {
+  return isRefusal(error, 404, /no such volume/i);
+}
+
+/** The Engine would create a missing volume without a word. @throws ExecutorError `start-failed`; EngineError. */
+export async function checkRequiredVolumes(
+  engine: EngineClient,
+  { requiredVolumes = [] }: Task,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const name of requiredVolumes) {
+    if ((await inspectVolume(engine, name, signal)) !== undefined) continue;
+    throw new ExecutorError(
+      "start-failed",
+      `the pinned volume ${name} has vanished from this node. Restore it with \`swarm-node volume import ${name} FILE\`,` +
+        ` or start with an empty one after \`swarm-node volume release ${name}\``,
+    );
+  }
+}

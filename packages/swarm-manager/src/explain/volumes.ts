@@ -1,0 +1,187 @@
+import { localVolumesOf, PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
+import type { Node, Task, View, Volume, VolumeMove } from "@waggle/swarm-state";
+import { byAge } from "../planner/replicas.ts";
+import { isLive, wasAssigned } from "../planner/task-facts.ts";
+import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
+import { placeOf, waysOut } from "../volumes/ways-out.ts";
+import { info, problem } from "./context.ts";
+import type { ExplainContext } from "./context.ts";
+import type { Finding } from "./explanation.ts";
+import { FINDINGS_MAX } from "./limits.ts";
+import type { Obstacle } from "./obstacles.ts";
+import type { Topic } from "./task-findings.ts";
+import { bytesText, namedNode, namedTask, nodeArgument, nodeNames } from "./words.ts";
+
+/** Why a pending task cannot run on the node of its volumes. `undefined` if it can, or has no such volume. */
+export function waitsForVolume(
+  view: View,
+  task: Task,
+  tryOn: (node: Node) => readonly Obstacle[],
+): Finding | undefined {
+  const volumes = pinnedVolumesOf(view, task);
+  for (const { name, move } of volumes) if (move !== undefined) return moving(view, name, move);
+  const [first] = volumes;
+  if (first === undefined) return undefined;
+  const node = view.get("node", first.nodeId);
+  const obstacles = node && tryOn(node);
+  if (obstacles?.length === 0) return undefined;
+  const related = volumes.map(({ nodeId }) => namedNode(view, nodeId));
+  const parts = { atMs: task.createdAtMs, related };
+  const places = volumes.map(({ name, nodeId }) => `volume ${name} on ${placeOf(view, nodeId)}`);
+  const text = `It waits for ${places.join(", and for ")}.`;
+  const apart = volumes.filter(({ nodeId }) => nodeId !== first.nodeId);
+  if (node !== undefined && apart.length > 0) {
+    const moves = apart.map(
+      ({ name }) => `\`swarm-node volume move ${name} ${nodeArgument(view, node.id)}\``,
+    );
+    const advice = [`Bring them to one node: ${moves.join(", ")}.`];
+    return problem("waits-for-volume", text, { ...parts, advice });
+  }
+  const { name } = namedNode(view, first.nodeId);
+  const remedies = [...new Set(obstacles?.map(({ remedy }) => remedy))];
+  return problem("waits-for-volume", text, {
+    ...parts,
+    details: [
+      ...(obstacles ?? []).map((obstacle) => `${name}: ${obstacle.text}`),
+      ...volumes.flatMap(({ failure }) => (failure ? [`the last move failed: ${failure}`] : [])),
+    ],
+    advice: [
+      ...(node === undefined ? [] : [`For ${name}: ${remedies.join("; and ")}.`]),
+      ...volumes.flatMap((volume) => waysOut(view, volume)),
+    ],
+  });
+}
+
+function moving(view: View, name: string, move: VolumeMove): Finding {
+  const target = namedNode(view, move.toNodeId);
+  const text = `It waits until volume ${name} has arrived on node ${target.name}.`;
+  const details = [`${move.phase}; ${bytesText(move.copiedBytes)} copied`];
+  if (move.problem === undefined)
+    return info("waits-for-volume", text, { details, related: [target] });
+  return problem("waits-for-volume", text, {
+    details: [...details, `the last attempt failed: ${move.problem.message}`],
+    atMs: move.problem.sinceMs,
+    related: [target],
+  });
+}
+
+/** Where the data of a live task are, and whether it stays with them. `history` has the tasks of its replica, oldest first. */
+export function volumeTopics(view: View, task: Task, history: readonly Task[]): Topic[] {
+  if (!isLive(task) || !wasAssigned(task)) return [];
+  const pinned = pinnedVolumesOf(view, task);
+  return localVolumesOf(task).map((name): Topic => {
+    const volume = pinned.find((each) => each.name === name);
+    if (volume?.nodeId === task.nodeId)
+      return { key: `pinned/${name}`, explain: () => pinnedHere(view, task, volume) };
+    const left = volume?.nodeId ?? nodeLeftBy(task, history, name);
+    return left === undefined || left === ""
+      ? { key: `not-pinned/${name}`, explain: () => notPinned(view, task, name) }
+      : { key: `left/${name}/${left}`, explain: () => leftData(view, task, { name, left }) };
+  });
+}
+
+function pinnedHere(view: View, task: Task, { name, nodeId, failure }: Volume): Finding {
+  const node = namedNode(view, nodeId);
+  const { mode, update } = view.get("service", task.serviceId)?.spec ?? {};
+  const isShared = localVolumesOf({ ...task, slot: task.slot + 1 }).includes(name);
+  const replicas = isShared && mode?.type === "replicated" ? mode.replicas : 1;
+  const who = replicas > 1 ? `all ${replicas} replicas run` : "it runs";
+  return info(
+    "volume-pinned",
+    `Volume ${name} is pinned to node ${node.name}, so ${who} only there.`,
+    {
+      details: [
+        ...(update?.order === "start-first"
+          ? ["with the update order start-first, the old and the new task use it at once"]
+          : []),
+        ...(failure === undefined ? [] : [`the last move failed: ${failure}`]),
+      ],
+      related: [node],
+    },
+  );
+}
+
+function notPinned(view: View, task: Task, name: string): Finding {
+  const text = `Volume ${name} is not pinned: on another node, the task would start without its data.`;
+  if (!wantsPins(view, view.get("service", task.serviceId)))
+    return info("volume-not-pinned", text, { advice: [pinAdvice(task)] });
+  return problem("volume-not-pinned", text, {
+    details: [
+      `several nodes have data under this name: ${nodeNames(view, new VolumePins(view).homeOf(name).nodeIds)}`,
+    ],
+    advice: [`Choose the copy that counts: \`swarm-node volume move ${name} NODE --no-copy\`.`],
+  });
+}
+
+function pinAdvice({ service }: Task): string {
+  return `Keep it with its data: \`docker service update --label-add ${PIN_VOLUMES_LABEL}=true ${service.name}\`.`;
+}
+
+/** The last other node on which the replica ran with the volume. */
+function nodeLeftBy(task: Task, history: readonly Task[], name: string): string | undefined {
+  const earlier = history.findLast(
+    (other) =>
+      other.nodeId !== task.nodeId &&
+      byAge(other, task) < 0 &&
+      ranAtMs(other) !== undefined &&
+      localVolumesOf(other).includes(name),
+  );
+  return earlier?.nodeId;
+}
+
+function leftData(view: View, task: Task, { name, left }: { name: string; left: string }): Finding {
+  const [here, there] = [namedNode(view, task.nodeId), namedNode(view, left)];
+  const text = `It runs on ${here.name} without the data of volume ${name}, which stayed on ${there.name}.`;
+  const back = `swarm-node volume move ${name} ${nodeArgument(view, left)} --no-copy`;
+  const advice =
+    volumeNamed(view, name)?.nodeId === left
+      ? [
+          `Restart it there: \`docker service update --force --label-add ${PIN_VOLUMES_LABEL}=true ${task.service.name}\`.`,
+        ]
+      : [`Bring it back to these data for good: \`${back}\`.`];
+  return problem("left-data", text, { advice, atMs: task.createdAtMs, related: [there] });
+}
+
+/** The tasks of a preview that would start on another node than their data. */
+export async function wouldLeaveData(
+  { view, pause }: ExplainContext,
+  started: readonly Task[],
+): Promise<readonly Finding[]> {
+  const findings = new Map<string, Finding>();
+  for (const task of started) {
+    if (findings.size >= FINDINGS_MAX) break;
+    await pause();
+    const pinned = pinnedVolumesOf(view, task).map(({ name }) => name);
+    for (const name of localVolumesOf(task)) {
+      if (pinned.includes(name) || findings.has(name)) continue;
+      const ran = [...view.tasksOfReplica(task)].filter(
+        (old) => old.id !== task.id && ranAtMs(old) !== undefined,
+      );
+      const left = nodeLeftBy(task, ran.sort(byAge).slice(-1), name);
+      if (left === undefined) continue;
+      const [here, there] = [namedNode(view, task.nodeId), namedNode(view, left)];
+      const text = `${namedTask(view, task).name} would start on ${here.name} without the data of volume ${name}, which stay on ${there.name}.`;
+      findings.set(
+        name,
+        problem("left-data", text, { advice: [pinAdvice(task)], related: [there] }),
+      );
+    }
+  }
+  return [...findings.values()];
+}
+
+/** The volumes that are pinned to the node. */
+export function volumesOfNode(view: View, node: Node): readonly Finding[] {
+  const isAway = node.status.state === "down" || node.spec.availability === "drain";
+  const findings: Finding[] = [];
+  for (const volume of view.listBy("volume", "node", node.id)) {
+    if (findings.length === FINDINGS_MAX) break;
+    const text = `Volume ${volume.name} is pinned to it, so tasks with that volume run nowhere else.`;
+    findings.push(
+      isAway
+        ? problem("volume-pinned", text, { advice: waysOut(view, volume) })
+        : info("volume-pinned", text),
+    );
+  }
+  return findings;
+}

@@ -1,0 +1,26 @@
+/** Moves and imports of volumes at the same time. Further ones are refused. */
+export const MOVES_MAX = 8;
+
+/** An attempt to move a volume ends if a node makes no progress for this time. */
+export const MOVE_SILENCE_MS = 60_000;
+
+/** Pause between two attempts to move a volume. */
+export const MOVE_RETRY_MS = 3_000;
+
+/** A move is given up if its attempts have failed for this time. Its tasks then start on the old node. */
+export const MOVE_GIVE_UP_MS = 300_000;
+
+/** How often the progress of a move is stored. */
+export const MOVE_PROGRESS_MS = 1_000;
+
+/** How often a move checks whether the tasks have stopped. */
+export const MOVE_STOP_CHECK_MS = 100;
+
+/** Characters of an error that a volume keeps. */
+export const MOVE_ERROR_CHARS_MAX = 1_000;
+
+/** Nodes with an old copy that a volume remembers. */
+export const FORMER_NODES_MAX = 10;
+
+/** Volumes that an error names. */
+export const NAMED_VOLUMES_MAX = 10;

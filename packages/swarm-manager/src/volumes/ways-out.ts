@@ -1,0 +1,30 @@
+import type { View, Volume } from "@waggle/swarm-state";
+import { namedNode, nodeArgument } from "../explain/words.ts";
+
+/** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
+export function waysOut(view: View, { name, nodeId }: Pick<Volume, "name" | "nodeId">): string[] {
+  const node = view.get("node", nodeId);
+  const move = `swarm-node volume move ${name} NODE`;
+  const first =
+    node === undefined
+      ? `If its machine has joined again, use the data there: \`${move} --no-copy\`.`
+      : node.status.state === "down"
+        ? `Start node ${nodeArgument(view, nodeId)} again. Then you can move the data: \`${move}\`.`
+        : `Move the data to another node: \`${move}\`.`;
+  return [
+    first,
+    `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
+    `Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`,
+  ];
+}
+
+/** `node b, which is drained` */
+export function placeOf(view: View, nodeId: string): string {
+  const node = view.get("node", nodeId);
+  const place = `node ${namedNode(view, nodeId).name}`;
+  if (node === undefined) return `${place}, which was removed`;
+  if (node.status.state === "down") return `${place}, which is down`;
+  const { availability } = node.spec;
+  if (availability === "active") return place;
+  return `${place}, which is ${availability === "drain" ? "drained" : "paused"}`;
+}

@@ -1,0 +1,58 @@
+import type { TemplateTask } from "../templates/context.ts";
+import { TemplateError } from "../templates/errors.ts";
+import { createExpander, SOME_NODE } from "../templates/spec-templates.ts";
+import type { Mount } from "./mount.ts";
+import type { TaskSpec } from "./task-spec.ts";
+
+/** On a service, `true` pins its local volumes and `false` ignores pins. On the volume of a mount, `false` exempts it. */
+export const PIN_VOLUMES_LABEL = "waggle.pin-volumes";
+
+const NONE: readonly string[] = Object.freeze([]);
+const OTHER_NODE = { hostname: "other", os: "other", architecture: "other" };
+
+/** Whether the Docker Engine accepts the name for a volume, and it fits into a file name. */
+export function isVolumeName(name: string): boolean {
+  return /^[a-zA-Z0-9][\w.-]{1,254}$/.test(name);
+}
+
+/** The names of the spec's volumes whose data are on one node. They may contain templates. */
+export function localSourcesOf({ container: { mounts } }: TaskSpec): readonly string[] {
+  if (mounts === undefined) return NONE;
+  return [...new Set(mounts.filter(isLocalVolume).map(({ source }) => source))];
+}
+
+/** With the option `type`, the driver `local` mounts something else, such as NFS. */
+function isLocalVolume({ type, source, volume }: Mount): boolean {
+  if (type !== "volume" || source === "") return false;
+  if (volume?.labels?.[PIN_VOLUMES_LABEL] === "false") return false;
+  const { name = "", options = {} } = volume?.driver ?? {};
+  return (name === "" || name === "local") && options["type"] === undefined;
+}
+
+/** What {@link localVolumesOf} reads of a task. */
+export type VolumeUser = Omit<TemplateTask, "id" | "nodeId">;
+
+/**
+ * The names of the task's volumes that can be pinned. Global services have none, since each of their nodes has its own
+ * data. A name such as `data-{{.Task.Slot}}` is expanded. One that differs for each task or node is left out.
+ */
+export function localVolumesOf(task: VolumeUser): readonly string[] {
+  const sources = task.slot === 0 ? NONE : localSourcesOf(task.spec);
+  if (sources.length === 0) return NONE;
+  const names = sources.map((source) =>
+    source.includes("{{") ? steadyName(task, source) : source,
+  );
+  return [...new Set(names.filter(isVolumeName))];
+}
+
+function steadyName(task: VolumeUser, source: string): string {
+  const [one, other] = ["0".repeat(25), "1".repeat(25)];
+  try {
+    const name = createExpander({ ...task, id: one, nodeId: one }, SOME_NODE)(source);
+    const again = createExpander({ ...task, id: other, nodeId: other }, OTHER_NODE)(source);
+    return name === again ? name : "";
+  } catch (error) {
+    if (error instanceof TemplateError) return "";
+    throw error;
+  }
+}

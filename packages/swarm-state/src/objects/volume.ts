@@ -1,0 +1,88 @@
+import { list, optional, record } from "../schema/composites.ts";
+import { flag, number, oneOf } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import type { View } from "../store.ts";
+import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
+import { metaFields } from "./meta.ts";
+import type { ObjectMeta } from "./meta.ts";
+
+/** The first state version with volumes. */
+export const VOLUMES_SINCE = 8;
+
+const MOVE_PHASES = ["checking", "stopping", "copying", "verifying"] as const;
+
+/** A move or an import that is under way. The volume's tasks get no node until it has ended. */
+export interface VolumeMove {
+  readonly id: string;
+  readonly toNodeId: string;
+  /** The volume to copy: this one, or the upload of an import. Absent: the target's own volume is used as it is. */
+  readonly source?: { readonly nodeId: string; readonly name: string } | undefined;
+  /** Whether a volume of this name on the target is deleted. Otherwise the move fails. */
+  readonly replaces: boolean;
+  /** Counts from 1. Each attempt begins with the first phase. */
+  readonly attempt: number;
+  readonly phase: (typeof MOVE_PHASES)[number];
+  /** Of the archive, in this attempt. */
+  readonly copiedBytes: number;
+  /** Why the last attempt failed, and when the first one did. */
+  readonly problem?: { readonly message: string; readonly sinceMs: number } | undefined;
+}
+
+/** Says which node has the data of a local volume. Tasks that mount it run only there. It outlives its services. */
+export interface Volume extends ObjectMeta {
+  readonly kind: "volume";
+  /** As in the Docker Engine. The id follows from it; see {@link volumeId}. */
+  readonly name: string;
+  /** Empty if the volume was released: its next task chooses a node. The node may have been removed. */
+  readonly nodeId: string;
+  /** When `nodeId` was set. Tasks that ran earlier say nothing about the data. */
+  readonly sinceMs: number;
+  /** Whether the node's Engine is known to have the volume. */
+  readonly isCreated: boolean;
+  /** Nodes that had the volume before, and kept their copy. */
+  readonly formerNodeIds?: readonly string[] | undefined;
+  readonly move?: VolumeMove | undefined;
+  /** Why the last move failed. */
+  readonly failure?: string | undefined;
+}
+
+/** Schema of {@link Volume}. */
+export const volumeSchema: Schema<Volume> = record<Volume>({
+  ...metaFields,
+  kind: oneOf(["volume"]),
+  name: requiredName,
+  nodeId: shortText,
+  sinceMs: number(),
+  isCreated: flag,
+  formerNodeIds: optional(list(objectId, LIST_ITEMS_MAX)),
+  move: optional(
+    record<VolumeMove>({
+      id: objectId,
+      toNodeId: objectId,
+      source: optional(record({ nodeId: objectId, name: requiredName })),
+      replaces: flag,
+      attempt: count,
+      phase: oneOf(MOVE_PHASES),
+      copiedBytes: count,
+      problem: optional(record({ message: longText, sinceMs: number() })),
+    }),
+  ),
+  failure: optional(longText),
+});
+
+const FNV_OFFSET = 0x6c62272e07bb014262b821756295c58dn;
+const FNV_PRIME = 0x1000000000000000000013bn;
+
+/** The 128-bit FNV-1a hash of the name. So planners need no random ids, and two plans cannot both create a volume. */
+export function volumeId(name: string): string {
+  let hash = FNV_OFFSET;
+  for (let at = 0; at < name.length; at++)
+    hash = BigInt.asUintN(128, (hash ^ BigInt(name.charCodeAt(at))) * FNV_PRIME);
+  return hash.toString(36).padStart(25, "0");
+}
+
+/** The volume with this name. Case matters, as in the Docker Engine. */
+export function volumeNamed(view: Pick<View, "get">, name: string): Volume | undefined {
+  return view.get("volume", volumeId(name));
+}

@@ -1,0 +1,51 @@
+/** In `engine.features` of a node that offers {@link VolumeAccess} and checks `Task.requiredVolumes`. */
+export const VOLUMES_FEATURE = "volumes";
+
+/** One attempt to write a volume. The volume keeps it as a label. */
+export interface VolumeCopy {
+  readonly moveId: string;
+  readonly attempt: number;
+}
+
+/** A volume in the Docker Engine of a node. */
+export interface VolumeFacts {
+  /** The same on nodes that share an Engine. Empty if unknown. */
+  readonly identity: string;
+  /** Whether the Engine keeps its data itself. Otherwise a driver or a mount does. */
+  readonly isLocal: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+  /** The move that wrote it, if any. */
+  readonly moveId?: string | undefined;
+  /** Names of the running containers that mount it. */
+  readonly users: readonly string[];
+}
+
+/** Options of {@link VolumeAccess.write}. */
+export interface VolumeWriteOptions extends VolumeCopy {
+  /** Whether to delete an existing volume. That of an earlier attempt of the move is always deleted. */
+  readonly replaces: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/** The volumes of one node. All methods throw `TaskAccessError`; only `unavailable` is worth a retry. */
+export interface VolumeAccess {
+  /** `undefined` if the node has no such volume. */
+  inspect(name: string): Promise<VolumeFacts | undefined>;
+  /** The content as a tar archive whose first entry is `./`. */
+  read(name: string): AsyncIterable<Uint8Array>;
+  /** Creates the volume from a tar archive. After an error it is deleted, if the node is still able to. */
+  write(
+    name: string,
+    archive: AsyncIterable<Uint8Array>,
+    options: VolumeWriteOptions,
+  ): Promise<void>;
+  /** Checksums of a growing part of the files, with their owners and modes. The last one covers all. */
+  checksums(name: string): AsyncIterable<string>;
+  /** Deletes the volume if this move wrote it. */
+  discard(name: string, moveId: string): Promise<void>;
+}
+
+/** The volume that holds the upload of an import, until the move with this id has copied it. */
+export function uploadName(moveId: string): string {
+  return `waggle-import-${moveId}`;
+}
