@@ -6,7 +6,8 @@ export {
   type Notice,
   type Place,
 } from "./errors.ts";
-export type { FileSystem } from "./file-system.ts";
+export { type FileSystem, nodeFileSystem } from "./file-system.ts";
+export { loadProject } from "./load/load-project.ts";
 export type { Build } from "./model/build.ts";
 export type {
   Bytes,
@@ -46,4 +47,6 @@ export type {
   Port,
   Service,
 } from "./model/service.ts";
+export type { LoadOptions } from "./options.ts";
+export { printModel } from "./print.ts";
 export { parseBytes, parseDuration } from "./units.ts";

@@ -1,0 +1,222 @@
+// Makes one tree of all files: those that are merged, included and extended.
+import { dirname } from "node:path";
+import { ComposeError, type Place } from "../errors.ts";
+import { checkDepth, type Reading } from "../reading.ts";
+import { isRemote, resolvePath } from "../shapes/paths.ts";
+import { includes, project } from "../shapes/project.ts";
+import { base as baseShape, service as serviceShape } from "../shapes/service.ts";
+import { expand, merge, type Origin } from "../shapes/shape.ts";
+import { suggest } from "../shapes/suggest.ts";
+import {
+  childOf,
+  fieldsOf,
+  locate,
+  type Mapping,
+  type Node,
+  textOf,
+  untagged,
+  withChild,
+} from "../tree.ts";
+import { interpolate } from "../variables/substitute.ts";
+import { parseYaml } from "../yaml/parse.ts";
+import { withDefaultPaths } from "./default-paths.ts";
+import { findDotEnv, type Sources, withEnvFiles } from "./find.ts";
+
+const INCLUDED_KEYS = ["services", "networks", "volumes", "secrets", "configs", "models"];
+
+interface Include {
+  readonly path?: readonly string[];
+  readonly env_file?: readonly string[];
+  readonly project_directory?: string;
+}
+
+/** The services that `extends` can name in one file. */
+interface Bases {
+  readonly file: string;
+  readonly services: Map<string, Node>;
+}
+
+/** What the services of one project can extend. */
+interface Scope {
+  readonly sources: Sources;
+  readonly files: Map<string, Bases>;
+}
+
+/** Combines the files of one project. */
+export class Combiner {
+  /** The variables that the secrets and configs of included projects name. */
+  readonly includedVariables: Map<string, string> = new Map<string, string>();
+  readonly #reading: Reading;
+  readonly #documents = new Map<string, readonly Mapping[]>();
+
+  constructor(reading: Reading) {
+    this.#reading = reading;
+  }
+
+  /** The documents of a file, as they are written. */
+  async parse(file: string, place?: Place): Promise<readonly Mapping[]> {
+    const documents =
+      this.#documents.get(file) ??
+      parseYaml(await this.#reading.read(file, place), file, this.#reading);
+    this.#documents.set(file, documents);
+    return documents;
+  }
+
+  /** Returns undefined if the files are empty. `parents` are the files that include them, at `place`. */
+  async combine(
+    sources: Sources,
+    parents: readonly string[] = [],
+    place?: Place,
+  ): Promise<Node | undefined> {
+    const scope = { sources, files: new Map<string, Bases>() };
+    let root: Node | undefined;
+    for (const file of sources.files) {
+      if (parents.includes(file))
+        throw new ComposeError(
+          "invalid",
+          `files include each other: ${[...parents, file].join(" → ")}.`,
+          place,
+        );
+      for (const written of await this.#expand(file, sources, place)) {
+        const included = await this.#include(written, sources, [...parents, file]);
+        const document = await this.#extendAll(included, file, scope);
+        root = untagged(merge(project, root, document));
+      }
+    }
+    return root && withDefaultPaths(root, this.#originOf(sources));
+  }
+
+  #originOf({ directory, env }: Sources): Origin {
+    return { path: "", reading: this.#reading, directory, lookup: (name) => env.get(name) };
+  }
+
+  /** The documents of a file, with their variables replaced and in their long form. */
+  async #expand(file: string, sources: Sources, place: Place | undefined): Promise<Node[]> {
+    const origin = this.#originOf(sources);
+    this.#reading.countFile(place);
+    return (await this.parse(file, place)).map((document) => {
+      this.#reading.countTree(document, place ?? document.place);
+      return expand(project, interpolate(document, origin), origin);
+    });
+  }
+
+  /** Puts the included projects below a document. */
+  async #include(document: Node, sources: Sources, parents: readonly string[]): Promise<Node> {
+    const list = childOf(document, "include");
+    if (document.kind !== "mapping" || list === undefined) return document;
+    let result: Node = withChild(document, "include", undefined);
+    const entries: Include[] =
+      list.kind === "null" ? [] : includes.read(list, { path: "include", reading: this.#reading });
+    for (const [index, { path = [], env_file, project_directory }] of entries.entries()) {
+      const place = locate(list, [index]);
+      checkDepth(parents.length, place);
+      const files = path.map((file) => resolvePath(local(file, place), this.#originOf(sources)));
+      const directory = project_directory ?? dirname(files[0] ?? sources.directory);
+      const env = await withEnvFiles(
+        sources.env,
+        env_file ?? (await findDotEnv(directory, this.#reading)),
+        this.#reading,
+        place,
+      );
+      const included = await this.combine({ files, directory, env }, parents, place);
+      this.#keepVariables(included, env);
+      const sections = Object.fromEntries(
+        INCLUDED_KEYS.map((key) => [key, childOf(included, key)]),
+      );
+      result = merge(project, fieldsOf(sections, document.place), result);
+    }
+    return result;
+  }
+
+  #keepVariables(included: Node | undefined, env: ReadonlyMap<string, string>): void {
+    for (const entry of ["secrets", "configs"].flatMap((key) => [
+      ...entriesOf(included, key).values(),
+    ])) {
+      const name = textOf(entry, "environment") ?? "";
+      const value = env.get(name);
+      if (value !== undefined) this.includedVariables.set(name, value);
+    }
+  }
+
+  async #extendAll(document: Node, file: string, scope: Scope): Promise<Node> {
+    const services = childOf(document, "services");
+    if (document.kind !== "mapping" || services?.kind !== "mapping") return document;
+    const bases = { file, services: new Map(services.entries) };
+    for (const [name, service] of services.entries) {
+      if (childOf(service, "extends") !== undefined) await this.#extend(name, bases, scope, []);
+    }
+    return withChild(document, "services", { ...services, entries: bases.services });
+  }
+
+  /** Replaces a service in `bases` by the result of its `extends`, and returns it. */
+  async #extend(
+    name: string,
+    bases: Bases,
+    scope: Scope,
+    chain: readonly string[],
+  ): Promise<Node | undefined> {
+    const service = bases.services.get(name);
+    const reference = childOf(service, "extends");
+    if (service?.kind !== "mapping" || reference === undefined) return service;
+    const { place } = reference;
+    const link = `${name} in ${bases.file}`;
+    if (chain.includes(link))
+      throw new ComposeError(
+        "invalid",
+        `services extend each other: ${[...chain, link].join(" → ")}.`,
+        place,
+      );
+    checkDepth(chain.length, place);
+    const at = { path: `services.${name}.extends`, reading: this.#reading };
+    const { service: baseName, file } = baseShape.read(reference, at) as {
+      service: string;
+      file?: string;
+    };
+    const others =
+      file === undefined ? bases : await this.#readBases(local(file, place), scope, place);
+    const base = await this.#extend(baseName, others, scope, [...chain, link]);
+    if (base === undefined) {
+      const message = `${at.path} names "${baseName}", which is no service in ${others.file}.${suggest(baseName, others.services.keys())}`;
+      throw new ComposeError("invalid", message, place);
+    }
+    this.#reading.countTree(base, place);
+    const own = { ...withChild(service, "extends", undefined), tag: undefined };
+    const merged = {
+      ...merge(serviceShape, untagged(base), own),
+      place: service.place,
+      tag: service.tag,
+    };
+    bases.services.set(name, merged);
+    return merged;
+  }
+
+  async #readBases(file: string, { sources, files }: Scope, place: Place): Promise<Bases> {
+    const known = files.get(file);
+    if (known !== undefined) return known;
+    let root: Node | undefined;
+    for (const document of await this.#expand(
+      file,
+      { ...sources, directory: dirname(file) },
+      place,
+    ))
+      root = merge(project, root, document);
+    const bases = { file, services: new Map(entriesOf(root, "services")) };
+    files.set(file, bases);
+    return bases;
+  }
+}
+
+function entriesOf(root: Node | undefined, key: string): ReadonlyMap<string, Node> {
+  const section = childOf(root, key);
+  return section?.kind === "mapping" ? section.entries : new Map();
+}
+
+function local(file: string, place: Place): string {
+  if (isRemote(file))
+    throw new ComposeError(
+      "not-found",
+      `${file} is not on this machine. Download it, and name the copy.`,
+      place,
+    );
+  return file;
+}

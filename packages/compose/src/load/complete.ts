@@ -1,0 +1,133 @@
+// Adds to a service what follows from its other keys, from variables and from files.
+import type { Named } from "../model/common.ts";
+import type { Dependency, Service } from "../model/service.ts";
+import type { Reading } from "../reading.ts";
+import { childOf, locate, type Node } from "../tree.ts";
+import { readEnvFile, readRawEnvFile } from "../variables/env-file.ts";
+
+/** A service as its shape reads it. */
+export interface WrittenService extends Service {
+  readonly env_file?: readonly {
+    readonly path: string;
+    readonly required?: boolean;
+    readonly format?: string;
+  }[];
+}
+
+type Env = ReadonlyMap<string, string>;
+
+/** `node` is the service in the tree. */
+export async function completeService(
+  written: WrittenService,
+  node: Node,
+  env: Env,
+  reading: Reading,
+): Promise<Service> {
+  const { env_file: _, build, deploy, scale, image, pre_start, ...rest } = written;
+  const joinsDefault = ["network_mode", "provider"].every(
+    (key) => childOf(node, key) === undefined,
+  );
+  const hasDockerfile = ["dockerfile", "dockerfile_inline"].some(
+    (key) => childOf(childOf(node, "build"), key) !== undefined,
+  );
+  const args = [...inherit(build?.args, env)].filter(([, value]) => value !== null);
+  const service = {
+    image,
+    build:
+      build &&
+      defined({
+        ...build,
+        ...(hasDockerfile ? {} : { dockerfile: "Dockerfile" }),
+        args: namedOf(args),
+      }),
+    ...rest,
+    depends_on: namedOf([
+      ...impliedDependencies(written),
+      ...Object.entries(written.depends_on ?? {}),
+    ]),
+    deploy: deploy && defined({ ...deploy, replicas: deploy.replicas ?? scale }),
+    environment: namedOf(await readEnvironment(written, node, env, reading)),
+    labels: namedOf(await readLabels(written, node, reading)),
+    networks: written.networks ?? (joinsDefault ? { default: null } : undefined),
+    pre_start: pre_start?.map((hook) => defined({ image, ...hook })),
+    scale,
+  };
+  return defined(service) as Service;
+}
+
+/** A service needs those that it links to, or shares something with. Of several reasons, the last counts. */
+function impliedDependencies(service: Service): [string, Dependency][] {
+  const started = { condition: "service_started", required: true } as const;
+  const nameOf = (text: string): string => text.split(":", 1)[0] ?? text;
+  const volumes = (service.volumes_from ?? [])
+    .filter((source) => !source.startsWith("container:"))
+    .map(nameOf);
+  const shared = [service.network_mode, service.ipc, service.pid, service.uts].flatMap(
+    (mode) => /^service:(.*)/s.exec(mode ?? "")?.[1] ?? [],
+  );
+  return [
+    ...volumes.map((name): [string, Dependency] => [name, { ...started }]),
+    ...[...shared, ...(service.links ?? []).map(nameOf)].map((name): [string, Dependency] => [
+      name,
+      { ...started, restart: true },
+    ]),
+  ];
+}
+
+async function readEnvironment(
+  service: WrittenService,
+  node: Node,
+  env: Env,
+  reading: Reading,
+): Promise<[string, string | null][]> {
+  const own = inherit(service.environment, env);
+  const values = new Map<string, string>();
+  const variables = {
+    lookup: (name: string) => env.get(name) ?? own.get(name) ?? undefined,
+    reading,
+  };
+  for (const [index, { path, required = true, format }] of (service.env_file ?? []).entries()) {
+    const place = locate(node, ["env_file", index]);
+    if (!required && !(await reading.has(path, place))) continue;
+    (format === "raw" ? readRawEnvFile : readEnvFile)(
+      await reading.read(path, place),
+      path,
+      values,
+      variables,
+    );
+  }
+  return [...values, ...own];
+}
+
+async function readLabels(
+  service: Service,
+  node: Node,
+  reading: Reading,
+): Promise<[string, string][]> {
+  const labels = new Map<string, string>();
+  for (const [index, path] of (service.label_file ?? []).entries()) {
+    const earlier = new Map(labels);
+    readEnvFile(await reading.read(path, locate(node, ["label_file", index])), path, labels, {
+      lookup: (name) => earlier.get(name),
+      reading,
+    });
+  }
+  return [...labels, ...Object.entries(service.labels ?? {})];
+}
+
+/** Gives names without a value that of the variable. */
+function inherit(values: Named<string | null> | undefined, env: Env): Map<string, string | null> {
+  return new Map(
+    Object.entries(values ?? {}).map(([name, value]) => [name, value ?? env.get(name) ?? null]),
+  );
+}
+
+/** A mapping, or undefined if it would be empty. */
+export function namedOf<T>(entries: readonly (readonly [string, T])[]): Named<T> | undefined {
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+/** Removes the keys whose value is undefined. */
+export function defined(fields: object): object {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}

@@ -1,0 +1,110 @@
+// Which files make up a project, and which variables it sees.
+import { delimiter, dirname, join, resolve } from "node:path";
+import { ComposeError, type Place } from "../errors.ts";
+import type { LoadOptions } from "../options.ts";
+import type { Reading } from "../reading.ts";
+import { readEnvFile } from "../variables/env-file.ts";
+
+const FILE_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+const OVERRIDE_NAMES = [
+  "compose.override.yml",
+  "compose.override.yaml",
+  "docker-compose.override.yml",
+  "docker-compose.override.yaml",
+];
+
+/** The files of a project, in the order of merging, with what their values are relative to. */
+export interface Sources {
+  readonly files: readonly string[];
+  readonly directory: string;
+  readonly env: ReadonlyMap<string, string>;
+}
+
+/** Finds the files. A `.env` in the working directory may name them, and the project's folder may have a second one. */
+export async function findSources(options: LoadOptions, reading: Reading): Promise<Sources> {
+  const absolute = (path: string): string => resolve(options.directory, path);
+  let env = new Map([["PWD", absolute(".")]]);
+  for (const [name, value] of Object.entries(options.env ?? {}))
+    if (value !== undefined) env.set(name, value);
+  const envFiles = (nonEmpty(options.envFiles) ?? split(env.get("COMPOSE_ENV_FILES"), ",")).map(
+    absolute,
+  );
+  const readsDotEnv =
+    envFiles.length === 0 && !/^(?:1|t|true)$/i.test(env.get("COMPOSE_DISABLE_ENV_FILE") ?? "");
+  const directoryOf = ([first]: readonly string[]): string =>
+    absolute(options.projectDirectory ?? (first === undefined ? "." : dirname(first)));
+
+  let files = (options.files ?? []).map(absolute);
+  const start = directoryOf(files);
+  env = await withEnvFiles(env, readsDotEnv ? await findDotEnv(start, reading) : envFiles, reading);
+  if (files.length === 0) {
+    const separator = (env.get("COMPOSE_PATH_SEPARATOR") ?? "") || delimiter;
+    files =
+      nonEmpty(split(env.get("COMPOSE_FILE"), separator).map(absolute)) ??
+      (await findFiles(start, reading));
+  }
+  const directory = directoryOf(files);
+  if (readsDotEnv && directory !== start)
+    env = await withEnvFiles(env, await findDotEnv(directory, reading), reading);
+  return { files, directory, env };
+}
+
+/** The `.env` of a folder, if it has one. */
+export async function findDotEnv(directory: string, reading: Reading): Promise<string[]> {
+  const file = join(directory, ".env");
+  return (await reading.has(file)) ? [file] : [];
+}
+
+/** Adds the variables of files. Those of `env` win, and then those of later files. */
+export async function withEnvFiles(
+  env: ReadonlyMap<string, string>,
+  files: readonly string[],
+  reading: Reading,
+  place?: Place,
+): Promise<Map<string, string>> {
+  const values = new Map<string, string>();
+  for (const file of files)
+    readEnvFile(await reading.read(file, place), file, values, {
+      lookup: (name) => env.get(name),
+      reading,
+    });
+  return new Map([...values, ...env]);
+}
+
+/** The parts of a variable that is a list. */
+export function split(text: string | undefined, separator: string): string[] {
+  return (text ?? "")
+    .split(separator)
+    .map((part) => part.trim())
+    .filter((part) => part !== "");
+}
+
+/** Undefined for an empty list. */
+export function nonEmpty<T extends readonly unknown[]>(items: T | undefined): T | undefined {
+  return items?.length === 0 ? undefined : items;
+}
+
+async function findFiles(start: string, reading: Reading): Promise<string[]> {
+  for (let directory = start; ; directory = dirname(directory)) {
+    const main = await findFirst(FILE_NAMES, directory, reading);
+    if (main.length > 0) return [...main, ...(await findFirst(OVERRIDE_NAMES, directory, reading))];
+    if (dirname(directory) === directory)
+      throw new ComposeError(
+        "not-found",
+        `there is no compose.yaml or docker-compose.yml in ${start} or a folder above it.`,
+      );
+  }
+}
+
+async function findFirst(
+  names: readonly string[],
+  directory: string,
+  reading: Reading,
+): Promise<string[]> {
+  const found: string[] = [];
+  for (const name of names)
+    if (await reading.has(join(directory, name))) found.push(join(directory, name));
+  for (const ignored of found.slice(1))
+    reading.notice(`${ignored} is ignored, because there is ${found[0]}.`);
+  return found.slice(0, 1);
+}

@@ -1,0 +1,130 @@
+import { basename } from "node:path";
+import { ComposeError } from "../errors.ts";
+import { nodeFileSystem } from "../file-system.ts";
+import type { Named } from "../model/common.ts";
+import type { ComposeModel, Project, Resource } from "../model/project.ts";
+import type { Service } from "../model/service.ts";
+import type { LoadOptions } from "../options.ts";
+import { Reading } from "../reading.ts";
+import { project as projectShape } from "../shapes/project.ts";
+import { childOf, locate, type Node } from "../tree.ts";
+import { substitute } from "../variables/substitute.ts";
+import { checkModel, SECTIONS, usesOf } from "./check.ts";
+import { Combiner } from "./combine.ts";
+import { completeService, defined, namedOf, type WrittenService } from "./complete.ts";
+import { findSources, nonEmpty, type Sources, split } from "./find.ts";
+
+/** A project as its shape reads it. */
+interface Written extends Omit<ComposeModel, "name" | "services"> {
+  readonly version?: string;
+  readonly services?: Named<WrittenService>;
+}
+
+/**
+ * Reads a project as `docker compose config` does. It only reads files: it runs nothing, and uses no network.
+ * @throws ComposeError
+ */
+export async function loadProject(options: LoadOptions): Promise<Project> {
+  const reading = new Reading(options.fileSystem ?? nodeFileSystem);
+  const combiner = new Combiner(reading);
+  const sources = await findSources(options, reading);
+  const name = givenName(options, sources) ?? (await deriveName(sources, combiner, reading));
+  const env = new Map([...sources.env, ["COMPOSE_PROJECT_NAME", name]]);
+  const root = await combiner.combine({ ...sources, env });
+  if (root?.kind !== "mapping" || [...root.entries.keys()].every((key) => key === "version"))
+    throw new ComposeError(
+      "invalid",
+      `${sources.files.join(" and ")} is empty. A Compose file has \`services\`.`,
+    );
+  const { version, ...written }: Written = projectShape.read(root, { path: "", reading });
+  if (version !== undefined)
+    reading.notice("`version` is obsolete and ignored. Remove it.", locate(root, ["version"]));
+
+  const profiles = nonEmpty(options.profiles) ?? split(env.get("COMPOSE_PROFILES"), ",");
+  const services: [string, Service][] = [];
+  const inactive = new Map<string, Service>();
+  for (const [key, service] of Object.entries(written.services ?? {})) {
+    const node: Node = childOf(childOf(root, "services"), key) ?? root;
+    if (isActive(service, profiles))
+      services.push([key, await completeService(service, node, env, reading)]);
+    else inactive.set(key, service);
+  }
+  const networks = { default: { name: `${name}_default`, ipam: {} }, ...written.networks };
+  const model = { ...written, name, services: Object.fromEntries(services), networks };
+  checkModel(model, inactive, root);
+  return {
+    model: withUsedEntries(model),
+    directory: sources.directory,
+    env: Object.fromEntries([...combiner.includedVariables, ...env]),
+    notices: reading.notices,
+    locate: (path) => locate(root, path),
+  };
+}
+
+function givenName(options: LoadOptions, { env }: Sources): string | undefined {
+  const name = [options.name, env.get("COMPOSE_PROJECT_NAME")].find(
+    (each) => each !== undefined && each !== "",
+  );
+  if (name === undefined || name === normalizeName(name)) return name;
+  const message = `"${name}" cannot be the name of a project. A name has only small letters, digits, "-" and "_", and starts with a letter or digit.`;
+  throw new ComposeError("invalid", message);
+}
+
+/** The last `name` in the files, or that of the folder. It is needed first, because it is a variable too. */
+async function deriveName(
+  { files, directory, env }: Sources,
+  combiner: Combiner,
+  reading: Reading,
+): Promise<string> {
+  const nodes: (Node | undefined)[] = [];
+  for (const file of files)
+    for (const document of await combiner.parse(file)) nodes.push(childOf(document, "name"));
+  const node = nodes.findLast((each) => each?.kind === "string" && each.text !== "");
+  const text =
+    node?.kind === "string"
+      ? substitute(node.text, node.place, { lookup: (name) => env.get(name), reading })
+      : basename(directory);
+  const name = normalizeName(text);
+  if (name === "")
+    throw new ComposeError(
+      "invalid",
+      `"${text}" gives no name for the project. Set \`name\` to one with letters or digits.`,
+      node?.place,
+    );
+  return name;
+}
+
+function normalizeName(text: string): string {
+  return text
+    .toLowerCase()
+    .replace(/[^a-z\d_-]/g, "")
+    .replace(/^[_-]+/, "");
+}
+
+function isActive({ profiles }: Service, active: readonly string[]): boolean {
+  return (
+    profiles === undefined ||
+    active.some((profile) => profile === "*" || profiles.includes(profile))
+  );
+}
+
+/** Keeps the top-level entries that a service uses, and gives them their names. */
+function withUsedEntries(model: ComposeModel): ComposeModel {
+  const used = new Set(
+    Object.values(model.services)
+      .flatMap(usesOf)
+      .map(({ section, name }) => `${section}/${name}`),
+  );
+  const sections = SECTIONS.map((section) => {
+    const entries = Object.entries<Partial<Resource>>(model[section] ?? {}).filter(([key]) =>
+      used.has(`${section}/${key}`),
+    );
+    const named = entries.map(
+      ([key, entry]) =>
+        [key, { name: entry.external === true ? key : `${model.name}_${key}`, ...entry }] as const,
+    );
+    return [section, namedOf(section === "models" ? entries : named)] as const;
+  });
+  const { name, services, ...rest } = model;
+  return defined({ name, services, ...rest, ...Object.fromEntries(sections) }) as ComposeModel;
+}

@@ -1,0 +1,133 @@
+import { ComposeError, formatNotice, type Notice, type Place } from "./errors.ts";
+import type { FileSystem } from "./file-system.ts";
+import {
+  CHARACTERS_PER_VALUE,
+  DEPTH_MAX,
+  FILE_BYTES_MAX,
+  FILES_MAX,
+  NOTICES_MAX,
+  VALUES_MAX,
+} from "./limits.ts";
+import { isScalar, type Node } from "./tree.ts";
+
+/** What one call of `loadProject` has read and noticed. It keeps the limits for all files together. */
+export class Reading {
+  readonly #fileSystem: FileSystem;
+  readonly #texts = new Map<string, string>();
+  readonly #notices = new Map<string, Notice>();
+  #files = 0;
+  #values = 0;
+
+  constructor(fileSystem: FileSystem) {
+    this.#fileSystem = fileSystem;
+  }
+
+  get notices(): readonly Notice[] {
+    return [...this.#notices.values()];
+  }
+
+  /** Of notices with the same `key`, only the first is kept. */
+  notice(message: string, place?: Place, key: string = formatNotice({ message, place })): void {
+    if (this.#notices.size < NOTICES_MAX && !this.#notices.has(key))
+      this.#notices.set(key, { message, place });
+  }
+
+  /** The text of a file that must exist. `place` is where it is named. */
+  async read(file: string, place?: Place): Promise<string> {
+    const text = await this.#read(file, place);
+    if (typeof text === "string") return text;
+    const reason = text === undefined ? "does not exist" : "is a folder, not a file";
+    throw new ComposeError("not-found", `${file} ${reason}.`, place);
+  }
+
+  /** Whether there is a file. A folder is none: `.env` is often one of Python. */
+  async has(file: string, place?: Place): Promise<boolean> {
+    return typeof (await this.#read(file, place)) === "string";
+  }
+
+  /** Counts the use of a file. */
+  countFile(place: Place | undefined): void {
+    this.#files += 1;
+    if (this.#files > FILES_MAX)
+      throw new ComposeError("limit", `the project uses more than ${FILES_MAX} files.`, place);
+  }
+
+  /** Counts values that are about to be created. */
+  count(values: number, place: Place): void {
+    this.#values += values;
+    if (this.#values <= VALUES_MAX) return;
+    const message = `the project is too large: with its aliases, variables, extends and include expanded, it has more than ${VALUES_MAX} values.`;
+    throw new ComposeError("limit", message, place);
+  }
+
+  /** Counts a text as one value, or as more if it is long. */
+  countText(text: string, place: Place): void {
+    this.count(1 + Math.floor(text.length / CHARACTERS_PER_VALUE), place);
+  }
+
+  /** Counts all of a tree that is used once more, at `depth`. */
+  countTree(node: Node, place: Place, depth = 0): void {
+    checkDepth(depth, place);
+    this.countText(isScalar(node) ? node.text : "", place);
+    if (node.kind === "list") for (const item of node.items) this.countTree(item, place, depth + 1);
+    if (node.kind !== "mapping") return;
+    for (const [key, child] of node.entries) {
+      this.count(Math.floor(key.length / CHARACTERS_PER_VALUE), place);
+      this.countTree(child, place, depth + 1);
+    }
+  }
+
+  /** Returns null for a folder. */
+  async #read(file: string, place: Place | undefined): Promise<string | null | undefined> {
+    const known = this.#texts.get(file);
+    if (known !== undefined) return known;
+    let bytes: Uint8Array | undefined;
+    try {
+      bytes = await this.#fileSystem.read(file, FILE_BYTES_MAX);
+    } catch (cause) {
+      const { code, message } = cause as NodeJS.ErrnoException;
+      if (code === "EISDIR") return null;
+      throw new ComposeError("unreadable", `cannot read ${file}: ${message}.`, place, { cause });
+    }
+    if (bytes === undefined) return undefined;
+    if (bytes.length > FILE_BYTES_MAX)
+      throw new ComposeError(
+        "limit",
+        `${file} has more than ${FILE_BYTES_MAX / 2 ** 20} MiB.`,
+        place,
+      );
+    this.countFile(place);
+    const text = decode(bytes, file);
+    this.#texts.set(file, text);
+    return text;
+  }
+}
+
+/** Refuses nesting that could overflow the stack. */
+export function checkDepth(depth: number, place: Place): void {
+  if (depth > DEPTH_MAX)
+    throw new ComposeError("limit", `this is nested more than ${DEPTH_MAX} levels deep.`, place);
+}
+
+/** Removes a byte order mark, and turns all ends of lines into `\n`. */
+function decode(bytes: Uint8Array, file: string): string {
+  const encoding = encodingOf(bytes);
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes).replace(/\r\n?/g, "\n");
+  } catch (cause) {
+    const [before = ""] = new TextDecoder(encoding).decode(bytes).split("\uFFFD", 1);
+    const place = { file, line: before.split("\n").length };
+    throw new ComposeError(
+      "unreadable",
+      "this is not text in UTF-8 or UTF-16. Save the file as UTF-8.",
+      place,
+      { cause },
+    );
+  }
+}
+
+/** Without a byte order mark, UTF-16 shows in the zero byte of its first character. */
+function encodingOf([first, second]: Uint8Array): string {
+  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
+  return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
+}

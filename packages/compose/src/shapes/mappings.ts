@@ -1,0 +1,182 @@
+import { ComposeError } from "../errors.ts";
+import { mappingOf, mapValues, type Node, scalarOf } from "../tree.ts";
+import { findRepeated, list } from "./lists.ts";
+import {
+  type At,
+  below,
+  expand,
+  expected,
+  invalid,
+  later,
+  merge,
+  nullable,
+  type Origin,
+  replaced,
+  type Shape,
+  withShortForm,
+} from "./shape.ts";
+import { suggest } from "./suggest.ts";
+import { anyText, string, toPlain } from "./values.ts";
+
+/** A mapping in the model. */
+export type Fields<T = unknown> = Record<string, T>;
+
+/** The steps `expand` and `merge` of a mapping. */
+function keyByKey(shapeOf: (key: string) => Shape | undefined): Pick<Shape, "expand" | "merge"> {
+  return {
+    expand: (node, origin) =>
+      node.kind === "mapping"
+        ? mapValues(node, (child, key) => expand(shapeOf(key), child, below(origin, key)))
+        : node,
+    merge(base, over) {
+      if (base.kind !== "mapping" || over.kind !== "mapping") return later(base, over);
+      const entries = new Map(base.entries);
+      for (const [key, child] of over.entries)
+        entries.set(key, merge(shapeOf(key), entries.get(key), child));
+      return { ...base, entries };
+    },
+  };
+}
+
+/** The value of an `x-` key. It merges like the others. */
+const extension: Shape = {
+  read: toPlain,
+  merge: (base, over) =>
+    (over.kind === "list" ? extensionList : extensionMapping).merge?.(base, over) ?? over,
+};
+const extensionList = list(extension);
+const extensionMapping = keyByKey(() => extension);
+
+interface StructOptions {
+  readonly required?: readonly string[];
+  /** The values of keys that are not written. */
+  readonly defaults?: Fields;
+}
+
+/** A mapping with known keys, and any that start with `x-`. */
+export function struct(
+  table: Fields<Shape>,
+  { required = [], defaults = {} }: StructOptions = {},
+): Shape<Fields> {
+  const shapes = new Map(Object.entries(table));
+  const shapeOf = (key: string): Shape | undefined =>
+    key.startsWith("x-") ? extension : shapes.get(key);
+  return {
+    ...keyByKey(shapeOf),
+    read(node, at) {
+      if (node.kind !== "mapping") throw expected("a mapping", node, at);
+      const fields: Fields = {};
+      for (const [key, child] of node.entries) {
+        const shape = shapeOf(key);
+        if (shape === undefined) throw unknownKey(key, child, at, shapes.keys());
+        const value = shape.read(child, below(at, key));
+        if (value !== undefined && shape.isEmpty?.(value) !== true) fields[key] = value;
+      }
+      const missing = required.find((key) => !node.entries.has(key));
+      if (missing !== undefined) throw invalid(node, at, `needs the key "${missing}".`);
+      for (const [key, value] of Object.entries(defaults))
+        if (!node.entries.has(key)) fields[key] = structuredClone(value);
+      return fields;
+    },
+    print(fields, format) {
+      const printed: Fields = {};
+      for (const [key, value] of Object.entries(fields as Fields)) {
+        const shape = shapes.get(key);
+        // JSON has no `x-` keys, and YAML no nulls.
+        if (format === "json" ? shape === undefined : shape !== undefined && value === null)
+          continue;
+        printed[key] =
+          value === null || shape?.print === undefined ? value : shape.print(value, format);
+      }
+      return printed;
+    },
+  };
+}
+
+function unknownKey(
+  key: string,
+  { place }: Node,
+  { path }: At,
+  known: Iterable<string>,
+): ComposeError {
+  const where = path === "" ? "at the top of a Compose file" : `in ${path}`;
+  const advice = suggest(key, known) || ' Check its indentation. Own keys start with "x-".';
+  return new ComposeError("invalid", `the key "${key}" is not allowed ${where}.${advice}`, place);
+}
+
+/** A mapping whose keys the author chooses. */
+export function named<T>(value: Shape<T>): Shape<Fields<T>> {
+  return {
+    ...keyByKey(() => value),
+    read(node, at) {
+      if (node.kind !== "mapping") throw expected("a mapping", node, at);
+      return Object.fromEntries(
+        [...node.entries].map(([key, child]) => [key, value.read(child, below(at, key))]),
+      );
+    },
+    isEmpty: (fields) => Object.keys(fields as Fields).length === 0,
+    print: (fields, format) =>
+      Object.fromEntries(
+        Object.entries(fields as Fields).map(([key, each]) => [
+          key,
+          each === null ? each : (value.print?.(each, format) ?? each),
+        ]),
+      ),
+  };
+}
+
+/** Like `named`. A list of names stands for a mapping in which each has the value `short`. */
+export function namedOrListed<T>(
+  value: Shape<T>,
+  short: (item: Node) => Node = ({ place }) => scalarOf(null, place),
+): Shape<Fields<T>> {
+  return withShortForm(named(value), (node, origin) => {
+    if (node.kind !== "list") return undefined;
+    const repeated = findRepeated(node);
+    if (repeated !== undefined) throw invalid(repeated, origin, "has this name twice. Remove one.");
+    return mappingOf(
+      node.items.map((item, index) => [string.read(item, below(origin, index)), short(item)]),
+      node.place,
+    );
+  });
+}
+
+/** A mapping, or a list of `NAME=value`. `bare` gives the value of an item that is only a name. */
+export function pairs<T>(
+  value: Shape<T>,
+  bare: (name: string, item: Node, origin: Origin) => string | null = () => null,
+): Shape<Fields<T>> {
+  return withShortForm(named(replaced(value)), (node, origin) => {
+    if (node.kind !== "list") return undefined;
+    const entries = node.items.map((item, index): [string, Node] => {
+      const at = below(origin, index);
+      if (item.kind === "mapping")
+        throw invalid(item, at, 'must be NAME=value. If it contains ": ", put it in quotes.');
+      const text = string.read(item, at);
+      const end = text.indexOf("=");
+      return end < 0
+        ? [text, scalarOf(bare(text, item, at), item.place)]
+        : [text.slice(0, end), scalarOf(text.slice(end + 1), item.place)];
+    });
+    return mappingOf(entries, node.place);
+  });
+}
+
+/** Labels and the like. A name without a value is empty. */
+export const labels: Shape<Fields<string>> = pairs(anyText);
+
+/** Variables. A name without a value is null. With `inherit`, such an item of a list takes the value that its file sees. */
+export function variables({ inherit = false }: { inherit?: boolean } = {}): Shape<Fields> {
+  const shape = pairs(nullable(anyText, null), (name, _item, { lookup }) =>
+    inherit ? (lookup(name) ?? null) : null,
+  );
+  return withShortForm(shape, (node, origin) => {
+    const spaced =
+      node.kind === "list"
+        ? node.items.find((item) => item.kind === "string" && /^[^=]*\s(?:=|$)/.test(item.text))
+        : undefined;
+    if (spaced !== undefined)
+      throw invalid(spaced, origin, "has a name that ends with a space. Write NAME=value.");
+    return undefined;
+  });
+}

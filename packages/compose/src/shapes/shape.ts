@@ -1,0 +1,111 @@
+// The keys of the specification form a table of shapes. A shape knows all about its value: short forms, merging, checks and the
+// form in the model.
+import { ComposeError } from "../errors.ts";
+import type { Reading } from "../reading.ts";
+import { type Node, untagged } from "../tree.ts";
+
+/** Where a value is in the project. */
+export interface At {
+  /** Such as `services.web.ports[0]`. */
+  readonly path: string;
+  readonly reading: Reading;
+}
+
+/** What the values of one file are relative to. */
+export interface Origin extends At {
+  readonly directory: string;
+  readonly lookup: (name: string) => string | undefined;
+}
+
+/** How a model is printed. */
+export type Format = "json" | "yaml";
+
+/** The treatment of a value, in the order of the steps. */
+export interface Shape<T = unknown> {
+  /** For each file: returns the long form, with absolute paths. Leaves a value of the wrong kind to `read`. */
+  readonly expand?: (node: Node, origin: Origin) => Node;
+  /** Puts a later value over an earlier one. By default the later one wins, unless it is null. */
+  readonly merge?: (base: Node, over: Node) => Node;
+  /** Checks the merged value, and returns its form in the model. */
+  readonly read: (node: Node, at: At) => T;
+  /** Whether the model leaves a key with this value out. */
+  readonly isEmpty?: ((value: unknown) => boolean) | undefined;
+  /** Returns the form for printing, if that is not the one in the model. */
+  readonly print?: (value: unknown, format: Format) => unknown;
+}
+
+/** Runs the step `expand`. */
+export function expand(shape: Shape | undefined, node: Node, origin: Origin): Node {
+  const expanded = shape?.expand?.(node, origin) ?? node;
+  return expanded.tag === node.tag ? expanded : { ...expanded, tag: node.tag };
+}
+
+/** Runs the step `merge`. The tags of `over` stay in the result, because they also apply to what is below `base`. */
+export function merge(shape: Shape | undefined, base: Node | undefined, over: Node): Node {
+  if (base === undefined || base.tag === "reset" || over.tag !== undefined) return over;
+  return shape?.merge?.(base, over) ?? later(base, over);
+}
+
+/** The later value, unless it is null. */
+export function later(base: Node, over: Node): Node {
+  return over.kind === "null" ? untagged(base) : over;
+}
+
+/** The position of a key or an item. */
+export function below<T extends At>(at: T, step: string | number): T {
+  if (typeof step === "number") return { ...at, path: `${at.path}[${step}]` };
+  return { ...at, path: at.path === "" ? step : `${at.path}.${step}` };
+}
+
+/** The error for a value. `problem` continues a sentence that starts with its path. */
+export function invalid(node: Node, at: At, problem: string): ComposeError {
+  return new ComposeError("invalid", `${at.path} ${problem}`, node.place);
+}
+
+/** A kind in the words of a message. */
+export function describeKind(kind: Node["kind"]): string {
+  if (kind === "integer" || kind === "float") return "a number";
+  return kind === "time" ? "a date" : `a ${kind}`;
+}
+
+/** The error for a value of the wrong kind. */
+export function expected(what: string, node: Node, at: At): ComposeError {
+  if (node.kind === "null")
+    return invalid(node, at, `has no value. Give it ${what}, or remove it.`);
+  const advice = "written" in node && what === "a string" ? " Put it in quotes." : "";
+  return invalid(node, at, `must be ${what}, not ${describeKind(node.kind)}.${advice}`);
+}
+
+/** The model has this key also if it is false, zero or empty. */
+export function kept<T>(shape: Shape<T>): Shape<T> {
+  return { ...shape, isEmpty: undefined };
+}
+
+/** A later value replaces an earlier one, also if it is a list or null. */
+export function replaced<T>(shape: Shape<T>): Shape<T> {
+  return { ...shape, merge: (_base, over) => over };
+}
+
+/** The value may be null. The model then has `value`, or no key if that is undefined. */
+export function nullable<T>(shape: Shape<T>, value?: null): Shape<T | null | undefined> {
+  return { ...shape, read: (node, at) => (node.kind === "null" ? value : shape.read(node, at)) };
+}
+
+/** Adds a short form. `lengthen` returns undefined for other forms. */
+export function withShortForm<T>(
+  shape: Shape<T>,
+  lengthen: (node: Node, origin: Origin) => Node | undefined,
+): Shape<T> {
+  return {
+    ...shape,
+    expand: (node, origin) => expand(shape, lengthen(node, origin) ?? node, origin),
+  };
+}
+
+/** Adds a check or a conversion after `read`. */
+export function refined<T, U>(
+  shape: Shape<T>,
+  refine: (value: T, node: Node, at: At) => U,
+): Shape<U> {
+  return { ...shape, read: (node, at) => refine(shape.read(node, at), node, at) };
+}

@@ -1,0 +1,116 @@
+// The content of a file. Nodes never change, so aliases and services that extend others can share them.
+import type { Place } from "./errors.ts";
+
+interface Located {
+  /** For the value of a key, the line of the key. */
+  readonly place: Place;
+  /** How it is merged over an earlier value: `!reset` or `!override`. */
+  readonly tag?: "reset" | "override" | undefined;
+}
+
+/** A single value. */
+export interface Scalar extends Located {
+  readonly kind: "string" | "integer" | "float" | "boolean" | "time" | "null";
+  /** The value as Compose turns it into text: `31` for `0x1F`. */
+  readonly text: string;
+  /** What stands in the file, if YAML read it as something else than a string. */
+  readonly written?: string;
+}
+
+/** A list of YAML. */
+export interface List extends Located {
+  readonly kind: "list";
+  readonly items: readonly Node[];
+}
+
+/** A mapping of YAML. */
+export interface Mapping extends Located {
+  readonly kind: "mapping";
+  readonly entries: ReadonlyMap<string, Node>;
+}
+
+/** Any value. */
+export type Node = Scalar | List | Mapping;
+
+/** Creates a string, or null. */
+export function scalarOf(text: string | null, place: Place): Scalar {
+  return { kind: text === null ? "null" : "string", text: text ?? "", place };
+}
+
+/** Creates a list. */
+export function listOf(items: readonly Node[], place: Place): List {
+  return { kind: "list", items, place };
+}
+
+/** Creates a mapping. Of equal keys, the last one counts. */
+export function mappingOf(entries: Iterable<readonly [string, Node]>, place: Place): Mapping {
+  return { kind: "mapping", entries: new Map(entries), place };
+}
+
+/** Creates the long form of a value. Leaves out fields that are undefined. */
+export function fieldsOf(
+  fields: Readonly<Record<string, Node | string | undefined>>,
+  place: Place,
+): Mapping {
+  const entries = new Map<string, Node>();
+  for (const [key, value] of Object.entries(fields)) {
+    if (value !== undefined)
+      entries.set(key, typeof value === "string" ? scalarOf(value, place) : value);
+  }
+  return { kind: "mapping", entries, place };
+}
+
+/** Whether a node is a single value. */
+export function isScalar(node: Node): node is Scalar {
+  return node.kind !== "list" && node.kind !== "mapping";
+}
+
+/** The value of a key, if `node` is a mapping that has it. */
+export function childOf(node: Node | undefined, key: string): Node | undefined {
+  const child = node?.kind === "mapping" ? node.entries.get(key) : undefined;
+  return child?.tag === "reset" ? undefined : child;
+}
+
+/** The text of a key, if it has a single value. */
+export function textOf(node: Node | undefined, key: string): string | undefined {
+  const child = childOf(node, key);
+  return child !== undefined && isScalar(child) && child.kind !== "null" ? child.text : undefined;
+}
+
+/** A copy of a mapping with one key set, or removed. */
+export function withChild(node: Mapping, key: string, child: Node | undefined): Mapping {
+  const entries = new Map(node.entries);
+  if (child === undefined) entries.delete(key);
+  else entries.set(key, child);
+  return { ...node, entries };
+}
+
+/** A copy of a mapping with changed values. Keys that are reset stay as they are. */
+export function mapValues(node: Mapping, change: (child: Node, key: string) => Node): Mapping {
+  const entries = new Map<string, Node>();
+  for (const [key, child] of node.entries)
+    entries.set(key, child.tag === "reset" ? child : change(child, key));
+  return { ...node, entries };
+}
+
+/** Removes the tags, and the keys that are reset, once they have had their effect. */
+export function untagged(node: Node): Node {
+  if (node.kind === "list") return listOf(node.items.map(untagged), node.place);
+  if (node.kind !== "mapping") return node.tag === undefined ? node : { ...node, tag: undefined };
+  const entries = new Map<string, Node>();
+  for (const [key, child] of node.entries) {
+    if (child.tag !== "reset") entries.set(key, untagged(child));
+  }
+  return { kind: "mapping", entries, place: node.place };
+}
+
+/** The place of the deepest part of a path that exists. */
+export function locate(root: Node, path: readonly (string | number)[]): Place {
+  let node = root;
+  for (const step of path) {
+    const child = node.kind === "list" ? node.items[Number(step)] : childOf(node, String(step));
+    if (child === undefined) break;
+    node = child;
+  }
+  return node.place;
+}

@@ -1,0 +1,75 @@
+import { ComposeError, type Place } from "../errors.ts";
+import { checkDepth, type Reading } from "../reading.ts";
+import { mapValues, type Node } from "../tree.ts";
+
+/** Where references get their values. */
+export interface Variables {
+  readonly lookup: (name: string) => string | undefined;
+  readonly reading: Reading;
+}
+
+/** Replaces the references in all strings of a tree. Keys stay as they are. */
+export function interpolate(node: Node, variables: Variables): Node {
+  if (node.kind === "mapping") return mapValues(node, (child) => interpolate(child, variables));
+  if (node.kind === "list")
+    return { ...node, items: node.items.map((item) => interpolate(item, variables)) };
+  return node.text.includes("$")
+    ? { ...node, text: substitute(node.text, node.place, variables) }
+    : node;
+}
+
+/** Replaces `$A`, `${A}`, `${A:-default}`, `${A:+other}`, `${A:?message}`, these three without the colon, and `$$`. */
+export function substitute(text: string, place: Place, variables: Variables, depth = 0): string {
+  checkDepth(depth, place);
+  const { lookup, reading } = variables;
+  const references = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(\}|:?[-+?]))?)/gi;
+  let result = "";
+  let done = 0;
+  for (let match = references.exec(text); match !== null; match = references.exec(text)) {
+    const [start, bare, name = bare, operator = "}"] = match;
+    result += text.slice(done, match.index);
+    done = references.lastIndex;
+    if (start === "$$") {
+      result += "$";
+      continue;
+    }
+    if (name === undefined) throw malformed(place);
+    let value = lookup(name);
+    if (operator !== "}") {
+      const end = findClosingBrace(text, done);
+      if (end === undefined) throw malformed(place);
+      const isSet = value !== undefined && (value !== "" || !operator.startsWith(":"));
+      if (isSet === operator.endsWith("+"))
+        value = substitute(text.slice(done, end), place, variables, depth + 1);
+      if (!isSet && operator.endsWith("?")) {
+        const reason = value === "" ? ". Set it in the shell or in .env." : `: ${value}`;
+        throw new ComposeError("variable", `the variable ${name} needs a value${reason}`, place);
+      }
+      done = references.lastIndex = end + 1;
+    } else if (value === undefined) {
+      reading.notice(`the variable ${name} is not set, so it is empty.`, place, name);
+    }
+    reading.countText(value ?? "", place);
+    result += value ?? "";
+  }
+  return result + text.slice(done);
+}
+
+/** As in Compose, the character after `{` is no brace, and if the braces of the line do not balance, its last one closes. */
+function findClosingBrace(text: string, start: number): number | undefined {
+  let open = 1;
+  let last: number | undefined;
+  for (let index = start; index < text.length && text[index] !== "\n" && open > 0; index += 1) {
+    if (text[index] === "{" && text[index - 1] !== "{") open += 1;
+    if (text[index] !== "}") continue;
+    last = index;
+    if (text[index - 1] !== "{") open -= 1;
+  }
+  return last;
+}
+
+function malformed(place: Place): ComposeError {
+  const message =
+    "a reference to a variable is malformed. Write ${NAME} or ${NAME:-default}, or $$ for a dollar sign.";
+  return new ComposeError("variable", message, place);
+}

@@ -1,0 +1,106 @@
+import {
+  Composer,
+  type CST,
+  type Document,
+  Lexer,
+  LineCounter,
+  Parser,
+  type YAMLError,
+} from "yaml";
+import { ComposeError, type Place } from "../errors.ts";
+import { REPARSED_CHARACTERS_MAX } from "../limits.ts";
+import { checkDepth, type Reading } from "../reading.ts";
+import type { Mapping } from "../tree.ts";
+import { indentCutValue } from "./indent.ts";
+import { toTree } from "./to-tree.ts";
+
+/** All values stay strings here. Keys are compared later, because the library takes quadratic time for it. */
+const OPTIONS = { schema: "failsafe", uniqueKeys: false, resolveKnownTags: false } as const;
+
+const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f\x7f-\x84\x86-\x9f]/;
+
+/** Parses the documents of a file. Compose merges them like several files. */
+export function parseYaml(original: string, file: string, reading: Reading): Mapping[] {
+  let text = original;
+  for (let parsed = 0; ; parsed += text.length) {
+    const { tokens, placeAt } = tokenize(text, file, reading);
+    const documents = [...new Composer(OPTIONS).compose(tokens)];
+    const error = documents
+      .flatMap(({ errors }) => errors)
+      .find((each) => !isCloseComment(each, text));
+    if (error === undefined)
+      return documents.map((document) => toMapping(document, placeAt, reading));
+    const mended =
+      parsed < REPARSED_CHARACTERS_MAX
+        ? (dropEscape(error, text) ?? indentCutValue(text, tokens))
+        : undefined;
+    if (mended === undefined)
+      throw new ComposeError("syntax", explain(error, text), placeAt(error.pos[0]));
+    text = mended;
+  }
+}
+
+function tokenize(
+  text: string,
+  file: string,
+  reading: Reading,
+): { tokens: CST.Token[]; placeAt: (offset: number) => Place } {
+  const lines = new LineCounter();
+  lines.addNewLine(0);
+  const parser = new Parser(lines.addNewLine);
+  const tokens: CST.Token[] = [];
+  for (const lexeme of new Lexer().lex(text)) {
+    for (const token of parser.next(lexeme)) tokens.push(token);
+    const place = { file, line: lines.lineStarts.length };
+    checkDepth(parser.stack.length, place);
+    reading.count(1, place);
+  }
+  for (const token of parser.end()) tokens.push(token);
+  const placeAt = (offset: number): Place => ({ file, line: lines.linePos(offset).line });
+  const control = text.search(CONTROL_CHARACTER);
+  if (control >= 0)
+    throw new ComposeError(
+      "syntax",
+      "this line has a control character. Remove it.",
+      placeAt(control),
+    );
+  return { tokens, placeAt };
+}
+
+/** Compose accepts a comment right after a quote or bracket. */
+function isCloseComment({ code, pos: [offset] }: YAMLError, text: string): boolean {
+  return code === "MISSING_CHAR" && text[offset] === "#";
+}
+
+/** Compose accepts `\'` in double quotes. */
+function dropEscape({ code, pos: [offset] }: YAMLError, text: string): string | undefined {
+  return code === "BAD_DQ_ESCAPE" && text.startsWith("\\'", offset)
+    ? text.slice(0, offset) + text.slice(offset + 1)
+    : undefined;
+}
+
+function explain({ code, message, pos: [offset] }: YAMLError, text: string): string {
+  const start = text.lastIndexOf("\n", offset) + 1;
+  const [line = ""] = text.slice(start).split("\n", 1);
+  if (code === "TAB_AS_INDENT" || /^ *\t/.test(line))
+    return "this line is indented with a tab. YAML allows only spaces.";
+  if (/^ *[^\S ]/.test(line))
+    return "this line is indented with a special space, as copied from a web page. Use plain spaces.";
+  if (code === "BLOCK_AS_IMPLICIT_KEY" || code === "MULTILINE_IMPLICIT_KEY")
+    return 'this is not valid YAML. Check the indentation and the ": " after each key, here and in the next line. Put a value that contains ": " in quotes.';
+  return `this is not valid YAML: ${message.replace(/\.$/, "")}.`;
+}
+
+function toMapping(
+  { contents, range }: Document.Parsed,
+  placeAt: (offset: number) => Place,
+  reading: Reading,
+): Mapping {
+  const root = toTree(contents, placeAt(contents?.range[0] ?? range[0]), placeAt, reading);
+  if (root.kind === "mapping") return root;
+  const message =
+    root.kind === "null"
+      ? "this document is empty. Remove its `---`."
+      : "a Compose file must be a mapping with keys such as `services`.";
+  throw new ComposeError("invalid", message, root.place);
+}

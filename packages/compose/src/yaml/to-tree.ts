@@ -1,0 +1,122 @@
+import {
+  type Alias,
+  isAlias,
+  isMap,
+  isSeq,
+  type ParsedNode,
+  type Scalar as YamlScalar,
+  type YAMLMap,
+} from "yaml";
+import { ComposeError, type Place } from "../errors.ts";
+import type { Reading } from "../reading.ts";
+import { isScalar, listOf, type Mapping, type Node, type Scalar, scalarOf } from "../tree.ts";
+import { readPlain } from "./scalars.ts";
+
+const TAGS: Readonly<Record<string, Node["tag"]>> = { "!reset": "reset", "!override": "override" };
+
+/** Turns the content of one document into a tree, with its aliases and `<<` resolved. */
+export function toTree(
+  root: ParsedNode | null,
+  place: Place,
+  placeAt: (offset: number) => Place,
+  reading: Reading,
+): Node {
+  return new Converter(placeAt, reading).convert(root, place, 0);
+}
+
+class Converter {
+  readonly #placeAt: (offset: number) => Place;
+  readonly #reading: Reading;
+  readonly #anchors = new Map<string, Node>();
+
+  constructor(placeAt: (offset: number) => Place, reading: Reading) {
+    this.#placeAt = placeAt;
+    this.#reading = reading;
+  }
+
+  convert(source: ParsedNode | null, place: Place, depth: number): Node {
+    if (source === null) return scalarOf(null, place);
+    if (isAlias(source)) return this.#resolve(source, place, depth);
+    let node: Node;
+    if (isMap(source)) node = this.#mapping(source, place, depth);
+    else if (isSeq(source)) {
+      const items = source.items.map((item) =>
+        this.convert(item, this.#placeAt(item.range[0]), depth + 1),
+      );
+      node = listOf(
+        items.filter(({ tag }) => tag !== "reset"),
+        place,
+      );
+    } else node = readScalar(source, place);
+    if (source.tag?.startsWith("!") === true) node = { ...node, tag: TAGS[source.tag] };
+    if (source.anchor !== undefined) this.#anchors.set(source.anchor, node);
+    return node;
+  }
+
+  #resolve({ source: name }: Alias, place: Place, depth: number): Node {
+    const node = this.#anchors.get(name);
+    if (node === undefined) {
+      const message = `*${name} needs an anchor &${name} that ends before it. If this is meant as text, put it in quotes.`;
+      throw new ComposeError("syntax", message, place);
+    }
+    this.#reading.countTree(node, place, depth);
+    return { ...node, place };
+  }
+
+  #mapping({ items }: YAMLMap.Parsed, place: Place, depth: number): Mapping {
+    const entries = new Map<string, Node>();
+    const lines = new Map<string, number>();
+    for (const { key, value } of items) {
+      const at = this.#placeAt(key.range[0]);
+      const name = readKey(this.convert(key, at, depth + 1));
+      const before = lines.get(name);
+      if (before !== undefined) {
+        const advice = name === "<<" ? " To merge several, write `<<: [*a, *b]`." : "";
+        throw new ComposeError(
+          "syntax",
+          `the key "${name}" is already in line ${before}.${advice}`,
+          at,
+        );
+      }
+      lines.set(name, at.line);
+      const child = this.convert(value, at, depth + 1);
+      if (name === "<<") mergeInto(entries, child);
+      else entries.set(name, child);
+    }
+    return { kind: "mapping", entries, place };
+  }
+}
+
+/** Keys of the mapping itself win, and then those of earlier aliases. */
+function mergeInto(entries: Map<string, Node>, sources: Node): void {
+  for (const source of sources.kind === "list" ? sources.items : [sources]) {
+    if (source.kind !== "mapping")
+      throw new ComposeError(
+        "syntax",
+        "`<<` takes a mapping, or a list of mappings.",
+        source.place,
+      );
+    for (const [key, child] of source.entries) if (!entries.has(key)) entries.set(key, child);
+  }
+}
+
+function readKey(key: Node): string {
+  if (key.kind === "string") return key.text;
+  const message = isScalar(key)
+    ? `a key must be a string. Write "${key.written ?? ""}" in quotes.`
+    : "a key must be a string. If this is a value that starts with `{` or `[`, put it in quotes.";
+  throw new ComposeError("syntax", message, key.place);
+}
+
+function readScalar({ source: written, type, tag }: YamlScalar.Parsed, place: Place): Scalar {
+  const isTyped = tag === undefined ? type === "PLAIN" : /:(?:int|float|bool|null)$/.test(tag);
+  if (!isTyped) return scalarOf(written, place);
+  const { kind, text } = readPlain(written);
+  if (kind === "float" && text === "NaN")
+    throw new ComposeError(
+      "invalid",
+      `${written} is not a finite number. If it is meant as text, put it in quotes.`,
+      place,
+    );
+  return kind === "string" ? { kind, text, place } : { kind, text, written, place };
+}
