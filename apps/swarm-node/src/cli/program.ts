@@ -19,6 +19,7 @@ import { addNodeCommands } from "./commands/node.ts";
 import { addPlanCommands } from "./commands/plan.ts";
 import { addRunCommand } from "./commands/run.ts";
 import { addServiceCommands } from "./commands/service.ts";
+import { addStackCommands } from "./commands/stack.ts";
 import { addSwarmCommands } from "./commands/swarm.ts";
 import { addSystemdCommands } from "./commands/systemd.ts";
 import { addVolumeCommands } from "./commands/volume.ts";
@@ -57,6 +58,7 @@ export function createProgram(io: CliIo): Command {
   addBackupCommands(program, io);
   addNodeCommands(program, io);
   addServiceCommands(program, io);
+  addStackCommands(program, io);
   addFileCommands(program, "secret", io);
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);

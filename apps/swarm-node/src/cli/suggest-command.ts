@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 
 /** Commands of docker that `swarm-node` does not have. */
-const DOCKER_ONLY = ["cp", "stack", "network connect", "network disconnect", "network prune"];
+const DOCKER_ONLY = ["cp", "network connect", "network disconnect", "network prune"];
 
 /** Commands of docker that `swarm-node` has in another form. */
 const OTHER_FORMS: ReadonlyMap<string, string> = new Map([

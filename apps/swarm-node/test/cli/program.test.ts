@@ -80,8 +80,8 @@ it.each([
   [["logs", "web"], "(Did you mean swarm-node service logs?)"],
   [["node", "promote", "b"], "(Did you mean swarm-node node update --role manager?)"],
   [
-    ["stack", "ls"],
-    "(Use the docker command line with the node's socket: docker -H unix://SOCKET stack)",
+    ["cp", "a", "b"],
+    "(Use the docker command line with the node's socket: docker -H unix://SOCKET cp)",
   ],
   [["services"], "(Did you mean service?)"],
 ])("names the command that %j probably means", async (args, suggestion) => {
