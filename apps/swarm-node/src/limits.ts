@@ -109,8 +109,11 @@ export const BUILD_OUTPUT_CHARS_MAX = 16_384;
 /** Time between two lines about the progress of a build. */
 export const BUILD_PROGRESS_INTERVAL_MS = 2_000;
 
-/** Bytes of the configuration of an image. */
-export const IMAGE_CONFIG_BYTES_MAX = 4 * 1024 * 1024;
+/** Unchanged bytes of an image from which `deploy` lets the Engine push the new layers, instead of saving all. */
+export const PUSH_FROM_BYTES = 8_000_000;
+
+/** Time for such a push. After it, the image is saved. */
+export const PUSH_TIMEOUT_MS = 60_000;
 
 /** Digests that `deploy` remembers between runs. It forgets those that it has not used for the longest time. */
 export const DIGEST_CACHE_ENTRIES_MAX = 2_000;

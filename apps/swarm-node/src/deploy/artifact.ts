@@ -36,12 +36,6 @@ export class ArtifactUpload {
     this.#name = name;
   }
 
-  /** Whether specs may name this manifest already. */
-  async isStored(digest: string): Promise<boolean> {
-    const { client, dryRun, signal } = this.#shipment;
-    return dryRun || client.artifacts.has(digest, { signal });
-  }
-
   async missing(digests: readonly string[]): Promise<Set<string>> {
     const { client, dryRun, signal } = this.#shipment;
     return new Set(dryRun ? [] : await client.artifacts.missing(digests, { signal }));
@@ -66,7 +60,7 @@ export class ArtifactUpload {
       layers: layers.map(({ mediaType, digest, size }) => ({ mediaType, digest, size })),
     });
     const manifest = await measure([Buffer.from(text)]);
-    if (dryRun || (await this.isStored(manifest.digest))) return manifest;
+    if (dryRun || (await client.artifacts.has(manifest.digest, { signal }))) return manifest;
     const send = async (bytes: Uint8Array): Promise<void> => {
       const blob = { ...(await measure([bytes])), content: Readable.from([bytes]) };
       await client.artifacts.upload(blob, { signal });

@@ -5,8 +5,8 @@ import dockerignore from "@balena/dockerignore";
 import { type Header, type Pack, pack } from "tar-stream";
 import { codeOf } from "../errors.ts";
 
-/** Smaller files are read at once, which takes a fraction of the time of a stream. */
-const STREAMED_FROM_BYTES = 256 * 1024;
+/** Size of the pieces of an archive. Smaller files are read at once, which takes a fraction of the time of a stream. */
+const CHUNK_BYTES = 256 * 1024;
 
 /** A file, folder or symbolic link. */
 export interface FolderEntry {
@@ -87,19 +87,29 @@ export async function* archiveOf(entries: readonly ArchiveEntry[]): AsyncGenerat
     archive.finalize();
   };
   fill().catch((error: unknown) => archive.destroy(error as Error));
-  yield* archive as AsyncIterable<Uint8Array>;
+  // Otherwise each header would be a write to the network.
+  const parts: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const part of archive as AsyncIterable<Uint8Array>) {
+    parts.push(part);
+    bytes += part.length;
+    if (bytes < CHUNK_BYTES) continue;
+    yield Buffer.concat(parts.splice(0));
+    bytes = 0;
+  }
+  yield Buffer.concat(parts);
 }
 
 function add(archive: Pack, { header, path, content = "" }: ArchiveEntry): Promise<void> {
   return new Promise((resolve, reject) => {
     const done = (error?: Error | null): void => (error ? reject(error) : resolve());
     // The library changes the header that it gets.
-    if (path === undefined || (header.size ?? 0) < STREAMED_FROM_BYTES) {
+    if (path === undefined || (header.size ?? 0) < CHUNK_BYTES) {
       const bytes = path === undefined ? content : readFileSync(path);
       archive.entry({ ...header }, bytes, done).on("error", reject);
       return;
     }
-    const file = createReadStream(path, { highWaterMark: STREAMED_FROM_BYTES }).on("error", reject);
+    const file = createReadStream(path, { highWaterMark: CHUNK_BYTES }).on("error", reject);
     const sink = archive.entry({ ...header }, done).on("error", reject);
     sink.on("close", () => file.destroy());
     file.pipe(sink);

@@ -1,7 +1,7 @@
 import { chmod, symlink, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { extract } from "tar-stream";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { createLaptop, createManager, folderWith } from "./shipping.ts";
 
 const FILES = {
@@ -59,6 +59,18 @@ test("a change of code does not upload the dependencies again", async () => {
     false,
     true,
   ]);
+});
+
+test("a remembered digest is not used for a file that has changed", async () => {
+  const { shipFolder } = await setup();
+  const folder = await folderWith(FILES);
+  // Digests of new files are not remembered.
+  vi.setSystemTime(Date.now() + 3_600_000);
+  onTestFinished(() => void vi.useRealTimers());
+  const before = await shipFolder(folder);
+  expect(await shipFolder(folder)).toBe(before);
+  await writeFile(join(folder, "server.js"), "another");
+  expect(await shipFolder(folder)).not.toBe(before);
 });
 
 test("a bundle lacks what .dockerignore names, files of variables and secrets, and .git", async () => {

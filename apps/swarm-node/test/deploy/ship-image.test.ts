@@ -10,11 +10,16 @@ import { expect, onTestFinished, test } from "vitest";
 import { buildxArguments } from "../../src/deploy/images/build-with-buildx.ts";
 import { createLaptop, createManager, digestOf, folderWith } from "./shipping.ts";
 
-type Layout = "old" | "plain" | "compressed";
+type Layout = "old" | "plain" | "compressed" | "zstd";
 
 const DIGEST = digestOf(Buffer.from("in a registry"));
 const WEB = { kind: "image", name: "shop_web", image: "example.test/web:1" } as const;
 const LOCAL = { ...WEB, pullPolicy: "never" };
+
+function encode(layout: Layout, layer: Buffer): Buffer {
+  if (layout === "zstd") return Buffer.concat([Buffer.from("28b52ffd", "hex"), layer]);
+  return layout === "compressed" ? gzipSync(layer) : layer;
+}
 
 /** What `docker save` writes. */
 function save(layout: Layout, layers: readonly Buffer[]): Promise<Buffer> {
@@ -25,9 +30,7 @@ function save(layout: Layout, layers: readonly Buffer[]): Promise<Buffer> {
     archive.entry({ name }, content);
     return name;
   };
-  const Layers = layers.map((each) =>
-    add(layout === "compressed" ? gzipSync(each) : each, "/layer.tar"),
-  );
+  const Layers = layers.map((each) => add(encode(layout, each), "/layer.tar"));
   const Config = add(Buffer.from(JSON.stringify({ diff_ids: layers.map(digestOf) })), ".json");
   archive.entry({ name: "manifest.json" }, JSON.stringify([{ Config, Layers }]));
   archive.finalize();
@@ -78,6 +81,17 @@ test.each(["old", "plain", "compressed"] as const)(
     ]);
   },
 );
+
+test("layers with zstd are stored as they are", async () => {
+  const [engine, manager] = [await startEngine("zstd"), createManager()];
+  const { ship } = await createLaptop(manager.client, engine.env);
+  const first = await ship(LOCAL);
+  const mediaType = "application/vnd.oci.image.layer.v1.tar+zstd";
+  expect(manager.manifestOf(first).layers).toMatchObject(
+    engine.layers.map((layer) => ({ mediaType, digest: digestOf(encode("zstd", layer)) })),
+  );
+  expect([await ship(LOCAL), engine.saves]).toEqual([first, 1]);
+});
 
 test("an image that a dry run has seen is still uploaded", async () => {
   const [engine, manager] = [await startEngine("old"), createManager()];

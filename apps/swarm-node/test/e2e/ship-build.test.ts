@@ -1,11 +1,13 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { HostSwarm } from "@waggle/local-swarm/testing";
 import { loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { PUSH_FROM_BYTES } from "../../src/limits.ts";
 import { createLaptop, folderWith } from "../deploy/shipping.ts";
 
-describe("a build on a manager, for a machine without an Engine", { tags: ["engines"] }, () => {
+describe("a build", { tags: ["engines"] }, () => {
   let swarm: HostSwarm;
   beforeAll(async () => {
     swarm = await HostSwarm.create({ managers: 1, workers: 0 });
@@ -27,7 +29,7 @@ describe("a build on a manager, for a machine without an Engine", { tags: ["engi
     return { client, context, printed, ship, shipBuild };
   }
 
-  test("gives the same image again, uploads only a changed layer, and runs with a bundle", async () => {
+  test("on a manager gives the same image again, uploads only a changed layer, and runs with a bundle", async () => {
     const { client, ship, shipBuild, context, printed } = await setup("COPY . /app", "");
     const first = await shipBuild();
     expect(first).toMatch(/^waggle\.invalid\/shop_api@sha256:/);
@@ -49,6 +51,40 @@ describe("a build on a manager, for a machine without an Engine", { tags: ["engi
     await expect
       .poll(() => swarm.docker(["service", "logs", "--raw", "api"]))
       .toMatch(/^two\nmounted\n.*Read-only file system/);
+  });
+
+  test("by a local Engine does not save a large image again for a small change", async () => {
+    const { host, node } = swarm.machines[0]!;
+    const context = await folderWith({
+      Dockerfile:
+        "FROM waggle-test:1\nCOPY large /\nCOPY code /\nENV A=b\nCMD echo $A $(cat /code); sleep 1000",
+      large: "x".repeat(PUSH_FROM_BYTES),
+    });
+    const program = fileURLToPath(new URL("ship-on-host.ts", import.meta.url));
+    const argv = [
+      process.execPath,
+      "--conditions=@waggle/source",
+      program,
+      node.socketPath,
+      context,
+    ];
+    const env = { HOME: await folderWith(), DOCKER_HOST: `unix://${host.engineSocket}` };
+    const ship = async (code: string): Promise<string> => {
+      await writeFile(join(context, "code"), code);
+      return (await host.run(argv, { env })).trim();
+    };
+    const since = `--since=${Date.now() / 1_000}`;
+    await ship("one");
+    const Image = await ship("two");
+    const events = ["events", since, `--until=${Date.now() / 1_000}`, "--format={{.Action}}"];
+    expect((await host.docker(events)).match(/^(?:save|untag)$/gm)).toEqual(["save", "untag"]);
+    await node.client.services.create({
+      Name: "large",
+      TaskTemplate: { ContainerSpec: { Image } },
+    });
+    await expect
+      .poll(() => swarm.docker(["service", "logs", "--raw", "large"]))
+      .toMatch(/^b two$/m);
   });
 
   test.each([

@@ -11,6 +11,8 @@ export interface Engine {
   readonly api: Client;
   /** Such as `linux/amd64`. */
   readonly platform: string;
+  /** Whether it may reach ports of this process on `127.0.0.1`. */
+  readonly mayShareLoopback: boolean;
 }
 
 /** The answer of an Engine about one of its images. */
@@ -18,6 +20,12 @@ export interface EngineImage {
   readonly Id: string;
   readonly Os: string;
   readonly Architecture: string;
+  readonly Variant?: string;
+  readonly Created?: string;
+  readonly RepoTags: readonly string[] | null;
+  /** In bytes. */
+  readonly Size: number;
+  readonly Config: Readonly<Record<string, string | object | null>> | null;
   /** The digests of the layers without compression. */
   readonly RootFS: { readonly Layers?: readonly string[] };
 }
@@ -33,20 +41,20 @@ export async function findLocalEngine(env: CliIo["env"]): Promise<Engine | undef
   const { DOCKER_HOST: named = "" } = env;
   const host = named || (await contextHost(env).catch(() => `unix://${USUAL_ENGINE_SOCKET}`));
   const api = createClient(routeTo(host, env));
-  const engine = await engineAt(api);
+  const engine = await engineAt(api, process.platform === "linux" && host.startsWith("unix://"));
   if (engine === undefined) api.close();
   return engine;
 }
 
 /** The Engine at a socket, or behind the socket of a node. */
-export async function engineAt(api: Client): Promise<Engine | undefined> {
+export async function engineAt(api: Client, mayShareLoopback = false): Promise<Engine | undefined> {
   const version = await api.version({ timeoutMs: DOCKER_ANSWER_TIMEOUT_MS }).catch(() => undefined);
   const { Os, Arch, Platform } = (version ?? {}) as EngineVersion;
   // A node with an Engine adds itself to its components. Without one, it stands for the Engine.
   const isBareNode =
     Platform?.Name === "Waggle" && !version?.Components?.some(({ Name }) => Name === "Waggle");
   if (Os === undefined || Arch === undefined || isBareNode) return undefined;
-  return { api, platform: platformOf(Os, Arch) };
+  return { api, platform: platformOf(Os, Arch), mayShareLoopback };
 }
 
 export async function inspectImage({ api }: Engine, image: string): Promise<EngineImage> {

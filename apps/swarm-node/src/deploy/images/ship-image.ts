@@ -1,9 +1,29 @@
 import { storedImageName } from "@waggle/swarm-state";
-import { ENGINE_WORK_TIMEOUT_MS } from "../../limits.ts";
+import { PUSH_FROM_BYTES } from "../../limits.ts";
 import { ArtifactUpload } from "../artifact.ts";
 import type { Shipment } from "../shipment.ts";
 import type { Engine, EngineImage } from "./engines.ts";
-import { SavedImage } from "./saved-image.ts";
+import { ImageLayers } from "./image-layers.ts";
+import { pushLayers } from "./push-layers.ts";
+import { saveLayers } from "./save-layers.ts";
+
+/** What an image says about its containers. Engines add further fields, which differ between their releases. */
+const SETTINGS = [
+  "User",
+  "ExposedPorts",
+  "Env",
+  "Entrypoint",
+  "Cmd",
+  "Volumes",
+  "WorkingDir",
+  "Labels",
+  "StopSignal",
+  "Healthcheck",
+  "Shell",
+];
+
+/** An Engine compresses what it pushes, which takes about this many times as long as saving it. */
+const PUSH_COST = 8;
 
 const CONFIG_TYPE = "application/vnd.oci.image.config.v1+json";
 
@@ -24,18 +44,31 @@ export async function shipImage(
   engine: Engine,
   image: EngineImage,
 ): Promise<string> {
-  const { cache, signal } = shipment;
   const upload = new ArtifactUpload(shipment, name);
-  const key = `image ${image.Id} ${image.Architecture}`;
-  let manifest = cache.get(key);
-  if (manifest === undefined || !(await upload.isStored(manifest.digest))) {
-    const digests = image.RootFS.Layers ?? [];
-    const saved = new SavedImage(shipment, upload, digests, await upload.missing(digests));
-    const options = { signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
-    await saved.read(engine.api.stream("GET", `/images/${image.Id}/get`, options));
-    const { config, layers } = saved.parts();
-    manifest = await upload.finish({ mediaType: CONFIG_TYPE, content: config }, layers);
-    cache.set(key, manifest);
-  }
-  return storedImageName(repositoryOf(name), manifest.digest);
+  const layers = await ImageLayers.open(image.RootFS.Layers ?? [], upload, shipment.cache);
+  const storedBytes = layers.storedBytes();
+  const isSmallChange =
+    storedBytes > Math.max(PUSH_FROM_BYTES, (image.Size - storedBytes) * PUSH_COST);
+  // Removing the tag of the push would delete an image that has no other.
+  const mayPush = engine.mayShareLoopback && (image.RepoTags ?? []).length > 0;
+  if (!layers.isComplete() && isSmallChange && mayPush)
+    await pushLayers(shipment, engine, image, layers);
+  if (!layers.isComplete()) await saveLayers(shipment, engine, image, layers);
+  const config = { mediaType: CONFIG_TYPE, content: configOf(image) };
+  const { digest } = await upload.finish(config, layers.descriptors());
+  return storedImageName(repositoryOf(name), digest);
+}
+
+/** The original would need an export. This one lacks the history, which has the values of build arguments. */
+function configOf(image: EngineImage): Buffer {
+  const settings = SETTINGS.map((key) => [key, image.Config?.[key] ?? ""] as const);
+  const config = {
+    architecture: image.Architecture,
+    variant: image.Variant,
+    os: image.Os,
+    created: image.Created === "" ? undefined : image.Created,
+    config: Object.fromEntries(settings.filter(([, value]) => Object.keys(value).length > 0)),
+    rootfs: { type: "layers", diff_ids: image.RootFS.Layers ?? [] },
+  };
+  return Buffer.from(JSON.stringify(config));
 }
