@@ -31,7 +31,7 @@ it("a client command loads no code of a node", () => {
 
 it("dial-stdio does not load the command line", () => {
   expect(packagesOf("apps/swarm-node/src/main.ts")).toEqual([]);
-  expect(packagesOf("apps/swarm-node/src/remote/dial-stdio.ts")).toEqual(["@waggle/node/host"]);
+  expect(packagesOf("apps/swarm-node/src/remote/dial-stdio.ts")).toEqual([]);
 });
 
 it("a worker loads no code of a manager", () => {

@@ -4,19 +4,21 @@ import { createConnection, type Socket } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { codeOf, isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { variable } from "../cli/variable.ts";
 import { DIAL_REPORT_INTERVAL_MS, SSH_TIMEOUT_MS } from "../limits.ts";
+
+/** Written out here, because `@waggle/node/host` would slow down the start of each connection. */
+const [ROOT_DIRECTORY, SHARED_SOCKET] = ["/var/lib/waggle", "/run/waggle/docker.sock"];
 
 /** Where this user may find a node: at the socket that the environment names, or at their own and then at root's. */
 export function usualSockets(env: Readonly<Record<string, string | undefined>>): string[] {
   const { WAGGLE_SOCKET: socket, WAGGLE_DATA_DIR: named } = env;
   if (socket) return [socket.replace(/^unix:\/\//, "")];
   if (named) return [join(named, "docker.sock")];
-  const own = isRoot()
-    ? SYSTEM_DATA_DIRECTORY
+  const own = process.getuid?.() === 0
+    ? ROOT_DIRECTORY
     : join(variable(env, "XDG_DATA_HOME") ?? join(homedir(), ".local", "share"), "waggle");
-  return [join(own, "docker.sock"), sharedSocketOf(SYSTEM_DATA_DIRECTORY)];
+  return [join(own, "docker.sock"), SHARED_SOCKET];
 }
 
 /**
@@ -28,7 +30,7 @@ export async function dialStdio(sockets: readonly string[]): Promise<void> {
   let failure = "";
   for (const path of sockets) {
     const socket = createConnection({ path, allowHalfOpen: true });
-    const code = await once(socket, "connect").then(() => undefined, codeOf);
+    const code = await once(socket, "connect").then(() => undefined, (error: unknown) => String((error as NodeJS.ErrnoException).code));
     if (code === undefined) return relay(socket, path);
     if (failure === "" || code !== "ENOENT") failure = `${code} ${path}`;
   }

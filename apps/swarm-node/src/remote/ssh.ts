@@ -25,6 +25,10 @@ const USABLE_CONTROL_PATH = /^\/[\w./+@-]{1,85}$/;
 /** A jump host's ssh can keep the pipes open after the command has ended. */
 const LAST_MESSAGES_MS = 200;
 
+/** ssh outlives a command that ends abruptly, as in `swarm-node events | head`. */
+const running = new Set<ChildProcessWithoutNullStreams>();
+process.on("exit", () => running.forEach((child) => child.kill()));
+
 /** When ssh may ask for a password, or about an unknown host key. Without a terminal it never does. */
 export type Questions = "now" | "as-last-resort" | "never";
 
@@ -70,6 +74,7 @@ export class Ssh {
     ];
     const child = spawn("ssh", all, { env: this.#env });
     child.stdin.on("error", () => undefined);
+    running.add(child.on("exit", () => running.delete(child)));
     return { child, ended: this.#awaitEnd(child) };
   }
 

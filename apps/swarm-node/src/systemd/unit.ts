@@ -54,7 +54,7 @@ WantedBy=${target}
 
 /** Gives a new unit the options that the node has in the installed one, if there is one. */
 export function withOptionsOf(installed: string | undefined, unit: string): string {
-  const start = /^(ExecStart=.*? run)( --.*)$/m;
+  const start = /^(ExecStart=.*? run)( "?--.*)$/m;
   const options = start.exec(installed ?? "")?.[2];
   return unit.replace(start, (line, program: string) => (options ? program + options : line));
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
-import { renderUnit } from "../../src/systemd/unit.ts";
+import { hasUsualSocket, renderUnit, withOptionsOf } from "../../src/systemd/unit.ts";
 
 const startLine = (unit: string): string | undefined => /^ExecStart=(.*)$/m.exec(unit)?.[1];
 
@@ -43,4 +43,15 @@ describe("the unit of a node", () => {
       ),
     );
   });
+});
+
+it("a unit for another release keeps the options of the installed one", () => {
+  const unitOf = (main: string, ...options: string[]): string =>
+    renderUnit({ command: ["/node", main, "run", ...options], target: "multi-user.target" });
+  const options = ["--data-dir=/d", "--label=price=$&"];
+  const fresh = unitOf("/new.js", "--data-dir=/d");
+  expect(withOptionsOf(unitOf("/old.js", ...options), fresh)).toBe(unitOf("/new.js", ...options));
+  expect(withOptionsOf(undefined, fresh)).toBe(fresh);
+  expect(hasUsualSocket(fresh, "/d")).toBe(true);
+  expect(hasUsualSocket(unitOf("/old.js", "--data-dir=/d2"), "/d")).toBe(false);
 });

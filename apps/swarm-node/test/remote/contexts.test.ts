@@ -1,0 +1,137 @@
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import { beforeEach, describe, expect, it } from "vitest";
+import { type CliIo, selectContext, socketPath } from "../../src/cli/context.ts";
+import { createProgram } from "../../src/cli/program.ts";
+import { usualSockets } from "../../src/remote/dial-stdio.ts";
+import { readSshAddress, sshTarget } from "../../src/remote/ssh-address.ts";
+
+let home: string;
+let printed: string;
+
+beforeEach(async () => {
+  home = await mkdtemp(join(tmpdir(), "waggle-contexts-"));
+  return () => rm(home, { recursive: true });
+});
+
+function ioWith(env: CliIo["env"] = {}): CliIo {
+  const print = (text: string): void => void (printed += text);
+  const { signal } = new AbortController();
+  return { out: print, err: print, env: { HOME: home, PATH: `${home}/bin`, ...env }, signal };
+}
+
+async function cli(line: string): Promise<string> {
+  printed = "";
+  await createProgram(ioWith()).parseAsync(line.split(" "), { from: "user" });
+  return printed;
+}
+
+/** Puts a script in the place of `ssh`. It records its arguments, and prints `settings` for `-G`. */
+async function standIn(script: string, settings = "connecttimeout none"): Promise<void> {
+  await mkdir(join(home, "bin"));
+  const whole = `#!/bin/sh\n[ "$1" = -G ] && echo '${settings}' && exit\necho "$@" >"$HOME/arguments"\n${script}\n`;
+  await writeFile(join(home, "bin", "ssh"), whole, { mode: 0o755 });
+}
+
+describe("contexts", () => {
+  it("are added, used at once, listed and removed", async () => {
+    expect(await cli("context add test ssh://t")).toContain("Commands now go to the context test.");
+    await cli("context add production ssh://deploy@a deploy@b:2222");
+    await cli("context add production ssh://deploy@a ssh://c");
+    await cli("context rm production ssh://c");
+    expect(await cli("context ls")).toMatch(/^production \* +ssh:\/\/deploy@a ssh:\/\/deploy@b:2222$/m);
+    await cli("context use test");
+    expect(await cli("context rm test")).toContain("Commands now go to the node of this machine.");
+    await expect(cli("context use test")).rejects.toThrow("There are: local, production.");
+  });
+
+  it.each([
+    [{}, {}, "current"],
+    [{}, { WAGGLE_CONTEXT: "other" }, "other"],
+    [{}, { WAGGLE_CONTEXT: "other", WAGGLE_SOCKET: "/s" }, undefined],
+    [{ context: "other" }, { WAGGLE_DATA_DIR: "/d" }, "other"],
+    [{ context: "ssh://x" }, {}, "ssh://x"],
+    [{ context: "local" }, { WAGGLE_CONTEXT: "other" }, undefined],
+    [{ context: "other", socket: "/s" }, {}, undefined],
+    [{ dataDir: "/d" }, {}, undefined],
+  ])("with %j and %j, the context is %s", async (options, env, name) => {
+    await cli("context add other ssh://o");
+    await cli("context add current ssh://c");
+    expect(selectContext(options, ioWith(env))?.name).toBe(name);
+  });
+
+  it("do not fall back to this machine if their file is damaged", async () => {
+    await cli("context add a ssh://a");
+    await writeFile(join(home, ".config/waggle/contexts.json"), "{");
+    await expect(cli("node ls")).rejects.toThrow(/contexts\.json .* Repair or delete/);
+  });
+
+  it("let no command act silently on an unexpected machine", async () => {
+    await cli("context add one ssh://a");
+    await expect(cli("--context one run")).rejects.toThrow("acts only on this machine");
+    await expect(cli("leave --force")).rejects.toThrow("Name the node with --context: ssh://a");
+    expect(await cli("systemd install --print")).toContain("other commands go to the context one");
+    await cli("context add two ssh://a ssh://b");
+    await expect(cli("init --context two")).rejects.toThrow("ssh://a, ssh://b, or local");
+  });
+});
+
+describe("an address", () => {
+  it.each([
+    ["ssh://deploy@host", ["--", "deploy@host"]],
+    ["me@corp.example@[fd00::1]:22", ["-p", "22", "--", "me@corp.example@fd00::1"]],
+    ["ssh://alias/run/node.sock", ["--", "alias"]],
+  ])("%s names a machine for ssh", (text, target) => {
+    expect(sshTarget(readSshAddress(text))).toEqual(target);
+  });
+
+  it.each(["", "-v", "ssh://-v", "-v@a", "a@-v", "a b", "a:0", "a:70000", "tcp://a", "a$b"])(
+    "%j is refused",
+    (text) => expect(() => readSshAddress(text)).toThrow("is not the address of a machine"),
+  );
+});
+
+describe("ssh", () => {
+  it.each([
+    [255, "a@b: Permission denied (publickey).", "ssh-copy-id -p 2 a@b"],
+    [255, "Host key verification failed.", "its host key is unknown"],
+    [255, "HOST IDENTIFICATION HAS CHANGED! Host key verification failed.", "key has changed"],
+    [255, "ssh: Could not resolve hostname b", "Could not resolve hostname b"],
+    [127, "sh: 1: exec: swarm-node: not found", "`swarm-node machine add a@b:2` installs it"],
+    [2, "error: unknown command 'dial-stdio'", "too old"],
+    [3, "dial-stdio: failed EACCES /s", "may not open the node's socket /s"],
+    [3, "dial-stdio: failed ENOENT /s", "no node runs there"],
+  ])("that ends with %i and %j is explained", async (code, said, advice) => {
+    await standIn(`echo "${said}" >&2; exit ${code}`);
+    await expect(cli("info --context ssh://a@b:2")).rejects.toMatchObject({
+      code: "unreachable",
+      message: expect.stringContaining(advice) as unknown,
+    });
+  });
+
+  it("must be installed", async () => {
+    await expect(cli("info --context ssh://a")).rejects.toThrow("Install OpenSSH");
+  });
+
+  it.each([
+    ["controlmaster false", true],
+    ["controlpath /own", false],
+  ])("with the setting `%s`, gets a shared connection: %s", async (setting, isShared) => {
+    await standIn("exit 255", setting);
+    await cli("info --context ssh://a").catch(() => undefined);
+    const given = await readFile(join(home, "arguments"), "utf8");
+    expect(given.includes("ControlMaster=auto")).toBe(isShared);
+  });
+
+  it("tells `machine add` of a machine whose Node is too old", async () => {
+    await standIn("echo 'old=18.19.0 /usr/bin/node'");
+    await expect(cli("machine add a@b")).rejects.toThrow(/only 18.19.0 at \/usr.*nodejs.org/);
+  });
+});
+
+it("dial-stdio looks where nodes have their sockets", () => {
+  const io = ioWith({ XDG_DATA_HOME: isRoot() ? undefined : "/data" });
+  expect(usualSockets(io.env)).toEqual([socketPath({}, io), sharedSocketOf(SYSTEM_DATA_DIRECTORY)]);
+});

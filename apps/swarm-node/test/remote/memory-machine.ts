@@ -1,0 +1,65 @@
+import { EventEmitter } from "node:events";
+import { createServer } from "node:http";
+import { Duplex, PassThrough } from "node:stream";
+import { DIAL_REPORT_INTERVAL_MS } from "../../src/limits.ts";
+import { readSshAddress } from "../../src/remote/ssh-address.ts";
+import { explainExit } from "../../src/remote/ssh-failure.ts";
+import { Ssh, type SshProcess } from "../../src/remote/ssh.ts";
+
+const HANDLE = { ref: () => undefined, unref: () => undefined };
+
+/** A machine with `dial-stdio` and a node that answers each request with the machine's name, in memory. */
+export class MemoryMachine extends Ssh {
+  /** `down` refuses connections, `hung` says nothing. Others are states of the node. */
+  state: string;
+  dials = 0;
+  /** Of processes of ssh that have not ended. */
+  readonly open: Set<() => void> = new Set();
+  readonly requests: string[] = [];
+  readonly #server = createServer((request, response) => {
+    this.requests.push(request.method ?? "");
+    const answer = (): void => {
+      if (this.state === "hung") setTimeout(answer, DIAL_REPORT_INTERVAL_MS);
+      else response.end(JSON.stringify(this.address.destination));
+    };
+    answer();
+  });
+
+  constructor(name: string, state = "active/manager") {
+    super(readSshAddress(name), {}, "never");
+    this.state = state;
+  }
+
+  /** The node ends, and its connections with it. */
+  kill(): void {
+    this.state = "down";
+    for (const end of this.open) end();
+  }
+
+  override start(): Promise<SshProcess> {
+    this.dials += 1;
+    const pipe = (): PassThrough => Object.assign(new PassThrough(), HANDLE);
+    const stdio = [pipe(), pipe(), pipe()] as const;
+    const [stdin, stdout, stderr] = stdio;
+    const report = (): void => {
+      if (this.state !== "hung") stderr.write(`dial-stdio: state ${this.state}\n`);
+    };
+    const child = Object.assign(new EventEmitter(), HANDLE, { stdin, stdout, stderr, stdio });
+    const ended = new Promise<Awaited<SshProcess["ended"]>>((resolve) => {
+      const timer = setInterval(report, DIAL_REPORT_INTERVAL_MS);
+      const kill = (): void => {
+        clearInterval(timer);
+        this.open.delete(kill);
+        stdout.end();
+        resolve(explainExit(this.address, 255, "Connection refused"));
+      };
+      this.open.add(kill);
+      Object.assign(child, { kill, exitCode: 255 });
+      if (this.state === "down") return kill();
+      stdout.write("a greeting from .bashrc\n");
+      report();
+      this.#server.emit("connection", Duplex.from({ readable: stdin, writable: stdout }).on("error", () => undefined));
+    });
+    return Promise.resolve({ child: child as unknown as SshProcess["child"], ended });
+  }
+}
