@@ -67,7 +67,8 @@ export async function addMachine(
   if (role !== (options.role ?? role))
     io.out(`To change that: swarm-node node update --role ${options.role} ${node.ID}\n`);
   await addToContext({ name: options.context, machines: role === "manager" ? [address] : [] }, env);
-  if (stored.current !== options.context) io.out(describeUse(options.context, io));
+  if (listed.length === 0 || stored.current !== options.context)
+    io.out(describeUse(options.context, io));
 }
 
 /**
@@ -122,9 +123,9 @@ async function install(ssh: Ssh, survey: Survey, request: SetupRequest, io: CliI
     [`${folder}/bundle/main.js`, "machine", "setup"],
     JSON.stringify(request),
   );
-  const { notes, hasNewGroup } = JSON.parse(output.trim().split("\n").at(-1) ?? "") as SetupResult;
+  const { notes, gid = 0 } = JSON.parse(output.trim().split("\n").at(-1) ?? "") as SetupResult;
   for (const note of notes) io.out(`${note}\n`);
-  if (hasNewGroup) await ssh.logOut();
+  if (survey.rights === "sudo" && !survey.groups.includes(gid)) await ssh.logOut();
 }
 
 /** The others probably reach the machine where ssh did. Without such an address, the node takes that of its default route. */

@@ -29,7 +29,8 @@ export interface SetupRequest {
 export interface SetupResult {
   /** Sentences for the user. */
   readonly notes: readonly string[];
-  readonly hasNewGroup: boolean;
+  /** The group of the socket of root's node. */
+  readonly gid: number | undefined;
 }
 
 /** The part of `machine add` that runs on the machine, from `PREFIX/lib/waggle/releases/NAME`. */
@@ -50,7 +51,8 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   await replaceFile(launcher, (path) => writeFile(path, script, { mode: 0o755 }));
   await removeOldReleases(release);
   const shared = sharedSocketOf(SYSTEM_DATA_DIRECTORY);
-  const group = isRoot() ? await admitUser(request.user, shared) : undefined;
+  const gid = isRoot() ? (await stat(shared)).gid : undefined;
+  const group = gid === undefined ? undefined : await admitUser(request.user, String(gid));
   if (group !== undefined)
     notes.push(`Added ${request.user} to the group ${group}, whose members control the swarm.`);
   if (!isRoot())
@@ -63,7 +65,7 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
       ? "There is no Docker Engine, so only services with `image: process` run there. The node finds one that you install later."
       : `Containers run in the Docker Engine at ${engine}.`,
   );
-  return { notes, hasNewGroup: group !== undefined };
+  return { notes, gid };
 }
 
 /** Resolves to whether a node runs. @throws NodeError if it is newer than this release, in another swarm, or closed to this user. */

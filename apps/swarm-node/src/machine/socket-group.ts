@@ -1,4 +1,3 @@
-import { stat } from "node:fs/promises";
 import { NodeError } from "../errors.ts";
 import { tryProgram } from "./programs.ts";
 
@@ -15,9 +14,8 @@ export async function provideSocketGroup(): Promise<string[]> {
 }
 
 /** Adds a user to the group of the socket. Resolves to its name, or to `undefined` if the user needs no change. */
-export async function admitUser(user: string, socket: string): Promise<string | undefined> {
+export async function admitUser(user: string, gid: string): Promise<string | undefined> {
   if ((await tryProgram("id", "-u", user)) === "0") return undefined;
-  const gid = String((await stat(socket)).gid);
   if ((await tryProgram("id", "-G", user))?.split(" ").includes(gid) === true) return undefined;
   const group = gid === "0" ? undefined : (await tryProgram("getent", "group", gid))?.split(":")[0];
   if (group !== undefined) {
@@ -28,7 +26,7 @@ export async function admitUser(user: string, socket: string): Promise<string | 
   }
   throw new NodeError(
     "unavailable",
-    `the node runs, but ${user} could not be given the right to open ${socket}. Start the node with --socket-group and a` +
+    `the node runs, but ${user} could not be given the right to open its socket. Start the node with --socket-group and a` +
       " group of that user, or log in as root.",
   );
 }

@@ -4,6 +4,8 @@ import type { Ssh } from "../remote/ssh.ts";
 /** What a machine offers to the user of ssh. */
 export interface Survey {
   readonly user: string;
+  /** The ids of the groups of this login. */
+  readonly groups: readonly number[];
   /** How the node gets its rights. `user`: it has only those of the user. */
   readonly rights: "root" | "sudo" | "user";
   /** The parent of `bin` and `lib`. */
@@ -16,7 +18,7 @@ export interface Survey {
 
 /** Version managers add their Node to the PATH only in an interactive shell, so their folders are searched too. */
 const SCRIPT = String.raw`
-echo; echo "user=$(id -un)"; echo "home=$HOME"; echo "connection=$SSH_CONNECTION"
+echo; echo "user=$(id -un)"; echo "groups=$(id -G)"; echo "home=$HOME"; echo "connection=$SSH_CONNECTION"
 if [ "$(id -u)" = 0 ]; then echo rights=root
 elif [ -d "$HOME/.local/lib/waggle" ] && [ ! -d /usr/local/lib/waggle ]; then echo rights=user
 elif sudo -n true 2>/dev/null </dev/null; then echo rights=sudo
@@ -56,6 +58,7 @@ export async function surveyMachine(ssh: Ssh, signal: AbortSignal): Promise<Surv
   const rights = valueOf("rights") as Survey["rights"];
   return {
     user: valueOf("user"),
+    groups: valueOf("groups").split(" ").map(Number),
     rights,
     prefix: rights === "user" ? `${valueOf("home")}/.local` : "/usr/local",
     node,

@@ -15,9 +15,10 @@ export function usualSockets(env: Readonly<Record<string, string | undefined>>):
   const { WAGGLE_SOCKET: socket, WAGGLE_DATA_DIR: named } = env;
   if (socket) return [socket.replace(/^unix:\/\//, "")];
   if (named) return [join(named, "docker.sock")];
-  const own = process.getuid?.() === 0
-    ? ROOT_DIRECTORY
-    : join(variable(env, "XDG_DATA_HOME") ?? join(homedir(), ".local", "share"), "waggle");
+  const own =
+    process.getuid?.() === 0
+      ? ROOT_DIRECTORY
+      : join(variable(env, "XDG_DATA_HOME") ?? join(homedir(), ".local", "share"), "waggle");
   return [join(own, "docker.sock"), SHARED_SOCKET];
 }
 
@@ -30,7 +31,10 @@ export async function dialStdio(sockets: readonly string[]): Promise<void> {
   let failure = "";
   for (const path of sockets) {
     const socket = createConnection({ path, allowHalfOpen: true });
-    const code = await once(socket, "connect").then(() => undefined, (error: unknown) => String((error as NodeJS.ErrnoException).code));
+    const code = await once(socket, "connect").then(
+      () => undefined,
+      (error: unknown) => String((error as NodeJS.ErrnoException).code),
+    );
     if (code === undefined) return relay(socket, path);
     if (failure === "" || code !== "ENOENT") failure = `${code} ${path}`;
   }

@@ -41,7 +41,9 @@ describe("contexts", () => {
     await cli("context add production ssh://deploy@a deploy@b:2222");
     await cli("context add production ssh://deploy@a ssh://c");
     await cli("context rm production ssh://c");
-    expect(await cli("context ls")).toMatch(/^production \* +ssh:\/\/deploy@a ssh:\/\/deploy@b:2222$/m);
+    expect(await cli("context ls")).toMatch(
+      /^production \* +ssh:\/\/deploy@a ssh:\/\/deploy@b:2222$/m,
+    );
     await cli("context use test");
     expect(await cli("context rm test")).toContain("Commands now go to the node of this machine.");
     await expect(cli("context use test")).rejects.toThrow("There are: local, production.");

@@ -71,7 +71,9 @@ it("names the cause for each machine if none answers, and tries again with the n
   const { b, ask } = setup("hung", "down");
   const { answer, ms } = await ask();
   expect(answer).toMatchObject({ code: "unreachable" });
-  expect(String(answer)).toMatch(/ssh:\/\/a: no answer for 20 s.*\nssh:\/\/b: .*Connection refused/);
+  expect(String(answer)).toMatch(
+    /ssh:\/\/a: no answer for 20 s.*\nssh:\/\/b: .*Connection refused/,
+  );
   expect(ms).toBe(SSH_TIMEOUT_MS);
   b.state = "active/manager";
   expect(await ask()).toMatchObject({ answer: "b" });

@@ -14,7 +14,7 @@ export class MemoryMachine extends Ssh {
   state: string;
   dials = 0;
   /** Of processes of ssh that have not ended. */
-  readonly open: Set<() => void> = new Set();
+  readonly open: Set<() => void> = new Set<() => void>();
   readonly requests: string[] = [];
   readonly #server = createServer((request, response) => {
     this.requests.push(request.method ?? "");
@@ -55,10 +55,16 @@ export class MemoryMachine extends Ssh {
       };
       this.open.add(kill);
       Object.assign(child, { kill, exitCode: 255 });
-      if (this.state === "down") return kill();
+      if (this.state === "down") {
+        kill();
+        return;
+      }
       stdout.write("a greeting from .bashrc\n");
       report();
-      this.#server.emit("connection", Duplex.from({ readable: stdin, writable: stdout }).on("error", () => undefined));
+      this.#server.emit(
+        "connection",
+        Duplex.from({ readable: stdin, writable: stdout }).on("error", () => undefined),
+      );
     });
     return Promise.resolve({ child: child as unknown as SshProcess["child"], ended });
   }

@@ -1,6 +1,9 @@
+import { cp, mkdir, writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { createHosts, type Host, type Hosts, setUpSsh, type SshAccess } from "@waggle/test-hosts";
 import { type CommandOptions, type RunningCommand, startCommand } from "./run-command.ts";
-import { swarmNodeProgram } from "./test-node.ts";
+
+const APP = resolve(import.meta.dirname, "../../../../apps/swarm-node");
 
 /** A host from which a user controls bare servers over ssh. */
 export interface Laptop extends SshAccess, AsyncDisposable {
@@ -28,8 +31,6 @@ export interface Laptop extends SshAccess, AsyncDisposable {
  * await laptop.servers[0].crash(); // back: reconnect(), startEngine(), laptop.startSshd(server), `machine add`
  * await laptop.close();
  * ```
- *
- * From the sources, each `machine add` builds the program first. With `WAGGLE_BUILT_PROGRAM` it does not.
  */
 export async function createLaptop(options: {
   readonly servers: number;
@@ -40,13 +41,15 @@ export async function createLaptop(options: {
   const names = [...ownFiles, "laptop"];
   const hosts = await createHosts({ count: names.length, names, ownFiles, engines });
   const [host, servers] = [hosts.get("laptop"), ownFiles.map((name) => hosts.get(name))];
-  const access = await setUpSsh(host, servers).catch(async (error: unknown) => {
-    await hosts.close();
-    throw error;
-  });
+  const [access, program] = await Promise.all([setUpSsh(host, servers), install(host)]).catch(
+    async (error: unknown) => {
+      await hosts.close();
+      throw error;
+    },
+  );
   const env = { ...access.env, DOCKER_HOST: `unix://${host.engineSocket}` };
   const start: Laptop["start"] = (args, more) => {
-    const [file, ...rest] = host.command([...swarmNodeProgram(), ...args]);
+    const [file, ...rest] = host.command([process.execPath, program, ...args]);
     return startCommand(file, rest, { ...more, env: { ...env, ...more?.env } });
   };
   const run: Laptop["run"] = async (args, more) => {
@@ -56,4 +59,23 @@ export async function createLaptop(options: {
   };
   const close = (): Promise<void> => hosts.close();
   return { ...access, env, hosts, host, servers, start, run, close, [Symbol.asyncDispose]: close };
+}
+
+/** Resolves to the built program. It is built here, because the laptop has no registry for the libraries. */
+async function install({ directory }: Host): Promise<string> {
+  // A context that does not exist yet. Without one, commands would go to a node of the real machine.
+  const configuration = join(directory, ".config", "waggle");
+  await mkdir(configuration, { recursive: true });
+  await writeFile(join(configuration, "contexts.json"), '{ "current": "default", "contexts": {} }');
+  const built = process.env["WAGGLE_BUILT_PROGRAM"];
+  if (built !== undefined) return built;
+  const folder = join(directory, "swarm-node");
+  for (const name of ["bin", "package.json"])
+    await cp(join(APP, name), join(folder, name), { recursive: true });
+  const env = { WAGGLE_BUNDLE_FOLDER: join(folder, "bundle") };
+  const { code, stderr } = await startCommand(process.execPath, [join(APP, "bundler/bundle.mjs")], {
+    env,
+  }).result;
+  if (code !== 0) throw new Error(`swarm-node was not built: ${stderr}`);
+  return join(folder, "bundle", "main.js");
 }
