@@ -15,11 +15,17 @@ export async function uploadedBlobsOf(files: BlobFiles, digest: string): Promise
   const size = await files.sizeOf(digest);
   if (size === undefined) throw notUploaded(digest);
   const manifest = size > MANIFEST_BYTES_MAX ? undefined : parse(await textOf(files, digest));
-  if (manifest === undefined)
+  if (manifest === undefined) {
+    if (await files.removeIfDamaged(digest)) throw notUploaded(digest);
     throw new NodeError("invalid-argument", `${digest} is not an OCI manifest. Nothing changed.`);
+  }
   const blobs = new Map([[digest, { digest, size }]]);
   for (const blob of [manifest.config, ...manifest.layers]) {
-    if (!(await files.has(blob))) throw notUploaded(`${blob.digest} of ${blob.size} bytes`);
+    if (!(await files.has(blob))) {
+      // Otherwise no client would upload a truncated file again.
+      await files.removeIfDamaged(blob.digest).catch(() => undefined);
+      throw notUploaded(`${blob.digest} of ${blob.size} bytes`);
+    }
     blobs.set(blob.digest, blob);
   }
   return [...blobs.values()];
