@@ -146,15 +146,26 @@ test("a demoted manager stays until its successor has the blobs", async () => {
   expect(await has(run, image, 2)).toBe(true);
 });
 
-test("what no spec names is deleted after a day, and so is an abandoned upload", async () => {
+test("what no spec or revision names is deleted after a day, and so is an abandoned upload", async () => {
   const run = await startScenario(1, 0);
   const [previous, present] = [imageOf("a"), imageOf("b")];
   const [unused, wanted, abandoned] = [imageOf("c"), imageOf("d"), imageOf("e")];
-  const all = [previous, present, unused, wanted];
+  const [revised, absent] = [imageOf("f"), imageOf("g")];
+  const all = [previous, present, unused, wanted, revised];
   for (const image of all) await upload(run, image);
   await send(run, abandoned.layer);
   await serve(run, previous);
   await run.call(1, ({ services }) => services.update("web", () => specOf(present)));
+  const deploy = (image: Image) => {
+    const Spec = { ...specOf(image), Name: "shop_web", Mode: { Replicated: { Replicas: 0 } } };
+    const stack = { Name: "shop", Networks: [], Secrets: [], Configs: [], Services: [{ Spec }] };
+    return run.call(1, ({ stacks }) => stacks.deploy("shop", { Spec: stack }));
+  };
+  await expect(deploy(absent)).rejects.toThrow("the managers store no image or bundle");
+  for (const image of [revised, previous, present]) {
+    await deploy(image);
+    await run.advance(10_000);
+  }
   const pass = async (ms: number): Promise<void> => {
     run.swarm.suspend(ms);
     await run.advance(610_000);
@@ -166,7 +177,7 @@ test("what no spec names is deleted after a day, and so is an abandoned upload",
   await pass(DAY_MS / 2);
   await pass(0);
   const kept = Promise.all([...all, abandoned].map(({ layer }) => holds(run.host(1), layer)));
-  expect(await run.settle(kept)).toEqual([true, true, false, true, false]);
+  expect(await run.settle(kept)).toEqual([true, true, false, true, true, false]);
   expect(await has(run, unused)).toBe(false);
 });
 
