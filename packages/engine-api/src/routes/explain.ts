@@ -13,6 +13,7 @@ import { randomServiceName } from "../service-names.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 import { resolveSpec } from "./services.ts";
+import { explainUncreated } from "./stacks.ts";
 import { tasksOfReplica } from "./task-target.ts";
 
 const planRequest = record("PlanRequest", {
@@ -47,6 +48,8 @@ export function addExplainRoutes(router: Router): void {
       const [newest] = tasks.toSorted(
         (a, b) => b.createdAtMs - a.createdAtMs || b.version - a.version,
       );
+      const awaited = kind === "service" ? await explainUncreated(control, name) : undefined;
+      if (awaited !== undefined) return json(awaited);
       const id = newest?.id ?? (await findId(control, kind, name));
       return json(writeExplanation(await control.explain({ kind, id })));
     });

@@ -2,6 +2,7 @@ import type { FullControlApi } from "@waggle/swarm-manager";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { writeExplanation } from "../objects/explanation.ts";
 import { writeRevision, writeStack, writeStackPlan } from "../objects/stack.ts";
+import type { ExplanationJson } from "../types/diagnosis.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 import { readDeployRequest } from "./stack-request.ts";
@@ -32,4 +33,20 @@ export function addStackRoutes(router: Router): void {
     await control.removeStack({ name });
     return empty();
   });
+}
+
+/** Explains a service that a stack has, but that does not exist. */
+export async function explainUncreated(
+  control: FullControlApi,
+  name: string,
+): Promise<ExplanationJson | undefined> {
+  if ((await control.findIds({ kind: "service", text: name })).length > 0) return undefined;
+  for (const stack of await control.listStacks()) {
+    const status = stack.services.find((service) => service.name === name);
+    if (status === undefined) continue;
+    const summary = `It does not exist. In stack ${stack.name}, it is ${status.state}: ${status.message}.`;
+    const { findings } = await control.explainStack(stack.name);
+    return writeExplanation({ kind: "service", id: "", name, summary, findings });
+  }
+  return undefined;
 }

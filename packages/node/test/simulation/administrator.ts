@@ -1,6 +1,7 @@
 import type { Random } from "@waggle/simkit";
 import { type FullControlApi, isControlError } from "@waggle/swarm-manager";
-import type { Node, Service, ServiceSpec } from "@waggle/swarm-state";
+import { type Node, type Service, type ServiceSpec, STACK_LABEL } from "@waggle/swarm-state";
+import type { Deployer } from "./deployer.ts";
 import {
   constrained,
   drawService,
@@ -33,6 +34,7 @@ interface Writes {
 export interface AdministratorOptions {
   readonly swarm: SimulatedSwarm;
   readonly random: Random;
+  readonly deployer: Deployer;
   readonly count: (what: string) => void;
   readonly fail: (text: string) => void;
 }
@@ -69,6 +71,12 @@ export class Administrator {
     });
   }
 
+  /** Does something to the stack. Never rejects. */
+  async deploy(): Promise<void> {
+    const control = this.#control();
+    if (control !== undefined) await this.#try(control, () => this.#options.deployer.act(control));
+  }
+
   /**
    * Makes it possible again that every service runs: all nodes are active, no update stays paused, and
    * services have no limits that could prevent it. Returns whether nothing had to be changed.
@@ -95,7 +103,9 @@ export class Administrator {
         const labels = { zone: "a" };
         await this.#updateNode(control, node, { availability: "active", labels });
       }
+      if (!(await this.#options.deployer.repair(control))) writes.count += 1;
       for (const { service } of await control.listServices()) {
+        if (STACK_LABEL in service.spec.labels) continue;
         const isPaused = service.updateStatus?.state.endsWith("paused") === true;
         if (!isPaused && isUnlimited(service.spec)) continue;
         writes.count += 1;

@@ -43,6 +43,7 @@ function findJobDifference(
 /** Tasks that should not run must have ended, and removed ones must be deleted. */
 function findLeftover(view: View): string | undefined {
   for (const task of view.list("task")) {
+    if (task.keptUntilMs !== undefined && hasEnded(task)) continue;
     if (task.desiredState === "remove" || (!isWanted(task) && !hasEnded(task))) {
       return `task ${task.id} is still there: ${task.status.state}, should be ${task.desiredState}`;
     }

@@ -36,7 +36,7 @@ const stackOf = (run: Scenario) => run.swarm.leader?.manager?.store.view().byNam
 const untilDone = (run: Scenario) =>
   run.timeUntil(() => (stackOf(run)?.deployment.state ?? "deploying") !== "deploying", 250);
 
-test("a stack is planned, deployed, rolled back and removed through a follower", async () => {
+test("a stack is deployed, rolled back and removed through a follower", async () => {
   const run = await startScenario(3, 0);
   const deploy = async (Spec?: StackSpecJson) => {
     await run.call(2, ({ stacks }) => stacks.deploy("shop", { Spec, Author: "ada" }));

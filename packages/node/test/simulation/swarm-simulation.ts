@@ -1,6 +1,8 @@
 import { createRandom, type Random, type SeedOutcome } from "@waggle/simkit";
 import { Administrator } from "./administrator.ts";
 import { findDifference, findSurplusSecret } from "./convergence.ts";
+import { Deployer } from "./deployer.ts";
+import { StackChecker } from "./stack-checker.ts";
 import { Operator } from "./operator.ts";
 import { StateChecker } from "./state-checker.ts";
 import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
@@ -38,6 +40,7 @@ class Run {
   readonly #random: Random;
   readonly #checker: StateChecker;
   readonly #administrator: Administrator;
+  readonly #deployer: Deployer;
   readonly #troublemaker: Troublemaker;
   readonly #operator: Operator;
   readonly #state: RunState;
@@ -52,7 +55,9 @@ class Run {
       swarm.record("run", what);
     };
     const { fail } = state;
-    this.#administrator = new Administrator({ swarm, count, fail, random: random.fork("users") });
+    const deployer = new Deployer(random.fork("stack"), count);
+    this.#deployer = deployer;
+    this.#administrator = new Administrator({ swarm, count, fail, deployer, random: random.fork("users") });
     this.#troublemaker = new Troublemaker({ swarm, count, random: random.fork("trouble") });
     this.#operator = new Operator({ ...state, swarm, count, random: random.fork("operator") });
   }
@@ -60,6 +65,7 @@ class Run {
   async go(): Promise<void> {
     this.#state.isTroubled = true;
     void this.#repeat(1_500, () => this.#administrator.act());
+    if (this.#random.chance(0.4)) void this.#repeat(4_000, () => this.#administrator.deploy());
     void this.#repeat(2_500, () => this.#troublemaker.act());
     void this.#repeat(4_000, () => this.#operator.act());
     void this.#repeat(3_000, () => this.#operator.unlock());
@@ -80,7 +86,16 @@ class Run {
     const surplus = await findSurplusSecret(this.#swarm);
     if (surplus !== undefined) throw new Violation(surplus);
     this.#administrator.check([...this.#swarm.leader!.manager!.store.view().list("service")]);
+    await this.#checkStack();
     await this.#advance(0);
+  }
+
+  async #checkStack(): Promise<void> {
+    const { control, store } = this.#swarm.leader!.manager!;
+    const difference =
+      this.#deployer.findDifference(store.view()) ??
+      (await this.#swarm.settle(this.#deployer.remove(control, () => store.view())));
+    if (difference !== undefined) throw new Violation(difference);
   }
 
   /** Keys and certificates may still be replaced. Tasks and services must stay as they are. */
@@ -159,6 +174,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
   const checker = new StateChecker({ record: (what) => record(what), fail });
   const state: RunState = { isTroubled: false, checker, unlockKeys: new Set(), violations, fail };
   const wiretap = new Wiretap(fail);
+  const stacks = new StackChecker(fail);
   const swarm = await createSimulatedSwarm({
     seed,
     managers: random.pick([1, 1, 3, 3, 3, 3, 3, 5]),
@@ -167,6 +183,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     onApplied: (event, view) => {
       checker.onApplied(event, view);
       wiretap.onApplied(event);
+      stacks.onApplied(event, view);
       for (const { object } of event.changes) {
         if (object.kind === "cluster" && object.keys?.unlock !== undefined)
           state.unlockKeys.add(object.keys.unlock);

@@ -6,7 +6,7 @@ export class Wiretap {
   readonly #fail: (text: string) => void;
   /** Contents by id. */
   readonly #secrets = new Map<string, string>();
-  /** `NODE SECRET` for each task that was ever assigned. */
+  /** `NODE CONTENT` for each task that was ever assigned. Two secrets of a stack can have the same content. */
   readonly #needs = new Set<string>();
   /** By removed node: the ids of the objects that were created later. */
   readonly #unknown = new Map<string, string[]>();
@@ -26,7 +26,7 @@ export class Wiretap {
         for (const ids of this.#unknown.values()) ids.push(object.id);
       if (object.kind !== "task") continue;
       for (const { id } of object.spec.container.secrets ?? [])
-        this.#needs.add(`${object.nodeId} ${id}`);
+        this.#needs.add(`${object.nodeId} ${this.#secrets.get(id)}`);
     }
   }
 
@@ -38,7 +38,7 @@ export class Wiretap {
     // Managers have all secrets in their log.
     if (protocol.startsWith("raft") || protocol === "manager/1") return;
     for (const [id, content] of this.#secrets) {
-      if (frame.includes(content) && !this.#needs.has(`${nodeId} ${id}`))
+      if (frame.includes(content) && !this.#needs.has(`${nodeId} ${content}`))
         this.#fail(
           `node ${nodeId} got the secret ${id} by ${protocol}, and has no task that uses it`,
         );

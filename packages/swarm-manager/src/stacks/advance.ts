@@ -2,6 +2,7 @@ import type { DeploymentFailure, ServiceProgress, Stack, Transaction } from "@wa
 import { writeNewNetwork } from "../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../errors.ts";
 import { isLive } from "../planner/task-facts.ts";
+import { requireObject } from "../require.ts";
 import { beginDeployment } from "./deployments.ts";
 import { FAILED_TASK_KEPT_MS, STEP_CHARACTERS_MAX, STEPS_PER_TRANSACTION_MAX } from "./limits.ts";
 import { deploymentsOf, lastGoodOf } from "./members.ts";
@@ -64,7 +65,7 @@ function attempt(writing: Writing, step: Step): End | undefined {
 }
 
 function subjectOf(step: Exclude<Step, End>): string {
-  if (step.type === "record") return step.name;
+  if ("name" in step) return step.name;
   if (step.type === "create-network") return step.spec.name;
   return (step.type === "write" ? step.wanted : step.service).spec.name;
 }
@@ -82,6 +83,12 @@ export function take(writing: Writing, step: Exclude<Step, End>): void {
       break;
     case "resume":
       update(writing, step.service, { spec: step.service.spec });
+      break;
+    case "replace":
+      // Its replica is then without a task. The write of the service makes the orchestrator notice that.
+      tx.update({ ...step.task, desiredState: "remove", mayStay: undefined });
+      tx.update(requireObject(tx, "service", step.task.serviceId));
+      record(writing, name, { state: "updating" });
       break;
     case "record":
       record(writing, name, step.change);

@@ -22,6 +22,9 @@ export const FAILING_DEPENDENT_MS_MAX = 30_000;
 /** A service has failed if a new task fits on no node for this long, and no node that could run it is away. */
 export const UNPLACED_MS_MAX = 20_000;
 
+/** How long a deployment waits for the node of a task that may run only once, before it starts another task. */
+export const LOST_TASK_WAIT_MS = 30_000;
+
 /** A new leader lets no deadline end for this long, since tasks could not start while there was none. */
 export const NEW_LEADER_GRACE_MS = 60_000;
 
@@ -39,6 +42,9 @@ export const STEP_CHARACTERS_MAX = 100_000;
 
 /** Minimum time between two looks at the stacks. One look then handles many changes. */
 export const RECONCILE_SPACING_MS = 10;
+
+/** The next look also waits this many times as long as the last one took, so a large stack cannot occupy the leader. */
+export const RECONCILE_REST_FACTOR = 4;
 
 /** Delay before the leader looks at a stack again after an error. */
 export const RECONCILE_RETRY_MS = 1_000;

@@ -6,6 +6,7 @@ import type {
   ServiceProgress,
   ServiceSpec,
   StackService,
+  Task,
   View,
 } from "@waggle/swarm-state";
 import { isJob } from "../control/methods/service.ts";
@@ -21,6 +22,7 @@ export type Step =
   | { readonly type: "create-network"; readonly spec: NetworkSpec }
   | { readonly type: "write"; readonly wanted: StackService }
   | { readonly type: "resume"; readonly service: Service }
+  | { readonly type: "replace"; readonly name: string; readonly task: Task }
   /** With `before`, to make room for that service. */
   | { readonly type: "remove"; readonly service: Service; readonly before?: string }
   | { readonly type: "record"; readonly name: string; readonly change: Partial<ServiceProgress> }
@@ -131,6 +133,7 @@ function watch(
   const verdict = judge({ ...times, view, service, survey, progress, patienceMs });
   if (verdict.type === "ready") return record(name, { state: "ready" });
   if (verdict.type === "resume") return { ...WAIT, steps: [{ type: "resume", service }] };
+  if (verdict.type === "replace") return { ...WAIT, steps: [{ ...verdict, name }] };
   if (verdict.type === "failed") {
     const { message, taskId } = verdict;
     return record(name, { state: "failed", failure: { service: name, message, taskId } });

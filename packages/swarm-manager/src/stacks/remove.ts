@@ -25,12 +25,7 @@ import type { Rollout } from "./rollout.ts";
 export async function removeStack(store: SwarmStore, name: string): Promise<void> {
   await store.update((tx) => {
     const stack = hasMembers(tx, name) ? findStack(tx, name) : requireStack(tx, name);
-    if (stack === undefined) return;
-    for (const { failure } of deploymentsOf(stack)) {
-      const task = tx.get("task", failure?.taskId ?? "");
-      if (task !== undefined) tx.update({ ...task, keptUntilMs: undefined });
-    }
-    deleteStack(tx, stack);
+    if (stack !== undefined) deleteStack(tx, stack);
   });
   const left: string[] = [];
   for (const kind of MEMBER_KINDS) {

@@ -53,7 +53,7 @@ export function statusOf(
   if (service === undefined || survey === undefined) return status("failed", "was removed");
   const text = progressText(service, survey);
   if (isDeploying) return status(state, text);
-  if (survey.lastAttempt !== undefined) return status("failed", text);
+  if ((survey.lastAttempt ?? survey.lost[0]) !== undefined) return status("failed", text);
   return status(
     hasReached(survey, isJob(service.spec) ? "completed" : "healthy") ? "ready" : "updating",
     text,

@@ -23,6 +23,8 @@ export interface Survey {
   readonly failures: readonly Task[];
   /** A task that has not completed, and whose restart policy allows no other. */
   readonly lastAttempt: Task | undefined;
+  /** Tasks that had to leave their node, and whose restart policy allows no other. */
+  readonly lost: readonly Task[];
   /** Tasks of an earlier spec that should still run. */
   readonly outdated: number;
 }
@@ -45,6 +47,7 @@ export function surveyService(view: View, service: Service): Survey {
     unplaced: [],
     failures: [],
     lastAttempt: undefined,
+    lost: [],
     outdated: 0,
   };
   for (const replica of replicas) addReplica(tally, view, service, replica);
@@ -58,7 +61,7 @@ function addReplica(tally: Tally, view: View, service: Service, replica: Replica
   const { finished, live, tasks } = replica;
   if (finished !== undefined && isCurrent(finished)) {
     if (finished.status.state === "complete") tally.completed++;
-    // On a node that is down, it may still complete.
+    else if (finished.stopCause?.startsWith("node-") === true) tally.lost.push(finished);
     else if (hasEnded(finished)) tally.lastAttempt = finished;
   }
   for (const task of tasks) if (isFailure(service, task)) tally.failures.push(task);
@@ -106,6 +109,7 @@ export function progressText({ jobStatus }: Service, survey: Survey): string {
   const kind = outdated > 0 ? "new tasks" : "tasks";
   const text = `${count} ${kind} ${isEnding ? "have completed" : "are running"}`;
   if (hasReached(survey, isEnding ? "completed" : "healthy")) return text;
+  if (survey.lost.length > 0) return `${text}, ${survey.lost.length} lost with a node`;
   if (unplaced[0] !== undefined) return `${text}: ${unplaced[0].status.error}`;
   return failures.length === 0 ? text : `${text}, ${failures.length} failed`;
 }

@@ -3,7 +3,7 @@ import type { Service, ServiceProgress, Task, View } from "@waggle/swarm-state";
 import { durationText, errorText, namedNode, namedTask } from "../explain/words.ts";
 import { meetsConstraints } from "../planner/placement.ts";
 import { phaseOf } from "../planner/updater/update-progress.ts";
-import { UNPLACED_MS_MAX } from "./limits.ts";
+import { LOST_TASK_WAIT_MS, UNPLACED_MS_MAX } from "./limits.ts";
 import { hasReached, progressText } from "./survey.ts";
 import type { Survey } from "./survey.ts";
 
@@ -26,6 +26,8 @@ export type Verdict =
   | { readonly type: "failed"; readonly message: string; readonly taskId: string | undefined }
   /** Its update was paused by a failed task, and gets another attempt. */
   | { readonly type: "resume" }
+  /** The task was lost with its node, and has not reported a result. */
+  | { readonly type: "replace"; readonly task: Task }
   | {
       readonly type: "open";
       readonly failingSinceMs: number | undefined;
@@ -39,6 +41,9 @@ export function judge(watched: Watched): Verdict {
   const failing = failingOf(watched, monitorMs);
   const certain = certainFailure(watched, failing);
   if (certain !== undefined) return certain;
+  const [lost] = survey.lost;
+  const replaceAtMs = (lost?.updatedAtMs ?? Infinity) + LOST_TASK_WAIT_MS;
+  if (lost !== undefined && replaceAtMs <= nowMs) return { type: "replace", task: lost };
   const isJob = service.jobStatus !== undefined;
   const isUp = hasReached(survey, isJob ? "completed" : "healthy");
   const stableAtMs = isJob ? 0 : latest(survey.running, startOf) + monitorMs;
@@ -50,7 +55,7 @@ export function judge(watched: Watched): Verdict {
   if (isUp && stableAtMs <= nowMs) return { type: "ready" };
   const deadline = isUp ? undefined : deadlineOf(watched);
   if (deadline !== undefined && deadline.atMs <= nowMs) return deadline.verdict();
-  const untilMs = Math.min(resumeAtMs, deadline?.atMs ?? stableAtMs);
+  const untilMs = Math.min(resumeAtMs, replaceAtMs, deadline?.atMs ?? stableAtMs);
   return { type: "open", failingSinceMs: failing?.sinceMs, untilMs };
 }
 
@@ -105,6 +110,7 @@ function deadlineOf(watched: Watched): { readonly atMs: number; verdict(): Verdi
   const tasks = [...starting, ...waiting, ...running];
   const progressAtMs = Math.max(
     progress.sinceMs,
+    latest(survey.lost, ({ updatedAtMs }) => updatedAtMs + LOST_TASK_WAIT_MS),
     latest(tasks, ({ runningSinceMs, createdAtMs }) => runningSinceMs ?? createdAtMs),
   );
   const lateAtMs = progressAtMs + timeoutMs + (service.spec.update?.delayMs ?? 0);

@@ -85,7 +85,7 @@ function specFor(rollout: Rollout, wanted: StackService, live: Service | undefin
 export function restartReason(rollout: Rollout, wanted: StackService): string | undefined {
   const { spec, dependsOn, precedes } = wanted;
   const survey = rollout.survey(spec.name);
-  if (survey?.lastAttempt !== undefined) return "its last run failed";
+  if ((survey?.lastAttempt ?? survey?.lost[0]) !== undefined) return "its last run failed";
   const cause = dependsOn.find(({ service, restarts }) => restarts && rollout.hasNewTasks(service));
   if (cause !== undefined) return `${cause.service} gets new tasks`;
   const next = precedes === undefined ? undefined : rollout.services.get(precedes);

@@ -215,6 +215,28 @@ describe("a failure", () => {
     expect(run.created).toHaveLength(4);
   });
 
+  test.each([
+    ["returns", 1],
+    ["stays away", 2],
+  ])("does not come from a job whose node is lost and %s", async (fate, runs) => {
+    const run = await StagedStack.start();
+    const placement = { ...job("seed").spec.task.placement, constraints: ["node.hostname!=a"] };
+    run.swarm.behaviour = () => ({ state: "running" });
+    await run.submit(stack([job("seed", "1", { task: { ...restart("none"), placement } })]));
+    await run.pass(1_000);
+    const name = ["b", "c"].find((node) => idOf(node) === run.swarm.tasks("seed")[0]?.nodeId)!;
+    await run.swarm.disconnect(name);
+    run.swarm.suspect(name, ["a"], "a");
+    await run.pass(20_000);
+    expect(await run.statuses()).toEqual([
+      "seed updating: 0 of 1 tasks have completed, 1 lost with a node",
+    ]);
+    run.swarm.behaviour = () => ({ state: "complete" });
+    if (fate === "returns") await run.swarm.connect(name);
+    expect(await run.finish()).toEqual(["1 deployed"]);
+    expect(run.created).toHaveLength(runs);
+  });
+
   test("of a service that nobody requires does not stop the others", async () => {
     const run = await StagedStack.start();
     const web = service("web", "1", after("cache", "healthy", { isRequired: false }));

@@ -1,0 +1,47 @@
+import { type ChangeEvent, STACK_LABEL, type Service, type View } from "@waggle/swarm-state";
+
+/** Checks in every committed entry what a deployment does with the job and the service `shop_api` after it. */
+export class StackChecker {
+  readonly #fail: (text: string) => void;
+  /** `specVersion` by service. */
+  readonly #versions = new Map<string, number>();
+  /** The deployments that have started the job. */
+  readonly #runs = new Set<string>();
+  #index = 0;
+
+  constructor(fail: (text: string) => void) {
+    this.#fail = fail;
+  }
+
+  onApplied({ index, changes }: ChangeEvent, view: View): void {
+    if (index <= this.#index) return;
+    this.#index = index;
+    for (const { type, object } of changes) {
+      if (object.kind !== "service" || !(STACK_LABEL in object.spec.labels)) continue;
+      if (type === "delete" || this.#versions.get(object.id) === object.specVersion) continue;
+      this.#versions.set(object.id, object.specVersion);
+      this.#checkNewTasks(view, object);
+    }
+  }
+
+  #checkNewTasks(view: View, { spec, jobStatus }: Service): void {
+    const stack = view.byName("stack", "shop");
+    if (stack === undefined) {
+      this.#fail(`${spec.name} was written after its stack was removed`);
+      return;
+    }
+    const { number, rollbackTo } = stack.deployment;
+    const run = `${stack.id} ${number}`;
+    if (jobStatus !== undefined) {
+      if (rollbackTo !== undefined) this.#fail(`rollback ${number} has started a job`);
+      if (this.#runs.has(run)) this.#fail(`deployment ${number} has started its job twice`);
+      this.#runs.add(run);
+    } else if (spec.name === "shop_api" && rollbackTo === undefined) {
+      const job = view.byName("service", "shop_api-pre-start-1");
+      const isDone = [...view.tasksOfService(job?.id ?? "")].some(
+        (task) => task.status.state === "complete" && task.specVersion === job?.specVersion,
+      );
+      if (!isDone || !this.#runs.has(run)) this.#fail(`deployment ${number} has skipped its job`);
+    }
+  }
+}
