@@ -56,7 +56,7 @@ export class Deployer {
     if (this.#wish === undefined) return true;
     const [stack] = await control.listStacks();
     if (stack?.deployment.state === "deploying") return false;
-    if (stack !== undefined && stack.deployment.rollbackTo !== undefined) this.#count("rolled back");
+    if (stack?.deployment.rollbackTo !== undefined) this.#count("rolled back");
     const spec = specOf(this.#wish);
     return (await control.deployStack({ name, spec, timeoutMs: TIMEOUT_MS })).state === "deployed";
   }
@@ -86,7 +86,8 @@ export class Deployer {
     const labelled = (["service", "network", "secret"] as const).find(
       (kind) => view().countBy(kind, "label", STACK_LABEL) > 0,
     );
-    const left = labelled ?? (["stack", "revision"] as const).find((kind) => view().count(kind) > 0);
+    const left =
+      labelled ?? (["stack", "revision"] as const).find((kind) => view().count(kind) > 0);
     return left && `a ${left} of the removed stack is left`;
   }
 }
@@ -106,7 +107,12 @@ function specOf({ version, password, hasWorker, order }: Wish): StackSpec {
   });
   const env = [`VERSION=${version}`];
   const file = { name: "password", uid: "0", gid: "0", mode: 0o444 };
-  const db = { service: "shop_db", condition: "healthy", isRequired: true, restarts: false } as const;
+  const db = {
+    service: "shop_db",
+    condition: "healthy",
+    isRequired: true,
+    restarts: false,
+  } as const;
   return {
     services: [
       { ...service("db", []), secrets: [{ name: "shop_password", file }], preStart: [] },

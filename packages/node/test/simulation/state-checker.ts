@@ -59,7 +59,8 @@ export class StateChecker {
 
   #take({ type, object }: Change): void {
     const isDeleted = type === "delete";
-    const isWork = object.kind === "task" ? object.keptUntilMs === undefined : object.kind === "service";
+    const isWork =
+      object.kind === "task" ? object.keptUntilMs === undefined : object.kind === "service";
     if (isWork) this.workChanges += 1;
     if (object.kind === "node") keep(this.#nodes, object, isDeleted);
     else if (object.kind === "service") {

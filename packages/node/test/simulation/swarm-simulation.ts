@@ -57,7 +57,13 @@ class Run {
     const { fail } = state;
     const deployer = new Deployer(random.fork("stack"), count);
     this.#deployer = deployer;
-    this.#administrator = new Administrator({ swarm, count, fail, deployer, random: random.fork("users") });
+    this.#administrator = new Administrator({
+      swarm,
+      count,
+      fail,
+      deployer,
+      random: random.fork("users"),
+    });
     this.#troublemaker = new Troublemaker({ swarm, count, random: random.fork("trouble") });
     this.#operator = new Operator({ ...state, swarm, count, random: random.fork("operator") });
   }

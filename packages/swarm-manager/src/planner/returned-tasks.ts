@@ -73,7 +73,9 @@ function keptAtMs(view: View, { live }: Replica, { nodeId }: Task): number {
 function needsTask({ spec }: Service, { live }: Replica): boolean {
   if (spec.labels[KEEP_RETURNED_LABEL] === "false") return false;
   // Without a replacement, another replica of the job has taken the turn of this one.
-  if (spec.mode.type === "replicated-job" && live.length === 0) return false;
+  const { mode } = spec;
+  const takesTurns = mode.type === "replicated-job" && mode.totalCompletions > mode.maxConcurrent;
+  if (takesTurns && live.length === 0) return false;
   return live.every((task) => task.status.state !== "running");
 }
 

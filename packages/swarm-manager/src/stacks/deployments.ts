@@ -26,10 +26,10 @@ export function beginDeployment(
 
 /** Deletes the stack and its revisions, but not what they describe. Its failed tasks are no longer kept. */
 export function deleteStack(tx: Transaction, stack: Stack): void {
-    for (const { failure } of deploymentsOf(stack)) {
-      const task = tx.get("task", failure?.taskId ?? "");
-      if (task !== undefined) tx.update({ ...task, keptUntilMs: undefined });
-    }
+  for (const { failure } of deploymentsOf(stack)) {
+    const task = tx.get("task", failure?.taskId ?? "");
+    if (task !== undefined) tx.update({ ...task, keptUntilMs: undefined });
+  }
   deleteRevisions(tx, deploymentsOf(stack), []);
   tx.delete("stack", stack.id);
 }

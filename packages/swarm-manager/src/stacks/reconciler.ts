@@ -4,7 +4,12 @@ import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import { TIMER_MS_MAX } from "../loop/limits.ts";
 import { advance } from "./advance.ts";
-import { NEW_LEADER_GRACE_MS, RECONCILE_REST_FACTOR, RECONCILE_RETRY_MS, RECONCILE_SPACING_MS } from "./limits.ts";
+import {
+  NEW_LEADER_GRACE_MS,
+  RECONCILE_REST_FACTOR,
+  RECONCILE_RETRY_MS,
+  RECONCILE_SPACING_MS,
+} from "./limits.ts";
 import { FILE_KINDS, FILE_LABEL, findStack } from "./members.ts";
 import { tidy } from "./remove.ts";
 
@@ -80,7 +85,10 @@ export class StackReconciler {
     if (this.#unsubscribe === undefined || wantedMs === Infinity) return;
     const { clock } = this.#options;
     const nowMs = clock.now();
-    const delayMs = Math.min(Math.max(wantedMs - nowMs, RECONCILE_SPACING_MS, this.#spacingMs), TIMER_MS_MAX);
+    const delayMs = Math.min(
+      Math.max(wantedMs - nowMs, RECONCILE_SPACING_MS, this.#spacingMs),
+      TIMER_MS_MAX,
+    );
     const planned = this.#visits.get(name);
     if (planned !== undefined && planned.atMs <= nowMs + delayMs) return;
     planned?.cancel();
@@ -94,7 +102,10 @@ export class StackReconciler {
     try {
       const startMs = clock.now();
       const written = store.update((tx) => this.#reconcile(tx, name));
-      this.#spacingMs = Math.min((clock.now() - startMs) * RECONCILE_REST_FACTOR, RECONCILE_RETRY_MS);
+      this.#spacingMs = Math.min(
+        (clock.now() - startMs) * RECONCILE_REST_FACTOR,
+        RECONCILE_RETRY_MS,
+      );
       this.#schedule(name, await written);
     } catch (error) {
       if (this.#unsubscribe === undefined) return;

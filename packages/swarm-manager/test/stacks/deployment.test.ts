@@ -232,6 +232,7 @@ describe("a failure", () => {
       "seed updating: 0 of 1 tasks have completed, 1 lost with a node",
     ]);
     run.swarm.behaviour = () => ({ state: "complete" });
+    run.swarm.stops = false;
     if (fate === "returns") await run.swarm.connect(name);
     expect(await run.finish()).toEqual(["1 deployed"]);
     expect(run.created).toHaveLength(runs);
