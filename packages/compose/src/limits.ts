@@ -7,7 +7,7 @@ export const FILES_MAX = 2000;
 /** How deeply values, references to variables and chains of `extends` may be nested. */
 export const DEPTH_MAX = 100;
 
-/** The values of a project. Each use of an alias, `extends` or `include` counts again. */
+/** The work for a project, in values. Each use of an alias, `extends` or `include` counts again, and so does each merge. */
 export const VALUES_MAX = 1_000_000;
 
 /** A long text counts as one more value for each this many characters. */

@@ -10,7 +10,7 @@ export type Answer = object | "refused";
 export type Question = Omit<LoadOptions, "fileSystem">;
 
 /** Runs `docker-compose config`, which needs no Engine. */
-export function askCompose(program: string, question: Question): Promise<Answer> {
+export function askCompose(question: Question): Promise<Answer> {
   const { directory, env, files, envFiles, profiles, name, projectDirectory } = question;
   const flags = {
     file: files,
@@ -25,9 +25,9 @@ export function askCompose(program: string, question: Question): Promise<Answer>
   const DOCKER_HOST = `unix://${join(dirname(directory), "no-engine.sock")}`;
   return new Promise((resolve, reject) => {
     execFile(
-      program,
+      "docker-compose",
       [...args, "config", "--format", "json"],
-      { cwd: directory, env: { ...env, DOCKER_HOST } },
+      { cwd: directory, env: { PATH: process.env["PATH"], ...env, DOCKER_HOST } },
       (error, output) => {
         if (error === null) resolve(JSON.parse(output) as object);
         else if (typeof error.code === "number") resolve("refused");

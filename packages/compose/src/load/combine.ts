@@ -80,6 +80,7 @@ export class Combiner {
       for (const written of await this.#expand(file, sources, place)) {
         const included = await this.#include(written, sources, [...parents, file]);
         const document = await this.#extendAll(included, file, scope);
+        if (root !== undefined) this.#reading.countTree(root, document.place);
         root = untagged(merge(project, root, document));
       }
     }

@@ -107,6 +107,7 @@ async function readLabels(
   const labels = new Map<string, string>();
   for (const [index, path] of (service.label_file ?? []).entries()) {
     const earlier = new Map(labels);
+    reading.count(earlier.size, node.place);
     readEnvFile(await reading.read(path, locate(node, ["label_file", index])), path, labels, {
       lookup: (name) => earlier.get(name),
       reading,

@@ -4,7 +4,7 @@ import { list, names, oneOrMore, set, strings } from "./lists.ts";
 import { labels, pairs, struct, variables } from "./mappings.ts";
 import { fileReference } from "./mounts.ts";
 import { context, path } from "./paths.ts";
-import { invalid, nullable, refined, type Shape, withShortForm } from "./shape.ts";
+import { invalid, keptInModel, nullable, refined, type Shape, withShortForm } from "./shape.ts";
 import { anyText, boolean, bytes, string } from "./values.ts";
 
 const sshKeys = pairs(nullable(path), (name, item, at) => {
@@ -26,7 +26,7 @@ const contexts = pairs(context, (_name, item, at) => {
 /** The `build` of a service. */
 export const build: Shape = withShortForm(
   struct({
-    context,
+    context: keptInModel(context),
     dockerfile: string,
     dockerfile_inline: string,
     additional_contexts: contexts,

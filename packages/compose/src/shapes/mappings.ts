@@ -1,5 +1,6 @@
 import { ComposeError } from "../errors.ts";
 import { mappingOf, mapValues, type Node, scalarOf } from "../tree.ts";
+import { SPECIAL_SPACE } from "../yaml/parse.ts";
 import { findRepeated, list } from "./lists.ts";
 import {
   type At,
@@ -65,10 +66,14 @@ export function struct(
     ...keyByKey(shapeOf),
     read(node, at) {
       if (node.kind !== "mapping") throw expected("a mapping", node, at);
-      const fields: Fields = {};
-      for (const [key, child] of node.entries) {
+      // First, because a key that is indented wrongly also leaves another one without its value.
+      const known = [...node.entries].map(([key, child]) => {
         const shape = shapeOf(key);
         if (shape === undefined) throw unknownKey(key, child, at, shapes.keys());
+        return { key, child, shape };
+      });
+      const fields: Fields = {};
+      for (const { key, child, shape } of known) {
         const value = shape.read(child, below(at, key));
         if (value !== undefined && shape.isEmpty?.(value) !== true) fields[key] = value;
       }
@@ -99,6 +104,7 @@ function unknownKey(
   { path }: At,
   known: Iterable<string>,
 ): ComposeError {
+  if (/^[^\S ]/.test(key)) return new ComposeError("syntax", SPECIAL_SPACE, place);
   const where = path === "" ? "at the top of a Compose file" : `in ${path}`;
   const advice = suggest(key, known) || ' Check its indentation. Own keys start with "x-".';
   return new ComposeError("invalid", `the key "${key}" is not allowed ${where}.${advice}`, place);

@@ -5,7 +5,7 @@ import { list } from "./lists.ts";
 import { labels, struct } from "./mappings.ts";
 import { path } from "./paths.ts";
 import { type At, expand, invalid, refined, type Shape, withShortForm } from "./shape.ts";
-import { boolean, bytes, fileMode, integer, oneOf, string } from "./values.ts";
+import { boolean, bytes, fileMode, oneOf, string, unquotedInteger } from "./values.ts";
 
 const PROPAGATION = /^r?(?:private|shared|slave)$/;
 
@@ -23,7 +23,7 @@ const mount = struct(
       selinux: oneOf("z", "Z"),
     }),
     volume: struct({ labels, nocopy: boolean, subpath: string }),
-    tmpfs: struct({ size: bytes, mode: integer({ min: 0 }) }),
+    tmpfs: struct({ size: bytes, mode: unquotedInteger }),
     image: struct({ subpath: string }),
   },
   { required: ["type", "target"] },

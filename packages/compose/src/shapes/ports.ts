@@ -5,6 +5,9 @@ import { struct } from "./mappings.ts";
 import { type At, below, invalid, refined, type Shape, withShortForm } from "./shape.ts";
 import { integer, string, stringOrNumber } from "./values.ts";
 
+/** A port in its long form: a mapping, and five keys with their values. */
+const VALUES_PER_PORT = 11;
+
 const address = refined(string, (text, node, at) => {
   if (!isAddress(text)) throw invalid(node, at, `must be an IP address, not "${text}".`);
   return text;
@@ -61,7 +64,7 @@ function parsePorts(node: Scalar, at: At): Node[] {
     throw refuse('it must be like "8080:80" or "127.0.0.1:8080:80/udp", with ports up to 65535');
   if (targets.length > 1 && published.length > 0 && published.length !== targets.length)
     throw refuse("its ranges differ in length");
-  at.reading.count(4 * targets.length + published.length, node.place);
+  at.reading.count(VALUES_PER_PORT * targets.length + published.length, node.place);
   const outOfRange =
     published.length > targets.length ? `${published[0]}-${published.at(-1)}` : undefined;
   return targets

@@ -3,14 +3,27 @@ import { list, oneOrMore, strings } from "./lists.ts";
 import { type Fields, labels, named, struct } from "./mappings.ts";
 import { optionalPath, path } from "./paths.ts";
 import { service } from "./service.ts";
-import { below, invalid, kept, later, merge, refined, type Shape, withShortForm } from "./shape.ts";
+import {
+  below,
+  invalid,
+  kept,
+  keptInModel,
+  later,
+  merge,
+  refined,
+  type Shape,
+  withShortForm,
+} from "./shape.ts";
 import { boolean, integer, string, stringOrNumber } from "./values.ts";
 
 const driver = { driver: string, driver_opts: named(stringOrNumber) };
 
 /** Something that has a name outside of the project. It may be null, and may have the old form `external: { name }`. */
 function resource(table: Fields<Shape>, defaults: Fields = {}): Shape<Fields> {
-  const shape = struct({ name: string, external: boolean, labels, ...table }, { defaults });
+  const shape = struct(
+    { name: keptInModel(string), external: boolean, labels, ...table },
+    { defaults },
+  );
   return withShortForm(shape, (node, origin) => {
     if (node.kind === "null") return fieldsOf({}, node.place);
     const external = childOf(node, "external");

@@ -81,6 +81,14 @@ export function kept<T>(shape: Shape<T>): Shape<T> {
   return { ...shape, isEmpty: undefined };
 }
 
+/** Like `kept`, but the printed JSON leaves an empty string out. */
+export function keptInModel(shape: Shape<string>): Shape<string> {
+  return {
+    ...kept(shape),
+    print: (text, format) => (text === "" && format === "json" ? undefined : text),
+  };
+}
+
 /** A later value replaces an earlier one, also if it is a list or null. */
 export function replaced<T>(shape: Shape<T>): Shape<T> {
   return { ...shape, merge: (_base, over) => over };

@@ -98,6 +98,12 @@ export function integer({
   });
 }
 
+/** A whole number that must not be a string. In one, `0755` would silently be decimal. */
+export const unquotedInteger: Shape<number> = refined(
+  scalar("a number without quotes", "integer"),
+  (_scalar, node, at) => integer({ min: 0 }).read(node, at),
+);
+
 /** A number. Compose keeps 32 bits of it. */
 export const float: Shape<number> = refined(numeric, ({ text }, node, at) => {
   const value = /^[\d.e+-]+$/i.test(text) ? Math.fround(Number(text)) : NaN;

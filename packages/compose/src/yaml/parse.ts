@@ -19,6 +19,10 @@ const OPTIONS = { schema: "failsafe", uniqueKeys: false, resolveKnownTags: false
 
 const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f\x7f-\x84\x86-\x9f]/;
 
+/** For YAML, such a space is a part of the key. */
+export const SPECIAL_SPACE =
+  "this line is indented with a special space, as copied from a web page. Use plain spaces.";
+
 /** Parses the documents of a file. Compose merges them like several files. */
 export function parseYaml(original: string, file: string, reading: Reading): Mapping[] {
   let text = original;
@@ -54,6 +58,8 @@ function tokenize(
     const place = { file, line: lines.lineStarts.length };
     checkDepth(parser.stack.length, place);
     reading.count(1, place);
+    // Only the first error is reported.
+    if (tokens.at(-1)?.type === "error") break;
   }
   for (const token of parser.end()) tokens.push(token);
   const placeAt = (offset: number): Place => ({ file, line: lines.linePos(offset).line });
@@ -84,8 +90,7 @@ function explain({ code, message, pos: [offset] }: YAMLError, text: string): str
   const [line = ""] = text.slice(start).split("\n", 1);
   if (code === "TAB_AS_INDENT" || /^ *\t/.test(line))
     return "this line is indented with a tab. YAML allows only spaces.";
-  if (/^ *[^\S ]/.test(line))
-    return "this line is indented with a special space, as copied from a web page. Use plain spaces.";
+  if (/^ *[^\S ]/.test(line)) return SPECIAL_SPACE;
   if (code === "BLOCK_AS_IMPLICIT_KEY" || code === "MULTILINE_IMPLICIT_KEY")
     return 'this is not valid YAML. Check the indentation and the ": " after each key, here and in the next line. Put a value that contains ": " in quotes.';
   return `this is not valid YAML: ${message.replace(/\.$/, "")}.`;
