@@ -77,9 +77,12 @@ export function nextSteps(rollout: Rollout, times: Times): NextSteps {
   return now([{ type: "end", failure: failed?.failure }]);
 }
 
-/** The services of the stack that the revision does not have. */
-export function surplusServices({ view, name, services }: Rollout): Service[] {
-  return membersOf(view, "service", name).filter(({ spec }) => !services.has(spec.name));
+/** The services of the stack that the revision does not have. A rollback writes no job, so none replaces a service. */
+export function surplusServices({ view, name, services, isRollback }: Rollout): Service[] {
+  return membersOf(view, "service", name).filter(({ spec }) => {
+    const wanted = services.get(spec.name)?.spec;
+    return wanted === undefined || (isRollback && isJob(wanted) && !isJob(spec));
+  });
 }
 
 const WAIT: NextSteps = { steps: [], wakeAtMs: Infinity };

@@ -181,6 +181,15 @@ describe("a failure", () => {
     expect(run.created).toEqual(["api-pre-start-1:crash"]);
   });
 
+  test("of a job that became a service removes that service", async () => {
+    const run = await StagedStack.start();
+    await run.deploy(stack([service("web"), job("seed")]));
+    expect(await run.deploy(stack([service("web"), service("seed", "crash")]))).toEqual(
+      ROLLED_BACK,
+    );
+    expect(run.names("service")).toEqual(["web"]);
+  });
+
   test("keeps its task for a while, although the rollback removes the service", async () => {
     const run = await StagedStack.start({ taskHistoryLimit: 2 });
     await run.deploy(stack([service("web")]));
