@@ -15,6 +15,8 @@ export interface Scalar extends Located {
   readonly text: string;
   /** What stands in the file, if YAML read it as something else than a string. */
   readonly written?: string;
+  /** Of a path that is absolute by now: whether it was written relative to its file. */
+  readonly wasRelative?: boolean;
 }
 
 /** A list of YAML. */
@@ -106,11 +108,21 @@ export function untagged(node: Node): Node {
 
 /** The place of the deepest part of a path that exists. */
 export function locate(root: Node, path: readonly (string | number)[]): Place {
+  return nearest(root, path).place;
+}
+
+/** Whether the part at `path` is a path that was written relative to its file. */
+export function wasRelative(root: Node, path: readonly (string | number)[]): boolean {
+  const node = nearest(root, path);
+  return isScalar(node) && node.wasRelative === true;
+}
+
+function nearest(root: Node, path: readonly (string | number)[]): Node {
   let node = root;
   for (const step of path) {
     const child = node.kind === "list" ? node.items[Number(step)] : childOf(node, String(step));
     if (child === undefined) break;
     node = child;
   }
-  return node.place;
+  return node;
 }

@@ -7,7 +7,7 @@ import type { Service } from "../model/service.ts";
 import type { LoadOptions } from "../options.ts";
 import { Reading } from "../reading.ts";
 import { project as projectShape } from "../shapes/project.ts";
-import { childOf, locate, type Node } from "../tree.ts";
+import { childOf, locate, type Node, wasRelative } from "../tree.ts";
 import { substitute } from "../variables/substitute.ts";
 import { checkModel, SECTIONS, usesOf } from "./check.ts";
 import { Combiner } from "./combine.ts";
@@ -58,6 +58,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
     env: Object.fromEntries([...combiner.includedVariables, ...env]),
     notices: reading.notices,
     locate: (path) => locate(root, path),
+    wasRelative: (path) => wasRelative(root, path),
   };
 }
 

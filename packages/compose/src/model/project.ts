@@ -12,6 +12,8 @@ export interface Project {
   readonly notices: readonly Notice[];
   /** Where a part of the model was written, such as `["services", "web", "ports", 0]`. For a default, it is the nearest part around it. */
   locate(path: readonly (string | number)[]): Place | undefined;
+  /** Whether a part of the model, such as the `source` of a bind mount, was written as a relative path. The model has it absolute. */
+  wasRelative(path: readonly (string | number)[]): boolean;
 }
 
 /**

@@ -21,11 +21,12 @@ export function isRemote(path: string): boolean {
 }
 
 function pathUnless(isKept: (text: string) => boolean): Shape<string> {
-  return withShortForm(string, (node, origin) =>
-    node.kind === "string" && !isKept(node.text)
-      ? scalarOf(resolvePath(node.text, origin), node.place)
-      : undefined,
-  );
+  return withShortForm(string, (node, origin) => {
+    if (node.kind !== "string" || isKept(node.text)) return undefined;
+    const resolved = resolvePath(node.text, origin);
+    const wasRelative = node.wasRelative ?? (resolved !== node.text && !node.text.startsWith("~"));
+    return { ...scalarOf(resolved, node.place), wasRelative };
+  });
 }
 
 /** A path. An empty one is the project's folder. */

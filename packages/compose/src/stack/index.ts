@@ -1,1 +1,2 @@
+export { translateProject } from "./translate.ts";
 export type { Source, Translation } from "./translation.ts";

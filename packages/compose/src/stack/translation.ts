@@ -32,5 +32,5 @@ export interface Translation {
    * @param references - For each source: the name of its image, or the digest of a folder's bundle.
    * @throws TypeError if a source has no reference.
    */
-  toSpec(references: ReadonlyMap<Source, string>): StackSpecJson;
+  readonly toSpec: (references: ReadonlyMap<Source, string>) => StackSpecJson;
 }

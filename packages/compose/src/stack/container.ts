@@ -1,0 +1,75 @@
+import type { ContainerSpecJson } from "@waggle/engine-api";
+import type { Named } from "../model/common.ts";
+import type { Healthcheck, Service } from "../model/service.ts";
+import type { Context } from "./context.ts";
+import { storageOf } from "./mounts.ts";
+import { nanoseconds } from "./scheduling.ts";
+import { securityOf } from "./security.ts";
+import { ownImage } from "./sources.ts";
+import { literal, sortedEntries, STACK_LABEL } from "./text.ts";
+
+/** The container or process of a service. */
+export async function containerOf(context: Context): Promise<ContainerSpecJson> {
+  const { project, service, isProcess, report } = context;
+  const { entrypoint, command } = service;
+  if (isProcess && (entrypoint ?? []).length + (command ?? []).length === 0)
+    report.at("image").refuse("a process has no image that names its program. Add `command`");
+  return {
+    Image: ownImage(context),
+    Labels: { ...service.labels, [STACK_LABEL]: project.model.name },
+    // An empty list would keep the entry point of the image.
+    Command: entrypoint?.length === 0 && !isProcess ? [""] : (entrypoint ?? undefined),
+    Args: command ?? undefined,
+    Hostname: service.hostname && literal(service.hostname),
+    Env: variablesOf(context),
+    User: service.user,
+    Groups: service.group_add,
+    Init: service.init,
+    StopSignal: service.stop_signal,
+    StopGracePeriod: nanoseconds(service.stop_grace_period),
+    TTY: service.tty,
+    OpenStdin: service.stdin_open,
+    ReadOnly: service.read_only,
+    Healthcheck: service.healthcheck && healthcheckOf(service.healthcheck),
+    Hosts: service.extra_hosts?.map((entry) => entry.replace(/^([^=]*)=\[?(.*?)]?$/, "$2 $1")),
+    DNSConfig: { Nameservers: service.dns, Search: service.dns_search, Options: service.dns_opt },
+    Sysctls: service.sysctls,
+    Ulimits: sortedEntries(service.ulimits).map(([Name, limit]) =>
+      typeof limit === "number"
+        ? { Name, Soft: limit, Hard: limit }
+        : { Name, Soft: limit.soft ?? 0, Hard: limit.hard ?? 0 },
+    ),
+    OomScoreAdj: service.oom_score_adj,
+    ...(await securityOf(context)),
+    ...(await storageOf(context)),
+  };
+}
+
+/** The variables of a service, and `more`. A name without a value removes the variable of the image. */
+export function variablesOf(
+  { service, isProcess }: Context,
+  more?: Named<string | null>,
+): string[] {
+  const all = { ...(isProcess && declaredPorts(service)), ...service.environment, ...more };
+  return sortedEntries(all).map(([name, value]) =>
+    value === null ? name : `${name}=${literal(value)}`,
+  );
+}
+
+/** Nodes without overlay networks must know the ports of a process. */
+function declaredPorts({ expose = [] }: Service): Named<string> {
+  const ports = expose.flatMap((text) => /^\d+(?=$|\/tcp$)/.exec(text) ?? []);
+  return Object.fromEntries(ports.map((port) => [`PORT_${port}`, port]));
+}
+
+function healthcheckOf(check: Healthcheck): ContainerSpecJson["Healthcheck"] {
+  if (check.disable === true) return { Test: ["NONE"] };
+  return {
+    Test: check.test,
+    Interval: nanoseconds(check.interval),
+    Timeout: nanoseconds(check.timeout),
+    StartPeriod: nanoseconds(check.start_period),
+    StartInterval: nanoseconds(check.start_interval),
+    Retries: check.retries,
+  };
+}

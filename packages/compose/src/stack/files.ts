@@ -1,0 +1,105 @@
+import type { FileSpecJson, FileTargetJson } from "@waggle/engine-api";
+import { nodeFileSystem } from "../file-system.ts";
+import type { FileReference } from "../model/common.ts";
+import type { FileObject, Project } from "../model/project.ts";
+import { FILE_BYTES_END, FILE_NAME_LENGTH_MAX } from "./limits.ts";
+import type { Report } from "./report.ts";
+import { STACK_LABEL, validName } from "./text.ts";
+
+/** What a file is kept as. */
+export type FileKind = "secret" | "config";
+
+/** A secret or config in a task. */
+export interface FileUse {
+  readonly kind: FileKind;
+  readonly name: string;
+  readonly file: FileTargetJson;
+}
+
+/** The secrets and configs that the tasks of a stack use. Those that only builds use never reach the swarm. */
+export class Files {
+  readonly #project: Project;
+  readonly #root: Report;
+  readonly #specs = {
+    secret: new Map<string, FileSpecJson>(),
+    config: new Map<string, FileSpecJson>(),
+  };
+
+  constructor(project: Project, root: Report) {
+    this.#project = project;
+    this.#root = root;
+  }
+
+  all(kind: FileKind): FileSpecJson[] {
+    return [...this.#specs[kind].values()];
+  }
+
+  /** Translates an item of a service's `secrets` or `configs`. */
+  async use(kind: FileKind, reference: FileReference, report: Report): Promise<FileUse> {
+    const { source = "", target = source, uid = "0", gid = "0", mode = "0444" } = reference;
+    if (!/^\d+:\d+$/.test(`${uid}:${gid}`)) report.refuse("write `uid` and `gid` as numbers");
+    const object = this.#project.model[`${kind}s`]?.[source] ?? { name: source, external: true };
+    const name =
+      object.external === true
+        ? object.name
+        : await this.add(kind, object, this.#root.at(`${kind}s`, source));
+    // The short form, as `docker stack deploy` writes it.
+    const Name = kind === "secret" ? target.replace(/^\/run\/secrets\//, "") : target;
+    return { kind, name, file: { Name, UID: uid, GID: gid, Mode: Number.parseInt(mode, 8) } };
+  }
+
+  /** Adds an object to the stack, and returns its name there. */
+  async add(kind: FileKind, object: FileObject, report: Report): Promise<string> {
+    const Name = validName(object.name, FILE_NAME_LENGTH_MAX);
+    if (this.#specs[kind].has(Name)) return Name;
+    const { template_driver: driver, labels } = object;
+    if (driver !== undefined && driver !== "golang")
+      report.at("template_driver").refuse("write `golang`");
+    const content = Buffer.from((await this.#contentOf(kind, object, report)) ?? []);
+    if (content.length >= FILE_BYTES_END[kind])
+      report.refuse(
+        `a ${kind} must be smaller than ${FILE_BYTES_END[kind] / 1024} KiB. Mount the folder of the file with \`:ro\`, or copy it into the image`,
+      );
+    // Managers refuse empty content, but not a template whose result is empty.
+    const isEmpty = content.length === 0;
+    this.#specs[kind].set(Name, {
+      Name,
+      Labels: { ...labels, [STACK_LABEL]: this.#project.model.name },
+      Data: isEmpty ? btoa('{{""}}') : content.toString("base64"),
+      Templating: isEmpty || driver !== undefined ? { Name: "golang" } : undefined,
+    });
+    return Name;
+  }
+
+  async #contentOf(
+    kind: FileKind,
+    { file, environment, content = "" }: FileObject,
+    report: Report,
+  ): Promise<Uint8Array | undefined> {
+    if (file !== undefined) return readContent(file, FILE_BYTES_END[kind], report);
+    if (environment === undefined) return Buffer.from(content);
+    const value = this.#project.env[environment];
+    if (value === undefined)
+      report.refuse(`the variable ${environment} is not set. Set it in your shell or in .env`);
+    return Buffer.from(value ?? "");
+  }
+}
+
+/** Reads a file, or a little more than `limit` bytes of it. Refuses one that cannot be read. */
+export async function readContent(
+  path: string,
+  limit: number,
+  report: Report,
+): Promise<Uint8Array | undefined> {
+  try {
+    const content = await nodeFileSystem.read(path, limit);
+    if (content === undefined)
+      report.refuse(`${path} does not exist. Create it, or correct the path`);
+    return content;
+  } catch (error) {
+    report.refuse(
+      `cannot read ${path} (${(error as Error).message}). Name a file that you may read`,
+    );
+    return undefined;
+  }
+}

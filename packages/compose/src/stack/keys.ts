@@ -1,0 +1,309 @@
+// What becomes of each key. The types demand a row for every key of the model, and the manual shows the same rows.
+import type { Hook } from "../model/common.ts";
+import type { Deploy, Resources } from "../model/deploy.ts";
+import type { AddressPool, ComposeModel, FileObject, Network, Volume } from "../model/project.ts";
+import type { Attachment, BindOptions, Mount, Port, Service } from "../model/service.ts";
+import type { Report } from "./report.ts";
+
+/** The treatment of a key. */
+export interface Row {
+  readonly result: "done" | "notice" | "refused";
+  /** What the key becomes, why it has no effect, or what to write instead. */
+  readonly text: string;
+  /** Values that mean what a task gets anyway. */
+  readonly unless?: readonly unknown[];
+  readonly isOnlyForContainers?: boolean;
+  /** The keys of its value, or of each item of a list. */
+  readonly keys?: Table;
+  /** The keys of each value of a mapping by names. */
+  readonly each?: Table;
+}
+
+/** Rows by their key. */
+export type Table = Readonly<Record<string, Row>>;
+
+type Rows<T> = Readonly<Record<Exclude<keyof T, `x-${string}`>, Row>>;
+
+const done = (text: string): Row => ({ result: "done", text });
+const notice = (text: string): Row => ({ result: "notice", text });
+const refused = (text: string, ...unless: unknown[]): Row => ({ result: "refused", text, unless });
+
+const SAME = done("as in Compose");
+const CONTAINERS = { ...done("as in Compose; not for processes"), isOnlyForContainers: true };
+const SWARM = done("as in Docker Swarm");
+const LIMIT = done("a limit or reservation; `deploy.resources` wins");
+const ALIAS = done("a further name of the service");
+const READ = done("applied when the project is read");
+const TUNING = notice("tasks have only limits of processors, memory and processes");
+const LOCAL = notice("only Compose on your machine uses it");
+const ENGINE = notice("the node's Engine decides");
+const ROUTE = notice("the swarm chooses a task's interfaces and routes");
+const WINDOWS = refused("remove it: only Windows has it", "default");
+const ADDRESS = refused("remove it, and use the service's name: each task gets a new address");
+const GPU = refused("reserve `deploy.resources.reservations.generic_resources`, or use `devices`");
+const HOOK = refused("use `pre_start`, or run the command in the image's entry point");
+const MODELS = refused("run it as a service with an image");
+
+const RESOURCES: Rows<Resources> = {
+  cpus: SWARM,
+  memory: SWARM,
+  pids: SWARM,
+  generic_resources: SWARM,
+  devices: GPU,
+};
+
+const DEPLOY: Rows<Deploy> = {
+  mode: SWARM,
+  replicas: SWARM,
+  labels: SWARM,
+  update_config: SWARM,
+  rollback_config: SWARM,
+  restart_policy: SWARM,
+  placement: SWARM,
+  endpoint_mode: SWARM,
+  resources: {
+    ...SWARM,
+    keys: { limits: { ...SWARM, keys: RESOURCES }, reservations: { ...SWARM, keys: RESOURCES } },
+  },
+};
+
+const ATTACHMENT: Rows<Attachment> = {
+  aliases: SAME,
+  driver_opts: CONTAINERS,
+  gw_priority: ROUTE,
+  priority: ROUTE,
+  interface_name: ROUTE,
+  ipv4_address: ADDRESS,
+  ipv6_address: ADDRESS,
+  link_local_ips: ADDRESS,
+  mac_address: ADDRESS,
+};
+
+const PORT: Rows<Port> = {
+  name: SAME,
+  target: SAME,
+  protocol: SAME,
+  published: SAME,
+  mode: SWARM,
+  host_ip: {
+    ...done("opens only on that address, on the nodes of the tasks; not for processes"),
+    isOnlyForContainers: true,
+  },
+  app_protocol: LOCAL,
+};
+
+const BIND: Rows<BindOptions> = {
+  propagation: SAME,
+  recursive: SAME,
+  create_host_path: done("for relative paths; an absolute one must exist on the node"),
+  selinux: notice("label the path on the nodes, with chcon"),
+};
+
+const MOUNT: Rows<Mount> = {
+  type: SAME,
+  source: SAME,
+  target: SAME,
+  read_only: SAME,
+  volume: SAME,
+  tmpfs: SAME,
+  bind: { ...SAME, keys: BIND },
+  image: { ...SAME, keys: { subpath: refused("mount the whole image") } },
+  consistency: LOCAL,
+};
+
+const STEP: Rows<Hook> = {
+  command: SAME,
+  image: SAME,
+  user: SAME,
+  working_dir: SAME,
+  environment: SAME,
+  privileged: CONTAINERS,
+  per_replica: notice("the step runs once for all replicas"),
+};
+
+const SERVICE: Rows<Service> = {
+  annotations: notice("use `labels`"),
+  attach: LOCAL,
+  blkio_config: TUNING,
+  build: done("an image in the swarm's store; with `image: process`, a bundle"),
+  cap_add: SAME,
+  cap_drop: SAME,
+  cgroup: refused("remove it, or mount the node's `/sys/fs/cgroup`", "private"),
+  cgroup_parent: ENGINE,
+  command: SAME,
+  configs: SAME,
+  container_name: ALIAS,
+  cpu_count: TUNING,
+  cpu_percent: TUNING,
+  cpu_period: LIMIT,
+  cpu_quota: LIMIT,
+  cpu_rt_period: TUNING,
+  cpu_rt_runtime: TUNING,
+  cpu_shares: TUNING,
+  cpus: LIMIT,
+  cpuset: TUNING,
+  credential_spec: WINDOWS,
+  depends_on: done("the order of a deployment"),
+  deploy: { ...SWARM, keys: DEPLOY },
+  develop: LOCAL,
+  device_cgroup_rules: refused("use `devices` or `privileged`"),
+  devices: CONTAINERS,
+  dns: SAME,
+  dns_opt: SAME,
+  dns_search: SAME,
+  domainname: notice("write the whole name in `hostname`"),
+  entrypoint: SAME,
+  environment: SAME,
+  expose: done("declares the ports of a process; containers need none"),
+  external_links: notice("share an external network with that service, and give it an alias there"),
+  extra_hosts: SAME,
+  gpus: GPU,
+  group_add: SAME,
+  healthcheck: done("as in Compose, and an unhealthy task is replaced"),
+  hostname: SAME,
+  image: SAME,
+  init: SAME,
+  ipc: refused("remove it, and set `shm_size` for more shared memory", "private", "shareable"),
+  isolation: WINDOWS,
+  label_file: READ,
+  labels: SAME,
+  links: ALIAS,
+  logging: SAME,
+  mac_address: ADDRESS,
+  mem_limit: LIMIT,
+  mem_reservation: LIMIT,
+  mem_swappiness: TUNING,
+  memswap_limit: TUNING,
+  models: MODELS,
+  network_mode: done("`host`, `bridge` or `none`; others are refused"),
+  networks: { ...SAME, each: ATTACHMENT },
+  oom_kill_disable: notice("use `oom_score_adj`"),
+  oom_score_adj: SAME,
+  pid: refused("use `image: process` to see the node's processes, or mount its `/proc`"),
+  pids_limit: LIMIT,
+  platform: done("only nodes of that platform run the service"),
+  ports: { ...done("open on all nodes"), keys: PORT },
+  post_start: HOOK,
+  pre_start: { ...done("jobs that run before the service gets new tasks"), keys: STEP },
+  pre_stop: refused("handle `stop_signal` in the image's entry point"),
+  privileged: CONTAINERS,
+  profiles: READ,
+  provider: MODELS,
+  pull_policy: done("decides where the digest of a tag comes from"),
+  read_only: CONTAINERS,
+  restart: done("the restart policy, by default `always`; `deploy.restart_policy` wins"),
+  runtime: refused("make it the default runtime of the nodes' Engines, and remove it", "runc"),
+  scale: done("the number of replicas"),
+  secrets: SAME,
+  security_opt: done(
+    "`no-new-privileges`, `seccomp`, `label` and `apparmor=unconfined`; others are refused",
+  ),
+  shm_size: done("a tmpfs at `/dev/shm`"),
+  stdin_open: CONTAINERS,
+  stop_grace_period: SAME,
+  stop_signal: SAME,
+  storage_opt: ENGINE,
+  sysctls: CONTAINERS,
+  tmpfs: SAME,
+  tty: CONTAINERS,
+  ulimits: SAME,
+  use_api_socket: refused("mount `/var/run/docker.sock`"),
+  user: SAME,
+  userns_mode: ENGINE,
+  uts: refused('write `hostname: "{{.Node.Hostname}}"`'),
+  volumes: { ...done("see [Mounts](#mounts)"), keys: MOUNT },
+  volumes_from: refused("mount the same named volumes in both services"),
+  working_dir: SAME,
+};
+
+const POOL: Rows<AddressPool> = {
+  subnet: SAME,
+  gateway: SAME,
+  ip_range: SAME,
+  aux_addresses: refused("keep addresses free with `ip_range`"),
+};
+
+const IPAM: Rows<Network["ipam"]> = {
+  driver: refused("remove it: the managers choose addresses", "default"),
+  options: refused("remove it: the managers choose addresses"),
+  config: { ...SAME, keys: POOL },
+};
+
+const RESOURCE = { name: SAME, external: SAME, labels: SAME };
+
+const NETWORK: Rows<Network> = {
+  ...RESOURCE,
+  driver: refused(
+    "remove it, or use `network_mode: host`; `bridge` and `overlay` give an overlay network",
+    "bridge",
+    "overlay",
+  ),
+  driver_opts: done("`encrypted` and the MTU; others get a notice"),
+  ipam: { ...SAME, keys: IPAM },
+  internal: SAME,
+  attachable: SAME,
+  enable_ipv4: done("only `true`"),
+  enable_ipv6: SAME,
+};
+
+const VOLUME: Rows<Volume> = { ...RESOURCE, driver: SAME, driver_opts: SAME };
+
+const PLUGIN = refused("use `file`, `environment` or `external`: the managers keep the content");
+
+const FILE: Rows<FileObject> = {
+  ...RESOURCE,
+  file: SAME,
+  environment: SAME,
+  content: SAME,
+  template_driver: SWARM,
+  driver: PLUGIN,
+  driver_opts: PLUGIN,
+};
+
+/** The keys of a project. */
+export const KEYS: Rows<ComposeModel> = {
+  name: done("the name of the stack"),
+  services: { ...SAME, each: SERVICE },
+  networks: { ...done("overlay networks"), each: NETWORK },
+  volumes: { ...done("see [Mounts](#mounts)"), each: VOLUME },
+  secrets: { ...SAME, each: FILE },
+  configs: { ...SAME, each: FILE },
+  models: MODELS,
+};
+
+/** Reports each key of `part` that a stack does not carry out. */
+export function checkKeys(part: object, table: Table, report: Report, isInProcess = false): void {
+  const isProcess =
+    "image" in part && typeof part.image === "string" ? part.image === "process" : isInProcess;
+  for (const [key, value] of Object.entries(part) as [string, unknown][]) {
+    if (key.startsWith("x-") || isEmpty(value)) continue;
+    const row = table[key] ?? notice("a stack does not know this key");
+    if (row.unless?.includes(value) === true) continue;
+    const at = report.at(key);
+    if (row.result === "notice") at.notice(`has no effect: ${row.text}`);
+    if (row.result === "refused") at.refuse(`not supported. Instead, ${row.text}`);
+    if (isProcess && row.isOnlyForContainers === true) at.refuse(NOT_FOR_PROCESSES);
+    for (const [child, place] of childrenOf(value, row, at))
+      checkKeys(child ?? {}, row.keys ?? row.each ?? {}, place, isProcess);
+  }
+}
+
+/** The refusal of what only containers have. */
+export const NOT_FOR_PROCESSES =
+  "not supported for `image: process`. Remove it, or use a container image";
+
+function childrenOf(value: unknown, { keys, each }: Row, at: Report): [object | null, Report][] {
+  if (each !== undefined)
+    return Object.entries(value as Record<string, object | null>).map(([name, child]) => [
+      child,
+      at.at(name),
+    ]);
+  if (keys === undefined) return [];
+  if (!Array.isArray(value)) return [[value as object, at]];
+  return value.map((item: object, index) => [item, at.at(index)]);
+}
+
+function isEmpty(value: unknown): boolean {
+  if (typeof value === "object" && value !== null) return Object.keys(value).length === 0;
+  return value === undefined || value === null || value === false || value === "";
+}

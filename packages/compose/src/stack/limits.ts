@@ -1,0 +1,13 @@
+// The limits of the managers. A project that exceeds one is mended or refused here, where its lines are known.
+
+/** The most characters in the name of a service or network. */
+export const NAME_LENGTH_MAX = 63;
+
+/** The most characters in the name of a secret or config, before the managers add their suffix. */
+export const FILE_NAME_LENGTH_MAX = 55;
+
+/** The size that a secret or config must stay below. */
+export const FILE_BYTES_END = { secret: 512_000, config: 1_024_000 } as const;
+
+/** The largest profile of seccomp. */
+export const PROFILE_BYTES_MAX = 131_072;

@@ -1,0 +1,196 @@
+import type { ContainerSpecJson, MountJson } from "@waggle/engine-api";
+import type { Volume } from "../model/project.ts";
+import type { Mount } from "../model/service.ts";
+import { parseBytes } from "../units.ts";
+import type { Context } from "./context.ts";
+import type { FileUse } from "./files.ts";
+import { NOT_FOR_PROCESSES } from "./keys.ts";
+import { isProjectPath, pathWithin, projectMount } from "./project-paths.ts";
+import type { Report } from "./report.ts";
+import { builtFolder } from "./sources.ts";
+import { literal, literals, STACK_LABEL } from "./text.ts";
+
+/** The files that a task sees. */
+export type Storage = Pick<ContainerSpecJson, "Mounts" | "Secrets" | "Configs" | "Bundle" | "Dir">;
+
+/** Paths that every node has. */
+const SYSTEM_PATH =
+  /^\/(?:$|(?:dev|proc|sys|run|var\/run|lib\/modules|etc\/(?:localtime|timezone))(?:\/|$))/;
+
+const RECURSION: Readonly<Record<string, MountJson["BindOptions"]>> = {
+  disabled: { NonRecursive: true },
+  writable: { ReadOnlyNonRecursive: true },
+  readonly: { ReadOnlyForceRecursive: true },
+};
+
+/** Translates `volumes`, `tmpfs`, `shm_size`, `secrets`, `configs` and `working_dir`. */
+export async function storageOf(context: Context): Promise<Storage> {
+  const { service, report, files } = context;
+  const items: (MountJson | FileUse | undefined)[] = [];
+  for (const [index, mount] of (service.volumes ?? []).entries())
+    items.push(await mountOf(context, mount, report.at("volumes", index)));
+  for (const [index, text] of (service.tmpfs ?? []).entries())
+    items.push(tmpfsOf(context, text, report.at("tmpfs", index)));
+  for (const kind of ["secret", "config"] as const) {
+    for (const [index, reference] of (service[`${kind}s`] ?? []).entries())
+      items.push(await files.use(kind, reference, report.at(`${kind}s`, index)));
+  }
+  const uses = items.filter((item) => item !== undefined && "kind" in item);
+  const mounts = items.filter((item): item is MountJson => item !== undefined && !("kind" in item));
+  if (service.shm_size !== undefined && !mounts.some(({ Target }) => Target === "/dev/shm"))
+    mounts.push({
+      Type: "tmpfs",
+      Target: "/dev/shm",
+      TmpfsOptions: { SizeBytes: Number(service.shm_size) },
+    });
+  return {
+    ...withWorkingFolder(context, mounts),
+    Secrets: uses
+      .filter(({ kind }) => kind === "secret")
+      .map(({ name, file }) => ({ SecretID: "", SecretName: name, File: file })),
+    Configs: uses
+      .filter(({ kind }) => kind === "config")
+      .map(({ name, file }) => ({ ConfigID: "", ConfigName: name, File: file })),
+  };
+}
+
+/** A process starts in its bundle. That needs no mount, and so no root. */
+function withWorkingFolder(context: Context, mounts: readonly MountJson[]): Storage {
+  const { working_dir: dir = "" } = context.service;
+  const built = builtFolder(context);
+  for (const mount of context.isProcess ? mounts : []) {
+    const Dir = mount.Type === "bundle" ? pathWithin(mount.Target ?? "", dir) : undefined;
+    if (Dir !== undefined)
+      return { Mounts: mounts.filter((other) => other !== mount), Bundle: mount.Source, Dir };
+  }
+  return { Mounts: mounts, Bundle: built, Dir: dirIn(built, dir) };
+}
+
+/** An absolute path is where an image would have the files of the bundle. */
+export function dirIn(bundle: string | undefined, dir: string): string {
+  return bundle !== undefined && dir.startsWith("/") ? "" : dir;
+}
+
+async function mountOf(
+  context: Context,
+  mount: Mount,
+  report: Report,
+): Promise<MountJson | FileUse | undefined> {
+  const { type, source = "", target = "", read_only: ReadOnly } = mount;
+  const common = { Target: literal(target), ReadOnly };
+  if (isProjectPath(context.project, mount, report.path)) {
+    const result = await projectMount(context, mount, report);
+    if (result?.kind === "bundle")
+      return { ...common, Type: "bundle", Source: result.placeholder, ReadOnly: true };
+    if (result?.kind === "volume")
+      return { ...common, ...volumeOf(context, mount, { name: result.name }, report) };
+    return result;
+  }
+  switch (type) {
+    case "volume":
+      return {
+        ...common,
+        ...volumeOf(context, mount, context.project.model.volumes?.[source], report),
+      };
+    case "bind":
+      return { ...common, ...bindOf(mount, report) };
+    case "tmpfs": {
+      const { size, mode } = mount.tmpfs ?? {};
+      return {
+        ...common,
+        Type: type,
+        TmpfsOptions: mount.tmpfs && { SizeBytes: Number(size ?? 0), Mode: mode },
+      };
+    }
+    case "image":
+      if (context.isProcess) report.refuse(NOT_FOR_PROCESSES);
+      return { ...common, Type: type, Source: literal(source) };
+    case "cluster":
+    case "npipe":
+      report.refuse(`mounts of type ${type} are not supported. Use a named volume or a bind mount`);
+      return undefined;
+  }
+}
+
+function volumeOf(
+  { project, isProcess }: Context,
+  mount: Mount,
+  volume: Volume | undefined,
+  report: Report,
+): MountJson {
+  if (isProcess)
+    report.refuse(
+      "a process cannot have a volume. Mount an absolute path of the node, or use a container image",
+    );
+  const { nocopy: NoCopy, subpath: Subpath, labels } = mount.volume ?? {};
+  if (volume === undefined) {
+    report.notice(
+      `each new task gets an empty ${mount.target}. To keep its data, give the volume a name`,
+    );
+    return {
+      Type: "volume",
+      VolumeOptions: mount.volume && { NoCopy, Subpath, Labels: literals(labels ?? {}) },
+    };
+  }
+  const { name, external: isExternal, driver, driver_opts: options } = volume;
+  const own = {
+    Labels: literals({ ...volume.labels, ...labels, [STACK_LABEL]: project.model.name }),
+    DriverConfig:
+      (driver ?? options) === undefined
+        ? undefined
+        : { Name: driver, Options: literals(options ?? {}) },
+  };
+  return {
+    Type: "volume",
+    Source: literal(name),
+    VolumeOptions: { NoCopy, Subpath, ...(isExternal === true ? {} : own) },
+  };
+}
+
+/** Unlike Compose, a node does not create a missing path: a task that moved would find its data gone. */
+function bindOf({ source = "", bind = {} }: Mount, report: Report): MountJson {
+  if (!source.startsWith("/"))
+    report.refuse(
+      `${source} is not a path of a Linux node. Write a relative path, or one that starts with /`,
+    );
+  else if (!SYSTEM_PATH.test(source))
+    report.notice(
+      `${source} must exist on the node of each task, and does not move with it. Choose nodes with \`deploy.placement\``,
+    );
+  const options = {
+    ...RECURSION[bind.recursive ?? ""],
+    ...(bind.propagation !== undefined && { Propagation: bind.propagation }),
+  };
+  return {
+    Type: "bind",
+    Source: literal(source),
+    BindOptions: Object.keys(options).length === 0 ? undefined : options,
+  };
+}
+
+/** Reads an item of `tmpfs`, such as `/run:size=10m,exec`. */
+function tmpfsOf({ isProcess }: Context, text: string, report: Report): MountJson {
+  const [target = "", options = ""] = text.split(":");
+  let ReadOnly = false;
+  const tmpfs: { SizeBytes?: number; Mode?: number; Options?: string[][] } = {};
+  for (const option of options.split(",")) {
+    const size = option.startsWith("size=") ? parseBytes(option.slice("size=".length)) : undefined;
+    // Every tmpfs has these, unless an option says the opposite.
+    if (["", "rw", "defaults", "noexec", "nosuid", "nodev", "relatime"].includes(option)) continue;
+    if (option === "ro") ReadOnly = true;
+    else if (size !== undefined) tmpfs.SizeBytes = size;
+    else if (/^mode=[0-7]+$/.test(option))
+      tmpfs.Mode = Number.parseInt(option.slice("mode=".length), 8);
+    else if (/^(?:exec|suid|dev|(?:no)?atime|(?:uid|gid|nr_inodes)=\d+)$/.test(option))
+      (tmpfs.Options ??= []).push(option.split("="));
+    else
+      report.refuse(
+        `the option ${option} is not supported. Use ro, size in bytes, mode, uid, gid, nr_inodes, exec, suid, dev or noatime`,
+      );
+  }
+  if (isProcess && tmpfs.Options !== undefined)
+    report.refuse(
+      "the tmpfs of a process has only `ro`, `size` and `mode`. Remove the other options",
+    );
+  return { Type: "tmpfs", Target: literal(target), ReadOnly, TmpfsOptions: tmpfs };
+}

@@ -1,0 +1,96 @@
+import type { NetworkSpecJson, TaskSpecJson } from "@waggle/engine-api";
+import type { ComposeModel, Network } from "../model/project.ts";
+import type { Context } from "./context.ts";
+import { NOT_FOR_PROCESSES } from "./keys.ts";
+import { NAME_LENGTH_MAX } from "./limits.ts";
+import type { Report } from "./report.ts";
+import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
+
+const OPTIONS = new Set(["encrypted", "com.docker.network.driver.mtu"]);
+
+/** The networks that the stack creates. */
+export function networksOf({ name, networks }: ComposeModel, root: Report): NetworkSpecJson[] {
+  return sortedEntries(networks)
+    .filter(([, network]) => network.external !== true)
+    .map(([key, network]) => networkOf(name, network, root.at("networks", key)));
+}
+
+function networkOf(stack: string, network: Network, report: Report): NetworkSpecJson {
+  const options = Object.entries(network.driver_opts ?? {});
+  for (const [option] of options.filter(([name]) => !OPTIONS.has(name))) {
+    // The option limits all ports to one address.
+    if (option.endsWith(".host_binding_ipv4"))
+      report
+        .at("driver_opts", option)
+        .refuse("not supported. Write the address in each port, such as 127.0.0.1:8080:80");
+    else report.at("driver_opts", option).notice("has no effect on an overlay network");
+  }
+  if (network.enable_ipv4 === false)
+    report.at("enable_ipv4").refuse("every network has IPv4. Remove it");
+  const { config } = network.ipam;
+  return {
+    Name: nameOf(network),
+    Driver: "overlay",
+    Labels: { ...network.labels, [STACK_LABEL]: stack },
+    Options: Object.fromEntries(options.filter(([name]) => OPTIONS.has(name))),
+    Internal: network.internal,
+    Attachable: network.attachable,
+    EnableIPv6: network.enable_ipv6,
+    IPAM: config && {
+      Config: config.map((pool) => ({
+        Subnet: pool.subnet,
+        IPRange: pool.ip_range,
+        Gateway: pool.gateway,
+      })),
+    },
+  };
+}
+
+function nameOf({ name, external: isExternal }: Network): string {
+  return isExternal === true ? name : validName(name, NAME_LENGTH_MAX);
+}
+
+/** The networks of a service, with its names in each. */
+export function attachmentsOf(context: Context): NonNullable<TaskSpecJson["Networks"]> {
+  const { project, service, key, links, report, isProcess } = context;
+  const { network_mode: mode, container_name: containerName } = service;
+  if (mode !== undefined) {
+    if (!["host", "bridge", "none"].includes(mode))
+      report
+        .at("network_mode")
+        .refuse(
+          `${mode} is not supported. Put both services in one network, and use their names instead of localhost`,
+        );
+    else if (isProcess && mode !== "host") report.at("network_mode").refuse(NOT_FOR_PROCESSES);
+    return [{ Target: mode }];
+  }
+  const names = [
+    key,
+    ...(containerName === undefined ? [] : [containerName]),
+    ...(links.get(key) ?? []),
+  ];
+  return sortedEntries(service.networks).map(([networkKey, attachment]) => {
+    const Target = nameOf(project.model.networks?.[networkKey] ?? { name: networkKey, ipam: {} });
+    if (["host", "bridge", "none"].includes(Target)) return { Target };
+    const Aliases = [...new Set([...(attachment?.aliases ?? []), ...names])];
+    for (const alias of Aliases.filter((name) => !/^[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name)))
+      report
+        .at("networks", networkKey)
+        .refuse(
+          `${alias} cannot be a name in DNS. Use at most 63 letters, digits, - and _ between its dots`,
+        );
+    return { Target, Aliases, DriverOpts: attachment?.driver_opts };
+  });
+}
+
+/** By the key of a service, the names that others give it in `links`. */
+export function linksOf({ services }: ComposeModel): Map<string, string[]> {
+  const found = new Map<string, string[]>();
+  for (const link of Object.values(services)
+    .flatMap(({ links = [] }) => links)
+    .sort()) {
+    const [key = "", alias = key] = link.split(":");
+    found.set(key, [...(found.get(key) ?? []), alias]);
+  }
+  return found;
+}

@@ -1,0 +1,67 @@
+import type { EndpointSpecJson, PortJson } from "@waggle/engine-api";
+import type { Port } from "../model/service.ts";
+import { choice } from "./choice.ts";
+import type { Context } from "./context.ts";
+import type { Report } from "./report.ts";
+
+/** Translates `ports` and `deploy.endpoint_mode`. */
+export function endpointOf(context: Context): EndpointSpecJson {
+  const { service, report } = context;
+  const { ports = [], deploy } = service;
+  const Mode = choice(
+    deploy?.endpoint_mode,
+    ["vip", "dnsrr"],
+    report.at("deploy", "endpoint_mode"),
+  );
+  if (ports.length > 0 && ["host", "none"].includes(service.network_mode ?? "")) {
+    report.at("ports").notice(`has no effect with \`network_mode: ${service.network_mode}\``);
+    return { Mode };
+  }
+  const Ports = ports.map((given, index) => {
+    const at = report.at("ports", index);
+    const port = portOf(context, given, at);
+    if (Mode === "dnsrr" && port.PublishMode === "ingress")
+      at.refuse("with `endpoint_mode: dnsrr`, a port needs `mode: host`");
+    claim(context, port, at);
+    return port;
+  });
+  return { Mode, Ports: Ports.sort((a, b) => (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0)) };
+}
+
+function portOf({ service, isProcess }: Context, port: Port, report: Report): PortJson {
+  const { name: Name, target: TargetPort, published = "0", host_ip: HostIP } = port;
+  const Protocol =
+    choice(port.protocol?.toLowerCase(), ["tcp", "udp", "sctp"], report.at("protocol")) ?? "tcp";
+  const mode = choice(port.mode, ["ingress", "host"], report.at("mode"));
+  const [, first = "", last] = /^(\d+)(-\d+)?$/.exec(published) ?? [];
+  if (first === "" || Number(first) > 65_535)
+    report.refuse(`${published} is not a port. Write a number up to 65535`);
+  if (last !== undefined)
+    report.notice(`of the range ${published}, the service gets port ${first}`);
+  // The load balancers listen on all addresses, of IPv4 and IPv6, and reach only tasks in overlay networks.
+  const needsNode =
+    HostIP !== undefined || Protocol === "sctp" || service.network_mode === "bridge";
+  if (needsNode && mode !== "host")
+    report.notice(
+      `opens only on the nodes of the tasks${HostIP === undefined ? "" : `, at ${HostIP}`}, so each node runs at most one`,
+    );
+  const PublishMode = needsNode || mode === "host" ? "host" : "ingress";
+  if (isProcess && PublishMode === "host" && HostIP === undefined)
+    report.refuse(
+      "a process has no ports in mode `host`. Use mode `ingress`, or `network_mode: host`",
+    );
+  return { Name, Protocol, TargetPort, PublishedPort: Number(first), PublishMode, HostIP };
+}
+
+/** Ports in mode `host` may repeat, since their tasks can be on different nodes. */
+function claim({ publishers, key }: Context, port: PortJson, report: Report): void {
+  if (port.PublishedPort === 0) return;
+  const [name, isIngress] = [
+    `${port.PublishedPort}/${port.Protocol}`,
+    port.PublishMode === "ingress",
+  ];
+  const other = publishers.get(name);
+  if (other === undefined) publishers.set(name, { key, isIngress });
+  else if (isIngress || other.isIngress)
+    report.refuse(`${other.key} publishes ${name} already. Choose another port`);
+}

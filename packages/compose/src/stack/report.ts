@@ -1,0 +1,61 @@
+import { ComposeError, formatNotice, type Notice } from "../errors.ts";
+import type { Project } from "../model/project.ts";
+
+type Path = readonly (string | number)[];
+
+interface Findings {
+  readonly notices: Map<string, Notice>;
+  readonly refusals: Map<string, Notice>;
+}
+
+/** Collects notices and refusals about one part of a project. A refusal does not throw, so that the user sees all at once. */
+export class Report {
+  readonly path: Path;
+  readonly #project: Project;
+  readonly #findings: Findings;
+
+  constructor(
+    project: Project,
+    path: Path = [],
+    findings: Findings = { notices: new Map(), refusals: new Map() },
+  ) {
+    this.path = path;
+    this.#project = project;
+    this.#findings = findings;
+  }
+
+  /** The report about a part of this part. */
+  at(...steps: Path): Report {
+    return new Report(this.#project, [...this.path, ...steps], this.#findings);
+  }
+
+  notice(text: string): void {
+    this.#add(this.#findings.notices, text);
+  }
+
+  refuse(text: string): void {
+    this.#add(this.#findings.refusals, text);
+  }
+
+  /** Returns the notices of the whole project. @throws ComposeError `unsupported`, with a line for each refusal. */
+  close(): Notice[] {
+    const [first, ...others] = inOrder(this.#findings.refusals);
+    if (first === undefined) return inOrder(this.#findings.notices);
+    const lines = [first.message, ...others.map((other) => formatNotice(other))];
+    throw new ComposeError("unsupported", lines.join("\n"), first.place);
+  }
+
+  /** The ports of a range, and the steps before a service, would repeat a message. */
+  #add(found: Map<string, Notice>, text: string): void {
+    const keys = this.path.filter((step) => typeof step === "string").join(".");
+    const notice = { message: `${keys}: ${text}.`, place: this.#project.locate(this.path) };
+    found.set(formatNotice(notice), notice);
+  }
+}
+
+function inOrder(found: ReadonlyMap<string, Notice>): Notice[] {
+  return [...found.values()].sort(
+    ({ place: a }, { place: b }) =>
+      (a?.file ?? "").localeCompare(b?.file ?? "") || (a?.line ?? 0) - (b?.line ?? 0),
+  );
+}

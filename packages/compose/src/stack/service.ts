@@ -1,0 +1,130 @@
+import type {
+  EndpointSpecJson,
+  MountJson,
+  StackDependencyJson,
+  StackServiceJson,
+  TaskSpecJson,
+} from "@waggle/engine-api";
+import type { Hook } from "../model/common.ts";
+import { containerOf, variablesOf } from "./container.ts";
+import type { Context } from "./context.ts";
+import { NAME_LENGTH_MAX } from "./limits.ts";
+import { dirIn } from "./mounts.ts";
+import { attachmentsOf } from "./networks.ts";
+import { endpointOf } from "./ports.ts";
+import { modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
+import { namedImage } from "./sources.ts";
+import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
+
+const CONDITIONS = {
+  service_started: "started",
+  service_healthy: "healthy",
+  service_completed_successfully: "completed",
+} as const;
+
+/** The name of a service in the swarm. */
+export function serviceName(stack: string, key: string): string {
+  return validName(`${stack}_${key}`, NAME_LENGTH_MAX);
+}
+
+/** Translates a service. Its images and bundles are placeholders. */
+export async function serviceOf(context: Context): Promise<StackServiceJson> {
+  const { project, service, name, report } = context;
+  const Mode = modeOf(context);
+  const isJob = (Mode.ReplicatedJob ?? Mode.GlobalJob) !== undefined;
+  const task: TaskSpecJson = {
+    ContainerSpec: await containerOf(context),
+    Resources: resourcesOf(context),
+    RestartPolicy: restartOf(context, isJob),
+    Placement: placementOf(context),
+    Networks: attachmentsOf(context),
+    LogDriver: service.logging && {
+      Name: service.logging.driver,
+      Options: service.logging.options,
+    },
+  };
+  const EndpointSpec = endpointOf(context);
+  const order = canRunTwice(task, EndpointSpec) ? "start-first" : "stop-first";
+  for (const key of ["update_config", "rollback_config"] as const) {
+    if (isJob && service.deploy?.[key] !== undefined)
+      report.at("deploy", key).notice("has no effect on a job");
+  }
+  return {
+    Spec: {
+      Name: name,
+      Labels: {
+        ...(task.ContainerSpec.Mounts?.some(isLocalVolume) === true && {
+          "waggle.pin-volumes": "true",
+        }),
+        ...service.deploy?.labels,
+        ...(service.image !== undefined && { "com.docker.stack.image": service.image }),
+        [STACK_LABEL]: project.model.name,
+      },
+      TaskTemplate: task,
+      Mode,
+      UpdateConfig: isJob ? undefined : rolloutOf(context, "update_config", order),
+      RollbackConfig: isJob ? undefined : rolloutOf(context, "rollback_config", order),
+      EndpointSpec,
+    },
+    DependsOn: dependenciesOf(context),
+    PreStart: service.pre_start?.map((step) => stepOf(context, task, step)),
+  };
+}
+
+function isLocalVolume({ Type, Source, VolumeOptions }: MountJson): boolean {
+  const driver = VolumeOptions?.DriverConfig?.Name ?? "local";
+  return Type === "volume" && Source !== undefined && driver === "local";
+}
+
+/** Whether a new task may start beside the old one. Two databases on the same files would damage them. */
+function canRunTwice(
+  { ContainerSpec, Networks = [] }: TaskSpecJson,
+  { Ports = [] }: EndpointSpecJson,
+): boolean {
+  const { Mounts = [], Devices = [] } = ContainerSpec;
+  const isShared = ({ Type, Source, ReadOnly }: MountJson): boolean =>
+    Type === "volume" ? Source !== undefined : Type === "bind" && ReadOnly !== true;
+  return (
+    Devices.length === 0 &&
+    !Mounts.some(isShared) &&
+    !Ports.some(({ PublishMode }) => PublishMode === "host") &&
+    !Networks.some(({ Target }) => Target === "host")
+  );
+}
+
+/** A service that is not required may be in a profile that is not active. */
+function dependenciesOf({ project: { model }, service }: Context): StackDependencyJson[] {
+  return sortedEntries(service.depends_on)
+    .filter(([key]) => Object.hasOwn(model.services, key))
+    .map(([key, { condition, required, restart }]) => ({
+      Service: serviceName(model.name, key),
+      Condition: CONDITIONS[condition],
+      Required: required,
+      Restart: restart,
+    }));
+}
+
+/** A step of `pre_start` has the files and networks of its service, but does not answer to its names. */
+function stepOf(context: Context, task: TaskSpecJson, step: Hook): TaskSpecJson {
+  const { ContainerSpec: container } = task;
+  const Image = step.image === undefined ? container.Image : namedImage(context, step.image);
+  const Bundle = Image === "process" ? container.Bundle : undefined;
+  return {
+    ...task,
+    ContainerSpec: {
+      ...container,
+      Image,
+      Bundle,
+      Command: undefined,
+      Args: step.command ?? undefined,
+      Hostname: undefined,
+      Env: variablesOf(context, step.environment),
+      Dir: step.working_dir === undefined ? container.Dir : dirIn(Bundle, step.working_dir),
+      User: step.user ?? container.User,
+      Privileged: step.privileged,
+      Healthcheck: { Test: ["NONE"] },
+    },
+    RestartPolicy: { Condition: "none" },
+    Networks: task.Networks?.map((network) => ({ ...network, Aliases: undefined })),
+  };
+}

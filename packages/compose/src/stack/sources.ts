@@ -1,0 +1,101 @@
+import { isAbsolute } from "node:path";
+import type { TaskSpecJson } from "@waggle/engine-api";
+import type { Context } from "./context.ts";
+import type { Source } from "./translation.ts";
+
+/** The sources of a stack. Until their references are known, specs have placeholders. */
+export class Sources {
+  readonly #byPlaceholder = new Map<string, Source>();
+
+  get all(): Source[] {
+    return [...this.#byPlaceholder.values()];
+  }
+
+  /** Returns the placeholder, which is the same for equal sources. */
+  add(source: Source): string {
+    const placeholder = JSON.stringify({ ...source, name: undefined });
+    if (!this.#byPlaceholder.has(placeholder)) this.#byPlaceholder.set(placeholder, source);
+    return placeholder;
+  }
+
+  /** Replaces the placeholders of a task. */
+  complete(task: TaskSpecJson, references: ReadonlyMap<Source, string>): TaskSpecJson {
+    const resolve = (text: string): string => {
+      const source = this.#byPlaceholder.get(text);
+      if (source === undefined) return text;
+      const reference = references.get(source);
+      if (reference !== undefined) return reference;
+      throw new TypeError(`the ${source.kind} of ${source.name} has no reference`);
+    };
+    const { Image, Bundle, Mounts } = task.ContainerSpec;
+    return {
+      ...task,
+      ContainerSpec: {
+        ...task.ContainerSpec,
+        Image: resolve(Image),
+        Bundle: Bundle && resolve(Bundle),
+        Mounts: Mounts?.map((mount) => ({
+          ...mount,
+          Source: mount.Source && resolve(mount.Source),
+        })),
+      },
+    };
+  }
+}
+
+/** The placeholder of the service's own image. */
+export function ownImage(context: Context): string {
+  const { service, sources, name, isProcess } = context;
+  const { build, image = "", platform } = service;
+  if (isProcess || build === undefined) return namedImage(context, image);
+  return sources.add({ kind: "build", name, build, image: service.image, platform });
+}
+
+/** The placeholder of an image with a name. Another service may build it. */
+export function namedImage({ project, service, sources, name }: Context, image: string): string {
+  if (image === "process") return image;
+  const tagged = (text: string): string => (/[:@][^/]*$/.test(text) ? text : `${text}:latest`);
+  const builder = Object.values(project.model.services).find(
+    (other) =>
+      other.build !== undefined &&
+      other.image !== undefined &&
+      tagged(other.image) === tagged(image),
+  );
+  const { platform, pull_policy: pullPolicy } = service;
+  if (builder?.build === undefined)
+    return sources.add({ kind: "image", name, image, platform, pullPolicy });
+  const { build } = builder;
+  return sources.add({
+    kind: "build",
+    name,
+    build,
+    image: builder.image,
+    platform: builder.platform ?? platform,
+  });
+}
+
+/** The placeholder of the folder that a process has as its `build`. */
+export function builtFolder({
+  service,
+  sources,
+  name,
+  isProcess,
+  report,
+}: Context): string | undefined {
+  if (!isProcess || service.build === undefined) return undefined;
+  const { context: path, dockerfile = "Dockerfile", ...others } = service.build;
+  if (!isAbsolute(path))
+    report
+      .at("build")
+      .refuse(
+        "a process needs a folder of this machine. Clone the repository, and name its folder",
+      );
+  for (const key of [
+    ...Object.keys(others),
+    ...(dockerfile === "Dockerfile" ? [] : ["dockerfile"]),
+  ]) {
+    if (!key.startsWith("x-"))
+      report.at("build", key).notice("has no effect: a process gets the folder as it is");
+  }
+  return sources.add({ kind: "folder", name, path });
+}

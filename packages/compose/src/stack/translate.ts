@@ -1,0 +1,76 @@
+import type { StackServiceJson } from "@waggle/engine-api";
+import type { ComposeModel, Project } from "../model/project.ts";
+import type { StackContext } from "./context.ts";
+import { Files } from "./files.ts";
+import { checkKeys, KEYS } from "./keys.ts";
+import { linksOf, networksOf } from "./networks.ts";
+import { findDataFolders } from "./project-paths.ts";
+import { Report } from "./report.ts";
+import { serviceName, serviceOf } from "./service.ts";
+import { Sources } from "./sources.ts";
+import { sortedEntries } from "./text.ts";
+import type { Translation } from "./translation.ts";
+
+/**
+ * Translates a project to a stack, with the names and labels of `docker stack deploy`. It reads the files of secrets, configs and
+ * relative bind mounts from this machine, and changes nothing.
+ * @throws ComposeError `unsupported`, with a line for each key that a stack cannot carry out.
+ */
+export async function translateProject(project: Project): Promise<Translation> {
+  const { model } = project;
+  const root = new Report(project);
+  checkKeys(model, KEYS, root);
+  const [sources, files] = [new Sources(), new Files(project, root)];
+  const stack: StackContext = {
+    project,
+    sources,
+    files,
+    dataFolders: await findDataFolders(project),
+    jobs: jobsOf(model),
+    links: linksOf(model),
+    publishers: new Map(),
+  };
+  const services: StackServiceJson[] = [];
+  for (const [key, service] of sortedEntries(model.services)) {
+    const [name, report] = [serviceName(model.name, key), root.at("services", key)];
+    if (name !== `${model.name}_${key}`)
+      report.notice(`the service is called ${name}. Others still reach it as ${key}`);
+    services.push(
+      await serviceOf({
+        ...stack,
+        key,
+        name,
+        service,
+        isProcess: service.image === "process",
+        report,
+      }),
+    );
+  }
+  const Networks = networksOf(model, root);
+  return {
+    notices: root.close(),
+    sources: sources.all,
+    toSpec: (references) => ({
+      Name: model.name,
+      Services: services.map(({ Spec, DependsOn, PreStart }) => ({
+        Spec: { ...Spec, TaskTemplate: sources.complete(Spec.TaskTemplate, references) },
+        DependsOn,
+        PreStart: PreStart?.map((task) => sources.complete(task, references)),
+      })),
+      Networks,
+      Secrets: files.all("secret"),
+      Configs: files.all("config"),
+    }),
+  };
+}
+
+function jobsOf({ services }: ComposeModel): Set<string> {
+  const dependencies = Object.values(services).flatMap((service) =>
+    Object.entries(service.depends_on ?? {}),
+  );
+  return new Set(
+    dependencies
+      .filter(([, { condition }]) => condition === "service_completed_successfully")
+      .map(([key]) => key),
+  );
+}

@@ -1,0 +1,272 @@
+import { expect, test } from "vitest";
+import { translate, web } from "./support.ts";
+
+const STACK = { "com.docker.stack.namespace": "shop" };
+const SECOND = 1e9;
+
+test("a project gets the names and labels of docker stack deploy", async () => {
+  const { stack, service, notices } = await translate(
+    `services:
+  api:
+    build: .
+    links: ["db:database"]
+    labels: { a: b }
+    secrets: [token, { source: old, target: /key, uid: "1", mode: 0400 }]
+    deploy: { labels: { c: d } }
+  db:
+    image: postgres:17
+    container_name: pg
+    volumes: ["data:/data", "shared:/shared:ro"]
+    networks: { default: { aliases: [sql] }, outer: }
+networks: { outer: { external: true } }
+volumes: { data: , shared: { external: true } }
+secrets: { token: { environment: TOKEN }, old: { external: true } }`,
+    { ".env": "TOKEN=hidden" },
+  );
+  expect(notices).toEqual([]);
+  expect(stack).toMatchObject({
+    Name: "shop",
+    Networks: [{ Name: "shop_default", Driver: "overlay", Labels: STACK }],
+    Secrets: [{ Name: "shop_token", Labels: STACK, Data: btoa("hidden") }],
+  });
+  expect(service("api").Labels).toEqual({ ...STACK, c: "d" });
+  expect(service("api").TaskTemplate.ContainerSpec).toMatchObject({
+    Image: "build shop_api",
+    Labels: { ...STACK, a: "b" },
+    Secrets: [
+      {
+        SecretID: "",
+        SecretName: "shop_token",
+        File: { Name: "token", UID: "0", GID: "0", Mode: 0o444 },
+      },
+      { SecretName: "old", File: { Name: "/key", UID: "1", Mode: 0o400 } },
+    ],
+  });
+  const { Labels, TaskTemplate } = service("db");
+  expect(Labels).toEqual({
+    ...STACK,
+    "com.docker.stack.image": "postgres:17",
+    "waggle.pin-volumes": "true",
+  });
+  expect(TaskTemplate.Networks).toEqual([
+    { Target: "shop_default", Aliases: ["sql", "db", "pg", "database"] },
+    { Target: "outer", Aliases: ["db", "pg", "database"] },
+  ]);
+  expect(TaskTemplate.ContainerSpec.Mounts).toEqual([
+    { Type: "volume", Source: "shop_data", Target: "/data", VolumeOptions: { Labels: STACK } },
+    { Type: "volume", Source: "shared", Target: "/shared", ReadOnly: true, VolumeOptions: {} },
+  ]);
+});
+
+test.each([
+  ["entrypoint: [], command: a 'b c'", { Command: [""], Args: ["a", "b c"] }],
+  ["environment: [B=1, A, C=]", { Env: ["A", "B=1", "C="] }],
+  [
+    "cap_add: [net_admin, CHOWN], cap_drop: [all]",
+    { CapabilityAdd: ["CAP_CHOWN", "CAP_NET_ADMIN"], CapabilityDrop: ["ALL"] },
+  ],
+  ['extra_hosts: ["a:host-gateway", "b=[::1]"]', { Hosts: ["host-gateway a", "::1 b"] }],
+  [
+    "ulimits: { nofile: 9, core: { soft: 0, hard: -1 } }",
+    {
+      Ulimits: [
+        { Name: "core", Soft: 0, Hard: -1 },
+        { Soft: 9, Hard: 9 },
+      ],
+    },
+  ],
+  [
+    "healthcheck: { test: ls, interval: 1m5s }",
+    { Healthcheck: { Test: ["CMD-SHELL", "ls"], Interval: 65 * SECOND } },
+  ],
+  [
+    "healthcheck: { disable: true }, stop_grace_period: 0s",
+    { Healthcheck: { Test: ["NONE"] }, StopGracePeriod: 0 },
+  ],
+  [
+    'privileged: true, devices: ["/dev/sdb:/dev/a:r"]',
+    {
+      Privileged: true,
+      Devices: [{ PathOnHost: "/dev/sdb", PathInContainer: "/dev/a", CgroupPermissions: "r" }],
+    },
+  ],
+  [
+    'shm_size: 1k, tmpfs: ["/a:noexec,size=2k,mode=770,exec,uid=5"]',
+    {
+      Mounts: [
+        {
+          Target: "/a",
+          TmpfsOptions: { SizeBytes: 2048, Mode: 0o770, Options: [["exec"], ["uid", "5"]] },
+        },
+        { Type: "tmpfs", Target: "/dev/shm", TmpfsOptions: { SizeBytes: 1024 } },
+      ],
+    },
+  ],
+  [
+    'security_opt: ["no-new-privileges:true", seccomp=unconfined, "label:type:a", "label:level:s0:c1"]',
+    {
+      Privileges: {
+        NoNewPrivileges: true,
+        Seccomp: { Mode: "unconfined" },
+        SELinuxContext: { Type: "a", Level: "s0:c1" },
+      },
+    },
+  ],
+])("the container of %s", async (keys, expected) => {
+  expect((await translate(web(keys))).container("web")).toMatchObject(expected);
+});
+
+test.each([
+  ["", { RestartPolicy: { Condition: "any" } }],
+  ["restart: no", { RestartPolicy: { Condition: "none" } }],
+  ['restart: "on-failure:3"', { RestartPolicy: { Condition: "on-failure", MaxAttempts: 3 } }],
+  [
+    "restart: no, deploy: { restart_policy: { condition: any, delay: 2s } }",
+    { RestartPolicy: { Condition: "any", Delay: 2 * SECOND } },
+  ],
+  [
+    "cpus: 0.1, mem_limit: 8m, pids_limit: -1",
+    { Resources: { Limits: { NanoCPUs: 1e8, MemoryBytes: 8 << 20, Pids: 0 } } },
+  ],
+  ["cpu_quota: 50000", { Resources: { Limits: { NanoCPUs: 5e8 } } }],
+  [
+    "platform: linux/arm64/v8",
+    { Placement: { Platforms: [{ OS: "linux", Architecture: "arm64" }] } },
+  ],
+  ["network_mode: host", { Networks: [{ Target: "host" }] }],
+])("the tasks of %s", async (keys, expected) => {
+  expect((await translate(web(keys))).service("web").TaskTemplate).toMatchObject(expected);
+});
+
+test.each([
+  ["8080:80", { PublishedPort: 8080, PublishMode: "ingress" }],
+  ["80", { PublishedPort: 0, PublishMode: "ingress" }],
+  ["7000-7002:80", { PublishedPort: 7000, PublishMode: "ingress" }],
+  ["127.0.0.1:81:80", { PublishedPort: 81, PublishMode: "host", HostIP: "127.0.0.1" }],
+  ["127.0.0.1::80", { PublishedPort: 0, PublishMode: "host", HostIP: "127.0.0.1" }],
+  ["[::1]:81:80", { PublishedPort: 81, PublishMode: "host", HostIP: "::1" }],
+  ["0.0.0.0:81:80", { PublishedPort: 81, PublishMode: "host", HostIP: "0.0.0.0" }],
+])("the port %s opens no wider than written", async (port, expected) => {
+  const { service } = await translate(web(`ports: ["${port}"]`));
+  expect(service("web").EndpointSpec?.Ports).toEqual([
+    { Protocol: "tcp", TargetPort: 80, ...expected },
+  ]);
+});
+
+test.each([
+  ['ports: ["80:80"], volumes: ["/srv:/srv:ro", /anonymous]', "start-first"],
+  ['volumes: ["data:/data"]', "stop-first"],
+  ['volumes: ["./data:/data"]', "stop-first"],
+  ['volumes: ["/srv:/srv"]', "stop-first"],
+  ['ports: ["127.0.0.1:80:80"]', "stop-first"],
+  ["network_mode: host", "stop-first"],
+  ["devices: [/dev/ttyUSB0]", "stop-first"],
+  ["deploy: { update_config: { order: stop-first } }", "stop-first"],
+])("with %s, updates are %s", async (keys, Order) => {
+  const { service } = await translate(web(keys, "volumes: { data: }"));
+  expect(service("web").UpdateConfig).toEqual({ Parallelism: 1, Order });
+});
+
+test("a service that others wait for until it has completed is a job, and so are the steps before a service", async () => {
+  const { stack, service, sources } = await translate(`services:
+  migrate: { image: "app:latest" }
+  optional: { image: a, profiles: [other] }
+  web:
+    build: .
+    image: app
+    entrypoint: serve
+    environment: { A: a, B: a }
+    healthcheck: { test: ls }
+    depends_on:
+      migrate: { condition: service_completed_successfully, restart: true }
+      optional: { condition: service_healthy, required: false }
+    pre_start:
+      - { command: seed, environment: { B: b } }
+      - { command: chown, image: busybox, user: root }`);
+  expect(sources.map(({ kind }) => kind)).toEqual(["build", "image"]);
+  expect(service("migrate")).toMatchObject({
+    Mode: { ReplicatedJob: { TotalCompletions: 1 } },
+    TaskTemplate: {
+      RestartPolicy: { Condition: "none" },
+      ContainerSpec: { Image: "build shop_migrate" },
+    },
+  });
+  expect(service("migrate")).not.toHaveProperty("UpdateConfig");
+  const { DependsOn, PreStart: [seed, chown] = [] } = stack.Services[1]!;
+  expect(DependsOn).toEqual([
+    { Service: "shop_migrate", Condition: "completed", Required: true, Restart: true },
+  ]);
+  expect(seed?.ContainerSpec).toMatchObject({
+    Image: "build shop_migrate",
+    Args: ["seed"],
+    Env: ["A=a", "B=b"],
+    Healthcheck: { Test: ["NONE"] },
+  });
+  expect(seed?.ContainerSpec).not.toHaveProperty("Command");
+  expect(seed?.Networks).toEqual([{ Target: "shop_default" }]);
+  expect(chown?.ContainerSpec).toMatchObject({ Image: "image shop_web", User: "root" });
+});
+
+test.each([
+  ["{{ foo }}", '{{"{{"}} foo }}'],
+  ["{{ .Values.Service.Name }} {{{", '{{"{{"}} .Values.Service.Name }} {{"{{"}}{'],
+  ["{{.Task.Slot}}", "{{.Task.Slot}}"],
+  ['{{if eq .Task.Slot "1"}}a{{end}}', '{{if eq .Task.Slot "1"}}a{{end}}'],
+])("%s is a template only if it names a field of Docker Swarm", async (text, stored) => {
+  const { container } = await translate(web(`environment: { A: '${text}' }, hostname: '${text}'`));
+  expect(container("web")).toMatchObject({ Env: [`A=${stored}`], Hostname: stored });
+});
+
+test("a name that a service cannot have stays its name in the network", async () => {
+  const { stack } = await translate(
+    `services: { a.b: { image: a }, a-b: { image: a }, ${"c".repeat(63)}: { image: a } }`,
+  );
+  expect(stack.Services.map(({ Spec }) => Spec.Name)).toEqual([
+    "shop_a-b",
+    expect.stringMatching(/^shop_a-b-\w{6}$/),
+    expect.stringMatching(/^shop_c{51}-\w{6}$/),
+  ]);
+  expect(stack.Services[1]?.Spec.TaskTemplate.Networks?.[0]?.Aliases).toEqual(["a.b"]);
+});
+
+test("keys without an effect get a notice with their line", async () => {
+  const { notices } = await translate(
+    web(
+      "cpu_shares: 2, runtime: runc, ipc: private",
+      "networks:\n  default:\n    driver_opts: { a: b }",
+    ),
+  );
+  expect(notices).toEqual([
+    "2: services.web.cpu_shares: has no effect: tasks have only limits of processors, memory and processes.",
+    "5: networks.default.driver_opts.a: has no effect on an overlay network.",
+  ]);
+});
+
+test("all refusals come together, each with its line and a way out", async () => {
+  const refused = translate(`services:
+  web:
+    image: nginx
+    ports: ["80:80"]
+    volumes_from: [db]
+    secrets: [token]
+  db:
+    image: process
+    command: db
+    ports: ["80:80", "127.0.0.1:81:81"]
+    tty: true
+    networks: { default: { ipv4_address: 10.0.0.2 } }
+secrets:
+  token: { file: missing }`);
+  await expect(refused).rejects.toMatchObject({
+    code: "unsupported",
+    place: { line: 4 },
+    message: [
+      "4: services.web.ports: db publishes 80/tcp already. Choose another port.",
+      "5: services.web.volumes_from: not supported. Instead, mount the same named volumes in both services.",
+      "10: services.db.ports.host_ip: not supported for `image: process`. Remove it, or use a container image.",
+      "11: services.db.tty: not supported for `image: process`. Remove it, or use a container image.",
+      "12: services.db.networks.default.ipv4_address: not supported. Instead, remove it, and use the service's name: each task gets a new address.",
+      "14: secrets.token: DIR/missing does not exist. Create it, or correct the path.",
+    ].join("\n"),
+  });
+});
