@@ -1,4 +1,4 @@
-import { defaultServiceSpec, STACK_LABEL } from "@waggle/swarm-state";
+import { defaultServiceSpec, PIN_VOLUMES_LABEL, STACK_LABEL } from "@waggle/swarm-state";
 import type { Annotations, StackDependency, StackService } from "@waggle/swarm-state";
 import { NAME_LENGTH_MAX } from "../control/limits.ts";
 import { isJob } from "../control/methods/service.ts";
@@ -67,6 +67,7 @@ function awaited(
 function withJobs({ preStart, ...service }: StackSpec["services"][number]): StackService[] {
   const all: StackService[] = [];
   let { dependsOn } = service;
+  const pins = service.spec.labels[PIN_VOLUMES_LABEL];
   for (const [at, step] of preStart.entries()) {
     const suffix = `-pre-start-${at + 1}`;
     const name = service.spec.name.slice(0, NAME_LENGTH_MAX - suffix.length) + suffix;
@@ -74,6 +75,8 @@ function withJobs({ preStart, ...service }: StackSpec["services"][number]): Stac
     const condition = task.restart.condition === "any" ? "none" : task.restart.condition;
     const spec = defaultServiceSpec({
       name,
+      // The job is the first to write to a volume, so it must pin it.
+      labels: pins === undefined ? {} : { [PIN_VOLUMES_LABEL]: pins },
       task: { ...task, restart: { ...task.restart, condition } },
       mode: { type: "replicated-job", maxConcurrent: 1, totalCompletions: 1 },
     });
