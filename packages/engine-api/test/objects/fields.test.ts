@@ -80,7 +80,10 @@ const docker: readonly (readonly [table: string, fields: string])[] = [
   ],
   ["JoinRequest", "ListenAddr AdvertiseAddr DataPathAddr RemoteAddrs JoinToken Availability"],
   ["UnlockRequest", "UnlockKey"],
-  ["SwarmSpec", "Name Labels Orchestration Raft Dispatcher CAConfig TaskDefaults EncryptionConfig"],
+  [
+    "SwarmSpec",
+    "Name Labels Orchestration Raft Dispatcher CAConfig TaskDefaults PinVolumes EncryptionConfig",
+  ],
   ["OrchestrationConfig", "TaskHistoryRetentionLimit"],
   [
     "RaftConfig",

@@ -218,6 +218,14 @@ test("its settings can be changed, and sent back as they were read", async () =>
   });
 });
 
+test("the setting for volumes stays if a client leaves it out", async () => {
+  expect(await update({ PinVolumes: true })).toEqual([200, ""]);
+  expect(await update({ PinVolumes: undefined })).toEqual([200, ""]);
+  expect(cluster().spec.pinVolumes).toBe(true);
+  expect(await update({ PinVolumes: false })).toEqual([200, ""]);
+  expect(cluster().spec.pinVolumes).toBeUndefined();
+});
+
 test("the times for failed and restarting nodes stay if a client leaves them out", async () => {
   const Dispatcher = { HeartbeatPeriod: 20e9, RestartPeriod: 120e9 };
   expect(await update({ Dispatcher })).toEqual([200, ""]);

@@ -1,10 +1,13 @@
 // Moves of volumes, with a crash at each step.
 import { volumeNamed } from "@waggle/swarm-state";
-import { expect, test, vi } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { type Scenario, startScenario } from "./scenario.ts";
 
 const ORDERS = "all orders of the year";
 const [SOURCE, TARGET] = [4, 5];
+
+// Nodes load it on demand, and virtual time would pass meanwhile.
+beforeAll(() => import("../../src/protocols/volumes/server.ts"));
 
 const volumeOf = (run: Scenario) => {
   const view = run.swarm.leader?.manager?.store.view();
@@ -34,9 +37,7 @@ async function startDatabase(): Promise<Scenario> {
 
 /** Waits until the task runs after the move, and checks at each step that no task runs beside other data. */
 async function untilMoved(run: Scenario): Promise<void> {
-  await run.timeUntil(async () => {
-    // The server of a node is loaded on demand.
-    await vi.dynamicImportSettled();
+  await run.timeUntil(() => {
     const hosts = hostsWithTask(run);
     expect(hosts.map((host) => contentOn(run, host).get("data"))).toEqual(
       hosts.length === 0 ? [] : [ORDERS],
@@ -51,10 +52,7 @@ async function untilMoved(run: Scenario): Promise<void> {
 }
 
 async function untilPhase(run: Scenario, phase: string): Promise<void> {
-  await run.timeUntil(async () => {
-    await vi.dynamicImportSettled();
-    return volumeOf(run)?.move?.phase === phase;
-  }, 5);
+  await run.timeUntil(() => volumeOf(run)?.move?.phase === phase, 5);
   if (phase === "copying") await run.advance(500);
 }
 
@@ -116,8 +114,8 @@ test("a move to a node that stays down is given up", async () => {
   await move(run, TARGET);
   await untilPhase(run, "copying");
   run.kill(TARGET);
-  await run.advance(1_000);
-  await run.swarm.skip(400_000);
+  await run.timeUntil(() => volumeOf(run)?.move?.problem !== undefined);
+  run.swarm.suspend(300_000);
   await untilMoved(run);
   expect([hostsWithTask(run), volumeOf(run)?.failure]).toEqual([[SOURCE], expect.any(String)]);
 });

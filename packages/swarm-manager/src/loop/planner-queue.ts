@@ -150,7 +150,7 @@ export class Ids implements ChangedIds {
     const { kind, id } = object;
     const isLastStateSeen = !this.tasks.has(id);
     if (kind === "service" || kind === "node" || kind === "task") this.add(kind, id);
-    if (kind === "volume") this.hasVolumes = true;
+    if (kind === "volume" || kind === "stack") this.hasVolumes = true;
     // Planners cannot read deleted tasks. Unless they have seen the task end, they must check its service and node.
     if (type !== "delete" || kind !== "task") return;
     if (isLastStateSeen && hasEnded(object) && !isLive(object)) return;

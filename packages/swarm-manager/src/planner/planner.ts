@@ -62,7 +62,7 @@ export interface ChangedIds {
   /** Includes the nodes of deleted tasks. */
   readonly nodes: ReadonlySet<string>;
   readonly tasks: ReadonlySet<string>;
-  /** Whether a volume has changed. Default: no. */
+  /** Whether a volume has changed, or a stack, whose coming services may share one. Default: no. */
   readonly hasVolumes?: boolean;
   /** Present while the whole state is read in portions; see {@link Planner.portionsOf}. */
   readonly portion?: { readonly isFirst: boolean; readonly isLast: boolean };

@@ -3,6 +3,7 @@ import type { ControlContext } from "../control/method.ts";
 import { withFork } from "../control/methods/explain.ts";
 import { ControlError, precondition } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
+import { pinAhead } from "../volumes/writes.ts";
 import { beginDeployment } from "./deployments.ts";
 import { managed, writeFile } from "./files.ts";
 import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
@@ -86,6 +87,10 @@ function writeDeployment(tx: Transaction, { request, proposal, newId }: Submissi
     });
   }
   const { content, restores } = proposal;
+  pinAhead(
+    tx,
+    content.services.map(({ spec }) => spec),
+  );
   const revisionId = restores?.revisionId ?? create(content);
   const begun = beginDeployment(tx, before, {
     ...settings,

@@ -6,7 +6,9 @@ import type { ExplainContext } from "../explain/context.ts";
 import { FINDINGS_MAX } from "../explain/limits.ts";
 import { explainMisfits, explainNoTask } from "../explain/preview-change.ts";
 import { Simulation } from "../explain/simulation.ts";
-import { isLive } from "../planner/task-facts.ts";
+import { wouldLeaveData } from "../explain/volumes.ts";
+import { isLive, wasAssigned } from "../planner/task-facts.ts";
+import { pinAhead } from "../volumes/writes.ts";
 import { findStack } from "./members.ts";
 import { propose } from "./proposal.ts";
 import { rehearse } from "./rehearse.ts";
@@ -23,6 +25,12 @@ export async function planStack(
   const proposal = await propose({ ...work, view }, request);
   const simulation = new Simulation(work);
   await simulation.prepare();
+  fork.update((tx) =>
+    pinAhead(
+      tx,
+      proposal.content.services.map(({ spec }) => spec),
+    ),
+  );
   const changes = await rehearse(work, request.name, proposal);
   const written = changes
     .filter(({ kind }) => kind === "service" || kind === "job")
@@ -35,20 +43,27 @@ export async function planStack(
     warnings.add("A rollback runs no jobs and undoes none: data stay as they are.");
   for (const service of written)
     if (warnings.size < FINDINGS_MAX)
-      for (const text of await warningsOf({ view, nowMs: time.nowMs, pause }, service))
+      for (const text of await warningsOf({ view, nowMs: time.nowMs, pause }, service, simulation))
         warnings.add(text);
   return { version: latest?.number ?? 0, changes, warnings: [...warnings] };
 }
 
-async function warningsOf(context: ExplainContext, service: Service): Promise<string[]> {
+async function warningsOf(
+  context: ExplainContext,
+  service: Service,
+  { before }: Simulation,
+): Promise<string[]> {
   const { view } = context;
   await context.pause();
-  const pending = [...view.tasksOfService(service.id)].filter(
-    (task) => isLive(task) && task.status.state === "pending",
+  const live = [...view.tasksOfService(service.id)].filter(isLive);
+  const pending = live.filter((task) => task.status.state === "pending");
+  const started = live.filter(
+    (task) => wasAssigned(task) && before.has(task.id) && before.get(task.id) === undefined,
   );
   const findings = [
     ...(await explainNoTask(context, service)),
     ...(await explainMisfits(context, pending)),
+    ...(await wouldLeaveData(context, started)),
   ];
   return [
     ...findings.map(({ text, details }) => [text, ...details].join(" ")),

@@ -185,15 +185,19 @@ export class Attempt {
     return last;
   }
 
-  /** Stores the progress, and rejects if there is none. */
+  /** Stores the progress, and rejects if there is none, or a node goes down. */
   async #watch(): Promise<void> {
     const { store, clock } = this.#context;
     const { signal } = this.#ended;
+    const { move } = this.#volume;
     for (let stored = 0; ;) {
       await sleep(clock, MOVE_PROGRESS_MS, signal);
       if (signal.aborted) return;
       if (clock.now() - this.#progressAtMs > MOVE_SILENCE_MS)
         throw new TaskAccessError("unavailable", `no progress for ${MOVE_SILENCE_MS / 1_000} s`);
+      for (const nodeId of [move.toNodeId, move.source?.nodeId ?? ""])
+        if (store.view().get("node", nodeId)?.status.state === "down")
+          throw new TaskAccessError("unavailable", `node ${this.#nameOf(nodeId)} is down`);
       if (stored === this.#copiedBytes) continue;
       const copiedBytes = (stored = this.#copiedBytes);
       await updateMove(store, this.#volume, (tx, volume) =>

@@ -1,8 +1,8 @@
 /** Moves and imports of volumes at the same time. Further ones are refused. */
 export const MOVES_MAX = 8;
 
-/** An attempt to move a volume ends if a node makes no progress for this time. */
-export const MOVE_SILENCE_MS = 60_000;
+/** An attempt to move a volume ends if a node makes no progress for this time. The target may need long to sync its disk. */
+export const MOVE_SILENCE_MS = 180_000;
 
 /** Pause between two attempts to move a volume. */
 export const MOVE_RETRY_MS = 3_000;

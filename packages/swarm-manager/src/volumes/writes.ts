@@ -1,8 +1,8 @@
-import { hasEnded } from "@waggle/swarm-state";
-import type { Transaction, Volume } from "@waggle/swarm-state";
+import { hasEnded, localSourcesOf, volumeId } from "@waggle/swarm-state";
+import type { ServiceSpec, Transaction, Volume } from "@waggle/swarm-state";
 import { causeToLeave, isLive, wasAssigned } from "../planner/task-facts.ts";
 import { offersVolumes } from "../planner/volumes/filters.ts";
-import { usersOf } from "../planner/volumes/pins.ts";
+import { usersOf, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
 import { FORMER_NODES_MAX } from "./limits.ts";
 
 /** Stops the tasks that use the volume, also those that could stay when their node returns. The orchestrator replaces them. */
@@ -37,6 +37,24 @@ export function setNode(
     move: undefined,
     failure: undefined,
   });
+}
+
+/** Pins the existing volumes of services that are not written yet. The tasks that show where the data are may be gone by then. */
+export function pinAhead(tx: Transaction, specs: readonly ServiceSpec[]): void {
+  const pins = new VolumePins(tx);
+  const wanting = specs.filter(
+    (spec) => !spec.mode.type.startsWith("global") && wantsPins(tx, { spec }),
+  );
+  for (const name of new Set(wanting.flatMap(({ task }) => localSourcesOf(task)))) {
+    const id = volumeId(name);
+    if (tx.get("volume", id) !== undefined) continue;
+    const {
+      nodeIds: [nodeId, ...others],
+      isCreated,
+    } = pins.homeOf(name);
+    if (nodeId === undefined || others.length > 0) continue;
+    tx.create<Volume>({ kind: "volume", id, name, nodeId, isCreated, sinceMs: tx.nowMs });
+  }
 }
 
 /** Whether an import overwrites the volume on its own node. There is no way back from that. */

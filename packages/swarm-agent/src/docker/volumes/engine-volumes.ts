@@ -18,6 +18,7 @@ import { TASK_LABEL } from "../labels.ts";
 import { checksumsOf, folderLike, peek } from "./archives.ts";
 import { HOLDER_FOLDER, HOLDER_LABEL, Holders } from "./holders.ts";
 import { inspectVolume, isNoSuchVolume, volumePath } from "./required.ts";
+import { syncFolder } from "./sync-folder.ts";
 
 /** `MOVE.ATTEMPT` of the write that created the volume. */
 const COPY_LABEL = "waggle.volume-copy";
@@ -128,7 +129,9 @@ export class EngineVolumes {
       await this.#remove(name);
     }
     const Labels = { ...options.labels, [COPY_LABEL]: `${options.moveId}.${options.attempt}` };
-    await this.#engine.call("POST", "/volumes/create", { body: { Name: name, Labels } });
+    const created = await this.#engine.call("POST", "/volumes/create", {
+      body: { Name: name, Labels },
+    });
     try {
       const holder = await this.#holders.open(name);
       const put = async (path: string, content: AsyncIterable<Uint8Array>): Promise<unknown> =>
@@ -147,6 +150,7 @@ export class EngineVolumes {
       } finally {
         await this.#holders.close(holder);
       }
+      await orAborted(syncFolder(textAt(created, "Mountpoint")), signal);
     } catch (error) {
       await this.#remove(name).catch(() => undefined);
       throw error;

@@ -120,7 +120,9 @@ function beginMove(tx: Transaction, request: VolumeMoveRequest, id: string): voi
 function release(tx: Transaction, volume: Volume): void {
   const { name } = volume;
   const users = usersOf(tx, name);
-  const running = users.find((task) => task.status.state === "running" && mayStillRun(tx, task));
+  const running = users.find(
+    (task) => ["starting", "running"].includes(task.status.state) && mayStillRun(tx, task),
+  );
   if (running !== undefined)
     throw precondition(
       `a task of ${running.service.name} runs with volume ${name}. Nothing changed. To keep the data, use` +

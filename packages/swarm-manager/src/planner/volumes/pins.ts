@@ -11,15 +11,17 @@ import {
 import type { Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { isLive, wasAssigned } from "../task-facts.ts";
 
+type WithSpec = Pick<Service, "spec">;
+
 /** Whether the service asks for pins, by its label or by the setting of the swarm. */
-export function wantsPins(view: View, service: Service | undefined): boolean {
+export function wantsPins(view: View, service: WithSpec | undefined): boolean {
   if (service === undefined || understoodVersion(view) < VOLUMES_SINCE) return false;
   const label = service.spec.labels[PIN_VOLUMES_LABEL];
   return label === undefined ? clusterOf(view)?.spec.pinVolumes === true : label === "true";
 }
 
 /** Whether the service obeys existing pins. It does even if another service asked for them. */
-export function followsPins(service: Service | undefined): boolean {
+export function followsPins(service: WithSpec | undefined): boolean {
   return service?.spec.labels[PIN_VOLUMES_LABEL] !== "false";
 }
 
@@ -68,13 +70,19 @@ export class VolumePins {
     return home;
   }
 
+  /** Whether a task on this node would have the volume's data, or there are none to stay with. */
+  allows(name: string, nodeId: string): boolean {
+    const { nodeIds } = this.homeOf(name);
+    return nodeIds.length !== 1 || nodeIds[0] === nodeId;
+  }
+
   /** Records a pin that the current plan writes. */
   plan({ name, nodeId, isCreated }: Pick<Volume, "name" | "nodeId" | "isCreated">): void {
     this.#homes.set(name, { nodeIds: [nodeId], isCreated, isPinned: true });
   }
 
   /** The volumes of the task that have a pin, or get one when it is placed. */
-  namesOf(task: VolumeUser, service: Service | undefined): readonly string[] {
+  namesOf(task: VolumeUser, service: WithSpec | undefined): readonly string[] {
     const names = localVolumesOf(task);
     if (names.length === 0 || !followsPins(service)) return [];
     const wants = wantsPins(this.view, service);

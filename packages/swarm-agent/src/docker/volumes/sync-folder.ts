@@ -1,0 +1,14 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+
+const run = promisify(execFile);
+
+/**
+ * Writes the file system of a folder to its disk, which the Engine does not do after a copy. If this process cannot see the
+ * folder, it writes all file systems. That does not reach an Engine in a virtual machine. Never rejects.
+ */
+export async function syncFolder(path: string): Promise<void> {
+  await run("sync", ["-f", path])
+    .catch(() => run("sync"))
+    .catch(() => undefined);
+}

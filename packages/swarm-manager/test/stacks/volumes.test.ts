@@ -1,0 +1,45 @@
+import { defaultTaskSpec, STACK_LABEL, volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import { expect, test } from "vitest";
+import { idOf } from "../support/samples.ts";
+import { after, service, stack, StagedStack } from "./staged-stack.ts";
+
+const engine = { version: "28", labels: {}, executors: ["docker"], features: [VOLUMES_FEATURE] };
+const labels = { "waggle.pin-volumes": "true" };
+const container = {
+  image: "postgres",
+  mounts: [{ type: "volume", source: "data", target: "/data", readOnly: false }],
+} as const;
+const onC = {
+  placement: { ...defaultTaskSpec(container).placement, constraints: ["node.hostname==c"] },
+};
+
+async function start(): Promise<StagedStack> {
+  const staged = await StagedStack.start();
+  for (const name of ["a", "b", "c"]) await staged.swarm.connect(name, { engine });
+  return staged;
+}
+
+test("a new volume goes to a node that suits the services which are deployed later", async () => {
+  const staged = await start();
+  const backup = service("backup", "1", {
+    container,
+    labels,
+    task: onC,
+    ...after("db", "healthy"),
+  });
+  expect(await staged.deploy(stack([service("db", "1", { container, labels }), backup]))).toEqual([
+    "1 deployed",
+  ]);
+  expect(volumeNamed(staged.swarm.store.view(), "data")?.nodeId).toBe(idOf("c"));
+});
+
+test("a stack that is taken over keeps its data, even if their service is renamed", async () => {
+  const staged = await start();
+  await staged.swarm.deploy(
+    service("old", "1", { container, task: onC, labels: { [STACK_LABEL]: "shop" } }).spec,
+  );
+  await staged.deploy(stack([service("db", "1", { container, labels })]));
+  expect(staged.swarm.tasks("db")).toMatchObject([
+    { nodeId: idOf("c"), requiredVolumes: ["data"] },
+  ]);
+});
