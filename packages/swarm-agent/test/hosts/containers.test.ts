@@ -150,7 +150,9 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     const hostPorts = [{ ...port, publishedPort: 8080, address: "127.0.0.1" }];
     const task = await startTask(executor, { container, task: { hostPorts } });
     await untilLine(task, "end");
-    expect(await logTexts(task)).toEqual(["1,3", "1", "1000 750", "0", "end"]);
+    expect(await logTexts(task)).toEqual(
+      ["1,3", "1", "1000 750", "0", "end"].map((line) => `stdout ${line}`),
+    );
     expect(await host.docker(["ps", "--format", "{{.Ports}}"])).toBe("127.0.0.1:8080->80/tcp");
 
     const writable = shell("grep -q '^sysfs /sys sysfs rw' /proc/mounts");
