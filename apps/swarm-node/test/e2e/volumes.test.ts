@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { swarmNode } from "./swarm-node-command.ts";
 
 const FILL =
-  "echo 42 >orders; ln orders hard; ln -s orders soft; mkdir empty; chmod 640 orders; chown -R 1000:1000 .; chmod 700 .";
+  "echo 42 >orders; ln orders hard; ln -s orders soft; mkdir empty; chmod 640 orders; chown -R 3000000:1000 .; chmod 700 .";
 const SHOW = "stat -c '%n %a %u %h' . orders hard empty; cat soft";
 
 describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
@@ -48,7 +48,7 @@ describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
     const TaskTemplate = { ContainerSpec, RestartPolicy: { Delay: 1e9 } };
     await services.create({ Name: "db", Labels: { "waggle.pin-volumes": "true" }, TaskTemplate });
     const files = await inTask(worker, `${FILL}; ${SHOW}`);
-    expect(files).toContain(". 700 1000");
+    expect(files).toContain(". 700 3000000");
 
     await setAvailability(manager, "active");
     await setAvailability(worker, "drain");

@@ -88,6 +88,11 @@ async function importVolume(exchange: Exchange): Promise<Reply> {
   const archive = request.pipe(new PassThrough());
   try {
     await access.write(uploadName(uploadId), archive, options);
+  } catch (cause) {
+    const { status, message } = toApiError(cause);
+    throw new EngineApiError(status, `the upload failed, so nothing changed: ${message}`, {
+      cause,
+    });
   } finally {
     request.unpipe(archive).resume();
     archive.destroy();

@@ -3,7 +3,7 @@ import { volumeNamed } from "@waggle/swarm-state";
 import { beforeAll, expect, test } from "vitest";
 import { type Scenario, startScenario } from "./scenario.ts";
 
-const ORDERS = "all orders of the year";
+const ORDERS = "all orders";
 const [SOURCE, TARGET] = [4, 5];
 
 // Nodes load it on demand, and virtual time would pass meanwhile.
@@ -68,7 +68,7 @@ test.each(["leader", "source", "target"])(
       await untilPhase(run, phase);
       const victim = { leader: run.swarm.leader!.number, source: from, target: to }[who]!;
       run.host(victim).crash("power");
-      await run.advance(5_000);
+      await run.advance(3_000);
       await run.start(victim);
       await untilMoved(run);
       expect([phase, hostsWithTask(run), contentOn(run, from).get("data")]).toEqual([

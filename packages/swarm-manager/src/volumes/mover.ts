@@ -87,7 +87,10 @@ export class VolumeMover {
   #count(moving: MovingVolume): Promise<MovingVolume> {
     return updateMove(this.#context.store, moving, (tx, volume) => {
       const attempt = volume.move.attempt + 1;
-      const next = { ...volume, move: { ...volume.move, attempt, copiedBytes: 0 } };
+      const next = {
+        ...volume,
+        move: { ...volume.move, attempt, phase: "checking", copiedBytes: 0 },
+      } as const;
       tx.update(next);
       return next;
     });

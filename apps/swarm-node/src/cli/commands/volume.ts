@@ -148,7 +148,7 @@ async function follow(
       throw new Error("interrupted. The managers go on: see `swarm-node volume ls`.", { cause });
     });
   io.out(`Volume ${name} is on node ${nodeText(node)}.\n`);
-  if (begun.Node !== undefined && begun.Node.ID !== node?.ID)
+  if (begun.Node !== undefined && begun.Node.State !== "removed" && begun.Node.ID !== node?.ID)
     io.out(`Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`);
 }
 
@@ -172,7 +172,10 @@ function nodeText(node: VolumeNodeJson | undefined): string {
 function statusOf({ Node: node, Move: move, Failure: failure }: PinnedVolumeJson): string {
   if (move !== undefined) {
     const copied = move.CopiedBytes === 0 ? "" : `, ${(move.CopiedBytes / 1e6).toFixed(1)} MB`;
-    const problem = move.Problem === undefined ? "" : ` (last attempt: ${move.Problem})`;
+    const problem =
+      move.Problem === undefined || move.Phase !== "checking"
+        ? ""
+        : ` (last attempt: ${move.Problem})`;
     return `moving to ${nodeText(move.To)}: ${move.Phase}${copied}${problem}`;
   }
   const state =

@@ -3,6 +3,7 @@ import { Readable } from "node:stream";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { extract, pack } from "tar-stream";
 import type { Header } from "tar-stream";
+import { textAt } from "../engine/json.ts";
 import { VOLUME_CHECKSUM_STEP_BYTES, VOLUME_HEAD_BYTES } from "../limits.ts";
 
 const BLOCK_BYTES = 512;
@@ -41,14 +42,17 @@ export async function peek(
 }
 
 /** An archive with only a folder of this name, and the owner and mode of the entry. */
-export function folderLike(
-  { mode, uid, gid, mtime }: Header,
-  name: string,
-): AsyncIterable<Uint8Array> {
+export function folderLike(header: Header, name: string): AsyncIterable<Uint8Array> {
   const packer = pack();
-  packer.entry({ name, type: "directory", mode, uid, gid, mtime });
+  const { mode, mtime } = header;
+  packer.entry({ name, type: "directory", mode, mtime, pax: ownerOf(header) });
   packer.finalize();
   return packer as AsyncIterable<Uint8Array>;
+}
+
+/** Large ids are only in the extended header, which the library does not apply. */
+function ownerOf({ uid, gid, pax }: Header): { readonly uid: string; readonly gid: string } {
+  return { uid: textAt(pax, "uid") || String(uid), gid: textAt(pax, "gid") || String(gid) };
 }
 
 /** Checksums of a growing part of the archive. They leave out times and formats, which differ between Engines. */
@@ -67,8 +71,10 @@ export async function* checksumsOf(archive: AsyncIterable<Uint8Array>): AsyncGen
   }
   try {
     for await (const entry of parser) {
-      const { name, type, mode, uid, gid, linkname, size } = entry.header;
-      yield* add(JSON.stringify([name, type, mode & 0o7777, uid, gid, linkname, size]));
+      const { name, type, mode, linkname, size } = entry.header;
+      yield* add(
+        JSON.stringify([name, type, mode & 0o7777, ownerOf(entry.header), linkname, size]),
+      );
       for await (const data of entry) yield* add(data as Uint8Array);
     }
   } finally {

@@ -38,12 +38,12 @@ test("empty, compressed and other data are refused", async () => {
 });
 
 test("the checksum covers names, owners, modes and content, but not times", async () => {
-  const others = [{ name: "other" }, { uid: 2 }, { mode: 0o644 }].map((header) =>
-    archiveOf(header),
+  const others = [{ name: "other" }, { uid: 2 }, { pax: { uid: "3000000" } }, { mode: 0o644 }].map(
+    (header) => archiveOf(header),
   );
   const all = await Promise.all(
     [archiveOf(), archiveOf({}, "y".repeat(50_000)), ...others].map(checksumOf),
   );
-  expect(new Set(all).size).toBe(5);
+  expect(new Set(all).size).toBe(6);
   expect(await checksumOf(archiveOf({ mtime: new Date(5_000) }))).toBe(all[0]);
 });
