@@ -7,6 +7,7 @@ import { asStackService } from "./proposal.ts";
 /** Names for users where that of the field would be unclear. */
 const WORDS: Readonly<Record<string, string>> = {
   args: "command",
+  bundle: "files of its folder",
   command: "entrypoint",
   dir: "working directory",
   labels: "container labels",

@@ -1,4 +1,5 @@
-import type { Service } from "@waggle/swarm-state";
+import { artifactIdOf, artifactsOf, findArtifact } from "@waggle/swarm-state";
+import type { RevisionSpec, Service, Transaction } from "@waggle/swarm-state";
 import type { ForkWork } from "../control/methods/explain.ts";
 import { hostnameWarnings } from "../control/methods/hostname-warnings.ts";
 import { networkWarnings } from "../control/methods/network-warnings.ts";
@@ -23,6 +24,7 @@ export async function planStack(
   const view = fork.view();
   const latest = findStack(view, request.name)?.deployment;
   const proposal = await propose({ ...work, view }, request);
+  if (request.spec !== undefined) fork.update((tx) => assumeUploaded(tx, proposal.content));
   const simulation = new Simulation(work);
   await simulation.prepare();
   fork.update((tx) =>
@@ -46,6 +48,13 @@ export async function planStack(
       for (const text of await warningsOf({ view, nowMs: time.nowMs, pause }, service, simulation))
         warnings.add(text);
   return { version: latest?.number ?? 0, changes, warnings: [...warnings] };
+}
+
+/** A dry run uploads nothing. */
+function assumeUploaded(tx: Transaction, { services }: RevisionSpec): void {
+  for (const digest of services.flatMap(({ spec }) => artifactsOf(spec.task.container)))
+    if (findArtifact(tx, digest) === undefined)
+      tx.create({ kind: "artifact", id: artifactIdOf(digest), digest, blobs: [], holders: [] });
 }
 
 async function warningsOf(
