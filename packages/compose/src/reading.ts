@@ -26,6 +26,10 @@ export class Reading {
     return [...this.#notices.values()];
   }
 
+  get files(): readonly string[] {
+    return [...this.#texts.keys()];
+  }
+
   /** Of notices with the same `key`, only the first is kept. */
   notice(message: string, place?: Place, key: string = formatNotice({ message, place })): void {
     if (this.#notices.size < NOTICES_MAX && !this.#notices.has(key))

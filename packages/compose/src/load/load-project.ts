@@ -55,6 +55,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
   return {
     model: withUsedEntries(model),
     directory: sources.directory,
+    files: reading.files,
     env: Object.fromEntries([...combiner.includedVariables, ...env]),
     notices: reading.notices,
     locate: (path) => locate(root, path),

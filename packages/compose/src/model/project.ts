@@ -7,6 +7,8 @@ export interface Project {
   readonly model: ComposeModel;
   /** The absolute path of the project's folder. */
   readonly directory: string;
+  /** The absolute paths of the files that were read: Compose files, and those with variables or labels. */
+  readonly files: readonly string[];
   /** The variables that were used for interpolation: the given ones, and those of `.env`. */
   readonly env: Named<string>;
   readonly notices: readonly Notice[];
