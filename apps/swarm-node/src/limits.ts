@@ -117,3 +117,19 @@ export const PUSH_TIMEOUT_MS = 60_000;
 
 /** Digests that `deploy` remembers between runs. It forgets those that it has not used for the longest time. */
 export const DIGEST_CACHE_ENTRIES_MAX = 2_000;
+
+/** How often `deploy` reads the progress. */
+export const DEPLOY_POLL_MS = 200;
+
+/** The deadline of each such read. After it, the command tries another manager. */
+export const DEPLOY_READ_TIMEOUT_MS = 10_000;
+
+/** How long `deploy` waits for a leader or a manager, and how often it tries. */
+export const DEPLOY_OUTAGE_MS_MAX = 60_000;
+export const DEPLOY_RETRY_MS = 500;
+
+/** How long a deployment without a change waits for services that are not ready. */
+export const UNHEALTHY_STACK_WAIT_MS = 30_000;
+
+/** The last lines of a failed task that `deploy` shows. */
+export const FAILURE_LOG_LINES = 20;

@@ -14,6 +14,11 @@ export const helpConfiguration: HelpConfiguration = {
 
 /** Shown below the help of the whole program. */
 export const FIRST_STEPS = `
+A swarm on other machines, and the compose.yaml of this folder on it:
+
+  swarm-node machine add USER@HOST    # once for each machine
+  swarm-node deploy
+
 A swarm on this machine:
 
   swarm-node run &
@@ -21,7 +26,7 @@ A swarm on this machine:
   swarm-node service create --name web --replicas 2 process sleep 1000
   swarm-node service ps web
 
-For several machines, start the node on each with an address that the others reach, such as
+To join machines by hand, start the node on each with an address that the others reach, such as
 \`swarm-node run --listen-addr 10.0.0.1\`. \`swarm-node init\` prints the command for the other machines.`;
 
 /** Shown below the help of `service create`. */

@@ -83,7 +83,7 @@ export function addObjectCommands<T, Options>(
 }
 
 /** Removes objects and prints their names. As with docker, a refused one does not keep the others. */
-async function removeEach(
+export async function removeEach(
   names: readonly string[],
   io: Pick<CliIo, "out">,
   remove: (name: string) => Promise<void>,

@@ -8,6 +8,7 @@ import { addContextCommands } from "./commands/context.ts";
 import { addDashboardCommand } from "./commands/dashboard.ts";
 import { addDemoCommand } from "./commands/demo.ts";
 import { addDialStdioCommand } from "./commands/dial-stdio.ts";
+import { addDeployCommand } from "./commands/deploy.ts";
 import { addDoctorCommands } from "./commands/doctor.ts";
 import { addEventsCommand } from "./commands/events.ts";
 import { addExplainCommands } from "./commands/explain.ts";
@@ -57,8 +58,9 @@ export function createProgram(io: CliIo): Command {
   addAutolockCommands(program, io);
   addBackupCommands(program, io);
   addNodeCommands(program, io);
-  addServiceCommands(program, io);
+  addDeployCommand(program, io);
   addStackCommands(program, io);
+  addServiceCommands(program, io);
   addFileCommands(program, "secret", io);
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);

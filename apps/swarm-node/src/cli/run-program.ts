@@ -1,6 +1,8 @@
+import { isatty } from "node:tty";
 import { isClientError } from "@waggle/client";
 import { CommanderError, InvalidArgumentError } from "commander";
 import { useCliTerms } from "./cli-terms.ts";
+import { confirm } from "./confirm.ts";
 import { createProgram } from "./program.ts";
 import { messageOf } from "../errors.ts";
 
@@ -16,6 +18,7 @@ const program = createProgram({
   err: (text) => process.stderr.write(text),
   env: process.env,
   signal: interrupted.signal,
+  confirm: isatty(0) && isatty(2) ? (text) => confirm(text, interrupted.signal) : undefined,
 });
 // Exit codes: 0 success, 1 failure, 2 wrong usage, 3 the node cannot be reached.
 try {

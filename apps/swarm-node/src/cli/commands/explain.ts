@@ -16,13 +16,14 @@ const SUBJECTS = [
     "say why a task is pending, was stopped, has moved, or is not restarted",
   ],
   ["node", NODE_NAME, "say why a node is down, which nodes suspected it, and why it gets no tasks"],
+  ["stack", "its name", "say what a deployment waits for, or why it failed"],
 ] as const;
 
-/** `explain service | task | node` */
+/** `explain service | task | node | stack` */
 export function addExplainCommands(program: CliCommand, io: CliIo): void {
   const explain = program
     .command("explain")
-    .description("say why a service, task or node is in its state (only on managers)")
+    .description("say why a service, task, node or stack is in its state (only on managers)")
     .showHelpAfterError("(name the kind and the object, as in: swarm-node explain service web)");
   for (const [kind, naming, description] of SUBJECTS) {
     explain

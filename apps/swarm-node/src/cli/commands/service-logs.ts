@@ -5,7 +5,7 @@ import type { CliCommand, CliIo } from "../context.ts";
 import { isNotFound, OBJECT_NAME } from "../objects.ts";
 import { type FormatOptions, formatOption, oneLine, shortId } from "../output.ts";
 
-interface LogOptions extends FormatOptions {
+export interface LogOptions extends FormatOptions {
   readonly follow: boolean;
   readonly tail?: number | "all";
   readonly since?: string;
@@ -23,10 +23,17 @@ interface Writer {
 
 /** `service logs` */
 export function addLogsCommand(service: CliCommand, io: CliIo): void {
-  service
-    .command("logs")
+  withLogOptions(service.command("logs"))
     .description("print the output of a service's tasks, each line with its replica, task and node")
     .argument("<service>", `${OBJECT_NAME}; or the id of one task`)
+    .clientAction((client, name: string, options: LogOptions) =>
+      printLogs(client, name, options, io),
+    );
+}
+
+/** Adds the options of {@link printLogs}. */
+export function withLogOptions(command: CliCommand): CliCommand {
+  return command
     .option("-f, --follow", "wait for new output, until Ctrl-C", false)
     .option("-n, --tail <lines>", "number of lines from the end (default: all)", readTail)
     .option(
@@ -36,10 +43,7 @@ export function addLogsCommand(service: CliCommand, io: CliIo): void {
     )
     .option("-t, --timestamps", "show the time of each line", false)
     .option("--raw", "print the lines without replica, task and node", false)
-    .addOption(formatOption())
-    .clientAction((client, name: string, options: LogOptions) =>
-      printLogs(client, name, options, io),
-    );
+    .addOption(formatOption());
 }
 
 function readTail(text: string): number | "all" {
@@ -49,7 +53,7 @@ function readTail(text: string): number | "all" {
 }
 
 /** Prints each line to the stream that its task used. JSON is one object per line, on standard output. */
-async function printLogs(
+export async function printLogs(
   client: Client,
   name: string,
   options: LogOptions,

@@ -1,11 +1,92 @@
-import type { Command } from "commander";
-import type { CliIo } from "../context.ts";
+import type { Client, ServiceJson } from "@waggle/client";
+import { InvalidArgumentError } from "commander";
+import type { ApplyOptions } from "../../deploy/apply.ts";
+import { servicesOfStack } from "../../deploy/stack-services.ts";
+import type { CliCommand, CliIo } from "../context.ts";
+import { removeEach } from "../objects.ts";
+import { type FormatOptions, formatOption, print } from "../output.ts";
+import { readProject } from "../project.ts";
+import { requireConsent, withApplyOptions } from "./deploy.ts";
+import { type LogOptions, printLogs, withLogOptions } from "./service-logs.ts";
 import { addStackConfigCommand } from "./stack-config.ts";
+import { listStacks, renderHistory, renderStacks } from "./stack-tables.ts";
+import { printTasks } from "./task-table.ts";
 
-/** `stack config` */
-export function addStackCommands(program: Command, io: CliIo): void {
+const STACK = ["[stack]", "its name (default: the Compose project of this folder)"] as const;
+
+/** `stack ls | ps | logs | history | rollback | rm | config` */
+export function addStackCommands(program: CliCommand, io: CliIo): void {
   const stack = program
     .command("stack")
-    .description("manage applications that Compose files describe");
+    .description("manage the applications that Compose files describe");
+  const nameOf = async (given: string | undefined): Promise<string> =>
+    given ?? (await readProject({}, io)).model.name;
+  stack
+    .command("ls")
+    .alias("list")
+    .description("list stacks, also those of `docker stack deploy`")
+    .addOption(formatOption())
+    .clientAction(async (client, options: FormatOptions) => {
+      print(await listStacks(client), renderStacks, options, io);
+    });
+  stack
+    .command("ps")
+    .description("list the tasks of a stack, including ended ones")
+    .argument(...STACK)
+    .addOption(formatOption())
+    .clientAction(async (client, given: string | undefined, options: FormatOptions) => {
+      const services = await requireServices(client, await nameOf(given));
+      await printTasks(client, { service: services.map(({ ID }) => ID) }, options, io);
+    });
+  withLogOptions(stack.command("logs"))
+    .description("print the output of all services of a stack")
+    .argument(...STACK)
+    .clientAction(async (client, given: string | undefined, options: LogOptions) => {
+      const services = await requireServices(client, await nameOf(given));
+      const reads = services.map(({ ID }) => printLogs(client, ID, options, io));
+      // One service without logs does not hide the others.
+      await Promise.allSettled(reads);
+      await Promise.all(reads);
+    });
+  stack
+    .command("history")
+    .description("list the revisions of a stack")
+    .argument(...STACK)
+    .addOption(formatOption())
+    .clientAction(async (client, given: string | undefined, options: FormatOptions) => {
+      print(await client.stacks.history(await nameOf(given)), renderHistory, options, io);
+    });
+  withApplyOptions(stack.command("rollback"))
+    .description("return to an earlier revision. Data in volumes stay as they are")
+    .argument(...STACK)
+    .argument("[revision]", "its number (default: the last good one before this)", readRevision)
+    .clientAction(
+      async (client, given: string | undefined, to: number | undefined, options: ApplyOptions) => {
+        requireConsent(options, io);
+        const { applyToStack } = await import("../../deploy/apply.ts");
+        await applyToStack(client, await nameOf(given), { Revision: to }, { ...options, io });
+      },
+    );
+  stack
+    .command("rm")
+    .alias("remove")
+    .description("remove the services, networks, secrets and configs of stacks. Volumes stay")
+    .argument("<stack...>", "its name")
+    .clientAction((client, names: string[]) =>
+      removeEach(names, io, (name) => client.stacks.remove(name)),
+    );
   addStackConfigCommand(stack, io);
+}
+
+async function requireServices(client: Client, name: string): Promise<ServiceJson[]> {
+  const services = await servicesOfStack(client, name);
+  if (services.length > 0) return services;
+  throw new Error(
+    `no service belongs to a stack ${name}. \`swarm-node stack ls\` lists the stacks.`,
+  );
+}
+
+function readRevision(text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError("`swarm-node stack history` lists the numbers of the revisions.");
 }

@@ -1,0 +1,53 @@
+import { InvalidArgumentError } from "commander";
+import type { ApplyOptions } from "../../deploy/apply.ts";
+import type { CliCommand, CliIo } from "../context.ts";
+import { withClient } from "../context.ts";
+import { addProjectOptions, type ProjectOptions, readProject } from "../project.ts";
+import { duration } from "../service-options/values.ts";
+
+interface DeployOptions extends ApplyOptions, ProjectOptions {
+  readonly rollback: boolean;
+  readonly timeout?: number;
+}
+
+/** `deploy` */
+export function addDeployCommand(program: CliCommand, io: CliIo): void {
+  const deploy = program
+    .command("deploy")
+    .description(
+      "deploy the Compose project of this folder: build its images, bring them to the swarm, show a plan, and apply it." +
+        " The exit code is 0 if all services are healthy",
+    );
+  addProjectOptions(deploy);
+  withApplyOptions(deploy)
+    .option("--no-rollback", "leave a failed deployment as it is, to look into it")
+    .option("--timeout <duration>", "how long each service may take to become ready", duration)
+    .action(async (options: DeployOptions) => {
+      const { translate, deployProject } = await import("../../deploy/deploy-project.ts");
+      const project = await translate(await readProject(options, io), io);
+      requireConsent(options, io);
+      const request = {
+        OnFailure: options.rollback ? "rollback" : "stop",
+        Timeout: options.timeout,
+      } as const;
+      await withClient(deploy, io, (client) =>
+        deployProject(client, project, request, { ...options, io }),
+      );
+    });
+}
+
+/** Adds the options of {@link ApplyOptions}. */
+export function withApplyOptions(command: CliCommand): CliCommand {
+  return command
+    .option("--dry-run", "only show the plan", false)
+    .option("-y, --yes", "apply the plan without asking; needed without a terminal", false)
+    .option("-d, --detach", "do not wait until the services are ready", false);
+}
+
+/** @throws InvalidArgumentError if the plan could not be confirmed. */
+export function requireConsent({ yes, dryRun }: ApplyOptions, io: CliIo): void {
+  if (yes === true || dryRun === true || io.confirm !== undefined) return;
+  throw new InvalidArgumentError(
+    "there is no terminal to confirm the plan. Nothing changed. Add --yes to apply it, or --dry-run to see it.",
+  );
+}

@@ -1,0 +1,53 @@
+import { userInfo } from "node:os";
+import type { Client, DeployRequestJson } from "@waggle/client";
+import type { CliIo } from "../cli/context.ts";
+import { printWarnings } from "../cli/output.ts";
+import { describeAddresses } from "./addresses.ts";
+import { followRevision } from "./follow.ts";
+import { renderPlan } from "./render-plan.ts";
+import { repeatWhileDown } from "./repeat.ts";
+
+/** The options that `deploy` and `stack rollback` share. */
+export interface ApplyOptions {
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+  readonly detach?: boolean;
+}
+
+/**
+ * Shows the plan for a request, asks, submits it, and waits until the stack is healthy.
+ * @throws Error if the user declines, or if the deployment fails.
+ */
+export async function applyToStack(
+  client: Client,
+  name: string,
+  request: DeployRequestJson,
+  { io, ...options }: ApplyOptions & { readonly io: CliIo },
+): Promise<void> {
+  const plan = await repeatWhileDown(() => client.stacks.plan(name, request), io);
+  io.out(renderPlan(name, plan));
+  printWarnings(plan.Warnings, io);
+  if (options.dryRun === true) return;
+  const mustAsk = options.yes !== true && plan.Changes.length > 0;
+  if (mustAsk && (await io.confirm?.("Apply this plan?")) !== true)
+    throw new Error("the plan was not applied. Nothing changed.");
+  // With the version, the request is safe to repeat.
+  const submitted = { ...request, Version: plan.Version, Author: authorOf(io) };
+  const revision = await repeatWhileDown(() => client.stacks.deploy(name, submitted), io);
+  if (options.detach === true) {
+    io.out(`The managers deploy revision ${revision.Number}. See \`swarm-node stack ls\`.\n`);
+    return;
+  }
+  await followRevision(client, name, revision.Number, io);
+  io.out(`Revision ${revision.Number} of ${name} is deployed.\n`);
+  io.out(await repeatWhileDown(() => describeAddresses(client, name), io));
+}
+
+function authorOf({ env }: CliIo): string {
+  try {
+    return env["SUDO_USER"] ?? userInfo().username;
+  } catch {
+    // Users of containers often have no entry in /etc/passwd.
+    return "";
+  }
+}

@@ -1,0 +1,57 @@
+import type { Client, DeployRequestJson, StackSpecJson } from "@waggle/client";
+import type { Project } from "@waggle/compose";
+import { type Translation, translateProject } from "@waggle/compose/stack";
+import type { CliIo } from "../cli/context.ts";
+import { printNotices } from "../cli/project.ts";
+import { type ApplyOptions, applyToStack } from "./apply.ts";
+import { shipSources } from "./ship.ts";
+import { servicesOfStack } from "./stack-services.ts";
+
+/** A Compose project that the swarm can run. */
+export interface TranslatedProject extends Project {
+  readonly translation: Translation;
+}
+
+/** Prints what will differ from Compose. @throws ComposeError with all that cannot be carried out. */
+export async function translate(project: Project, io: CliIo): Promise<TranslatedProject> {
+  const translation = await translateProject(project);
+  await printNotices([...project.notices, ...translation.notices], io);
+  return { ...project, translation };
+}
+
+/** Brings the project's images and folders to the managers, and applies it to its stack. */
+export async function deployProject(
+  client: Client,
+  project: TranslatedProject,
+  request: Pick<DeployRequestJson, "OnFailure" | "Timeout">,
+  options: ApplyOptions & { readonly io: CliIo },
+): Promise<void> {
+  const spec = await shipProject(client, project, options);
+  await applyToStack(client, spec.Name, { ...request, Spec: spec }, options);
+}
+
+async function shipProject(
+  client: Client,
+  { model, files, translation }: TranslatedProject,
+  { io, dryRun = false }: ApplyOptions & { readonly io: CliIo },
+): Promise<StackSpecJson> {
+  // Also finds a node that is no manager, before anything is built.
+  const running = await servicesOfStack(client, model.name);
+  const credentials = new Map<string, string>();
+  const references = await shipSources(translation.sources, {
+    client,
+    io,
+    dryRun,
+    currentImages: running.map(({ Spec }) => Spec.TaskTemplate.ContainerSpec.Image),
+    // They can hold secrets, and a change of them must not restart other services.
+    leaveOut: [...files, ...Object.values(model.secrets ?? {}).flatMap(({ file }) => file ?? [])],
+    secrets: model.secrets,
+    onRegistryAuth: (image, auth) => credentials.set(image, auth),
+  });
+  const spec = translation.toSpec(references);
+  const services = spec.Services.map((service) => ({
+    ...service,
+    RegistryAuth: credentials.get(service.Spec.TaskTemplate.ContainerSpec.Image),
+  }));
+  return { ...spec, Services: services };
+}

@@ -1,0 +1,89 @@
+import { mkdir, writeFile } from "node:fs/promises";
+import { beforeAll, describe, expect, test } from "vitest";
+import type { CliIo } from "../../../src/cli/context.ts";
+import { createProgram } from "../../../src/cli/program.ts";
+import { messageOf } from "../../../src/errors.ts";
+import { TIMEOUT_MS, useLocalNode } from "../local-node.ts";
+
+const COMPOSE = `
+name: notes
+services:
+  app:
+    image: process
+    build: .
+    command: sh app.sh
+    restart: "no"
+    environment: { TOKEN: "\${TOKEN:-first-token}" }
+    deploy: { update_config: { monitor: 1s, order: stop-first } }
+`;
+
+describe("deploy", { timeout: TIMEOUT_MS }, () => {
+  const { cli, pathOf } = useLocalNode();
+  const writeApp = (text: string) => writeFile(pathOf("project/app.sh"), text);
+  const history = async () => JSON.parse(await cli("stack history notes --json")) as unknown[];
+
+  /** Resolves to all that it printed, and its error. */
+  async function deploy(flags: string[], io: Partial<CliIo> = {}): Promise<string> {
+    let printed = "";
+    const print = (text: string) => (printed += text);
+    const env = { WAGGLE_DATA_DIR: pathOf(""), XDG_CACHE_HOME: pathOf("cache"), ...io.env };
+    await createProgram({ out: print, err: print, signal: AbortSignal.any([]), ...io, env })
+      .parseAsync(["deploy", "-f", pathOf("project/compose.yaml"), ...flags], { from: "user" })
+      .catch((error: unknown) => print(`error: ${messageOf(error)}`));
+    return printed;
+  }
+
+  beforeAll(async () => {
+    await mkdir(pathOf("project"));
+    await writeFile(pathOf("project/compose.yaml"), COMPOSE);
+    await writeApp("echo first; exec sleep 600");
+  });
+
+  test("changes nothing in a dry run, without a terminal, or after a no", async () => {
+    expect(await deploy(["--dry-run"])).toMatch(/\+ create service notes_app\n[^]*restarts\.\n/);
+    expect(await deploy([])).toMatch(/^error: there is no terminal.*--yes/m);
+    const confirm = () => Promise.resolve(false);
+    expect(await deploy([], { confirm })).toContain("error: the plan was not applied");
+    expect(JSON.parse(await cli("stack ls --json"))).toEqual([]);
+  });
+
+  test("runs the folder after a yes, and a second time restarts nothing", async () => {
+    const confirm = () => Promise.resolve(true);
+    expect(await deploy([], { confirm })).toMatch(/Revision 1 of notes is deployed\.\n$/);
+    await expect.poll(() => cli("stack logs --raw notes")).toBe("first\n");
+    expect(await deploy(["--yes"])).toContain("No changes");
+    expect(JSON.parse(await cli("stack ps notes --json"))).toHaveLength(1);
+    expect(await cli("stack ls")).toMatch(/^notes +1\/1 ready +1 +deployed/m);
+  });
+
+  test("names a changed variable without its value", async () => {
+    const plan = await deploy(["--dry-run"], { env: { TOKEN: "second-token" } });
+    expect(plan).toContain("~ update service notes_app (restarts 1 task)\n      variable TOKEN\n");
+    expect(plan).not.toMatch(/-token/);
+  });
+
+  test("shows the last lines of a failed task, and rolls back", async () => {
+    await writeApp("echo no such table; exit 7");
+    expect(await deploy(["--yes"])).toMatch(
+      /notes_app failed: .*7[^]*\| no such table\n[^]*error: revision 2 of notes failed. The stack is back at revision 1/,
+    );
+    expect(await history()).toMatchObject([
+      { State: "deployed" },
+      { State: "failed" },
+      { State: "deployed", RollbackTo: 1 },
+    ]);
+  });
+
+  test("a rollback replaces a deployment that was not awaited", async () => {
+    await writeApp("echo second; exec sleep 600");
+    expect(await deploy(["--yes", "--detach"])).toContain("deploy revision 4");
+    await cli("stack rollback --yes --detach notes");
+    expect((await history()).at(-1)).toMatchObject({ Number: 5, RollbackTo: 3 });
+  });
+
+  test("stack rm removes it", async () => {
+    await cli("stack rm notes");
+    expect(JSON.parse(await cli("stack ls --json"))).toEqual([]);
+    await expect(cli("stack ps notes")).rejects.toThrow("no service belongs to a stack notes");
+  });
+});
