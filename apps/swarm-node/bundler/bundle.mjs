@@ -2,7 +2,7 @@
 // JavaScript for Node 20. So it starts fast, installs without dependencies, and runs the library versions that were tested.
 // It needs npm only, and is plain JavaScript: it also runs when somebody installs the repository by its URL.
 import { spawnSync } from "node:child_process";
-import { copyFileSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { pageOptions } from "../../dashboard/build.mjs";
@@ -57,7 +57,9 @@ const page = await build({
   metafile: true,
 });
 await stop();
-copyFileSync(join(app, "src/demo/sample-server.mjs"), join(outdir, "sample-server.mjs"));
+mkdirSync(join(outdir, "counter"));
+for (const name of ["compose.yaml", "web.mjs", "counter.mjs"])
+  copyFileSync(join(app, "../../examples/counter", name), join(outdir, "counter", name));
 const pageInputs = Object.keys(page.metafile.inputs).map((input) =>
   resolve(pageOptions.absWorkingDir, input),
 );

@@ -31,9 +31,9 @@ export function packageFolder(): string {
   return dirname(fileOf("../package.json"));
 }
 
-/** The path of the demo's sample service. */
-export function sampleServer(): string {
-  return fileOf(isSource ? "./demo/sample-server.mjs" : "./sample-server.mjs");
+/** The folder of the Compose project that the demo deploys. */
+export function sampleProject(): string {
+  return fileOf(isSource ? "../../../examples/counter" : "./counter");
 }
 
 /** Reads the built files of the dashboard. The sources have only a module that builds them. */

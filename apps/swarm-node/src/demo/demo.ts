@@ -8,7 +8,8 @@ import { USUAL_ENGINE_SOCKET } from "@waggle/node/host";
 import { cleanUpRun } from "./clean-up.ts";
 import { dashboardLink } from "./dashboard-link.ts";
 import { type DemoAddresses, instructions } from "./instructions.ts";
-import { sampleServer, swarmNodeProgram } from "../own-files.ts";
+import { deploySample, SAMPLE_SERVICE } from "./deploy-sample.ts";
+import { swarmNodeProgram } from "../own-files.ts";
 import { defaultDirectory, killedRuns, openRun } from "./run.ts";
 import { answers, choosePort } from "./sample-port.ts";
 import { createScreen, type Screen } from "./screen.ts";
@@ -17,8 +18,6 @@ import { readSnapshot, type SwarmSnapshot } from "./snapshot.ts";
 const REFRESH_MS = 500;
 const MANAGERS = 3;
 const WORKERS = 2;
-const REPLICAS = 3;
-const TARGET_PORT = 3_000;
 
 export interface DemoIo {
   readonly out: (text: string) => void;
@@ -48,7 +47,7 @@ interface Nodes {
 
 /**
  * Runs a swarm on this machine until `signal` is aborted: three managers and two workers as separate processes, with a
- * sample service on a published port. Then stops everything and deletes its files.
+ * sample application on a published port. Then stops everything and deletes its files.
  * @throws NodeError `unavailable` if something could not be started or stopped. The message names it.
  */
 export async function runDemo(options: DemoOptions): Promise<void> {
@@ -112,13 +111,8 @@ async function startSwarm(
     step(`${node.name} joined the swarm (process ${node.pid ?? 0})`),
   );
   signal.throwIfAborted();
-  await managers[0]?.client.services.create({
-    Name: "hello",
-    TaskTemplate: { ContainerSpec: { Image: "process", Args: [process.execPath, sampleServer()] } },
-    Mode: { Replicated: { Replicas: REPLICAS } },
-    EndpointSpec: { Ports: [{ PublishedPort: port, TargetPort: TARGET_PORT }] },
-  });
-  step(`service hello created with ${REPLICAS} replicas`);
+  step("deploying examples/counter, as `swarm-node deploy` does");
+  if (managers[0] !== undefined) await deploySample(managers[0].client, port, signal);
 }
 
 async function watch(nodes: Nodes, addresses: DemoAddresses, io: DemoIo): Promise<void> {
@@ -128,8 +122,10 @@ async function watch(nodes: Nodes, addresses: DemoAddresses, io: DemoIo): Promis
     const snapshot = await anySnapshot(nodes, screen);
     if (snapshot !== undefined) {
       screen.show(snapshot);
-      const running = snapshot.tasks.filter(({ state }) => state === "running").length;
-      if (!announced && running >= REPLICAS && (await answers(addresses.url))) {
+      const allRun =
+        snapshot.tasks.some(({ name }) => name.startsWith(SAMPLE_SERVICE)) &&
+        snapshot.tasks.every(({ state }) => state === "running");
+      if (!announced && allRun && (await answers(addresses.url))) {
         announced = true;
         const leader = snapshot.nodes.find(({ role }) => role === "manager leader");
         const link = await dashboardLink(nodes.managers);

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { swarmNodeCommand } from "../own-files.ts";
+import { SAMPLE_SERVICE } from "./deploy-sample.ts";
 
 /** How users reach a demo. */
 export interface DemoAddresses {
@@ -26,7 +27,7 @@ export function instructions(
     "",
     `    curl ${url}`,
     `    export ${socket}`,
-    `    ${program} service scale hello=5`,
+    `    ${program} service scale ${SAMPLE_SERVICE}=5`,
     `    ${program} service ls`,
     "",
     ...(leaderPid === undefined
@@ -35,7 +36,7 @@ export function instructions(
           "Kill the leader. Another manager becomes the leader, and the URL stays:",
           "",
           `    kill -9 ${leaderPid}`,
-          `    ${program} service scale hello=3`,
+          `    ${program} service scale ${SAMPLE_SERVICE}=3`,
           `    curl ${url}`,
           "",
         ]),

@@ -98,7 +98,7 @@ async function answer(): Promise<string> {
 /** The replicas answer in turn. */
 async function untilAllReplicasAnswer(): Promise<void> {
   const slotOf = async (): Promise<string> =>
-    /^Hello from replica (\d), process \d+: GET \/$/m.exec(await answer())?.[1] ?? "";
+    /^Visit \d+\nAnswered by replica (\d)$/m.exec(await answer())?.[1] ?? "";
   await untilAnswers(slotOf, ["1", "2", "3"]);
 }
 
@@ -129,8 +129,8 @@ test("the demo survives the loss of its leader and a worker, and leaves no proce
   await untilRunning();
   expect(demo.output()).toMatch(/^Dashboard: http:\/\/127\.0\.0\.1:\d+\/#token=\w{32}$/m);
   await untilAllReplicasAnswer();
-  // At least five nodes, three tasks and the demo itself.
-  expect(processesLeft().length).toBeGreaterThanOrEqual(9);
+  // At least five nodes, four tasks and the demo itself.
+  expect(processesLeft().length).toBeGreaterThanOrEqual(10);
 
   const socket = join(temporary, "docker.sock");
   const variable = isOnPath("docker") ? "DOCKER_HOST=unix://" : "WAGGLE_SOCKET=";
@@ -143,7 +143,10 @@ test("the demo survives the loss of its leader and a worker, and leaves no proce
   const client = createClient({ socketPath: socket });
   const services = await waitUntil("another manager to answer", () => client.services.list());
   client.close();
-  expect(services.map((service) => service.Spec.Name)).toEqual(["hello"]);
+  expect(services.map((service) => service.Spec.Name).sort()).toEqual([
+    "visits_counter",
+    "visits_web",
+  ]);
 
   demo.process.kill("SIGINT");
   const { code, stdout, stderr } = await demo.result;
@@ -171,7 +174,7 @@ test("the URL survives the node that serves it, and nothing is left if the demo 
   start();
   await untilRunning();
   const tasks = (): number[] =>
-    processesLeft().flatMap(({ pid, command }) => (command.includes("sample-server") ? [pid] : []));
+    processesLeft().flatMap(({ pid, command }) => (command.includes("web.mjs") ? [pid] : []));
   const before = tasks();
   killNode(await nodeWithPort());
   await untilAllReplicasAnswer();
