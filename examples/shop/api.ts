@@ -1,5 +1,5 @@
 // Accepts orders and shows their state, as JSON.
-//   GET /           the number of orders, the replica that answered, and the load of all nodes
+//   GET /           the number of orders, the catalogue, the replica that answered, and the load of all nodes
 //   POST /orders    orders the item in the request body
 //   GET /orders/1   the state of an order
 import { createServer, type IncomingMessage } from "node:http";
@@ -26,14 +26,16 @@ async function answer(request: IncomingMessage): Promise<Answer> {
 }
 
 async function summary(): Promise<object> {
-  const [orders, packed, nodes] = await Promise.all([
+  const [orders, packed, catalogue, nodes] = await Promise.all([
     database("GET", "orders"),
     database("SCARD", "packed"),
+    database("LRANGE", "catalogue", 0, -1),
     database("HGETALL", "nodes"),
   ]);
   return {
     orders: Number(orders),
     packed,
+    catalogue,
     answeredBy: { version: process.env["VERSION"], host: hostname() },
     loadOfNodes: toObject(nodes),
   };

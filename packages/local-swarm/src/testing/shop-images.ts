@@ -41,6 +41,6 @@ export function missingForShop(): string | undefined {
   return missingForHosts({ engines: true, programs: PROGRAMS });
 }
 
-export async function loadShopImages(hosts: Hosts): Promise<void> {
+export async function loadShopImages(hosts: Pick<Hosts, "all">): Promise<void> {
   await Promise.all(IMAGES.map((image) => loadTestImage(hosts.all, image)));
 }

@@ -1,0 +1,104 @@
+import { appendFile, cp, readFile, writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import type { NodeJson, TaskJson } from "@waggle/client";
+import { createLaptop, type Laptop, loadShopImages, waitUntil } from "@waggle/local-swarm/testing";
+import type { Host } from "@waggle/test-hosts";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+
+const EXAMPLE = resolve(import.meta.dirname, "../../../../../examples/shop");
+const programs = ["sshd", "sudo", "nft", "conntrack", "curl", "nginx", "redis-server"];
+const timeoutMs = 200_000;
+
+/** The story of docs/GET-STARTED.md. Only the laptop has the public images, and there is no registry. */
+describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...programs] }, () => {
+  let laptop: Laptop;
+  let cwd: string;
+
+  beforeAll(async () => {
+    laptop = await createLaptop({ servers: 3, engines: true });
+    cwd = join(laptop.host.directory, "shop");
+    await cp(EXAMPLE, cwd, { recursive: true });
+    await loadShopImages({ all: [laptop.host] });
+  });
+
+  afterAll(() => laptop.close());
+
+  const run = (line: string): Promise<string> => laptop.run(line.split(" "), { cwd, timeoutMs });
+  const json = async <T>(line: string) => JSON.parse(await run(`${line} --json`)) as T[];
+  const startDeploy = () => laptop.start(["deploy", "--yes"], { cwd, timeoutMs });
+  const ask = async ({ address }: Host, path: string, ...flags: string[]): Promise<unknown> =>
+    JSON.parse(
+      await laptop.host.run(["curl", "-fsSm5", ...flags, `http://${address}:8080${path}`]),
+    );
+  const edit = async (file: string, from: string, to: string): Promise<void> =>
+    writeFile(join(cwd, file), (await readFile(join(cwd, file), "utf8")).replace(from, to));
+  const tasksOf = async (service: string, state = "running"): Promise<string[]> =>
+    (await json<TaskJson>(`service ps shop_${service}`))
+      .filter(({ Status }) => Status.State === state)
+      .map(({ ID }) => ID);
+
+  test("runs with Compose", { tags: ["docker-compose"] }, async () => {
+    const env = { DOCKER_HOST: `unix://${laptop.host.engineSocket}` };
+    const compose = (...args: string[]) =>
+      laptop.host.run(["docker-compose", "--project-directory", cwd, ...args], { env, timeoutMs });
+    await compose("up", "--wait");
+    expect(await ask(laptop.host, "/")).toMatchObject({ catalogue: ["honey", "candles"] });
+    await compose("kill");
+  });
+
+  test("three commands make a swarm, and one deploys the shop", async () => {
+    for (const { name } of laptop.servers) await run(`machine add deploy@${name}`);
+    expect(await run("deploy --yes")).toMatch(/^shop_web answers at http:\/\/[\d.]+:8080\//m);
+    await waitUntil("an order", () => ask(laptop.servers[1], "/orders", "--data", "honey"));
+    await expect
+      .poll(() => ask(laptop.servers[2], "/"))
+      .toMatchObject({ packed: 1, catalogue: ["honey", "candles"] });
+    expect(await run("deploy --yes")).toContain("No changes");
+  });
+
+  test("new code and a new secret are deployed although the leader is killed", async () => {
+    const [web, migrations] = [await tasksOf("web"), await tasksOf("migrate", "complete")];
+    await edit("api.ts", "    packed,\n", "    packed,\n    isNew: true,\n");
+    await edit(".env", "=example", "=another-password");
+    const leader = (await json<NodeJson>("node ls")).find((node) => node.ManagerStatus.Leader);
+    const host = laptop.hosts.get(leader.Description.Hostname);
+    const deploying = startDeploy();
+    await expect.poll(() => deploying.errors()).toContain("shop_migrate: ");
+    await killNode(host);
+    const { code, stdout, stderr } = await deploying.result;
+    expect(code, stdout + stderr).toBe(0);
+    expect(stdout + stderr).not.toContain("another-password");
+    await run(`machine add deploy@${host.name}`);
+    await expect.poll(() => ask(host, "/")).toMatchObject({ isNew: true, orders: 1 });
+    expect([web.length, migrations.length]).toEqual([1, 1]);
+    expect(await json("stack history")).toMatchObject([{ Number: 1 }, { State: "deployed" }]);
+  });
+
+  test("a broken version is rolled back, with its error", async () => {
+    await appendFile(join(cwd, "api.ts"), 'throw new Error("out of honey");\n');
+    const { code, stderr } = await startDeploy().result;
+    expect(stderr).toMatch(/^shop_api failed: [^]*out of honey[^]*is back at revision 2/m);
+    expect(code).toBe(1);
+    expect(await ask(laptop.servers[0], "/")).toMatchObject({ isNew: true });
+  });
+
+  test("the database waits for its drained node, and has the orders after a move", async () => {
+    const [task] = await json<TaskJson>("service ps shop_database");
+    const { Description } = (await json<NodeJson>(`node inspect ${task!.NodeID}`))[0]!;
+    const target = laptop.servers.find(({ name }) => name !== Description.Hostname);
+    await run(`node update --availability drain ${Description.Hostname}`);
+    await expect
+      .poll(() => run("explain service shop_database"))
+      .toContain("volume move shop_data");
+    await expect.poll(() => tasksOf("database")).toEqual([]);
+    await run(`volume move shop_data ${target.name}`);
+    await expect.poll(() => ask(target, "/orders/1")).toMatchObject({ item: "honey" });
+  });
+});
+
+async function killNode(host: Host): Promise<void> {
+  for (const pid of await host.processes()) {
+    const command = await readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => "");
+    if (command.includes("main.js\0run\0")) process.kill(pid, "SIGKILL");
+  }
+}
