@@ -1,8 +1,9 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,dashboard] [--rounds 5] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,dashboard,deploy] [--rounds 5] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
+import { measureDeploy, missingForDeploy } from "./bench/deploy.ts";
 import { measureDials } from "./bench/dials.ts";
 import type { PartOptions, Report } from "./bench/figures.ts";
 import { measureNetworks, missingForNetworks } from "./bench/networks.ts";
@@ -13,7 +14,7 @@ import { measureStart } from "./bench/start.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
 
 const USAGE =
-  "usage: npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,dashboard] [--rounds COUNT] [--quick] [--json]";
+  "usage: npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,dashboard,deploy] [--rounds COUNT] [--quick] [--json]";
 
 interface Part {
   readonly measure: (options: PartOptions) => Promise<Report>;
@@ -30,6 +31,7 @@ const parts = new Map<string, Part>([
   ["networks", { measure: measureNetworks, missing: missingForNetworks }],
   ["relay", { measure: measureRelay, missing: missingForRelay }],
   ["dashboard", { measure: measureDashboard, missing: missingForDashboard }],
+  ["deploy", { measure: measureDeploy, missing: missingForDeploy }],
   ["containers", { measure: measureContainers, missing: missingForContainers }],
 ]);
 

@@ -1,0 +1,115 @@
+import { randomBytes } from "node:crypto";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { createClient } from "../../packages/client/src/index.ts";
+import type { Laptop } from "../../packages/local-swarm/src/testing/index.ts";
+import { type Host, missingForHosts } from "../../packages/test-hosts/src/index.ts";
+import { buildNode } from "./built-node.ts";
+import { openDocker, openWaggle, type Side } from "./deploy/sides.ts";
+import { median, type PartOptions, type Report, row } from "./figures.ts";
+
+const MB = 2 ** 20;
+
+export function missingForDeploy(): string | undefined {
+  const programs = { "docker-registry": "docker-registry", nft: "nftables", ssh: "openssh-server" };
+  return missingForHosts({ engines: true, programs });
+}
+
+/** Measures `swarm-node deploy` beside `docker build`, `push` and `stack deploy`, each from a laptop to three hosts. */
+export async function measureDeploy(options: PartOptions): Promise<Report> {
+  process.env["WAGGLE_BUILT_PROGRAM"] = buildNode()[1];
+  const opened: Laptop[] = [];
+  try {
+    options.say("starting both swarms");
+    return await compare(await openWaggle(opened), await openDocker(opened), options);
+  } finally {
+    await Promise.all(opened.map((laptop) => laptop.close()));
+  }
+}
+
+async function compare(
+  waggle: Side,
+  docker: Side,
+  { rounds, isQuick, say }: PartOptions,
+): Promise<Report> {
+  for (const side of [waggle, docker]) await timeChange(side, "0", "started");
+  const failedBefore = waggle.failures();
+  const small = { waggle: [] as number[], docker: [] as number[], unchanged: [] as number[] };
+  for (let round = 1; round <= rounds; round += 1) {
+    say(`one changed line, round ${round}`);
+    small.waggle.push(await timeChange(waggle, String(round), "answers"));
+    small.docker.push(await timeChange(docker, String(round), "started"));
+    const buildMs = await timeOf(() => waggle.build());
+    small.unchanged.push((await timeOf(() => waggle.deploy())) - buildMs);
+  }
+  const failed = waggle.failures() - failedBefore;
+  const megabytes = isQuick ? 20 : 500;
+  say(`an image of ${megabytes} MB`);
+  const stopWatching = await Promise.all(waggle.laptop.servers.map(watchNode));
+  const large = { waggle: await timeLarge(waggle, megabytes), docker: 0 };
+  const nodes = await Promise.all(stopWatching.map((stop) => stop()));
+  large.docker = await timeLarge(docker, megabytes);
+  const elections = Math.max(...nodes.map((node) => node.elections));
+  const moreMb = Math.max(...nodes.map((node) => node.moreMb));
+  const ratio = median(small.waggle) / median(small.docker);
+  return {
+    rows: [
+      `${row("one changed line → answers, Waggle", small.waggle)}; ${failed} requests failed`,
+      `${row("one changed line → started, Docker Swarm", small.docker)}; ratio ${ratio.toFixed(2)}`,
+      row("no change, beyond the build", small.unchanged),
+      `${row(`${megabytes} MB to three nodes, Waggle`, [large.waggle])}; ${elections} elections, ${moreMb} MB more memory`,
+      row(`${megabytes} MB to three nodes, registry`, [large.docker]),
+    ],
+    json: { deploy: { small, failed, large, elections, moreMb } },
+  };
+}
+
+async function timeOf(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await work();
+  return performance.now() - startMs;
+}
+
+/** The time until `times` tasks have the version. Resolves when the deployment has ended. */
+async function timeChange(
+  side: Side,
+  version: string,
+  event: "started" | "answers",
+  times = 1,
+): Promise<number> {
+  await writeFile(join(side.folder, "www/index.html"), version);
+  const seen = timeOf(() => side.seen(`${event} ${version}`, times));
+  return (await Promise.all([seen, side.deploy()]))[0];
+}
+
+/** The image is built before. Its new layer compresses to about half, as programs do. */
+async function timeLarge(side: Side, megabytes: number): Promise<number> {
+  const content = Array.from({ length: megabytes }, () => randomBytes(MB / 2).toString("hex"));
+  await writeFile(join(side.folder, "www/large"), content);
+  await writeFile(join(side.folder, "www/index.html"), "large");
+  const file = join(side.folder, "compose.yaml");
+  const atOnce = (await readFile(file, "utf8")).replace('"order"', '"parallelism":0,"order"');
+  await writeFile(file, atOnce);
+  await side.build();
+  return timeChange(side, "large", "started", 3);
+}
+
+/** Returns a function for the node's elections and its greatest growth in memory since this call. */
+async function watchNode({ directory }: Host) {
+  const client = createClient({ socketPath: join(directory, "waggle/docker.sock") });
+  const pid = await readFile(join(directory, "waggle/node.pid"), "utf8");
+  const read = async (field: string) => {
+    const status = await readFile(`/proc/${pid}/status`, "utf8");
+    const kilobytes = Number(new RegExp(`${field}:\\s*(\\d+)`).exec(status)?.[1]);
+    return { megabytes: kilobytes / 1024, term: (await client.info()).Swarm.Raft!.Term };
+  };
+  // Resets the peak.
+  await writeFile(`/proc/${pid}/clear_refs`, "5");
+  const before = await read("VmRSS");
+  return async () => {
+    const after = await read("VmHWM");
+    client.close();
+    const moreMb = Math.round(after.megabytes - before.megabytes);
+    return { elections: after.term - before.term, moreMb };
+  };
+}

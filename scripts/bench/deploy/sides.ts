@@ -1,0 +1,103 @@
+import { spawn } from "node:child_process";
+import { EventEmitter, on } from "node:events";
+import { appendFile, mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { createLaptop, type Laptop } from "../../../packages/local-swarm/src/testing/index.ts";
+import { loadTestImage, startRegistry } from "../../../packages/test-hosts/src/index.ts";
+
+const TIMEOUT_MS = 600_000;
+
+/** A laptop with a project, and a swarm of three managers that it reaches over ssh. */
+export interface Side {
+  readonly laptop: Laptop;
+  readonly folder: string;
+  /** Builds the project's image, and nothing else. */
+  build(): Promise<unknown>;
+  /** Builds and deploys the project. Resolves when all tasks are replaced. */
+  deploy(): Promise<unknown>;
+  /** Resolves when the visitor has printed this line so often. */
+  seen(line: string, times?: number): Promise<void>;
+  /** The number of requests that have failed. */
+  failures(): number;
+}
+
+export async function openWaggle(opened: Laptop[]): Promise<Side> {
+  const laptop = await createLaptop({ servers: 3, engines: true });
+  opened.push(laptop);
+  for (const { name } of laptop.servers) await laptop.run(["machine", "add", `root@${name}`]);
+  const service = { build: ".", ports: ["8080:80"], deploy: {} };
+  const side = await prepare(laptop, service, `http://${laptop.servers[0]!.address}:8080/`);
+  return {
+    ...side,
+    build: () => docker(laptop, "build", "--quiet", side.folder),
+    deploy: () => laptop.run(["deploy", "--yes"], { cwd: side.folder, timeoutMs: TIMEOUT_MS }),
+  };
+}
+
+/** Docker's published ports need IPVS, which not every kernel has. So its tasks only report that they have started. */
+export async function openDocker(opened: Laptop[]): Promise<Side> {
+  const laptop = await createLaptop({ servers: 3, engines: true });
+  opened.push(laptop);
+  const [first, ...others] = laptop.servers;
+  const { address } = await startRegistry(first!);
+  await first!.docker(["swarm", "init", "--advertise-addr", first!.address]);
+  const token = (await first!.docker(["swarm", "join-token", "--quiet", "manager"])).trim();
+  for (const other of others)
+    await other.docker(["swarm", "join", "--token", token, `${first!.address}:2377`]);
+  // As `swarm-node` does by itself.
+  const shared = `ControlMaster auto\nControlPersist 60\nControlPath ${laptop.host.directory}/%h\n`;
+  await appendFile(join(laptop.host.directory, "ssh_config"), shared);
+  const image = `${address}/site`;
+  const side = await prepare(laptop, { image, deploy: { endpoint_mode: "dnsrr" } });
+  const build = () => docker(laptop, "build", "--quiet", "--tag", image, side.folder);
+  const deploy = async (): Promise<void> => {
+    await build();
+    await docker(laptop, "push", "--quiet", image);
+    const file = join(side.folder, "compose.yaml");
+    const host = `--host=ssh://root@${first!.name}`;
+    await docker(laptop, host, "stack", "deploy", "--detach=false", "-c", file, "site");
+  };
+  return { ...side, build, deploy };
+}
+
+function docker({ host, env }: Laptop, ...args: string[]): Promise<string> {
+  return host.docker(args, { env, timeoutMs: TIMEOUT_MS });
+}
+
+/** Writes a project with one web server on each node, and starts the visitor. */
+async function prepare(
+  laptop: Laptop,
+  own: { readonly deploy: object; readonly image?: string },
+  url?: string,
+) {
+  const { host } = laptop;
+  await loadTestImage(host);
+  const folder = join(host.directory, "site");
+  const report = `wget -qO- http://${host.address}:9000/$$(cat /www/index.html)`;
+  const web = {
+    ...own,
+    command: ["sh", "-c", `trap exit TERM; httpd -h /www; ${report}; sleep 9999 & wait`],
+    deploy: { ...own.deploy, mode: "global", update_config: { order: "start-first" } },
+  };
+  await mkdir(folder);
+  await writeFile(join(folder, "compose.yaml"), JSON.stringify({ services: { web } }));
+  await writeFile(join(folder, "Dockerfile"), "FROM waggle-test:1\nCOPY www /www\n");
+  await mkdir(join(folder, "www"));
+  const visitor = [
+    process.execPath,
+    join(import.meta.dirname, "visitor.ts"),
+    ...(url ? [url] : []),
+  ];
+  const [file, ...args] = host.command(visitor);
+  const lines = new EventEmitter();
+  let failures = 0;
+  lines.on("failed", () => (failures += 1));
+  createInterface({ input: spawn(file, args).stdout }).on("line", (line) => lines.emit(line));
+  const seen = async (line: string, times = 1): Promise<void> => {
+    const events = on(lines, line, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    for (let count = 0; count < times; count += 1) await events.next();
+    await events.return?.();
+  };
+  return { laptop, folder, seen, failures: () => failures };
+}
