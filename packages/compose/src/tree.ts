@@ -92,7 +92,7 @@ export function mapValues(node: Mapping, change: (child: Node, key: string) => N
   const entries = new Map<string, Node>();
   for (const [key, child] of node.entries)
     entries.set(key, child.tag === "reset" ? child : change(child, key));
-  return { ...node, entries };
+  return { kind: "mapping", entries, place: node.place, tag: node.tag };
 }
 
 /** Removes the tags, and the keys that are reset, once they have had their effect. */

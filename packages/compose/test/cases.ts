@@ -33,6 +33,8 @@ const YAML: readonly Case[] = [
   ["anchors and merge keys", `x-a: &a {user: a, tty: true}\nx-b: &b {user: b, init: true, image: b}\nx-c: &c [d]\n${service("<<: [*a, *b]", "dns: *c")}`],
   ["lines that are indented too little", `${service("command: [", "a, # it's ]", '"b]"')}]\n    user: "a\nb"\n    hostname: 'c\n    ''d'\n    labels: {\n  a: b\n}`],
   ["a comment right after a quote, and an escaped single quote", service('user: "a"#b', String.raw`hostname: "\'c\'"`)],
+  ["a dash in brackets", service("command: [wget, -O, -, a, -]")],
+  ["a block of text at the end of a file without a line break", service("command:", "- |", "  a", "- |", "  b").trimEnd()],
   ["several documents", `%YAML 1.1\n---\n${service("user: yes")}---\n${service("tty: true")}`],
   ["JSON", '{\n\t"services": {"a": {"image": "i"}}\n}'],
   ["names of properties of objects", "services: {__proto__: {image: i, environment: {__proto__: a, constructor: $toString}}, constructor: {image: i, depends_on: [__proto__]}}"],

@@ -41,7 +41,7 @@ describe("files as people save them", () => {
 
   test("spaces from a web page are named", async () => {
     const { message } = await refusalOf(service().replaceAll("  ", "\u00A0 "));
-    expect(message).toContain("2: this line is indented with a special space");
+    expect(message).toContain("2: this line has a special space");
   });
 });
 

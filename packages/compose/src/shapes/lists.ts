@@ -1,7 +1,7 @@
 import { isScalar, listOf, type Node } from "../tree.ts";
 import {
   below,
-  expand,
+  expandChild,
   expected,
   invalid,
   later,
@@ -24,7 +24,7 @@ export function list<T>(item: Shape<T>, keyOf?: KeyOf): Shape<T[]> {
     expand(node, origin) {
       if (node.kind !== "list") return node;
       return listOf(
-        distinct(node.items.map((each, index) => expand(item, each, below(origin, index)))),
+        distinct(node.items.map((each, index) => expandChild(item, each, origin, index))),
         node.place,
       );
     },

@@ -5,7 +5,7 @@ import { findRepeated, list } from "./lists.ts";
 import {
   type At,
   below,
-  expand,
+  expandChild,
   expected,
   invalid,
   later,
@@ -27,7 +27,7 @@ function keyByKey(shapeOf: (key: string) => Shape | undefined): Pick<Shape, "exp
   return {
     expand: (node, origin) =>
       node.kind === "mapping"
-        ? mapValues(node, (child, key) => expand(shapeOf(key), child, below(origin, key)))
+        ? mapValues(node, (child, key) => expandChild(shapeOf(key), child, origin, key))
         : node,
     merge(base, over) {
       if (base.kind !== "mapping" || over.kind !== "mapping") return later(base, over);
@@ -80,7 +80,8 @@ export function struct(
       const missing = required.find((key) => !node.entries.has(key));
       if (missing !== undefined) throw invalid(node, at, `needs the key "${missing}".`);
       for (const [key, value] of Object.entries(defaults))
-        if (!node.entries.has(key)) fields[key] = structuredClone(value);
+        if (!node.entries.has(key))
+          fields[key] = typeof value === "object" && value !== null ? { ...value } : value;
       return fields;
     },
     print(fields, format) {
@@ -161,7 +162,7 @@ export function pairs<T>(
       const text = string.read(item, at);
       const end = text.indexOf("=");
       return end < 0
-        ? [text, scalarOf(bare(text, item, at), item.place)]
+        ? [text, scalarOf(bare(text, item, origin), item.place)]
         : [text.slice(0, end), scalarOf(text.slice(end + 1), item.place)];
     });
     return mappingOf(entries, node.place);

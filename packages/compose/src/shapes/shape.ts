@@ -52,9 +52,21 @@ export function later(base: Node, over: Node): Node {
 }
 
 /** The position of a key or an item. */
-export function below<T extends At>(at: T, step: string | number): T {
-  if (typeof step === "number") return { ...at, path: `${at.path}[${step}]` };
-  return { ...at, path: at.path === "" ? step : `${at.path}.${step}` };
+export function below({ path, reading }: At, step: string | number): At {
+  if (typeof step === "number") return { path: `${path}[${step}]`, reading };
+  return { path: path === "" ? step : `${path}.${step}`, reading };
+}
+
+/** Runs the step `expand` for a key or an item. */
+export function expandChild(
+  shape: Shape | undefined,
+  node: Node,
+  origin: Origin,
+  step: string | number,
+): Node {
+  if (shape?.expand === undefined) return node;
+  const { reading, directory, lookup } = origin;
+  return expand(shape, node, { path: below(origin, step).path, reading, directory, lookup });
 }
 
 /** The error for a value. `problem` continues a sentence that starts with its path. */

@@ -2,8 +2,12 @@ import {
   Composer,
   type CST,
   type Document,
+  isMap,
+  isScalar,
+  isSeq,
   Lexer,
   LineCounter,
+  type ParsedNode,
   Parser,
   type YAMLError,
 } from "yaml";
@@ -21,7 +25,7 @@ const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f\x7f-\x84\x86-\x9f]/;
 
 /** For YAML, such a space is a part of the key. */
 export const SPECIAL_SPACE =
-  "this line is indented with a special space, as copied from a web page. Use plain spaces.";
+  "this line has a special space, as copied from a web page. Use plain spaces.";
 
 /** Parses the documents of a file. Compose merges them like several files. */
 export function parseYaml(original: string, file: string, reading: Reading): Mapping[] {
@@ -32,11 +36,13 @@ export function parseYaml(original: string, file: string, reading: Reading): Map
     const error = documents
       .flatMap(({ errors }) => errors)
       .find((each) => !isCloseComment(each, text));
-    if (error === undefined)
+    if (error === undefined) {
+      dropAddedBreak(documents.at(-1)?.contents, text);
       return documents.map((document) => toMapping(document, placeAt, reading));
+    }
     const mended =
       parsed < REPARSED_CHARACTERS_MAX
-        ? (dropEscape(error, text) ?? indentCutValue(text, tokens))
+        ? (dropEscape(error, text) ?? quoteDash(error, text) ?? indentCutValue(text, tokens))
         : undefined;
     if (mended === undefined)
       throw new ComposeError("syntax", explain(error, text), placeAt(error.pos[0]));
@@ -73,6 +79,20 @@ function tokenize(
   return { tokens, placeAt };
 }
 
+/** The library ends a block of text with a line break even if the file ends without one. Compose does not. */
+function dropAddedBreak(node: ParsedNode | null | undefined, text: string): void {
+  if (isMap(node)) dropAddedBreak(node.items.at(-1)?.value, text);
+  else if (isSeq(node)) dropAddedBreak(node.items.at(-1), text);
+  else if (
+    isScalar(node) &&
+    node.type?.startsWith("BLOCK") === true &&
+    node.range[1] >= text.length
+  ) {
+    if (text.slice(text.lastIndexOf("\n")).trim() !== "")
+      node.source = node.source.replace(/\n$/, "");
+  }
+}
+
 /** Compose accepts a comment right after a quote or bracket. */
 function isCloseComment({ code, pos: [offset] }: YAMLError, text: string): boolean {
   return code === "MISSING_CHAR" && text[offset] === "#";
@@ -85,12 +105,20 @@ function dropEscape({ code, pos: [offset] }: YAMLError, text: string): string | 
     : undefined;
 }
 
+/** For Compose, the dash in `[wget, -O, -]` is a string. */
+function quoteDash({ pos: [offset] }: YAMLError, text: string): string | undefined {
+  return /^-[,\]}]/.test(text.slice(offset, offset + 2))
+    ? `${text.slice(0, offset)}"-"${text.slice(offset + 1)}`
+    : undefined;
+}
+
 function explain({ code, message, pos: [offset] }: YAMLError, text: string): string {
   const start = text.lastIndexOf("\n", offset) + 1;
   const [line = ""] = text.slice(start).split("\n", 1);
   if (code === "TAB_AS_INDENT" || /^ *\t/.test(line))
     return "this line is indented with a tab. YAML allows only spaces.";
-  if (/^ *[^\S ]/.test(line)) return SPECIAL_SPACE;
+  if (/(?:^ *|:)[^\S \t]/.test(line)) return SPECIAL_SPACE;
+  if (line.startsWith("```")) return "this line is a code fence of Markdown. Remove it.";
   if (code === "BLOCK_AS_IMPLICIT_KEY" || code === "MULTILINE_IMPLICIT_KEY")
     return 'this is not valid YAML. Check the indentation and the ": " after each key, here and in the next line. Put a value that contains ": " in quotes.';
   return `this is not valid YAML: ${message.replace(/\.$/, "")}.`;
