@@ -1,6 +1,7 @@
 import { isAbsolute } from "node:path";
 import type { TaskSpecJson } from "@waggle/engine-api";
 import type { Context } from "./context.ts";
+import type { Report } from "./report.ts";
 import type { Source } from "./translation.ts";
 
 /** The sources of a stack. Until their references are known, specs have placeholders. */
@@ -45,15 +46,18 @@ export class Sources {
 
 /** The placeholder of the service's own image. */
 export function ownImage(context: Context): string {
-  const { service, sources, name, isProcess } = context;
+  const { service, sources, name, isProcess, report } = context;
   const { build, image = "", platform } = service;
-  if (isProcess || build === undefined) return namedImage(context, image);
+  if (isProcess || build === undefined) return namedImage(context, image, report.at("image"));
   return sources.add({ kind: "build", name, build, image: service.image, platform });
 }
 
 /** The placeholder of an image with a name. Another service may build it. */
-export function namedImage({ project, service, sources, name }: Context, image: string): string {
+export function namedImage({ project, service, sources, name }: Context, image: string, report: Report): string {
   if (image === "process") return image;
+  // What a variable without a value leaves behind. The managers check the rest.
+  if (/^[/:@]|[/:@](?:$|[/:@-])|\s/.test(image))
+    report.refuse(`"${image}" is not the name of an image. If a variable is missing in it, set that in .env`);
   const tagged = (text: string): string => (/[:@][^/]*$/.test(text) ? text : `${text}:latest`);
   const builder = Object.values(project.model.services).find(
     (other) =>

@@ -242,6 +242,12 @@ test("keys without an effect get a notice with their line", async () => {
   ]);
 });
 
+test("an image whose tag is a missing variable is refused", async () => {
+  await expect(translate('services: { web: { image: "nginx:${TAG}" } }')).rejects.toThrow(
+    '1: services.web.image: "nginx:" is not the name of an image',
+  );
+});
+
 test("all refusals come together, each with its line and a way out", async () => {
   const refused = translate(`services:
   web:

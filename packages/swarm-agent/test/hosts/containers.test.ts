@@ -153,7 +153,7 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     expect(await logTexts(task)).toEqual(
       ["1,3", "1", "1000 750", "0", "end"].map((line) => `stdout ${line}`),
     );
-    expect(await host.docker(["ps", "--format", "{{.Ports}}"])).toBe("127.0.0.1:8080->80/tcp");
+    expect(await host.docker(["ps", "--format", "{{.Ports}}"])).toBe("127.0.0.1:8080->80/tcp\n");
 
     const writable = shell("grep -q '^sysfs /sys sysfs rw' /proc/mounts");
     const privileged = await startTask(executor, { container: { ...writable, privileged: true } });
