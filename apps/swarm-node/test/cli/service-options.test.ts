@@ -119,6 +119,16 @@ it("has options that Docker Swarm lacks", async () => {
   });
 });
 
+it("docker's updates keep the fields that it does not know", { tags: ["docker"] }, async () => {
+  const docker = createDocker({ directory: pathOf(""), socketPath: pathOf("docker.sock") });
+  await cli(
+    "service create -d --name kept --privileged --device /dev/fuse -p 127.0.0.1:82:80 -p [::1]:82:80 image:1",
+  );
+  const before = await specOf("kept");
+  await docker.run("service", "scale", "-d", "kept=2");
+  expect(await specOf("kept")).toEqual({ ...before, Mode: { Replicated: { Replicas: 2 } } });
+});
+
 describe("the options of earlier releases", () => {
   it("add variables and labels in an update, replace constraints, and keep the rest", async () => {
     await cli(

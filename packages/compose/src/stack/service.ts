@@ -107,7 +107,10 @@ function dependenciesOf({ project: { model }, service }: Context): StackDependen
 /** A step of `pre_start` has the files and networks of its service, but does not answer to its names. */
 function stepOf(context: Context, task: TaskSpecJson, step: Hook): TaskSpecJson {
   const { ContainerSpec: container } = task;
-  const Image = step.image === undefined ? container.Image : namedImage(context, step.image, context.report.at("pre_start"));
+  const Image =
+    step.image === undefined
+      ? container.Image
+      : namedImage(context, step.image, context.report.at("pre_start"));
   const Bundle = Image === "process" ? container.Bundle : undefined;
   return {
     ...task,

@@ -53,11 +53,17 @@ export function ownImage(context: Context): string {
 }
 
 /** The placeholder of an image with a name. Another service may build it. */
-export function namedImage({ project, service, sources, name }: Context, image: string, report: Report): string {
+export function namedImage(
+  { project, service, sources, name }: Context,
+  image: string,
+  report: Report,
+): string {
   if (image === "process") return image;
   // What a variable without a value leaves behind. The managers check the rest.
   if (/^[/:@]|[/:@](?:$|[/:@-])|\s/.test(image))
-    report.refuse(`"${image}" is not the name of an image. If a variable is missing in it, set that in .env`);
+    report.refuse(
+      `"${image}" is not the name of an image. If a variable is missing in it, set that in .env`,
+    );
   const tagged = (text: string): string => (/[:@][^/]*$/.test(text) ? text : `${text}:latest`);
   const builder = Object.values(project.model.services).find(
     (other) =>

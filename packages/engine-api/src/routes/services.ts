@@ -9,6 +9,7 @@ import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange
 import { pageParameters, strictBooleanParameter, versionParameter } from "../http/query.ts";
 import { readWithWarnings } from "../json/ignored-fields.ts";
 import { findId, findNetworksOf } from "../lookup.ts";
+import { withOwnFields } from "../objects/own-fields.ts";
 import { refuseForProcess } from "../objects/process-image.ts";
 import { writeService } from "../objects/service.ts";
 import { serviceSpec } from "../objects/service-spec.ts";
@@ -124,7 +125,8 @@ async function update(exchange: Exchange): Promise<Reply> {
   const posted = await readSpec(exchange);
   const isRollback = rollbackParameter(exchange.query);
   const { service } = await findService(exchange, { seenVersion: version });
-  const spec = withRegistryAuth(exchange, withChosenSignal(posted.spec, service.spec), service);
+  const whole = withOwnFields(posted.spec, service.spec, exchange.request.headers["user-agent"]);
+  const spec = withRegistryAuth(exchange, withChosenSignal(whole, service.spec), service);
   const updated = await control.updateService({
     id: service.id,
     version,
