@@ -124,6 +124,9 @@ export const DEPLOY_POLL_MS = 200;
 /** The deadline of each such read. After it, the command tries another manager. */
 export const DEPLOY_READ_TIMEOUT_MS = 10_000;
 
+/** Time without progress after which `deploy` prints the problems that `explain` knows. */
+export const DEPLOY_EXPLAIN_AFTER_MS = 10_000;
+
 /** How long `deploy` waits for a leader or a manager, and how often it tries. */
 export const DEPLOY_OUTAGE_MS_MAX = 60_000;
 export const DEPLOY_RETRY_MS = 500;

@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, RevisionFailureJson, RevisionJson, StackJson } from "@waggle/client";
 import { useCliTerms } from "../cli/cli-terms.ts";
+import { renderFindings } from "../cli/commands/explain.ts";
 import type { CliIo } from "../cli/context.ts";
 import { oneLine } from "../cli/output.ts";
 import { messageOf } from "../errors.ts";
 import {
+  DEPLOY_EXPLAIN_AFTER_MS,
   DEPLOY_POLL_MS,
   DEPLOY_READ_TIMEOUT_MS,
   FAILURE_LOG_LINES,
@@ -51,10 +53,11 @@ export async function followRevision(
   );
 }
 
-/** Reads the stack again and again, and prints each service whose state has changed. */
+/** Reads the stack again and again, and prints each service whose state has changed. If none does, it prints why. */
 function createWatch(client: Client, name: string, io: CliIo) {
   const shown = new Map<string, string>();
   let last: StackJson | undefined;
+  let explainAtMs = Infinity;
   const read = async (): Promise<StackJson> => {
     try {
       if (last !== undefined) await sleep(DEPLOY_POLL_MS, undefined, { signal: io.signal });
@@ -68,9 +71,18 @@ function createWatch(client: Client, name: string, io: CliIo) {
     for (const { Name, State, Message } of services) {
       const text = State === "ready" ? "ready" : oneLine(useCliTerms(Message));
       // A service that is ready from the start is no news.
-      if (text !== (shown.get(Name) ?? "ready")) io.err(`  ${Name}: ${text}\n`);
+      if (text === (shown.get(Name) ?? "ready")) continue;
+      io.err(`  ${Name}: ${text}\n`);
       shown.set(Name, text);
+      explainAtMs = performance.now() + DEPLOY_EXPLAIN_AFTER_MS;
     }
+  };
+  const explainStandstill = async (): Promise<void> => {
+    if (performance.now() < explainAtMs) return;
+    explainAtMs = Infinity;
+    const explanation = await client.stacks.explain(name, READ).catch(() => undefined);
+    const problems = explanation?.Findings.filter(({ Severity }) => Severity === "problem") ?? [];
+    if (problems.length > 0) io.err(`${renderFindings(problems)}\n`);
   };
   return {
     /** Resolves to the latest revision, when this one is over. */
@@ -80,6 +92,7 @@ function createWatch(client: Client, name: string, io: CliIo) {
         if (stack.Revision.Number === number) show(stack);
         if (stack.Revision.Number !== number || stack.Revision.State !== "deploying")
           return stack.Revision;
+        await explainStandstill();
       }
     },
     /** A revision that was deployed earlier may have lost tasks since. */

@@ -32,10 +32,17 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
     );
   const edit = async (file: string, from: string, to: string): Promise<void> =>
     writeFile(join(cwd, file), (await readFile(join(cwd, file), "utf8")).replace(from, to));
-  const tasksOf = async (service: string, state = "running"): Promise<string[]> =>
-    (await json<TaskJson>(`service ps shop_${service}`))
-      .filter(({ Status }) => Status.State === state)
-      .map(({ ID }) => ID);
+  const findHost = async (matches: (node: NodeJson) => boolean): Promise<Host> =>
+    laptop.hosts.get((await json<NodeJson>("node ls")).find(matches)!.Description.Hostname);
+  const findLeader = () => findHost(({ ManagerStatus }) => ManagerStatus.Leader);
+  const databaseTasks = async () =>
+    (await json<TaskJson>("service ps shop_database")).filter(
+      ({ Status }) => Status.State === "running",
+    );
+  const findDatabase = async (): Promise<Host> => {
+    const [task] = await databaseTasks();
+    return findHost(({ ID }) => ID === task!.NodeID);
+  };
 
   test("runs with Compose", { tags: ["docker-compose"] }, async () => {
     const env = { DOCKER_HOST: `unix://${laptop.host.engineSocket}` };
@@ -48,7 +55,11 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
 
   test("three commands make a swarm, and one deploys the shop", async () => {
     for (const { name } of laptop.servers) await run(`machine add deploy@${name}`);
+    // So that the leader does not get the database, and can stay away in the next test.
+    const { name } = await findLeader();
+    await run(`node update --availability pause ${name}`);
     expect(await run("deploy --yes")).toMatch(/^shop_web answers at http:\/\/[\d.]+:8080\//m);
+    await run(`node update --availability active ${name}`);
     await waitUntil("an order", () => ask(laptop.servers[1], "/orders", "--data", "honey"));
     await expect
       .poll(() => ask(laptop.servers[2], "/"))
@@ -57,21 +68,22 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
   });
 
   test("new code and a new secret are deployed although the leader is killed", async () => {
-    const [web, migrations] = [await tasksOf("web"), await tasksOf("migrate", "complete")];
     await edit("api.ts", "    packed,\n", "    packed,\n    isNew: true,\n");
     await edit(".env", "=example", "=another-password");
-    const leader = (await json<NodeJson>("node ls")).find((node) => node.ManagerStatus.Leader);
-    const host = laptop.hosts.get(leader.Description.Hostname);
+    const [leader, withData] = [await findLeader(), await findDatabase()];
+    const restart = () => run(`machine add deploy@${leader.name}`);
     const deploying = startDeploy();
     await expect.poll(() => deploying.errors()).toContain("shop_migrate: ");
-    await killNode(host);
+    await killNode(leader);
+    // The database cannot go on without its node.
+    if (leader === withData) await restart();
     const { code, stdout, stderr } = await deploying.result;
     expect(code, stdout + stderr).toBe(0);
     expect(stdout + stderr).not.toContain("another-password");
-    await run(`machine add deploy@${host.name}`);
-    await expect.poll(() => ask(host, "/")).toMatchObject({ isNew: true, orders: 1 });
-    expect([web.length, migrations.length]).toEqual([1, 1]);
+    await restart();
+    await expect.poll(() => ask(leader, "/")).toMatchObject({ isNew: true, orders: 1 });
     expect(await json("stack history")).toMatchObject([{ Number: 1 }, { State: "deployed" }]);
+    expect(stdout).not.toContain("update service shop_web");
   });
 
   test("a broken version is rolled back, with its error", async () => {
@@ -83,14 +95,13 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
   });
 
   test("the database waits for its drained node, and has the orders after a move", async () => {
-    const [task] = await json<TaskJson>("service ps shop_database");
-    const { Description } = (await json<NodeJson>(`node inspect ${task!.NodeID}`))[0]!;
-    const target = laptop.servers.find(({ name }) => name !== Description.Hostname);
-    await run(`node update --availability drain ${Description.Hostname}`);
+    const source = await findDatabase();
+    const target = laptop.servers.find((host) => host !== source);
+    await run(`node update --availability drain ${source.name}`);
     await expect
       .poll(() => run("explain service shop_database"))
       .toContain("volume move shop_data");
-    await expect.poll(() => tasksOf("database")).toEqual([]);
+    await expect.poll(databaseTasks).toEqual([]);
     await run(`volume move shop_data ${target.name}`);
     await expect.poll(() => ask(target, "/orders/1")).toMatchObject({ item: "honey" });
   });
