@@ -4,6 +4,7 @@ import { CommanderError, InvalidArgumentError } from "commander";
 import { useCliTerms } from "./cli-terms.ts";
 import { confirm } from "./confirm.ts";
 import { createProgram } from "./program.ts";
+import { isUnanswered } from "./unanswered.ts";
 import { messageOf } from "../errors.ts";
 
 const interrupted = new AbortController();
@@ -30,7 +31,6 @@ try {
     process.exitCode = error.exitCode === 0 ? 0 : 2;
   } else {
     process.stderr.write(`swarm-node: ${useCliTerms(messageOf(error))}\n`);
-    const code = isClientError(error) ? error.code : "";
-    process.exitCode = ["unreachable", "interrupted", "timeout"].includes(code) ? 3 : 1;
+    process.exitCode = isClientError(error) && isUnanswered(error) ? 3 : 1;
   }
 }

@@ -16,10 +16,12 @@ export interface Descriptor extends BlobReference {
 /** Reads `content` to its end. */
 export async function measure(
   content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  signal?: AbortSignal,
 ): Promise<BlobReference> {
   const hash = createHash("sha256");
   let size = 0;
   for await (const chunk of content) {
+    signal?.throwIfAborted();
     hash.update(chunk);
     size += chunk.length;
   }

@@ -4,7 +4,9 @@ import { type Translation, translateProject } from "@waggle/compose/stack";
 import type { CliIo } from "../cli/context.ts";
 import { printNotices } from "../cli/project.ts";
 import { type ApplyOptions, applyToStack } from "./apply.ts";
+import { repeatWhileDown } from "./repeat.ts";
 import { shipSources } from "./ship.ts";
+import type { ShipOptions } from "./shipment.ts";
 import { servicesOfStack } from "./stack-services.ts";
 
 /** A Compose project that the swarm can run. */
@@ -38,7 +40,7 @@ async function shipProject(
   // Also finds a node that is no manager, before anything is built.
   const running = await servicesOfStack(client, model.name);
   const credentials = new Map<string, string>();
-  const references = await shipSources(translation.sources, {
+  const shipping: ShipOptions = {
     client,
     io,
     dryRun,
@@ -47,7 +49,9 @@ async function shipProject(
     leaveOut: [...files, ...Object.values(model.secrets ?? {}).flatMap(({ file }) => file ?? [])],
     secrets: model.secrets,
     onRegistryAuth: (image, auth) => credentials.set(image, auth),
-  });
+  };
+  // If the manager dies, the next one of the context gets the layers that it lacks.
+  const references = await repeatWhileDown(() => shipSources(translation.sources, shipping), io);
   const spec = translation.toSpec(references);
   const services = spec.Services.map((service) => ({
     ...service,

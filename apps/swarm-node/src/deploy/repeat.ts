@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isClientError } from "@waggle/client";
+import { type ClientError, isClientError } from "@waggle/client";
 import { useCliTerms } from "../cli/cli-terms.ts";
 import type { CliIo } from "../cli/context.ts";
+import { isUnanswered } from "../cli/unanswered.ts";
 import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "../limits.ts";
 
 /** Repeats a call while the swarm has no leader, or its manager is gone. The call must be safe to repeat. */
@@ -20,7 +21,6 @@ export async function repeatWhileDown<T>(call: () => Promise<T>, io: CliIo): Pro
   }
 }
 
-function isOutage(error: unknown): error is Error {
-  if (!isClientError(error)) return false;
-  return ["unreachable", "interrupted", "timeout"].includes(error.code) || error.status >= 500;
+function isOutage(error: unknown): error is ClientError {
+  return isClientError(error) && (isUnanswered(error) || error.status >= 500);
 }

@@ -1,4 +1,6 @@
+import { ClientError, isClientError } from "@waggle/client";
 import type { Source } from "@waggle/compose/stack";
+import { isUnanswered } from "../cli/unanswered.ts";
 import { messageOf } from "../errors.ts";
 import { SOURCES_AT_ONCE } from "../limits.ts";
 import { openDigestCache } from "./digest-cache.ts";
@@ -32,8 +34,7 @@ export async function shipSources(
       try {
         references.set(source, await ship(shipment, builders, source));
       } catch (cause) {
-        const reason = messageOf(cause).replace(/[.\s]+$/, "");
-        stop.abort(new Error(`${source.name}: ${reason}. No service was changed.`, { cause }));
+        stop.abort(failureOf(source, cause));
       }
     }
   };
@@ -48,6 +49,14 @@ export async function shipSources(
   await Promise.all([builders.close(), shipment.cache.save()]);
   stop.signal.throwIfAborted();
   return references;
+}
+
+/** A lost connection keeps its code, so that the caller can try again, and the exit code is right. */
+function failureOf({ name }: Source, cause: unknown): Error {
+  const message = `${name}: ${messageOf(cause).replace(/[.\s]+$/, "")}. No service was changed.`;
+  return isClientError(cause) && isUnanswered(cause)
+    ? new ClientError(cause.code, message, { cause: cause.cause })
+    : new Error(message, { cause });
 }
 
 async function ship(shipment: Shipment, builders: Builders, source: Source): Promise<string> {

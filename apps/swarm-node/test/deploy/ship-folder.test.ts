@@ -1,7 +1,9 @@
 import { chmod, symlink, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ClientError } from "@waggle/client";
 import { extract } from "tar-stream";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { repeatWhileDown } from "../../src/deploy/repeat.ts";
 import { createLaptop, createManager, folderWith } from "./shipping.ts";
 
 const FILES = {
@@ -96,4 +98,28 @@ test("links inside the folder stay, and others are refused", async () => {
   await expect(shipFolder(folder)).rejects.toThrow(
     /^shop_api: the link .*lib\/out leads out of the folder.*\.dockerignore\. No service was changed\.$/,
   );
+});
+
+test("an upload is repeated after a lost connection, but not after a refusal", async () => {
+  const { client, shipFolder, layersOf } = await setup();
+  const folder = await folderWith({ "a b/größe.txt": "", [`${"long".repeat(50)}/x`]: "" });
+  const io = { out: vi.fn(), err: vi.fn(), env: {}, signal: new AbortController().signal };
+  const ship = (): Promise<string> => repeatWhileDown(() => shipFolder(folder), io);
+  const upload = vi.spyOn(client.artifacts, "upload");
+  upload.mockRejectedValueOnce(new ClientError("refused", "no room", { status: 503 }));
+  await expect(ship()).rejects.toThrow("shop_api: no room. No service was changed.");
+  upload.mockRejectedValueOnce(new ClientError("interrupted", "the connection ended"));
+  expect(await layersOf(await ship())).toEqual([["a b/größe.txt", `${"long".repeat(50)}/x`]]);
+});
+
+test("Ctrl-C ends the reading of a folder", async () => {
+  const { client, shipFolder } = await setup();
+  const interrupt = new AbortController();
+  const missing = vi.spyOn(client.artifacts, "missing").mockImplementation(() => {
+    interrupt.abort();
+    return Promise.resolve([]);
+  });
+  const io = { out: vi.fn(), err: vi.fn(), env: {}, signal: interrupt.signal };
+  await expect(shipFolder(await folderWith(FILES), { io })).rejects.toThrow(/^interrupted/);
+  expect(missing).toHaveBeenCalledOnce();
 });

@@ -23,12 +23,12 @@ export async function shipFolder(
 
 /** Reads the files only if one of them has changed since an earlier run. */
 async function blobOf(
-  { cache }: Shipment,
+  { cache, signal }: Shipment,
   { entries, fingerprint }: BundleLayer,
 ): Promise<BlobReference> {
-  if (fingerprint === undefined) return measure(archiveOf(entries));
+  if (fingerprint === undefined) return measure(archiveOf(entries), signal);
   const key = `folder ${fingerprint}`;
-  const blob = cache.get(key) ?? (await measure(archiveOf(entries)));
+  const blob = cache.get(key) ?? (await measure(archiveOf(entries), signal));
   cache.set(key, blob);
   return blob;
 }

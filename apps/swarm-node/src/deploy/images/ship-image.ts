@@ -1,4 +1,4 @@
-import { storedImageName } from "@waggle/swarm-state";
+import { storedImageDigest, storedImageName } from "@waggle/swarm-state";
 import { PUSH_FROM_BYTES } from "../../limits.ts";
 import { ArtifactUpload } from "../artifact.ts";
 import type { Shipment } from "../shipment.ts";
@@ -56,7 +56,14 @@ export async function shipImage(
   if (!layers.isComplete()) await saveLayers(shipment, engine, image, layers);
   const config = { mediaType: CONFIG_TYPE, content: configOf(image) };
   const { digest } = await upload.finish(config, layers.descriptors());
-  return storedImageName(repositoryOf(name), digest);
+  return nameFor(digest, name, shipment.currentImages);
+}
+
+/** An image that runs already keeps its name. Otherwise its services would restart when another one becomes its first user. */
+export function nameFor(digest: string, name: string, current: readonly string[] = []): string {
+  const own = storedImageName(repositoryOf(name), digest);
+  if (current.includes(own)) return own;
+  return current.find((image) => storedImageDigest(image) === digest) ?? own;
 }
 
 /** The original would need an export. This one lacks the history, which has the values of build arguments. */

@@ -48,6 +48,6 @@ function parse(text: string): z.output<typeof manifestSchema> | undefined {
 function notUploaded(blob: string): NodeError {
   return new NodeError(
     "invalid-argument",
-    `this manager lacks the blob ${blob}. Nothing changed. Upload it to this manager first.`,
+    `this manager lacks the blob ${blob}. Nothing changed. Upload it to this manager first, for example by deploying again.`,
   );
 }
