@@ -9,7 +9,7 @@ import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "
 export async function buildWithBuildx(shipment: Shipment, plan: BuildPlan): Promise<string> {
   // Attestations contain the time, so the image would get a new id with each build.
   const env = { ...shipment.io.env, BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
-  const child = spawn("docker", buildxArguments(plan, shipment.secrets), {
+  const child = spawn("docker", buildxArguments(plan, shipment.secrets, env), {
     env,
     signal: shipment.signal,
   });
@@ -25,6 +25,7 @@ export async function buildWithBuildx(shipment: Shipment, plan: BuildPlan): Prom
 export function buildxArguments(
   { build, tags, platform }: BuildPlan,
   secrets: Shipment["secrets"] = {},
+  env: Shipment["io"]["env"] = {},
 ): string[] {
   const pairs = (values: Readonly<Record<string, string>> = {}): string[] =>
     Object.entries(values).map(([name, value]) => `${name}=${value}`);
@@ -35,7 +36,10 @@ export function buildxArguments(
     platform,
     file: dockerfileOf(build),
     target: build.target,
-    "build-arg": pairs(argumentsOf(build)),
+    // All users of the machine see the arguments. Given only a name, buildx takes the value from its environment.
+    "build-arg": Object.entries(argumentsOf(build)).map(([name, value]) =>
+      env[name] === value ? name : `${name}=${value}`,
+    ),
     "build-context": pairs(build.additional_contexts),
     label: pairs(build.labels),
     "cache-from": build.cache_from,
