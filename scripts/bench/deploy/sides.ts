@@ -61,8 +61,9 @@ export async function openDocker(opened: Laptop[]): Promise<Side> {
   return { ...side, build, deploy };
 }
 
+/** Runs in the laptop's network, so that ssh reaches the test hosts. */
 function docker({ host, env }: Laptop, ...args: string[]): Promise<string> {
-  return host.docker(args, { env, timeoutMs: TIMEOUT_MS });
+  return host.run(["docker", ...args], { env, timeoutMs: TIMEOUT_MS });
 }
 
 /** Writes a project with one web server on each node, and starts the visitor. */
