@@ -25,7 +25,7 @@ export interface Side {
 export async function openWaggle(opened: Laptop[]): Promise<Side> {
   const laptop = await createLaptop({ servers: 3, engines: true });
   opened.push(laptop);
-  for (const { name } of laptop.servers) await laptop.run(["machine", "add", `root@${name}`]);
+  for (const { name } of laptop.servers) await laptop.run(["machine", "add", `deploy@${name}`]);
   const service = { build: ".", ports: ["8080:80"], deploy: {} };
   const side = await prepare(laptop, service, `http://${laptop.servers[0]!.address}:8080/`);
   return {
@@ -45,6 +45,7 @@ export async function openDocker(opened: Laptop[]): Promise<Side> {
   const token = (await first!.docker(["swarm", "join-token", "--quiet", "manager"])).trim();
   for (const other of others)
     await other.docker(["swarm", "join", "--token", token, `${first!.address}:2377`]);
+  await first!.run(["usermod", "--append", "--groups=docker", "deploy"]);
   // As `swarm-node` does by itself.
   const shared = `ControlMaster auto\nControlPersist 60\nControlPath ${laptop.host.directory}/%h\n`;
   await appendFile(join(laptop.host.directory, "ssh_config"), shared);
@@ -55,7 +56,7 @@ export async function openDocker(opened: Laptop[]): Promise<Side> {
     await build();
     await docker(laptop, "push", "--quiet", image);
     const file = join(side.folder, "compose.yaml");
-    const host = `--host=ssh://root@${first!.name}`;
+    const host = `--host=ssh://deploy@${first!.name}`;
     await docker(laptop, host, "stack", "deploy", "--detach=false", "-c", file, "site");
   };
   return { ...side, build, deploy };

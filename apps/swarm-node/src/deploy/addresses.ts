@@ -8,21 +8,18 @@ const WEB_PORT = /^(?:80|[3459]000|8\d{3})$/;
 
 /** One line for each published port of a stack. */
 export async function describeAddresses(client: Client, name: string): Promise<string> {
-  const [services, managers] = await Promise.all([
-    servicesOfStack(client, name),
-    client.nodes.list({ filters: { role: "manager" } }),
-  ]);
-  const manager = managers.find(({ ManagerStatus }) => ManagerStatus?.Leader === true);
-  const lines = await Promise.all(
-    services.map(async (service) => {
-      const shared = (service.Endpoint.Ports ?? [])
-        .filter((port) => port.PublishMode !== "host")
-        .map((port) => `${addressOf(manager, port)}, and on every other node`);
-      const places = [...shared, ...(await hostPortsOf(client, service))];
-      return places.map((place) => `${service.Spec.Name} answers at ${oneLine(place)}\n`);
-    }),
-  );
-  return lines.flat().sort().join("");
+  const services = await servicesOfStack(client, name);
+  const managers = await client.nodes.list({ filters: { role: "manager" } });
+  const leader = managers.find(({ ManagerStatus }) => ManagerStatus?.Leader === true);
+  const lines: string[] = [];
+  for (const service of services) {
+    const shared = (service.Endpoint.Ports ?? [])
+      .filter((port) => port.PublishMode !== "host")
+      .map((port) => `${addressOf(leader, port)}, and on every other node`);
+    for (const place of [...shared, ...(await hostPortsOf(client, service))])
+      lines.push(`${service.Spec.Name} answers at ${oneLine(place)}\n`);
+  }
+  return lines.sort().join("");
 }
 
 /** Such ports are open only on the nodes of the tasks. One task stands for all. */

@@ -67,7 +67,9 @@ export class ArtifactUpload {
       const blob = { ...(await measure([bytes])), content: Readable.from([bytes]) };
       await client.artifacts.upload(blob, { signal });
     };
-    await Promise.all([send(config.content), send(Buffer.from(text))]);
+    // One after the other: a second connection over ssh takes longer than both.
+    await send(config.content);
+    await send(Buffer.from(text));
     await client.artifacts.create(manifest.digest, { signal });
     return manifest;
   }

@@ -1,7 +1,6 @@
 import { InvalidArgumentError } from "commander";
 import type { ApplyOptions } from "../../deploy/apply.ts";
 import type { CliCommand, CliIo } from "../context.ts";
-import { withClient } from "../context.ts";
 import { addProjectOptions, type ProjectOptions, readProject } from "../project.ts";
 import { duration } from "../service-options/values.ts";
 
@@ -22,17 +21,16 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
   withApplyOptions(deploy)
     .option("--no-rollback", "leave a failed deployment as it is, to look into it")
     .option("--timeout <duration>", "how long each service may take to become ready", duration)
-    .action(async (options: DeployOptions) => {
+    .clientAction(async (client, options: DeployOptions) => {
+      // Connecting over ssh takes as long as reading the project. A failure shows in the next request.
+      const connected = client.swarm.inspect().catch(() => undefined);
       const { translate, deployProject } = await import("../../deploy/deploy-project.ts");
       const project = await translate(await readProject(options, io), io);
       requireConsent(options, io);
-      const request = {
-        OnFailure: options.rollback ? "rollback" : "stop",
-        Timeout: options.timeout,
-      } as const;
-      await withClient(deploy, io, (client) =>
-        deployProject(client, project, request, { ...options, io }),
-      );
+      await connected;
+      const onFailure = options.rollback ? "rollback" : "stop";
+      const request = { OnFailure: onFailure, Timeout: options.timeout } as const;
+      await deployProject(client, project, request, { ...options, io });
     });
 }
 
