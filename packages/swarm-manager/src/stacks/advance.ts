@@ -58,7 +58,9 @@ function attempt(writing: Writing, step: Step): End | undefined {
     const error = controlErrorOf(thrown);
     if (!isControlError(error)) throw error;
     const failure = { service: subjectOf(step), message: error.message };
-    if (!writing.rollout.progress.has(failure.service)) return { type: "end", failure };
+    // A network can have the name of a service.
+    if (step.type === "create-network" || !writing.rollout.progress.has(failure.service))
+      return { type: "end", failure };
     record(writing, failure.service, { state: "failed", failure });
     return undefined;
   }

@@ -401,3 +401,13 @@ test("a spec that cannot be deployed is refused as a whole", async () => {
   );
   expect(run.swarm.store.view().index).toBe(index);
 });
+
+test("a network that cannot be created ends the deployment, even if a service has its name", async () => {
+  const staged = await StagedStack.start();
+  const addressing = { subnet: "10.20.0.0/24" };
+  const web = service("web", "1", after("db", "started", { isRequired: false }));
+  await staged.submit(stack([service("db"), web], { networks: [network("db", { addressing })] }));
+  await staged.swarm.api.createNetwork({ spec: network("other", { addressing }) });
+  await staged.swarm.deploy(service("old", "1", { labels: { [STACK_LABEL]: "shop" } }).spec);
+  expect(await staged.finish()).toEqual(["1 failed"]);
+});
