@@ -3,6 +3,8 @@ import type { Service, ServiceProgress, Task, View } from "@waggle/swarm-state";
 import { durationText, errorText, namedNode, namedTask } from "../explain/words.ts";
 import { meetsConstraints } from "../planner/placement.ts";
 import { phaseOf } from "../planner/updater/update-progress.ts";
+import { formerUsersOf } from "../planner/volumes/filters.ts";
+import { pinnedVolumesOf } from "../planner/volumes/pins.ts";
 import { LOST_TASK_WAIT_MS, UNPLACED_MS_MAX } from "./limits.ts";
 import { hasReached, progressText } from "./survey.ts";
 import type { Survey } from "./survey.ts";
@@ -136,8 +138,10 @@ function deadlineOf(watched: Watched): { readonly atMs: number; verdict(): Verdi
   };
 }
 
-/** Whether a node is away that might run the task. */
+/** Whether the task waits until an earlier one has left its volume, or a node is away that might run it. */
 function mayGetRoom(view: View, task: Task): boolean {
+  if (pinnedVolumesOf(view, task).some(({ name }) => formerUsersOf(view, name).length > 0))
+    return true;
   for (const node of view.list("node"))
     if (node.status.state !== "ready" && meetsConstraints(node, task.spec)) return true;
   return false;

@@ -43,3 +43,16 @@ test("a stack that is taken over keeps its data, even if their service is rename
     { nodeId: idOf("c"), requiredVolumes: ["data"] },
   ]);
 });
+
+test("a stack that is removed and deployed again waits until its old database has stopped", async () => {
+  const staged = await start();
+  await staged.deploy(stack([service("db", "1", { container, labels })]));
+  staged.swarm.stops = false;
+  await staged.swarm.api.removeStack({ name: "shop" });
+  await staged.submit(stack([service("db", "2", { container, labels })]));
+  await staged.pass(60_000);
+  expect(staged.running()).toEqual(["db:1"]);
+  staged.swarm.stops = true;
+  expect(await staged.finish()).toEqual(["1 deployed"]);
+  expect(staged.running()).toEqual(["db:2"]);
+});

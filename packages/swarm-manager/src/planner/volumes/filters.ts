@@ -1,7 +1,7 @@
 import { VOLUMES_FEATURE } from "@waggle/swarm-state";
-import type { Node, Service, VolumeUser } from "@waggle/swarm-state";
+import type { Node, Service, Task, View, VolumeUser } from "@waggle/swarm-state";
 import type { NodeFilter } from "../node-filters.ts";
-import { isStopping } from "../task-facts.ts";
+import { isStopping, mayStillRun } from "../task-facts.ts";
 import type { VolumePins } from "./pins.ts";
 import { sharerFilters } from "./sharers.ts";
 
@@ -18,7 +18,7 @@ export function volumeFilters(
 ): NodeFilter[] {
   const names = pins.namesOf(task, service);
   if (names.length === 0) return [];
-  const filters = names.flatMap((name) => [atHome(pins, name), ...afterOutage(pins, name)]);
+  const filters = names.flatMap((name) => [atHome(pins, name), ...afterFormerUsers(pins, name)]);
   if (names.every((name) => pins.homeOf(name).nodeIds.length > 0)) return filters;
   const supported: NodeFilter = {
     name: "capability",
@@ -41,12 +41,21 @@ function atHome(pins: VolumePins, name: string): NodeFilter {
   };
 }
 
-/** The replacement of a task on a node that was down waits for nothing. It must not share the data with that task. */
-function afterOutage({ view }: VolumePins, name: string): NodeFilter[] {
-  const nodeIds = new Set<string>();
-  for (const task of view.listBy("task", "volume", name))
-    if (task.stopCause === "node-down" && isStopping(view, task)) nodeIds.add(task.nodeId);
+function afterFormerUsers({ view }: VolumePins, name: string): NodeFilter[] {
+  const nodeIds = new Set(formerUsersOf(view, name).map(({ nodeId }) => nodeId));
   if (nodeIds.size === 0) return [];
   const explain = (): string => `an earlier task still uses volume ${name}`;
   return [{ name: "volume", passes: ({ node }) => !nodeIds.has(node.id), explain }];
+}
+
+/**
+ * Tasks that may still write to the volume although the orchestrator does not wait for them: their service was removed,
+ * or their node was down. A new task must not share the data with them.
+ */
+export function formerUsersOf(view: View, name: string): Task[] {
+  return [...view.listBy("task", "volume", name)].filter((task) =>
+    view.get("service", task.serviceId) === undefined
+      ? mayStillRun(view, task)
+      : task.stopCause === "node-down" && isStopping(view, task),
+  );
 }
