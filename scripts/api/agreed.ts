@@ -13,16 +13,30 @@ const optionalAgain = [
   "@waggle/swarm-state: SwarmStore.latestMs",
 ];
 
+/** State version 8 added these kinds of objects. */
+const kindsWithoutSpec = ["Volume", "Artifact", "Stack"];
+
+const plannedVolume =
+  '@waggle/swarm-manager: PlannedChange.object may now be `Omit<Volume, "version" | "specIndex" | "createdAtMs" | "updatedAtMs">`, which has no addresses, desiredState, genericResources, hostPorts, jobIteration, keptUntilMs, mayStay, movedFrom, mustMove, relayNetworkIds, requiredVolumes, restarts, runningSinceMs, service, serviceId, slot, spec, specVersion, startAfterMs, status, stopCause, targetPorts';
+
 /**
  * Intended losses compared with `api/promised`: the line that `npm run api` prints, and the reason. The command also fails
  * if an entry no longer applies. So the members above cannot become required again.
  */
-export const exceptions: Readonly<Record<string, string>> = Object.fromEntries(
-  optionalAgain.map((member) => [
+export const exceptions: Readonly<Record<string, string>> = Object.fromEntries([
+  ...optionalAgain.map((member): [string, string] => [
     `${member} may now be missing`,
     "Implementations for 59845c1 lack it. The packages return types that have it, whose names begin with Full.",
   ]),
-);
+  ...kindsWithoutSpec.map((kind): [string, string] => [
+    `@waggle/swarm-state: SwarmObject may now be \`${kind}\`, which has no spec`,
+    "A new kind of object. Code that checks `kind` before it reads `spec` is not affected.",
+  ]),
+  [
+    plannedVolume,
+    "A new kind of object: the scheduler pins a volume in the write that assigns its task.",
+  ],
+]);
 
 /**
  * Types that may get required members, although they occur in arguments. All other interfaces that users pass in get only
