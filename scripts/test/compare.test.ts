@@ -13,11 +13,11 @@ import { merge, serviceWith } from "../compare/objects.ts";
 import * as samples from "../compare/samples.ts";
 
 /** Docker Swarm has no such requests. */
-const NOT_OF_SWARM = /^(Exec|Recovery|Backup|Plan|Rebalance)/;
+const NOT_OF_SWARM = /^(Exec|Recovery|Backup|Plan|Rebalance|Stack|Deploy)/;
 
 /** Docker Swarm has no such fields. */
 const OWN_FIELDS =
-  /^(ContainerSpec\.(Bundle|Privileged|Devices)$|PortConfig\.HostIP$|DeviceMapping\.)/;
+  /^(ContainerSpec\.(Bundle|Privileged|Devices)$|PortConfig\.HostIP$|SwarmSpec\.PinVolumes$|DeviceMapping\.)/;
 
 afterEach(() => vi.restoreAllMocks());
 
