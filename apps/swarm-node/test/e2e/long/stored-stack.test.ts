@@ -1,0 +1,17 @@
+// @module-tag hosts
+import { expect, onTestFinished, test } from "vitest";
+import { openStoredSwarm } from "../open-stored-swarm.ts";
+import { swarmNode } from "../swarm-node-command.ts";
+
+test("a stored swarm keeps its stack, and the bundle and secret of an earlier revision", async () => {
+  const swarm = await openStoredSwarm("state-8", ["m1"]);
+  onTestFinished(() => swarm.close());
+  const node = swarm.nodes[0]!;
+  const logs = () => swarmNode(node, "service", "logs", "shop_web");
+  await swarm.runningAgain("shop_web", 1);
+  // One line of the stored task, and one of the new task.
+  await expect.poll(logs).toMatch(/bundle-2 key-2.*bundle-2 key-2/s);
+
+  await swarmNode(node, "stack", "rollback", "shop", "--yes");
+  await expect.poll(logs).toMatch(/bundle-1 key-1.*bundle-1 key-1/s);
+});
