@@ -31,7 +31,9 @@ export function createControlApi(options: ControlApiOptions): FullControlApi {
         await options.admitWrite?.();
         return await write.run(options, request);
       } catch (error) {
-        const newContent = isStoreError(error) ? error.newContent : undefined;
+        // The refusal of a fork arrives as the cause of a ControlError.
+        const refusal = isControlError(error) ? error.cause : error;
+        const newContent = isStoreError(refusal) ? refusal.newContent : undefined;
         if (newContent !== undefined) throw managersTooOld(options.store.view(), newContent);
         throw controlErrorOf(error);
       }

@@ -31,6 +31,10 @@ export async function deployStack(
     const proposal = await propose({ ...work, view, newId }, request);
     const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
     if (isSame && latest.state === "deploying") return { latest };
+    // The store refuses a revision that is too large or too new for a manager. That must show before any file is written.
+    work.fork.update((tx) =>
+      tx.create<Revision>({ kind: "revision", id: newId(), spec: proposal.content }),
+    );
     const changes = await rehearse({ ...work, newId }, name, proposal);
     return isSame && latest.state === "deployed" && changes.length === 0
       ? { latest }

@@ -411,3 +411,10 @@ test("a network that cannot be created ends the deployment, even if a service ha
   await staged.swarm.deploy(service("old", "1", { labels: { [STACK_LABEL]: "shop" } }).spec);
   expect(await staged.finish()).toEqual(["1 failed"]);
 });
+
+test("with a manager of an earlier release, a deployment is refused before it writes a secret", async () => {
+  const staged = await StagedStack.start({ stateVersion: 7 });
+  const spec = stack([service("web")], { secrets: [file("key", "1")] });
+  await expect(staged.submit(spec)).rejects.toThrow("need a newer release on every manager");
+  expect(staged.names("secret")).toEqual([]);
+});
