@@ -138,10 +138,10 @@ function deadlineOf(watched: Watched): { readonly atMs: number; verdict(): Verdi
   };
 }
 
-/** Whether the task waits until an earlier one has left its volume, or a node is away that might run it. */
+/** Whether the task waits for a move of its volume or for an earlier user of it, or a node is away that might run it. */
 function mayGetRoom(view: View, task: Task): boolean {
-  if (pinnedVolumesOf(view, task).some(({ name }) => formerUsersOf(view, name).length > 0))
-    return true;
+  for (const { name, move } of pinnedVolumesOf(view, task))
+    if (move !== undefined || formerUsersOf(view, name).length > 0) return true;
   for (const node of view.list("node"))
     if (node.status.state !== "ready" && meetsConstraints(node, task.spec)) return true;
   return false;

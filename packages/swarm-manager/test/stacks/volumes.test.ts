@@ -56,3 +56,15 @@ test("a stack that is removed and deployed again waits until its old database ha
   expect(await staged.finish()).toEqual(["1 deployed"]);
   expect(staged.running()).toEqual(["db:2"]);
 });
+
+test("a deployment waits for a volume that is moving", async () => {
+  const staged = await start();
+  await staged.deploy(stack([service("db", "1", { container, labels })]));
+  const { nodeId } = volumeNamed(staged.swarm.store.view(), "data")!;
+  const target = [idOf("a"), idOf("b")].find((id) => id !== nodeId)!;
+  await staged.swarm.api.moveVolume({ name: "data", nodeId: target });
+  await staged.submit(stack([service("db", "2", { container, labels })]));
+  await staged.pass(60_000);
+  await staged.swarm.api.moveVolume({ name: "data", nodeId });
+  expect(await staged.finish()).toEqual(["1 deployed", "2 deployed"]);
+});
