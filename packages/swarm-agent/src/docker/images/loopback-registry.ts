@@ -72,7 +72,10 @@ export async function openLoopbackRegistry(
     // Engines read the alphabet for URLs, with padding.
     registryAuth: auth.replaceAll("+", "-").replaceAll("/", "_"),
     failure: () => failure,
-    close: () => server.close().closeAllConnections(),
+    close: () => {
+      server.close();
+      server.closeAllConnections();
+    },
   };
 }
 
