@@ -94,10 +94,13 @@ test("an image is no bundle", async () => {
 });
 
 test("a bundle and its layers are removed a day after their last use", async () => {
-  const { store, artifacts, clock, directory } = await setup();
+  const { artifacts, clock, directory } = await setup();
+  let nowMs = 0;
+  // No timer fires, because a sync would give the folders the real time.
+  const store = new BundleStore({ directory, artifacts, clock: { ...clock, now: () => nowMs } });
   await provide(store, await artifacts.add(DEPENDENCIES));
   const countAfter = async (ms: number): Promise<number> => {
-    await clock.advance(ms);
+    nowMs += ms;
     await store.sweep(never);
     return (await readdir(directory)).length;
   };
