@@ -44,7 +44,8 @@ function findJobDifference(
 function findLeftover(view: View): string | undefined {
   for (const task of view.list("task")) {
     if (task.keptUntilMs !== undefined && hasEnded(task)) continue;
-    if (task.desiredState === "remove" || (!isWanted(task) && !hasEnded(task))) {
+    const isRemoved = task.desiredState === "remove" || !view.get("service", task.serviceId);
+    if (isRemoved || (!isWanted(task) && !hasEnded(task))) {
       return `task ${task.id} is still there: ${task.status.state}, should be ${task.desiredState}`;
     }
   }
