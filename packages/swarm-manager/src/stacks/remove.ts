@@ -3,7 +3,7 @@ import { refuseRemoval } from "../control/methods/network.ts";
 import { isControlError, precondition } from "../errors.ts";
 import { CHANGES_PER_TRANSACTION_MAX } from "../loop/limits.ts";
 import { deleteStack } from "./deployments.ts";
-import { STEPS_PER_TRANSACTION_MAX, UNUSED_FILE_AGE_MS } from "./limits.ts";
+import { FAILED_TASK_KEPT_MS, STEPS_PER_TRANSACTION_MAX, UNUSED_FILE_AGE_MS } from "./limits.ts";
 import {
   contentOf,
   deploymentsOf,
@@ -78,6 +78,10 @@ export function removableNetworks({ view, name, content }: Rollout): Network[] {
 export function tidy(tx: Transaction, name: string): number {
   const stack = findStack(tx, name);
   if (stack !== undefined && !hasMembers(tx, name)) {
+    // If it failed before it created anything, its user has yet to read why.
+    const hadNoService = stack.progress.every(({ serviceId }) => serviceId === undefined);
+    const keptUntilMs = hadNoService ? stack.updatedAtMs + FAILED_TASK_KEPT_MS : 0;
+    if (keptUntilMs > tx.nowMs) return keptUntilMs;
     deleteStack(tx, stack);
     return Infinity;
   }

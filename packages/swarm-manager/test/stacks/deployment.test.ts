@@ -408,8 +408,9 @@ test("a network that cannot be created ends the deployment, even if a service ha
   const web = service("web", "1", after("db", "started", { isRequired: false }));
   await staged.submit(stack([service("db"), web], { networks: [network("db", { addressing })] }));
   await staged.swarm.api.createNetwork({ spec: network("other", { addressing }) });
-  await staged.swarm.deploy(service("old", "1", { labels: { [STACK_LABEL]: "shop" } }).spec);
   expect(await staged.finish()).toEqual(["1 failed"]);
+  await staged.pass(FAILED_TASK_KEPT_MS);
+  expect(staged.latest).toBeUndefined();
 });
 
 test("with a manager of an earlier release, a deployment is refused before it writes a secret", async () => {
