@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdir, open, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { isServed } from "@waggle/node/host";
@@ -46,8 +47,8 @@ export class DetachedNode {
     const log = await open(this.logFile, "a", 0o600);
     const child = spawn(file, args, { detached: true, stdio: ["ignore", log.fd, log.fd] });
     child.unref();
+    await once(child, "spawn").finally(() => log.close());
     await writeFile(this.#pidFile, String(child.pid));
-    await log.close();
     const isUp = await waitFor(async () => {
       if (child.exitCode !== null || child.signalCode !== null) return false;
       return (await isServed(socket)) || undefined;
