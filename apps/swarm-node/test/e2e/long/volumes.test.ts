@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { HostSwarm, type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import { loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { swarmNode } from "./swarm-node-command.ts";
+import { swarmNode } from "../swarm-node-command.ts";
 
 const FILL =
   "echo 42 >orders; ln orders hard; ln -s orders soft; mkdir empty; chmod 640 orders; chown -R 3000000:1000 .; chmod 700 .";

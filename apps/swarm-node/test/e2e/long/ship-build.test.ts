@@ -4,8 +4,8 @@ import { fileURLToPath } from "node:url";
 import { HostSwarm } from "@waggle/local-swarm/testing";
 import { loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { PUSH_FROM_BYTES } from "../../src/limits.ts";
-import { createLaptop, folderWith } from "../deploy/shipping.ts";
+import { PUSH_FROM_BYTES } from "../../../src/limits.ts";
+import { createLaptop, folderWith } from "../../deploy/shipping.ts";
 
 describe("a build", { tags: ["engines"] }, () => {
   let swarm: HostSwarm;
