@@ -11,7 +11,7 @@ const bundler = dirname(fileURLToPath(import.meta.url));
 const app = dirname(bundler);
 const packages = resolve(app, "../../packages");
 // `machine add` builds into a folder of its own.
-const outdir = process.env.WAGGLE_BUNDLE_FOLDER || join(app, "bundle");
+const outdir = process.env.WAGGLE_BUNDLE_FOLDER ?? join(app, "bundle");
 const libraries = join(bundler, "node_modules");
 
 refuseGlobalGitInstall();

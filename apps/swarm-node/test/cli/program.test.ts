@@ -76,8 +76,8 @@ it.each([
 });
 
 it.each([
-  [["ps"], "(Did you mean swarm-node node ps or swarm-node service ps?)"],
-  [["logs", "web"], "(Did you mean swarm-node service logs?)"],
+  [["ps"], "(Did you mean swarm-node node ps or swarm-node stack ps or swarm-node service ps?)"],
+  [["logs", "web"], "(Did you mean swarm-node stack logs or swarm-node service logs?)"],
   [["node", "promote", "b"], "(Did you mean swarm-node node update --role manager?)"],
   [
     ["cp", "a", "b"],

@@ -7,7 +7,7 @@ describe("a process with a folder, on nodes without root or Engines", { tags: ["
   let hosts: Hosts;
   let nodes: LocalNode[];
   beforeAll(async () => {
-    hosts = await createHosts({ count: 2 });
+    hosts = await createHosts({ count: 2, engines: false });
     nodes = await Promise.all(hosts.all.map((host) => createRootlessNode(host)));
     await Promise.all(nodes.map((node) => node.start()));
     await formSwarm(nodes.slice(0, 1), nodes.slice(1));

@@ -33,8 +33,8 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
   const edit = async (file: string, from: string, to: string): Promise<void> =>
     writeFile(join(cwd, file), (await readFile(join(cwd, file), "utf8")).replace(from, to));
   const findHost = async (matches: (node: NodeJson) => boolean): Promise<Host> =>
-    laptop.hosts.get((await json<NodeJson>("node ls")).find(matches)!.Description.Hostname);
-  const findLeader = () => findHost(({ ManagerStatus }) => ManagerStatus.Leader);
+    laptop.hosts.get((await json<NodeJson>("node ls")).find(matches)!.Description.Hostname!);
+  const findLeader = () => findHost(({ ManagerStatus }) => ManagerStatus?.Leader === true);
   const databaseTasks = async () =>
     (await json<TaskJson>("service ps shop_database")).filter(
       ({ Status }) => Status.State === "running",
@@ -60,9 +60,9 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
     await run(`node update --availability pause ${name}`);
     expect(await run("deploy --yes")).toMatch(/^shop_web answers at http:\/\/[\d.]+:8080\//m);
     await run(`node update --availability active ${name}`);
-    await waitUntil("an order", () => ask(laptop.servers[1], "/orders", "--data", "honey"));
+    await waitUntil("an order", () => ask(laptop.servers[1]!, "/orders", "--data", "honey"));
     await expect
-      .poll(() => ask(laptop.servers[2], "/"))
+      .poll(() => ask(laptop.servers[2]!, "/"))
       .toMatchObject({ packed: 1, catalogue: ["honey", "candles"] });
     expect(await run("deploy --yes")).toContain("No changes");
   });
@@ -91,12 +91,12 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
     const { code, stderr } = await startDeploy().result;
     expect(stderr).toMatch(/^shop_api failed: [^]*out of honey[^]*is back at revision 2/m);
     expect(code).toBe(1);
-    expect(await ask(laptop.servers[0], "/")).toMatchObject({ isNew: true });
+    expect(await ask(laptop.servers[0]!, "/")).toMatchObject({ isNew: true });
   });
 
   test("the database waits for its drained node, and has the orders after a move", async () => {
     const source = await findDatabase();
-    const target = laptop.servers.find((host) => host !== source);
+    const target = laptop.servers.find((host) => host !== source)!;
     await run(`node update --availability drain ${source.name}`);
     await expect
       .poll(() => run("explain service shop_database"))

@@ -18,12 +18,13 @@ const { pathOf } = useLocalNode();
 /** The collection lacks the files of secrets. */
 function withSecrets(project: Project): Project {
   const secrets = Object.entries(project.model.secrets ?? {}).map(
-    ([key, secret]) => [key, { ...secret, file: undefined, content: "stand-in" }] as const,
+    ([key, secret]) =>
+      [key, secret.file ? { name: secret.name, content: "stand-in" } : secret] as const,
   );
   return {
     ...project,
     model: { ...project.model, secrets: Object.fromEntries(secrets) },
-  } as Project;
+  };
 }
 
 function orRefusal(error: unknown): string {
