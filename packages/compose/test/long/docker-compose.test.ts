@@ -67,7 +67,7 @@ describe("docker-compose", { tags: ["docker-compose"], timeout: 240_000 }, () =>
   for (const name of publicFiles)
     test(`reads ${name} as the loader does`, async () => {
       const question = {
-        directory: dirname(join(folder, name)),
+        directory: await realpath(dirname(join(folder, name))),
         files: [basename(name)],
         env: { HOME: "/users/me", PATH: process.env["PATH"] },
       };
