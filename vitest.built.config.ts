@@ -22,6 +22,7 @@ const fromDist = {
 const STARTING_TYPESCRIPT = [
   "test/example*.test.ts",
   "test/examples/**",
+  "test/long/interop/**",
   "test/cli/main.test.ts",
   "test/node/exit.test.ts",
   "test/file/kill.test.ts",
@@ -43,6 +44,8 @@ export default defineConfig({
     maxWorkers: availableParallelism(),
     // Beside real swarms, a test can take ten times as long as alone.
     testTimeout: 180_000,
+    // It starts a process for each of its awaits, which takes over a minute on Node 20.
+    testNamePattern: /^(?!aborted at any await.* start of a process$)/,
     server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
     projects: packages.map((name) => ({
       extends: true as const,
@@ -50,8 +53,15 @@ export default defineConfig({
       test: {
         name,
         include: ["test/**/*.test.ts"],
-        // The simulations and the long tests take minutes. Other stages run them on the sources.
-        exclude: ["test/{hosts,long}/**", ...STARTING_TYPESCRIPT, "test/simulation/**"],
+        // The simulations take minutes, and use no platform.
+        exclude: [
+          "test/hosts/**",
+          ...STARTING_TYPESCRIPT,
+          "test/simulation/**",
+          "**/*-simulation.test.ts",
+          // It mostly runs Compose. `cases.test.ts` compares the loader with Compose's stored answers.
+          "test/long/docker-compose.test.ts",
+        ],
       },
     })),
   },
