@@ -28,7 +28,7 @@ export const LOST_TASK_WAIT_MS = 30_000;
 /** A new leader lets no deadline end for this long, since tasks could not start while there was none. */
 export const NEW_LEADER_GRACE_MS = 60_000;
 
-/** How long the task that made a deployment fail keeps its output. */
+/** How long the failed task of a deployment is kept. Also for a stack that failed before it created anything. */
 export const FAILED_TASK_KEPT_MS = 900_000;
 
 /** Age at which an unused secret or config of a stack is deleted. A younger one may belong to a request in progress. */

@@ -78,7 +78,7 @@ export function removableNetworks({ view, name, content }: Rollout): Network[] {
 export function tidy(tx: Transaction, name: string): number {
   const stack = findStack(tx, name);
   if (stack !== undefined && !hasMembers(tx, name)) {
-    // If it failed before it created anything, its user has yet to read why.
+    // A deployment that failed before it created anything stays for a while, so that the user can read the reason.
     const hadNoService = stack.progress.every(({ serviceId }) => serviceId === undefined);
     const keptUntilMs = hadNoService ? stack.updatedAtMs + FAILED_TASK_KEPT_MS : 0;
     if (keptUntilMs > tx.nowMs) return keptUntilMs;
