@@ -1,5 +1,4 @@
-import { holdersOf } from "@waggle/swarm-state";
-import type { Artifact, Node, View } from "@waggle/swarm-state";
+import type { Node, View } from "@waggle/swarm-state";
 
 /** Whether these nodes include more than half of the managers. */
 export function isMajority(view: View, nodeIds: readonly string[]): boolean {
@@ -7,18 +6,26 @@ export function isMajority(view: View, nodeIds: readonly string[]): boolean {
   return managers.filter(({ id }) => nodeIds.includes(id)).length * 2 > managers.length;
 }
 
-/**
- * The artifacts that a demoted manager has, and that most of the remaining managers still lack. It stays a manager until
- * there are none. A manager that is down cannot pass anything on, so nothing waits for it.
- */
-export function artifactsToPassOn(view: View, { id, spec, manager, status }: Node): Artifact[] {
-  if (spec.role !== "worker" || manager === undefined || status.state === "down") return [];
-  const remaining = [...view.listBy("node", "role", "member")]
-    .filter((node) => node.spec.role === "manager")
-    .map((node) => node.id);
-  return [...view.list("artifact")].filter((artifact) => {
-    const holders = holdersOf(view, artifact);
-    const copies = holders.filter((holder) => remaining.includes(holder)).length;
-    return holders.includes(id) && copies * 2 <= remaining.length;
-  });
+/** How many artifacts of a demoted manager the remaining managers still have to copy. */
+export interface MissingCopies {
+  /** Most of them lack these. */
+  readonly scarce: number;
+  /** Those of the scarce ones that no running manager would have. */
+  readonly last: number;
+}
+
+/** A manager that is down cannot pass anything on, so nothing waits for it. */
+export function missingCopies(view: View, { id, spec, manager, status }: Node): MissingCopies {
+  const missing = { scarce: 0, last: 0 };
+  if (spec.role !== "worker" || manager === undefined || status.state === "down") return missing;
+  const remaining = [...view.listBy("node", "role", "member")].filter(
+    (node) => node.spec.role === "manager",
+  );
+  for (const { holders } of view.list("artifact")) {
+    const others = remaining.filter((node) => holders.includes(node.id));
+    if (!holders.includes(id) || others.length * 2 > remaining.length) continue;
+    missing.scarce++;
+    if (others.every((node) => node.status.state === "down")) missing.last++;
+  }
+  return missing;
 }

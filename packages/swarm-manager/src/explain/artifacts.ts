@@ -1,9 +1,10 @@
 import { artifactsOf, findArtifact, holdersOf, storedImageDigest } from "@waggle/swarm-state";
 import type { Node, Service, View } from "@waggle/swarm-state";
-import { artifactsToPassOn } from "../artifacts/copies.ts";
+import { missingCopies } from "../artifacts/copies.ts";
+import { DEMOTION_WAIT_MS } from "../artifacts/limits.ts";
 import { problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { counted } from "./words.ts";
+import { durationText } from "./words.ts";
 
 /** The stored image and the bundles of the service that no manager has any more. */
 export function lostArtifacts(view: View, { spec }: Service): readonly Finding[] {
@@ -24,12 +25,17 @@ export function lostArtifacts(view: View, { spec }: Service): readonly Finding[]
 
 /** Why a demoted node is still a manager. */
 export function waitingDemotion(view: View, node: Node): readonly Finding[] {
-  const { length } = artifactsToPassOn(view, node);
-  if (length === 0) return [];
-  const text = `It stays a manager until the others have copied its images and bundles: ${counted(length, "artifact")} left.`;
+  const { scarce, last } = missingCopies(view, node);
+  if (scarce === 0) return [];
+  const text = `It stays a manager until the others have copied its images and bundles: ${scarce} left.`;
+  const details = [
+    last > 0
+      ? `It has the last copy of ${last} of them, so this wait has no deadline.`
+      : `Others have a copy of each, so it waits for at most ${durationText(DEMOTION_WAIT_MS)}.`,
+  ];
   const advice = [
     "If this lasts, run `swarm-node explain` for the other managers: a disk may be full.",
     "To demote it without these copies, stop it.",
   ];
-  return [problem("demotion-waits", text, { advice })];
+  return [problem("demotion-waits", text, { details, advice })];
 }

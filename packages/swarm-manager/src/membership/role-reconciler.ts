@@ -1,5 +1,6 @@
 import type { Node, SwarmStore } from "@waggle/swarm-state";
-import { artifactsToPassOn } from "../artifacts/copies.ts";
+import { missingCopies } from "../artifacts/copies.ts";
+import { DEMOTION_WAIT_MS } from "../artifacts/limits.ts";
 import type { Clock } from "../clock.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import { setManagerMembership } from "./joining.ts";
@@ -34,12 +35,16 @@ export function createRoleReconciler(options: RoleReconcilerOptions): RoleReconc
   return new Reconciler(options);
 }
 
+type Member = Node & { readonly manager: NonNullable<Node["manager"]> };
+
 class Reconciler implements RoleReconciler {
   readonly #options: RoleReconcilerOptions;
   #unsubscribe: (() => void) | undefined;
   #cancelTimer: (() => void) | undefined;
   #working = false;
   readonly #promoting = new Set<number>();
+  /** When this leader first saw each demotion, by the id of the node. */
+  #demotedAtMs = new Map<string, number>();
 
   constructor(options: RoleReconcilerOptions) {
     this.#options = options;
@@ -61,6 +66,7 @@ class Reconciler implements RoleReconciler {
   stop(): void {
     this.#unsubscribe?.();
     this.#unsubscribe = undefined;
+    this.#demotedAtMs.clear();
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
   }
@@ -73,9 +79,10 @@ class Reconciler implements RoleReconciler {
     this.#cancelTimer = undefined;
     try {
       while (this.#unsubscribe !== undefined) {
-        const node = [...this.#options.store.view().list("node")].find(isDemoted);
-        if (node === undefined) break;
-        if (!(await this.#demote(node))) {
+        const demoted = this.#findDemoted();
+        if (demoted.length === 0) break;
+        const node = demoted.find((each) => this.#mayLeave(each));
+        if (node === undefined || !(await this.#demote(node))) {
           this.#retryLater();
           break;
         }
@@ -85,14 +92,29 @@ class Reconciler implements RoleReconciler {
     }
   }
 
+  #findDemoted(): Member[] {
+    const { store, clock } = this.#options;
+    const demoted = [...store.view().list("node")].filter(isDemoted);
+    this.#demotedAtMs = new Map(
+      demoted.map(({ id }) => [id, this.#demotedAtMs.get(id) ?? clock.now()]),
+    );
+    return demoted;
+  }
+
+  /** No deadline deletes the last copy of an artifact. */
+  #mayLeave(node: Member): boolean {
+    const { membership, store, clock } = this.#options;
+    if (!membership.canRemoveManager(node.manager.raftId)) return false;
+    const { scarce, last } = missingCopies(store.view(), node);
+    const waitedMs = clock.now() - (this.#demotedAtMs.get(node.id) ?? Infinity);
+    return (waitedMs < DEMOTION_WAIT_MS ? scarce : last) === 0;
+  }
+
   /** Returns whether it succeeded. A failed demotion is tried again, here or by the next leader. */
-  async #demote(node: Node): Promise<boolean> {
+  async #demote(node: Member): Promise<boolean> {
     const { membership, store } = this.#options;
-    const raftId = node.manager?.raftId;
-    if (raftId === undefined || !membership.canRemoveManager(raftId)) return false;
-    if (artifactsToPassOn(store.view(), node).length > 0) return false;
     try {
-      await membership.removeManager(raftId);
+      await membership.removeManager(node.manager.raftId);
       await setManagerMembership(store, node.id, undefined);
       return true;
     } catch {
@@ -133,6 +155,6 @@ class Reconciler implements RoleReconciler {
   }
 }
 
-function isDemoted(node: Node): boolean {
+function isDemoted(node: Node): node is Member {
   return node.spec.role === "worker" && node.manager !== undefined;
 }

@@ -1,4 +1,6 @@
+import { artifactIdOf } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
+import { DEMOTION_WAIT_MS } from "../../src/artifacts/limits.ts";
 import { createRoleReconciler } from "../../src/index.ts";
 import { createManualClock, settle } from "../support/manual-clock.ts";
 import { change, create, openStore } from "../support/open-store.ts";
@@ -128,5 +130,37 @@ test("promotes no demoted manager, and runs one promotion per manager at a time"
   await settle();
   expect(promoted).toEqual([2]);
   expect(removed).toEqual([3]);
+  reconciler.stop();
+});
+
+/** Four managers, of which the first is demoted. The given ones have an artifact. */
+async function demoteHolder(...names: readonly string[]) {
+  const parts = setUp();
+  const { store, reconciler, demote } = parts;
+  await create(store, member("m1", 1), member("m2", 2), member("m3", 3), member("m4", 4));
+  const digest = `sha256:${"a".repeat(64)}`;
+  const holders = names.map(idOf);
+  await store.update((tx) =>
+    tx.create({ kind: "artifact", id: artifactIdOf(digest), digest, blobs: [], holders }),
+  );
+  await demote("m1");
+  reconciler.start();
+  return parts;
+}
+
+test("waits for copies of an artifact only until a deadline, if another manager has one", async () => {
+  const { clock, removed, reconciler } = await demoteHolder("m1", "m2");
+  await clock.advance(DEMOTION_WAIT_MS - 1_000);
+  expect(removed).toEqual([]);
+  await clock.advance(2_000);
+  expect(removed).toEqual([1]);
+  reconciler.stop();
+});
+
+test("keeps the manager with the last copy of an artifact, and demotes others meanwhile", async () => {
+  const { clock, removed, reconciler, demote } = await demoteHolder("m1");
+  await demote("m4");
+  await clock.advance(DEMOTION_WAIT_MS + 1_000);
+  expect(removed).toEqual([4]);
   reconciler.stop();
 });
