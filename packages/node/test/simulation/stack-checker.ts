@@ -7,6 +7,8 @@ export class StackChecker {
   readonly #versions = new Map<string, number>();
   /** The deployments that have started the job. */
   readonly #runs = new Set<string>();
+  /** The variables of `shop_api` in the deployment that last started the job, until that service gets new tasks. */
+  #preparedFor: string | undefined;
   #index = 0;
 
   constructor(fail: (text: string) => void) {
@@ -30,18 +32,24 @@ export class StackChecker {
       this.#fail(`${spec.name} was written after its stack was removed`);
       return;
     }
-    const { number, rollbackTo } = stack.deployment;
+    const { number, rollbackTo, revisionId } = stack.deployment;
     const run = `${stack.id} ${number}`;
     if (jobStatus !== undefined) {
       if (rollbackTo !== undefined) this.#fail(`rollback ${number} has started a job`);
       if (this.#runs.has(run)) this.#fail(`deployment ${number} has started its job twice`);
       this.#runs.add(run);
-    } else if (spec.name === "shop_api" && rollbackTo === undefined) {
+      const { services = [] } = view.get("revision", revisionId)?.spec ?? {};
+      const api = services.find((service) => service.spec.name === "shop_api");
+      this.#preparedFor = api?.spec.task.container.env.join();
+    } else if (spec.name === "shop_api") {
+      const isPrepared = this.#preparedFor === spec.task.container.env.join();
+      this.#preparedFor = undefined;
+      if (rollbackTo !== undefined) return;
       const job = view.byName("service", "shop_api-pre-start-1");
       const isDone = [...view.tasksOfService(job?.id ?? "")].some(
         (task) => task.status.state === "complete" && task.specVersion === job?.specVersion,
       );
-      if (!isDone || !this.#runs.has(run)) this.#fail(`deployment ${number} has skipped its job`);
+      if (!isDone || !isPrepared) this.#fail(`deployment ${number} has skipped its job`);
     }
   }
 }

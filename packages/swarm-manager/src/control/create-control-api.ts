@@ -1,4 +1,5 @@
 import { isStoreError } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
 import type { FullControlApi, ReadOptions } from "./control-api.ts";
 import { READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
 import { ControlError, controlErrorOf, isControlError } from "../errors.ts";
@@ -23,7 +24,11 @@ export function createControlApi(options: ControlApiOptions): FullControlApi {
   for (const [name, read] of Object.entries(READ_METHODS))
     api[name] = async (request, { seenVersion = Infinity } = {}) => {
       if (options.store.view().index < seenVersion) await passBarrier(options.barrier);
-      return read(options.store.view(), request, options);
+      try {
+        return await read(options.store.view(), request, options);
+      } catch (error) {
+        throw asTooOld(options.store.view(), error) ?? error;
+      }
     };
   for (const [name, write] of Object.entries(WRITE_METHODS))
     api[name] = async (request) => {
@@ -31,15 +36,18 @@ export function createControlApi(options: ControlApiOptions): FullControlApi {
         await options.admitWrite?.();
         return await write.run(options, request);
       } catch (error) {
-        // The refusal of a fork arrives as the cause of a ControlError.
-        const refusal = isControlError(error) ? error.cause : error;
-        const newContent = isStoreError(refusal) ? refusal.newContent : undefined;
-        if (newContent !== undefined) throw managersTooOld(options.store.view(), newContent);
-        throw controlErrorOf(error);
+        throw asTooOld(options.store.view(), error) ?? controlErrorOf(error);
       }
     };
   // The tables contain exactly the methods of FullControlApi; the type system cannot express that.
   return api as unknown as FullControlApi;
+}
+
+/** A plan fails like its write. The refusal of its fork arrives as the cause of a ControlError. */
+function asTooOld(view: View, error: unknown): ControlError | undefined {
+  const refusal = isControlError(error) ? error.cause : error;
+  const newContent = isStoreError(refusal) ? refusal.newContent : undefined;
+  return newContent && managersTooOld(view, newContent);
 }
 
 async function passBarrier(barrier: () => Promise<void>): Promise<void> {

@@ -40,7 +40,7 @@ export function managersTooOld(
 
 /** A plural, e.g. `networks` or `services with health check`. */
 function nameOf({ kind, path }: NewContent): string {
-  if (path === "") return `${kind}s`;
+  if (path === "") return kind === "revision" ? "stacks" : `${kind}s`;
   const field = path.slice(path.lastIndexOf(".") + 1);
   const words = field.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   return `${kind}s with ${PLAIN_NAMES[path] ?? words}`;

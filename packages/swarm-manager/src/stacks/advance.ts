@@ -1,13 +1,25 @@
-import type { DeploymentFailure, ServiceProgress, Stack, Transaction } from "@waggle/swarm-state";
+import type {
+  DeploymentFailure,
+  ServiceProgress,
+  Stack,
+  StackService,
+  Transaction,
+} from "@waggle/swarm-state";
 import { writeNewNetwork } from "../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../errors.ts";
 import { isLive } from "../planner/task-facts.ts";
 import { requireObject } from "../require.ts";
 import { beginDeployment } from "./deployments.ts";
-import { FAILED_TASK_KEPT_MS, STEP_CHARACTERS_MAX, STEPS_PER_TRANSACTION_MAX } from "./limits.ts";
+import {
+  FAILED_TASK_KEPT_MS,
+  REFUSED_WRITE_RETRY_MS,
+  STEP_CHARACTERS_MAX,
+  STEPS_PER_TRANSACTION_MAX,
+} from "./limits.ts";
 import { deploymentsOf, lastGoodOf } from "./members.ts";
 import { nextSteps } from "./next-steps.ts";
 import type { Step } from "./next-steps.ts";
+import { about } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
 import { update, writeService } from "./write-service.ts";
@@ -57,11 +69,15 @@ function attempt(writing: Writing, step: Step): End | undefined {
   } catch (thrown) {
     const error = controlErrorOf(thrown);
     if (!isControlError(error)) throw error;
+    const { tx, rollout } = writing;
     const failure = { service: subjectOf(step), message: error.message };
-    // A network can have the name of a service.
-    if (step.type === "create-network" || !writing.rollout.progress.has(failure.service))
-      return { type: "end", failure };
-    record(writing, failure.service, { state: "failed", failure });
+    if (step.type === "create-network") return { type: "end", failure };
+    // Nothing comes after a rollback, so it gives the user time to remove the cause.
+    const change: Partial<ServiceProgress> =
+      step.type === "write" && rollout.isRollback
+        ? { obstacle: error.message, retryAtMs: tx.nowMs + REFUSED_WRITE_RETRY_MS }
+        : { state: "failed", failure };
+    record(writing, failure.service, change);
     return undefined;
   }
 }
@@ -74,13 +90,14 @@ function subjectOf(step: Exclude<Step, End>): string {
 
 /** @throws the errors of the control API. */
 export function take(writing: Writing, step: Exclude<Step, End>): void {
-  const { tx, rollout, newId } = writing;
+  const { tx, newId } = writing;
   const name = subjectOf(step);
   switch (step.type) {
     case "create-network":
       writeNewNetwork(tx, newId(), step.spec);
       break;
     case "write":
+      createNetworks(writing, step.wanted);
       record(writing, name, { ...writeService(writing, step.wanted), state: "updating" });
       break;
     case "resume":
@@ -95,23 +112,28 @@ export function take(writing: Writing, step: Exclude<Step, End>): void {
     case "record":
       record(writing, name, step.change);
       break;
-    case "remove": {
-      const { id } = step.service;
-      // Several services may wait for the same one.
-      if (tx.get("service", id) !== undefined) tx.delete("service", id);
+    case "remove":
+      // It may be in the way of several services.
+      if (tx.get("service", step.service.id) !== undefined) tx.delete("service", step.service.id);
       record(writing, name, { serviceId: undefined });
-      if (step.before === undefined) break;
-      const { predecessors = [] } = rollout.progress.get(step.before) ?? {};
-      record(writing, step.before, { state: "waiting", predecessors: [...predecessors, id] });
-    }
+  }
+}
+
+/** Creates the service's networks that the revision has, and that do not exist. */
+function createNetworks({ tx, rollout, newId }: Writing, { networks }: StackService): void {
+  for (const { name } of networks) {
+    if (tx.byName("network", name) !== undefined) continue;
+    const spec = rollout.content.networks.find((network) => network.name === name);
+    if (spec !== undefined) about(`network ${name}`, () => writeNewNetwork(tx, newId(), spec));
   }
 }
 
 function record({ tx, rollout }: Writing, name: string, change: Partial<ServiceProgress>): void {
   const before = rollout.progress.get(name);
   if (before === undefined) return;
-  const sinceMs = change.state === undefined ? before.sinceMs : tx.nowMs;
-  rollout.progress.set(name, { ...before, ...change, sinceMs });
+  const begins = change.state !== undefined || (change.obstacle && before.obstacle === undefined);
+  const reset = begins ? { sinceMs: tx.nowMs, obstacle: undefined, retryAtMs: undefined } : {};
+  rollout.progress.set(name, { ...before, ...reset, ...change });
   const task = tx.get("task", change.failure?.taskId ?? "");
   if (task !== undefined) tx.update({ ...task, keptUntilMs: tx.nowMs + FAILED_TASK_KEPT_MS });
 }
@@ -131,7 +153,7 @@ function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End):
   stopJob(tx, rollout, failure);
   const { revisionId, number: rollbackTo } = good;
   const order = { revisionId, rollbackTo, author, onFailure, timeoutMs };
-  return { ...stack, ...beginDeployment(tx, deploymentsOf(ended), order) };
+  return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, order) };
 }
 
 /** A rollback leaves jobs alone. But the one that failed must not be tried again beside the restored version. */

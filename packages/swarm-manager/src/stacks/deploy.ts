@@ -28,13 +28,9 @@ export async function deployStack(
   const checked = await withFork(context, async (work) => {
     const view = work.fork.view();
     const latest = findStack(view, name)?.deployment;
-    const proposal = await propose({ ...work, view, newId }, request);
+    const proposal = await propose({ ...work, newId }, request);
     const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
     if (isSame && latest.state === "deploying") return { latest };
-    // The store refuses a revision that is too large or too new for a manager. That must show before any file is written.
-    work.fork.update((tx) =>
-      tx.create<Revision>({ kind: "revision", id: newId(), spec: proposal.content }),
-    );
     const changes = await rehearse({ ...work, newId }, name, proposal);
     return isSame && latest.state === "deployed" && changes.length === 0
       ? { latest }
@@ -91,16 +87,17 @@ function writeDeployment(tx: Transaction, { request, proposal, newId }: Submissi
     });
   }
   const { content, restores } = proposal;
-  pinAhead(
-    tx,
-    content.services.map(({ spec }) => spec),
-  );
+  pinAhead(tx, content);
   const revisionId = restores?.revisionId ?? create(content);
-  const begun = beginDeployment(tx, before, {
-    ...settings,
-    revisionId,
-    rollbackTo: restores?.number,
-  });
+  const begun = beginDeployment(
+    tx,
+    { stack, before },
+    {
+      ...settings,
+      revisionId,
+      rollbackTo: restores?.number,
+    },
+  );
   if (stack === undefined) tx.create<Stack>({ kind: "stack", id: newId(), name, ...begun });
   else tx.update({ ...stack, ...begun });
   return begun.deployment;

@@ -1,7 +1,7 @@
 import type { Deployment, Stack, Transaction } from "@waggle/swarm-state";
+import { firstProgress } from "./first-progress.ts";
 import { DEPLOYMENTS_KEPT } from "./limits.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "./members.ts";
-import { firstProgress } from "./rollout.ts";
 
 /** What the user, or a failure, decides about a deployment. */
 export type Order = Omit<Deployment, "number" | "createdAtMs" | "state" | "failure">;
@@ -9,7 +9,7 @@ export type Order = Omit<Deployment, "number" | "createdAtMs" | "state" | "failu
 /** The fields of a stack in which the next deployment begins. Deletes the revisions that are no longer kept. */
 export function beginDeployment(
   tx: Transaction,
-  before: readonly Deployment[],
+  { stack, before }: { readonly stack: Stack | undefined; readonly before: readonly Deployment[] },
   order: Order,
 ): Pick<Stack, "deployment" | "history" | "progress"> {
   const number = (before.at(-1)?.number ?? 0) + 1;
@@ -21,7 +21,8 @@ export function beginDeployment(
       each.state === "deploying" ? { ...each, state: "replaced" } : each,
     );
   deleteRevisions(tx, before, [...history, deployment]);
-  return { deployment, history, progress: firstProgress(tx, contentOf(tx, deployment), tx.nowMs) };
+  const progress = firstProgress(tx, contentOf(tx, deployment), { stack, nowMs: tx.nowMs });
+  return { deployment, history, progress };
 }
 
 /** Deletes the stack and its revisions, but not what they describe. Its failed tasks are no longer kept. */

@@ -1,19 +1,15 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
 import type {
   DeploymentFailure,
   NetworkSpec,
   Service,
   ServiceProgress,
-  ServiceSpec,
   StackService,
   Task,
-  View,
 } from "@waggle/swarm-state";
 import { isJob } from "../control/methods/service.ts";
 import { durationText } from "../explain/words.ts";
-import { mayStillRun } from "../planner/task-facts.ts";
+import { Handover, surplusServices } from "./handover.ts";
 import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX } from "./limits.ts";
-import { membersOf } from "./members.ts";
 import type { Rollout } from "./rollout.ts";
 import { judge } from "./verdict.ts";
 
@@ -23,8 +19,7 @@ export type Step =
   | { readonly type: "write"; readonly wanted: StackService }
   | { readonly type: "resume"; readonly service: Service }
   | { readonly type: "replace"; readonly name: string; readonly task: Task }
-  /** With `before`, to make room for that service. */
-  | { readonly type: "remove"; readonly service: Service; readonly before?: string }
+  | { readonly type: "remove"; readonly service: Service }
   | { readonly type: "record"; readonly name: string; readonly change: Partial<ServiceProgress> }
   /** With `isFinal`, no rollback follows. */
   | {
@@ -53,7 +48,6 @@ export interface NextSteps {
  */
 export function nextSteps(rollout: Rollout, times: Times): NextSteps {
   const { view, content, progress } = rollout;
-  const now = (steps: readonly Step[]): NextSteps => ({ steps, wakeAtMs: Infinity });
   const entries = [...progress.values()];
   const removed = entries.find(({ serviceId }) => serviceId && !view.get("service", serviceId));
   // As by `docker stack rm`. A rollback would create again what the user has removed.
@@ -64,52 +58,50 @@ export function nextSteps(rollout: Rollout, times: Times): NextSteps {
   const failed = entries.find(({ name, failure }) => failure && !rollout.isOptional(name));
   if (failed !== undefined && !rollout.isRollback)
     return now([{ type: "end", failure: failed.failure }]);
-  const networks = content.networks.filter(({ name }) => !view.byName("network", name));
-  if (networks.length > 0) return now(networks.map((spec) => ({ type: "create-network", spec })));
-  const surplus = surplusServices(rollout);
+  const networks = content.networks
+    .filter(({ name }) => !view.byName("network", name))
+    .map((spec): Step => ({ type: "create-network", spec }));
+  // A rollback creates each network with its first service, so that a refused one delays no other.
+  if (networks.length > 0 && !rollout.isRollback) return now(networks);
   const open = entries.filter(({ state }) => state === "waiting" || state === "updating");
   if (open.length > 0) {
-    const all = open.map((entry) => stepsOfService(rollout, times, entry, surplus));
-    const wakeAtMs = Math.min(...all.map((each) => each.wakeAtMs));
-    return { steps: all.flatMap(({ steps }) => steps), wakeAtMs };
+    const handover = new Handover(rollout);
+    const all = open.map((entry) => stepsOfService(rollout, times, entry, handover));
+    const steps = all.flatMap((each) => each.steps);
+    // The other steps may be about a service that these remove.
+    const removals = steps.filter(({ type }) => type === "remove");
+    if (removals.length > 0) return now(removals);
+    return { steps, wakeAtMs: Math.min(...all.map(({ wakeAtMs }) => wakeAtMs)) };
   }
-  if (surplus.length > 0) return now(surplus.map((service) => ({ type: "remove", service })));
+  const surplus = surplusServices(rollout);
+  if (surplus.length > 0) return remove(surplus);
+  if (networks.length > 0 && failed === undefined) return now(networks);
   return now([{ type: "end", failure: failed?.failure }]);
 }
 
-/** The services of the stack that the revision does not have. A rollback writes no job, so none replaces a service. */
-export function surplusServices({ view, name, services, isRollback }: Rollout): Service[] {
-  return membersOf(view, "service", name).filter(({ spec }) => {
-    const wanted = services.get(spec.name)?.spec;
-    return wanted === undefined || (isRollback && isJob(wanted) && !isJob(spec));
-  });
-}
-
-const WAIT: NextSteps = { steps: [], wakeAtMs: Infinity };
+const WAIT = now([]);
 
 function stepsOfService(
   rollout: Rollout,
   times: Times,
   progress: ServiceProgress,
-  surplus: readonly Service[],
+  handover: Handover,
 ): NextSteps {
   const wanted = rollout.services.get(progress.name);
   if (wanted === undefined) return WAIT;
   if (progress.state === "updating") return watch(rollout, times, progress, wanted);
-  const { name, predecessors = [], sinceMs } = progress;
+  const { name, obstacle, retryAtMs = 0, sinceMs } = progress;
   if (rollout.isRollback && isJob(wanted.spec)) return record(name, { state: "ready" });
   if (rollout.awaitedBy(wanted) !== undefined) return WAIT;
-  const inTheWay = predecessorsOf(rollout, wanted.spec, surplus);
-  if (inTheWay.length > 0)
-    return {
-      ...WAIT,
-      steps: inTheWay.map((service) => ({ type: "remove", service, before: name })),
-    };
-  if (!predecessors.some((id) => hasTaskLeft(rollout.view, id)))
-    return { ...WAIT, steps: [{ type: "write", wanted }] };
-  const wakeAtMs = Math.max(sinceMs + times.timeoutMs, times.graceUntilMs);
-  if (wakeAtMs > times.nowMs) return { steps: [], wakeAtMs };
-  const message = `the tasks that it replaces did not stop within ${durationText(times.timeoutMs)}`;
+  const inTheWay = handover.servicesToRemove(wanted.spec);
+  if (inTheWay.length > 0) return remove(inTheWay);
+  const writeAtMs = handover.hasOldTasks(wanted.spec) ? Infinity : retryAtMs;
+  if (writeAtMs <= times.nowMs) return now([{ type: "write", wanted }]);
+  if (obstacle === undefined)
+    return record(name, { obstacle: "the tasks that it replaces still run" });
+  const lateAtMs = Math.max(sinceMs + times.timeoutMs, times.graceUntilMs);
+  if (lateAtMs > times.nowMs) return { steps: [], wakeAtMs: Math.min(writeAtMs, lateAtMs) };
+  const message = `it waited for ${durationText(times.timeoutMs)}: ${obstacle}`;
   return record(name, { state: "failed", failure: { service: name, message } });
 }
 
@@ -135,8 +127,8 @@ function watch(
       : FAILING_MS_MAX;
   const verdict = judge({ ...times, view, service, survey, progress, patienceMs });
   if (verdict.type === "ready") return record(name, { state: "ready" });
-  if (verdict.type === "resume") return { ...WAIT, steps: [{ type: "resume", service }] };
-  if (verdict.type === "replace") return { ...WAIT, steps: [{ ...verdict, name }] };
+  if (verdict.type === "resume") return now([{ type: "resume", service }]);
+  if (verdict.type === "replace") return now([{ ...verdict, name }]);
   if (verdict.type === "failed") {
     const { message, taskId } = verdict;
     return record(name, { state: "failed", failure: { service: name, message, taskId } });
@@ -149,34 +141,13 @@ function watch(
 }
 
 function record(name: string, change: Partial<ServiceProgress>): NextSteps {
-  return { ...WAIT, steps: [{ type: "record", name, change }] };
+  return now([{ type: "record", name, change }]);
 }
 
-/**
- * Services that must be gone before this one is written: itself in another mode, since a mode cannot change, and those
- * that leave it a volume. Otherwise a renamed database would run twice on the same data.
- */
-export function predecessorsOf(
-  { view, name }: Rollout,
-  spec: ServiceSpec,
-  surplus: readonly Service[],
-): Service[] {
-  const volumes = volumesOf(spec);
-  const found = surplus.filter((other) => volumesOf(other.spec).some((it) => volumes.includes(it)));
-  const live = view.byName("service", spec.name);
-  const isReplaced =
-    live?.spec.labels[STACK_LABEL] === name && live.spec.mode.type !== spec.mode.type;
-  return isReplaced ? [live, ...found] : found;
+function remove(services: readonly Service[]): NextSteps {
+  return now(services.map((service) => ({ type: "remove", service })));
 }
 
-function volumesOf({ task }: ServiceSpec): string[] {
-  const { mounts = [] } = task.container;
-  return mounts
-    .filter(({ type, source }) => type === "volume" && source)
-    .map(({ source }) => source);
-}
-
-function hasTaskLeft(view: View, serviceId: string): boolean {
-  for (const task of view.tasksOfService(serviceId)) if (mayStillRun(view, task)) return true;
-  return false;
+function now(steps: readonly Step[]): NextSteps {
+  return { steps, wakeAtMs: Infinity };
 }

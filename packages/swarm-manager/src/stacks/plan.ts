@@ -23,16 +23,11 @@ export async function planStack(
   const { fork, time, pause } = work;
   const view = fork.view();
   const latest = findStack(view, request.name)?.deployment;
-  const proposal = await propose({ ...work, view }, request);
+  const proposal = await propose(work, request);
   if (request.spec !== undefined) fork.update((tx) => assumeUploaded(tx, proposal.content));
   const simulation = new Simulation(work);
   await simulation.prepare();
-  fork.update((tx) =>
-    pinAhead(
-      tx,
-      proposal.content.services.map(({ spec }) => spec),
-    ),
-  );
+  fork.update((tx) => pinAhead(tx, proposal.content));
   const changes = await rehearse(work, request.name, proposal);
   const written = changes
     .filter(({ kind }) => kind === "service" || kind === "job")

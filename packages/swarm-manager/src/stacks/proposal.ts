@@ -1,6 +1,7 @@
 import { toStackService } from "@waggle/swarm-state";
 import type { Deployment, RevisionSpec, Service, StackService, View } from "@waggle/swarm-state";
 import { networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
+import type { ForkWork } from "../control/methods/explain.ts";
 import { validateName } from "../control/validate/name.ts";
 import { validateNetwork } from "../control/validate/network.ts";
 import { ControlError, controlErrorOf, invalid, isControlError, precondition } from "../errors.ts";
@@ -22,22 +23,23 @@ export interface Proposal {
   readonly restores?: Deployment | undefined;
 }
 
-interface Context {
-  /** Of a fork. */
-  readonly view: View;
-  readonly newId: () => string;
-  readonly pause: () => Promise<void> | undefined;
-}
+type Context = ForkWork & { readonly newId: () => string };
 
-/** @throws ControlError `invalid-argument`, `not-found`, `failed-precondition` */
+/** @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the store. */
 export async function propose(context: Context, request: DeployRequest): Promise<Proposal> {
+  const { fork, newId } = context;
   const { name, spec, rollbackTo } = request;
   about(`stack ${name}`, () => validateName(name));
-  if (spec !== undefined && rollbackTo !== undefined)
+  if (spec === undefined) {
+    const restores = rollbackTarget(fork.view(), request);
+    return { content: contentOf(fork.view(), restores), files: [], restores };
+  }
+  if (rollbackTo !== undefined)
     throw invalid("a request has a spec or a revision to return to, not both");
-  if (spec !== undefined) return fromSpec(context, name, spec);
-  const restores = rollbackTarget(context.view, request);
-  return { content: contentOf(context.view, restores), files: [], restores };
+  const proposal = await fromSpec(context, name, spec);
+  // The store refuses a revision that is too large, or too new for a manager.
+  fork.update((tx) => tx.create({ kind: "revision", id: newId(), spec: proposal.content }));
+  return proposal;
 }
 
 /** Says in errors which part of the stack they are about. */
@@ -52,7 +54,8 @@ export function about<T>(subject: string, run: () => T): T {
 }
 
 async function fromSpec(context: Context, stack: string, spec: StackSpec): Promise<Proposal> {
-  const { view, newId, pause } = context;
+  const { fork, newId, pause } = context;
+  const view = fork.view();
   const ordered = servicesInOrder(spec);
   const files: StackFile[] = [];
   const names = { secret: new Map<string, string>(), config: new Map<string, string>() };

@@ -9,12 +9,14 @@ import { requireObject } from "../require.ts";
 import { take } from "./advance.ts";
 import { differences } from "./differences.ts";
 import { givenName, writeFile } from "./files.ts";
+import { firstProgress } from "./first-progress.ts";
+import { Handover, surplusServices } from "./handover.ts";
 import { contentOf, FILE_KINDS, findStack, membersOf } from "./members.ts";
-import { predecessorsOf, surplusServices } from "./next-steps.ts";
+import type { FileKind } from "./members.ts";
 import { about } from "./proposal.ts";
 import type { Proposal } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
-import { firstProgress, Rollout } from "./rollout.ts";
+import { Rollout } from "./rollout.ts";
 import type { StackChange } from "./stack-api.ts";
 import { requireMember, restartReason } from "./write-service.ts";
 
@@ -31,7 +33,9 @@ export async function rehearse(
 ): Promise<StackChange[]> {
   const view = fork.view();
   const setup = { name, content, isRollback: restores !== undefined };
-  const rollout = new Rollout(view, setup, firstProgress(view, content, time.nowMs));
+  const stack = findStack(view, name);
+  const progress = firstProgress(view, content, { stack, nowMs: time.nowMs });
+  const rollout = new Rollout(view, setup, progress);
   const write: Write = (step) => fork.update((tx) => take({ tx, rollout, newId }, step));
   const before = new Map(membersOf(view, "service", name).map((each) => [each.spec.name, each]));
   const filesBefore = filesInUse(view, name);
@@ -51,12 +55,13 @@ export async function rehearse(
       ...fileChanges(kind, filesBefore[kind], byGivenName(view, kind, content[`${kind}s`])),
     );
   const surplus = surplusServices(rollout);
+  const handover = new Handover(rollout);
   for (const wanted of content.services) {
     await pause();
     if (rollout.isRollback && isJob(wanted.spec)) continue;
     const old = before.get(wanted.spec.name);
     const made = about(`service ${wanted.spec.name}`, () => {
-      for (const service of predecessorsOf(rollout, wanted.spec, surplus))
+      for (const service of handover.servicesToRemove(wanted.spec))
         write({ type: "remove", service });
       return rehearseService(rollout, write, wanted, old);
     });
@@ -125,14 +130,14 @@ function rehearseService(
 /** The stored name of each secret or config, by its name in the spec. */
 type FileNames = ReadonlyMap<string, string>;
 
-function byGivenName(view: View, kind: "secret" | "config", names: readonly string[]): FileNames {
+function byGivenName(view: View, kind: FileKind, names: readonly string[]): FileNames {
   const files = names.flatMap((name) => view.byName(kind, name) ?? []);
   return new Map(files.map(({ spec }) => [givenName(spec), spec.name]));
 }
 
-function filesInUse(view: View, name: string): Record<"secret" | "config", FileNames> {
+function filesInUse(view: View, name: string): Record<FileKind, FileNames> {
   const stack = findStack(view, name);
-  const namesOf = (kind: "secret" | "config"): FileNames =>
+  const namesOf = (kind: FileKind): FileNames =>
     byGivenName(
       view,
       kind,
@@ -143,11 +148,7 @@ function filesInUse(view: View, name: string): Record<"secret" | "config", FileN
   return { secret: namesOf("secret"), config: namesOf("config") };
 }
 
-function fileChanges(
-  kind: "secret" | "config",
-  before: FileNames,
-  after: FileNames,
-): StackChange[] {
+function fileChanges(kind: FileKind, before: FileNames, after: FileNames): StackChange[] {
   return [...new Set([...after.keys(), ...before.keys()])]
     .filter((name) => before.get(name) !== after.get(name))
     .map((name) =>

@@ -56,10 +56,10 @@ export class Rollout {
     return dependsOn.find(({ service, condition }) => !this.isMet(service, condition));
   }
 
-  /** A deployment that has a failed service goes on only if it does not need that one. */
+  /** A service that has failed or was refused delays no other. If the deployment needs it, that has ended. */
   isMet(name: string, condition: StackDependency["condition"]): boolean {
-    const state = this.progress.get(name)?.state;
-    if (state !== "updating") return state !== "waiting";
+    const { state, retryAtMs } = this.progress.get(name) ?? {};
+    if (state !== "updating") return state !== "waiting" || retryAtMs !== undefined;
     const survey = this.survey(name);
     return survey !== undefined && hasReached(survey, condition);
   }
@@ -72,17 +72,16 @@ export class Rollout {
     return uses.length > 0 && uses.every(({ isRequired }) => !isRequired);
   }
 
+  /** The dependency whose new tasks cause new tasks of the service. */
+  restartCauseOf({ spec, dependsOn }: StackService): string | undefined {
+    const { restartsAfter } = this.progress.get(spec.name) ?? {};
+    return dependsOn.find(
+      ({ service, restarts }) =>
+        restarts && (service === restartsAfter || this.hasNewTasks(service)),
+    )?.service;
+  }
+
   hasNewTasks(name: string): boolean {
     return this.progress.get(name)?.hasNewTasks === true;
   }
-}
-
-/** The progress of a deployment that begins. */
-export function firstProgress(view: View, content: RevisionSpec, nowMs: number): ServiceProgress[] {
-  return content.services.map(({ spec: { name } }) => ({
-    name,
-    serviceId: view.byName("service", name)?.id,
-    state: "waiting",
-    sinceMs: nowMs,
-  }));
 }

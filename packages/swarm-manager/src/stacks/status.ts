@@ -25,7 +25,7 @@ export function statusOf(
   { deployment }: Stack,
   progress: ServiceProgress,
 ): StackServiceStatus {
-  const { name, state, failure } = progress;
+  const { name, state, obstacle, failure } = progress;
   const service = rollout.view.byName("service", name);
   const status = (now: typeof state, message: string): StackServiceStatus => ({
     name,
@@ -44,10 +44,7 @@ export function statusOf(
     const awaited = wanted && rollout.awaitedBy(wanted);
     if (awaited)
       return status(state, `waits until ${awaited.service} ${CONDITIONS[awaited.condition]}`);
-    return status(
-      state,
-      progress.predecessors ? "waits until the old tasks have stopped" : "is next",
-    );
+    return status(state, obstacle === undefined ? "is next" : `has to wait: ${obstacle}`);
   }
   const survey = rollout.survey(name);
   if (service === undefined || survey === undefined) return status("failed", "was removed");

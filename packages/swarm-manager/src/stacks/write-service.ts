@@ -83,11 +83,12 @@ function specFor(rollout: Rollout, wanted: StackService, live: Service | undefin
 
 /** Why an existing service needs new tasks even if its spec is the same. */
 export function restartReason(rollout: Rollout, wanted: StackService): string | undefined {
-  const { spec, dependsOn, precedes } = wanted;
+  const { spec, precedes } = wanted;
   const survey = rollout.survey(spec.name);
   if ((survey?.lastAttempt ?? survey?.lost[0]) !== undefined) return "its last run failed";
-  const cause = dependsOn.find(({ service, restarts }) => restarts && rollout.hasNewTasks(service));
-  if (cause !== undefined) return `${cause.service} gets new tasks`;
+  const cause = rollout.restartCauseOf(wanted);
+  if (cause !== undefined) return `${cause} gets new tasks`;
+  if (rollout.progress.get(spec.name)?.hasRunAhead === true) return undefined;
   const next = precedes === undefined ? undefined : rollout.services.get(precedes);
   return next !== undefined && getsNewTasks(rollout, next)
     ? `${precedes} gets new tasks`

@@ -1,5 +1,5 @@
 import { hasEnded, localSourcesOf, volumeId } from "@waggle/swarm-state";
-import type { ServiceSpec, Transaction, Volume } from "@waggle/swarm-state";
+import type { RevisionSpec, Transaction, Volume } from "@waggle/swarm-state";
 import { causeToLeave, isLive, wasAssigned } from "../planner/task-facts.ts";
 import { offersVolumes } from "../planner/volumes/filters.ts";
 import { usersOf, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
@@ -40,12 +40,12 @@ export function setNode(
 }
 
 /** Pins the existing volumes of services that are not written yet. The tasks that show where the data are may be gone by then. */
-export function pinAhead(tx: Transaction, specs: readonly ServiceSpec[]): void {
+export function pinAhead(tx: Transaction, { services }: RevisionSpec): void {
   const pins = new VolumePins(tx);
-  const wanting = specs.filter(
-    (spec) => !spec.mode.type.startsWith("global") && wantsPins(tx, { spec }),
+  const wanting = services.filter(
+    (service) => !service.spec.mode.type.startsWith("global") && wantsPins(tx, service),
   );
-  for (const name of new Set(wanting.flatMap(({ task }) => localSourcesOf(task)))) {
+  for (const name of new Set(wanting.flatMap(({ spec }) => localSourcesOf(spec.task)))) {
     const id = volumeId(name);
     if (tx.get("volume", id) !== undefined) continue;
     const {

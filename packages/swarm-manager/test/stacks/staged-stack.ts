@@ -69,6 +69,18 @@ export function stack(services: readonly Wanted[], rest: Partial<StackSpec> = {}
   return { services, networks: [], secrets: [], configs: [], ...rest };
 }
 
+export const replicas = (count: number) =>
+  ({ mode: { type: "replicated", replicas: count } }) as const;
+
+/** A database, a migration and a service, which are deployed in this order. */
+export const shop = (version: string, migration = version): StackSpec =>
+  stack([
+    service("api", version, { ...after("db", "healthy"), preStart: [service("step", migration)] }),
+    service("db"),
+  ]);
+
+export const ROLLED_BACK = ["1 deployed", "2 failed", "3 deployed as 1"];
+
 const FAILED = { state: "failed", error: "task: non-zero exit (1)" } as const;
 
 /** A leader that deploys the stack `shop`. */
@@ -169,8 +181,7 @@ export class StagedStack {
 
   async plan(spec?: StackSpec): Promise<string[]> {
     const planned = this.swarm.api.planStack({ name: "shop", spec });
-    await vi.dynamicImportSettled();
-    const { changes, warnings } = await planned;
+    const [{ changes, warnings }] = await Promise.all([planned, vi.dynamicImportSettled()]);
     const lines = changes.map(({ action, kind, name, details, restarts }) =>
       [`${action} ${kind} ${name}`, ...details, ...(restarts ? [`restarts ${restarts}`] : [])].join(
         "; ",

@@ -1,4 +1,10 @@
-import { defaultTaskSpec, STACK_LABEL, volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import {
+  DEFAULT_UPDATE_CONFIG,
+  defaultTaskSpec,
+  STACK_LABEL,
+  volumeNamed,
+  VOLUMES_FEATURE,
+} from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { idOf } from "../support/samples.ts";
 import { after, service, stack, StagedStack } from "./staged-stack.ts";
@@ -67,4 +73,51 @@ test("a deployment waits for a volume that is moving", async () => {
   await staged.pass(60_000);
   await staged.swarm.api.moveVolume({ name: "data", nodeId });
   expect(await staged.finish()).toEqual(["1 deployed", "2 deployed"]);
+});
+
+const user = (name: string, source: string, parts = {}) =>
+  service(name, source, {
+    container: { ...container, mounts: [{ ...container.mounts[0], source }] },
+    labels,
+    ...parts,
+  });
+
+test.each([
+  ["comes first", [user("one", "other"), user("two", "data")]],
+  ["comes long before", [user("one", "other"), user("two", "data", after("one", "started"))]],
+  ["depends on the new one", [user("one", "other", after("two", "healthy")), user("two", "data")]],
+  ["gets a volume in return", [user("one", "logs"), user("two", "data")]],
+])("a volume never has two users, if the old one stays and %s", async (_, services) => {
+  const staged = await start();
+  const update = { ...DEFAULT_UPDATE_CONFIG, order: "start-first" } as const;
+  await staged.deploy(stack([user("one", "data"), user("two", "logs")]));
+  staged.swarm.stops = false;
+  await staged.submit(stack(services.map((each) => ({ ...each, spec: { ...each.spec, update } }))));
+  await staged.pass(5_000);
+  expect(staged.running().filter((task) => task.endsWith(":data"))).toEqual(["one:data"]);
+  staged.swarm.stops = true;
+  expect(await staged.finish()).toEqual(["1 deployed", "2 deployed"]);
+  expect(staged.running().filter((task) => task.endsWith(":data"))).toEqual(["two:data"]);
+});
+
+test("a service keeps running when it gives up a volume that another one has already", async () => {
+  const staged = await start();
+  await staged.deploy(stack([user("one", "data"), user("two", "data")]));
+  const { id } = staged.service("one")!;
+  await staged.deploy(stack([user("one", "other", after("two", "healthy")), user("two", "data")]));
+  expect([staged.latest?.state, staged.service("one")?.id]).toEqual(["deployed", id]);
+});
+
+test("a service whose mode changes waits for its old tasks, also in the next deployment", async () => {
+  const staged = await StagedStack.start();
+  const global = (version: string) => stack([service("db", version, { mode: { type: "global" } })]);
+  await staged.deploy(stack([service("db")]));
+  staged.swarm.stops = false;
+  for (const version of ["2", "3"]) {
+    await staged.submit(global(version));
+    await staged.pass(1_000);
+  }
+  expect(await staged.statuses()).toEqual([
+    "db waiting: has to wait: the tasks that it replaces still run",
+  ]);
 });

@@ -38,10 +38,16 @@ export interface ServiceProgress {
   readonly serviceId?: string | undefined;
   /** It leaves `waiting` in the transaction that writes the service. So no leader writes it twice. */
   readonly state: "waiting" | "updating" | "ready" | "failed";
-  /** When it got its state, or its predecessors were removed. */
+  /** When it got its state, or met its first obstacle. */
   readonly sinceMs: number;
-  /** Ids of removed services whose tasks must stop before this one is written. */
-  readonly predecessors?: readonly string[] | undefined;
+  /** Why it is not written, although its dependencies allow that. */
+  readonly obstacle?: string | undefined;
+  /** When a rollback repeats a write that was refused. */
+  readonly retryAtMs?: number | undefined;
+  /** A dependency that got new tasks in an earlier deployment, which did not come to restart this service. */
+  readonly restartsAfter?: string | undefined;
+  /** Of a job before a service: an earlier deployment has started it for the same new tasks of that service. */
+  readonly hasRunAhead?: boolean | undefined;
   /** Whether the deployment gave it new tasks. */
   readonly hasNewTasks?: boolean | undefined;
   /** When the first of its new tasks failed. That task may be deleted with the history of its replica. */
@@ -83,7 +89,10 @@ const progressSchema = record<ServiceProgress>({
   serviceId: optional(objectId),
   state: oneOf(["waiting", "updating", "ready", "failed"]),
   sinceMs: number(),
-  predecessors: optional(list(objectId, LIST_ITEMS_MAX)),
+  obstacle: optional(longText),
+  retryAtMs: optional(number()),
+  restartsAfter: optional(shortText),
+  hasRunAhead: optional(flag),
   hasNewTasks: optional(flag),
   failingSinceMs: optional(number()),
   failure,
