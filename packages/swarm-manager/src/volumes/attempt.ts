@@ -13,7 +13,7 @@ import { namedNode } from "../explain/words.ts";
 import { mayStillRun } from "../planner/task-facts.ts";
 import { usersOf } from "../planner/volumes/pins.ts";
 import { MOVE_PROGRESS_MS, MOVE_SILENCE_MS, MOVE_STOP_CHECK_MS } from "./limits.ts";
-import { setNode, stopUsers } from "./writes.ts";
+import { isInPlace, setNode, stopUsers } from "./writes.ts";
 
 /** Reaches the volumes of a node. Aborting `signal` makes all calls fail. */
 export type OpenVolumes = (node: Node, signal: AbortSignal) => VolumeAccess;
@@ -209,7 +209,12 @@ export class Attempt {
   async #enter(phase: VolumeMove["phase"]): Promise<void> {
     await updateMove(this.#context.store, this.#volume, (tx, volume) => {
       if (phase === "stopping") stopUsers(tx, volume.name);
-      tx.update({ ...volume, move: { ...volume.move, phase, copiedBytes: this.#copiedBytes } });
+      const overwrites = phase === "copying" && isInPlace(volume);
+      tx.update({
+        ...volume,
+        move: { ...volume.move, phase, copiedBytes: this.#copiedBytes },
+        partialImportId: volume.partialImportId ?? (overwrites ? volume.move.id : undefined),
+      });
     });
     this.#progressAtMs = this.#context.clock.now();
   }

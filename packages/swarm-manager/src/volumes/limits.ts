@@ -7,7 +7,7 @@ export const MOVE_SILENCE_MS = 180_000;
 /** Pause between two attempts to move a volume. */
 export const MOVE_RETRY_MS = 3_000;
 
-/** A move is given up if its attempts have failed for this time. Its tasks then start on the old node. */
+/** A move is given up if its attempts have failed for this time. The volume then stays where it was. */
 export const MOVE_GIVE_UP_MS = 300_000;
 
 /** How often the progress of a move is stored. */

@@ -1,11 +1,10 @@
-import { TaskAccessError } from "@waggle/swarm-state";
+import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { Volume } from "@waggle/swarm-state";
 import { withDeadline } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import { Attempt, sleep, updateMove } from "./attempt.ts";
 import type { MoveContext, MovingVolume, OpenVolumes } from "./attempt.ts";
 import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS, MOVE_SILENCE_MS } from "./limits.ts";
-import { isInPlace } from "./writes.ts";
 
 export interface MoverOptions extends Omit<MoveContext, "open"> {
   readonly open: OpenVolumes | undefined;
@@ -106,8 +105,7 @@ export class VolumeMover {
     const isFinal = error instanceof TaskAccessError && error.code !== "unavailable";
     await updateMove(this.#context.store, moving, (tx, volume) => {
       const { sinceMs = tx.nowMs } = volume.move.problem ?? {};
-      // Tasks must not start with a part of an import, so that one waits for its node.
-      const isLate = tx.nowMs - sinceMs >= MOVE_GIVE_UP_MS && !isInPlace(volume);
+      const isLate = tx.nowMs - sinceMs >= MOVE_GIVE_UP_MS;
       if (isFinal || isLate) tx.update({ ...volume, move: undefined, failure: message });
       else tx.update({ ...volume, move: { ...volume.move, problem: { message, sinceMs } } });
     });
@@ -122,6 +120,12 @@ export class VolumeMover {
       await withDeadline(clock, MOVE_SILENCE_MS, async (signal) =>
         open(node, signal).discard(name, move.id),
       );
+      // The node has the old data now, or no volume, and then rejects the tasks.
+      await store.update((tx) => {
+        const volume = volumeNamed(tx, name);
+        if (volume?.partialImportId === move.id)
+          tx.update({ ...volume, partialImportId: undefined });
+      });
     } catch (error) {
       this.#logger.warn(
         { volume: name, nodeId: node.id, error },

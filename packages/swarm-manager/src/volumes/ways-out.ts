@@ -2,7 +2,12 @@ import type { View, Volume } from "@waggle/swarm-state";
 import { namedNode, nodeArgument } from "../explain/words.ts";
 
 /** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
-export function waysOut(view: View, { name, nodeId }: Pick<Volume, "name" | "nodeId">): string[] {
+export function waysOut(view: View, { name, nodeId, partialImportId }: Volume): string[] {
+  if (partialImportId !== undefined)
+    return [
+      `Import it again: \`swarm-node volume import ${name} FILE --node NODE --replace\`.`,
+      `Use the data as they are: \`swarm-node volume move ${name} ${nodeArgument(view, nodeId)} --no-copy\`.`,
+    ];
   const node = view.get("node", nodeId);
   const move = `swarm-node volume move ${name} NODE`;
   const first =

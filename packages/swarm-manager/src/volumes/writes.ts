@@ -35,6 +35,7 @@ export function setNode(
     sinceMs: tx.nowMs,
     formerNodeIds: [...former].slice(-FORMER_NODES_MAX),
     move: undefined,
+    partialImportId: undefined,
     failure: undefined,
   });
 }

@@ -43,6 +43,8 @@ export interface Volume extends ObjectMeta {
   /** Nodes that had the volume before, and kept their copy. */
   readonly formerNodeIds?: readonly string[] | undefined;
   readonly move?: VolumeMove | undefined;
+  /** The id of an import that has begun to overwrite the data, and not completed. No task starts with them. */
+  readonly partialImportId?: string | undefined;
   /** Why the last move failed. */
   readonly failure?: string | undefined;
 }
@@ -68,6 +70,7 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
       problem: optional(record({ message: longText, sinceMs: number() })),
     }),
   ),
+  partialImportId: optional(objectId),
   failure: optional(longText),
 });
 

@@ -81,13 +81,14 @@ function beginMove(tx: Transaction, request: VolumeMoveRequest, id: string): voi
   const target = requireObject(tx, "node", nodeId);
   const stored = volumeNamed(tx, name);
   if (stored?.nodeId === nodeId && uploadId === undefined && !isInPlace(stored)) {
-    tx.update({ ...stored, move: undefined, failure: undefined });
+    const partialImportId = withoutCopy ? undefined : stored.partialImportId;
+    tx.update({ ...stored, move: undefined, failure: undefined, partialImportId });
     return;
   }
   if (stored?.move !== undefined) {
     const { name: to } = namedNode(tx, stored.move.toNodeId);
     throw precondition(
-      `volume ${name} is on its way to node ${to}. Nothing changed. Wait for that.`,
+      `volume ${name} is on its way to node ${to}. Nothing changed. Wait until that has ended.`,
     );
   }
   if (tx.countBy("volume", "state", "moving") >= MOVES_MAX)

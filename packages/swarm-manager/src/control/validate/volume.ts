@@ -23,11 +23,14 @@ export function requireNoVolumes(view: View, node: Node): void {
 
 /** Checks that the volume's node can hand out the data. @throws ControlError `failed-precondition` */
 export function validateSource(view: View, volume: Volume): void {
+  const refusal = (reason: string): Error =>
+    precondition(
+      `volume ${volume.name} ${reason}. Nothing changed. The ways out: ${waysOut(view, volume).join(" ")}`,
+    );
+  if (volume.partialImportId !== undefined) throw refusal("may have only a part of an import");
   const node = view.get("node", volume.nodeId);
   if (node === undefined || node.status.state === "down")
-    throw precondition(
-      `volume ${volume.name} is on ${placeOf(view, volume.nodeId)}. Nothing changed. The ways out: ${waysOut(view, volume).join(" ")}`,
-    );
+    throw refusal(`is on ${placeOf(view, volume.nodeId)}`);
   requireSupport(view, node);
 }
 

@@ -33,11 +33,15 @@ export function volumeFilters(
 
 /** Reads the home at each call: the first task of a plan chooses it for the others. */
 function atHome(pins: VolumePins, name: string): NodeFilter {
-  const isMoving = pins.homeOf(name).move !== undefined;
+  const { move, partialImportId } = pins.homeOf(name);
+  if (move !== undefined || partialImportId !== undefined) {
+    const state = move === undefined ? "may have only a part of an import" : "is moving";
+    return { name: "volume", passes: () => false, explain: () => `volume ${name} ${state}` };
+  }
   return {
     name: "volume",
-    passes: ({ node }) => !isMoving && pins.allows(name, node.id),
-    explain: (nodes) => (isMoving ? `volume ${name} is moving` : `volume ${name} not on ${nodes}`),
+    passes: ({ node }) => pins.allows(name, node.id),
+    explain: (nodes) => `volume ${name} not on ${nodes}`,
   };
 }
 

@@ -48,7 +48,7 @@ export function ranAtMs({ runningSinceMs, status }: Task): number | undefined {
 }
 
 /** Where the data of a volume are. */
-export interface Home extends Pick<Volume, "isCreated" | "move"> {
+export interface Home extends Pick<Volume, "isCreated" | "move" | "partialImportId"> {
   /** One node; none for a new volume; several if it has no pin, and its replicas have data of their own. */
   readonly nodeIds: readonly string[];
   /** If not, `nodeIds` follows from the tasks. */
@@ -95,8 +95,9 @@ export class VolumePins {
 }
 
 function readHome(view: View, name: string): Home {
-  const { nodeId = "", isCreated = false, sinceMs = 0, move } = volumeNamed(view, name) ?? {};
-  if (nodeId !== "") return { nodeIds: [nodeId], isCreated, isPinned: true, move };
+  const volume = volumeNamed(view, name);
+  const { nodeId = "", isCreated = false, sinceMs = 0, move, partialImportId } = volume ?? {};
+  if (nodeId !== "") return { nodeIds: [nodeId], isCreated, isPinned: true, move, partialImportId };
   const users = usersOf(view, name).filter(wasAssigned);
   const ran = users.filter((task) => (ranAtMs(task) ?? -1) >= sinceMs);
   // A job may have run beside an empty volume. What counts is where the lasting services wrote.
