@@ -75,10 +75,10 @@ export class Reading {
     this.countText(isScalar(node) ? node.text : "", place);
     if (node.kind === "list") for (const item of node.items) this.countTree(item, place, depth + 1);
     if (node.kind !== "mapping") return;
-    for (const [key, child] of node.entries) {
+    node.entries.forEach((child, key) => {
       this.count(Math.floor(key.length / CHARACTERS_PER_VALUE), place);
       this.countTree(child, place, depth + 1);
-    }
+    });
   }
 
   /** Returns null for a folder. */

@@ -34,6 +34,9 @@ export interface Mapping extends Located {
 /** Any value. */
 export type Node = Scalar | List | Mapping;
 
+/** The keys and indexes that lead to a value. */
+export type Path = readonly (string | number)[];
+
 /** Creates a string, or null. */
 export function scalarOf(text: string | null, place: Place): Scalar {
   return { kind: text === null ? "null" : "string", text: text ?? "", place };
@@ -87,37 +90,43 @@ export function withChild(node: Mapping, key: string, child: Node | undefined): 
   return { ...node, entries };
 }
 
-/** A copy of a mapping with changed values. Keys that are reset stay as they are. */
+/** A mapping with changed values, or `node` itself if none changes. Keys that are reset stay as they are. */
 export function mapValues(node: Mapping, change: (child: Node, key: string) => Node): Mapping {
-  const entries = new Map<string, Node>();
-  for (const [key, child] of node.entries)
-    entries.set(key, child.tag === "reset" ? child : change(child, key));
-  return { kind: "mapping", entries, place: node.place, tag: node.tag };
+  let entries: Map<string, Node> | undefined;
+  node.entries.forEach((child, key) => {
+    const changed = child.tag === "reset" ? child : change(child, key);
+    if (changed !== child) (entries ??= new Map(node.entries)).set(key, changed);
+  });
+  return entries === undefined ? node : { ...node, entries };
+}
+
+/** A list with changed items, or `node` itself if none changes. */
+export function mapItems(node: List, change: (item: Node) => Node): List {
+  const items = node.items.map((item) => change(item));
+  return items.every((item, index) => item === node.items[index]) ? node : { ...node, items };
 }
 
 /** Removes the tags, and the keys that are reset, once they have had their effect. */
 export function untagged(node: Node): Node {
-  if (node.kind === "list") return listOf(node.items.map(untagged), node.place);
-  if (node.kind !== "mapping") return node.tag === undefined ? node : { ...node, tag: undefined };
-  const entries = new Map<string, Node>();
-  for (const [key, child] of node.entries) {
-    if (child.tag !== "reset") entries.set(key, untagged(child));
-  }
-  return { kind: "mapping", entries, place: node.place };
+  if (node.tag !== undefined) return untagged({ ...node, tag: undefined });
+  if (node.kind === "list") return mapItems(node, untagged);
+  if (node.kind !== "mapping") return node;
+  const kept = [...node.entries].filter(([, child]) => child.tag !== "reset");
+  return mapValues(kept.length < node.entries.size ? mappingOf(kept, node.place) : node, untagged);
 }
 
 /** The place of the deepest part of a path that exists. */
-export function locate(root: Node, path: readonly (string | number)[]): Place {
+export function locate(root: Node, path: Path): Place {
   return nearest(root, path).place;
 }
 
 /** Whether the part at `path` is a path that was written relative to its file. */
-export function wasRelative(root: Node, path: readonly (string | number)[]): boolean {
+export function wasRelative(root: Node, path: Path): boolean {
   const node = nearest(root, path);
   return isScalar(node) && node.wasRelative === true;
 }
 
-function nearest(root: Node, path: readonly (string | number)[]): Node {
+function nearest(root: Node, path: Path): Node {
   let node = root;
   for (const step of path) {
     const child = node.kind === "list" ? node.items[Number(step)] : childOf(node, String(step));

@@ -3,9 +3,7 @@ import { ComposeError } from "../errors.ts";
 import type { ComposeModel } from "../model/project.ts";
 import type { Service } from "../model/service.ts";
 import { suggest } from "../shapes/suggest.ts";
-import { locate, type Node } from "../tree.ts";
-
-type Path = readonly (string | number)[];
+import { locate, type Node, type Path } from "../tree.ts";
 
 /** Where something is wrong, and the rest of a sentence that starts with that path. */
 type Problem = readonly [Path, string];

@@ -67,16 +67,15 @@ export function struct(
     read(node, at) {
       if (node.kind !== "mapping") throw expected("a mapping", node, at);
       // First, because a key that is indented wrongly also leaves another one without its value.
-      const known = [...node.entries].map(([key, child]) => {
-        const shape = shapeOf(key);
-        if (shape === undefined) throw unknownKey(key, child, at, shapes.keys());
-        return { key, child, shape };
+      node.entries.forEach((child, key) => {
+        if (shapeOf(key) === undefined) throw unknownKey(key, child, at, shapes.keys());
       });
       const fields: Fields = {};
-      for (const { key, child, shape } of known) {
+      node.entries.forEach((child, key) => {
+        const shape = shapes.get(key) ?? extension;
         const value = shape.read(child, below(at, key));
         if (value !== undefined && shape.isEmpty?.(value) !== true) fields[key] = value;
-      }
+      });
       const missing = required.find((key) => !node.entries.has(key));
       if (missing !== undefined) throw invalid(node, at, `needs the key "${missing}".`);
       for (const [key, value] of Object.entries(defaults))

@@ -9,6 +9,8 @@ export interface StackContext {
   readonly project: Project;
   readonly sources: Sources;
   readonly files: Files;
+  /** By the name of an image, the service that builds it. */
+  readonly builders: ReadonlyMap<string, Service>;
   /** The paths of the project that become volumes. */
   readonly dataFolders: ReadonlySet<string>;
   /** The keys of the services that others wait for until they have completed. */

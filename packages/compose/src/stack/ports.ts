@@ -56,10 +56,8 @@ function portOf({ service, isProcess }: Context, port: Port, report: Report): Po
 /** Ports in mode `host` may repeat, since their tasks can be on different nodes. */
 function claim({ publishers, key }: Context, port: PortJson, report: Report): void {
   if (port.PublishedPort === 0) return;
-  const [name, isIngress] = [
-    `${port.PublishedPort}/${port.Protocol}`,
-    port.PublishMode === "ingress",
-  ];
+  const name = `${port.PublishedPort}/${port.Protocol}`;
+  const isIngress = port.PublishMode === "ingress";
   const other = publishers.get(name);
   if (other === undefined) publishers.set(name, { key, isIngress });
   else if (isIngress || other.isIngress)

@@ -4,6 +4,7 @@ import { readdir, stat } from "node:fs/promises";
 import { basename, join, posix, relative, sep } from "node:path";
 import type { Project } from "../model/project.ts";
 import type { Mount } from "../model/service.ts";
+import type { Path } from "../tree.ts";
 import type { Context } from "./context.ts";
 import type { FileUse } from "./files.ts";
 import { FILE_NAME_LENGTH_MAX } from "./limits.ts";
@@ -43,7 +44,7 @@ export async function findDataFolders(project: Project): Promise<Set<string>> {
 }
 
 /** Whether a mount at this place of the model binds a relative path. */
-export function isProjectPath(project: Project, { type }: Mount, path: Report["path"]): boolean {
+export function isProjectPath(project: Project, { type }: Mount, path: Path): boolean {
   return type === "bind" && project.wasRelative([...path, "source"]);
 }
 

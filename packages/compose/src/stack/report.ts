@@ -1,7 +1,6 @@
 import { ComposeError, formatNotice, type Notice } from "../errors.ts";
 import type { Project } from "../model/project.ts";
-
-type Path = readonly (string | number)[];
+import type { Path } from "../tree.ts";
 
 interface Findings {
   readonly notices: Map<string, Notice>;

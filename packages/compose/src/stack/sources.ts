@@ -1,5 +1,7 @@
 import { isAbsolute } from "node:path";
 import type { TaskSpecJson } from "@waggle/engine-api";
+import type { ComposeModel } from "../model/project.ts";
+import type { Service } from "../model/service.ts";
 import type { Context } from "./context.ts";
 import type { Report } from "./report.ts";
 import type { Source } from "./translation.ts";
@@ -52,9 +54,23 @@ export function ownImage(context: Context): string {
   return sources.add({ kind: "build", name, build, image: service.image, platform });
 }
 
+/** By the name of an image, with its tag, the first service that builds it. */
+export function buildersOf({ services }: ComposeModel): Map<string, Service> {
+  const builders = new Map<string, Service>();
+  for (const service of Object.values(services).reverse()) {
+    if (service.build !== undefined && service.image !== undefined)
+      builders.set(tagged(service.image), service);
+  }
+  return builders;
+}
+
+function tagged(image: string): string {
+  return /[:@][^/]*$/.test(image) ? image : `${image}:latest`;
+}
+
 /** The placeholder of an image with a name. Another service may build it. */
 export function namedImage(
-  { project, service, sources, name }: Context,
+  { builders, service, sources, name }: Context,
   image: string,
   report: Report,
 ): string {
@@ -64,13 +80,7 @@ export function namedImage(
     report.refuse(
       `"${image}" is not the name of an image. If a variable is missing in it, set that in .env`,
     );
-  const tagged = (text: string): string => (/[:@][^/]*$/.test(text) ? text : `${text}:latest`);
-  const builder = Object.values(project.model.services).find(
-    (other) =>
-      other.build !== undefined &&
-      other.image !== undefined &&
-      tagged(other.image) === tagged(image),
-  );
+  const builder = builders.get(tagged(image));
   const { platform, pull_policy: pullPolicy } = service;
   if (builder?.build === undefined)
     return sources.add({ kind: "image", name, image, platform, pullPolicy });

@@ -7,7 +7,7 @@ import { linksOf, networksOf } from "./networks.ts";
 import { findDataFolders } from "./project-paths.ts";
 import { Report } from "./report.ts";
 import { serviceName, serviceOf } from "./service.ts";
-import { Sources } from "./sources.ts";
+import { buildersOf, Sources } from "./sources.ts";
 import { sortedEntries } from "./text.ts";
 import type { Translation } from "./translation.ts";
 
@@ -20,11 +20,13 @@ export async function translateProject(project: Project): Promise<Translation> {
   const { model } = project;
   const root = new Report(project);
   checkKeys(model, KEYS, root);
-  const [sources, files] = [new Sources(), new Files(project, root)];
+  const sources = new Sources();
+  const files = new Files(project, root);
   const stack: StackContext = {
     project,
     sources,
     files,
+    builders: buildersOf(model),
     dataFolders: await findDataFolders(project),
     jobs: jobsOf(model),
     links: linksOf(model),
@@ -32,7 +34,8 @@ export async function translateProject(project: Project): Promise<Translation> {
   };
   const services: StackServiceJson[] = [];
   for (const [key, service] of sortedEntries(model.services)) {
-    const [name, report] = [serviceName(model.name, key), root.at("services", key)];
+    const name = serviceName(model.name, key);
+    const report = root.at("services", key);
     if (name !== `${model.name}_${key}`)
       report.notice(`the service is called ${name}. Others still reach it as ${key}`);
     services.push(

@@ -1,6 +1,6 @@
 import { ComposeError, type Place } from "../errors.ts";
 import { checkDepth, type Reading } from "../reading.ts";
-import { mapValues, type Node } from "../tree.ts";
+import { mapItems, mapValues, type Node } from "../tree.ts";
 
 /** Where references get their values. */
 export interface Variables {
@@ -11,8 +11,7 @@ export interface Variables {
 /** Replaces the references in all strings of a tree. Keys stay as they are. */
 export function interpolate(node: Node, variables: Variables): Node {
   if (node.kind === "mapping") return mapValues(node, (child) => interpolate(child, variables));
-  if (node.kind === "list")
-    return { ...node, items: node.items.map((item) => interpolate(item, variables)) };
+  if (node.kind === "list") return mapItems(node, (item) => interpolate(item, variables));
   return node.text.includes("$")
     ? { ...node, text: substitute(node.text, node.place, variables) }
     : node;

@@ -57,11 +57,11 @@ function tokenize(
 ): { tokens: CST.Token[]; placeAt: (offset: number) => Place } {
   const lines = new LineCounter();
   lines.addNewLine(0);
-  const parser = new Parser(lines.addNewLine);
+  let place: Place = { file, line: 1 };
+  const parser = new Parser((offset) => (place = { file, line: lines.addNewLine(offset) }));
   const tokens: CST.Token[] = [];
   for (const lexeme of new Lexer().lex(text)) {
     for (const token of parser.next(lexeme)) tokens.push(token);
-    const place = { file, line: lines.lineStarts.length };
     checkDepth(parser.stack.length, place);
     reading.count(1, place);
     // Only the first error is reported.

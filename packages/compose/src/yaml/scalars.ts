@@ -4,6 +4,13 @@ import type { Scalar } from "../tree.ts";
 
 type Value = Pick<Scalar, "kind" | "text">;
 
+const WORDS = new Map<string, Value>([
+  ...["", "~", "null", "Null", "NULL"].map((word) => [word, { kind: "null", text: "" }] as const),
+  ...["true", "True", "TRUE", "false", "False", "FALSE"].map(
+    (word) => [word, { kind: "boolean", text: word.toLowerCase() }] as const,
+  ),
+]);
+
 const INTEGER = /^([+-]?)(?:(0x[\da-f]+|0o[0-7]+|0b[01]+|[1-9]\d*)|(0[0-7]*))$/i;
 const FLOAT = /^[+-]?(?:\.\d+|\d+(?:\.\d*)?)(?:e[+-]?\d+)?$/i;
 const NOT_FINITE = /^(?:[+-]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))$/;
@@ -12,17 +19,15 @@ const TIME =
 
 /** Reads a value that has neither quotes nor a tag. */
 export function readPlain(written: string): Value {
-  if (/^(?:|~|null|Null|NULL)$/.test(written)) return { kind: "null", text: "" };
-  if (/^(?:true|True|TRUE|false|False|FALSE)$/.test(written))
-    return { kind: "boolean", text: written.toLowerCase() };
-  if (NOT_FINITE.test(written)) return { kind: "float", text: "NaN" };
   const value = /^[\d+.-]/.test(written)
-    ? (readTime(written) ?? readNumber(written.replaceAll("_", "")))
-    : undefined;
+    ? (readTime(written) ?? readNumber(written))
+    : WORDS.get(written);
   return value ?? { kind: "string", text: written };
 }
 
-function readNumber(digits: string): Value | undefined {
+function readNumber(written: string): Value | undefined {
+  if (NOT_FINITE.test(written)) return { kind: "float", text: "NaN" };
+  const digits = written.replaceAll("_", "");
   const [, sign, other, octal] = INTEGER.exec(digits) ?? [];
   // No integer of 64 bits is longer.
   if (sign !== undefined && digits !== "-0" && digits.length < 70) {
