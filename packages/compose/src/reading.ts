@@ -1,3 +1,4 @@
+import { decode } from "./decode.ts";
 import { ComposeError, formatNotice, type Notice, type Place } from "./errors.ts";
 import type { FileSystem } from "./file-system.ts";
 import {
@@ -13,7 +14,7 @@ import { isScalar, type Node } from "./tree.ts";
 /** What one call of `loadProject` has read and noticed. It keeps the limits for all files together. */
 export class Reading {
   readonly #fileSystem: FileSystem;
-  readonly #texts = new Map<string, string>();
+  readonly #contents = new Map<string, Uint8Array>();
   readonly #notices = new Map<string, Notice>();
   #files = 0;
   #values = 0;
@@ -27,7 +28,7 @@ export class Reading {
   }
 
   get files(): readonly string[] {
-    return [...this.#texts.keys()];
+    return [...this.#contents.keys()];
   }
 
   /** Of notices with the same `key`, only the first is kept. */
@@ -36,17 +37,17 @@ export class Reading {
       this.#notices.set(key, { message, place });
   }
 
-  /** The text of a file that must exist. `place` is where it is named. */
-  async read(file: string, place?: Place): Promise<string> {
-    const text = await this.#read(file, place);
-    if (typeof text === "string") return text;
-    const reason = text === undefined ? "does not exist" : "is a folder, not a file";
+  /** The text of a file that must exist. `place` is where it is named. Lines that match `ignored` may have any encoding. */
+  async read(file: string, place?: Place, ignored?: RegExp): Promise<string> {
+    const bytes = await this.#read(file, place);
+    if (typeof bytes === "object") return decode(bytes, file, ignored);
+    const reason = bytes === undefined ? "does not exist" : "is a folder, not a file";
     throw new ComposeError("not-found", `${file} ${reason}.`, place);
   }
 
   /** Whether there is a file. A folder is none: `.env` is often one of Python. */
   async has(file: string, place?: Place): Promise<boolean> {
-    return typeof (await this.#read(file, place)) === "string";
+    return typeof (await this.#read(file, place)) === "object";
   }
 
   /** Counts the use of a file. */
@@ -81,16 +82,15 @@ export class Reading {
     });
   }
 
-  /** Returns null for a folder. */
-  async #read(file: string, place: Place | undefined): Promise<string | null | undefined> {
-    const known = this.#texts.get(file);
+  async #read(file: string, place: Place | undefined): Promise<Uint8Array | "folder" | undefined> {
+    const known = this.#contents.get(file);
     if (known !== undefined) return known;
     let bytes: Uint8Array | undefined;
     try {
       bytes = await this.#fileSystem.read(file, FILE_BYTES_MAX);
     } catch (cause) {
       const { code, message } = cause as NodeJS.ErrnoException;
-      if (code === "EISDIR") return null;
+      if (code === "EISDIR") return "folder";
       throw new ComposeError("unreadable", `cannot read ${file}: ${message}.`, place, { cause });
     }
     if (bytes === undefined) return undefined;
@@ -101,9 +101,8 @@ export class Reading {
         place,
       );
     this.countFile(place);
-    const text = decode(bytes, file);
-    this.#texts.set(file, text);
-    return text;
+    this.#contents.set(file, bytes);
+    return bytes;
   }
 }
 
@@ -111,27 +110,4 @@ export class Reading {
 export function checkDepth(depth: number, place: Place): void {
   if (depth > DEPTH_MAX)
     throw new ComposeError("limit", `this is nested more than ${DEPTH_MAX} levels deep.`, place);
-}
-
-/** Removes a byte order mark, and turns all ends of lines into `\n`. */
-function decode(bytes: Uint8Array, file: string): string {
-  const encoding = encodingOf(bytes);
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes).replace(/\r\n?/g, "\n");
-  } catch (cause) {
-    const [before = ""] = new TextDecoder(encoding).decode(bytes).split("\uFFFD", 1);
-    const place = { file, line: before.split("\n").length };
-    throw new ComposeError(
-      "unreadable",
-      "this is not text in UTF-8 or UTF-16. Save the file as UTF-8.",
-      place,
-      { cause },
-    );
-  }
-}
-
-/** Without a byte order mark, UTF-16 shows in the zero byte of its first character. */
-function encodingOf([first, second]: Uint8Array): string {
-  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
-  return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
 }

@@ -38,6 +38,9 @@ const YAML: readonly Case[] = [
   ["several documents", `%YAML 1.1\n---\n${service("user: yes")}---\n${service("tty: true")}`],
   ["JSON", '{\n\t"services": {"a": {"image": "i"}}\n}'],
   ["names of properties of objects", "services: {__proto__: {image: i, environment: {__proto__: a, constructor: $toString}}, constructor: {image: i, depends_on: [__proto__]}}"],
+  ["an alias as a key", `x-a: &a A\nx-n: &n n\n${service("environment:", "  *a: b", "  C: d", "networks:", "  *n:")}networks:\n  *n:\n`],
+  ["an anchor of an earlier document", `x-a: &a {user: a}\n---\n${service("<<: *a")}`],
+  ["text that was encoded twice", service("user: \u00E2\u0080\u0099 # \u0092\u007F")],
   ["only an extension", "x-a: 1"],
 ];
 
@@ -51,6 +54,7 @@ const VARIABLES: readonly Case[] = [
   ["COMPOSE_DISABLE_ENV_FILE", { "compose.yaml": service("user: a$A"), ".env": "A=1" }, { env: { COMPOSE_DISABLE_ENV_FILE: "true" } }],
   ["the syntax of env_file", { "compose.yaml": service("env_file: e"), e: ["# a", "A = 1", "B=a #b", "C=a#b", 'D="a" # b', String.raw`E='$A\'\n\\'`, String.raw`F="$A\0101\c\$A\n\"\\n"`, "export\tG: g", "H=", 'I="a\nb"', "S", "U", "a.b-c[0]=d", ""].join("\n") }, { env: { S: "shell" } }],
   ["env_file and environment together", { "compose.yaml": service("env_file: [e, {path: r, format: raw}, {path: missing, required: false}]", "environment: [B, Z=z, S, =x]"), e: "A=$Z\nB=1\nZ=e\nD=$A\n", r: ' R="a" # b\n#c\nT\nD= $A \n' }, { env: { S: "s", T: "t" } }],
+  ["a comment of .env in Latin-1", { "compose.yaml": service("user: $A", "env_file: .env"), ".env": Buffer.from("# café\nA=1\n", "latin1") }],
   ["label_file", { "compose.yaml": service("label_file: [l, m]", "labels: [c=own, d]"), l: "a=1$S\nc=1\n", m: "a=2\nb=$a\n" }, { env: { S: "s" } }],
 ];
 
@@ -66,6 +70,8 @@ const FILES: readonly Case[] = [
   ["no profile", TWO_PROFILES],
   ["a profile", TWO_PROFILES, { profiles: ["x"], env: { COMPOSE_PROFILES: "y" } }],
   ["COMPOSE_PROFILES", TWO_PROFILES, { env: { COMPOSE_PROFILES: "z, y" } }],
+  ["an empty profile", service("profiles: ['${OFF:-}']")],
+  ["an empty profile beside an active one", service("profiles: ['']"), { env: { COMPOSE_PROFILES: "x" } }],
   ["all profiles", TWO_PROFILES, { profiles: ["*"] }],
   ["an optional dependency on an inactive service", `${service("depends_on: {b: {condition: service_started, required: false}}")}  b: {profiles: [x], env_file: missing}`],
 ];
@@ -77,6 +83,7 @@ const MERGING: readonly Case[] = [
   ["merging dependencies and drivers", overridden(`${service("depends_on: {b: {condition: service_healthy, restart: true}}", "logging: {driver: a, options: {a: 1}}")}  b: {image: i}`, service("depends_on: [b]", "logging: {driver: b}"))],
   ["merging null and extensions", overridden(`${service("user: a", "ports: [1]", "command: a")}x-a: {b: [1], c: 1}`, `${service("user:", "ports:", "command:")}x-a: {b: [2], d: 2}`)],
   ["!reset and !override", overridden(`${service("user: a", "ports: [1]", "dns: [a]", "environment: {A: 1, B: 2}", "labels: {a: 1}")}  b: {image: i}`, `${service("user: !reset null", "ports: !override [2]", "dns: !reset []", "environment: {A: !reset }", "labels: !override {b: 2}", "tty: !reset")}  b: !reset`)],
+  ["merging one of two limits", overridden(service("ulimits: {a: {soft: 1, hard: 5}}"), service("ulimits: {a: {soft: 2}}"))],
   ["an empty override", overridden(service(), "# nothing\n")],
   ["extends in one file", `${service("extends: b", "dns: [a]", "user: !reset", "cap_add: !override [A]")}  b: {extends: {service: c}, dns: [b], user: b, cap_add: [B]}\n  c: {image: c, depends_on: [d]}\n  d: {image: d}`],
   ["extends across files", { "compose.yaml": service("extends: {file: sub/b.yaml, service: b}"), "sub/b.yaml": "services: {b: {extends: {file: deep/c.yaml, service: c}, env_file: e, build: {target: $A}}, unused: {wrong: 1}}", "sub/e": "E=1", "sub/deep/c.yaml": "services: {c: {volumes: [./x:/x]}}" }, { env: { A: "a" } }],
@@ -98,7 +105,7 @@ const KEYS: readonly Case[] = [
   ["times", service("stop_grace_period: 1d1.5s", "healthcheck: {interval: '0', timeout: 90s, start_period: 1500us, start_interval: 0.5h, retries: 0}", "deploy: {update_config: {delay: 0s, monitor: 10000ms, parallelism: 0}}")],
   ["implied dependencies", `${service("links: ['b:x']", "volumes_from: ['c:ro', 'container:x']", "network_mode: service:d", "extra_hosts: ['b:1,2', 'a=[::1]', 'c:::1']", "pull_policy: if_not_present")}  b: {image: i}\n  c: {image: i}\n  d: {image: i}`],
   ["hooks, models and providers", `${service("post_start: [{command: a b, environment: [A]}]", "pre_start: [{}]", "models: [m]", "develop: {watch: [{path: a, action: rebuild, ignore: b}]}")}  b: {provider: {type: a, options: {a: 1, b: [x, true]}}}\nmodels: {m: {model: x}}`],
-  ["empty names and contexts", `${service("build: $UNSET", "networks: [n]")}networks: {n: {name: $UNSET}}`],
+  ["empty names and contexts", `${service("build: $UNSET", "networks: [n]", "secrets: [{source: s, target: $UNSET}]")}networks: {n: {name: $UNSET}}\nsecrets: {s: {file: s}}`],
   ["networks", `${service("networks: {default: , n: {priority: 1}, e: }")}networks: {default: {name: own}, n: {enable_ipv6: false, ipam: {config: [{subnet: 10.0.0.0/24}]}}, e: {external: true}}`],
 ];
 
@@ -110,6 +117,8 @@ export const REFUSED: readonly (readonly [message: string, files: Files | string
   ['1: the key "web" is not allowed at the top of a Compose file. Check its indentation.', "web: {image: i}"],
   ["4: services.a.environment has no value.", service("environment:")],
   ["4: services.a.user must be a string, not a number. Put it in quotes.", service("user: 1000")],
+  ["4: services.a.logging.options.compress must be a string or a number, not a boolean. Put it in quotes.", service("logging: {options: {compress: true}}")],
+  ["4: services.a.build.sbom has no value.", service("build: {sbom: }")],
   ["1: version must be a string", `version: 3\n${service()}`],
   ["5: services.a.labels[0] must be NAME=value.", service("labels:", "- a=b: c")],
   ["4: services.a.environment has a name that ends with a space.", service("environment: [A = 1]")],
@@ -149,6 +158,7 @@ export const REFUSED: readonly (readonly [message: string, files: Files | string
   ["services extend each other", `${service("extends: b")}  b: {extends: a}`],
   ['4: services.a.extends names "bse", which is no service', `${service("extends: bse")}  base: {image: i}`],
   ["b.yaml:1: files include each other", { "compose.yaml": "include: [b.yaml]", "b.yaml": "include: [compose.yaml]" }],
+  ['b.yaml:1: the key "servces" is not allowed at the top', { "compose.yaml": `include: [b.yaml]\n${service()}`, "b.yaml": "servces: {b: {image: i}}" }],
   ['b.yaml:2: the key "imag" is not allowed', { "compose.yaml": service("extends: {file: b.yaml, service: b}"), "b.yaml": "services:\n  b: {imag: i}" }],
   ['"My" cannot be the name of a project.', service(), { name: "My" }],
   ["compose.yaml is empty.", "version: '3'"],

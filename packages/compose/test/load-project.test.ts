@@ -39,6 +39,12 @@ describe("files as people save them", () => {
     });
   });
 
+  test("in .env, only a comment may have another encoding", async () => {
+    const dotEnv = Buffer.from("# é\nA=é\n", "latin1");
+    const { place } = await refusalOf({ "compose.yaml": service(), ".env": dotEnv });
+    expect(place).toEqual({ file: `${FOLDER}/.env`, line: 2 });
+  });
+
   test("spaces from a web page are named", async () => {
     const { message } = await refusalOf(service().replaceAll("  ", "\u00A0 "));
     expect(message).toContain("2: this line has a special space");
@@ -88,17 +94,18 @@ describe("limits", () => {
 
 test("notices name what is ignored or changed, and no value", async () => {
   const { notices } = await load(
-    `${service("user: $A$A", "tty: yes", "command: a && b", "environment: {PIN: 0123}", "volumes: [/a:/a:r]")}version: "3"`,
+    `${service("user: $A$A", "tty: yes", "command: a && b", "environment: {PIN: 0123}", "volumes: [/a:/a:r]", "hostname: !secret")}version: "3"`,
   );
   expect(
     notices.map((notice) => formatNotice(notice).replace(`${FOLDER}/compose.yaml:`, "")).sort(),
   ).toEqual([
+    "10: `version` is obsolete and ignored. Remove it.",
     "4: the variable A is not set, so it is empty.",
     '5: "yes" is no boolean in YAML 1.2. Write true.',
     "6: services.a.command gets no shell, so all from \"&\" on is dropped. To keep it, write sh -c '…'.",
     "7: services.a.environment.PIN is read as a number, which changes its text. Put it in quotes.",
     '8: services.a.volumes[0] has the unknown option "r", which is ignored.',
-    "9: `version` is obsolete and ignored. Remove it.",
+    '9: a word that starts with "!" is a tag of YAML, and is dropped. If it is part of the value, put the value in quotes.',
   ]);
 });
 

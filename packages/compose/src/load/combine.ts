@@ -9,9 +9,9 @@ import { expand, merge, type Origin } from "../shapes/shape.ts";
 import { suggest } from "../shapes/suggest.ts";
 import {
   childOf,
-  fieldsOf,
   locate,
   type Mapping,
+  mappingOf,
   type Node,
   textOf,
   untagged,
@@ -121,12 +121,18 @@ export class Combiner {
       );
       const included = await this.combine({ files, directory, env }, parents, place);
       this.#keepVariables(included, env);
-      const sections = Object.fromEntries(
-        INCLUDED_KEYS.map((key) => [key, childOf(included, key)]),
-      );
-      result = merge(project, fieldsOf(sections, document.place), result);
+      result = merge(project, mappingOf(this.#sectionsOf(included), document.place), result);
     }
     return result;
+  }
+
+  /** What an included project contributes. Its other keys are only checked. */
+  #sectionsOf(included: Node | undefined): [string, Node][] {
+    if (included?.kind !== "mapping") return [];
+    const entries = [...included.entries];
+    const others = entries.filter(([key]) => !INCLUDED_KEYS.includes(key));
+    project.read(mappingOf(others, included.place), { path: "", reading: this.#reading });
+    return entries.filter(([key]) => INCLUDED_KEYS.includes(key));
   }
 
   #keepVariables(included: Node | undefined, env: ReadonlyMap<string, string>): void {

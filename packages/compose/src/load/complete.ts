@@ -3,7 +3,7 @@ import type { Named } from "../model/common.ts";
 import type { Dependency, Service } from "../model/service.ts";
 import type { Reading } from "../reading.ts";
 import { childOf, locate, type Node } from "../tree.ts";
-import { readEnvFile, readRawEnvFile } from "../variables/env-file.ts";
+import { readEnvFile } from "../variables/env-file.ts";
 
 /** A service as its shape reads it. */
 export interface WrittenService extends Service {
@@ -89,12 +89,7 @@ async function readEnvironment(
   for (const [index, { path, required = true, format }] of (service.env_file ?? []).entries()) {
     const place = locate(node, ["env_file", index]);
     if (!required && !(await reading.has(path, place))) continue;
-    (format === "raw" ? readRawEnvFile : readEnvFile)(
-      await reading.read(path, place),
-      path,
-      values,
-      variables,
-    );
+    await readEnvFile({ path, format, place }, values, variables);
   }
   return [...values, ...own];
 }
@@ -108,10 +103,8 @@ async function readLabels(
   for (const [index, path] of (service.label_file ?? []).entries()) {
     const earlier = new Map(labels);
     reading.count(earlier.size, node.place);
-    readEnvFile(await reading.read(path, locate(node, ["label_file", index])), path, labels, {
-      lookup: (name) => earlier.get(name),
-      reading,
-    });
+    const place = locate(node, ["label_file", index]);
+    await readEnvFile({ path, place }, labels, { lookup: (name) => earlier.get(name), reading });
   }
   return [...labels, ...Object.entries(service.labels ?? {})];
 }

@@ -63,16 +63,13 @@ export async function withEnvFiles(
   place?: Place,
 ): Promise<Map<string, string>> {
   const values = new Map<string, string>();
-  for (const file of files)
-    readEnvFile(await reading.read(file, place), file, values, {
-      lookup: (name) => env.get(name),
-      reading,
-    });
+  for (const path of files)
+    await readEnvFile({ path, place }, values, { lookup: (name) => env.get(name), reading });
   return new Map([...values, ...env]);
 }
 
 /** The parts of a variable that is a list. */
-export function split(text: string | undefined, separator: string): string[] {
+function split(text: string | undefined, separator: string): string[] {
   return (text ?? "")
     .split(separator)
     .map((part) => part.trim())

@@ -12,7 +12,7 @@ import { substitute } from "../variables/substitute.ts";
 import { checkModel, SECTIONS, usesOf } from "./check.ts";
 import { Combiner } from "./combine.ts";
 import { completeService, defined, namedOf, type WrittenService } from "./complete.ts";
-import { findSources, nonEmpty, type Sources, split } from "./find.ts";
+import { findSources, nonEmpty, type Sources } from "./find.ts";
 
 /** A project as its shape reads it. */
 interface Written extends Omit<ComposeModel, "name" | "services"> {
@@ -40,7 +40,10 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
   if (version !== undefined)
     reading.notice("`version` is obsolete and ignored. Remove it.", locate(root, ["version"]));
 
-  const profiles = nonEmpty(options.profiles) ?? split(env.get("COMPOSE_PROFILES"), ",");
+  // By default the empty profile is active, so `profiles: ["${OFF:-}"]` is a switch.
+  const profiles =
+    nonEmpty(options.profiles) ??
+    (env.get("COMPOSE_PROFILES") ?? "").split(",").map((profile) => profile.trim());
   const services: [string, Service][] = [];
   const inactive = new Map<string, Service>();
   for (const [key, service] of Object.entries(written.services ?? {})) {

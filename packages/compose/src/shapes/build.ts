@@ -5,7 +5,7 @@ import { labels, pairs, struct, variables } from "./mappings.ts";
 import { fileReference } from "./mounts.ts";
 import { context, path } from "./paths.ts";
 import { invalid, keptInModel, nullable, refined, type Shape, withShortForm } from "./shape.ts";
-import { anyText, boolean, bytes, string } from "./values.ts";
+import { boolean, bytes, string, textFrom } from "./values.ts";
 
 const sshKeys = pairs(nullable(path), (name, item, at) => {
   if (name !== "default") throw invalid(item, at, 'must be "default" or ID=PATH.');
@@ -22,6 +22,8 @@ const ssh: Shape = {
 const contexts = pairs(context, (_name, item, at) => {
   throw invalid(item, at, "must be NAME=PATH.");
 });
+
+const attestation = textFrom("a string, true or false", "string", "boolean");
 
 /** The `build` of a service. */
 export const build: Shape = withShortForm(
@@ -42,9 +44,9 @@ export const build: Shape = withShortForm(
     no_cache_filter: oneOrMore(set(string)),
     platforms: strings,
     privileged: boolean,
-    provenance: anyText,
+    provenance: attestation,
     pull: boolean,
-    sbom: anyText,
+    sbom: attestation,
     secrets: list(fileReference),
     shm_size: bytes,
     ssh,

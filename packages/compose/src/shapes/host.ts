@@ -2,7 +2,7 @@
 import { fieldsOf, listOf, scalarOf } from "../tree.ts";
 import { list, set } from "./lists.ts";
 import { type Fields, labels, named, struct } from "./mappings.ts";
-import { below, invalid, refined, replaced, type Shape, withShortForm } from "./shape.ts";
+import { below, invalid, merge, refined, type Shape, withShortForm } from "./shape.ts";
 import { bytes, integer, string } from "./values.ts";
 
 const hostLine = refined(string, (text, node, at) => {
@@ -39,19 +39,18 @@ const limit = integer();
 const softAndHard = struct({ soft: limit, hard: limit }, { required: ["soft", "hard"] });
 
 /** Limits of processes. */
-export const ulimits: Shape = named(
-  replaced({
-    read: (node, at) =>
-      node.kind === "mapping" ? softAndHard.read(node, at) : limit.read(node, at) || {},
-    print(value, format) {
-      if (typeof value === "number") return value;
-      return softAndHard.print?.(
-        format === "json" ? value : { soft: 0, hard: 0, ...(value as Fields) },
-        format,
-      );
-    },
-  }),
-);
+export const ulimits: Shape = named({
+  merge: (base, over) => merge(softAndHard, base, over),
+  read: (node, at) =>
+    node.kind === "mapping" ? softAndHard.read(node, at) : limit.read(node, at) || {},
+  print(value, format) {
+    if (typeof value === "number") return value;
+    return softAndHard.print?.(
+      format === "json" ? value : { soft: 0, hard: 0, ...(value as Fields) },
+      format,
+    );
+  },
+});
 
 const count: Shape = withShortForm(limit, (node) =>
   node.kind === "string" && /^all$/i.test(node.text) ? scalarOf("-1", node.place) : undefined,

@@ -118,6 +118,8 @@ export const configReferences: Shape = list(fileReference, targetIn(""));
 
 /** The `secrets` of a service. */
 export const secretReferences: Shape = list(
-  refined(fileReference, (fields, node) => ({ ...fields, target: targetIn("/run/secrets")(node) })),
+  refined(fileReference, (fields, node) =>
+    byTarget(node) === undefined ? { ...fields, target: targetIn("/run/secrets")(node) } : fields,
+  ),
   targetIn("/run/secrets"),
 );

@@ -21,6 +21,7 @@ import {
   oneOf,
   string,
   stringOrNumber,
+  textFrom,
 } from "./values.ts";
 
 const rounded = integer({ rounded: true });
@@ -63,7 +64,8 @@ const healthcheck = struct({
   disable: boolean,
 });
 
-const loggingFields = struct({ driver: string, options: named(anyText) });
+const logOption = textFrom("a string or a number", "string", "integer", "float", "time", "null");
+const loggingFields = struct({ driver: string, options: named(logOption) });
 
 /** The options of one driver mean nothing to another. */
 const logging: Shape = {

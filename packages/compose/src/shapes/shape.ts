@@ -84,7 +84,7 @@ export function describeKind(kind: Node["kind"]): string {
 export function expected(what: string, node: Node, at: At): ComposeError {
   if (node.kind === "null")
     return invalid(node, at, `has no value. Give it ${what}, or remove it.`);
-  const advice = "written" in node && what === "a string" ? " Put it in quotes." : "";
+  const advice = "written" in node && what.startsWith("a string") ? " Put it in quotes." : "";
   return invalid(node, at, `must be ${what}, not ${describeKind(node.kind)}.${advice}`);
 }
 

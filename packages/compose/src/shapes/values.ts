@@ -25,19 +25,32 @@ function asText({ kind, text, written = text, place }: Scalar, _node: Node, at: 
   return text;
 }
 
+/** A value of one of these kinds, as a string. Null is empty. */
+export function textFrom(what: string, ...kinds: readonly Scalar["kind"][]): Shape<string> {
+  return refined(scalar(what, ...kinds), asText);
+}
+
 /** A string. */
-export const string: Shape<string> = refined(scalar("a string", "string"), asText);
+export const string: Shape<string> = textFrom("a string", "string");
 
 /** A string, or a number that becomes one. */
-export const stringOrNumber: Shape<string> = refined(
-  scalar("a string or a number", "string", "integer", "float", "time"),
-  asText,
+export const stringOrNumber: Shape<string> = textFrom(
+  "a string or a number",
+  "string",
+  "integer",
+  "float",
+  "time",
 );
 
-/** Any single value, as a string. Null is empty. */
-export const anyText: Shape<string> = refined(
-  scalar("a single value", "string", "integer", "float", "boolean", "time", "null"),
-  asText,
+/** Any single value, as a string. */
+export const anyText: Shape<string> = textFrom(
+  "a single value",
+  "string",
+  "integer",
+  "float",
+  "boolean",
+  "time",
+  "null",
 );
 
 /** One of some words. */

@@ -1,6 +1,6 @@
 import type { ContainerSpecJson } from "@waggle/engine-api";
 import type { Named } from "../model/common.ts";
-import type { Healthcheck, Service } from "../model/service.ts";
+import type { Healthcheck } from "../model/service.ts";
 import type { Context } from "./context.ts";
 import { storageOf } from "./mounts.ts";
 import { nanoseconds } from "./scheduling.ts";
@@ -46,20 +46,26 @@ export async function containerOf(context: Context): Promise<ContainerSpecJson> 
 }
 
 /** The variables of a service, and `more`. A name without a value removes the variable of the image. */
-export function variablesOf(
-  { service, isProcess }: Context,
-  more?: Named<string | null>,
-): string[] {
-  const all = { ...(isProcess && declaredPorts(service)), ...service.environment, ...more };
+export function variablesOf(context: Context, more?: Named<string | null>): string[] {
+  const { service, isProcess } = context;
+  const all = { ...(isProcess && declaredPorts(context)), ...service.environment, ...more };
   return sortedEntries(all).map(([name, value]) =>
     value === null ? name : `${name}=${literal(value)}`,
   );
 }
 
 /** Nodes without overlay networks must know the ports of a process. */
-function declaredPorts({ expose = [] }: Service): Named<string> {
-  const ports = expose.flatMap((text) => /^\d+(?=$|\/tcp$)/.exec(text) ?? []);
-  return Object.fromEntries(ports.map((port) => [`PORT_${port}`, port]));
+function declaredPorts({ service: { expose = [] }, report }: Context): Named<string> {
+  const variables: Record<string, string> = {};
+  for (const [index, text] of expose.entries()) {
+    const [port] = /^\d+(?=$|\/tcp$)/.exec(text) ?? [];
+    if (port !== undefined) variables[`PORT_${port}`] = port;
+    else
+      report
+        .at("expose", index)
+        .notice(`${text} has no effect: a process declares single ports of TCP`);
+  }
+  return variables;
 }
 
 function healthcheckOf(check: Healthcheck): ContainerSpecJson["Healthcheck"] {

@@ -1,9 +1,9 @@
 // What becomes of each key. The types demand a row for every key of the model, and the manual shows the same rows.
-import type { Hook } from "../model/common.ts";
+import type { Build } from "../model/build.ts";
+import type { FileReference, Hook } from "../model/common.ts";
 import type { Deploy, Resources } from "../model/deploy.ts";
 import type { AddressPool, ComposeModel, FileObject, Network, Volume } from "../model/project.ts";
 import type { Attachment, BindOptions, Mount, Port, Service } from "../model/service.ts";
-import type { Report } from "./report.ts";
 
 /** The treatment of a key. */
 export interface Row {
@@ -25,7 +25,7 @@ export type Table = Readonly<Record<string, Row>>;
 type Rows<T> = Readonly<Record<Exclude<keyof T, `x-${string}`>, Row>>;
 
 const done = (text: string): Row => ({ result: "done", text });
-const notice = (text: string): Row => ({ result: "notice", text });
+const notice = (text: string, ...unless: unknown[]): Row => ({ result: "notice", text, unless });
 const refused = (text: string, ...unless: unknown[]): Row => ({ result: "refused", text, unless });
 
 const SAME = done("as in Compose");
@@ -43,6 +43,46 @@ const ADDRESS = refused("remove it, and use the service's name: each task gets a
 const GPU = refused("reserve `deploy.resources.reservations.generic_resources`, or use `devices`");
 const HOOK = refused("use `pre_start`, or run the command in the image's entry point");
 const MODELS = refused("run it as a service with an image");
+
+const BUILDX = done("as in Compose; needs an Engine and `docker buildx` on your machine");
+const ATTESTATION = notice("the swarm stores no attestations", "false");
+const MOUNT_OPTION = notice("write it in the Dockerfile's `RUN --mount`");
+
+const BUILD_SECRET: Rows<FileReference> = {
+  source: SAME,
+  target: SAME,
+  uid: MOUNT_OPTION,
+  gid: MOUNT_OPTION,
+  mode: MOUNT_OPTION,
+};
+
+const BUILD: Rows<Build> = {
+  additional_contexts: BUILDX,
+  args: SAME,
+  cache_from: SAME,
+  cache_to: BUILDX,
+  context: SAME,
+  dockerfile: SAME,
+  dockerfile_inline: SAME,
+  entitlements: BUILDX,
+  extra_hosts: SAME,
+  isolation: WINDOWS,
+  labels: SAME,
+  network: SAME,
+  no_cache: SAME,
+  no_cache_filter: BUILDX,
+  platforms: done("one of them that the nodes have is built"),
+  privileged: BUILDX,
+  provenance: ATTESTATION,
+  pull: SAME,
+  sbom: ATTESTATION,
+  secrets: { ...BUILDX, keys: BUILD_SECRET },
+  shm_size: SAME,
+  ssh: BUILDX,
+  tags: SAME,
+  target: SAME,
+  ulimits: SAME,
+};
 
 const RESOURCES: Rows<Resources> = {
   cpus: SWARM,
@@ -125,7 +165,7 @@ const SERVICE: Rows<Service> = {
   annotations: notice("use `labels`"),
   attach: LOCAL,
   blkio_config: TUNING,
-  build: done("an image in the swarm's store; with `image: process`, a bundle"),
+  build: { ...done("an image in the swarm's store; with `image: process`, a bundle"), keys: BUILD },
   cap_add: SAME,
   cap_drop: SAME,
   cgroup: refused("remove it, or mount the node's `/sys/fs/cgroup`", "private"),
@@ -270,40 +310,3 @@ export const KEYS: Rows<ComposeModel> = {
   configs: { ...SAME, each: FILE },
   models: MODELS,
 };
-
-/** Reports each key of `part` that a stack does not carry out. */
-export function checkKeys(part: object, table: Table, report: Report, isInProcess = false): void {
-  const isProcess =
-    "image" in part && typeof part.image === "string" ? part.image === "process" : isInProcess;
-  for (const [key, value] of Object.entries(part) as [string, unknown][]) {
-    if (key.startsWith("x-") || isEmpty(value)) continue;
-    const row = table[key] ?? notice("a stack does not know this key");
-    if (row.unless?.includes(value) === true) continue;
-    const at = report.at(key);
-    if (row.result === "notice") at.notice(`has no effect: ${row.text}`);
-    if (row.result === "refused") at.refuse(`not supported. Instead, ${row.text}`);
-    if (isProcess && row.isOnlyForContainers === true) at.refuse(NOT_FOR_PROCESSES);
-    for (const [child, place] of childrenOf(value, row, at))
-      checkKeys(child ?? {}, row.keys ?? row.each ?? {}, place, isProcess);
-  }
-}
-
-/** The refusal of what only containers have. */
-export const NOT_FOR_PROCESSES =
-  "not supported for `image: process`. Remove it, or use a container image";
-
-function childrenOf(value: unknown, { keys, each }: Row, at: Report): [object | null, Report][] {
-  if (each !== undefined)
-    return Object.entries(value as Record<string, object | null>).map(([name, child]) => [
-      child,
-      at.at(name),
-    ]);
-  if (keys === undefined) return [];
-  if (!Array.isArray(value)) return [[value as object, at]];
-  return value.map((item: object, index) => [item, at.at(index)]);
-}
-
-function isEmpty(value: unknown): boolean {
-  if (typeof value === "object" && value !== null) return Object.keys(value).length === 0;
-  return value === undefined || value === null || value === false || value === "";
-}

@@ -2,9 +2,9 @@ import type { ContainerSpecJson, MountJson } from "@waggle/engine-api";
 import type { Volume } from "../model/project.ts";
 import type { Mount } from "../model/service.ts";
 import { parseBytes } from "../units.ts";
+import { NOT_FOR_PROCESSES } from "./check-keys.ts";
 import type { Context } from "./context.ts";
 import type { FileUse } from "./files.ts";
-import { NOT_FOR_PROCESSES } from "./keys.ts";
 import { isProjectPath, pathWithin, projectMount } from "./project-paths.ts";
 import type { Report } from "./report.ts";
 import { builtFolder } from "./sources.ts";
@@ -133,6 +133,8 @@ function volumeOf(
     };
   }
   const { name, external: isExternal, driver, driver_opts: options } = volume;
+  const { device, o: flags = "" } = options ?? {};
+  if (device !== undefined && /\br?bind\b/.test(flags)) noticeNodePath(device, report);
   const own = {
     Labels: literals({ ...volume.labels, ...labels, [STACK_LABEL]: project.model.name }),
     DriverConfig:
@@ -153,10 +155,7 @@ function bindOf({ source = "", bind = {} }: Mount, report: Report): MountJson {
     report.refuse(
       `${source} is not a path of a Linux node. Write a relative path, or one that starts with /`,
     );
-  else if (!SYSTEM_PATH.test(source))
-    report.notice(
-      `${source} must exist on the node of each task, and does not move with it. Choose nodes with \`deploy.placement\``,
-    );
+  else noticeNodePath(source, report);
   const options = {
     ...RECURSION[bind.recursive ?? ""],
     ...(bind.propagation !== undefined && { Propagation: bind.propagation }),
@@ -166,6 +165,13 @@ function bindOf({ source = "", bind = {} }: Mount, report: Report): MountJson {
     Source: literal(source),
     BindOptions: Object.keys(options).length === 0 ? undefined : options,
   };
+}
+
+function noticeNodePath(path: string, report: Report): void {
+  if (!SYSTEM_PATH.test(path))
+    report.notice(
+      `${path} must exist on the node of each task, and does not move with it. Choose nodes with \`deploy.placement\``,
+    );
 }
 
 /** Reads an item of `tmpfs`, such as `/run:size=10m,exec`. */

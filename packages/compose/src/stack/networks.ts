@@ -1,18 +1,22 @@
 import type { NetworkSpecJson, TaskSpecJson } from "@waggle/engine-api";
 import type { ComposeModel, Network } from "../model/project.ts";
+import { NOT_FOR_PROCESSES } from "./check-keys.ts";
 import type { Context } from "./context.ts";
-import { NOT_FOR_PROCESSES } from "./keys.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
 import type { Report } from "./report.ts";
 import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
 
 const OPTIONS = new Set(["encrypted", "com.docker.network.driver.mtu"]);
 
-/** The networks that the stack creates. */
+/** The networks that each Engine has. */
+const BUILT_IN = new Set(["host", "bridge", "none"]);
+
+/** The networks that the stack creates. Of several keys with one `name`, the last counts. */
 export function networksOf({ name, networks }: ComposeModel, root: Report): NetworkSpecJson[] {
-  return sortedEntries(networks)
+  const specs = sortedEntries(networks)
     .filter(([, network]) => network.external !== true)
     .map(([key, network]) => networkOf(name, network, root.at("networks", key)));
+  return [...new Map(specs.map((spec) => [spec.Name, spec])).values()];
 }
 
 function networkOf(stack: string, network: Network, report: Report): NetworkSpecJson {
@@ -55,15 +59,19 @@ export function attachmentsOf(context: Context): NonNullable<TaskSpecJson["Netwo
   const { project, service, key, links, report, isProcess } = context;
   const { network_mode: mode, container_name: containerName } = service;
   if (mode !== undefined) {
-    if (!["host", "bridge", "none"].includes(mode))
+    if (!BUILT_IN.has(mode))
       report
         .at("network_mode")
         .refuse(
-          `${mode} is not supported. Put both services in one network, and use their names instead of localhost`,
+          `${mode} is not supported. Write host, bridge or none, or use \`networks\`, where services reach each other by their names instead of localhost`,
         );
     else if (isProcess && mode !== "host") report.at("network_mode").refuse(NOT_FOR_PROCESSES);
     return [{ Target: mode }];
   }
+  if (service.networks === undefined)
+    report
+      .at("network_mode")
+      .notice("is empty, so the service is in no network. Remove it, or give it a value");
   const names = [
     key,
     ...(containerName === undefined ? [] : [containerName]),
@@ -71,7 +79,7 @@ export function attachmentsOf(context: Context): NonNullable<TaskSpecJson["Netwo
   ];
   return sortedEntries(service.networks).map(([networkKey, attachment]) => {
     const Target = nameOf(project.model.networks?.[networkKey] ?? { name: networkKey, ipam: {} });
-    if (["host", "bridge", "none"].includes(Target)) return { Target };
+    if (BUILT_IN.has(Target)) return { Target };
     const Aliases = [...new Set([...(attachment?.aliases ?? []), ...names])];
     for (const alias of Aliases.filter((name) => !/^[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name)))
       report

@@ -9,6 +9,16 @@ import type { Context } from "./context.ts";
 /** Microseconds: the kernel's default for `cpu_period`. */
 const CPU_PERIOD = 100_000;
 
+/** The words of Docker's containers and of its services. Compose takes both. */
+const RESTARTS = {
+  no: "none",
+  always: "any",
+  "unless-stopped": "any",
+  "on-failure": "on-failure",
+  none: "none",
+  any: "any",
+} as const;
+
 /** A time of the model in the unit of specs. */
 export function nanoseconds(time: Duration | undefined): number | undefined {
   return time === undefined ? undefined : parseDuration(time);
@@ -38,34 +48,24 @@ export function restartOf(
   isJob: boolean,
 ): TaskSpecJson["RestartPolicy"] {
   const policy = service.deploy?.restart_policy;
-  const [word, attempts] = service.restart?.split(":") ?? [];
-  const restart = choice(
-    word,
-    ["no", "always", "unless-stopped", "on-failure"],
-    report.at("restart"),
-  );
-  if (!/^\d*$/.test(attempts ?? ""))
+  const [word, attempts = ""] = service.restart?.split(":") ?? [];
+  if (!/^\d*$/.test(attempts))
     report.at("restart").refuse("write a number of attempts, such as on-failure:3");
-  const given = choice(
-    policy?.condition,
-    ["none", "on-failure", "any"],
-    report.at("deploy", "restart_policy", "condition"),
-  );
-  const Condition =
-    given ??
-    (restart &&
-      ({ no: "none", always: "any", "unless-stopped": "any", "on-failure": "on-failure" } as const)[
-        restart
-      ]);
-  if (isJob && Condition === "any")
-    report
-      .at(given === undefined ? "restart" : "deploy")
-      .notice("a job is restarted only if it fails");
+  const at =
+    policy?.condition === undefined
+      ? report.at("restart")
+      : report.at("deploy", "restart_policy", "condition");
+  const words = Object.keys(RESTARTS) as (keyof typeof RESTARTS)[];
+  let Condition =
+    RESTARTS[choice(policy?.condition ?? word, words, at) ?? (isJob ? "no" : "always")];
+  if (isJob && Condition === "any") {
+    at.notice("a job is restarted only if it fails");
+    Condition = "on-failure";
+  }
   return {
-    Condition:
-      isJob && Condition === "any" ? "on-failure" : (Condition ?? (isJob ? "none" : "any")),
+    Condition,
     Delay: nanoseconds(policy?.delay),
-    MaxAttempts: policy?.max_attempts ?? Number(attempts ?? 0),
+    MaxAttempts: policy?.max_attempts ?? Number(attempts),
     Window: nanoseconds(policy?.window),
   };
 }

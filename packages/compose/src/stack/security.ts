@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
 import type { ContainerSpecJson, PrivilegesJson } from "@waggle/engine-api";
+import { NOT_FOR_PROCESSES } from "./check-keys.ts";
 import type { Context } from "./context.ts";
 import { readContent } from "./files.ts";
-import { NOT_FOR_PROCESSES } from "./keys.ts";
 import { PROFILE_BYTES_MAX } from "./limits.ts";
 import type { Report } from "./report.ts";
 

@@ -51,6 +51,12 @@ export function ownImage(context: Context): string {
   const { service, sources, name, isProcess, report } = context;
   const { build, image = "", platform } = service;
   if (isProcess || build === undefined) return namedImage(context, image, report.at("image"));
+  for (const [key, path] of Object.entries(build.additional_contexts ?? {})) {
+    if (path.startsWith("service:"))
+      report
+        .at("build", "additional_contexts", key)
+        .refuse("cannot name a service. Use a stage of the same Dockerfile, with `target`");
+  }
   return sources.add({ kind: "build", name, build, image: service.image, platform });
 }
 

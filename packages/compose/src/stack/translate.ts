@@ -1,8 +1,9 @@
 import type { StackServiceJson } from "@waggle/engine-api";
 import type { ComposeModel, Project } from "../model/project.ts";
+import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
 import { Files } from "./files.ts";
-import { checkKeys, KEYS } from "./keys.ts";
+import { KEYS } from "./keys.ts";
 import { linksOf, networksOf } from "./networks.ts";
 import { findDataFolders } from "./project-paths.ts";
 import { Report } from "./report.ts";

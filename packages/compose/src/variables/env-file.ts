@@ -4,6 +4,7 @@ import { substitute, type Variables } from "./substitute.ts";
 
 const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]*)[^\S\n]*(?:([=:])[^\S\n]*|(?=\n|$))/uy;
 const BLANKS = /\s*(?:#[^\n]*)?/y;
+const COMMENT = /^\s*#/;
 
 const ESCAPES: Readonly<Record<string, string>> = {
   a: "\x07",
@@ -18,13 +19,26 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\\": "\\",
 };
 
-/** Adds the variables of a file like `.env` to `values`. References look in `outer` first, and then in `values`. */
-export function readEnvFile(
-  text: string,
-  file: string,
+/** A file like `.env`. */
+export interface EnvFile {
+  readonly path: string;
+  /** `raw`: all after the `=` is the value. */
+  readonly format?: string | undefined;
+  /** Where it is named. */
+  readonly place: Place | undefined;
+}
+
+/** Adds the variables of a file to `values`. References look in `outer` first, and then in `values`. */
+export async function readEnvFile(
+  { path, format, place }: EnvFile,
   values: Map<string, string>,
   outer: Variables,
-): void {
+): Promise<void> {
+  const text = await outer.reading.read(path, place, COMMENT);
+  (format === "raw" ? parseRaw : parse)(text, path, values, outer);
+}
+
+function parse(text: string, file: string, values: Map<string, string>, outer: Variables): void {
   const variables = { ...outer, lookup: (name: string) => outer.lookup(name) ?? values.get(name) };
   let index = 0;
   let line = 1;
@@ -66,13 +80,7 @@ export function readEnvFile(
   }
 }
 
-/** Like `readEnvFile`, for `format: raw`. All after the `=` is the value. */
-export function readRawEnvFile(
-  text: string,
-  file: string,
-  values: Map<string, string>,
-  outer: Variables,
-): void {
+function parseRaw(text: string, file: string, values: Map<string, string>, outer: Variables): void {
   for (const [index, whole] of text.split("\n").entries()) {
     const place = { file, line: index + 1 };
     outer.reading.countText(whole, place);

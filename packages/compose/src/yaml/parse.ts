@@ -1,7 +1,6 @@
 import {
   Composer,
   type CST,
-  type Document,
   isMap,
   isScalar,
   isSeq,
@@ -14,14 +13,15 @@ import {
 import { ComposeError, type Place } from "../errors.ts";
 import { REPARSED_CHARACTERS_MAX } from "../limits.ts";
 import { checkDepth, type Reading } from "../reading.ts";
-import type { Mapping } from "../tree.ts";
+import type { Mapping, Node } from "../tree.ts";
 import { indentCutValue } from "./indent.ts";
-import { toTree } from "./to-tree.ts";
+import { toTrees } from "./to-tree.ts";
 
 /** All values stay strings here. Keys are compared later, because the library takes quadratic time for it. */
 const OPTIONS = { schema: "failsafe", uniqueKeys: false, resolveKnownTags: false } as const;
 
-const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f\x7f-\x84\x86-\x9f]/;
+/** Unlike YAML, Compose accepts those from 127 on. Text that was encoded twice has them. */
+const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f]/;
 
 /** For YAML, such a space is a part of the key. */
 export const SPECIAL_SPACE =
@@ -34,15 +34,21 @@ export function parseYaml(original: string, file: string, reading: Reading): Map
     const { tokens, placeAt } = tokenize(text, file, reading);
     const documents = [...new Composer(OPTIONS).compose(tokens)];
     const error = documents
-      .flatMap(({ errors }) => errors)
+      .flatMap(({ errors, warnings }) => [
+        ...warnings.filter(({ code }) => code === "BAD_ALIAS"),
+        ...errors,
+      ])
       .find((each) => !isCloseComment(each, text));
     if (error === undefined) {
       dropAddedBreak(documents.at(-1)?.contents, text);
-      return documents.map((document) => toMapping(document, placeAt, reading));
+      return toTrees(documents, placeAt, reading).map(asMapping);
     }
     const mended =
       parsed < REPARSED_CHARACTERS_MAX
-        ? (dropEscape(error, text) ?? quoteDash(error, text) ?? indentCutValue(text, tokens))
+        ? (endAlias(error, text) ??
+          dropEscape(error, text) ??
+          quoteDash(error, text) ??
+          indentCutValue(text, tokens))
         : undefined;
     if (mended === undefined)
       throw new ComposeError("syntax", explain(error, text), placeAt(error.pos[0]));
@@ -98,6 +104,13 @@ function isCloseComment({ code, pos: [offset] }: YAMLError, text: string): boole
   return code === "MISSING_CHAR" && text[offset] === "#";
 }
 
+/** For Compose, the colon in `*a: b` ends a key. */
+function endAlias({ code, pos: [offset] }: YAMLError, text: string): string | undefined {
+  return code === "BAD_ALIAS" && text[offset] === ":"
+    ? `${text.slice(0, offset)} ${text.slice(offset)}`
+    : undefined;
+}
+
 /** Compose accepts `\'` in double quotes. */
 function dropEscape({ code, pos: [offset] }: YAMLError, text: string): string | undefined {
   return code === "BAD_DQ_ESCAPE" && text.startsWith("\\'", offset)
@@ -124,12 +137,7 @@ function explain({ code, message, pos: [offset] }: YAMLError, text: string): str
   return `this is not valid YAML: ${message.replace(/\.$/, "")}.`;
 }
 
-function toMapping(
-  { contents, range }: Document.Parsed,
-  placeAt: (offset: number) => Place,
-  reading: Reading,
-): Mapping {
-  const root = toTree(contents, placeAt(contents?.range[0] ?? range[0]), placeAt, reading);
+function asMapping(root: Node): Mapping {
   if (root.kind === "mapping") return root;
   const message =
     root.kind === "null"

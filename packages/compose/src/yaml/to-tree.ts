@@ -1,5 +1,6 @@
 import {
   type Alias,
+  type Document,
   isAlias,
   isMap,
   isSeq,
@@ -14,14 +15,20 @@ import { readPlain } from "./scalars.ts";
 
 const TAGS: Readonly<Record<string, Node["tag"]>> = { "!reset": "reset", "!override": "override" };
 
-/** Turns the content of one document into a tree, with its aliases and `<<` resolved. */
-export function toTree(
-  root: ParsedNode | null,
-  place: Place,
+/** It does not quote the tag, which may be a password. */
+const UNKNOWN_TAG =
+  'a word that starts with "!" is a tag of YAML, and is dropped. If it is part of the value, put the value in quotes.';
+
+/** Turns the documents of a file into trees, with their aliases and `<<` resolved. As in Compose, they share their anchors. */
+export function toTrees(
+  documents: readonly Document.Parsed[],
   placeAt: (offset: number) => Place,
   reading: Reading,
-): Node {
-  return new Converter(placeAt, reading).convert(root, place, 0);
+): Node[] {
+  const converter = new Converter(placeAt, reading);
+  return documents.map(({ contents, range }) =>
+    converter.convert(contents, placeAt(contents?.range[0] ?? range[0]), 0),
+  );
 }
 
 class Converter {
@@ -48,7 +55,10 @@ class Converter {
         place,
       );
     } else node = readScalar(source, place);
-    if (source.tag?.startsWith("!") === true) node = { ...node, tag: TAGS[source.tag] };
+    if (source.tag?.startsWith("!") === true) {
+      node = { ...node, tag: TAGS[source.tag] };
+      if (node.tag === undefined) this.#reading.notice(UNKNOWN_TAG, place);
+    }
     if (source.anchor !== undefined) this.#anchors.set(source.anchor, node);
     return node;
   }

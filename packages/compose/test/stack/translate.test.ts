@@ -125,6 +125,10 @@ test.each([
     { RestartPolicy: { Condition: "any", Delay: 2 * SECOND } },
   ],
   [
+    "deploy: { restart_policy: { condition: unless-stopped } }",
+    { RestartPolicy: { Condition: "any" } },
+  ],
+  [
     "cpus: 0.1, mem_limit: 8m, pids_limit: -1",
     { Resources: { Limits: { NanoCPUs: 1e8, MemoryBytes: 8 << 20, Pids: 0 } } },
   ],
@@ -240,6 +244,38 @@ test("keys without an effect get a notice with their line", async () => {
     "2: services.web.cpu_shares: has no effect: tasks have only limits of processors, memory and processes.",
     "5: networks.default.driver_opts.a: has no effect on an overlay network.",
   ]);
+});
+
+test.each([
+  ["build: { sbom: true, provenance: false }", "build.sbom: has no effect"],
+  ["build: { secrets: [{ source: s, mode: 0400 }] }", "build.secrets.mode: has no effect"],
+  ['network_mode: "${UNSET}"', "network_mode: is empty, so the service is in no network"],
+  ['volumes: ["bound:/a"]', "volumes: DIR/data must exist on the node of each task"],
+  ["image: process, command: a, expose: [80, 53/udp]", "expose: 53/udp has no effect"],
+])("%s gets a notice", async (keys, text) => {
+  const rest = `secrets: { s: { file: s } }
+volumes: { bound: { driver: local, driver_opts: { type: none, o: bind, device: ./data } } }`;
+  const { notices } = await translate(web(keys, rest));
+  expect(notices).toEqual([expect.stringContaining(`2: services.web.${text}`)]);
+});
+
+test.each([
+  ["isolation: hyperv", "isolation: not supported"],
+  ['additional_contexts: { a: "service:base" }', "additional_contexts.a: cannot name a service"],
+])("a build with %s is refused with its line", async (keys, text) => {
+  await expect(translate(web(`build: { ${keys} }`, "  base: { build: . }"))).rejects.toThrow(
+    `2: services.web.build.${text}`,
+  );
+});
+
+test("two keys with one name are one network", async () => {
+  const { stack } = await translate(
+    web(
+      "",
+      "  db: { image: a, networks: [b] }\nnetworks: { default: { name: n }, b: { name: n } }",
+    ),
+  );
+  expect(stack.Networks.map(({ Name }) => Name)).toEqual(["n"]);
 });
 
 test("an image whose tag is a missing variable is refused", async () => {
