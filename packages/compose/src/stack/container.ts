@@ -47,8 +47,14 @@ export async function containerOf(context: Context): Promise<ContainerSpecJson> 
 
 /** The variables of a service, and `more`. A name without a value removes the variable of the image. */
 export function variablesOf(context: Context, more?: Named<string | null>): string[] {
-  const { service, isProcess } = context;
-  const all = { ...(isProcess && declaredPorts(context)), ...service.environment, ...more };
+  const { service, isProcess, report } = context;
+  const { "": nameless, ...all }: Named<string | null> = {
+    ...(isProcess && declaredPorts(context)),
+    ...service.environment,
+    ...more,
+  };
+  // What `- ${EXTRA}` leaves behind if that is empty.
+  if (nameless !== undefined) report.at("environment").notice("an item without a name is left out");
   return sortedEntries(all).map(([name, value]) =>
     value === null ? name : `${name}=${literal(value)}`,
   );

@@ -1,6 +1,6 @@
 // The limits of the managers. A project that exceeds one is mended or refused here, where its lines are known.
 
-/** The most characters in the name of a service or network. */
+/** The most characters in the name of a stack, service or network. */
 export const NAME_LENGTH_MAX = 63;
 
 /** The most characters in the name of a secret or config, before the managers add their suffix. */

@@ -4,12 +4,13 @@ import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
 import { Files } from "./files.ts";
 import { KEYS } from "./keys.ts";
+import { NAME_LENGTH_MAX } from "./limits.ts";
 import { linksOf, networksOf } from "./networks.ts";
 import { findDataFolders } from "./project-paths.ts";
 import { Report } from "./report.ts";
 import { serviceName, serviceOf } from "./service.ts";
 import { buildersOf, Sources } from "./sources.ts";
-import { sortedEntries } from "./text.ts";
+import { sortedEntries, validName } from "./text.ts";
 import type { Translation } from "./translation.ts";
 
 /**
@@ -21,6 +22,12 @@ export async function translateProject(project: Project): Promise<Translation> {
   const { model } = project;
   const root = new Report(project);
   checkKeys(model, KEYS, root);
+  if (validName(model.name, NAME_LENGTH_MAX) !== model.name)
+    root
+      .at("name")
+      .refuse(
+        `${model.name} cannot be the name of a stack. Set \`name\` to at most ${NAME_LENGTH_MAX} characters that end with a letter or digit`,
+      );
   const sources = new Sources();
   const files = new Files(project, root);
   const stack: StackContext = {

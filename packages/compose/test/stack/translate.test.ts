@@ -60,7 +60,7 @@ secrets: { token: { environment: TOKEN }, old: { external: true } }`,
 
 test.each([
   ["entrypoint: [], command: a 'b c'", { Command: [""], Args: ["a", "b c"] }],
-  ["environment: [B=1, A, C=]", { Env: ["A", "B=1", "C="] }],
+  ['environment: [B=1, A, C=, "${UNSET}"]', { Env: ["A", "B=1", "C="] }],
   [
     "cap_add: [net_admin, CHOWN], cap_drop: [all]",
     { CapabilityAdd: ["CAP_CHOWN", "CAP_NET_ADMIN"], CapabilityDrop: ["ALL"] },
@@ -250,6 +250,7 @@ test.each([
   ["build: { sbom: true, provenance: false }", "build.sbom: has no effect"],
   ["build: { secrets: [{ source: s, mode: 0400 }] }", "build.secrets.mode: has no effect"],
   ['network_mode: "${UNSET}"', "network_mode: is empty, so the service is in no network"],
+  ['environment: ["${UNSET}"]', "environment: an item without a name is left out"],
   ['volumes: ["bound:/a"]', "volumes: DIR/data must exist on the node of each task"],
   ["image: process, command: a, expose: [80, 53/udp]", "expose: 53/udp has no effect"],
 ])("%s gets a notice", async (keys, text) => {
@@ -268,6 +269,12 @@ test.each([
   );
 });
 
+test("a name of a project that a stack cannot have is refused", async () => {
+  await expect(translate(web("", "name: shop-"))).rejects.toThrow(
+    "3: name: shop- cannot be the name of a stack",
+  );
+});
+
 test("two keys with one name are one network", async () => {
   const { stack } = await translate(
     web(
@@ -275,7 +282,7 @@ test("two keys with one name are one network", async () => {
       "  db: { image: a, networks: [b] }\nnetworks: { default: { name: n }, b: { name: n } }",
     ),
   );
-  expect(stack.Networks.map(({ Name }) => Name)).toEqual(["n"]);
+  expect(stack.Networks?.map(({ Name }) => Name)).toEqual(["n"]);
 });
 
 test("an image whose tag is a missing variable is refused", async () => {
