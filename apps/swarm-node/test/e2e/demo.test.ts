@@ -1,18 +1,17 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { mkdtemp, readdir, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { createClient } from "@waggle/client";
 import {
   type RunningCommand,
   startCommand,
+  swarmNodeProgram,
   untilAnswers,
   waitUntil,
 } from "@waggle/local-swarm/testing";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { isOnPath } from "../../src/demo/instructions.ts";
-
-const MAIN = resolve(import.meta.dirname, "..", "..", "src", "main.ts");
 
 /** Contains the demo's files. Its path also identifies the demo's processes. */
 let temporary: string;
@@ -23,9 +22,8 @@ beforeEach(async () => {
 });
 
 function start(launcher: readonly string[] = []): void {
-  const program = [process.execPath, "--conditions=@waggle/source", MAIN];
-  const command = [...program, "demo", "--directory", temporary, "--port", "0", "--no-overlay"];
-  const [file, ...args] = [...launcher, ...command];
+  const command = ["demo", "--directory", temporary, "--port", "0", "--no-overlay"];
+  const [file, ...args] = [...launcher, ...swarmNodeProgram(), ...command];
   demo = startCommand(file!, args, { env: { TMPDIR: temporary }, timeoutMs: 120_000 });
 }
 
