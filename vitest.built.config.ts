@@ -45,7 +45,7 @@ export default defineConfig({
     // Beside real swarms, a test can take ten times as long as alone.
     testTimeout: 180_000,
     // It starts a process for each of its awaits, which takes over a minute on Node 20.
-    testNamePattern: /^(?!aborted at any await.* start of a process$)/,
+    testNamePattern: /^(?!an abort at any await.* start of a process$)/,
     server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
     projects: packages.map((name) => ({
       extends: true as const,
