@@ -19,7 +19,8 @@ export interface FrameDecoderLimits {
 export interface FrameDecoder {
   /**
    * Accepts the next bytes and returns the frames that they complete. Never throws; once {@link FrameDecoder.error} is
-   * set, it returns nothing. An incomplete frame uses at most about twice the memory of its received bytes.
+   * set, it returns nothing. An incomplete frame uses at most about twice the memory of its received bytes, or as much as
+   * the frame before it.
    */
   decode(chunk: Uint8Array): readonly Frame[];
   /** Set if the stream is invalid: `frame-too-large` or `protocol`. */
@@ -48,6 +49,8 @@ class PushDecoder implements FrameDecoder {
   /** Bytes of the incomplete frame, including its header. */
   #partial = new Uint8Array(PARTIAL_BYTES_MIN);
   #partialBytes = 0;
+  /** Large frames come in series. Growing a buffer for each would cost more than encrypting it. */
+  #previousBytes = 0;
 
   constructor(limits: FrameDecoderLimits) {
     this.#frameBytesMax = limits.frameBytesMax;
@@ -72,7 +75,7 @@ class PushDecoder implements FrameDecoder {
     return frames;
   }
 
-  /** Reads a frame that starts at `at`; stores its bytes if it is incomplete. Returns the next offset. */
+  /** Reads a frame that starts at `at`, without a copy if it is complete. Returns the next offset. */
   #begin(chunk: Uint8Array, at: number, frames: Frame[]): number {
     if (chunk.length - at >= FRAME_HEADER_BYTES) {
       const length = this.#readHeader(chunk, at);
@@ -83,43 +86,45 @@ class PushDecoder implements FrameDecoder {
           kind: kindAt(chunk, at),
           payload: chunk.subarray(at + FRAME_HEADER_BYTES, end),
         });
+        this.#previousBytes = end - at;
         return end;
       }
     }
-    this.#keep(chunk.subarray(at));
-    return chunk.length;
+    return this.#continue(chunk, at, frames);
   }
 
   /** Continues the incomplete frame. Returns the next offset. */
   #continue(chunk: Uint8Array, at: number, frames: Frame[]): number {
     if (this.#partialBytes < FRAME_HEADER_BYTES) {
       const taken = Math.min(FRAME_HEADER_BYTES - this.#partialBytes, chunk.length - at);
-      this.#keep(chunk.subarray(at, at + taken));
+      this.#keep(chunk.subarray(at, at + taken), FRAME_HEADER_BYTES);
       at += taken;
       if (this.#partialBytes < FRAME_HEADER_BYTES) return at;
     }
     const length = this.#readHeader(this.#partial, 0);
     if (length === undefined) return chunk.length;
-    const missing = FRAME_HEADER_BYTES + length - this.#partialBytes;
-    const taken = Math.min(missing, chunk.length - at);
-    this.#keep(chunk.subarray(at, at + taken));
-    if (taken === missing) {
-      const end = FRAME_HEADER_BYTES + length;
-      frames.push({
-        kind: kindAt(this.#partial, 0),
-        payload: this.#partial.slice(FRAME_HEADER_BYTES, end),
-      });
-      this.#partialBytes = 0;
-      if (this.#partial.length > PARTIAL_BYTES_MIN)
-        this.#partial = new Uint8Array(PARTIAL_BYTES_MIN);
-    }
+    const frameBytes = FRAME_HEADER_BYTES + length;
+    const taken = Math.min(frameBytes - this.#partialBytes, chunk.length - at);
+    this.#keep(chunk.subarray(at, at + taken), frameBytes);
+    if (this.#partialBytes === frameBytes) frames.push(this.#takeFrame());
     return at + taken;
   }
 
-  #keep(bytes: Uint8Array): void {
+  /** A buffer that has grown has the size of its frame, and goes with it. */
+  #takeFrame(): Frame {
+    let bytes = this.#partial;
+    if (bytes.length > PARTIAL_BYTES_MIN) this.#partial = new Uint8Array(PARTIAL_BYTES_MIN);
+    else bytes = bytes.slice(0, this.#partialBytes);
+    this.#previousBytes = bytes.length;
+    this.#partialBytes = 0;
+    return { kind: kindAt(bytes, 0), payload: bytes.subarray(FRAME_HEADER_BYTES) };
+  }
+
+  #keep(bytes: Uint8Array, frameBytes: number): void {
     const needed = this.#partialBytes + bytes.length;
     if (needed > this.#partial.length) {
-      const larger = new Uint8Array(Math.max(needed, this.#partial.length * 2));
+      const allowed = Math.max(needed * 2, this.#previousBytes);
+      const larger = new Uint8Array(Math.min(allowed, frameBytes));
       larger.set(this.#partial.subarray(0, this.#partialBytes));
       this.#partial = larger;
     }

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { createFrameDecoder } from "../../src/framing/decode.ts";
 import { encodeFrame, FrameKind } from "../../src/framing/encode.ts";
 
@@ -41,6 +41,34 @@ test("frames come out as they went in, however the stream is cut", () => {
     ),
     { numRuns: 60 },
   );
+});
+
+/** The bytes of all arrays that a decoder creates while it gets the stream in pieces of 16 KiB. */
+function allocatedFor(stream: Uint8Array): number {
+  let bytes = 0;
+  class Counted extends Uint8Array {
+    constructor(...args: [number]) {
+      super(...args);
+      if (typeof args[0] === "number") bytes += args[0];
+    }
+  }
+  vi.stubGlobal("Uint8Array", Counted);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const decoder = createFrameDecoder({ frameBytesMax: 2 ** 30, controlBytesMax: 10 });
+  for (let at = 0; at < stream.length; at += 2 ** 14)
+    decoder.decode(stream.subarray(at, at + 2 ** 14));
+  return bytes;
+}
+
+test("a series of large frames is copied once", () => {
+  const frame = encodeFrame(FrameKind.data, new Uint8Array(2 ** 18));
+  const stream = Buffer.concat(Array.from({ length: 20 }, () => frame));
+  expect(allocatedFor(stream)).toBeLessThan(1.1 * stream.length);
+});
+
+test("an announced length alone takes no memory", () => {
+  const start = Buffer.concat([Buffer.of(FrameKind.data, 0x10, 0, 0, 0), Buffer.alloc(10_000)]);
+  expect(allocatedFor(start)).toBeLessThan(2.2 * start.length);
 });
 
 test("frames before a bad header are returned, then nothing more", () => {
