@@ -69,7 +69,12 @@ export class BlobFiles {
   }
 
   /** @throws NodeError `invalid-argument` for other content, `unavailable` without room. No file is left then. */
-  async write(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
+  write(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
+    return this.writeChecked(blob, checked(blob, content));
+  }
+
+  /** Like {@link write}, for a stream that fails by itself unless it matches the digest. */
+  async writeChecked(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
     const name = `${(this.#writes += 1)}.${blob.digest.slice(-12)}.part`;
     const path = join(this.#folder, name);
     const claim = { bytes: blob.size };
@@ -100,14 +105,12 @@ export class BlobFiles {
     content: AsyncIterable<Uint8Array>,
     claim: { bytes: number },
   ): Promise<void> {
-    const hash = createHash("sha256");
     let [written, synced] = [0, 0];
     // One sync runs while the next bytes are written.
     let syncing = Promise.resolve();
     try {
       for await (const chunk of content) {
         if (written + chunk.length > size) throw mismatch(digest, size);
-        hash.update(chunk);
         for (let at = 0; at < chunk.length;)
           at += await file.write(chunk.subarray(at), written + at);
         written += chunk.length;
@@ -121,7 +124,7 @@ export class BlobFiles {
     } finally {
       await syncing;
     }
-    if (written < size || `sha256:${hash.digest("hex")}` !== digest) throw mismatch(digest, size);
+    if (written < size) throw mismatch(digest, size);
     await this.#inTurn(() => file.sync());
   }
 
@@ -154,6 +157,18 @@ export class BlobFiles {
       `a digest is "sha256:" and 64 hexadecimal digits, not ${JSON.stringify(digest)}`,
     );
   }
+}
+
+async function* checked(
+  { digest, size }: BlobReference,
+  content: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  const hash = createHash("sha256");
+  for await (const chunk of content) {
+    hash.update(chunk);
+    yield chunk;
+  }
+  if (`sha256:${hash.digest("hex")}` !== digest) throw mismatch(digest, size);
 }
 
 function unlessMissing(error: unknown): undefined {

@@ -74,7 +74,7 @@ export class OwnBlobs implements BlobHolder {
       this.want(digest);
       await shared(this.#fetches, digest, async () => {
         if (await files.has(blob)) return;
-        await files.write(blob, fetchBlob({ digest }, { holders, clock, signal }));
+        await files.writeChecked(blob, fetchBlob({ digest }, { holders, clock, signal }));
       });
     }
   }
