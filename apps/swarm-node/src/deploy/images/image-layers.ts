@@ -1,16 +1,18 @@
+import { createHash } from "node:crypto";
 import { createReadStream, createWriteStream } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Readable } from "node:stream";
+import { PassThrough, Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import type { BlobReference } from "@waggle/swarm-state";
-import { type ArtifactUpload, type Descriptor, LAYER_TYPE, measure } from "../artifact.ts";
+import { type ArtifactUpload, type Descriptor, LAYER_TYPE } from "../artifact.ts";
 import type { DigestCache } from "../digest-cache.ts";
 
 const GZIP = "1f8b";
 const ZSTD = "28b52ffd";
+const FILE_BUFFER_BYTES = 1024 * 1024;
 
 /** The layers of one image on their way to the manager. The id of a layer is the digest of its plain content. */
 export class ImageLayers {
@@ -84,11 +86,14 @@ export class ImageLayers {
     const { magic, whole } = await peek(content);
     const folder = await mkdtemp(join(tmpdir(), "waggle-layer-"));
     const file = join(folder, "layer");
-    const read = (): Readable => createReadStream(file, { highWaterMark: 1024 * 1024 });
+    const read = (): Readable => createReadStream(file, { highWaterMark: FILE_BUFFER_BYTES });
     try {
       const unpack = magic.startsWith(GZIP) ? [createGunzip({ chunkSize: 256 * 1024 })] : [];
-      await pipeline([whole, ...unpack, createWriteStream(file)]);
-      const blob = await measure(read());
+      const hash = createHash("sha256");
+      const hashing = new PassThrough().on("data", (chunk: Buffer) => hash.update(chunk));
+      const output = createWriteStream(file, { highWaterMark: FILE_BUFFER_BYTES });
+      await pipeline([whole, ...unpack, hashing, output]);
+      const blob = { digest: `sha256:${hash.digest("hex")}`, size: output.bytesWritten };
       if (this.ids.includes(blob.digest)) await this.takePlain(blob, read);
       else if (magic === ZSTD && (await this.#upload.missing([blob.digest])).size > 0)
         await this.#upload.sendLayer(blob, read());
