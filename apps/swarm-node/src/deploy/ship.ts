@@ -8,6 +8,9 @@ import { Builders } from "./images/builders.ts";
 import { resolveImage } from "./images/resolve-image.ts";
 import type { Shipment, ShipOptions } from "./shipment.ts";
 
+/** A full disk has the same status, but waiting does not help there. */
+const NO_LEADER = /^rpc error: code = (?:Unavailable|DeadlineExceeded) /;
+
 /**
  * Makes the images and folders of a stack available to the nodes, and returns the reference of each for the specs. The same
  * content gives the same reference. The first failure ends all work; it changes no service.
@@ -51,11 +54,11 @@ export async function shipSources(
   return references;
 }
 
-/** A lost connection keeps its code, so that the caller can try again, and the exit code is right. */
+/** A lost connection or leader keeps its code, so that the caller can try again, and the exit code is right. */
 function failureOf({ name }: Source, cause: unknown): Error {
   const message = `${name}: ${messageOf(cause).replace(/[.\s]+$/, "")}. No service was changed.`;
-  return isClientError(cause) && isUnanswered(cause)
-    ? new ClientError(cause.code, message, { cause: cause.cause })
+  return isClientError(cause) && (isUnanswered(cause) || NO_LEADER.test(cause.message))
+    ? new ClientError(cause.code, message, { status: cause.status, cause: cause.cause })
     : new Error(message, { cause });
 }
 

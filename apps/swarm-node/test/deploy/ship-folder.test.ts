@@ -100,7 +100,7 @@ test("links inside the folder stay, and others are refused", async () => {
   );
 });
 
-test("an upload is repeated after a lost connection, but not after a refusal", async () => {
+test("an upload is repeated after a lost connection or leader, but not after a refusal", async () => {
   const { client, shipFolder, layersOf } = await setup();
   const folder = await folderWith({ "a b/größe.txt": "", [`${"long".repeat(50)}/x`]: "" });
   const io = { out: vi.fn(), err: vi.fn(), env: {}, signal: new AbortController().signal };
@@ -109,6 +109,10 @@ test("an upload is repeated after a lost connection, but not after a refusal", a
   upload.mockRejectedValueOnce(new ClientError("refused", "no room", { status: 503 }));
   await expect(ship()).rejects.toThrow("shop_api: no room. No service was changed.");
   upload.mockRejectedValueOnce(new ClientError("interrupted", "the connection ended"));
+  const noLeader = "rpc error: code = Unavailable desc = the swarm has no leader";
+  vi.spyOn(client.artifacts, "create").mockRejectedValueOnce(
+    new ClientError("refused", noLeader, { status: 503 }),
+  );
   expect(await layersOf(await ship())).toEqual([["a b/größe.txt", `${"long".repeat(50)}/x`]]);
 });
 
