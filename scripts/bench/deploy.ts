@@ -5,7 +5,7 @@ import { createClient } from "../../packages/client/src/index.ts";
 import type { Laptop } from "../../packages/local-swarm/src/testing/index.ts";
 import { type Host, missingForHosts } from "../../packages/test-hosts/src/index.ts";
 import { buildNode } from "./built-node.ts";
-import { openDocker, openWaggle, type Side } from "./deploy/sides.ts";
+import { openDocker, openEngineAlone, openWaggle, type Side } from "./deploy/sides.ts";
 import { median, type PartOptions, type Report, row } from "./figures.ts";
 
 const MB = 2 ** 20;
@@ -32,13 +32,23 @@ async function compare(
   docker: Side,
   { rounds, isQuick, say }: PartOptions,
 ): Promise<Report> {
-  for (const side of [waggle, docker]) await timeChange(side, "0", "started");
+  const alone = await openEngineAlone(docker);
+  for (const side of [waggle, docker]) await timeChange(side, "0");
   const failedBefore = waggle.failures();
-  const small = { waggle: [] as number[], docker: [] as number[], unchanged: [] as number[] };
+  const small: Record<"answers" | "waggle" | "docker" | "alone" | "unchanged", number[]> = {
+    answers: [],
+    waggle: [],
+    docker: [],
+    alone: [],
+    unchanged: [],
+  };
   for (let round = 1; round <= rounds; round += 1) {
     say(`one changed line, round ${round}`);
-    small.waggle.push(await timeChange(waggle, String(round), "answers"));
-    small.docker.push(await timeChange(docker, String(round), "started"));
+    const answered = timeOf(() => waggle.seen(`answers ${round}`));
+    small.waggle.push(await timeChange(waggle, String(round)));
+    small.answers.push(await answered);
+    small.docker.push(await timeChange(docker, String(round)));
+    small.alone.push(await timeChange(alone, `alone-${round}`));
     const buildMs = await timeOf(() => waggle.build());
     small.unchanged.push((await timeOf(() => waggle.deploy())) - buildMs);
   }
@@ -51,11 +61,14 @@ async function compare(
   large.docker = await timeLarge(docker, megabytes);
   const elections = Math.max(...nodes.map((node) => node.elections));
   const moreMb = Math.max(...nodes.map((node) => node.moreMb));
-  const ratio = median(small.waggle) / median(small.docker);
+  const beside = (what: string, times: readonly number[]): string =>
+    `${row(`one changed line → ${what}`, times)}; ${(median(times) / median(small.docker)).toFixed(2)} of Docker Swarm's`;
   return {
     rows: [
-      `${row("one changed line → answers, Waggle", small.waggle)}; ${failed} requests failed`,
-      `${row("one changed line → started, Docker Swarm", small.docker)}; ratio ${ratio.toFixed(2)}`,
+      row("one changed line → started, Docker Swarm", small.docker),
+      beside("started, one Engine alone", small.alone),
+      beside("started, Waggle", small.waggle),
+      `${beside("answers, Waggle", small.answers)}; ${failed} requests failed`,
       row("no change, beyond the build", small.unchanged),
       `${row(`${megabytes} MB to three nodes, Waggle`, [large.waggle])}; ${elections} elections, ${moreMb} MB more memory`,
       row(`${megabytes} MB to three nodes, registry`, [large.docker]),
@@ -70,15 +83,10 @@ async function timeOf(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - startMs;
 }
 
-/** The time until `times` tasks have the version. Resolves when the deployment has ended. */
-async function timeChange(
-  side: Side,
-  version: string,
-  event: "started" | "answers",
-  times = 1,
-): Promise<number> {
+/** The time until `times` tasks have started with the version. Resolves when the deployment has ended. */
+async function timeChange(side: Side, version: string, times = 1): Promise<number> {
   await writeFile(join(side.folder, "www/index.html"), version);
-  const seen = timeOf(() => side.seen(`${event} ${version}`, times));
+  const seen = timeOf(() => side.seen(`started ${version}`, times));
   return (await Promise.all([seen, side.deploy()]))[0];
 }
 
@@ -91,7 +99,7 @@ async function timeLarge(side: Side, megabytes: number): Promise<number> {
   const atOnce = (await readFile(file, "utf8")).replace('"order"', '"parallelism":0,"order"');
   await writeFile(file, atOnce);
   await side.build();
-  return timeChange(side, "large", "started", 3);
+  return timeChange(side, "large", 3);
 }
 
 /** Returns a function for the node's elections and its greatest growth in memory since this call. */

@@ -12,8 +12,8 @@ const TIMEOUT_MS = 600_000;
 export interface Side {
   readonly laptop: Laptop;
   readonly folder: string;
-  /** Builds the project's image, and nothing else. */
-  build(): Promise<unknown>;
+  /** Builds the project's image, and nothing else. Resolves to its id. */
+  build(): Promise<string>;
   /** Builds and deploys the project. Resolves when all tasks are replaced. */
   deploy(): Promise<unknown>;
   /** Resolves when the visitor has printed this line so often. */
@@ -26,8 +26,7 @@ export async function openWaggle(opened: Laptop[]): Promise<Side> {
   const laptop = await createLaptop({ servers: 3, engines: true });
   opened.push(laptop);
   for (const { name } of laptop.servers) await laptop.run(["machine", "add", `deploy@${name}`]);
-  const service = { build: ".", ports: ["8080:80"], deploy: {} };
-  const side = await prepare(laptop, service, `http://${laptop.servers[0]!.address}:8080/`);
+  const side = await prepare(laptop, { build: "." }, `http://${laptop.servers[0]!.address}:8080/`);
   return {
     ...side,
     build: () => docker(laptop, "build", "--quiet", side.folder),
@@ -35,7 +34,7 @@ export async function openWaggle(opened: Laptop[]): Promise<Side> {
   };
 }
 
-/** Docker's published ports need IPVS, which not every kernel has. So its tasks only report that they have started. */
+/** Docker's published ports answer only with IPVS, which not every kernel has. So nobody visits them. */
 export async function openDocker(opened: Laptop[]): Promise<Side> {
   const laptop = await createLaptop({ servers: 3, engines: true });
   opened.push(laptop);
@@ -50,7 +49,7 @@ export async function openDocker(opened: Laptop[]): Promise<Side> {
   const shared = `ControlMaster auto\nControlPersist 60\nControlPath ${laptop.host.directory}/%h\n`;
   await appendFile(join(laptop.host.directory, "ssh_config"), shared);
   const image = `${address}/site`;
-  const side = await prepare(laptop, { image, deploy: { endpoint_mode: "dnsrr" } });
+  const side = await prepare(laptop, { image });
   const build = () => docker(laptop, "build", "--quiet", "--tag", image, side.folder);
   const deploy = async (): Promise<void> => {
     await build();
@@ -62,25 +61,49 @@ export async function openDocker(opened: Laptop[]): Promise<Side> {
   return { ...side, build, deploy };
 }
 
+/** Only builds the image on the laptop of `side`, and starts it there. No orchestrator can be faster. */
+export async function openEngineAlone(side: Side): Promise<Side> {
+  await docker(side.laptop, "network", "create", "alone");
+  const deploy = async (): Promise<void> => {
+    const image = (await side.build()).trim();
+    await docker(
+      side.laptop,
+      "run",
+      "--rm",
+      "--network=alone",
+      image,
+      "sh",
+      "-c",
+      startOf(side.laptop),
+    );
+  };
+  return { ...side, deploy };
+}
+
+/** A script that starts the web server, and tells the visitor its version. */
+function startOf({ host }: Laptop): string {
+  return `httpd -h /www; wget -qO- http://${host.address}:9000/$(cat /www/index.html)`;
+}
+
 /** Runs in the laptop's network, so that ssh reaches the test hosts. */
 function docker({ host, env }: Laptop, ...args: string[]): Promise<string> {
   return host.run(["docker", ...args], { env, timeoutMs: TIMEOUT_MS });
 }
 
 /** Writes a project with one web server on each node, and starts the visitor. */
-async function prepare(
-  laptop: Laptop,
-  own: { readonly deploy: object; readonly image?: string },
-  url?: string,
-) {
+async function prepare(laptop: Laptop, source: object, url?: string) {
   const { host } = laptop;
   await loadTestImage(host);
   const folder = join(host.directory, "site");
-  const report = `wget -qO- http://${host.address}:9000/$$(cat /www/index.html)`;
   const web = {
-    ...own,
-    command: ["sh", "-c", `trap exit TERM; httpd -h /www; ${report}; sleep 9999 & wait`],
-    deploy: { ...own.deploy, mode: "global", update_config: { order: "start-first" } },
+    ...source,
+    ports: ["8080:80"],
+    command: [
+      "sh",
+      "-c",
+      `trap exit TERM; ${startOf(laptop).replace("$", "$$$$")}; sleep 9999 & wait`,
+    ],
+    deploy: { mode: "global", update_config: { order: "start-first" } },
   };
   await mkdir(folder);
   await writeFile(join(folder, "compose.yaml"), JSON.stringify({ services: { web } }));
