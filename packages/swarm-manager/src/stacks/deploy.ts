@@ -5,9 +5,9 @@ import { ControlError, precondition } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { pinAhead } from "../volumes/writes.ts";
 import { beginDeployment } from "./deployments.ts";
-import { managed, writeFile } from "./files.ts";
+import { writeFile } from "./files.ts";
 import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
-import { contentOf, deploymentsOf, FILE_KINDS, findStack, membersOf } from "./members.ts";
+import { contentOf, deploymentsOf, findStack } from "./members.ts";
 import { propose, runningContent } from "./proposal.ts";
 import type { Proposal } from "./proposal.ts";
 import { rehearse } from "./rehearse.ts";
@@ -40,11 +40,7 @@ export async function deployStack(
   if (proposal === undefined) return checked.latest;
   const version = latest?.number ?? 0;
   requireVersion(name, version, request.version);
-  const takenOver = FILE_KINDS.flatMap((kind) =>
-    latest === undefined ? membersOf(store.view(), kind, name) : [],
-  ).map((file) => ({ ...file, spec: managed(file.spec) }));
-  for (const file of [...takenOver, ...proposal.files])
-    await store.update((tx) => writeFile(tx, file));
+  for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));
   return store.update((tx) => {
     requireVersion(name, findStack(tx, name)?.deployment.number ?? 0, version);
     return writeDeployment(tx, { request, proposal, newId });

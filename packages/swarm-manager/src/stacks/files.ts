@@ -39,11 +39,18 @@ export function fileFinder(
         spec.templating === given.templating,
     );
     const found = same.find(({ id }) => view.countBy("service", kind, id) > 0) ?? same[0];
+    // A file that a user has made stays as it is until a revision names it.
+    if (found !== undefined && !isManaged(found.spec))
+      return { kind, id: found.id, spec: found.spec };
     const id = found?.id ?? newId();
     const start = given.name.slice(0, FILE_NAME_LENGTH_MAX - SUFFIX_LENGTH - 1);
     const name = found?.spec.name ?? `${start}-${id.slice(-SUFFIX_LENGTH)}`;
     return { kind, id, spec: { ...managed(withStackLabel(given, stack)), name } };
   };
+}
+
+export function isManaged({ labels }: FileContent): boolean {
+  return FILE_LABEL in labels;
 }
 
 /** With the label that lets the managers delete it. */

@@ -3,12 +3,12 @@ import { refuseRemoval } from "../control/methods/network.ts";
 import { isControlError, precondition } from "../errors.ts";
 import { CHANGES_PER_TRANSACTION_MAX } from "../loop/limits.ts";
 import { deleteStack } from "./deployments.ts";
+import { isManaged, managed } from "./files.ts";
 import { FAILED_TASK_KEPT_MS, STEPS_PER_TRANSACTION_MAX, UNUSED_FILE_AGE_MS } from "./limits.ts";
 import {
   contentOf,
   deploymentsOf,
   FILE_KINDS,
-  FILE_LABEL,
   findStack,
   hasMembers,
   MEMBER_KINDS,
@@ -20,7 +20,8 @@ import type { Rollout } from "./rollout.ts";
 
 /**
  * Removes the stack, and then all that has its label. If that is interrupted, the label still finds the rest.
- * @throws ControlError `not-found`; `failed-precondition` if others use a part of it, which then stays.
+ * @throws ControlError `not-found`; `failed-precondition` if others use a part of it, which then stays, or if it is
+ * deployed again meanwhile.
  */
 export async function removeStack(store: SwarmStore, name: string): Promise<void> {
   await store.update((tx) => {
@@ -40,6 +41,10 @@ export async function removeStack(store: SwarmStore, name: string): Promise<void
 
 /** Returns whether more are left. */
 function deleteSome(tx: Transaction, kind: MemberKind, stack: string): boolean {
+  if (findStack(tx, stack) !== undefined)
+    throw precondition(
+      `stack ${stack} was deployed again during its removal. That deployment goes on with what was left. To end it, remove the stack again.`,
+    );
   const unused = membersOf(tx, kind, stack).filter(
     (object) => object.kind === "service" || !isInUse(tx, object),
   );
@@ -73,7 +78,8 @@ export function removableNetworks({ view, name, content }: Rollout): Network[] {
 
 /**
  * Deletes a stack of which nothing is left, as after `docker stack rm`, and the secrets and configs that no kept revision
- * and no service needs. Returns when to call it again.
+ * and no service needs. Those that a user has made are deleted only if a revision has named them. Returns when to call it
+ * again.
  */
 export function tidy(tx: Transaction, name: string): number {
   const stack = findStack(tx, name);
@@ -86,12 +92,19 @@ export function tidy(tx: Transaction, name: string): number {
     return Infinity;
   }
   const revisions = (stack ? deploymentsOf(stack) : []).map((each) => contentOf(tx, each));
-  const unused = FILE_KINDS.flatMap((kind) => {
+  const unused: (Secret | Config)[] = [];
+  for (const kind of FILE_KINDS) {
     const kept = new Set(revisions.flatMap((content) => content[`${kind}s`]));
-    return membersOf(tx, kind, name).filter(
-      (file) => FILE_LABEL in file.spec.labels && !kept.has(file.spec.name) && !isInUse(tx, file),
-    );
-  });
+    for (const file of membersOf(tx, kind, name)) {
+      const isKept = kept.has(file.spec.name);
+      if (isKept && !isManaged(file.spec)) {
+        // One can nearly fill a transaction.
+        tx.update({ ...file, spec: managed(file.spec) });
+        return tx.nowMs;
+      }
+      if (!isKept && isManaged(file.spec) && !isInUse(tx, file)) unused.push(file);
+    }
+  }
   const dueAtMs = ({ updatedAtMs }: Secret | Config): number => updatedAtMs + UNUSED_FILE_AGE_MS;
   const due = unused.filter((file) => dueAtMs(file) <= tx.nowMs);
   for (const { kind, id } of due.slice(0, STEPS_PER_TRANSACTION_MAX)) tx.delete(kind, id);

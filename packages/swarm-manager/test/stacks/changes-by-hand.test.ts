@@ -1,5 +1,6 @@
 import { STACK_LABEL } from "@waggle/swarm-state";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { DEPLOYMENTS_KEPT, UNUSED_FILE_AGE_MS } from "../../src/stacks/limits.ts";
 import { refused } from "../support/control.ts";
 import {
   file,
@@ -31,6 +32,34 @@ describe("objects that others have made", () => {
     expect(await run.deploy(next)).toEqual(ROLLED_BACK);
     expect(run.running()).toEqual(["db:1", "web:1"]);
     expect(run.created).not.toContain("db:1");
+  });
+
+  test("are deleted only after a takeover has happened, with its first revision", async () => {
+    const run = await StagedStack.start();
+    const { api, store } = run.swarm;
+    for (const name of ["key", "spare"])
+      await api.createSecret({ spec: { ...file(name, "one"), labels } });
+    await run.swarm.deploy({ ...service("web").spec, labels });
+    const before = [...store.view().list("secret")];
+    const update = store.update.bind(store);
+    const dying = vi.spyOn(store, "update").mockImplementation((write) =>
+      update((tx) => {
+        const result = write(tx);
+        if (tx.count("stack") > 0) throw new Error("the leader has died");
+        return result;
+      }),
+    );
+    const next = stack([service("web")], { secrets: [file("key", "one"), file("new", "two")] });
+    await expect(run.submit(next)).rejects.toThrow("has died");
+    dying.mockRestore();
+    run.changeLeader();
+    await run.pass(2 * UNUSED_FILE_AGE_MS);
+    expect([...store.view().list("secret")]).toEqual(before);
+
+    for (let at = 0; at <= DEPLOYMENTS_KEPT; at++)
+      await run.deploy(stack([service("web", `${at}`)]));
+    await run.pass(2 * UNUSED_FILE_AGE_MS);
+    expect(run.names("secret")).toEqual([]);
   });
 
   test("show in the plan if they were changed, without values, and stay so", async () => {

@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { refused } from "../support/control.ts";
 import { idOf } from "../support/samples.ts";
 import { after, job, network, service, shop, stack, StagedStack } from "./staged-stack.ts";
@@ -163,4 +163,18 @@ describe("a deployment that replaces another", () => {
     expect(run.created.filter((task) => task === "api:1")).toHaveLength(2);
     expect(await run.plan(withApi("2", "3"))).toEqual([]);
   });
+});
+
+test("a removal stops at a deployment that begins meanwhile", async () => {
+  const run = await StagedStack.start();
+  const { api, store } = run.swarm;
+  await run.deploy(stack([service("web")]));
+  const update = store.update.bind(store);
+  vi.spyOn(store, "update").mockImplementationOnce(async (write) => {
+    const result = await update(write);
+    await run.deploy(stack([service("web", "2")]));
+    return result;
+  });
+  await expect(api.removeStack({ name: "shop" })).rejects.toThrow("was deployed again");
+  expect(run.names("service")).toEqual(["web"]);
 });
