@@ -109,13 +109,18 @@ test("a damaged or cancelled copy is deleted, and the task returns to the source
   expect(hostsWithTask(run)).toEqual([SOURCE]);
 });
 
-test("a move to a node that stays down is given up", async () => {
+test("a move to a node that stays down is given up, and nobody is advised to use its copy", async () => {
   const run = await startDatabase();
   await move(run, TARGET);
-  await untilPhase(run, "copying");
+  await untilPhase(run, "verifying");
   run.kill(TARGET);
   await run.timeUntil(() => volumeOf(run)?.move?.problem !== undefined);
   run.swarm.suspend(300_000);
   await untilMoved(run);
   expect([hostsWithTask(run), volumeOf(run)?.failure]).toEqual([[SOURCE], expect.any(String)]);
+  await run.start(TARGET);
+  await run.advance(10_000);
+  await move(run, TARGET);
+  await run.timeUntil(() => volumeOf(run)?.failure?.includes("already") === true);
+  expect(volumeOf(run)?.failure).toMatch(/may be incomplete\. Add --replace to delete that one$/);
 });

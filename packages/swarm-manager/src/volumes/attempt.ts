@@ -106,7 +106,7 @@ export class Attempt {
 
   /** Returns the volume to copy. `undefined` if there is none. */
   async #check(): Promise<VolumeFacts | undefined> {
-    const { name, isCreated, move } = this.#volume;
+    const { name, isCreated, formerNodeIds = [], move } = this.#volume;
     const to = this.#nameOf(move.toNodeId);
     const existing = await this.#open(move.toNodeId).inspect(name);
     if (move.source === undefined) {
@@ -128,9 +128,11 @@ export class Attempt {
     if (!isImport && existing.identity !== "" && existing.identity === source?.identity)
       throw failed(`nodes ${from} and ${to} have the same Docker Engine. Add --no-copy`);
     if (move.replaces) return source;
-    const keep = isImport ? "" : ", or --no-copy to use it as it is";
+    const isLeftOver = existing.moveId !== undefined && !formerNodeIds.includes(move.toNodeId);
+    const warning = isLeftOver ? ", which an earlier move left and may be incomplete" : "";
+    const keep = isImport || isLeftOver ? "" : ", or --no-copy to use it as it is";
     throw failed(
-      `node ${to} has a volume ${name} already. Add --replace to delete that one${keep}`,
+      `node ${to} has a volume ${name} already${warning}. Add --replace to delete that one${keep}`,
     );
   }
 

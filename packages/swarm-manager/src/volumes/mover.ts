@@ -111,7 +111,10 @@ export class VolumeMover {
     });
   }
 
-  /** Deletes a volume on the target, if the move has written it. Never rejects. */
+  /**
+   * Deletes a volume on the target, if the move has written it. Never rejects. It is tried only once, when the move ends:
+   * later, the volume may have data that a user needs.
+   */
   async #discard({ move }: MovingVolume, name: string): Promise<void> {
     const { store, clock, open } = this.#context;
     const node = store.view().get("node", move.toNodeId);
