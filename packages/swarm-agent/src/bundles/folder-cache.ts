@@ -61,14 +61,14 @@ export class FolderCache {
     await utimes(this.folderOf(digest), now, now).catch(() => undefined);
   }
 
-  /** Deletes the folders that have not been used for a day, and drafts of earlier agents. */
+  /** Deletes the folders that have not been used for a day, and drafts of earlier agents. One that resists stays. */
   async sweep(signal: AbortSignal): Promise<void> {
     for (const name of (await readdir(this.#directory).catch(ignoreMissing)) ?? []) {
       const folder = join(this.#directory, name.replace(/\.draft$/, ""));
       await this.#alone(folder, signal, async (draft) => {
         const usedAtMs = (await stat(folder).catch(ignoreMissing))?.mtimeMs ?? -Infinity;
         if (this.#clock.now() - usedAtMs > BUNDLE_KEPT_MS) await remove(folder, draft);
-      });
+      }).catch(() => signal.throwIfAborted());
     }
   }
 

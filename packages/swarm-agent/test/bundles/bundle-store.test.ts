@@ -1,4 +1,4 @@
-import { readdir, readFile, stat, utimes } from "node:fs/promises";
+import { mkdir, readdir, readFile, stat, symlink, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { BundleStore } from "../../src/bundles/bundle-store.ts";
@@ -108,4 +108,12 @@ test("a bundle and its layers are removed a day after their last use", async () 
   await store.release(id("task"));
   expect(await countAfter(BUNDLE_KEPT_MS - 1_000)).toBe(2);
   expect(await countAfter(2_000)).toBe(0);
+});
+
+test("an entry that cannot be removed does not keep the others", async () => {
+  const { store, directory } = await setup();
+  await symlink("a", join(directory, "a"));
+  await mkdir(join(directory, "b.draft"));
+  await store.sweep(never);
+  expect(await readdir(directory)).toEqual(["a"]);
 });
