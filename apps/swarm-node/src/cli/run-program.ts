@@ -5,14 +5,18 @@ import { useCliTerms } from "./cli-terms.ts";
 import { confirm } from "./confirm.ts";
 import { createProgram } from "./program.ts";
 import { isUnanswered } from "./unanswered.ts";
-import { messageOf } from "../errors.ts";
+import { codeOf, messageOf } from "../errors.ts";
 
 const interrupted = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"] as const) {
   process.on(signal, () => interrupted.abort(signal));
 }
-// stdout was closed, for example in `swarm-node … | head`.
-process.stdout.on("error", () => process.exit(0));
+process.stdout.on("error", (error) => {
+  // The reader wants no more, as in `swarm-node … | head`.
+  if (["EPIPE", "ECONNRESET"].includes(codeOf(error))) process.exit(0);
+  process.stderr.write(`swarm-node: the output is incomplete (${codeOf(error)}).\n`);
+  process.exit(1);
+});
 
 const program = createProgram({
   out: (text) => process.stdout.write(text),
