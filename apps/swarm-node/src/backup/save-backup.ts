@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
-import { open, rename, rm, stat, writeFile } from "node:fs/promises";
+import { open, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Client } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
@@ -8,6 +8,7 @@ import { readText } from "../cli/read-file.ts";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
 import { systemDisk } from "@waggle/node/host";
 import { checkBackup, formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
+import { writeWhole } from "../write-whole.ts";
 
 const KEY_BYTES = 32;
 
@@ -33,20 +34,15 @@ export async function saveBackup(
     );
   const isNewKey = keyFile !== undefined && !existsSync(keyFile);
   const key = keyFile === undefined ? "" : isNewKey ? createKey() : await readKeyFile(keyFile, io);
-  const partial = `${file}.${process.pid}.partial`;
-  try {
+  await writeWhole(file, async (partial) => {
     await writePrivate(partial, client.swarm.backup({ key, withLayers, signal: io.signal }), file);
     await checkBackup(createReadStream(partial));
     if (isNewKey) await writeKeyFile(keyFile, key, io);
-    await rename(partial, file);
-    await systemDisk.sync(dirname(file));
-  } catch (error) {
+  }).catch((error: unknown) => {
     if (!io.signal.aborted) throw error;
     throw new NodeError("unavailable", "interrupted. No backup was written.");
-  } finally {
-    // `rm` fails in a folder that may not be read, and would hide the first error.
-    if (existsSync(partial)) await rm(partial);
-  }
+  });
+  await systemDisk.sync(dirname(file));
   const kilobytes = Math.ceil((await stat(file)).size / 1_000);
   const needed = keyFile === undefined ? "the swarm's present unlock key" : `the key in ${keyFile}`;
   io.out(`Wrote ${file} (${kilobytes} kB). To restore it, you need ${needed}.\n`);

@@ -72,7 +72,7 @@ function artifactLines({ Artifacts: artifacts }: RestoreJson): string[] {
   if (artifacts === undefined) return [];
   const { Named: named, Saved: saved } = artifacts;
   const advice = saved < named ? "; `swarm-node deploy` uploads the others again" : "";
-  return [`Layers:    of ${saved} of ${named} images and bundles${advice}`];
+  return [`Layers:    complete for ${saved} of ${named} images and bundles${advice}`];
 }
 
 function describe(restored: RestoreJson, options: RestoreOptions): string {

@@ -40,7 +40,11 @@ export async function addMachine(
   const members = Array.isArray(swarm) ? swarm.map(({ ID }) => ID) : undefined;
   await install(ssh, survey, { user: survey.user, members }, io);
   const node = await withMachines([ssh], signal, async (machine) => {
-    const { NodeID: id, LocalNodeState: state } = (await machine.info()).Swarm;
+    const {
+      NodeID: id,
+      LocalNodeState: state,
+      ControlAvailable: isManager,
+    } = (await machine.info()).Swarm;
     if (state === "locked")
       throw new SshFailure(
         address,
@@ -55,7 +59,7 @@ export async function addMachine(
     }
     if (isNew && swarm !== undefined) throw swarm;
     if (isNew) await createSwarm(machine, survey, options);
-    else if (!(await machine.info()).Swarm.ControlAvailable)
+    else if (!isManager)
       throw (
         swarm ??
         new SshFailure(address, "it is a worker of a swarm. Add a manager of that swarm first.")

@@ -1,9 +1,11 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { createReadStream } from "node:fs";
 import { mkdir, open, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { text } from "node:stream/consumers";
 import { isServed } from "@waggle/node/host";
-import { NodeError } from "../errors.ts";
+import { messageOf, NodeError } from "../errors.ts";
 import { isRunning, listProcesses } from "../processes/list-processes.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -45,19 +47,31 @@ export class DetachedNode {
   async start([file, ...args]: readonly [string, ...string[]], socket: string): Promise<void> {
     await mkdir(dirname(this.logFile), { recursive: true, mode: 0o700 });
     const log = await open(this.logFile, "a", 0o600);
+    const { size: start } = await log.stat();
     const child = spawn(file, args, { detached: true, stdio: ["ignore", log.fd, log.fd] });
     child.unref();
-    await once(child, "spawn").finally(() => log.close());
-    await writeFile(this.#pidFile, String(child.pid));
+    try {
+      await once(child, "spawn").finally(() => log.close());
+      await writeFile(this.#pidFile, String(child.pid));
+    } catch (cause) {
+      // No later run would find it.
+      if (child.pid !== undefined) child.kill();
+      throw notStarted(messageOf(cause));
+    }
     const isUp = await waitFor(async () => {
       if (child.exitCode !== null || child.signalCode !== null) return false;
       return (await isServed(socket)) || undefined;
     });
     if (isUp === true) return;
-    const last = (await readFile(this.logFile, "utf8")).trimEnd().split("\n").at(-1);
-    throw new NodeError(
-      "unavailable",
-      `the node does not start. ${this.logFile} ends with: ${last}`,
+    // The log is not rotated, so it can be larger than a string.
+    const said = await text(createReadStream(this.logFile, { start }));
+    const last = said.trimEnd().split("\n").at(-1);
+    throw notStarted(
+      last ? `${this.logFile} ends with: ${last}` : `it has written nothing to ${this.logFile}.`,
     );
   }
+}
+
+function notStarted(reason: string): NodeError {
+  return new NodeError("unavailable", `the node does not start: ${reason}`);
 }

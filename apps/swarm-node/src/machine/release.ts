@@ -18,19 +18,22 @@ export interface Release {
 
 /**
  * A program for `node -e` that writes an archive into the folder that its argument names, so that a machine needs no
- * other tool. The folder gets its name when it is complete and on disk.
+ * other tool. The folder gets its name when it is complete and on disk. Node 20.8 lacks the option `flush`.
  */
 export const UNPACK: string = [
-  'const fs = require("fs"), path = require("path"), folder = process.argv[1], partial = folder + ".partial";',
+  'const fs = require("fs"), path = require("path"), folder = process.argv[1], partial = folder + "." + process.pid;',
   'require("stream/consumers").buffer(process.stdin).then((archive) => {',
   "if (fs.existsSync(folder)) return;",
   "process.umask(0o022);",
   'for (const [name, content] of JSON.parse(require("zlib").gunzipSync(archive))) {',
   "const file = path.join(partial, name);",
   "fs.mkdirSync(path.dirname(file), { recursive: true });",
-  'fs.writeFileSync(file, content, { encoding: "base64", flush: true }); }',
+  'const fd = fs.openSync(file, "w");',
+  'fs.writeFileSync(fd, content, "base64"); fs.fsyncSync(fd); fs.closeSync(fd); }',
   "fs.renameSync(partial, folder);",
-  "}).catch((error) => { console.error(error.message); process.exitCode = 1; });",
+  "}).catch((error) => {",
+  'console.error("cannot write " + folder + " (" + error.message + "). The node was not changed.");',
+  "process.exitCode = 1; fs.rmSync(partial, { recursive: true, force: true }); });",
 ].join(" ");
 
 /** Packs the running program. If that runs from its sources, they are built first. */

@@ -1,4 +1,4 @@
-import { copyFile, mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { createClient } from "@waggle/client";
 import {
@@ -15,6 +15,7 @@ import { packageFolder } from "../own-files.ts";
 import { pingNode, usualSockets } from "../remote/dial-stdio.ts";
 import { quote } from "../remote/ssh.ts";
 import { VERSION } from "../version.ts";
+import { writeWhole } from "../write-whole.ts";
 import { tryProgram } from "./programs.ts";
 import { admitUser } from "./socket-group.ts";
 import { startService } from "./start-service.ts";
@@ -107,8 +108,7 @@ async function provideNode(folder: string): Promise<string> {
 
 async function replaceFile(file: string, write: (path: string) => Promise<void>): Promise<void> {
   await mkdir(dirname(file), { recursive: true });
-  await write(`${file}.new`);
-  await rename(`${file}.new`, file);
+  await writeWhole(file, write);
 }
 
 async function removeOldReleases(own: string): Promise<void> {

@@ -1,11 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
-import { mkdir, open, rename } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { InvalidArgumentError } from "commander";
 import type { CliIo } from "../cli/context.ts";
 import { variable } from "../cli/variable.ts";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
+import { writeWhole } from "../write-whole.ts";
 import { readSshAddress, type SshAddress } from "./ssh-address.ts";
 
 /** The name that stands for the node of this machine. */
@@ -40,13 +41,7 @@ export function readContexts(env: CliIo["env"]): Contexts {
   const file = fileOf(env);
   if (file === undefined) return none;
   try {
-    const { current, contexts } = JSON.parse(readFileSync(file, "utf8")) as Record<string, unknown>;
-    if (typeof current !== "string") throw new TypeError("it names no current context");
-    const all = Object.entries(contexts as Record<string, string[]>).map(([name, urls]) => {
-      if (urls.length === 0) throw new TypeError(`${name} has no machines`);
-      return { name, machines: urls.map(readSshAddress) };
-    });
-    return { current, all };
+    return parseContexts(readFileSync(file, "utf8"));
   } catch (cause) {
     // With `su` or `setpriv`, HOME can be that of another user.
     const isOfOthers = codeOf(cause) === "EACCES" && !existsSync(file);
@@ -54,6 +49,19 @@ export function readContexts(env: CliIo["env"]): Contexts {
     const message = `cannot read the contexts in ${file} (${messageOf(cause)}). Repair or delete that file.`;
     throw new NodeError("invalid-argument", message, { cause });
   }
+}
+
+/** Users may edit the file. */
+function parseContexts(json: string): Contexts {
+  const { current, contexts } = (JSON.parse(json) ?? {}) as Record<string, unknown>;
+  if (typeof current !== "string" || !(contexts instanceof Object))
+    throw new TypeError('it needs "current" and "contexts"');
+  const all = Object.entries(contexts).map(([name, urls]) => {
+    if (!Array.isArray(urls) || urls.length === 0 || !urls.every((url) => typeof url === "string"))
+      throw new TypeError(`${name} needs a list of machines`);
+    return { name: readContextName(name), machines: urls.map(readSshAddress) };
+  });
+  return { current, all };
 }
 
 /** The context of commands that name none. */
@@ -70,15 +78,8 @@ export async function writeContexts({ current, all }: Contexts, env: CliIo["env"
     all.map(({ name, machines }) => [name, machines.map(({ url }) => url)]),
   );
   await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-  const partial = `${file}.${process.pid}`;
-  const handle = await open(partial, "w", 0o600);
-  try {
-    await handle.writeFile(`${JSON.stringify({ current, contexts }, undefined, 2)}\n`);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-  await rename(partial, file);
+  const json = `${JSON.stringify({ current, contexts }, undefined, 2)}\n`;
+  await writeWhole(file, (partial) => writeFile(partial, json, { mode: 0o600 }));
 }
 
 /** Adds machines to a context, which is created if necessary, and makes it the current one. */

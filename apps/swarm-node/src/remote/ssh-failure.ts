@@ -52,5 +52,7 @@ export function explainExit(address: SshAddress, code: number | null, said: stri
     return failure(`swarm-node is not installed there. ${add} installs it.`, "not-installed");
   if (said.includes("unknown command 'dial-stdio'"))
     return failure(`its swarm-node is too old for contexts. ${add} updates it.`);
-  return failure(last.replace(/^swarm-node: /, ""));
+  // An error of the program can have several lines.
+  const [, own = last] = /^swarm-node: (.*)/ms.exec(said) ?? [];
+  return failure(oneLine(own).trim());
 }

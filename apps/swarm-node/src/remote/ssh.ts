@@ -61,12 +61,8 @@ export class Ssh {
   async startWith(options: readonly string[], command: readonly string[]): Promise<SshProcess> {
     this.#defaults ??= this.#findDefaults();
     const all = [
-      ...[
-        "-T",
-        "-o",
-        "RemoteCommand=none",
-        ...(this.questions === "now" ? [] : ["-o", "BatchMode=yes"]),
-      ],
+      ...["-T", "-o", "RemoteCommand=none"],
+      ...(this.questions === "now" ? [] : ["-o", "BatchMode=yes"]),
       ...options,
       ...(await this.#defaults),
       ...sshTarget(this.address),
@@ -78,12 +74,11 @@ export class Ssh {
     return { child, ended: this.#awaitEnd(child) };
   }
 
-  /** Runs a script to its end. */
+  /** Runs a script to its end. Never rejects. */
   async run(
     script: string,
     { input, signal }: { readonly input?: string | Uint8Array; readonly signal: AbortSignal },
   ): Promise<{ readonly output: string; readonly failure: SshFailure | undefined }> {
-    signal.throwIfAborted();
     const { child, ended } = await this.start(script);
     const stop = (): void => {
       child.kill();
@@ -91,12 +86,16 @@ export class Ssh {
     };
     const timer = setTimeout(stop, SSH_COMMAND_TIMEOUT_MS);
     signal.addEventListener("abort", stop);
+    if (signal.aborted) stop();
     try {
       child.stdin.end(input);
       return { output: await text(child.stdout), failure: await ended };
     } catch {
       const reason = signal.aborted ? "interrupted" : "the command there did not end in time";
-      throw new SshFailure(this.address, `${reason}. It is safe to try again.`);
+      return {
+        output: "",
+        failure: new SshFailure(this.address, `${reason}. It is safe to try again.`),
+      };
     } finally {
       clearTimeout(timer);
       signal.removeEventListener("abort", stop);
@@ -105,9 +104,8 @@ export class Ssh {
 
   /** Lets the next command log in again, so that it has the user's new groups. */
   async logOut(): Promise<void> {
-    await (
-      await this.startWith(["-O", "stop"], [])
-    ).ended;
+    const { ended } = await this.startWith(["-O", "stop"], []);
+    await ended;
   }
 
   async #awaitEnd(child: ChildProcessWithoutNullStreams): Promise<SshFailure | undefined> {

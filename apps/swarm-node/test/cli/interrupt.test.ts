@@ -24,10 +24,14 @@ async function setup(answers: Readonly<Record<string, object>> = {}) {
   const program = createProgram({
     out: () => undefined,
     err: () => undefined,
-    env: { WAGGLE_DATA_DIR: directory },
+    env: { WAGGLE_DATA_DIR: directory, HOME: directory, PATH: directory },
     signal: interrupted.signal,
   });
-  return { directory, cli: (...args: string[]) => program.parseAsync(args, { from: "user" }) };
+  return {
+    directory,
+    interrupted,
+    cli: (...args: string[]) => program.parseAsync(args, { from: "user" }),
+  };
 }
 
 it("ends the wait for a node that does not answer", async () => {
@@ -47,4 +51,10 @@ it("leaves no part of a backup", async () => {
   const { cli, directory } = await setup();
   await expect(cli("backup", join(directory, "backup"))).rejects.toThrow("No backup was written");
   expect(await readdir(directory)).toEqual(["docker.sock"]);
+});
+
+it("says how to complete a machine", async () => {
+  const { cli, interrupted } = await setup();
+  interrupted.abort("SIGINT");
+  await expect(cli("machine", "add", "a")).rejects.toThrow("Run the command again");
 });

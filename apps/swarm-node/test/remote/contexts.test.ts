@@ -7,6 +7,7 @@ import { type CliIo, selectContext, socketPath } from "../../src/cli/context.ts"
 import { createProgram } from "../../src/cli/program.ts";
 import { usualSockets } from "../../src/remote/dial-stdio.ts";
 import { readSshAddress, sshTarget } from "../../src/remote/ssh-address.ts";
+import { Ssh } from "../../src/remote/ssh.ts";
 
 let home: string;
 let printed: string;
@@ -64,10 +65,20 @@ describe("contexts", () => {
     expect(selectContext(options, ioWith(env))?.name).toBe(name);
   });
 
-  it("do not fall back to this machine if their file is damaged", async () => {
+  it.each([
+    ["{", "JSON"],
+    ["null", 'it needs "current" and "contexts"'],
+    ['{ "current": "a" }', 'it needs "current" and "contexts"'],
+    ['{ "current": "a", "contexts": { "a": "ssh://a" } }', "a needs a list of machines"],
+    ['{ "current": "a", "contexts": { "a": [null] } }', "a needs a list of machines"],
+    ['{ "current": "local", "contexts": { "local": ["ssh://a"] } }', 'other than "local"'],
+  ])("do not fall back to this machine if their file is %s", async (content, reason) => {
     await cli("context add a ssh://a");
-    await writeFile(join(home, ".config/waggle/contexts.json"), "{");
-    await expect(cli("node ls")).rejects.toThrow(/contexts\.json .* Repair or delete/);
+    await writeFile(join(home, ".config/waggle/contexts.json"), content);
+    await expect(cli("context ls")).rejects.toThrow(
+      new RegExp(`json .*${reason}.* Repair or delete`),
+    );
+    await expect(cli("node ls")).rejects.toThrow("Repair or delete");
   });
 
   it("let no command act silently on an unexpected machine", async () => {
@@ -105,6 +116,7 @@ describe("ssh", () => {
     [2, "error: unknown command 'dial-stdio'", "too old"],
     [3, "dial-stdio: failed EACCES /s", "may not open the node's socket /s"],
     [3, "dial-stdio: failed ENOENT /s", "no node runs there"],
+    [1, "a greeting\nswarm-node: no port\nTry another.", "a@b:2: no port Try another."],
   ])("that ends with %i and %j is explained", async (code, said, advice) => {
     await standIn(`echo "${said}" >&2; exit ${code}`);
     await expect(cli("info --context ssh://a@b:2")).rejects.toMatchObject({
@@ -113,8 +125,17 @@ describe("ssh", () => {
     });
   });
 
-  it("must be installed", async () => {
-    await expect(cli("info --context ssh://a")).rejects.toThrow("Install OpenSSH");
+  it.each(["info --context ssh://a", "machine add a"])("must be installed for `%s`", (line) =>
+    expect(cli(line)).rejects.toThrow("Install OpenSSH"),
+  );
+
+  it("is ended by a Ctrl-C that comes before it has started", async () => {
+    await standIn("exit");
+    const interrupted = new AbortController();
+    const ssh = new Ssh(readSshAddress("a"), ioWith().env);
+    const ran = ssh.run("true", { signal: interrupted.signal });
+    interrupted.abort();
+    expect((await ran).failure?.message).toContain("interrupted");
   });
 
   it.each([

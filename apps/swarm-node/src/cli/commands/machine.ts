@@ -39,7 +39,12 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
       const current = currentName(io.env);
       const name = options.context ?? (current === LOCAL ? DEFAULT_CONTEXT : current);
       const { addMachine } = await import("../../machine/add-machine.ts");
-      await addMachine(address, { ...options, context: readContextName(name) }, io);
+      await addMachine(address, { ...options, context: readContextName(name) }, io).catch(
+        (cause: unknown) => {
+          if (!io.signal.aborted) throw cause;
+          throw new Error("interrupted. Run the command again to complete it.", { cause });
+        },
+      );
     });
   group
     .command("setup", { hidden: true })

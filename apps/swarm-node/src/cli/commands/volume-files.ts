@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
-import { open, rename, rm, writeFile } from "node:fs/promises";
+import { open, writeFile } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
 import { codeOf, NodeError } from "../../errors.ts";
+import { writeWhole } from "../../write-whole.ts";
 
 /** Writes to standard output, or to a new file that gets its name only when it is complete and on disk. */
 export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"): Promise<void> {
@@ -10,18 +11,7 @@ export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"
     return pipeline(archive, process.stdout, { end: false });
   }
   if (existsSync(file)) throw refusal(`${file} exists already. Choose another name`);
-  const partial = `${file}.${process.pid}.partial`;
-  const handle = await open(partial, "wx", 0o600).catch((cause: unknown) => {
-    throw refusal(`cannot create ${file} (${codeOf(cause)})`);
-  });
-  try {
-    await writeFile(handle, archive);
-    await handle.sync();
-    await rename(partial, file);
-  } finally {
-    await handle.close();
-    await rm(partial, { force: true });
-  }
+  await writeWhole(file, (partial) => writeFile(partial, archive, { flag: "wx", mode: 0o600 }));
 }
 
 /** The bytes of a file, or of standard input. */

@@ -9,6 +9,7 @@ import {
   waitUntil,
 } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { createLaptop, folderWith } from "../../deploy/shipping.ts";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
 
 const SECRET = Buffer.from("a password that only the swarm knows").toString("base64");
@@ -17,6 +18,7 @@ let swarm: TestSwarm;
 let follower: LocalNode;
 let fresh: LocalNode;
 let web: string;
+let bundle: string;
 let file: string;
 let keyOption: string;
 
@@ -54,6 +56,8 @@ let acknowledged: string[];
 test("a follower writes an encrypted backup while the swarm is changed", async () => {
   expect(await refusal(follower, ["backup", file])).toContain("--key-file");
   const { client } = await swarm.leader();
+  const { ship } = await createLaptop(client);
+  bundle = await ship({ kind: "folder", name: "code", path: await folderWith({ file: "text" }) });
   const written: string[] = [];
   const write = async (): Promise<void> => {
     const name = `c${String(written.length).padStart(4, "0")}`;
@@ -63,7 +67,9 @@ test("a follower writes an encrypted backup while the swarm is changed", async (
   await write();
   acknowledged = [...written];
   const ended = new AbortController();
-  const backup = swarmNode(follower, "backup", file, keyOption).finally(() => ended.abort());
+  const backup = swarmNode(follower, "backup", file, keyOption, "--with-layers").finally(() =>
+    ended.abort(),
+  );
   while (!ended.signal.aborted && written.length < 2_000) await write();
   expect(await backup).toContain("Wrote");
   expect((await stat(file)).mode & 0o777).toBe(0o600);
@@ -111,7 +117,10 @@ test("after all managers are lost, an empty node continues at another address, a
   const workerId = await swarm.nodeIdOf(worker);
   for (const node of swarm.managers) await swarm.kill(node);
   await worker.stop();
-  expect(await swarmNode(fresh, "restore", file, keyOption)).toContain("Swarm restored");
+  expect(await swarmNode(fresh, "restore", file, keyOption)).toMatch(
+    /Swarm restored.*complete for 1 of 1 images and bundles\n/s,
+  );
+  expect(await fresh.client.artifacts.has(bundle)).toBe(true);
   expect(await names(fresh, "secrets")).toEqual(["password"]);
   // One state: all that was acknowledged before the backup, and later writes without a gap.
   const configs = await names(fresh, "configs");
