@@ -27,7 +27,7 @@ type Context = ForkWork & { readonly newId: () => string };
 
 /** @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the store. */
 export async function propose(context: Context, request: DeployRequest): Promise<Proposal> {
-  const { fork, newId } = context;
+  const { fork, newId, pause } = context;
   const { name, spec, rollbackTo } = request;
   about(`stack ${name}`, () => validateName(name));
   if (spec === undefined) {
@@ -37,8 +37,10 @@ export async function propose(context: Context, request: DeployRequest): Promise
   if (rollbackTo !== undefined)
     throw invalid("a request has a spec or a revision to return to, not both");
   const proposal = await fromSpec(context, name, spec);
+  await pause();
   // The store refuses a revision that is too large, or too new for a manager.
   fork.update((tx) => tx.create({ kind: "revision", id: newId(), spec: proposal.content }));
+  await pause();
   return proposal;
 }
 

@@ -1,5 +1,5 @@
 import { localSourcesOf, NO_RESOURCES, STACK_LABEL } from "@waggle/swarm-state";
-import type { ServiceSpec, View, VolumeUser } from "@waggle/swarm-state";
+import type { Revision, ServiceSpec, View, VolumeUser } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
 import type { NodeFilter } from "../node-filters.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
@@ -20,7 +20,7 @@ export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] 
   // The set grows while it is read.
   for (const source of sources)
     for (const spec of [
-      ...coming.filter((each) => localSourcesOf(each.task).includes(source)),
+      ...(coming.get(source) ?? []),
       ...Array.from(view.listBy("service", "volume", source), (each) => each.spec),
     ]) {
       if (specs.has(spec.name) || spec.mode.type.startsWith("global") || !followsPins({ spec }))
@@ -54,10 +54,26 @@ export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] 
   return [...filters, room];
 }
 
+type UsersByVolume = ReadonlyMap<string, readonly ServiceSpec[]>;
+
+/** Each waiting task of a stack asks for them, and a revision never changes. */
+const usersInRevision = new WeakMap<Revision, UsersByVolume>();
+
 /** A deployment writes its services one after the other, so some do not exist yet. */
-function comingServices(view: View, { service }: VolumeUser): readonly ServiceSpec[] {
+function comingServices(view: View, { service }: VolumeUser): UsersByVolume {
   const { deployment } = view.byName("stack", service.labels[STACK_LABEL] ?? "") ?? {};
   const revision =
     deployment?.state === "deploying" ? view.get("revision", deployment.revisionId) : undefined;
-  return revision?.spec.services.map(({ spec }) => spec) ?? [];
+  if (revision === undefined) return new Map();
+  const users = usersInRevision.get(revision) ?? usersIn(revision);
+  usersInRevision.set(revision, users);
+  return users;
+}
+
+function usersIn({ spec: { services } }: Revision): UsersByVolume {
+  const users = new Map<string, readonly ServiceSpec[]>();
+  for (const { spec } of services)
+    for (const source of localSourcesOf(spec.task))
+      users.set(source, [...(users.get(source) ?? []), spec]);
+  return users;
 }
