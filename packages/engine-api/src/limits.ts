@@ -26,8 +26,8 @@ export const REQUEST_TIMEOUT_MS = 60_000;
 export const JSON_VALUES_MAX = 10_000;
 /** Bytes of a request to deploy a stack, with all its secrets and configs. It must fit into one call to the leader. */
 export const STACK_BODY_BYTES_MAX: number = 3 * 1024 * 1024;
-/** Values in such a request: enough for 500 services with 100 each. */
-export const STACK_JSON_VALUES_MAX = 50_000;
+/** Values in such a request: enough for 500 services with 200 each. */
+export const STACK_JSON_VALUES_MAX = 100_000;
 /** Nesting depth of a request body. Deeper ones get status 400. A service spec has eight levels. */
 export const JSON_DEPTH_MAX = 64;
 /** Time for which a long list is written without serving other requests. */
