@@ -137,6 +137,12 @@ test("a tag keeps its present digest while its registry is down", async () => {
   expect(await without.ship(WEB, { currentImages })).toMatch(/^waggle\.invalid\//);
 });
 
+test("a lost manager is not taken for a registry that is down", async () => {
+  const lost = new ClientError("interrupted", "the connection ended");
+  const { ship } = await createLaptop(createManager(() => Promise.reject(lost)).client);
+  await expect(ship(WEB)).rejects.toMatchObject({ code: "interrupted" });
+});
+
 test("a tag stays as it is if only this machine has it, for another architecture", async () => {
   const engine = await startEngine("plain", "arm64");
   const { ship, printed } = await createLaptop(createManager(failing(404)).client, engine.env);
@@ -147,8 +153,6 @@ test("a tag stays as it is if only this machine has it, for another architecture
 test.each([
   [{}, "neither this machine nor the manager has a Docker Engine"],
   [{ ssh: ["default"] }, "build.ssh needs a Docker Engine and the docker command with buildx"],
-  [{ isolation: "hyperv" }, "build.isolation is only for Windows"],
-  [{ additional_contexts: { a: "service:a" } }, "cannot name a service"],
   [{ platforms: ["linux/s390x"] }, "none of the nodes' platforms. Add linux/amd64"],
 ])("a build with %j that is not possible says why", async (keys, message) => {
   const { ship, home } = await createLaptop(createManager().client);

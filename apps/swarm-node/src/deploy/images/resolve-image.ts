@@ -63,7 +63,9 @@ async function askRegistry(
       : { isAbsent: false, why: "the manager reached no registry" };
   } catch (error) {
     signal.throwIfAborted();
-    if (!isClientError(error)) throw error;
+    // Another manager can ask the registry.
+    if (!isClientError(error) || error.code === "unreachable" || error.code === "interrupted")
+      throw error;
     const why = error.code === "timeout" ? "its registry did not answer in time" : messageOf(error);
     return { isAbsent: [401, 403, 404].includes(error.status), why };
   }

@@ -18,7 +18,6 @@ export async function shipBuild(
   source: BuildSource,
 ): Promise<string> {
   const { name, build, image } = source;
-  checkKeys(shipment, source);
   const [platform, local, hasBuildx] = await Promise.all([
     platformFor(shipment, builders, source),
     builders.local(),
@@ -50,20 +49,6 @@ export async function shipBuild(
       : buildWithEngine(shipment, engine, plan);
   });
   return shipImage(shipment, name, engine, await inspectImage(engine, built));
-}
-
-function checkKeys({ say }: Shipment, { name, build }: BuildSource): void {
-  if ((build.isolation ?? "default") !== "default")
-    throw new Error("build.isolation is only for Windows. Remove it");
-  if (Object.values(build.additional_contexts ?? {}).some((each) => each.startsWith("service:"))) {
-    throw new Error(
-      'build.additional_contexts cannot name a service. Use a stage of the same Dockerfile, with "target"',
-    );
-  }
-  for (const key of ["provenance", "sbom"] as const) {
-    if ((build[key] ?? "false") !== "false")
-      say(name, `build.${key} has no effect, because the swarm stores no attestations`);
-  }
 }
 
 /** A stored image has one platform. */
