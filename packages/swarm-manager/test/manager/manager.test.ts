@@ -235,6 +235,10 @@ describe("a manager among managers of an earlier release", () => {
     await expect(manager.control.createService({ spec: job })).rejects.toThrow(
       "services with global-job mode need a newer release on every manager",
     );
+    const digest = `sha256:${"0".repeat(64)}`;
+    await expect(manager.control.keepArtifact({ digest })).rejects.toThrow(
+      "images and bundles need a newer release on every manager. Not updated yet: manager-2.",
+    );
   });
 
   it("sends nothing to an older leader that it would ignore or not know", async () => {

@@ -1,10 +1,11 @@
-import { artifactIdOf, findArtifact, holdersOf } from "@waggle/swarm-state";
+import { artifactIdOf, findArtifact, holdersOf, understoodVersion } from "@waggle/swarm-state";
 import type { BlobReference, Transaction } from "@waggle/swarm-state";
 import { blobReferenceSchema, digestSchema, flag, list, record } from "@waggle/swarm-state/schema";
 import { isMajority } from "../../artifacts/copies.ts";
 import { ARTIFACT_BLOBS_MAX, ARTIFACT_RENEW_MS, ARTIFACTS_MAX } from "../../artifacts/limits.ts";
 import { invalid, precondition } from "../../errors.ts";
 import { requestId } from "../../requests.ts";
+import { managersTooOld } from "../managers-too-old.ts";
 import type { WriteMethods } from "../method.ts";
 
 /** What managers record about the images and bundles in their files. All calls can be repeated. */
@@ -25,6 +26,8 @@ export interface ArtifactWrites {
 }
 
 type Request<Name extends keyof ArtifactWrites> = Parameters<ArtifactWrites[Name]>[0];
+
+const ARTIFACTS = { kind: "artifact", path: "", stateVersion: 8 } as const;
 
 export const artifactWrites: WriteMethods<ArtifactWrites> = {
   createArtifact: {
@@ -53,6 +56,8 @@ export const artifactWrites: WriteMethods<ArtifactWrites> = {
     answer: flag,
     run: ({ store }, { digest }) =>
       store.update((tx) => {
+        // Clients ask this first. Later, an old manager would only refuse the copies, without a reason.
+        if (understoodVersion(tx) < ARTIFACTS.stateVersion) throw managersTooOld(tx, ARTIFACTS);
         const artifact = findArtifact(tx, digest);
         if (artifact === undefined) return false;
         if (tx.nowMs - (artifact.unusedSinceMs ?? Infinity) >= ARTIFACT_RENEW_MS)

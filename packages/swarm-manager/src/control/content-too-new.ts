@@ -1,0 +1,39 @@
+import { STATE_VERSION, understoodVersion } from "@waggle/swarm-state";
+import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
+import { checkParameters } from "../requests.ts";
+import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";
+import type { NewContent } from "./managers-too-old.ts";
+import { withValidTemplates } from "./validate/templates.ts";
+
+/**
+ * The part of a write that a leader of an earlier release does not understand. Such a leader ignores new fields, so the
+ * write must not be sent to it. @throws ControlError `invalid-argument` for a malformed request.
+ */
+export function contentTooNew(
+  view: View,
+  name: ControlWrite,
+  request: unknown,
+): NewContent | undefined {
+  const understood = understoodVersion(view);
+  if (understood >= STATE_VERSION) return undefined;
+  const { since = 1, request: schema } = WRITE_METHODS[name];
+  checkParameters(schema, name, request);
+  const stored = asStored(view, name, request);
+  const content = since > 1 ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
+  if (content === undefined || content.stateVersion <= understood) return undefined;
+  return { kind: kindOf(name), ...content };
+}
+
+/** The leader lists the templates of a service. An earlier one would store them as text. */
+function asStored(view: View, name: ControlWrite, request: unknown): unknown {
+  if (name !== "createService" && name !== "updateService") return request;
+  const write = request as { id?: string; spec: ServiceSpec; rollback?: boolean };
+  if (write.rollback === true) return request;
+  const before = view.get("service", write.id ?? "")?.spec;
+  return { ...write, spec: withValidTemplates(write.spec, before) };
+}
+
+/** The name of every write ends with the kind of object, e.g. `createNetwork`. */
+function kindOf(name: ControlWrite): ObjectKind {
+  return name.replace(/^[a-z]+/, "").toLowerCase() as ObjectKind;
+}
