@@ -18,6 +18,8 @@ export class StateChecker {
   readonly #services = new Map<string, Service>();
   /** By service: replicas whose running task was stopped by the current update, until the new one has started. */
   readonly #updating = new Map<string, Set<string>>();
+  /** Tasks that were created beside the one they replace. A later update of the service may have another order. */
+  readonly #startedFirst = new Set<string>();
   readonly #record: (what: string) => void;
   readonly #fail: (text: string) => void;
   /** Changes of tasks and services so far. */
@@ -107,7 +109,10 @@ export class StateChecker {
     const siblings = current.filter(
       (other) => other.desiredState === "running" && isSameReplica(other, task),
     );
-    if (siblings.length > (startsFirst ? 3 : 1)) {
+    if (startsFirst && siblings.length > 1 && task.status.state === "new")
+      this.#startedFirst.add(task.id);
+    const beside = siblings.filter(({ id }) => this.#startedFirst.has(id)).length;
+    if (siblings.length > (startsFirst ? 3 : 1 + Math.min(beside, 1))) {
       this.#fail(
         `a replica has ${siblings.length} tasks: ${siblings.map(describeTask).join(", ")}`,
       );
