@@ -34,7 +34,7 @@ export async function openWaggle(opened: Laptop[]): Promise<Side> {
   };
 }
 
-/** Docker's published ports answer only with IPVS, which not every kernel has. So nobody visits them. */
+/** Docker's published ports answer only with IPVS, which not every kernel has. So the visitor sends no requests. */
 export async function openDocker(opened: Laptop[]): Promise<Side> {
   const laptop = await createLaptop({ servers: 3, engines: true });
   opened.push(laptop);

@@ -109,7 +109,7 @@ test("a damaged or cancelled copy is deleted, and the task returns to the source
   expect(hostsWithTask(run)).toEqual([SOURCE]);
 });
 
-test("a move to a node that stays down is given up, and nobody is advised to use its copy", async () => {
+test("a move to a node that stays down is given up, and the next move warns about its copy", async () => {
   const run = await startDatabase();
   await move(run, TARGET);
   await untilPhase(run, "verifying");

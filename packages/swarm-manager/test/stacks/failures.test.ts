@@ -125,7 +125,7 @@ describe("a failure", () => {
     expect(run.created).toHaveLength(runs);
   });
 
-  test("of a service that nobody requires does not stop the others", async () => {
+  test("of an optional dependency does not stop the others", async () => {
     const run = await StagedStack.start();
     const web = service("web", "1", after("cache", "healthy", { isRequired: false }));
     expect(await run.deploy(stack([web, service("cache", "missing")]))).toEqual(["1 deployed"]);
