@@ -80,9 +80,9 @@ export async function openEngineAlone(side: Side): Promise<Side> {
   return { ...side, deploy };
 }
 
-/** A script that starts the web server, and tells the visitor its version. */
+/** A script that starts the web server, and tells the visitor its version. It has no `$`, which Compose would read. */
 function startOf({ host }: Laptop): string {
-  return `httpd -h /www; wget -qO- http://${host.address}:9000/$(cat /www/index.html)`;
+  return `httpd -h /www; wget -qO- http://${host.address}:9000/\`cat /www/index.html\``;
 }
 
 /** Runs in the laptop's network, so that ssh reaches the test hosts. */
@@ -98,11 +98,7 @@ async function prepare(laptop: Laptop, source: object, url?: string) {
   const web = {
     ...source,
     ports: ["8080:80"],
-    command: [
-      "sh",
-      "-c",
-      `trap exit TERM; ${startOf(laptop).replace("$", "$$$$")}; sleep 9999 & wait`,
-    ],
+    command: ["sh", "-c", `trap exit TERM; ${startOf(laptop)}; sleep 9999 & wait`],
     deploy: { mode: "global", update_config: { order: "start-first" } },
   };
   await mkdir(folder);
