@@ -339,6 +339,8 @@ class NodeAgent implements Agent {
       reason,
       tasks: running.length,
     });
+    // Tasks without a record may run too, and no assignments will come that reveal them.
+    this.#worker?.expectNoOthers();
     await this.#worker?.stopAll();
     if (this.#isRemoved && !this.#isStopping())
       this.#dependencies.apply({ type: "assignments", mode: "complete", tasks: [] });

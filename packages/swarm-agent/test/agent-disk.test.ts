@@ -7,6 +7,7 @@ import { diskProblemOf } from "../src/internal/disk-problem.ts";
 import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS, LEFTOVERS_INTERVAL_MS } from "../src/limits.ts";
 import { nodeRecordFiles } from "../src/worker/record-files.ts";
 import { setup, untilState } from "./support/agent.ts";
+import { settle } from "./support/clock.ts";
 import { createScriptedController } from "./support/controllers.ts";
 import { testFolder } from "./support/folder.ts";
 import { id, testTask } from "./support/tasks.ts";
@@ -96,3 +97,26 @@ test("leftovers are searched for repeatedly, and one that stays does not block t
   await clock.advance(LEFTOVERS_INTERVAL_MS);
   await expect.poll(() => [...held]).toEqual([id("stuck"), id("task1")]);
 });
+
+test.each([
+  ["stop", []],
+  ["keep", [id("unrecorded")]],
+] as const)(
+  "a node that was removed while it was away treats a task without a record as the others: %s",
+  async (tasksWhenRemoved, left) => {
+    const held = new Set([id("unrecorded")]);
+    const executor: Executor = {
+      name: "process",
+      supports: () => true,
+      controller: () => Promise.resolve(createScriptedController()),
+      heldTaskIds: () => Promise.resolve([...held]),
+      discard: (taskId) => Promise.resolve(void held.delete(taskId)),
+    };
+    const { session } = await setup({ executors: [executor], tasksWhenRemoved });
+    const manager = await session(0);
+    expect(held.size).toBe(1);
+    manager.send({ type: "refused", fatal: true, reason: "node not found" });
+    await settle();
+    expect([...held]).toEqual(left);
+  },
+);

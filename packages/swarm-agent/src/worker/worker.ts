@@ -57,13 +57,18 @@ export class Worker {
     }
     const known = new Set(assignments.tasks.map((task) => task.id));
     for (const taskId of [...this.#runners.keys()]) if (!known.has(taskId)) this.#remove(taskId);
+    this.expectNoOthers();
+  }
+
+  /** Declares that no task is assigned besides the present ones. So whatever else an executor has is a leftover. */
+  expectNoOthers(): void {
     this.#isComplete = true;
     this.clearLeftovers();
   }
 
   /**
-   * Removes what executors still have of unassigned tasks, and their unused networks. Does nothing before the first
-   * complete set. Call it again and again, and when a Docker Engine is back.
+   * Removes what executors still have of unassigned tasks, and their unused networks. Does nothing before
+   * `expectNoOthers`. Call it again and again, and when a Docker Engine is back.
    */
   clearLeftovers(): void {
     if (!this.#isComplete) return;
@@ -223,7 +228,7 @@ export class Worker {
     if (next !== undefined) this.#assign(next);
   }
 
-  // An executor has unknown tasks if the agent's record of them was damaged.
+  // An executor has unknown tasks if the agent's record of them was damaged, or could not be written.
   async #clearLeftoversOf(executor: Executor): Promise<void> {
     if (executor.describe !== undefined && executor.describe() === undefined) return;
     try {
