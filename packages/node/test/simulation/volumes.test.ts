@@ -117,7 +117,8 @@ test("a move to a node that stays down is given up, and the next move warns abou
   await run.timeUntil(() => volumeOf(run)?.move?.problem !== undefined);
   run.swarm.suspend(300_000);
   await untilMoved(run);
-  expect([hostsWithTask(run), volumeOf(run)?.failure]).toEqual([[SOURCE], expect.any(String)]);
+  expect(hostsWithTask(run)).toEqual([SOURCE]);
+  expect(volumeOf(run)?.failure).toContain("Node host-5 keeps what was copied to it");
   await run.start(TARGET);
   await run.advance(10_000);
   await move(run, TARGET);

@@ -1,6 +1,7 @@
 import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
-import type { Volume } from "@waggle/swarm-state";
+import type { View, Volume, VolumeMove } from "@waggle/swarm-state";
 import { withDeadline } from "../clock.ts";
+import { namedNode } from "../explain/words.ts";
 import type { Logger } from "../logger.ts";
 import { Attempt, sleep, updateMove } from "./attempt.ts";
 import type { MoveContext, MovingVolume, OpenVolumes } from "./attempt.ts";
@@ -106,7 +107,8 @@ export class VolumeMover {
     await updateMove(this.#context.store, moving, (tx, volume) => {
       const { sinceMs = tx.nowMs } = volume.move.problem ?? {};
       const isLate = tx.nowMs - sinceMs >= MOVE_GIVE_UP_MS;
-      if (isFinal || isLate) tx.update({ ...volume, move: undefined, failure: message });
+      const failure = isFinal ? message : message + leftoverWarning(tx, volume.move);
+      if (isFinal || isLate) tx.update({ ...volume, move: undefined, failure });
       else tx.update({ ...volume, move: { ...volume.move, problem: { message, sinceMs } } });
     });
   }
@@ -136,6 +138,13 @@ export class VolumeMover {
       );
     }
   }
+}
+
+/** For a move that is given up: its target may be the node that cannot be reached, and then nothing is deleted there. */
+function leftoverWarning(view: View, { source, toNodeId }: VolumeMove): string {
+  if (source === undefined) return "";
+  const { name } = namedNode(view, toNodeId);
+  return `. Node ${name} keeps what was copied to it, unless it can be reached now. That may be incomplete: delete it there with \`docker volume rm\``;
 }
 
 function isMoving(volume: Volume): volume is MovingVolume {
