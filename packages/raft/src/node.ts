@@ -159,8 +159,12 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * @throws RaftNodeError `timeout` (try again), `aborted`, `overloaded`, `stopped`, `not-a-member`.
    */
   outcomeOf(place: ProposalPlace, options?: ReadOptions): Promise<ProposalOutcome>;
-  /** Takes over an inbound connection with protocol `raft/1`, `raft-snapshot/1` or `raft-forward/1`. Closes others. */
-  accept(connection: PeerConnection): void;
+  /**
+   * Takes over an inbound connection with protocol `raft/1`, `raft-snapshot/1` or `raft-forward/1`. Closes others.
+   * @param onSender - Gets the id that the other side names, before its first message is handled. Answers need a `dial` to
+   * that id, also if this member has missed its addition.
+   */
+  accept(connection: PeerConnection, onSender?: (id: NodeId) => void): void;
   /**
    * Makes a node a voter. Resolves to the members after the change was applied here. The node first becomes a learner,
    * which does not affect the quorum, and then a voter, once a round of replication to it takes less than an election

@@ -132,8 +132,8 @@ export class RaftNodeImpl implements RaftNode {
     });
   }
 
-  accept(connection: PeerConnection): void {
-    this.#replica.inbound.accept(connection);
+  accept(connection: PeerConnection, onSender?: (id: NodeId) => void): void {
+    this.#replica.inbound.accept(connection, onSender);
   }
 
   async addMember(id: NodeId, context: Uint8Array, options: CallOptions = {}): Promise<ConfState> {

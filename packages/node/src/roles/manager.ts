@@ -13,7 +13,6 @@ import {
   type Manager,
   type ManagerOptions,
   type NewClusterSettings,
-  type PeerDirectory,
 } from "@waggle/swarm-manager";
 import {
   type Availability,
@@ -23,7 +22,7 @@ import {
   defaultClusterSpec,
   type SwarmStore,
 } from "@waggle/swarm-state";
-import { type Connection, parseAddress } from "@waggle/transport";
+import { parseAddress } from "@waggle/transport";
 import type { NodeContext } from "../base/context.ts";
 import type { AuthorityClient } from "../protocols/certificates/calls.ts";
 import { authorityCrypto } from "../protocols/certificates/crypto.ts";
@@ -41,12 +40,12 @@ import {
 import type { Logger } from "../base/logger.ts";
 import type { Registry } from "../base/registry.ts";
 import { type ManagerMonitor, prepareMonitor } from "./monitoring/manager-monitor.ts";
-import { dialMoved } from "../peer/network/dial-moved.ts";
 import { type ProtocolName, PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { logRaftEvents } from "./raft/log-events.ts";
 import { findLaterLog, type LogPosition, logPosition } from "./raft/log-position.ts";
 import { createLogRoom } from "./raft/log-room.ts";
+import { ManagerDialer } from "./raft/manager-dialer.ts";
 import { type LogKeys, openLog } from "./raft/open-log.ts";
 import { createStoreStateMachine } from "./raft/state-machine.ts";
 import { raftStatusOf } from "./raft/status.ts";
@@ -144,14 +143,13 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     known: identity.managers.filter(isKnownManager),
     onChange: options.onManagersChanged,
   });
-  const dial = (raftId: number, protocol: ProtocolName): Promise<Connection> =>
-    dialManager(options, peers, { raftId, protocol });
+  const dialer = new ManagerDialer({ network, gossip, peers });
   const { storage, room } = await openStorage(options, () => raft.transferLeadership());
-  const dialForCalls = (raftId: number) => dial(raftId, PROTOCOLS.managerCalls.name);
+  const dialForCalls = (raftId: number) => dialer.dial(raftId, PROTOCOLS.managerCalls.name);
   const { nodeId } = identity;
   const prepared = prepareMonitor({ nodeId, store, peers, gossip, clock, dial: dialForCalls });
   const { raftMetrics: metrics, onPlannerRun } = prepared;
-  const raft: RaftNode = await startRaft(options, { store, storage, dial, metrics });
+  const raft: RaftNode = await startRaft(options, { store, storage, dialer, metrics });
   logRaftEvents(raft, logger);
   const channels = createManagerChannels({
     dial: dialForCalls,
@@ -169,7 +167,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     onPlannerRun,
   });
   const monitor = prepared.start(raft, manager);
-  const service = serveManager({ platform, network, raft, store, manager, monitor, swarmSecret });
+  const service = serveManager({ ...options, raft, dialer, store, manager, monitor, swarmSecret });
   const artifacts = new ArtifactStore({ ...options, nodeId, store, control: manager.control });
   return {
     ...manager,
@@ -250,12 +248,12 @@ interface RaftParts {
   readonly store: SwarmStore;
   readonly storage: FileRaftStore;
   readonly metrics: Registry;
-  readonly dial: (raftId: number, protocol: ProtocolName) => Promise<Connection>;
+  readonly dialer: ManagerDialer;
 }
 
 async function startRaft(
   { electionTimeoutMs, identity, isFirst, platform, logger, onDiskStalled }: StartManagerOptions,
-  { store, storage, dial, metrics }: RaftParts,
+  { store, storage, dialer, metrics }: RaftParts,
 ): Promise<RaftNode> {
   const { raftId, formerRaftIds = [] } = identity.manager;
   const { clock, random } = platform;
@@ -272,7 +270,7 @@ async function startRaft(
       electionTicks: electionTimeoutMs && Math.round(electionTimeoutMs / RAFT_TICK_MS),
     },
     storage,
-    transport: { dial: (peer, protocol) => dial(peer, protocol as ProtocolName) },
+    transport: { dial: (peer, protocol) => dialer.dial(peer, protocol as ProtocolName) },
     stateMachine: createStoreStateMachine(store, clock, () => applyTurnMs),
     snapshots: {
       intervalEntries: () => clusterSpec(store).raftSnapshotIntervalEntries,
@@ -337,20 +335,4 @@ function isKnownManager(peer: Identity["managers"][number]): peer is KnownManage
 function clusterSpec(store: SwarmStore): ClusterSpec {
   const cluster = clusterOf(store.view());
   return cluster?.spec ?? defaultClusterSpec();
-}
-
-async function dialManager(
-  { network, gossip }: Pick<StartManagerOptions, "network" | "gossip">,
-  peers: PeerDirectory,
-  { raftId, protocol }: { readonly raftId: number; readonly protocol: ProtocolName },
-): Promise<Connection> {
-  const peer = peers.all().find((known) => known.raftId === raftId);
-  if (peer === undefined) {
-    throw new NodeError("unavailable", `the address of manager ${raftId} is unknown`);
-  }
-  const addresses = {
-    stored: parseAddress(peer.address),
-    announced: gossip.addressOf(peer.nodeId),
-  };
-  return dialMoved(network, addresses, protocol, { nodeId: peer.nodeId });
 }

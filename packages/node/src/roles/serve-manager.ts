@@ -15,12 +15,14 @@ import type { Peer } from "../peer/network/peer.ts";
 import { isUnspecified } from "../base/ip-address.ts";
 import { isOwn } from "../peer/network/member-addresses.ts";
 import { logPosition } from "./raft/log-position.ts";
+import type { ManagerDialer } from "./raft/manager-dialer.ts";
 import { serveRpc } from "../peer/rpc/server.ts";
 
 export interface ServeManagerOptions {
   readonly platform: Platform;
   readonly network: NodeNetwork;
   readonly raft: Pick<RaftNode, "accept" | "status">;
+  readonly dialer: Pick<ManagerDialer, "addSender">;
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   readonly manager: Manager;
   readonly monitor: Pick<ManagerMonitor, "raftReport">;
@@ -38,7 +40,7 @@ export interface ManagerService {
 
 /** Serves a manager's protocols and accepts the current join tokens. */
 export function serveManager(options: ServeManagerOptions): ManagerService {
-  const { network, raft, store, manager, swarmSecret, platform } = options;
+  const { network, raft, dialer, store, manager, swarmSecret, platform } = options;
   const { clock } = platform;
   const cluster = () => clusterOf(store.view());
   const serveJoin = createJoinServer({
@@ -49,9 +51,13 @@ export function serveManager(options: ServeManagerOptions): ManagerService {
     probe: (address) => platform.network.probe(parseAddress(address)),
     isThisMachine: (host) => isUnspecified(network.address.host) && isOwn(host, platform.network),
   });
+  const serveRaft: ConnectionHandler = (connection, peer) =>
+    raft.accept(connection, (raftId) => {
+      if (peer !== undefined) dialer.addSender(connection, { raftId, nodeId: peer.nodeId });
+    });
   const endRaft = serveAll(network, {
-    [PROTOCOLS.raft.name]: (connection) => raft.accept(connection),
-    [PROTOCOLS.raftSnapshot.name]: (connection) => raft.accept(connection),
+    [PROTOCOLS.raft.name]: serveRaft,
+    [PROTOCOLS.raftSnapshot.name]: serveRaft,
   });
   const endOthers = serveAll(network, {
     [PROTOCOLS.managerCalls.name]: (connection, peer) =>

@@ -78,6 +78,19 @@ test("a manager whose missing entries were compacted catches up with a snapshot,
   await run.write(3, 3);
 });
 
+test("a manager elects and follows a leader whose promotion it missed", async () => {
+  const run = await startScenario(3, 1);
+  run.kill(3);
+  await run.changeNode(4, { role: "manager" });
+  await run.timeUntil(async () => (await run.info(4)).Raft?.Voters === 4);
+  await demote(run, 2);
+  await run.timeUntil(async () => (await run.info(4)).Raft?.Voters === 3);
+  run.kill(1, 2);
+  await run.start(3);
+  await run.timeUntil(() => run.swarm.leader?.number === 4);
+  await run.write(3, 4);
+});
+
 test("a leader that is stopped transfers leadership first, and returns as a voter", async () => {
   const run = await startScenario(3, 0);
   await run.settle(run.host(1).stop());

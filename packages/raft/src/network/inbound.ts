@@ -54,13 +54,13 @@ export class Inbound {
   }
 
   /** Takes over a connection. An error closes only this connection. */
-  accept(connection: PeerConnection): void {
+  accept(connection: PeerConnection, onSender?: (id: NodeId) => void): void {
     if (this.#closed || this.#connections.size >= INBOUND_CONNECTIONS_MAX) {
       connection.destroy();
       return;
     }
     this.#connections.set(connection, undefined);
-    void this.#serve(connection).finally(() => this.#connections.delete(connection));
+    void this.#serve(connection, onSender).finally(() => this.#connections.delete(connection));
   }
 
   /** Sends verdicts to peers that are no longer members. Called after a membership change. */
@@ -74,7 +74,7 @@ export class Inbound {
     for (const connection of this.#connections.keys()) connection.destroy();
   }
 
-  async #serve(connection: PeerConnection): Promise<void> {
+  async #serve(connection: PeerConnection, onSender?: (id: NodeId) => void): Promise<void> {
     try {
       const frames = connection.frames[Symbol.asyncIterator]();
       const first = await firstFrame(connection, frames, this.#ports.options.clock);
@@ -85,6 +85,7 @@ export class Inbound {
           await this.#dismiss(connection, hello.from);
         } else {
           this.#checkTarget(hello);
+          onSender?.(hello.from);
           await this.#read(connection, frames, hello.from);
         }
       }

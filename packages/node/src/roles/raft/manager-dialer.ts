@@ -1,0 +1,59 @@
+import type { PeerDirectory } from "@waggle/swarm-manager";
+import { type Address, type Connection, parseAddress } from "@waggle/transport";
+import { NodeError } from "../../base/errors.ts";
+import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
+import { dialMoved } from "../../peer/network/dial-moved.ts";
+import type { NodeNetwork } from "../../peer/network/node-network.ts";
+import type { ProtocolName } from "../../peer/network/protocols.ts";
+
+export interface ManagerDialerOptions {
+  readonly network: Pick<NodeNetwork, "dial" | "clock" | "address">;
+  readonly gossip: Pick<GossipNetwork, "addressOf">;
+  readonly peers: Pick<PeerDirectory, "all">;
+}
+
+/** A manager that has connected to this one. Its certificate proves the node id. */
+export interface Sender {
+  readonly raftId: number;
+  readonly nodeId: string;
+}
+
+/**
+ * Connects to managers by their Raft ids. A manager that was away may have missed the addition of the present leader, and gets
+ * that entry only if it answers. So it also dials a manager that its directory lacks, while that one has a Raft connection
+ * to it. Raft limits these connections, and the network cuts them when their certificate is revoked.
+ */
+export class ManagerDialer {
+  readonly #options: ManagerDialerOptions;
+  readonly #senders = new Map<Connection, Sender>();
+
+  constructor(options: ManagerDialerOptions) {
+    this.#options = options;
+  }
+
+  /** Remembers who has opened this Raft connection, until it closes. */
+  addSender(connection: Connection, sender: Sender): void {
+    this.#senders.set(connection, sender);
+    void connection.closed.then(() => this.#senders.delete(connection));
+  }
+
+  /** The other side must prove that it is the manager's node. */
+  async dial(raftId: number, protocol: ProtocolName): Promise<Connection> {
+    const { network, gossip } = this.#options;
+    const { nodeId, stored } = this.#find(raftId);
+    const announced = gossip.addressOf(nodeId);
+    return dialMoved(network, { stored, announced }, protocol, { nodeId });
+  }
+
+  #find(raftId: number): { readonly nodeId: string; readonly stored: Address } {
+    const { peers, network } = this.#options;
+    const known = peers.all().find((peer) => peer.raftId === raftId);
+    if (known !== undefined) return { nodeId: known.nodeId, stored: parseAddress(known.address) };
+    for (const [{ remote }, sender] of this.#senders) {
+      if (sender.raftId !== raftId) continue;
+      // Gossip knows the port, unless this node has missed a new gossip key too. Most swarms use one port.
+      return { nodeId: sender.nodeId, stored: { host: remote.host, port: network.address.port } };
+    }
+    throw new NodeError("unavailable", `the address of manager ${raftId} is unknown`);
+  }
+}
