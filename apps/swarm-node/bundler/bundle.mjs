@@ -37,6 +37,8 @@ const { metafile } = await build({
   platform: "node",
   target: "node20",
   nodePaths: [libraries],
+  // Its build for Node reads the environment for each token, and prints the token if `LOG_TOKENS` is set.
+  alias: { yaml: join(libraries, "yaml/browser/index.js") },
   plugins: [
     { name: "packages", setup: resolvePackages },
     { name: "http", setup: requireHttp },

@@ -1,4 +1,4 @@
-import { Document, visit } from "yaml";
+import { Document, type Node, Pair, Scalar, YAMLMap, YAMLSeq } from "yaml";
 import type { ComposeModel } from "./model/project.ts";
 import { project } from "./shapes/project.ts";
 import { readPlain } from "./yaml/scalars.ts";
@@ -15,15 +15,29 @@ export function printModel(model: ComposeModel, format: "json" | "yaml"): string
     );
     return `${escape(JSON.stringify({ ...printed, models: undefined, ...extensions }, undefined, 2))}\n`;
   }
-  const document = new Document(printed, { aliasDuplicateObjects: false, compat: "yaml-1.1" });
-  visit(document, {
-    Scalar(role, node) {
-      if (typeof node.value !== "string") return;
-      if (readPlain(node.value).kind !== "string") node.type = "QUOTE_DOUBLE";
-      if (role !== "key") node.value = escape(node.value);
-    },
-  });
-  return document.toString({ lineWidth: 0 });
+  const document = new Document(toNode(printed, new Map()), { compat: "yaml-1.1" });
+  return document.toString({ lineWidth: 0, directives: false });
+}
+
+/** The library's own conversion takes three times as long. Equal values share a node in `scalars`. */
+function toNode(value: unknown, scalars: Map<unknown, Scalar>): Node {
+  if (Array.isArray(value))
+    return Object.assign(new YAMLSeq(), { items: value.map((item) => toNode(item, scalars)) });
+  if (typeof value !== "object" || value === null)
+    return toScalar(typeof value === "string" ? escape(value) : value, scalars);
+  const items = Object.entries(value)
+    .filter(([, item]) => item !== undefined)
+    .map(([key, item]) => new Pair(toScalar(key, scalars), toNode(item, scalars)));
+  return Object.assign(new YAMLMap(), { items });
+}
+
+function toScalar(value: unknown, scalars: Map<unknown, Scalar>): Scalar {
+  let scalar = scalars.get(value);
+  if (scalar !== undefined) return scalar;
+  scalar = new Scalar(value);
+  if (typeof value === "string" && readPlain(value).kind !== "string") scalar.type = "QUOTE_DOUBLE";
+  scalars.set(value, scalar);
+  return scalar;
 }
 
 function escape(text: string): string {
