@@ -55,6 +55,9 @@ export const START_FIRST_WAIT_MS = 10_000;
  */
 export const NEW_TASKS_PER_PLAN_MAX = 400;
 
+/** Versions of services whose waiting tasks the scheduler tries to place in one plan. The rest follows in the next plans. */
+export const GROUPS_PER_PLAN_MAX = 100;
+
 /** Waiting tasks of global services, and stopped ones, that the scheduler checks in one plan. The rest follows in the next. */
 export const SINGLE_TASKS_PER_PLAN_MAX = 1_000;
 

@@ -2,10 +2,15 @@ import type { Task } from "@waggle/swarm-state";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createPlanners } from "../../src/planner/create-planners.ts";
-import { NEW_TASKS_PER_PLAN_MAX, SINGLE_TASKS_PER_PLAN_MAX } from "../../src/planner/limits.ts";
+import {
+  GROUPS_PER_PLAN_MAX,
+  NEW_TASKS_PER_PLAN_MAX,
+  SINGLE_TASKS_PER_PLAN_MAX,
+} from "../../src/planner/limits.ts";
 import { LiveReplicas } from "../../src/planner/orchestrator/live-replicas.ts";
 import { replicatedMode } from "../../src/planner/modes/replicated.ts";
 import { groupReplicas } from "../../src/planner/replicas.ts";
+import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
 import { isLive } from "../../src/planner/task-facts.ts";
 import {
   createIds,
@@ -16,7 +21,7 @@ import {
   makeTask,
   taskSpec,
 } from "./fixtures.ts";
-import { queuePlanners } from "./queued-planners.ts";
+import { queuePlanners, stepPlanners, untilNothingIsDue } from "./queued-planners.ts";
 
 /** All planners, called as the loop does. `settle` returns how many objects they have read. */
 function openSwarm(nodes: number): { state: FakeState; settle: () => number } {
@@ -139,4 +144,42 @@ test("the scheduler settles when more tasks wait for one node than a plan checks
     state.put(makeService(`s${n}`, 0, { task, mode: { type: "global" } }));
   settle();
   expect(state.countBy("task", "state", "pending")).toBe(services);
+});
+
+test("many services that fit nowhere are tried in turns, and each after the last change", () => {
+  const state = new FakeState(makeCluster(5), makeNode("n0"));
+  const step = stepPlanners(state, [createScheduler()]);
+  const wait = (id: string, createdAtMs: number, memoryBytes: number): void => {
+    const spec = { ...taskSpec, reservations: { nanoCpus: 0, memoryBytes } };
+    state.put(makeService(id, 1, { task: spec }));
+    state.put(
+      makeTask(`t-${id}`, 1, { serviceId: id, spec, createdAtMs, nodeId: "", state: "new" }),
+    );
+  };
+  const resize = (memoryBytes: number): void => {
+    const { description } = makeNode("n0");
+    const resources = { ...description!.resources, memoryBytes };
+    state.put(makeNode("n0", { description: { ...description!, resources } }));
+  };
+  wait("first", 0, 8e9);
+  for (let n = 1; n <= 2 * GROUPS_PER_PLAN_MAX; n++) wait(`s${n}`, n, 100e9);
+  wait("last", 1_000, 5e9);
+  const tried = untilNothingIsDue(step).map(({ reasons }) => reasons.length);
+  expect(Math.max(...tried)).toBe(GROUPS_PER_PLAN_MAX);
+  expect(state.countBy("task", "state", "new")).toBe(0);
+
+  // A change before each plan does not keep them from reaching the last service.
+  for (let plan = 0; plan < 3; plan++) {
+    resize(5e9 + plan);
+    step();
+  }
+  expect(state.task("t-last").nodeId).toBe("n0");
+  untilNothingIsDue(step);
+
+  // The first service was tried just before the change.
+  resize(6e9);
+  step();
+  resize(13e9);
+  untilNothingIsDue(step);
+  expect(state.task("t-first").nodeId).toBe("n0");
 });

@@ -1,5 +1,6 @@
 import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
 import { AddressBook } from "../address-book.ts";
+import { DueGroups } from "./due-groups.ts";
 import { evictTasks } from "./evict-tasks.ts";
 import { claimUnits } from "../generic-resources.ts";
 import {
@@ -38,7 +39,8 @@ import { WaitingTasks } from "./waiting-tasks.ts";
  * until their node passes the filters.
  *
  * A task that fits on no node stays `pending`, with the reasons in `status.error`. It is tried again whenever a node,
- * its load or a service changes. A task that is stopped before it got a node becomes `shutdown`.
+ * its load or a service changes. The oldest services come first, unless so many wait that they take turns; see
+ * {@link DueGroups}. A task that is stopped before it got a node becomes `shutdown`.
  *
  * If a node has fewer resources than before, tasks that no longer fit are stopped, and the orchestrator replaces them.
  *
@@ -51,6 +53,7 @@ export function createScheduler(): Planner {
   let plannedAtMs = 0;
   const failures = new RecentFailures();
   const waiting = new WaitingTasks();
+  const due = new DueGroups();
   const usage = new UsageTable(
     (task) => recent.add(task, plannedAtMs),
     (task) => failures.add(task),
@@ -77,7 +80,7 @@ export function createScheduler(): Planner {
         waiting,
         changed === undefined ? Infinity : SINGLE_TASKS_PER_PLAN_MAX,
       );
-      placeGroups(context, waiting.groups());
+      placeGroups(context, due.take(waiting.groups(), context, changed));
       for (const node of book.joinedNodes()) out.updateFirst(node.id, node);
       usage.endPlan();
       return out.build();
