@@ -1,5 +1,5 @@
 import { StoreError } from "./errors.ts";
-import { jsonBytes, mayExceed } from "./internal/plain.ts";
+import { jsonBytes } from "./internal/plain.ts";
 import type { PlainSize } from "./internal/plain.ts";
 import { OBJECT_BYTES_MAX } from "./limits.ts";
 import { isObjectKind, KINDS } from "./objects/object.ts";
@@ -115,7 +115,7 @@ export class OpenTransaction extends TablesView implements Transaction {
       const reason = cause instanceof Error ? cause.message : String(cause);
       throw new StoreError("invalid-object", `invalid object: ${reason}`, { cause });
     }
-    if (mayExceed(size, OBJECT_BYTES_MAX) && jsonBytes(object as SwarmObject) > OBJECT_BYTES_MAX)
+    if (size.bytesMax > OBJECT_BYTES_MAX && jsonBytes(object as SwarmObject) > OBJECT_BYTES_MAX)
       throw new StoreError("too-large", `the object is larger than ${OBJECT_BYTES_MAX} bytes`);
   }
 

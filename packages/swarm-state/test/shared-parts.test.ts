@@ -1,6 +1,13 @@
-import { expect, test } from "vitest";
-import { annotationsOf, createLocalProposer, createSwarmStore } from "../src/index.ts";
-import type { SwarmStore, Task } from "../src/index.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import {
+  annotationsOf,
+  createLocalProposer,
+  createSwarmStore,
+  toStackService,
+} from "../src/index.ts";
+import type { Revision, SwarmStore, Task } from "../src/index.ts";
+import { OBJECT_BYTES_MAX } from "../src/limits.ts";
+import { stackServiceSchema } from "../src/schema/index.ts";
 import { clusterDraft, idOf, serviceDraft, taskDraft } from "./objects.ts";
 
 function empty(): SwarmStore {
@@ -51,4 +58,27 @@ test("large labels of a service are neither read, logged nor kept once per task"
     expect(first!.service).toEqual({ name: "web", labels });
     expect(second!.service).toBe(first!.service);
   }
+});
+
+test("services that were read are not walked or encoded again in a revision, but count for its size", () => {
+  const fork = empty().fork!({ now: () => 1 });
+  fork.update((tx) => tx.create({ ...clusterDraft(), stateVersion: 8 }));
+  const { spec } = serviceDraft("s1", "web");
+  const labels = Object.fromEntries(Array.from({ length: 100 }, (_, n) => [n, "x".repeat(1_000)]));
+  const service = stackServiceSchema.read(toStackService({ ...spec, labels }, String), "");
+  const create = (count: number): void => {
+    const services = Array.from({ length: count }, () => service);
+    const content = { services, networks: [], secrets: [], configs: [] };
+    fork.update((tx) =>
+      tx.create<Revision>({ kind: "revision", id: idOf(`r${count}`), spec: content }),
+    );
+  };
+  const fitting = Math.floor(OBJECT_BYTES_MAX / JSON.stringify(service).length);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const keys = vi.spyOn(Object, "keys");
+  const stringify = vi.spyOn(JSON, "stringify");
+  create(fitting);
+  expect(stringify.mock.calls.length).toBe(0);
+  expect(keys.mock.calls.some(([value]) => value === service.spec.labels)).toBe(false);
+  expect(() => create(fitting + 1)).toThrow("larger than");
 });

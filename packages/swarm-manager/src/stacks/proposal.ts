@@ -1,14 +1,15 @@
 import { toStackService } from "@waggle/swarm-state";
 import type { Deployment, RevisionSpec, Service, StackService, View } from "@waggle/swarm-state";
-import { networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
+import { list, networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
 import type { ForkWork } from "../control/methods/explain.ts";
 import { validateName } from "../control/validate/name.ts";
 import { validateNetwork } from "../control/validate/network.ts";
 import { ControlError, controlErrorOf, invalid, isControlError, precondition } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { readParameters } from "../requests.ts";
+import { checkParameters, readParameters } from "../requests.ts";
 import { fileFinder } from "./files.ts";
 import type { StackFile } from "./files.ts";
+import { STACK_SERVICES_MAX } from "./limits.ts";
 import { contentOf, deploymentsOf, FILE_KINDS, membersOf, requireStack } from "./members.ts";
 import type { FileKind } from "./members.ts";
 import { servicesInOrder, withStackLabel } from "./normalise.ts";
@@ -24,6 +25,8 @@ export interface Proposal {
 }
 
 type Context = ForkWork & { readonly newId: () => string };
+
+const jobsSchema = list(stackServiceSchema, STACK_SERVICES_MAX);
 
 /** @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the store. */
 export async function propose(context: Context, request: DeployRequest): Promise<Proposal> {
@@ -58,6 +61,12 @@ export function about<T>(subject: string, run: () => T): T {
 async function fromSpec(context: Context, stack: string, spec: StackSpec): Promise<Proposal> {
   const { fork, newId, pause } = context;
   const view = fork.view();
+  for (const [at, service] of spec.services.entries()) {
+    await pause();
+    const path = `request.spec.services[${at}]`;
+    checkParameters(stackServiceSchema, path, service);
+    checkParameters(jobsSchema, `${path}.preStart`, service.preStart);
+  }
   const ordered = servicesInOrder(spec);
   const files: StackFile[] = [];
   const names = { secret: new Map<string, string>(), config: new Map<string, string>() };

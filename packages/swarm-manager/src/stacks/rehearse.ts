@@ -31,6 +31,7 @@ export async function rehearse(
   name: string,
   { content, files, restores }: Proposal,
 ): Promise<StackChange[]> {
+  await pause();
   const view = fork.view();
   const setup = { name, content, isRollback: restores !== undefined };
   const stack = findStack(view, name);

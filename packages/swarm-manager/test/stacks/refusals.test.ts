@@ -17,6 +17,8 @@ test("a spec that cannot be deployed is refused as a whole", async () => {
     [stack([service("a"), service("taken")], { secrets }), "belongs to no stack"],
     [stack([service("a", "1", { secrets: using("x") })]), "service a: secret x not found"],
     [stack([service("a")], { networks: [network("back", { internal: true })] }), "other options"],
+    [stack([service("a"), null as never]), "request.spec.services[1]: expected an object"],
+    [stack([service("a", "1", { preStart: [7 as never] })]), "services[0].preStart[0]: expected"],
     [undefined, "no earlier good revision"],
   ] as const;
   for (const [spec, text] of cases) expect(await refused(run.submit(spec))).toContain(text);

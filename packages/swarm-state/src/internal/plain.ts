@@ -8,11 +8,14 @@ export interface PlainSize {
   readonly values: number;
   /** How deeply they are nested; 0 if none contains another one. */
   readonly depth: number;
-  /** Number of strings, numbers and other scalars. */
-  readonly scalars: number;
-  /** UTF-16 code units of all strings and field names. */
-  readonly units: number;
+  /** Its JSON text has no more bytes than this. */
+  readonly bytesMax: number;
 }
+
+/** Bytes of a UTF-16 code unit in JSON, at most: an escape sequence. */
+const UNIT_BYTES_MAX = 6;
+/** Bytes of a number, or of the brackets or quotes of another value, with separators. */
+const VALUE_BYTES_MAX = 32;
 
 /**
  * Checks that `value` is plain data: objects, arrays, strings, finite numbers, booleans, null and undefined, nested at
@@ -40,22 +43,14 @@ export function freezePlain(value: unknown, valuesMax: number): PlainSize {
   return walk;
 }
 
-/**
- * Whether the JSON text of data with this size may have more than `bytes` bytes. A code unit has at most six bytes, as an
- * escape sequence; a number with its separators has fewer than 32.
- */
-export function mayExceed({ values, units, scalars }: PlainSize, bytes: number): boolean {
-  return 6 * units + 32 * (values + scalars) > bytes;
-}
-
-/** Frozen values that are part of many objects. */
+/** Frozen values that are part of many objects, or were prepared for a large one. */
 const sharedParts = new WeakMap<object, PlainSize>();
 
 /** As {@link freezePlain}. When `value` is part of another value later, it is not read again. */
 export function freezeSharedPart(value: object, valuesMax: number): void {
   if (sharedParts.has(value)) return;
-  const { values, depth, scalars, units } = freezePlain(value, valuesMax);
-  sharedParts.set(value, { values, depth, scalars, units });
+  const { values, depth, bytesMax } = freezePlain(value, valuesMax);
+  sharedParts.set(value, { values, depth, bytesMax });
 }
 
 /** Whether {@link freezeSharedPart} was called for `value`. */
@@ -65,17 +60,22 @@ export function isSharedPart(value: unknown): boolean {
 
 const bytesOfSharedParts = new WeakMap<object, number>();
 
-/** Bytes of the JSON text of an object. Each shared part is encoded only once. */
+/** Bytes of the JSON text of a shared part. It is encoded only once. From then on, sizes have this instead of an estimate. */
+export function measureSharedPart(part: object): number {
+  const bytes = bytesOfSharedParts.get(part) ?? utf8Length(JSON.stringify(part));
+  bytesOfSharedParts.set(part, bytes);
+  return bytes;
+}
+
+/** Bytes of the JSON text of an object. */
 export function jsonBytes(value: object): number {
   const own: Record<string, unknown> = { ...value };
   let sharedBytes = 0;
   for (const [key, part] of Object.entries(own)) {
     if (!isContainer(part) || !sharedParts.has(part)) continue;
-    const bytes = bytesOfSharedParts.get(part) ?? utf8Length(JSON.stringify(part));
-    bytesOfSharedParts.set(part, bytes);
     // A placeholder of one byte.
     own[key] = 0;
-    sharedBytes += bytes - 1;
+    sharedBytes += measureSharedPart(part) - 1;
   }
   return sharedBytes + utf8Length(JSON.stringify(own));
 }
@@ -83,8 +83,7 @@ export function jsonBytes(value: object): number {
 class Walk implements PlainSize {
   values = 0;
   depth = 0;
-  scalars = 0;
-  units = 0;
+  bytesMax = 0;
   readonly #valuesMax: number;
   readonly #leave: (item: object) => void;
 
@@ -94,22 +93,23 @@ class Walk implements PlainSize {
   }
 
   visit(item: unknown, depth: number): void {
+    this.bytesMax += VALUE_BYTES_MAX;
     if (this.#isScalar(item)) return;
     if (!isContainer(item)) throw new ShapeError("value: expected plain data");
-    // Only the parts of an object are shared, not the parts of those.
-    const known = depth === 1 ? sharedParts.get(item) : undefined;
+    const known = sharedParts.get(item);
     this.values += known?.values ?? 1;
-    this.scalars += known?.scalars ?? 0;
-    this.units += known?.units ?? 0;
     this.depth = Math.max(this.depth, depth + (known?.depth ?? 0));
     if (this.values > this.#valuesMax)
       throw new ShapeError(`value: more than ${this.#valuesMax} objects and arrays`);
     if (this.depth > PLAIN_DEPTH_MAX) throw new ShapeError("value: nested too deeply");
-    if (known !== undefined) return;
+    if (known !== undefined) {
+      this.bytesMax += bytesOfSharedParts.get(item) ?? known.bytesMax;
+      return;
+    }
     if (Array.isArray(item)) this.#visitItems(item, depth);
     else
       for (const key of Object.keys(item)) {
-        this.units += key.length;
+        this.bytesMax += UNIT_BYTES_MAX * key.length;
         this.visit((item as Record<string, unknown>)[key], depth + 1);
       }
     this.#leave(item);
@@ -124,10 +124,9 @@ class Walk implements PlainSize {
   }
 
   #isScalar(item: unknown): boolean {
-    if (typeof item !== "object") this.scalars += 1;
     switch (typeof item) {
       case "string":
-        this.units += item.length;
+        this.bytesMax += UNIT_BYTES_MAX * item.length;
         return true;
       case "number":
         if (!Number.isFinite(item)) throw new ShapeError("value: expected finite numbers");

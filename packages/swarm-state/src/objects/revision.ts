@@ -1,5 +1,5 @@
 import { LIST_ITEMS_MAX } from "../limits.ts";
-import { list, optional, record } from "../schema/composites.ts";
+import { list, optional, prepared, record } from "../schema/composites.ts";
 import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import type { FileReference, FileTarget } from "./container-spec.ts";
@@ -75,28 +75,30 @@ const files = listOf(
   }),
 );
 
-/** Schema of {@link StackService}. */
-export const stackServiceSchema: Schema<StackService> = record<StackService>({
-  spec: serviceSpecSchema,
-  networks: listOf(
-    record<StackService["networks"][number]>({
-      name: shortText,
-      aliases: longTexts,
-      driverOptions: optional(labels),
-    }),
-  ),
-  secrets: files,
-  configs: files,
-  dependsOn: listOf(
-    record<StackDependency>({
-      service: shortText,
-      condition: oneOf(["started", "healthy", "completed"]),
-      isRequired: flag,
-      restarts: flag,
-    }),
-  ),
-  precedes: optional(shortText),
-});
+/** Schema of {@link StackService}. `read` returns a frozen copy, which the store does not check again. */
+export const stackServiceSchema: Schema<StackService> = prepared(
+  record<StackService>({
+    spec: serviceSpecSchema,
+    networks: listOf(
+      record<StackService["networks"][number]>({
+        name: shortText,
+        aliases: longTexts,
+        driverOptions: optional(labels),
+      }),
+    ),
+    secrets: files,
+    configs: files,
+    dependsOn: listOf(
+      record<StackDependency>({
+        service: shortText,
+        condition: oneOf(["started", "healthy", "completed"]),
+        isRequired: flag,
+        restarts: flag,
+      }),
+    ),
+    precedes: optional(shortText),
+  }),
+);
 
 /** Schema of {@link Revision}. */
 export const revisionSchema: Schema<Revision> = record<Revision>({

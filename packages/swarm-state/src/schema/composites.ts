@@ -1,4 +1,5 @@
-import { isSharedPart } from "../internal/plain.ts";
+import { freezeSharedPart, isSharedPart, measureSharedPart } from "../internal/plain.ts";
+import { PLAIN_VALUES_MAX } from "../limits.ts";
 import { fail, isPlain } from "./schema.ts";
 import type { Fields, NewContent, Schema } from "./schema.ts";
 import { text } from "./scalars.ts";
@@ -91,6 +92,24 @@ export function shared<T extends object>(schema: Schema<T>): Schema<T> {
       if (isSharedPart(value) && checked.has(value as object)) return;
       schema.check(value, path);
       checked.add(value as object);
+    },
+  };
+}
+
+/**
+ * A part of an object that is too large to be checked in one turn. `read` also freezes and measures the copy, so that a
+ * transaction that writes the object need not look into it.
+ */
+export function prepared<T extends object>(schema: Schema<T>): Schema<T> {
+  const part = shared(schema);
+  return {
+    ...part,
+    read: (value, path) => {
+      const copy = part.read(value, path);
+      part.check(copy, path);
+      freezeSharedPart(copy, PLAIN_VALUES_MAX);
+      measureSharedPart(copy);
+      return copy;
     },
   };
 }

@@ -8,7 +8,6 @@ import {
   oneOf,
   optional,
   record,
-  stackServiceSchema,
   text,
 } from "@waggle/swarm-state/schema";
 import type { Schema } from "@waggle/swarm-state/schema";
@@ -32,17 +31,8 @@ import { withFork } from "./explain.ts";
 
 type Wanted = StackSpec["services"][number];
 
-const jobs = record<Pick<Wanted, "preStart">>({
-  preStart: list(stackServiceSchema, STACK_SERVICES_MAX),
-});
-
-const wantedSchema: Schema<Wanted> = {
-  check: (value, path) => {
-    stackServiceSchema.check(value, path);
-    jobs.check(value, path);
-  },
-  read: (value, path) => ({ ...stackServiceSchema.read(value, path), ...jobs.read(value, path) }),
-};
+/** All services together would take too long. `propose` checks one after the other. */
+const checkedLater: Schema<Wanted> = { check: () => undefined, read: (value) => value as Wanted };
 
 const shortText = text(STACK_TEXT_MAX);
 
@@ -50,7 +40,7 @@ const deployRequest = record<DeployRequest>({
   name: shortText,
   spec: optional(
     record<StackSpec>({
-      services: list(wantedSchema, STACK_SERVICES_MAX),
+      services: list(checkedLater, STACK_SERVICES_MAX),
       networks: list(networkSpecSchema, STACK_OBJECTS_MAX),
       secrets: list(fileContentSchema, STACK_OBJECTS_MAX),
       configs: list(fileContentSchema, STACK_OBJECTS_MAX),
