@@ -1,5 +1,7 @@
 // Every JavaScript runtime has these two, but this package is compiled without the types of any runtime.
-declare const TextEncoder: new () => { encodeInto(text: string, bytes: Uint8Array): unknown };
+declare const TextEncoder: new () => {
+  encodeInto(text: string, bytes: Uint8Array): { read: number };
+};
 declare const TextDecoder: new (
   label: string,
   options: object,
@@ -27,7 +29,7 @@ export function utf8Length(text: string): number {
 export function encodeUtf8(text: string, offset = 0): Uint8Array {
   // Most texts are ASCII, which needs only one pass.
   const bytes = new Uint8Array(offset + text.length);
-  if (writeAscii(text, bytes, offset)) return bytes;
+  if (encoder.encodeInto(text, bytes.subarray(offset)).read === text.length) return bytes;
   const longer = new Uint8Array(offset + utf8Length(text));
   encoder.encodeInto(text, longer.subarray(offset));
   return longer;
