@@ -189,6 +189,9 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
     // Loaded only here, because they would double the start time of other commands.
     const { createLogger } = await import("../../logger.ts");
     const { startNode } = await import("@waggle/node");
+    const { setFlagsFromString } = await import("node:v8");
+    // V8 counts buffers that a thread has yet to free as used. So passing on an image would cause a full collection for every 32 MB.
+    setFlagsFromString("--no-concurrent-array-buffer-sweeping");
     const logger = createLogger(options.logLevel);
     if (options.takeDockerSocket)
       giveBack = await takeDockerSocket({ ...files, socketGroup, logger });
