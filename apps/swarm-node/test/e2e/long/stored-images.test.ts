@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { HostSwarm, lines } from "@waggle/local-swarm/testing";
@@ -36,7 +37,7 @@ function imageOf(...layers: ReturnType<typeof layerOf>[]) {
 }
 
 test(
-  "an Engine pulls only the layers of a stored image that it lacks",
+  "an Engine pulls only the layers of a stored image that it lacks, and refuses a damaged one",
   { tags: ["engines"] },
   async () => {
     const swarm = await HostSwarm.create({ managers: 1, workers: 0 });
@@ -46,22 +47,30 @@ test(
     const busybox = execFileSync("which", ["busybox"], { encoding: "utf8" });
     const base = layerOf(dirname(busybox), "busybox");
     const [first, second] = [imageOf(base), imageOf(base, layerOf("/etc", "group"))];
-    for (const { digest, blobs } of [first, second]) {
+    const upload = async ({ digest, blobs }: typeof first): Promise<void> => {
       for (const { descriptor, bytes } of blobs)
         await node.client.artifacts.upload({ ...descriptor, content: Readable.from([bytes]) });
       await node.client.artifacts.create(digest);
-    }
-    const run = async (Name: string, digest: string): Promise<void> => {
+    };
+    const statusOf = (service: string) =>
+      expect.poll(async () => (await node.client.tasks.list({ filters: { service } }))[0]?.Status);
+    const run = async (Name: string, digest: string, State = "running"): Promise<void> => {
       const ContainerSpec = { Image: `waggle.invalid/web@${digest}` };
       await node.client.services.create({ Name, TaskTemplate: { ContainerSpec } });
-      await expect
-        .poll(async () => (await node.client.tasks.list({ filters: { service: Name } }))[0]?.Status)
-        .toMatchObject({ State: "running" });
+      await statusOf(Name).toMatchObject({ State });
     };
     const blobs = join(node.dataDirectory, "blobs");
+    const baseFile = join(blobs, base.descriptor.digest.slice(7));
 
-    await run("first", first.digest);
-    await rm(join(blobs, base.descriptor.digest.slice(7)));
+    await upload(first);
+    await writeFile(baseFile, Buffer.from(base.bytes).fill("x", 1_000, 1_001));
+    await run("first", first.digest, "preparing");
+    await expect.poll(() => existsSync(baseFile)).toBe(false);
+    await upload(first);
+    await statusOf("first").toMatchObject({ State: "running" });
+
+    await upload(second);
+    await rm(baseFile);
     await run("second", second.digest);
     await rm(blobs, { recursive: true });
     await run("again", second.digest);

@@ -13,6 +13,8 @@ export interface FetchOptions {
   readonly holders: readonly BlobHolder[];
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** Whether the reader compares the bytes with the digest, so that this need not. */
+  readonly readerChecks?: boolean;
   readonly onFailed?: (holder: BlobHolder) => void;
 }
 
@@ -23,9 +25,9 @@ export interface FetchOptions {
  */
 export async function* fetchBlob(
   blob: WantedBlob,
-  { holders, clock, signal, onFailed }: FetchOptions,
+  { holders, clock, signal, onFailed, readerChecks = false }: FetchOptions,
 ): AsyncGenerator<Uint8Array, void> {
-  const hash = createHash("sha256");
+  const hash = readerChecks ? undefined : createHash("sha256");
   const senders = new Set<BlobHolder>();
   const reasons = new Map<string, string>();
   let offset = 0;
@@ -34,7 +36,7 @@ export async function* fetchBlob(
     const { size, chunks } = await holder.read(blob, offset, signal);
     senders.add(holder);
     for await (const chunk of chunks) {
-      hash.update(chunk);
+      hash?.update(chunk);
       offset += chunk.length;
       if (offset >= size) return chunk;
       yield chunk;
@@ -54,7 +56,7 @@ export async function* fetchBlob(
         onFailed?.(holder);
         continue;
       }
-      if (`sha256:${hash.digest("hex")}` === blob.digest) {
+      if (hash === undefined || `sha256:${hash.digest("hex")}` === blob.digest) {
         yield last;
         return;
       }
@@ -94,9 +96,12 @@ export function createArtifactSource(options: ArtifactSourceOptions): ArtifactSo
   };
   const onFailed = ({ nodeId }: BlobHolder): void => void failed.add(nodeId);
   return {
-    openBlob: (artifact, digest, signal) =>
+    openBlob: (artifact, digest, signal, reading) =>
       Promise.resolve(
-        fetchBlob({ artifact, digest }, { holders: holders(), clock, signal, onFailed }),
+        fetchBlob(
+          { artifact, digest },
+          { ...reading, holders: holders(), clock, signal, onFailed },
+        ),
       ),
   };
 }

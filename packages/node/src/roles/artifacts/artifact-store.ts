@@ -13,7 +13,7 @@ import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import { createBlobServer } from "../../protocols/blobs/server.ts";
 import { BlobFiles } from "./blob-files.ts";
 import { ArtifactKeeper } from "./keeper.ts";
-import { STORE_COPY_TIMEOUT_MS } from "./limits.ts";
+import { EARLY_COPY_BYTES_MIN, STORE_COPY_TIMEOUT_MS } from "./limits.ts";
 import { uploadedBlobsOf } from "./manifest.ts";
 import { OwnBlobs } from "./own-blobs.ts";
 
@@ -71,6 +71,7 @@ export class ArtifactStore implements ArtifactsPort {
   async upload(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
     await this.#watchingRoom(this.#files.write(blob, content));
     this.own.want(blob.digest);
+    if (blob.size < EARLY_COPY_BYTES_MIN) return;
     // They copy it while the client sends the next one. `create` reports failures.
     for (const other of this.#others())
       other.copy([blob], this.own.nodeId, this.#stopped.signal).catch(() => undefined);

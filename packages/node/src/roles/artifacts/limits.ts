@@ -4,6 +4,9 @@ export const STORE_RESERVE_BYTES = 1_000_000_000;
 /** Bytes of a blob between two syncs. The Raft log may have to wait for all that the disk has not written yet. */
 export const BLOB_SYNC_BYTES: number = 16 * 1024 * 1024;
 
+/** Bytes from which other managers copy a blob right after its upload. For smaller ones, asking them costs more than it saves. */
+export const EARLY_COPY_BYTES_MIN: number = 1024 * 1024;
+
 /** Bytes of a manifest, as in registries. */
 export const MANIFEST_BYTES_MAX: number = 4 * 1024 * 1024;
 

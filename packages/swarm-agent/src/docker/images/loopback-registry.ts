@@ -2,7 +2,8 @@ import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { pipeline } from "node:stream/promises";
+import { Readable } from "node:stream";
+import { finished, pipeline } from "node:stream/promises";
 import type { ArtifactSource } from "../../artifacts.ts";
 import { at, listAt, numberAt, textAt } from "../engine/json.ts";
 
@@ -17,6 +18,8 @@ export interface LoopbackRegistry {
   readonly registryAuth: string;
   /** Why a blob could not be passed on, if that has happened. The Engine sees only a broken connection. */
   readonly failure: () => unknown;
+  /** Reads the blobs that the Engine has got again, so that the source finds a damaged one. @throws the errors of `source`. */
+  checkSent(): Promise<void>;
   close(): void;
 }
 
@@ -34,6 +37,7 @@ export async function openLoopbackRegistry(
   const sizes = new Map(blobs.map((blob) => [textAt(blob, "digest"), numberAt(blob, "size")]));
   const login = { username: "waggle", password: randomBytes(24).toString("hex") };
   const expected = hashOf(`Basic ${btoa(`${login.username}:${login.password}`)}`);
+  const sent = new Set<string>();
   let failure: unknown;
 
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
@@ -54,7 +58,10 @@ export async function openLoopbackRegistry(
     if (method === "HEAD" || isManifest) return response.end(manifest);
     const closed = new AbortController();
     response.once("close", () => closed.abort());
-    return pipeline(await source.openBlob(digest, wanted, closed.signal), response);
+    sent.add(wanted);
+    // A second hash would take as long as all the rest.
+    const options = { readerChecks: true };
+    return pipeline(await source.openBlob(digest, wanted, closed.signal, options), response);
   }
 
   const server = createServer((request, response) => {
@@ -72,6 +79,10 @@ export async function openLoopbackRegistry(
     // Engines read the alphabet for URLs, with padding.
     registryAuth: auth.replaceAll("+", "-").replaceAll("/", "_"),
     failure: () => failure,
+    checkSent: async () => {
+      for (const blob of sent)
+        await finished(Readable.from(await source.openBlob(digest, blob, signal)).resume());
+    },
     close: () => {
       server.close();
       server.closeAllConnections();

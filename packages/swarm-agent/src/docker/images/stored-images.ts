@@ -8,6 +8,9 @@ import type { ExecutorParts } from "../parts.ts";
 import { imagePath, parseImageName } from "./image-name.ts";
 import { pullImage, type PullOptions } from "./pull-image.ts";
 
+/** Of the classic image store, and that of containerd. */
+const DIGEST_MISMATCH = /verification failed for digest|unexpected commit digest/;
+
 export interface StoredImagesOptions extends Pick<ExecutorParts, "engine" | "clock"> {
   readonly artifacts?: ArtifactSource | undefined;
 }
@@ -53,7 +56,11 @@ export class StoredImages {
       await pullImage({ ...options, engine, clock, name, registryAuth: registry.registryAuth });
     } catch (error) {
       const failure = registry.failure();
-      throw failure === undefined ? error : notSent(failure);
+      if (failure !== undefined) notSent(failure);
+      if (!DIGEST_MISMATCH.test(textOf(error))) throw error;
+      await registry.checkSent().catch(notSent);
+      // Another manager has answered this time.
+      notSent(error);
     } finally {
       registry.close();
     }
