@@ -6,7 +6,7 @@ import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { ClientError } from "@waggle/client";
 import { pack } from "tar-stream";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { buildxArguments } from "../../src/deploy/images/build-with-buildx.ts";
 import { createLaptop, createManager, digestOf, folderWith } from "./shipping.ts";
 
@@ -81,6 +81,21 @@ test.each(["old", "plain", "compressed"] as const)(
     ]);
   },
 );
+
+test("a new layer in the old layout needs no temporary file, unless another one has its size", async () => {
+  const [engine, manager] = [await startEngine("old"), createManager()];
+  const { home, ship } = await createLaptop(manager.client, engine.env);
+  await ship(LOCAL);
+  engine.layers[1] = Buffer.alloc(engine.layers[0]!.length, "same size");
+  await ship(LOCAL);
+  expect(manager.uploads).toContain(digestOf(engine.layers[1]));
+
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("TMPDIR", join(home, "missing"));
+  engine.layers[1] = Buffer.from("new code");
+  await ship(LOCAL);
+  expect(manager.uploads).toContain(digestOf(engine.layers[1]));
+});
 
 test("layers with zstd are stored as they are", async () => {
   const [engine, manager] = [await startEngine("zstd"), createManager()];

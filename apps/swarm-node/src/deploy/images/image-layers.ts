@@ -56,6 +56,15 @@ export class ImageLayers {
     return [...this.#stored.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
+  /** The id of a plain layer of this size, if all other layers are known to have another size. */
+  idBySize(size: number): string | undefined {
+    const [id, ...others] = this.ids.filter((each) => {
+      const blob = this.#stored.get(each);
+      return blob?.digest !== each || blob.size === size;
+    });
+    return others.length === 0 ? id : undefined;
+  }
+
   descriptors(): Descriptor[] {
     return this.ids.map((id) => {
       const blob = this.#stored.get(id);

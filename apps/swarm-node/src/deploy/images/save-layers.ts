@@ -28,7 +28,9 @@ export async function saveLayers(
     size: number,
     content: AsyncIterable<Buffer>,
   ): Promise<void> => {
-    const digest = name.replace("blobs/sha256/", "sha256:");
+    // The old layout has no digests in its names.
+    const bySize = name.endsWith("/layer.tar") ? layers.idBySize(size) : undefined;
+    const digest = bySize ?? name.replace("blobs/sha256/", "sha256:");
     if (layers.ids.includes(digest)) return layers.takePlain({ digest, size }, () => content);
     if (layers.isStored(cache.get(`saved ${name}`)?.digest ?? "")) return;
     const { isZstd, ...blob } = await layers.takeUnknown(content);
