@@ -4,12 +4,10 @@ import { expect, test } from "vitest";
 import { swarmNodeProgram } from "../../src/own-files.ts";
 import { quote } from "../../src/remote/ssh.ts";
 
-test.runIf(existsSync("/dev/full"))(
-  "a command fails if its output does not fit on the disk",
-  () => {
-    const script = `${swarmNodeProgram().map(quote).join(" ")} context ls >/dev/full`;
-    const env = { HOME: "/nonexistent" };
-    const { status, stderr } = spawnSync("/bin/sh", ["-c", script], { env, encoding: "utf8" });
-    expect([status, stderr]).toEqual([1, expect.stringContaining("output is incomplete (ENOSPC)")]);
-  },
-);
+test("a command fails if its output does not fit on the disk", ({ skip }) => {
+  skip(!existsSync("/dev/full"), "this system has no /dev/full");
+  const script = `${swarmNodeProgram().map(quote).join(" ")} context ls >/dev/full`;
+  const env = { HOME: "/nonexistent" };
+  const { status, stderr } = spawnSync("/bin/sh", ["-c", script], { env, encoding: "utf8" });
+  expect([status, stderr]).toEqual([1, expect.stringContaining("output is incomplete (ENOSPC)")]);
+});

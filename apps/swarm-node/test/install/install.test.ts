@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { waitUntil } from "@waggle/local-swarm/testing";
 import {
@@ -66,6 +66,11 @@ describe("swarm-node in a project without a checkout", () => {
     const loaded = await project.run(process.execPath, "--import", probe, program, "--version");
     expect(loaded).toContain("NativeModule http,");
     expect(loaded).not.toContain("undici");
+
+    // With this variable, the YAML library's build for Node prints all that it reads.
+    writeFileSync(join(project.directory, "compose.yaml"), "services: { web: { image: web } }");
+    const config = ["swarm-node", "stack", "config", "--format=json"];
+    expect(await project.run("env", "LOG_TOKENS=1", ...config)).toMatch(/^{/);
   });
 
   test("npx", async () => {
