@@ -118,7 +118,7 @@ test("a move to a node that stays down is given up, and the next move warns abou
   run.swarm.suspend(300_000);
   await untilMoved(run);
   expect(hostsWithTask(run)).toEqual([SOURCE]);
-  expect(volumeOf(run)?.failure).toContain("Node host-5 keeps what was copied to it");
+  expect(volumeOf(run)?.failure).toContain("An incomplete copy may have stayed on node host-5");
   await run.start(TARGET);
   await run.advance(10_000);
   await move(run, TARGET);

@@ -1,5 +1,5 @@
 import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
-import type { View, Volume, VolumeMove } from "@waggle/swarm-state";
+import type { View, Volume } from "@waggle/swarm-state";
 import { withDeadline } from "../clock.ts";
 import { namedNode } from "../explain/words.ts";
 import type { Logger } from "../logger.ts";
@@ -107,7 +107,7 @@ export class VolumeMover {
     await updateMove(this.#context.store, moving, (tx, volume) => {
       const { sinceMs = tx.nowMs } = volume.move.problem ?? {};
       const isLate = tx.nowMs - sinceMs >= MOVE_GIVE_UP_MS;
-      const failure = isFinal ? message : message + leftoverWarning(tx, volume.move);
+      const failure = isFinal ? message : message + leftoverWarning(tx, volume);
       if (isFinal || isLate) tx.update({ ...volume, move: undefined, failure });
       else tx.update({ ...volume, move: { ...volume.move, problem: { message, sinceMs } } });
     });
@@ -140,11 +140,10 @@ export class VolumeMover {
   }
 }
 
-/** For a move that is given up: its target may be the node that cannot be reached, and then nothing is deleted there. */
-function leftoverWarning(view: View, { source, toNodeId }: VolumeMove): string {
-  if (source === undefined) return "";
-  const { name } = namedNode(view, toNodeId);
-  return `. Node ${name} keeps what was copied to it, unless it can be reached now. That may be incomplete: delete it there with \`docker volume rm\``;
+/** A target that cannot be reached keeps its copy. But its volume may also be an older one, so this does not advise deleting it. */
+function leftoverWarning(view: View, { nodeId, move }: MovingVolume): string {
+  if (move.source === undefined || move.toNodeId === nodeId) return "";
+  return `. An incomplete copy may have stayed on node ${namedNode(view, move.toNodeId).name}`;
 }
 
 function isMoving(volume: Volume): volume is MovingVolume {
