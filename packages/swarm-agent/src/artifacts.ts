@@ -5,7 +5,7 @@ export interface ArtifactSource {
    * manifest itself, or of a blob that it lists. Nothing is read ahead of the reader, who must read to the end or abort.
    *
    * The call and the stream fail with a sentence if no manager delivers the blob. The stream also fails before its last
-   * bytes if they do not match the digest. With `readerChecks`, it may leave that to the reader.
+   * bytes if they do not match the digest. With `readerChecks`, the reader verifies the digest, and the source may skip that.
    */
   openBlob(
     artifact: string,

@@ -190,7 +190,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
     const { createLogger } = await import("../../logger.ts");
     const { startNode } = await import("@waggle/node");
     const { setFlagsFromString } = await import("node:v8");
-    // V8 counts buffers that a thread has yet to free as used. So passing on an image would cause a full collection for every 32 MB.
+    // V8 counts dead buffers as used until its background thread frees them. Copying an image would cause a full GC per 32 MB.
     setFlagsFromString("--no-concurrent-array-buffer-sweeping");
     const logger = createLogger(options.logLevel);
     if (options.takeDockerSocket)

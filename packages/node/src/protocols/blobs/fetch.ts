@@ -13,14 +13,14 @@ export interface FetchOptions {
   readonly holders: readonly BlobHolder[];
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Whether the reader compares the bytes with the digest, so that this need not. */
+  /** Skips the check of the digest, because the reader does it. */
   readonly readerChecks?: boolean;
   readonly onFailed?: (holder: BlobHolder) => void;
 }
 
 /**
  * The bytes of a blob. If a manager fails or hangs, the next one continues at the same byte. The last chunk comes only if
- * all bytes match the digest.
+ * all bytes match the digest, unless `readerChecks` is set.
  * @throws NodeError `unavailable`; the reason of `signal`.
  */
 export async function* fetchBlob(

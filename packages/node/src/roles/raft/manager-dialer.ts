@@ -31,7 +31,7 @@ export class ManagerDialer {
     this.#options = options;
   }
 
-  /** Remembers who has opened this Raft connection, until it closes. */
+  /** Stores the sender of a Raft connection until the connection closes. */
   addSender(connection: Connection, sender: Sender): void {
     this.#senders.set(connection, sender);
     void connection.closed.then(() => this.#senders.delete(connection));

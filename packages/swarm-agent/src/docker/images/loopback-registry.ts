@@ -18,7 +18,7 @@ export interface LoopbackRegistry {
   readonly registryAuth: string;
   /** Why a blob could not be passed on, if that has happened. The Engine sees only a broken connection. */
   readonly failure: () => unknown;
-  /** Reads the blobs that the Engine has got again, so that the source finds a damaged one. @throws the errors of `source`. */
+  /** Reads the sent blobs again and verifies their digests. @throws the errors of `source`. */
   checkSent(): Promise<void>;
   close(): void;
 }
@@ -59,7 +59,7 @@ export async function openLoopbackRegistry(
     const closed = new AbortController();
     response.once("close", () => closed.abort());
     sent.add(wanted);
-    // A second hash would take as long as all the rest.
+    // The Engine verifies the digest.
     const options = { readerChecks: true };
     return pipeline(await source.openBlob(digest, wanted, closed.signal, options), response);
   }

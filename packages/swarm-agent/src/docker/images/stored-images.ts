@@ -8,7 +8,7 @@ import type { ExecutorParts } from "../parts.ts";
 import { imagePath, parseImageName } from "./image-name.ts";
 import { pullImage, type PullOptions } from "./pull-image.ts";
 
-/** Of the classic image store, and that of containerd. */
+/** The errors for a damaged blob, in the classic image store and in that of containerd. */
 const DIGEST_MISMATCH = /verification failed for digest|unexpected commit digest/;
 
 export interface StoredImagesOptions extends Pick<ExecutorParts, "engine" | "clock"> {
@@ -59,7 +59,7 @@ export class StoredImages {
       if (failure !== undefined) notSent(failure);
       if (!DIGEST_MISMATCH.test(textOf(error))) throw error;
       await registry.checkSent().catch(notSent);
-      // Another manager has answered this time.
+      // No damage was found: the second read may have used another manager. The task tries again.
       notSent(error);
     } finally {
       registry.close();
