@@ -57,6 +57,14 @@ export type {
   ResourceLimit,
 } from "./objects/container-spec.ts";
 export type { AttachedContainer, Attachment } from "./objects/attachment.ts";
+export {
+  needsCertificate,
+  ROUTE_LABEL,
+  routesOf,
+  ROUTES_SINCE,
+  secretsOfRoute,
+} from "./objects/route.ts";
+export type { Route, RouteSecret } from "./objects/route.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";
 export { HOST_ACCESS_FEATURE, needsHostAccess } from "./objects/host-access.ts";
 export type { TargetPort } from "./objects/target-ports.ts";

@@ -9,6 +9,8 @@ import { annotationFields, metaFields } from "./meta.ts";
 import type { Annotations, ObjectMeta } from "./meta.ts";
 import { networkAddressSchema } from "./network-address.ts";
 import type { NetworkAddress } from "./network-address.ts";
+import { routeSchema, ROUTES_SINCE } from "./route.ts";
+import type { Route } from "./route.ts";
 import { taskSpecSchema } from "./task-spec.ts";
 import type { TaskSpec } from "./task-spec.ts";
 
@@ -77,6 +79,8 @@ export interface ServiceEndpoint {
   readonly ports: readonly PortConfig[];
   /** Version of the PROXY protocol, 1 or 2, with which connections through its TCP ports in mode `ingress` begin. */
   readonly proxyProtocol?: number | undefined;
+  /** The routes that the labels of the service describe. */
+  readonly routes?: readonly Route[] | undefined;
 }
 
 /** What a user sets for a service. */
@@ -214,6 +218,7 @@ export const serviceSchema: Schema<Service> = record<Service>({
       virtualAddresses: list(networkAddressSchema, LIST_ITEMS_MAX),
       ports,
       proxyProtocol: optional(integer(1, 2), { since: 5 }),
+      routes: optional(list(routeSchema, LIST_ITEMS_MAX), { since: ROUTES_SINCE }),
     }),
     { since: 2 },
   ),

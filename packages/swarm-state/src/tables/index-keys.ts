@@ -5,6 +5,7 @@ import { offersOverlay } from "../objects/node.ts";
 import type { Node } from "../objects/node.ts";
 import type { NetworkAddress } from "../objects/network-address.ts";
 import type { SwarmObject } from "../objects/object.ts";
+import { secretsOfRoute } from "../objects/route.ts";
 import type { Service } from "../objects/service.ts";
 import { shownDesiredState } from "../objects/task.ts";
 import type { Task, TaskState } from "../objects/task.ts";
@@ -28,8 +29,9 @@ import { textKeys } from "./text-index.ts";
  * | `attachment` | an id | the node with the attachment |
  * | `subnet` | see `subnet-index.ts` | nodes with routes or addresses in a subnet; networks that overlap it |
  * | `port` | {@link portKey} | services that publish the port |
+ * | `host` | a host name; `*` | services with a route for the name; with any route |
  * | `mode` | `global`, `replicated`, `global-job`, `replicated-job`, `ingress`; `overlay`, `overlay-over-ipv4`, `relay` | services of the mode; the ingress network; nodes with overlay networks, with those between IPv4 addresses, or with only a relay |
- * | `secret`, `config` | an id | services that use it |
+ * | `secret`, `config` | an id | services that use it, in tasks or routes |
  * | `artifact` | a digest | tasks, services and revisions that name the artifact, also in a previous spec |
  * | `blob` | a digest | artifacts with the blob |
  * | `label` | `NAME`, `NAME=VALUE` | nodes, services, networks, secrets and configs with the label |
@@ -52,6 +54,7 @@ export type IndexName =
   | "attachment"
   | "subnet"
   | "port"
+  | "host"
   | "mode"
   | "secret"
   | "config"
@@ -218,6 +221,11 @@ function* entriesOfService({ spec, previousSpec, endpoint }: Service): Generator
   yield* entriesOfAddresses(endpoint?.virtualAddresses);
   for (const port of endpoint?.ports ?? spec.endpoint?.ports ?? [])
     if (port.publishedPort !== 0) yield indexEntry("port", portKey(port));
+  for (const route of endpoint?.routes ?? []) {
+    yield indexEntry("host", route.host);
+    yield indexEntry("host", "*");
+    for (const { id } of secretsOfRoute(route)) yield indexEntry("secret", id);
+  }
 }
 
 /**

@@ -1,0 +1,74 @@
+import { optional, record } from "../schema/composites.ts";
+import { flag, integer, oneOf } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { objectId, shortText } from "./fields.ts";
+
+/** A secret that a route uses. */
+export interface RouteSecret {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** Requests for a host name and a path, and what nodes do with them. It has either `port` or `redirect`. */
+export interface Route {
+  /** In lower case and punycode. */
+  readonly host: string;
+  /** A prefix of whole segments: `/`, or a path without a slash at its end. */
+  readonly path: string;
+  /** The port of the service's tasks. */
+  readonly port?: number | undefined;
+  /** `h2c`: the tasks speak HTTP/2 without TLS, as for gRPC. Absent: HTTP/1.1. */
+  readonly protocol?: "h2c" | undefined;
+  /** The host name to which clients are sent. */
+  readonly redirect?: string | undefined;
+  /** Whether it is served over HTTPS. Plain HTTP is then redirected. */
+  readonly tls: boolean;
+  /** The size limit of a request's body. Absent: none. */
+  readonly bodyBytesMax?: number | undefined;
+  /** Has a line `USER:PASSWORD` for each user. */
+  readonly password?: RouteSecret | undefined;
+  /** The user's own certificate chain, as PEM. */
+  readonly certificate?: RouteSecret | undefined;
+  /** The key of `certificate`, as PEM. */
+  readonly key?: RouteSecret | undefined;
+}
+
+/** The start of the names of the labels that describe a service's routes. */
+export const ROUTE_LABEL = "waggle.route";
+
+/** The state version that added routes. */
+export const ROUTES_SINCE = 9;
+
+const NO_ROUTES: readonly Route[] = Object.freeze([]);
+
+/** The routes of a service, which the managers read from its labels. */
+export function routesOf(service: {
+  readonly endpoint?: { readonly routes?: readonly Route[] | undefined } | undefined;
+}): readonly Route[] {
+  return service.endpoint?.routes ?? NO_ROUTES;
+}
+
+/** Whether the swarm has to obtain a certificate for the route. */
+export function needsCertificate({ tls, certificate }: Route): boolean {
+  return tls && certificate === undefined;
+}
+
+/** The secrets that a route uses. */
+export function secretsOfRoute({ password, certificate, key }: Route): readonly RouteSecret[] {
+  return [password, certificate, key].filter((secret) => secret !== undefined);
+}
+
+const secret = optional(record<RouteSecret>({ id: objectId, name: shortText }));
+
+export const routeSchema: Schema<Route> = record<Route>({
+  host: shortText,
+  path: shortText,
+  port: optional(integer(1, 65_535)),
+  protocol: optional(oneOf(["h2c"])),
+  redirect: optional(shortText),
+  tls: flag,
+  bodyBytesMax: optional(integer(1)),
+  password: secret,
+  certificate: secret,
+  key: secret,
+});
