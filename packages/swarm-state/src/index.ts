@@ -243,6 +243,8 @@ export {
   PIN_VOLUMES_LABEL,
 } from "./objects/local-volumes.ts";
 export type { VolumeUser } from "./objects/local-volumes.ts";
+export { ROLES } from "./objects/user.ts";
+export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
 export { volumeId, volumeNamed, VOLUMES_SINCE } from "./objects/volume.ts";
 export type { Volume, VolumeMove } from "./objects/volume.ts";
 export { uploadName, VOLUMES_FEATURE } from "./volume-access.ts";

@@ -17,6 +17,8 @@ import { stackSchema } from "./stack.ts";
 import type { Stack } from "./stack.ts";
 import { taskSchema } from "./task.ts";
 import type { Task } from "./task.ts";
+import { userSchema } from "./user.ts";
+import type { User } from "./user.ts";
 import { volumeSchema } from "./volume.ts";
 import type { Volume } from "./volume.ts";
 
@@ -32,6 +34,7 @@ export type SwarmObject =
   | Artifact
   | Stack
   | Revision
+  | User
   | Volume;
 /** The kinds of objects. */
 export type ObjectKind = SwarmObject["kind"];
@@ -64,6 +67,7 @@ export const KINDS: { readonly [K in ObjectKind]: KindDefinition<K> } = {
   revision: { schema: revisionSchema, since: 8, uniqueName: false },
   artifact: { schema: artifactSchema, since: 8, uniqueName: false },
   volume: { schema: volumeSchema, since: 8, uniqueName: false },
+  user: { schema: userSchema, since: 9, uniqueName: true },
 };
 
 export const OBJECT_KINDS: readonly ObjectKind[] = Object.keys(KINDS) as ObjectKind[];

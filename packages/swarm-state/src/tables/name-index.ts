@@ -22,6 +22,7 @@ export function nameOf(object: SwarmObject): string | undefined {
     case "node":
       return foldName(hostnameOf(object)) || undefined;
     case "stack":
+    case "user":
       return foldName(object.name);
     case "task":
     case "revision":

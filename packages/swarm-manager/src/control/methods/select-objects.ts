@@ -53,7 +53,7 @@ export function hasLabels(labels: Labels, wanted: readonly string[]): boolean {
 /** The name by which users find the object. */
 export function nameOf(object: SwarmObject): string {
   if (object.kind === "node") return hostnameOf(object);
-  if (object.kind === "stack") return object.name;
+  if (object.kind === "stack" || object.kind === "user") return object.name;
   if (object.kind === "revision") return object.id;
   if (object.kind === "volume") return object.name;
   if (object.kind === "artifact") return object.digest;

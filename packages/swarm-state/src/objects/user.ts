@@ -1,0 +1,56 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import { list, optional, record } from "../schema/composites.ts";
+import { matching, number, oneOf } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { requiredName } from "./fields.ts";
+import { metaFields } from "./meta.ts";
+import type { ObjectMeta } from "./meta.ts";
+
+/** The roles of users, from the fewest rights to the most. */
+export const ROLES = ["read", "deploy", "admin"] as const;
+
+/** What a user may do: look at the swarm, also deploy some stacks, or everything. */
+export type Role = (typeof ROLES)[number];
+
+/** The user that a request comes from. A request without one, such as on the local socket, is an administrator's. */
+export interface Caller {
+  readonly name: string;
+  readonly role: Role;
+  /** The stacks that the role `deploy` may change. Empty for other roles. */
+  readonly stacks: readonly string[];
+}
+
+/** The key of one of a user's machines. */
+export interface UserKey {
+  /** SHA-256 of the public key, in hexadecimal digits. */
+  readonly keyHash: string;
+  readonly addedAtMs: number;
+}
+
+/** The permission to add one key to a user. */
+export interface UserInvitation {
+  /** SHA-256 of the secret, in hexadecimal digits. */
+  readonly secretHash: string;
+  readonly expiresAtMs: number;
+}
+
+/** A person or program that reaches the managers over TLS. */
+export interface User extends ObjectMeta, Caller {
+  readonly kind: "user";
+  readonly keys: readonly UserKey[];
+  /** Absent once it was used. */
+  readonly invitation?: UserInvitation | undefined;
+}
+
+const hash = matching(/^[0-9a-f]{64}$/, "a SHA-256 hash in hexadecimal digits");
+
+/** Schema of {@link User}. */
+export const userSchema: Schema<User> = record<User>({
+  ...metaFields,
+  kind: oneOf(["user"]),
+  name: requiredName,
+  role: oneOf(ROLES),
+  stacks: list(requiredName, LIST_ITEMS_MAX),
+  keys: list(record<UserKey>({ keyHash: hash, addedAtMs: number() }), LIST_ITEMS_MAX),
+  invitation: optional(record<UserInvitation>({ secretHash: hash, expiresAtMs: number() })),
+});
