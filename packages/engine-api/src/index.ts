@@ -137,3 +137,4 @@ export type {
   StackSpecJson,
 } from "./types/stack.ts";
 export type { PinnedVolumeJson, VolumeMoveJson, VolumeNodeJson } from "./types/volume.ts";
+export type { RouteCertificateJson, RouteJson } from "./types/route.ts";

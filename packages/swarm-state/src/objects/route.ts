@@ -25,7 +25,7 @@ export interface Route {
   readonly tls: boolean;
   /** The size limit of a request's body. Absent: none. */
   readonly bodyBytesMax?: number | undefined;
-  /** Has a line `USER:PASSWORD` for each user. */
+  /** Has a line `NAME:HASH` for each user, as `htpasswd -B` writes them. */
   readonly password?: RouteSecret | undefined;
   /** The user's own certificate chain, as PEM. */
   readonly certificate?: RouteSecret | undefined;

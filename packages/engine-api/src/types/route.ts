@@ -1,0 +1,32 @@
+/** The certificate of a route's host name. */
+export interface RouteCertificateJson {
+  /** `own`: from the route's secrets. `acme`: from an ACME authority. `swarm`: from the swarm's own. `none`: it has none yet. */
+  readonly Source: "own" | "acme" | "swarm" | "none";
+  /** When it expires, in RFC 3339. */
+  readonly NotAfter?: string | undefined;
+  /** Why there is none, or why it is not valid or not renewed. */
+  readonly Problem?: string | undefined;
+}
+
+/** An item of `GET /routes`, which is sorted by host name and path. */
+export interface RouteJson {
+  readonly Host: string;
+  readonly Path: string;
+  /** Where clients reach it, with the nodes' port if that is not the standard one. */
+  readonly URL: string;
+  readonly ServiceID: string;
+  readonly ServiceName: string;
+  /** Absent if the service is in no stack. */
+  readonly Stack?: string | undefined;
+  /** The port of the tasks. Absent in a redirect. */
+  readonly Port?: number | undefined;
+  /** The host name to which clients are sent. */
+  readonly Redirect?: string | undefined;
+  readonly HasPassword: boolean;
+  /** The service's tasks that get requests. */
+  readonly ReadyTasks: number;
+  /** Absent in a route without TLS. */
+  readonly Certificate?: RouteCertificateJson | undefined;
+  /** Why nodes do not serve it, such as a port that they cannot open. */
+  readonly Problems: readonly string[];
+}
