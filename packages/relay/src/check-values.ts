@@ -1,13 +1,21 @@
 import { isIP } from "node:net";
 import { RelayError } from "./errors.ts";
+import type { HostCertificate, Route } from "./http-types.ts";
 import { ID_LENGTH_MAX } from "./limits.ts";
 import type { Address, Listener, Peer, Target } from "./types.ts";
 
-export function checkListener({ id, protocol, host, port, pool, proxyProtocol }: Listener): void {
+export function checkListener(listener: Listener): void {
+  const { id, protocol, host, port, pool, proxyProtocol, serves } = listener;
   checkId("the id of a listener", id);
   checkOneOf(`listener ${id}: protocol`, protocol, ["tcp", "udp"]);
   checkHost(`listener ${id}: host`, host);
   checkInteger(`listener ${id}: port`, port, [0, 65_535]);
+  if (serves !== undefined) {
+    checkOneOf(`listener ${id}: serves`, serves, ["http", "https"]);
+    if (protocol === "udp" || proxyProtocol !== undefined)
+      throw invalid(`listener ${id}: HTTP needs TCP without the PROXY protocol`);
+    return;
+  }
   checkId(`listener ${id}: pool`, pool);
   if (proxyProtocol === undefined) return;
   checkOneOf(`listener ${id}: proxyProtocol`, proxyProtocol, [1, 2]);
@@ -27,6 +35,31 @@ export function checkTarget({ id, protocol, pool, address, peer, pid }: Target):
 export function checkPeer({ id, address }: Peer): void {
   checkId("the id of a peer", id);
   if (address !== undefined) checkAddress(`peer ${id}`, address);
+}
+
+export function checkRoute(route: Route): void {
+  const { id, host, path = "/", pool, redirect, htpasswd = "", bodyBytesMax = 0 } = route;
+  checkId("the id of a route", id);
+  checkHostName(`route ${id}: host`, host);
+  if (typeof path !== "string" || !path.startsWith("/"))
+    throw invalid(`route ${id}: path must start with /`);
+  if ((pool === undefined) === (redirect === undefined))
+    throw invalid(`route ${id} needs either a pool or a redirect`);
+  if (pool !== undefined) checkId(`route ${id}: pool`, pool);
+  if (redirect !== undefined) checkHostName(`route ${id}: redirect`, redirect);
+  if (typeof htpasswd !== "string") throw invalid(`route ${id}: htpasswd must be a text`);
+  checkInteger(`route ${id}: bodyBytesMax`, bodyBytesMax, [0, Number.MAX_SAFE_INTEGER]);
+  checkOneOf(`route ${id}: protocol`, route.protocol ?? "http", ["http", "h2c"]);
+}
+
+export function checkCertificate({ id }: HostCertificate): void {
+  checkHostName("the id of a certificate", id);
+}
+
+function checkHostName(name: string, host: string): void {
+  checkId(name, host);
+  if (!/^[a-z\d_-]+(?:\.[a-z\d_-]+)*$/.test(host))
+    throw invalid(`${name} must be a host name in lower case and punycode, not "${host}"`);
 }
 
 function checkAddress(name: string, { host, port }: Address): void {

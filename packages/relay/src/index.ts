@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 export type { RelayErrorCode } from "./errors.ts";
+export type { HostCertificate, Route, RouteStats } from "./http-types.ts";
 export type { RelayLogger, RelayOptions } from "./options.ts";
 export type { Relay } from "./relay.ts";
 export type {
@@ -22,3 +23,4 @@ export type {
 
 export { createRelay } from "./control/controller.ts";
 export { isRelayError, RelayError } from "./errors.ts";
+export { LATENCY_BOUNDS_MS } from "./http-types.ts";

@@ -3,6 +3,10 @@ export const LISTENERS_MAX = 10_000;
 export const TARGETS_MAX = 50_000;
 export const PEERS_MAX = 20_000;
 
+/** Routes and certificates of a relay. Changes that exceed one of them are refused. */
+export const ROUTES_MAX = 10_000;
+export const CERTIFICATES_MAX = 10_000;
+
 /** Characters of an id or a pool's name. Longer ones are refused. */
 export const ID_LENGTH_MAX = 256;
 

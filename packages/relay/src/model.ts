@@ -1,3 +1,4 @@
+import type { HostCertificate, Route } from "./http-types.ts";
 import type { Changes, Listener, Peer, RelayChange, RelayState, Target } from "./types.ts";
 
 interface Item {
@@ -9,27 +10,39 @@ export class Model {
   readonly listeners: Map<string, Listener> = new Map<string, Listener>();
   readonly targets: Map<string, Target> = new Map<string, Target>();
   readonly peers: Map<string, Peer> = new Map<string, Peer>();
+  readonly routes: Map<string, Route> = new Map<string, Route>();
+  readonly certificates: Map<string, HostCertificate> = new Map<string, HostCertificate>();
+  acmeThumbprint = "";
 
   get state(): RelayState {
     return {
       listeners: [...this.listeners.values()],
       targets: [...this.targets.values()],
       peers: [...this.peers.values()],
+      routes: [...this.routes.values()],
+      certificates: [...this.certificates.values()],
+      acmeThumbprint: this.acmeThumbprint,
     };
   }
 
-  apply({ listeners, targets, peers }: RelayChange): void {
-    applyTo(this.listeners, listeners);
-    applyTo(this.targets, targets);
-    applyTo(this.peers, peers);
+  apply(change: RelayChange): void {
+    applyTo(this.listeners, change.listeners);
+    applyTo(this.targets, change.targets);
+    applyTo(this.peers, change.peers);
+    applyTo(this.routes, change.routes);
+    applyTo(this.certificates, change.certificates);
+    this.acmeThumbprint = change.acmeThumbprint ?? this.acmeThumbprint;
   }
 
   /** The change that leads to `state`. It also puts the items that stay the same. */
-  changeTo({ listeners, targets, peers }: RelayState): RelayChange {
+  changeTo(state: RelayState): RelayChange {
     return {
-      listeners: replacing(this.listeners, listeners),
-      targets: replacing(this.targets, targets),
-      peers: replacing(this.peers, peers),
+      listeners: replacing(this.listeners, state.listeners),
+      targets: replacing(this.targets, state.targets),
+      peers: replacing(this.peers, state.peers),
+      routes: replacing(this.routes, state.routes ?? []),
+      certificates: replacing(this.certificates, state.certificates ?? []),
+      acmeThumbprint: state.acmeThumbprint ?? "",
     };
   }
 }

@@ -1,3 +1,5 @@
+import type { HostCertificate, Route, RouteStats } from "./http-types.ts";
+
 /** An IP address or host name, and a port. */
 export interface Address {
   readonly host: string;
@@ -20,7 +22,10 @@ export interface Listener {
   readonly ipv6Only?: boolean | undefined;
   /** 0: the relay chooses a free one, and keeps it as long as the listener exists. */
   readonly port: number;
+  /** Not used with `serves`; it may then be empty. */
   readonly pool: string;
+  /** Makes this a port for the relay's routes: HTTP without or with TLS. Only for TCP. */
+  readonly serves?: "http" | "https" | undefined;
   /** Sends the client's address before its data, in this version of the PROXY protocol. Only for TCP. */
   readonly proxyProtocol?: 1 | 2 | undefined;
 }
@@ -68,6 +73,10 @@ export interface RelayChange {
   readonly listeners?: Changes<Listener>;
   readonly targets?: Changes<Target>;
   readonly peers?: Changes<Peer>;
+  readonly routes?: Changes<Route>;
+  readonly certificates?: Changes<HostCertificate>;
+  /** Replaces {@link RelayState.acmeThumbprint}. An empty text removes it. */
+  readonly acmeThumbprint?: string | undefined;
 }
 
 /** The complete wanted state. */
@@ -75,6 +84,10 @@ export interface RelayState {
   readonly listeners: readonly Listener[];
   readonly targets: readonly Target[];
   readonly peers: readonly Peer[];
+  readonly routes?: readonly Route[] | undefined;
+  readonly certificates?: readonly HostCertificate[] | undefined;
+  /** The thumbprint of an ACME account's key, in base64url. With it, the relay answers `http-01` for its routes' names. */
+  readonly acmeThumbprint?: string | undefined;
 }
 
 /** The certificate of a relay, and the authorities that it trusts. All texts are PEM. */
@@ -106,4 +119,6 @@ export interface RelayStats {
   readonly connectionsOpen: number;
   /** Failed attempts to reach a target. */
   readonly targetFailuresTotal: number;
+  /** The routes that have had a request. */
+  readonly routes?: readonly RouteStats[] | undefined;
 }

@@ -1,17 +1,23 @@
-import { checkListener, checkPeer, checkTarget } from "../check-values.ts";
+import {
+  checkCertificate,
+  checkListener,
+  checkPeer,
+  checkRoute,
+  checkTarget,
+} from "../check-values.ts";
 import { messageOf } from "../errors.ts";
-import { LISTENERS_MAX, PEERS_MAX, TARGETS_MAX } from "../limits.ts";
+import { CERTIFICATES_MAX, LISTENERS_MAX, PEERS_MAX, ROUTES_MAX, TARGETS_MAX } from "../limits.ts";
 import type { Model } from "../model.ts";
 import type { Changes, RelayChange } from "../types.ts";
 
 /** A change without its invalid items, and without new ones beyond a limit. `refusal` is the reason for the first. */
 export function acceptedPart(
-  { listeners, targets, peers }: RelayChange,
+  { listeners, targets, peers, routes, certificates, acmeThumbprint }: RelayChange,
   model: Model,
 ): { readonly change: RelayChange; readonly refusal: string | undefined } {
   let refusal: string | undefined;
   const accept = <T extends { readonly id: string }>(
-    name: keyof RelayChange,
+    name: Exclude<keyof RelayChange, "acmeThumbprint">,
     { put = [], remove = [] }: Changes<T> = {},
     check: (item: T) => void,
     max: number,
@@ -34,10 +40,15 @@ export function acceptedPart(
     });
     return { put: accepted, remove };
   };
+  const isThumbprint = /^[\w-]{0,128}$/.test(acmeThumbprint ?? "");
+  if (!isThumbprint) refusal = "acmeThumbprint must be base64url, with at most 128 characters";
   const change = {
     listeners: accept("listeners", listeners, checkListener, LISTENERS_MAX),
     targets: accept("targets", targets, checkTarget, TARGETS_MAX),
     peers: accept("peers", peers, checkPeer, PEERS_MAX),
+    routes: accept("routes", routes, checkRoute, ROUTES_MAX),
+    certificates: accept("certificates", certificates, checkCertificate, CERTIFICATES_MAX),
+    acmeThumbprint: isThumbprint ? acmeThumbprint : undefined,
   };
   return { change, refusal };
 }

@@ -3,6 +3,7 @@ import type { Server } from "node:net";
 import { ANSWER_TIMEOUT_MS } from "../limits.ts";
 import type { RelayStats } from "../types.ts";
 import { watchProcess } from "../watchdog.ts";
+import { sumStats } from "./sum-stats.ts";
 import type { WorkerReply, WorkerRequest } from "./worker.ts";
 
 /** The further processes of a relay, as the primary sees them. */
@@ -39,10 +40,8 @@ export class Workers {
 
   /** Adds the counters of all workers to `own`. */
   async stats(own: RelayStats): Promise<RelayStats> {
-    const sum = { ...own };
-    for (const { stats } of await this.tell({ type: "stats" }))
-      for (const key of Object.keys(sum) as (keyof RelayStats)[]) sum[key] += stats?.[key] ?? 0;
-    return sum;
+    const replies = await this.tell({ type: "stats" });
+    return sumStats([own, ...replies.flatMap(({ stats }) => stats ?? [])]);
   }
 
   /** The workers serve their open connections, and then end. */

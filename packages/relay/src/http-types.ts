@@ -1,0 +1,57 @@
+/**
+ * Says what happens to the HTTP requests for a host name and a path. It has either `pool` or `redirect`. Of several
+ * routes with the same host and path, the one with the lowest id is used.
+ */
+export interface Route {
+  readonly id: string;
+  /** In lower case and punycode, without a port or a final dot. No wildcard. */
+  readonly host: string;
+  /** A prefix of whole segments: `/api` matches `/api/a`, but not `/apis`. The longest wins. Default: `/`. */
+  readonly path?: string | undefined;
+  /** Requests go to the ready TCP targets of this pool in turn, with their whole path. */
+  readonly pool?: string | undefined;
+  /** Requests are redirected to this host name, with their path and query. */
+  readonly redirect?: string | undefined;
+  /** Whether requests without TLS are redirected to HTTPS. Default: true. */
+  readonly tls?: boolean | undefined;
+  /**
+   * Demands a password (basic authentication). The text has lines `NAME:HASH` with bcrypt hashes, as `htpasswd -B`
+   * writes them. Other lines, and hashes with a cost above 14, are ignored. So an empty text refuses every request.
+   */
+  readonly htpasswd?: string | undefined;
+  /** A request with a larger body gets status 413. Default: no limit. */
+  readonly bodyBytesMax?: number | undefined;
+  /** What the targets speak: HTTP/1.1, or HTTP/2 without TLS, which gRPC needs. Default: `http`. */
+  readonly protocol?: "http" | "h2c" | undefined;
+}
+
+/** The certificate that HTTPS listeners present for one host name. The relay keeps it only in memory. */
+export interface HostCertificate {
+  /** The host name, as in {@link Route.host}. */
+  readonly id: string;
+  /** The certificate, followed by intermediate ones, as PEM. */
+  readonly chain: string;
+  /** The private key, as PEM. */
+  readonly key: string;
+}
+
+/** The upper bounds of {@link RouteStats.latencyCounts}. */
+export const LATENCY_BOUNDS_MS: readonly number[] = [
+  5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000,
+];
+
+/** Counters of a route since it was added. */
+export interface RouteStats {
+  /** The id of the route. Empty for requests that matched none. */
+  readonly id: string;
+  /** Answered requests by class of status: five numbers, for 1xx (WebSockets) to 5xx. */
+  readonly statusCounts: readonly number[];
+  /**
+   * Answered requests by the time until the head of the answer. One number for each of {@link LATENCY_BOUNDS_MS}, and
+   * a last one for slower requests. Each request counts in one of them.
+   */
+  readonly latencyCounts: readonly number[];
+  readonly latencySumMs: number;
+  /** Requests in progress, including streams and WebSockets. */
+  readonly open: number;
+}
