@@ -3,8 +3,15 @@ import { chmod, lstat, mkdir, rm } from "node:fs/promises";
 import type { RequestListener, Server } from "node:http";
 import type { Socket } from "node:net";
 import { dirname } from "node:path";
+import type { Caller } from "@waggle/swarm-state";
 import { EngineApiError } from "./errors.ts";
-import { createBoundedServer, createListeners, type UpgradeListener } from "./http/server.ts";
+import {
+  createBoundedServer,
+  createListeners,
+  type HttpListeners,
+  type UpgradeListener,
+} from "./http/server.ts";
+import { createUserServer } from "./http/user-server.ts";
 import type { EnginePorts } from "./ports.ts";
 import { createRoutes } from "./routes/routes.ts";
 
@@ -17,6 +24,13 @@ export interface EngineApi {
    * Engine.
    */
   readonly upgradeListener: UpgradeListener;
+  /** The listeners for requests of an authenticated user. They refuse what the user's role does not allow, with status 403. */
+  listenersFor(caller: Caller): HttpListeners;
+  /**
+   * Serves HTTP on an authenticated connection, such as a TLS socket, with the same limits as on the Unix socket. `callerOf`
+   * is called for each request. To refuse a request, it throws an `EngineApiError`.
+   */
+  serveConnection(connection: Socket, callerOf: () => Caller | Promise<Caller>): void;
   /**
    * Serves on a Unix socket, accessible to its owner and group. Replaces an existing socket, so check first that no
    * process uses it. Never replaces other files.
@@ -30,12 +44,16 @@ export interface EngineApi {
 
 /** Creates the API from what the node provides. Does not listen yet. */
 export function createEngineApi(ports: EnginePorts): EngineApi {
-  const listeners = createListeners(ports, createRoutes());
+  const listenersOf = createListeners(ports, createRoutes());
+  const listeners = listenersOf(() => undefined);
+  const users = createUserServer(listenersOf);
   let server: Server | undefined;
   const connections = new Set<Socket>();
   return {
     listener: listeners.request,
     upgradeListener: listeners.upgrade,
+    listenersFor: (caller) => listenersOf(() => caller),
+    serveConnection: users.serve,
     listen: async (socketPath) => {
       if (server !== undefined)
         throw new EngineApiError(500, "this API already listens on a socket");
@@ -59,6 +77,7 @@ export function createEngineApi(ports: EnginePorts): EngineApi {
       }
     },
     close: async () => {
+      users.close();
       const closing = server;
       server = undefined;
       if (closing === undefined) return;

@@ -25,6 +25,7 @@ export {
   URL_LENGTH_MAX,
 } from "./limits.ts";
 export type { EngineApi } from "./engine-api.ts";
+export type { HttpListeners } from "./http/server.ts";
 export type { EventHistory, EventKinds } from "./events/event-history.ts";
 export type { SwarmEvent } from "./events/swarm-event.ts";
 export type {

@@ -1,10 +1,13 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
+import type { Caller } from "@waggle/swarm-state";
 import type { EnginePorts } from "../ports.ts";
 
 /** A request with everything that its route needs. */
 export interface Exchange {
   readonly ports: EnginePorts;
+  /** The authenticated user. `undefined` on the local socket, whose clients are administrators. */
+  readonly caller: Caller | undefined;
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   /** The connection, if the client asks to upgrade it to a byte stream. */

@@ -6,6 +6,8 @@ import {
   type ServerResponse,
 } from "node:http";
 import type { Duplex } from "node:stream";
+import type { Caller } from "@waggle/swarm-state";
+import { requireAccess } from "../access/access.ts";
 import { refuseOwnRequest } from "../engine/headers.ts";
 import { EngineApiError, toApiError } from "../errors.ts";
 import { createTurns, type Turns } from "../internal/turns.ts";
@@ -35,19 +37,25 @@ export interface HttpListeners {
 /** A listener for the event `upgrade` of an HTTP server. */
 export type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 
+/** Returns the user of a request, or `undefined` for an administrator. What it throws is the answer. */
+export type CallerOf = (request: IncomingMessage) => Caller | undefined | Promise<Caller>;
+
 /** Serves the routes with the headers, API versions and error responses that Docker's clients expect. */
-export function createListeners(ports: EnginePorts, routes: Routes): HttpListeners {
+export function createListeners(
+  ports: EnginePorts,
+  routes: Routes,
+): (callerOf: CallerOf) => HttpListeners {
   const turns = createTurns(REQUESTS_TURN_MS);
-  return {
+  return (callerOf) => ({
     request: (request, response) => {
-      void serve({ ports, routes, turns, request, response, upgrade: undefined });
+      void serve({ ports, routes, turns, callerOf, request, response, upgrade: undefined });
     },
     upgrade: (request, socket, head) => {
       if (head.length > 0) socket.unshift(head);
       const response = createUpgradeResponse(request, socket);
-      void serve({ ports, routes, turns, request, response, upgrade: socket });
+      void serve({ ports, routes, turns, callerOf, request, response, upgrade: socket });
     },
-  };
+  });
 }
 
 /** Creates a server with limits for slow clients and many connections. */
@@ -73,6 +81,7 @@ export function createBoundedServer({ request, upgrade }: HttpListeners): Server
 interface Serving extends Pick<Exchange, "ports" | "request" | "response" | "upgrade"> {
   readonly routes: Routes;
   readonly turns: Turns;
+  readonly callerOf: CallerOf;
 }
 
 async function serve(serving: Serving): Promise<void> {
@@ -92,9 +101,10 @@ async function serve(serving: Serving): Promise<void> {
   }
 }
 
-async function answer({ routes, ...serving }: Serving): Promise<Reply> {
+async function answer({ routes, callerOf, ...serving }: Serving): Promise<Reply> {
   const { ports, request } = serving;
   refuseOwnRequest(request);
+  const caller = await callerOf(request);
   const target = request.url ?? "/";
   if (target.length > URL_LENGTH_MAX) throw new EngineApiError(414, "the URL is too long");
   const [, path = "", search = ""] = /^([^?]*)\??(.*)/s.exec(target) ?? [];
@@ -108,8 +118,9 @@ async function answer({ routes, ...serving }: Serving): Promise<Reply> {
   if (request.method === "OPTIONS") return { type: "empty", status: 200 };
   const found = routes(request.method ?? "GET", route, ports);
   if (found === undefined) throw new EngineApiError(404, "page not found");
+  requireAccess(caller, found.access, `use ${found.method} ${found.path}`);
   const query = new URLSearchParams(search);
-  return found.route({ ...serving, params: found.params, query, version });
+  return found.route({ ...serving, caller, params: found.params, query, version });
 }
 
 function setCommonHeaders(response: ServerResponse, ports: EnginePorts): void {

@@ -11,9 +11,9 @@ import { accessTask, taskRoute } from "./task-target.ts";
 
 /** `docker cp` to and from tasks on any node. Requests for other containers go to the node's Docker Engine. */
 export function addArchiveRoutes(router: Router): void {
-  router.on("HEAD", "/containers/:id/archive", taskRoute(stat));
-  router.on("GET", "/containers/:id/archive", taskRoute(read));
-  router.on("PUT", "/containers/:id/archive", taskRoute(write));
+  router.on("HEAD", "/containers/:id/archive", "deploy", taskRoute(stat));
+  router.on("GET", "/containers/:id/archive", "deploy", taskRoute(read));
+  router.on("PUT", "/containers/:id/archive", "deploy", taskRoute(write));
 }
 
 async function stat(exchange: Exchange, task: Task): Promise<Reply> {

@@ -9,18 +9,18 @@ import type { Router } from "./router.ts";
 
 /** The managers' store of images and bundles. Not part of Docker's API. */
 export function addArtifactRoutes(router: Router): void {
-  router.on("POST", "/blobs/missing", async (exchange) => {
+  router.on("POST", "/blobs/missing", "deploy", async (exchange) => {
     const digests = await readJson(exchange.request);
     if (!Array.isArray(digests))
       throw new EngineApiError(400, "the body must be a list of digests");
     return json(await storeOf(exchange).missing(digests.map(digestOf)));
   });
-  router.on("PUT", "/blobs/:digest", upload);
-  router.on("PUT", "/artifacts/:digest", async (exchange) => {
+  router.on("PUT", "/blobs/:digest", "deploy", upload);
+  router.on("PUT", "/artifacts/:digest", "deploy", async (exchange) => {
     await storeOf(exchange).create(digestOf(exchange.params["digest"]));
     return empty(201);
   });
-  router.on("POST", "/artifacts/:digest/keep", async (exchange) =>
+  router.on("POST", "/artifacts/:digest/keep", "deploy", async (exchange) =>
     json(await storeOf(exchange).has(digestOf(exchange.params["digest"]))),
   );
 }

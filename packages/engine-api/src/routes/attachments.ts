@@ -29,9 +29,9 @@ const HOSTNAME = /^(?=.{1,64}$)[\w-]{1,63}(\.[\w-]{1,63})*$/;
  * Engine knows these networks by other names.
  */
 export function addContainerRoutes(router: Router): void {
-  router.on("POST", "/containers/create", createContainer);
-  router.on("POST", "/networks/:id/connect", connectContainer);
-  router.on("POST", "/networks/:id/disconnect", disconnectContainer);
+  router.on("POST", "/containers/create", "admin", createContainer);
+  router.on("POST", "/networks/:id/connect", "admin", connectContainer);
+  router.on("POST", "/networks/:id/disconnect", "admin", disconnectContainer);
 }
 
 /**

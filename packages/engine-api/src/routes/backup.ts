@@ -17,9 +17,9 @@ const backupRequest = wrapped("BackupRequest", field("Key", text));
 
 /** Not part of Docker's API. */
 export function addBackupRoutes(router: Router): void {
-  router.on("POST", "/swarm/backup", backup);
+  router.on("POST", "/swarm/backup", "admin", backup);
   const known = ["listenAddr", "advertiseAddr", "availability", "withoutNodes", "dryRun"];
-  router.onStrict("/swarm/restore", known, restore);
+  router.onStrict("/swarm/restore", "admin", known, restore);
 }
 
 async function backup({ ports, request, response, query }: Exchange): Promise<Reply> {

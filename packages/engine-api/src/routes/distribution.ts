@@ -8,7 +8,7 @@ import type { Router } from "./router.ts";
 
 /** The docker command asks for an image's digest and adds it to the spec, so that all nodes run the same image. */
 export function addDistributionRoutes(router: Router): void {
-  router.on("GET", "/distribution/*", inspect);
+  router.on("GET", "/distribution/*", "deploy", inspect);
 }
 
 async function inspect(exchange: Exchange): Promise<Reply> {

@@ -10,7 +10,7 @@ import type { Router } from "./router.ts";
 /** Events of the swarm, on managers, and those of the node's Docker Engine. */
 export function addEventRoute(router: Router): void {
   const turns = createTurns(EVENT_TURN_MS);
-  router.on("GET", "/events", (exchange) => {
+  router.on("GET", "/events", "read", (exchange) => {
     const { ports } = exchange;
     const request = readEventRequest(exchange.query);
     if (!request.kinds.tasks && !request.kinds.others) return passOnEvents(exchange);

@@ -20,14 +20,14 @@ type ExecRoute = (exchange: Exchange, instance: ExecInstance) => Promise<Reply> 
 export function addExecRoutes(router: Router): void {
   const table = new ExecTable();
   const onExec = (method: "GET" | "POST", action: string, route: ExecRoute): void =>
-    router.on(method, `/exec/:id/${action}`, (exchange) => {
+    router.on(method, `/exec/:id/${action}`, "deploy", (exchange) => {
       const instance = table.get(exchange.params["id"] ?? "");
       return instance === undefined ? passOnRoute(exchange) : route(exchange, instance);
     });
   const create = async ({ request }: Exchange, task: Task): Promise<Reply> =>
     json({ Id: table.add(task, readExecCommand(await readJson(request))).id }, 201);
-  router.on("GET", "/containers/:id/json", taskRoute(inspectTask));
-  router.on("POST", "/containers/:id/exec", taskRoute(create));
+  router.on("GET", "/containers/:id/json", "deploy", taskRoute(inspectTask));
+  router.on("POST", "/containers/:id/exec", "deploy", taskRoute(create));
   onExec("POST", "start", (exchange, instance) => start(exchange, table, instance));
   onExec("POST", "resize", resize);
   onExec("GET", "json", (_exchange, instance) => json(writeExec(instance)));

@@ -41,7 +41,7 @@ const ACTIONS: ReadonlyMap<string, string> = new Map([
 /** Why objects are in their state, and what a change would do. Not part of Docker's API. */
 export function addExplainRoutes(router: Router): void {
   for (const kind of ["service", "task", "node"] as const) {
-    router.on("GET", `/${kind}s/:id/explain`, async ({ ports, params }) => {
+    router.on("GET", `/${kind}s/:id/explain`, "read", async ({ ports, params }) => {
       const control = requireControl(ports);
       const name = params["id"] ?? "";
       const tasks = kind === "task" ? await tasksOfReplica(control, name) : [];
@@ -54,7 +54,7 @@ export function addExplainRoutes(router: Router): void {
       return json(writeExplanation(await control.explain({ kind, id })));
     });
   }
-  router.on("POST", "/swarm/plan", async (exchange) => {
+  router.on("POST", "/swarm/plan", "deploy", async (exchange) => {
     const control = requireControl(exchange.ports);
     const request = planRequest.read(await readJson(exchange.request), "");
     checkFields(request);

@@ -29,7 +29,7 @@ function addRoutes(router: Router, kind: "secret" | "config", noun: "Secret" | "
   });
   const idOf = ({ ports, params }: Exchange): Promise<string> =>
     findId(requireControl(ports), kind, params["id"] ?? "");
-  router.on("GET", path, async ({ ports, query }) => {
+  router.on("GET", path, "read", async ({ ports, query }) => {
     const control = requireControl(ports);
     const filters = parseFilters(query, filterKeys);
     const found = await control[`list${noun}s`](selectionOf(filters));
@@ -38,24 +38,24 @@ function addRoutes(router: Router, kind: "secret" | "config", noun: "Secret" | "
       write,
     );
   });
-  router.on("POST", `${path}/create`, async ({ ports, request }) => {
+  router.on("POST", `${path}/create`, "deploy", async ({ ports, request }) => {
     const control = requireControl(ports);
     const { id } = await control[`create${noun}`]({
       spec: codec.read(await readJson(request), ""),
     });
     return json({ ID: id }, 201);
   });
-  router.on("GET", `${path}/:id`, async (exchange) =>
+  router.on("GET", `${path}/:id`, "read", async (exchange) =>
     json(write(await requireControl(exchange.ports)[`get${noun}`](await idOf(exchange)))),
   );
-  router.on("POST", `${path}/:id/update`, async (exchange) => {
+  router.on("POST", `${path}/:id/update`, "deploy", async (exchange) => {
     const control = requireControl(exchange.ports);
     const version = versionParameter(exchange.query, kind);
     const spec = codec.read(await readJson(exchange.request), "");
     await control[`update${noun}`]({ id: await idOf(exchange), version, spec });
     return empty();
   });
-  router.on("DELETE", `${path}/:id`, async (exchange) => {
+  router.on("DELETE", `${path}/:id`, "deploy", async (exchange) => {
     await requireControl(exchange.ports)[`remove${noun}`]({ id: await idOf(exchange) });
     return empty(204);
   });

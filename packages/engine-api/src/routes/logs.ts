@@ -11,7 +11,7 @@ import { findTask } from "./tasks.ts";
 
 /** Logs of services and tasks. */
 export function addLogRoutes(router: Router): void {
-  router.on("GET", "/services/:id/logs", async (exchange) => {
+  router.on("GET", "/services/:id/logs", "deploy", async (exchange) => {
     const options = logParameters(exchange.query);
     const { service } = await findService(exchange);
     const control = requireControl(exchange.ports);
@@ -24,7 +24,7 @@ export function addLogRoutes(router: Router): void {
     };
     return stream(exchange, { ...options, tty }, { tasks: await present(), later });
   });
-  router.on("GET", "/tasks/:id/logs", async (exchange) => {
+  router.on("GET", "/tasks/:id/logs", "deploy", async (exchange) => {
     const options = logParameters(exchange.query);
     const task = await findTask(exchange);
     const { tty } = task.spec.container;

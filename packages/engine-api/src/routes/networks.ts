@@ -20,12 +20,12 @@ import type { Router } from "./router.ts";
 
 /** Networks of the swarm and of this node. */
 export function addNetworkRoutes(router: Router): void {
-  router.on("GET", "/networks", list);
-  router.on("GET", "/networks/", list);
-  router.on("POST", "/networks/create", create);
-  router.on("POST", "/networks/prune", pruneNetworks);
-  router.on("GET", "/networks/*", inspect);
-  router.on("DELETE", "/networks/*", remove);
+  router.on("GET", "/networks", "read", list);
+  router.on("GET", "/networks/", "read", list);
+  router.on("POST", "/networks/create", "deploy", create);
+  router.on("POST", "/networks/prune", "admin", pruneNetworks);
+  router.on("GET", "/networks/*", "read", inspect);
+  router.on("DELETE", "/networks/*", "deploy", remove);
 }
 
 async function list({ ports, query, request }: Exchange): Promise<Reply> {

@@ -13,16 +13,16 @@ const filterKeys = ["id", "name", "label", "node.label", "role", "membership"] a
 
 /** Nodes of the swarm. */
 export function addNodeRoutes(router: Router): void {
-  router.on("GET", "/nodes", list);
-  router.on("GET", "/nodes/:id", async (exchange) => json(writeNode(await find(exchange))));
-  router.on("POST", "/nodes/:id/update", update);
-  router.on("DELETE", "/nodes/:id", async (exchange) => {
+  router.on("GET", "/nodes", "read", list);
+  router.on("GET", "/nodes/:id", "read", async (exchange) => json(writeNode(await find(exchange))));
+  router.on("POST", "/nodes/:id/update", "admin", update);
+  router.on("DELETE", "/nodes/:id", "admin", async (exchange) => {
     const control = requireControl(exchange.ports);
     const { node } = await find(exchange);
     await control.removeNode({ id: node.id, force: booleanParameter(exchange.query, "force") });
     return empty();
   });
-  router.on("POST", "/nodes/:id/check-path", checkPath);
+  router.on("POST", "/nodes/:id/check-path", "admin", checkPath);
 }
 
 /** Probes the network between a node and the node `to`. Not part of Docker's API. */

@@ -1,3 +1,4 @@
+import { requireAccess } from "../access/access.ts";
 import { passOn } from "../engine/pass-on.ts";
 import { passOnUpgrade } from "../engine/pass-on-upgrade.ts";
 import { EngineApiError } from "../errors.ts";
@@ -19,6 +20,7 @@ export function requireEngine(ports: EnginePorts): LocalEngine {
  * @throws EngineApiError 501 without an Engine, 503 if it does not answer.
  */
 export function passOnRoute(exchange: Exchange, body?: Uint8Array): Promise<Reply> {
+  requireAccess(exchange.caller, "admin", "use the node's Docker Engine");
   const engine = requireEngine(exchange.ports);
   const { upgrade } = exchange;
   return upgrade === undefined

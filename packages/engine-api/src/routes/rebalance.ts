@@ -16,7 +16,7 @@ const rebalanceRequest = record("RebalanceRequest", {
 
 /** Moves tasks so that services are spread evenly. Not part of Docker's API. */
 export function addRebalanceRoute(router: Router): void {
-  router.onStrict("/services/rebalance", [], rebalance);
+  router.onStrict("/services/rebalance", "admin", [], rebalance);
 }
 
 async function rebalance({ ports, request }: Exchange): Promise<Reply> {

@@ -15,7 +15,7 @@ import { addNetworkRoutes } from "./networks.ts";
 import { addNodeRoutes } from "./nodes.ts";
 import { passOnRoute } from "./pass-on-route.ts";
 import { addRebalanceRoute } from "./rebalance.ts";
-import { createRouter, type FoundRoute } from "./router.ts";
+import { createRouter, type FoundRoute, type Router } from "./router.ts";
 import { addServiceRoutes } from "./services.ts";
 import { addStackRoutes } from "./stacks.ts";
 import { addSwarmRoutes } from "./swarm.ts";
@@ -30,11 +30,8 @@ const SWARM_PATH = /^\/(?:swarm|nodes|services|stacks|tasks|secrets|configs)(?:\
 /** All routes of the API. */
 export type Routes = (method: string, path: string, ports: EnginePorts) => FoundRoute | undefined;
 
-/**
- * Requests that do not concern the swarm are forwarded to the node's Docker Engine. A node without one answers them
- * itself.
- */
-export function createRoutes(): Routes {
+/** The routes that this API answers itself. */
+export function createSwarmRouter(): Router {
   const router = createRouter();
   addSystemRoutes(router);
   addSwarmRoutes(router);
@@ -55,6 +52,15 @@ export function createRoutes(): Routes {
   addArchiveRoutes(router);
   addDistributionRoutes(router);
   addEventRoute(router);
+  return router;
+}
+
+/**
+ * Requests that do not concern the swarm are forwarded to the node's Docker Engine. A node without one answers them
+ * itself.
+ */
+export function createRoutes(): Routes {
+  const router = createSwarmRouter();
   const withoutEngine = createRouter();
   addRoutesWithoutEngine(withoutEngine);
   return (method, path, ports) => {
@@ -62,7 +68,7 @@ export function createRoutes(): Routes {
     if (found !== undefined || SWARM_PATH.test(path)) return found;
     return ports.engine?.() === undefined
       ? withoutEngine.find(method, path)
-      : { route: engineRoute(method, path), params: {} };
+      : { method, path, access: "admin", route: engineRoute(method, path), params: {} };
   };
 }
 

@@ -26,11 +26,11 @@ const modes = ["replicated", "global", "replicated-job", "global-job"] as const;
 
 /** Services of the swarm. */
 export function addServiceRoutes(router: Router): void {
-  router.on("GET", "/services", list);
-  router.on("POST", "/services/create", create);
-  router.on("GET", "/services/:id", inspect);
-  router.on("POST", "/services/:id/update", update);
-  router.on("DELETE", "/services/:id", async (exchange) => {
+  router.on("GET", "/services", "read", list);
+  router.on("POST", "/services/create", "deploy", create);
+  router.on("GET", "/services/:id", "read", inspect);
+  router.on("POST", "/services/:id/update", "deploy", update);
+  router.on("DELETE", "/services/:id", "deploy", async (exchange) => {
     const { service } = await findService(exchange);
     await requireControl(exchange.ports).removeService({ id: service.id });
     return empty();

@@ -1,4 +1,6 @@
 import type { FullControlApi } from "@waggle/swarm-manager";
+import type { HTTPMethod } from "find-my-way";
+import type { Access } from "../access/access.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { writeExplanation } from "../objects/explanation.ts";
 import { writeRevision, writeStack, writeStackPlan } from "../objects/stack.ts";
@@ -11,25 +13,27 @@ type StackRoute = (control: FullControlApi, name: string, exchange: Exchange) =>
 
 /** Stacks with revisions. Not part of Docker's API. */
 export function addStackRoutes(router: Router): void {
-  const on = (method: "GET" | "POST" | "DELETE", path: string, route: StackRoute): void =>
-    router.on(method, path, (exchange) =>
+  const on = (method: HTTPMethod, path: string, access: Access, route: StackRoute): void =>
+    router.on(method, path, access, (exchange) =>
       route(requireControl(exchange.ports), exchange.params["id"] ?? "", exchange),
     );
-  on("GET", "/stacks", async (control) => listOf(await control.listStacks(), writeStack));
-  on("GET", "/stacks/:id", async (control, name) => json(writeStack(await control.getStack(name))));
-  on("GET", "/stacks/:id/history", async (control, name) =>
+  on("GET", "/stacks", "read", async (control) => listOf(await control.listStacks(), writeStack));
+  on("GET", "/stacks/:id", "read", async (control, name) =>
+    json(writeStack(await control.getStack(name))),
+  );
+  on("GET", "/stacks/:id/history", "read", async (control, name) =>
     listOf(await control.listDeployments(name), writeRevision),
   );
-  on("GET", "/stacks/:id/explain", async (control, name) =>
+  on("GET", "/stacks/:id/explain", "read", async (control, name) =>
     json(writeExplanation({ ...(await control.explainStack(name)), kind: "stack" })),
   );
-  on("POST", "/stacks/:id/plan", async (control, _name, exchange) =>
+  on("POST", "/stacks/:id/plan", "deploy", async (control, _name, exchange) =>
     json(writeStackPlan(await control.planStack(await readDeployRequest(exchange)))),
   );
-  on("POST", "/stacks/:id/deploy", async (control, _name, exchange) =>
+  on("POST", "/stacks/:id/deploy", "deploy", async (control, _name, exchange) =>
     json(writeRevision(await control.deployStack(await readDeployRequest(exchange)))),
   );
-  on("DELETE", "/stacks/:id", async (control, name) => {
+  on("DELETE", "/stacks/:id", "deploy", async (control, name) => {
     await control.removeStack({ name });
     return empty();
   });

@@ -17,19 +17,21 @@ import type { Router } from "./router.ts";
 
 /** This node's membership, and the settings of the swarm. */
 export function addSwarmRoutes(router: Router): void {
-  router.on("POST", "/swarm/init", init);
-  router.onStrict("/swarm/recover", [], recover);
-  router.on("POST", "/swarm/join", join);
-  router.on("POST", "/swarm/leave", leave);
-  router.on("GET", "/swarm", inspect);
-  router.on("POST", "/swarm/update", update);
-  router.on("GET", "/swarm/unlockkey", unlockKey);
-  router.on("GET", "/swarm/dashboard", dashboard);
-  router.on("POST", "/swarm/unlock", unlock);
-  router.on("POST", "/swarm/finish-upgrade", finishUpgrade);
-  router.on("GET", "/swarm/managers", async ({ ports }) => json(await monitor(ports).managers()));
-  router.on("GET", "/swarm/gossip", ({ ports }) => json(monitor(ports).gossip()));
-  router.on("GET", "/swarm/load", async ({ ports }) => json(await monitor(ports).load()));
+  router.on("POST", "/swarm/init", "admin", init);
+  router.onStrict("/swarm/recover", "admin", [], recover);
+  router.on("POST", "/swarm/join", "admin", join);
+  router.on("POST", "/swarm/leave", "admin", leave);
+  router.on("GET", "/swarm", "read", inspect);
+  router.on("POST", "/swarm/update", "admin", update);
+  router.on("GET", "/swarm/unlockkey", "admin", unlockKey);
+  router.on("GET", "/swarm/dashboard", "admin", dashboard);
+  router.on("POST", "/swarm/unlock", "admin", unlock);
+  router.on("POST", "/swarm/finish-upgrade", "admin", finishUpgrade);
+  router.on("GET", "/swarm/managers", "read", async ({ ports }) =>
+    json(await monitor(ports).managers()),
+  );
+  router.on("GET", "/swarm/gossip", "read", ({ ports }) => json(monitor(ports).gossip()));
+  router.on("GET", "/swarm/load", "read", async ({ ports }) => json(await monitor(ports).load()));
 }
 
 /** Raft, gossip and load as this manager sees them, also without a quorum. Not part of Docker's API. */

@@ -20,10 +20,10 @@ import type { Router } from "./router.ts";
 /** Ping, version and info, which clients request first. */
 export function addSystemRoutes(router: Router): void {
   const ping = createPing();
-  router.on("GET", "/_ping", ping);
-  router.on("HEAD", "/_ping", ping);
-  router.on("GET", "/version", version);
-  router.on("GET", "/info", info);
+  router.on("GET", "/_ping", "read", ping);
+  router.on("HEAD", "/_ping", "read", ping);
+  router.on("GET", "/version", "read", version);
+  router.on("GET", "/info", "read", info);
 }
 
 /** Clients use the returned API version for all later requests, to the swarm and to the Docker Engine. */

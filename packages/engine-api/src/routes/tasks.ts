@@ -30,8 +30,8 @@ const stateNames = [...TASK_STATES, "allocated"];
 
 /** Tasks of services, including ended ones. */
 export function addTaskRoutes(router: Router): void {
-  router.on("GET", "/tasks", list);
-  router.on("GET", "/tasks/:id", async (exchange) => {
+  router.on("GET", "/tasks", "read", list);
+  router.on("GET", "/tasks/:id", "read", async (exchange) => {
     const task = await findTask(exchange);
     const control = requireControl(exchange.ports);
     return json(writeTask(task, await findNetworksOf(control, [task], (one) => one.addresses)));

@@ -16,25 +16,30 @@ import type { Router } from "./router.ts";
 
 /** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
 export function addVolumeRoutes(router: Router): void {
-  router.on("GET", "/swarm/volumes", async ({ ports }) => {
+  router.on("GET", "/swarm/volumes", "read", async ({ ports }) => {
     const control = requireControl(ports);
     return json(await writeVolumes(control, await control.listVolumes()));
   });
-  router.on("GET", "/swarm/volumes/:name", inspect);
-  router.on("GET", "/swarm/volumes/:name/export", exportVolume);
-  router.onStrict("/swarm/volumes/:name/import", ["node", "replace"], importVolume);
-  router.onStrict("/swarm/volumes/:name/move", ["node", "replace", "noCopy"], async (exchange) => {
-    const { ports, query } = exchange;
-    const control = requireControl(ports);
-    await control.moveVolume({
-      name: nameOf(exchange),
-      nodeId: await findId(control, "node", query.get("node") ?? ""),
-      replace: strictBooleanParameter(query, "replace"),
-      withoutCopy: strictBooleanParameter(query, "noCopy"),
-    });
-    return inspect(exchange);
-  });
-  router.onStrict("/swarm/volumes/:name/release", [], async (exchange) => {
+  router.on("GET", "/swarm/volumes/:name", "read", inspect);
+  router.on("GET", "/swarm/volumes/:name/export", "admin", exportVolume);
+  router.onStrict("/swarm/volumes/:name/import", "admin", ["node", "replace"], importVolume);
+  router.onStrict(
+    "/swarm/volumes/:name/move",
+    "admin",
+    ["node", "replace", "noCopy"],
+    async (exchange) => {
+      const { ports, query } = exchange;
+      const control = requireControl(ports);
+      await control.moveVolume({
+        name: nameOf(exchange),
+        nodeId: await findId(control, "node", query.get("node") ?? ""),
+        replace: strictBooleanParameter(query, "replace"),
+        withoutCopy: strictBooleanParameter(query, "noCopy"),
+      });
+      return inspect(exchange);
+    },
+  );
+  router.onStrict("/swarm/volumes/:name/release", "admin", [], async (exchange) => {
     await requireControl(exchange.ports).releaseVolume({ name: nameOf(exchange) });
     return empty();
   });

@@ -25,25 +25,25 @@ const pathsOfNames = ["/images/*", "/plugins/*"] as const;
  */
 export function addRoutesWithoutEngine(router: Router): void {
   for (const path of ["/containers/json", "/images/json", "/plugins"]) {
-    router.on("GET", path, () => json([]));
+    router.on("GET", path, "admin", () => json([]));
   }
-  router.on("GET", "/volumes", () => json({ Volumes: [], Warnings: null }));
-  router.on("GET", "/system/df", () =>
+  router.on("GET", "/volumes", "admin", () => json({ Volumes: [], Warnings: null }));
+  router.on("GET", "/system/df", "admin", () =>
     json({ LayersSize: 0, Images: [], Containers: [], Volumes: [], BuildCache: [] }),
   );
-  router.on("GET", "/volumes/:id", ({ params }) =>
+  router.on("GET", "/volumes/:id", "admin", ({ params }) =>
     notFound(`get ${params["id"] ?? ""}: no such volume`),
   );
-  router.on("GET", "/images/*", (exchange) =>
+  router.on("GET", "/images/*", "admin", (exchange) =>
     notFound(`No such image: ${withTag(inspectedName(exchange))}`),
   );
-  router.on("GET", "/plugins/*", (exchange) =>
+  router.on("GET", "/plugins/*", "admin", (exchange) =>
     notFound(`plugin "${inspectedName(exchange)}" not found`),
   );
-  for (const path of enginePaths) router.on("GET", path, refuse);
+  for (const path of enginePaths) router.on("GET", path, "admin", refuse);
   for (const path of [...enginePaths, ...pathsOfNames]) {
     for (const method of ["HEAD", "POST", "PUT", "DELETE"] as const) {
-      router.on(method, path, refuse);
+      router.on(method, path, "admin", refuse);
     }
   }
 }
