@@ -137,5 +137,6 @@ export type {
   StackServiceStatusJson,
   StackSpecJson,
 } from "./types/stack.ts";
+export type { JobJson, JobRunJson, ScheduleJson } from "./types/job.ts";
 export type { PinnedVolumeJson, VolumeMoveJson, VolumeNodeJson } from "./types/volume.ts";
 export type { RouteCertificateJson, RouteJson } from "./types/route.ts";

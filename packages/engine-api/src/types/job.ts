@@ -1,0 +1,51 @@
+/** When a job runs. It follows from the labels `waggle.schedule…` of its service. */
+export interface ScheduleJson {
+  /** Five fields, or a name such as `@daily`. */
+  readonly Cron: string;
+  readonly TimeZone: string;
+  /** What happens at a time when the last run has not ended. */
+  readonly Overlap: "skip" | "replace";
+  /** Whether a task that was lost with its node gets a replacement. */
+  readonly OnLost: "replace" | "fail";
+  /** Absent: a run has no time limit. */
+  readonly TimeoutMs?: number | undefined;
+  /** How late a run may start. */
+  readonly DeadlineMs: number;
+}
+
+/** A run of a scheduled job, or consecutive times that were skipped for the same reason. Times are RFC 3339. */
+export interface JobRunJson {
+  /** From 1. It is the `JobIteration` of the run's tasks. Absent if skipped. */
+  readonly Number?: number | undefined;
+  readonly State: "running" | "succeeded" | "failed" | "timed-out" | "replaced" | "skipped";
+  /** Absent if a user started the run. */
+  readonly ScheduledAt?: string | undefined;
+  /** The last of the skipped times, if there are several. `ScheduledAt` is the first. */
+  readonly SkippedUntil?: string | undefined;
+  /** Absent if skipped. */
+  readonly StartedAt?: string | undefined;
+  /** Absent if running or skipped. */
+  readonly DurationMs?: number | undefined;
+  /** Why the run failed or was skipped. Otherwise empty. */
+  readonly Message: string;
+  /** Of the task that made the run fail, if it exited. */
+  readonly ExitCode?: number | undefined;
+  /** The first 100 tasks of the run, oldest first. `GET /tasks/{id}/logs` has their output. */
+  readonly TaskIDs: readonly string[];
+}
+
+/** A job with a schedule. Not part of Docker's API. Times are RFC 3339. */
+export interface JobJson {
+  /** Of its service. */
+  readonly ID: string;
+  readonly Name: string;
+  /** Absent if it belongs to no stack. */
+  readonly Stack?: string | undefined;
+  readonly Schedule: ScheduleJson;
+  /** Absent for a moment after the schedule has changed, and if it has no further time. */
+  readonly NextRunAt?: string | undefined;
+  /** The run that started last. It may still be running. */
+  readonly LastRun?: JobRunJson | undefined;
+  /** When the last successful run ended. */
+  readonly LastSuccessAt?: string | undefined;
+}
