@@ -106,6 +106,9 @@ importers:
       '@waggle/engine-api':
         specifier: workspace:^
         version: link:../engine-api
+      croner:
+        specifier: 11.2.0
+        version: 11.2.0
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -204,6 +207,9 @@ importers:
       '@waggle/transport':
         specifier: workspace:^
         version: link:../transport
+      croner:
+        specifier: 11.2.0
+        version: 11.2.0
       zod:
         specifier: 4.6.7
         version: 4.6.7
@@ -2103,6 +2109,10 @@ packages:
 
   convert-source-map@2.0.0:
     resolution: {integrity: sha512-Kvp459HrV2FEJ1CAsi1Ku+MY3kasH19TFykTz2xWmMeq6bk2NU3XXvfJ+Q61m0xktWwt+1HSYf3JZsTms3aRJg==}
+
+  croner@11.2.0:
+    resolution: {integrity: sha512-+Aq6/3KuXdJLKVS7sjykUMyqgfIOogCJwcaqhB/6QU/toTrOnEWNhr5EPblhms5Wx+rlOr63N9m7al6lQR0NrQ==}
+    engines: {node: '>=18.0'}
 
   cross-spawn@7.0.6:
     resolution: {integrity: sha512-uV2QOWP2nWzsy2aMp8aRibhi9dlzF5Hgh5SHaB9OiTGEyDTiJJyx0uy51QXdyWbtAHNua4XJzUKca3OzKUd3vA==}
@@ -4374,6 +4384,8 @@ snapshots:
   commander@14.0.3: {}
 
   convert-source-map@2.0.0: {}
+
+  croner@11.2.0: {}
 
   cross-spawn@7.0.6:
     dependencies:
