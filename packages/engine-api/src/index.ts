@@ -62,6 +62,7 @@ export type {
   TasksPort,
   WantedEndpoint,
 } from "./ports.ts";
+export type { CertificateJson } from "./types/certificate.ts";
 export type {
   DriverJson,
   GenericResourceJson,

@@ -44,6 +44,8 @@ export type {
   PlannerStore,
 } from "./loop/planner-loop.ts";
 export type { ArtifactWrites } from "./control/methods/artifact.ts";
+export { describeCertificate } from "./certificates/describe.ts";
+export type { CertificateView } from "./certificates/describe.ts";
 export { createManager } from "./manager/manager.ts";
 export type { Manager } from "./manager/manager.ts";
 export type { ManagerOptions } from "./manager/options.ts";

@@ -15,6 +15,15 @@ export type {
 export { signingRoot } from "./objects/authority.ts";
 export { CAUSES_SINCE } from "./objects/causes.ts";
 export type { NodeOutage, StopCause, TaskOrigin, UpdateFailure } from "./objects/causes.ts";
+export { certificateOf } from "./objects/certificate.ts";
+export type {
+  Certificate,
+  CertificateOrder,
+  CertificateProblem,
+  KeyedCertificate,
+} from "./objects/certificate.ts";
+export { issuersOf } from "./objects/issuers.ts";
+export type { AcmeAccount, Issuers } from "./objects/issuers.ts";
 export { clusterOf } from "./objects/cluster.ts";
 export type { AddressPool, Cluster, ClusterSpec } from "./objects/cluster.ts";
 export type {

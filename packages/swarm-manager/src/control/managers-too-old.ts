@@ -8,6 +8,7 @@ export type NewContent = NonNullable<StoreErrorOptions["newContent"]>;
 /** Names for users where the kind or path alone would be unclear. */
 const PLAIN_NAMES: Readonly<Record<string, string>> = {
   artifact: "images and bundles",
+  issuers: "certificates",
   revision: "stacks",
   "spec.mode.global": "global mode",
   "spec.mode.global-job": "global-job mode",

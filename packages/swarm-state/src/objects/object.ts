@@ -1,10 +1,14 @@
 import type { Schema } from "../schema/schema.ts";
 import { artifactSchema } from "./artifact.ts";
 import type { Artifact } from "./artifact.ts";
+import { certificateSchema } from "./certificate.ts";
+import type { Certificate } from "./certificate.ts";
 import { clusterSchema } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
 import { configSchema, secretSchema } from "./file-content.ts";
 import type { Config, Secret } from "./file-content.ts";
+import { issuersSchema } from "./issuers.ts";
+import type { Issuers } from "./issuers.ts";
 import { networkSchema } from "./network.ts";
 import type { Network } from "./network.ts";
 import { nodeSchema } from "./node.ts";
@@ -31,6 +35,8 @@ export type SwarmObject =
   | Network
   | Secret
   | Config
+  | Certificate
+  | Issuers
   | Artifact
   | Stack
   | Revision
@@ -67,6 +73,8 @@ export const KINDS: { readonly [K in ObjectKind]: KindDefinition<K> } = {
   revision: { schema: revisionSchema, since: 8, uniqueName: false },
   artifact: { schema: artifactSchema, since: 8, uniqueName: false },
   volume: { schema: volumeSchema, since: 8, uniqueName: false },
+  certificate: { schema: certificateSchema, since: 9, uniqueName: true },
+  issuers: { schema: issuersSchema, since: 9, uniqueName: false },
   user: { schema: userSchema, since: 9, uniqueName: true },
 };
 

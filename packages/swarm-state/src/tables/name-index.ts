@@ -21,6 +21,7 @@ export function nameOf(object: SwarmObject): string | undefined {
       return foldName(object.spec.name);
     case "node":
       return foldName(hostnameOf(object)) || undefined;
+    case "certificate":
     case "stack":
     case "user":
       return foldName(object.name);
@@ -28,6 +29,7 @@ export function nameOf(object: SwarmObject): string | undefined {
     case "revision":
     case "volume":
     case "artifact":
+    case "issuers":
       return undefined;
     default:
       return unreachable(object);

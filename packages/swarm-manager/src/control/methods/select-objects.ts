@@ -56,6 +56,8 @@ export function nameOf(object: SwarmObject): string {
   if (object.kind === "stack" || object.kind === "user") return object.name;
   if (object.kind === "revision") return object.id;
   if (object.kind === "volume") return object.name;
+  if (object.kind === "certificate") return object.name;
+  if (object.kind === "issuers") return object.id;
   if (object.kind === "artifact") return object.digest;
   return object.kind === "task" ? taskName(object) : object.spec.name;
 }

@@ -1,0 +1,23 @@
+import type { CertificateView } from "@waggle/swarm-manager";
+import { toTime } from "../json/times.ts";
+import type { CertificateJson } from "../types/certificate.ts";
+
+export function writeCertificate(view: CertificateView): CertificateJson {
+  const { issued, problem, nextAttemptMs } = view;
+  return {
+    Host: view.host,
+    State: view.state,
+    ...(issued && {
+      Source: issued.directoryUrl === undefined ? "swarm" : "acme",
+      Issuer: issued.issuerName,
+      Serial: issued.serial,
+      NotBefore: toTime(issued.notBeforeMs),
+      NotAfter: toTime(issued.notAfterMs),
+      RenewAt: toTime(issued.renewAtMs),
+    }),
+    Problem: problem && { Cause: problem.cause, Message: problem.message },
+    NextAttempt: nextAttemptMs === undefined ? undefined : toTime(nextAttemptMs),
+    Renewing: view.isRequested,
+    Summary: view.summary,
+  };
+}

@@ -1,0 +1,103 @@
+import { optional, record } from "../schema/composites.ts";
+import { flag, number, oneOf } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import type { View } from "../store.ts";
+import { count, longText, requiredName, shortText } from "./fields.ts";
+import { metaFields } from "./meta.ts";
+import type { ObjectMeta } from "./meta.ts";
+
+/** A certificate with its private key. Its times are those of the issuer's clock, in Unix milliseconds. */
+export interface KeyedCertificate {
+  /** The certificate, then those of its issuers, as PEM. */
+  readonly chain: string;
+  /** As PEM. The control API never returns it. */
+  readonly key: string;
+  /** The directory of the ACME authority that issued it. Absent: the swarm's own authority did. */
+  readonly directoryUrl?: string | undefined;
+  /** The common name of the issuer. */
+  readonly issuerName: string;
+  /** In hexadecimal digits. */
+  readonly serial: string;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  readonly renewAtMs: number;
+  /** By the state's clock. */
+  readonly storedAtMs: number;
+  /** When to ask the authority for the time of renewal (RFC 9773), by the state's clock. Absent: never. */
+  readonly askAtMs?: number | undefined;
+}
+
+/** An order at the ACME authority. A new leader continues it. */
+export interface CertificateOrder {
+  /** The key of the next certificate, as PEM. */
+  readonly key: string;
+  /** Absent until the authority has answered. */
+  readonly url?: string | undefined;
+}
+
+const CAUSES = ["dns", "connection", "rate-limit", "refused", "authority"] as const;
+
+/** Why the last attempt to get a certificate failed. */
+export interface CertificateProblem {
+  /**
+   * - `dns`: the name has no address, or that of another machine.
+   * - `connection`: port 80 does not answer, or another server does.
+   * - `rate-limit`: a limit of the authority is reached.
+   * - `refused`: the authority does not issue for this name or account.
+   * - `authority`: the authority cannot be reached, or its answer is wrong.
+   */
+  readonly cause: (typeof CAUSES)[number];
+  readonly message: string;
+  /** When the first of the failed attempts ended. */
+  readonly sinceMs: number;
+}
+
+/** The automatic certificate of a host name. It outlives the name's routes, until it expires. */
+export interface Certificate extends ObjectMeta {
+  readonly kind: "certificate";
+  /** The host name, in lower case. */
+  readonly name: string;
+  /** What the nodes serve. Absent until the first one is issued. */
+  readonly issued?: KeyedCertificate | undefined;
+  readonly order?: CertificateOrder | undefined;
+  readonly problem?: CertificateProblem | undefined;
+  /** Orders that failed since the last success. */
+  readonly failures: number;
+  /** The authority gets no request for the name before this time of the state's clock. */
+  readonly nextAttemptMs: number;
+  /** Whether a user has asked for a renewal, and its attempt has not ended. */
+  readonly isRequested?: boolean | undefined;
+}
+
+/** Schema of {@link Certificate}. */
+export const certificateSchema: Schema<Certificate> = record<Certificate>({
+  ...metaFields,
+  kind: oneOf(["certificate"]),
+  name: requiredName,
+  issued: optional(
+    record<KeyedCertificate>({
+      chain: longText,
+      key: longText,
+      directoryUrl: optional(shortText),
+      issuerName: shortText,
+      serial: shortText,
+      notBeforeMs: number(),
+      notAfterMs: number(),
+      renewAtMs: number(),
+      storedAtMs: number(),
+      askAtMs: optional(number()),
+    }),
+  ),
+  order: optional(record<CertificateOrder>({ key: longText, url: optional(shortText) })),
+  problem: optional(
+    record<CertificateProblem>({ cause: oneOf(CAUSES), message: longText, sinceMs: number() }),
+  ),
+  failures: count,
+  nextAttemptMs: number(),
+  isRequested: optional(flag),
+});
+
+/** The automatic certificate of a host name. */
+export function certificateOf(view: Pick<View, "byName">, host: string): Certificate | undefined {
+  return view.byName("certificate", host);
+}
