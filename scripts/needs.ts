@@ -40,6 +40,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   "nginx-stream": "libnginx-mod-stream",
   nsenter: "util-linux",
   openssl: "openssl",
+  "pebble-challtestsrv": "pebble",
   prlimit: "util-linux",
   prometheus: "prometheus",
   promtool: "prometheus",
@@ -78,6 +79,7 @@ const FILES: Readonly<Record<string, string | undefined>> = {
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   hosts: ["root", "ip", "nsenter", "unshare", "hostname", "namespaces"],
   engines: ["hosts", "dockerd", "docker", "containerd", "runc", "iptables", "busybox"],
+  pebble: ["pebble-challtestsrv", "openssl", "curl"],
   registry: ["engines", "docker-registry", "htpasswd"],
 };
 

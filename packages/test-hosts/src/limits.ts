@@ -13,5 +13,8 @@ export const ENGINE_START_TIMEOUT_MS = 60_000;
 /** Time for a registry to listen after its start, which takes a tenth of a second. */
 export const REGISTRY_START_TIMEOUT_MS = 20_000;
 
+/** Time for Pebble to listen after its start, in which it creates RSA keys. */
+export const PEBBLE_START_TIMEOUT_MS = 60_000;
+
 /** Time for processes to end and for control groups to be empty after `SIGKILL`. Then removing the hosts fails. */
 export const REMOVAL_TIMEOUT_MS = 15_000;

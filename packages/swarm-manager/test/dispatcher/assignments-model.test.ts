@@ -48,7 +48,7 @@ type Write = (tx: Transaction, created: Set<string>) => void;
 const put = (tx: Transaction, draft: ObjectDraft<SwarmObject>): void => {
   const stored = tx.get(draft.kind, draft.id);
   if (stored === undefined) tx.create<SwarmObject>(draft);
-  else tx.update({ ...stored, ...draft });
+  else tx.update({ ...stored, ...draft } as SwarmObject);
 };
 const editTask = (tx: Transaction, name: string, edit: (task: Task) => Task): void => {
   const task = tx.get("task", idOf(name));

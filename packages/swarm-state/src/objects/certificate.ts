@@ -1,4 +1,5 @@
-import { optional, record } from "../schema/composites.ts";
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import { list, optional, record } from "../schema/composites.ts";
 import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import type { View } from "../store.ts";
@@ -21,8 +22,8 @@ export interface KeyedCertificate {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   readonly renewAtMs: number;
-  /** By the state's clock. */
-  readonly storedAtMs: number;
+  /** By the state's clock, which never goes back. */
+  readonly orderedAtMs: number;
   /** When to ask the authority for the time of renewal (RFC 9773), by the state's clock. Absent: never. */
   readonly askAtMs?: number | undefined;
 }
@@ -33,6 +34,7 @@ export interface CertificateOrder {
   readonly key: string;
   /** Absent until the authority has answered. */
   readonly url?: string | undefined;
+  readonly startedAtMs: number;
 }
 
 const CAUSES = ["dns", "connection", "rate-limit", "refused", "authority"] as const;
@@ -48,8 +50,8 @@ export interface CertificateProblem {
    */
   readonly cause: (typeof CAUSES)[number];
   readonly message: string;
-  /** When the first of the failed attempts ended. */
-  readonly sinceMs: number;
+  /** Whether the leader could not fetch a challenge itself. As soon as it can, it orders without further delay. */
+  readonly isCheckFailing: boolean;
 }
 
 /** The automatic certificate of a host name. It outlives the name's routes, until it expires. */
@@ -59,11 +61,15 @@ export interface Certificate extends ObjectMeta {
   readonly name: string;
   /** What the nodes serve. Absent until the first one is issued. */
   readonly issued?: KeyedCertificate | undefined;
+  /** The account to which the next five fields apply. With another account, they count as absent or 0. */
+  readonly accountUrl?: string | undefined;
   readonly order?: CertificateOrder | undefined;
   readonly problem?: CertificateProblem | undefined;
-  /** Orders that failed since the last success. */
+  /** Failed attempts since the last success. */
   readonly failures: number;
-  /** The authority gets no request for the name before this time of the state's clock. */
+  /** When the last orders failed, the oldest first. */
+  readonly failedAtMs?: readonly number[] | undefined;
+  /** The end of the back-off, or of the pause after a success. By the state's clock, like the times above. */
   readonly nextAttemptMs: number;
   /** Whether a user has asked for a renewal, and its attempt has not ended. */
   readonly isRequested?: boolean | undefined;
@@ -84,15 +90,19 @@ export const certificateSchema: Schema<Certificate> = record<Certificate>({
       notBeforeMs: number(),
       notAfterMs: number(),
       renewAtMs: number(),
-      storedAtMs: number(),
+      orderedAtMs: number(),
       askAtMs: optional(number()),
     }),
   ),
-  order: optional(record<CertificateOrder>({ key: longText, url: optional(shortText) })),
+  accountUrl: optional(shortText),
+  order: optional(
+    record<CertificateOrder>({ key: longText, url: optional(shortText), startedAtMs: number() }),
+  ),
   problem: optional(
-    record<CertificateProblem>({ cause: oneOf(CAUSES), message: longText, sinceMs: number() }),
+    record<CertificateProblem>({ cause: oneOf(CAUSES), message: longText, isCheckFailing: flag }),
   ),
   failures: count,
+  failedAtMs: optional(list(number(), LIST_ITEMS_MAX)),
   nextAttemptMs: number(),
   isRequested: optional(flag),
 });
