@@ -10,7 +10,7 @@ export type { Clock } from "./clock.ts";
 export type { ClientErrorCode } from "./errors.ts";
 export type { Exec } from "./exec.ts";
 export type { Output } from "./frames.ts";
-export type { Collection, Files, Networks, Nodes, Tasks } from "./objects.ts";
+export type { Collection, Files, Networks, Nodes, Tasks, UsageOptions } from "./objects.ts";
 export type {
   CallOptions,
   ClientOptions,
@@ -42,6 +42,7 @@ export type {
   LoadJson,
   ManagersJson,
   MountJson,
+  MeasuredJson,
   NetworkJson,
   NetworkSpecJson,
   NodeJson,
@@ -70,6 +71,7 @@ export type {
   TaskJson,
   TaskSpecJson,
   UpdateConfigJson,
+  UsageJson,
   VersionJson,
   VolumeMoveJson,
   VolumeNodeJson,

@@ -7,6 +7,7 @@ import type {
   NetworkSpecJson,
   NodeJson,
   TaskJson,
+  UsageJson,
 } from "@waggle/engine-api";
 import { type Connection, encodeFilters, pathOf } from "./connection.ts";
 import { ClientError } from "./errors.ts";
@@ -40,6 +41,17 @@ export interface Tasks extends Collection<TaskJson> {
   logs(name: string, options?: LogOptions): AsyncIterable<LogLine>;
   /** Says why the task is in its state. `name` may also be a replica, such as `web.1`. */
   explain(name: string, options?: CallOptions): Promise<ExplanationJson>;
+  /** Measures the CPU and memory of running tasks, and adds them up by service. */
+  usage(options?: UsageOptions): Promise<UsageJson>;
+}
+
+/** Which tasks to measure. Default: all. */
+export interface UsageOptions extends CallOptions {
+  readonly service?: string | undefined;
+  readonly stack?: string | undefined;
+  readonly node?: string | undefined;
+  /** Adds the last ten minutes. */
+  readonly history?: boolean | undefined;
 }
 
 /** Secrets or configs. */
@@ -106,6 +118,8 @@ export function createTasks(http: Connection): Tasks {
     inspect,
     explain,
     logs: (name, options) => readLogs(http, pathOf("/tasks", name), options),
+    usage: ({ signal, timeoutMs, ...query } = {}) =>
+      http.json("GET", "/usage", { signal, timeoutMs, query }),
   };
 }
 

@@ -139,5 +139,6 @@ export type {
   StackSpecJson,
 } from "./types/stack.ts";
 export type { JobJson, JobRunJson, ScheduleJson } from "./types/job.ts";
+export type { MeasuredJson, ServiceUsageJson, TaskUsageJson, UsageJson } from "./types/usage.ts";
 export type { PinnedVolumeJson, VolumeMoveJson, VolumeNodeJson } from "./types/volume.ts";
 export type { RouteCertificateJson, RouteJson } from "./types/route.ts";

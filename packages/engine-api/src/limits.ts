@@ -102,3 +102,9 @@ export const HALF_CLOSED_IDLE_MS = 10_000;
 
 /** The import of a volume ends if its upload stands still for this time. */
 export const VOLUME_UPLOAD_IDLE_MS_MAX = 300_000;
+
+/** Tasks that one request for CPU and memory measures. */
+export const USAGE_TASKS_MAX = 2_000;
+
+/** Nodes that it asks, each over a new connection. */
+export const USAGE_NODES_MAX = 250;

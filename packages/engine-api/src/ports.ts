@@ -6,6 +6,7 @@ import type {
   Node,
   Task,
   TaskAccess,
+  TaskUsage,
   VolumeAccess,
 } from "@waggle/swarm-state";
 import type { EventHistory } from "./events/event-history.ts";
@@ -307,6 +308,11 @@ export interface EnginePorts {
   readonly tasks?: TasksPort | undefined;
   /** Reaches the volumes of a node, until `signal` is aborted. Default: volumes cannot be exported or imported. */
   volumes?(node: Node, signal: AbortSignal): Promise<VolumeAccess>;
+  /** Asks a node for the CPU and memory of its tasks. Rejects with the reason. Default: its route answers with status 501. */
+  usage?(
+    node: Node,
+    request: { readonly taskIds: readonly string[]; readonly withHistory: boolean },
+  ): Promise<readonly TaskUsage[]>;
   readonly system: SystemPort;
   /**
    * Returns the node's Docker Engine while it is available. Requests that do not concern the swarm are forwarded to it.

@@ -6,6 +6,7 @@ import type {
   NodeDescription,
   TaskAccess,
   TaskStatus,
+  TaskUsage,
   VolumeAccess,
 } from "@waggle/swarm-state";
 import { createSystemClock } from "./clock.ts";
@@ -37,6 +38,7 @@ import { DiskWatch } from "./worker/disk-watch.ts";
 import { nodeRecordFiles } from "./worker/record-files.ts";
 import { RecordWriter } from "./worker/record-writer.ts";
 import { openTaskStore } from "./worker/task-store.ts";
+import { UsageMeter } from "./worker/usage-meter.ts";
 import { Worker } from "./worker/worker.ts";
 
 /** What happens to the tasks when the agent stops. */
@@ -75,6 +77,8 @@ export interface Agent {
    * @throws TaskAccessError `not-running`, `unimplemented`.
    */
   taskAccess(taskId: string, options: StepOptions): Promise<TaskAccess>;
+  /** Measures the CPU and memory of these tasks, and adds their last ten minutes. Leaves out unknown tasks. */
+  taskUsage(taskIds: readonly string[]): Promise<TaskUsage[]>;
   /** Reads and writes the node's volumes. Aborting `signal` ends all calls. @throws TaskAccessError `unavailable`. */
   volumeAccess(options: StepOptions): Promise<VolumeAccess>;
   /** Sends the node's description now if it changed. The agent also does this every 20 seconds. */
@@ -115,6 +119,7 @@ class NodeAgent implements Agent {
   readonly #lastDescriptions = new Map<string, ExecutorDescription>();
   #worker: Worker | undefined;
   #disk: DiskWatch | undefined;
+  #meter: UsageMeter | undefined;
   /** Those of the last description. */
   #conditions: readonly NodeCondition[] = [];
   /** Whether the managers no longer know this node. */
@@ -186,7 +191,7 @@ class NodeAgent implements Agent {
     void repeat({ clock, intervalMs: LEFTOVERS_INTERVAL_MS, signal }, () =>
       this.#worker?.clearLeftovers(),
     );
-    this.#worker = new Worker({
+    const worker = new Worker({
       executors,
       files: this.#dependencies.files,
       records,
@@ -198,7 +203,14 @@ class NodeAgent implements Agent {
       forget: (taskId) => this.#reporter.forget(taskId),
       tasksMax: this.#options.tasksMax ?? TASKS_MAX,
     });
-    this.#worker.restore(tasks);
+    this.#worker = worker;
+    worker.restore(tasks);
+    this.#meter = new UsageMeter({
+      running: () => worker.running(),
+      read: (taskId, options) => worker.usage(taskId, options),
+      clock,
+      signal,
+    });
     await this.#openExecutors();
     if (this.#isStopping()) return;
     this.#session.run().catch((error: unknown) => {
@@ -298,6 +310,10 @@ class NodeAgent implements Agent {
   async taskAccess(taskId: string, options: StepOptions): Promise<TaskAccess> {
     if (this.#worker === undefined) throw new AgentError("not-running", "the agent is not started");
     return this.#worker.access(taskId, options);
+  }
+
+  async taskUsage(taskIds: readonly string[]): Promise<TaskUsage[]> {
+    return (await this.#meter?.usageOf(taskIds)) ?? [];
   }
 
   async volumeAccess(options: StepOptions): Promise<VolumeAccess> {

@@ -53,6 +53,13 @@ export interface TaskExit {
   readonly reason?: string | undefined;
 }
 
+/** What a task uses. */
+export interface UsageReading {
+  /** CPU time since its start. */
+  readonly cpuMs: number;
+  readonly memoryBytes: number;
+}
+
 /** The contents of secrets and configs, kept only in memory. */
 export interface FileContents {
   /**
@@ -97,6 +104,8 @@ export interface Controller {
   logs(options: LogOptions): AsyncIterable<LogLine>;
   /** For `docker exec` and `docker cp`. Aborting `signal` ends all copies and closes the streams of commands. Optional. */
   access?(options: StepOptions): Promise<TaskAccess>;
+  /** Measures the task. `undefined` if it does not run. Optional. */
+  usage?(options: StepOptions): Promise<UsageReading | undefined>;
 }
 
 /** What an executor adds to the node's description. */

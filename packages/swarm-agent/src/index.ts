@@ -28,6 +28,7 @@ export type {
   StepOptions,
   TaskContext,
   TaskExit,
+  UsageReading,
 } from "./executor.ts";
 export type { AgentOptions } from "./options.ts";
 export type { DialManager, SessionConnection } from "./session/connection.ts";

@@ -157,3 +157,9 @@ export const BUNDLE_MANIFEST_BYTES_MAX: number = 16 * 1024;
 
 /** Free disk space that unpacking a bundle must leave, for the node's own data. */
 export const BUNDLE_DISK_RESERVE_BYTES: number = 256 * 1024 * 1024;
+
+/** Time for which a measurement of CPU and memory is used again. Also the shortest time over which CPU use is averaged. */
+export const USAGE_FRESH_MS = 250;
+
+/** Time that an executor has to measure a task. Engine 20.10 takes up to a second. */
+export const USAGE_READ_MS_MAX = 2_000;

@@ -258,3 +258,5 @@ export { volumeId, volumeNamed, VOLUMES_SINCE } from "./objects/volume.ts";
 export type { Volume, VolumeMove } from "./objects/volume.ts";
 export { uploadName, VOLUMES_FEATURE } from "./volume-access.ts";
 export type { VolumeAccess, VolumeCopy, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
+export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
+export type { TaskUsage, UsagePoint } from "./task-usage.ts";

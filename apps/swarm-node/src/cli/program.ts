@@ -23,6 +23,7 @@ import { addServiceCommands } from "./commands/service.ts";
 import { addStackCommands } from "./commands/stack.ts";
 import { addSwarmCommands } from "./commands/swarm.ts";
 import { addSystemdCommands } from "./commands/systemd.ts";
+import { addTopCommand } from "./commands/top.ts";
 import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand, type CliIo } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
@@ -67,6 +68,7 @@ export function createProgram(io: CliIo): Command {
   addVolumeCommands(program, io);
   addExecCommand(program, io);
   addEventsCommand(program, io);
+  addTopCommand(program, io);
   addExplainCommands(program, io);
   addPlanCommands(program, io);
   addDoctorCommands(program, io);

@@ -80,3 +80,11 @@ test("the port serves nothing else, and a second node cannot take it", async () 
     "Choose another --metrics-addr",
   );
 });
+
+test.runIf(process.platform === "linux")("a manager measures the tasks of all nodes", async () => {
+  const { Services, Tasks, Warnings } = await manager.client.tasks.usage({ service: "web" });
+  expect(Warnings).toEqual([]);
+  expect(Services).toMatchObject([{ Name: "web", RunningTasks: 2, MeasuredTasks: 2 }]);
+  expect(new Set(Tasks.map(({ NodeID }) => NodeID)).size).toBe(2);
+  for (const { MemoryBytes } of Tasks) expect(MemoryBytes).toBeGreaterThan(100_000);
+});

@@ -21,6 +21,7 @@ import { addStackRoutes } from "./stacks.ts";
 import { addSwarmRoutes } from "./swarm.ts";
 import { addSystemRoutes } from "./system.ts";
 import { addTaskRoutes } from "./tasks.ts";
+import { addUsageRoute } from "./usage.ts";
 import { addVolumeRoutes } from "./volumes.ts";
 import { addRoutesWithoutEngine } from "./without-engine.ts";
 
@@ -44,6 +45,7 @@ export function createSwarmRouter(): Router {
   addExplainRoutes(router);
   addStackRoutes(router);
   addTaskRoutes(router);
+  addUsageRoute(router);
   addLogRoutes(router);
   addFileRoutes(router);
   addNetworkRoutes(router);

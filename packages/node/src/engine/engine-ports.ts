@@ -6,6 +6,8 @@ import { NodeError } from "../base/errors.ts";
 import { dialNode } from "../peer/network/dial-node.ts";
 import { readTaskLogs } from "../protocols/logs/client.ts";
 import { followResumed } from "../protocols/logs/resume.ts";
+import { createUsageClient } from "../protocols/usage/calls.ts";
+import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import { engineSocketOf, type NodeContext } from "../base/context.ts";
@@ -17,6 +19,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
   const { clock, machine } = context.platform;
   // Read once: each response has some of it in its headers, and the system calls are slow.
   const facts = machine.facts();
+  const askUsage = createUsageClient(clock);
   return {
     control: () => manager()?.control,
     events: () => manager()?.monitor.events,
@@ -30,10 +33,9 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
     },
     volumes: async (node, signal) => {
       const { connectVolumes } = await import("../protocols/volumes/client.ts");
-      const network = state.member?.network;
-      if (network === undefined) throw new NodeError("unavailable", "this node has left the swarm");
-      return connectVolumes(network, node, signal);
+      return connectVolumes(networkOf(state), node, signal);
     },
+    usage: (node, request) => askUsage(networkOf(state), node, request),
     system: {
       info: () => ({
         ...facts,
@@ -61,6 +63,11 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
     },
     now: clock.now,
   };
+}
+
+function networkOf({ member }: NodeState): NodeNetwork {
+  if (member === undefined) throw new NodeError("unavailable", "this node has left the swarm");
+  return member.network;
 }
 
 /** Reads the output of a task from the node that runs it. */

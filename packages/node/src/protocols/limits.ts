@@ -97,3 +97,9 @@ export const DOCTOR_CHAINS_MAX = 8;
 
 /** Redirects to the leader that a joining node follows. After more, the join through this manager fails. */
 export const JOIN_REDIRECTS_MAX = 5;
+
+/** Time in which a node must report the CPU and memory of its tasks. It may need two samples. */
+export const USAGE_ANSWER_MS = 5_000;
+
+/** Time between a manager's connections for such reports. Many handshakes at once would hold up its other work. */
+export const USAGE_DIAL_GAP_MS = 3;

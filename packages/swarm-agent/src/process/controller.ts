@@ -2,7 +2,14 @@ import { constants } from "node:os";
 import type { ContainerStatus, PortConfig, Task, TaskAccess } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
-import type { Controller, LogLine, LogOptions, StepOptions, TaskExit } from "../executor.ts";
+import type {
+  Controller,
+  LogLine,
+  LogOptions,
+  StepOptions,
+  TaskExit,
+  UsageReading,
+} from "../executor.ts";
 import { failAs, textOfExit, unsupported } from "../internal/failures.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import { textOf } from "../internal/text.ts";
@@ -27,9 +34,10 @@ import { keepNameFiles } from "./mounts/keep-name-files.ts";
 import type { ProcessMounts } from "./mounts/process-mounts.ts";
 import type { ProcessNetwork } from "./network/process-network.ts";
 import { OutputWatch } from "./output-watch.ts";
-import { observeProcess, signalGroup, signalMain } from "./process-state.ts";
+import { isLaunched, isOver, observeProcess, signalGroup, signalMain } from "./process-state.ts";
 import type { ProcessState } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
+import { usageOfSession } from "./usage.ts";
 
 export interface ProcessControllerOptions {
   readonly task: Task;
@@ -221,6 +229,12 @@ class ProcessController implements Controller {
     });
   }
 
+  /** The task's shell leads its session. */
+  async usage(): Promise<UsageReading | undefined> {
+    const shell = await this.#files.shim();
+    return shell && usageOfSession(shell.pid);
+  }
+
   /** Plans a further command in the running task. */
   async #planInside(task: Task): Promise<Launch> {
     const { plan, limits, network } = this.#options;
@@ -382,13 +396,4 @@ class ProcessController implements Controller {
   #assertUsable(): void {
     if (this.#removed) throw new ExecutorError("removed", "the task was removed");
   }
-}
-
-/** False from the start of the shell until the pid of its command is known. */
-function isLaunched(state: ProcessState): boolean {
-  return state.kind === "running" ? state.pid !== undefined : state.kind !== "launching";
-}
-
-function isOver(state: ProcessState): boolean {
-  return state.kind === "ended" || state.kind === "lost" || state.kind === "never-started";
 }

@@ -91,14 +91,19 @@ function splitLine(line: string): { readonly pid: number; readonly rest: string 
   return pid > 1 ? { pid, rest: (match[2] ?? "").trim() } : undefined;
 }
 
-/** Fields 3 (state) and 22 (start time) of `/proc/PID/stat`. The name in field 2 may contain spaces and parentheses. */
-function parseStat(
-  line: string,
-): { readonly state: string; readonly startedAt: string } | undefined {
-  const fields = line
+/** The fields of `/proc/PID/stat` from the third on. The name in field 2 may contain spaces and parentheses. */
+export function statFields(line: string): string[] {
+  return line
     .slice(line.lastIndexOf(")") + 1)
     .trim()
     .split(" ");
+}
+
+/** Fields 3 (state) and 22 (start time). */
+function parseStat(
+  line: string,
+): { readonly state: string; readonly startedAt: string } | undefined {
+  const fields = statFields(line);
   const [state] = fields;
   const startedAt = fields[19];
   if (state === undefined || startedAt === undefined || !/^\d+$/.test(startedAt)) return undefined;

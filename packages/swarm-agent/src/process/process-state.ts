@@ -67,3 +67,12 @@ export async function signalGroup(
   const alive = (await table.isAlive(shim)) || (main !== undefined && (await table.isAlive(main)));
   if (alive) kill(-shim.pid, signal);
 }
+
+/** False from the start of the shell until the pid of its command is known. */
+export function isLaunched(state: ProcessState): boolean {
+  return state.kind === "running" ? state.pid !== undefined : state.kind !== "launching";
+}
+
+export function isOver(state: ProcessState): boolean {
+  return state.kind === "ended" || state.kind === "lost" || state.kind === "never-started";
+}

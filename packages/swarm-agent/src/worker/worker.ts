@@ -3,7 +3,14 @@ import type { Assignments, NodeCondition, Task, TaskAccess, TaskStatus } from "@
 import type { AgentClock } from "../clock.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import { AgentError, isExecutorError } from "../errors.ts";
-import type { Executor, FileContents, LogLine, LogOptions, StepOptions } from "../executor.ts";
+import type {
+  Executor,
+  FileContents,
+  LogLine,
+  LogOptions,
+  StepOptions,
+  UsageReading,
+} from "../executor.ts";
 import { textOf } from "../internal/text.ts";
 import { TASKS_MAX } from "../limits.ts";
 import { controllerFor } from "./choose-executor.ts";
@@ -113,9 +120,7 @@ export class Worker {
   /** @throws TaskAccessError `not-running`, `unimplemented`. */
   async access(taskId: string, options: StepOptions): Promise<TaskAccess> {
     const runner = this.#runners.get(taskId);
-    const state = runner?.status().state;
-    // A task with a health check is `starting` until it is healthy.
-    if (runner === undefined || (state !== "starting" && state !== "running")) {
+    if (runner === undefined || !isRunning(runner)) {
       throw new TaskAccessError("not-running", `task ${taskId} is not running`);
     }
     const access = await (await runner.controller()).access?.(options);
@@ -124,6 +129,16 @@ export class Worker {
       "unimplemented",
       "the executor of this task supports neither exec nor cp",
     );
+  }
+
+  /** Ids of the tasks whose program runs. */
+  running(): readonly string[] {
+    return [...this.#runners].flatMap(([taskId, runner]) => (isRunning(runner) ? [taskId] : []));
+  }
+
+  /** `undefined` if the task does not run, or if its executor measures nothing. */
+  async usage(taskId: string, options: StepOptions): Promise<UsageReading | undefined> {
+    return (await this.#runners.get(taskId)?.controller())?.usage?.(options);
   }
 
   /** Stops all tasks. Resolves when all have reached a final state. */
@@ -260,4 +275,10 @@ export class Worker {
       this.#discarding.delete(taskId);
     }
   }
+}
+
+/** A task with a health check is `starting` until it is healthy. */
+function isRunning(runner: TaskRunner): boolean {
+  const { state } = runner.status();
+  return state === "starting" || state === "running";
 }

@@ -66,6 +66,17 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     await expect(misplaced).rejects.toMatchObject({ code: "not-found" });
   });
 
+  test("measures the CPU and memory of a container", async () => {
+    const controller = await startTask(await openExecutor(host), {
+      container: shell("head -c 30000000 /dev/zero >/dev/shm/kept; while :; do :; done"),
+    });
+    const usage = () => controller.usage!(step);
+    await expect.poll(async () => (await usage())?.cpuMs).toBeGreaterThan(200);
+    await expect.poll(async () => (await usage())?.memoryBytes).toBeGreaterThan(30e6);
+    await controller.terminate();
+    await expect.poll(usage).toBeUndefined();
+  });
+
   test("applies all settings of the spec to the container", async () => {
     const memoryFolder = `/dev/shm/waggle-test-${randomUUID()}`;
     const executor = await openExecutor(host, { memoryFolder });

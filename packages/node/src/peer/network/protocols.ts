@@ -60,6 +60,8 @@ export const PROTOCOLS = {
   },
   /** Moves, exports and imports of volumes. */
   volumes: { name: "volumes/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS },
+  /** CPU and memory of tasks. */
+  usage: { name: "usage/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** The probes of `doctor network`. */
   doctor: { name: "doctor/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS },
   /** Both sides must prove the join token. */

@@ -1,6 +1,13 @@
 import type { ContainerStatus, PortConfig, TaskAccess } from "@waggle/swarm-state";
 import { ExecutorError } from "../../errors.ts";
-import type { Controller, LogLine, LogOptions, StepOptions, TaskExit } from "../../executor.ts";
+import type {
+  Controller,
+  LogLine,
+  LogOptions,
+  StepOptions,
+  TaskExit,
+  UsageReading,
+} from "../../executor.ts";
 import { failAs, textOfExit, unhealthy } from "../../internal/failures.ts";
 import { orAborted } from "../../internal/or-aborted.ts";
 import { repeat } from "../../internal/repeat.ts";
@@ -16,6 +23,7 @@ import {
   stopContainer,
 } from "../engine/containers.ts";
 import { EngineError, isDiskFull, isEngineAway, isPruned, toStepError } from "../engine/errors.ts";
+import { readContainerUsage } from "../engine/usage.ts";
 import { TASK_LABEL } from "../labels.ts";
 import { HEALTH_PROGRESS_INTERVAL_MS } from "../limits.ts";
 import { readContainerLog } from "../logs/read-log.ts";
@@ -188,6 +196,10 @@ export class ContainerController implements Controller {
     const { createContainerAccess } = await import("../access/container-access.ts");
     const { engine, clock } = this.#preparation.parts;
     return createContainerAccess({ engine, clock, name: this.#name, signal });
+  }
+
+  usage(options: StepOptions): Promise<UsageReading | undefined> {
+    return readContainerUsage(this.#preparation.parts.engine, this.#name, options);
   }
 
   /** @throws EngineError, ExecutorError. */

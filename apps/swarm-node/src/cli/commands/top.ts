@@ -1,0 +1,103 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Client, MeasuredJson, UsageJson } from "@waggle/client";
+import type { CliCommand, CliIo } from "../context.ts";
+import {
+  byName,
+  type FormatOptions,
+  formatOption,
+  oneLine,
+  print,
+  renderTable,
+} from "../output.ts";
+
+interface TopOptions extends FormatOptions {
+  readonly stack?: string;
+  readonly node?: string;
+  readonly tasks: boolean;
+  readonly watch: boolean;
+}
+
+const REFRESH_MS = 3_000;
+const CLEAR_SCREEN = "\u001b[H\u001b[2J";
+const BARS = "▁▂▃▄▅▆▇█";
+/** Points of a history that one character of a plot stands for. */
+const POINTS_PER_BAR = 4;
+/** The CPU use that fills a plot at least, so that an idle task looks idle. */
+const CPU_SCALE_MIN = 0.1;
+
+/** `top` */
+export function addTopCommand(program: CliCommand, io: CliIo): void {
+  program
+    .command("top")
+    .description("show the CPU and memory of services and their tasks. 100% is one processor")
+    .argument("[service]", "only this service, with its tasks")
+    .option("--stack <stack>", "only the services of this stack")
+    .option("--node <node>", "only the tasks on this node")
+    .option("--tasks", "show each task below its service", false)
+    .option("-w, --watch", "refresh until Ctrl-C", false)
+    .addOption(formatOption())
+    .clientAction((client, service: string | undefined, options: TopOptions) =>
+      top(client, service, options, io),
+    );
+}
+
+async function top(
+  client: Client,
+  service: string | undefined,
+  options: TopOptions,
+  io: CliIo,
+): Promise<void> {
+  const { stack, node, watch } = options;
+  const withTasks = options.tasks || service !== undefined;
+  const render = (usage: UsageJson): string =>
+    (watch ? CLEAR_SCREEN : "") + renderUsage(usage, withTasks);
+  while (!io.signal.aborted) {
+    const usage = await client.tasks.usage({ service, stack, node, history: true });
+    print(usage, render, options, io);
+    if (!watch) return;
+    await sleep(REFRESH_MS, undefined, { signal: io.signal }).catch(() => undefined);
+  }
+}
+
+/** A table of the services, with the busiest first. */
+export function renderUsage({ Services, Tasks, Warnings }: UsageJson, withTasks: boolean): string {
+  const busiest = Services.toSorted((a, b) => (b.CPU ?? 0) - (a.CPU ?? 0) || byName(a, b));
+  const rows = busiest.flatMap((service) => {
+    const { ID, Name, RunningTasks: running, MeasuredTasks: measured } = service;
+    const count = measured === running ? `${running}` : `${measured} of ${running}`;
+    const own = withTasks ? Tasks.filter(({ ServiceID }) => ServiceID === ID) : [];
+    return [
+      [Name, count, ...columnsOf(service)],
+      ...own.toSorted(byName).map((task) => [`  ${task.Name}`, task.Hostname, ...columnsOf(task)]),
+    ];
+  });
+  const head = ["NAME", withTasks ? "TASKS, NODE" : "TASKS", "CPU", "10 MIN", "MEMORY", "10 MIN"];
+  const table = rows.length === 0 ? "No such task is running.\n" : renderTable(head, rows);
+  return table + Warnings.map((warning) => `${oneLine(warning)}\n`).join("");
+}
+
+function columnsOf(
+  measured: MeasuredJson & { readonly CPULimit?: number; readonly MemoryLimitBytes?: number },
+): string[] {
+  const { CPU, MemoryBytes, History, CPULimit = 0, MemoryLimitBytes = 0 } = measured;
+  const amount = (used: number | null, limit: number, write: (value: number) => string): string =>
+    used === null ? "-" : write(used) + (limit > 0 ? ` / ${write(limit)}` : "");
+  return [
+    amount(CPU, CPULimit, (cpu) => `${(cpu * 100).toFixed(1)}%`),
+    plot(History?.CPU ?? [], Math.max(CPULimit, CPU_SCALE_MIN)),
+    amount(MemoryBytes, MemoryLimitBytes, (bytes) => `${(bytes / 2 ** 20).toFixed(1)} MiB`),
+    plot(History?.MemoryBytes ?? [], Math.max(MemoryLimitBytes, 1)),
+  ];
+}
+
+/** One bar for the highest of every few points, the newest on the right. */
+function plot(points: readonly (number | null)[], scaleMin: number): string {
+  const scale = Math.max(scaleMin, ...points.map((point) => point ?? 0));
+  let bars = "";
+  for (let end = points.length; end > 0; end -= POINTS_PER_BAR) {
+    const known = points.slice(Math.max(0, end - POINTS_PER_BAR), end).filter((at) => at !== null);
+    const level = Math.round((Math.max(...known) / scale) * (BARS.length - 1));
+    bars = (known.length === 0 ? " " : BARS.charAt(level)) + bars;
+  }
+  return bars;
+}

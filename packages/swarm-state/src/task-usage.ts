@@ -1,0 +1,23 @@
+// What a task uses of its node. Nodes keep these measurements in memory; they never enter the state.
+
+/** Time between two points of a history. */
+export const USAGE_STEP_MS = 10_000;
+
+/** Points that a node keeps for each task: ten minutes. */
+export const USAGE_POINTS_MAX = 60;
+
+/** The use of processors and memory at one time. */
+export interface UsagePoint {
+  /** Busy processors, such as 0.5 or 2. */
+  readonly cpu: number;
+  readonly memoryBytes: number;
+}
+
+/** The measurements of one task. */
+export interface TaskUsage {
+  readonly taskId: string;
+  /** `null` if the task does not run, or could not be measured. */
+  readonly current: UsagePoint | null;
+  /** One point for each {@link USAGE_STEP_MS}, the newest last. `null`: nothing was measured in that step. */
+  readonly history: readonly (UsagePoint | null)[];
+}
