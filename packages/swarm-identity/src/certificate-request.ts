@@ -2,7 +2,17 @@ import { createPublicKey } from "node:crypto";
 import { type Entropy, systemEntropy } from "./entropy.ts";
 import { IdentityError } from "./errors.ts";
 import { REQUEST_LENGTH_MAX } from "./limits.ts";
-import { bodyOf, DerError, encode, readElements, readOnly, sequence, Tag } from "./x509/der.ts";
+import {
+  bodyOf,
+  DerError,
+  encode,
+  objectId,
+  readElements,
+  readOnly,
+  sequence,
+  Tag,
+} from "./x509/der.ts";
+import { hostsExtension } from "./x509/extensions.ts";
 import { fromPem, toPem } from "./x509/pem.ts";
 import { exportKey, parsePrivateKey } from "./x509/private-key.ts";
 import { algorithmOf, signStructure, verifyRequestSignature } from "./x509/signer.ts";
@@ -25,19 +35,22 @@ export interface RequestedKey {
 }
 
 const LABEL = "CERTIFICATE REQUEST";
+const extensionRequest = objectId("1.2.840.113549.1.9.14");
 
 /** A P-256 key in DER: this, then the 64 bytes of the point. */
 const publicKeyStart = Buffer.from("3059301306072a8648ce3d020106082a8648ce3d03010703420004", "hex");
 const PUBLIC_KEY_BYTES = 91;
 
 /**
- * Creates a request for a certificate. It contains only the public key, and proves that its sender has the private one.
+ * Creates a request for a certificate. It contains only the public key and the names, and proves that its sender has the private one.
  * @param key the P-256 key as PEM; the default is a new one, which is right for every renewal
+ * @param hosts the alternative names, which an ACME authority requires; the default is none
  * @throws IdentityError `bad-request` if `key` is no P-256 key.
  */
 export function createCertificateRequest(
   key?: string,
   entropy: Entropy = systemEntropy,
+  hosts: readonly string[] = [],
 ): CertificateRequest {
   const privateKey = key === undefined ? entropy.createKey() : parsePrivateKey(key);
   if (typeof privateKey === "string") throw badRequest(privateKey);
@@ -45,12 +58,13 @@ export function createCertificateRequest(
   const algorithm = algorithmOf(privateKey);
   if (!algorithm || !isAcceptedKey(publicKey))
     throw badRequest("its key is not on the curve P-256");
-  // Version 1, an empty name, the key, and no attributes.
+  const names = sequence(extensionRequest, encode(Tag.set, sequence(hostsExtension(hosts))));
+  // Version 1, an empty name, the key, and the attributes.
   const content = sequence(
     encode(Tag.integer, Buffer.from([0])),
     sequence(),
     publicKey,
-    encode(0xa0),
+    hosts.length === 0 ? encode(0xa0) : encode(0xa0, names),
   );
   return {
     request: toPem(LABEL, signStructure(content, privateKey, algorithm, entropy)),

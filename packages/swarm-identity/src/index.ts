@@ -7,6 +7,7 @@ export type { Authority, AuthorityDetails } from "./authority.ts";
 export type { CertificateRequest, RequestedKey } from "./certificate-request.ts";
 export type { Entropy } from "./entropy.ts";
 export type { IdentityErrorCode } from "./errors.ts";
+export type { HostCertificate, HostOptions } from "./host-certificate.ts";
 export type { RandomBytes } from "./ids.ts";
 export type { JoinToken } from "./join-token.ts";
 export type { IssueOptions, NodeCertificate, NodeIdentity, NodeRole } from "./node-certificate.ts";
@@ -23,6 +24,11 @@ export {
 export { createCertificateRequest, readCertificateRequest } from "./certificate-request.ts";
 export { systemEntropy } from "./entropy.ts";
 export { IdentityError, isIdentityError } from "./errors.ts";
+export {
+  createHostAuthority,
+  issueHostCertificate,
+  readHostCertificate,
+} from "./host-certificate.ts";
 export { createObjectId, createRaftId } from "./ids.ts";
 export {
   createJoinSecret,

@@ -48,3 +48,18 @@ export const NODE_BACKDATING_MS = 3_600_000;
 
 /** Bits of an RSA key that signs certificates. Shorter keys are refused. */
 export const RSA_BITS_MIN = 2048;
+
+/** Milliseconds for which the certificate of a host is valid by default: 90 days. */
+export const HOST_VALIDITY_MS: number = 90 * 24 * 3_600_000;
+
+/** Bytes of one answer of an ACME authority. A chain has about 4,000. */
+export const ACME_ANSWER_BYTES_MAX = 65_536;
+
+/** Characters of a URL from an ACME authority. */
+export const ACME_URL_LENGTH_MAX = 1_024;
+
+/** Characters of an ACME authority's text in an error. The rest is left out. */
+export const ACME_DETAIL_LENGTH_MAX = 500;
+
+/** Times that one request is sent while the ACME authority refuses its nonce. */
+export const ACME_NONCE_ATTEMPTS_MAX = 10;

@@ -3,7 +3,7 @@ import { type Entropy, systemEntropy } from "../entropy.ts";
 import { IdentityError } from "../errors.ts";
 import { CERTIFICATE_LENGTH_MAX } from "../limits.ts";
 import { bodyOf, DerError, encode, readElements, sequence, Tag } from "./der.ts";
-import { decodeExtensions, restrictionOf, subjectKeyIdOf } from "./extensions.ts";
+import { authorityKeyIdOf, decodeExtensions, restrictionOf, subjectKeyIdOf } from "./extensions.ts";
 import { fromPem, toPem } from "./pem.ts";
 import { algorithmOf, signStructure } from "./signer.ts";
 import { decodeTime, encodeTime } from "./time.ts";
@@ -23,6 +23,9 @@ export interface ParsedCertificate extends Fields {
   readonly key: KeyObject;
   /** The identifier of its key. Certificates that it signs refer to it. */
   readonly keyId: Buffer | undefined;
+  readonly issuerKeyId: Buffer | undefined;
+  /** The content of its DER element. */
+  readonly serial: Buffer;
   /** What limits the certificates that it can sign; `undefined` if nothing does. */
   readonly restriction: string | undefined;
 }
@@ -99,7 +102,7 @@ function decodeFields(der: Buffer): Omit<ParsedCertificate, "x509" | "key"> {
   const elements = readElements(bodyOf(signed, Tag.sequence));
   // Only version 3 has extensions. Its number comes first.
   if (elements[0]?.tag !== 0xa0) throw new DerError("it is not of version 3");
-  const [, , , issuer, validity, subject, publicKey, ...optional] = elements;
+  const [, serial, , issuer, validity, subject, publicKey, ...optional] = elements;
   const [notBefore, notAfter] = readElements(bodyOf(validity, Tag.sequence));
   if (!issuer || !notBefore || !notAfter || !subject || !publicKey) {
     throw new DerError("its structure is invalid");
@@ -113,6 +116,8 @@ function decodeFields(der: Buffer): Omit<ParsedCertificate, "x509" | "key"> {
     subject: subject.raw,
     publicKey: publicKey.raw,
     keyId: subjectKeyIdOf(extensions),
+    issuerKeyId: authorityKeyIdOf(extensions),
+    serial: bodyOf(serial, Tag.integer),
     restriction: restrictionOf(extensions),
   };
 }

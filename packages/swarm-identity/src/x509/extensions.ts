@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { isIPv4 } from "node:net";
 import {
   bodyOf,
   encode,
@@ -67,6 +68,32 @@ export function nodeExtensions(
   ];
 }
 
+/** Extensions of a web server's certificate. */
+export function serverExtensions(
+  subjectKeyId: Buffer,
+  authorityKeyId: Buffer,
+  hosts: readonly string[],
+): Buffer[] {
+  return [
+    extension("basicConstraints", sequence(), true),
+    // digitalSignature
+    extension("keyUsage", encode(Tag.bitString, Buffer.from([0x07, 0x80])), true),
+    extension("extendedKeyUsage", sequence(serverAuth)),
+    hostsExtension(hosts),
+    ...keyIds(subjectKeyId, authorityKeyId),
+  ];
+}
+
+/** The alternative names for DNS names and IPv4 addresses. */
+export function hostsExtension(hosts: readonly string[]): Buffer {
+  const names = hosts.map((host) =>
+    isIPv4(host)
+      ? encode(0x87, Buffer.from(host.split(".").map(Number)))
+      : encode(0x82, Buffer.from(host, "latin1")),
+  );
+  return extension("alternativeNames", sequence(...names));
+}
+
 /** The usual identifier of a public key: the SHA-1 of its bits. It only helps to find the issuer; nothing trusts it. */
 export function keyIdOf(publicKey: Buffer): Buffer {
   const [, bits] = readOnly(publicKey, Tag.sequence);
@@ -88,6 +115,12 @@ export function decodeExtensions(list: Buffer): Extension[] {
 export function subjectKeyIdOf(extensions: readonly Extension[]): Buffer | undefined {
   const found = extensions.find(({ name }) => name === "subjectKeyId");
   return found && bodyOf(readElements(found.value)[0], Tag.octetString);
+}
+
+/** Returns the identifier of the key that signed the certificate, if it has one. */
+export function authorityKeyIdOf(extensions: readonly Extension[]): Buffer | undefined {
+  const found = extensions.find(({ name }) => name === "authorityKeyId");
+  return found && readOnly(found.value, Tag.sequence).find(({ tag }) => tag === 0x80)?.body;
 }
 
 /**

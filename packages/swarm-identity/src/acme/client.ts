@@ -1,0 +1,124 @@
+import { firstOf } from "../host-certificate.ts";
+import { fieldsOf, isUrl, requireUrl, retryAfterOf } from "./answers.ts";
+import { AcmeError } from "./errors.ts";
+import { bindAccount } from "./jws.ts";
+import { type AcmeOrder, advanceOrder, type OrderProgress } from "./order.ts";
+import { type AcmeOptions, Session } from "./session.ts";
+
+export type { AcmeOrder, OrderProgress };
+
+/** What an authority may want to know about a new account. */
+export interface Registration {
+  readonly email?: string | undefined;
+  /** For authorities that serve only their customers. `hmacKey` is in base64url. */
+  readonly externalAccount?: { readonly keyId: string; readonly hmacKey: string } | undefined;
+}
+
+/** When the authority wants a certificate to be renewed, in milliseconds since 1970. */
+export interface RenewalWindow {
+  readonly startMs: number;
+  readonly endMs: number;
+  /** When to ask again. */
+  readonly retryAfterMs: number | undefined;
+}
+
+/** Make one call at a time. Each rejects with an {@link AcmeError}. */
+export interface AcmeClient {
+  /** Reads the directory. It needs no account. */
+  terms(): Promise<{
+    readonly termsUrl: string | undefined;
+    readonly needsExternalAccount: boolean;
+  }>;
+  /** Accepts the terms, and creates the account of the key or updates its address. Resolves to the account's URL. */
+  register(registration?: Registration): Promise<string>;
+  /**
+   * Resolves to the URL of a new order. Store it with the key before you go on.
+   * @param replaces the present certificate from this authority as PEM, which exempts the order from some limits
+   */
+  createOrder(hosts: readonly string[], replaces?: string): Promise<string>;
+  /** Does what the order needs next. Call it again until it has the chain. Repeating a call is safe. */
+  advanceOrder(order: AcmeOrder): Promise<OrderProgress>;
+  /** Resolves to `undefined` if the authority offers no renewal information. */
+  renewalWindow(chain: string): Promise<RenewalWindow | undefined>;
+}
+
+/**
+ * Creates a client. It contacts the authority only when a method is called.
+ * @throws IdentityError `invalid-option` for a wrong key.
+ */
+export function createAcmeClient(options: AcmeOptions): AcmeClient {
+  const session = new Session(options);
+  return {
+    terms: async () => {
+      const meta = fieldsOf((await session.directory())["meta"]);
+      const terms = meta["termsOfService"];
+      return {
+        termsUrl: isUrl(terms) ? terms : undefined,
+        needsExternalAccount: meta["externalAccountRequired"] === true,
+      };
+    },
+    register: (registration = {}) => register(session, registration),
+    createOrder: (hosts, replaces) => createOrder(session, hosts, replaces),
+    advanceOrder: (order) => advanceOrder(session, order),
+    renewalWindow: (chain) => renewalWindow(session, chain),
+  };
+}
+
+async function register(
+  session: Session,
+  { email, externalAccount }: Registration,
+): Promise<string> {
+  const url = await session.urlOf("newAccount");
+  const contact = email === undefined ? [] : [`mailto:${email}`];
+  session.accountUrl = undefined;
+  const { status, headers } = await session.post(url, {
+    termsOfServiceAgreed: true,
+    contact,
+    externalAccountBinding: externalAccount && bindAccount(session.key, url, externalAccount),
+  });
+  const accountUrl = requireUrl(headers["location"], "the account");
+  session.accountUrl = accountUrl;
+  // For an account that exists, the authority has ignored the request's fields.
+  if (status === 200) await session.post(accountUrl, { contact });
+  return accountUrl;
+}
+
+async function createOrder(
+  session: Session,
+  hosts: readonly string[],
+  present?: string,
+): Promise<string> {
+  const url = await session.urlOf("newOrder");
+  const identifiers = hosts.map((value) => ({ type: "dns", value }));
+  const hasInfo = (await session.directory())["renewalInfo"] !== undefined;
+  const replaces = hasInfo && present !== undefined ? renewalId(present) : undefined;
+  const { headers } = await session.post(url, { identifiers, replaces }).catch((error: unknown) => {
+    // The certificate may be replaced already, or be one of another account.
+    if (replaces === undefined || !(error instanceof AcmeError) || error.code !== "refused")
+      throw error;
+    return session.post(url, { identifiers });
+  });
+  return requireUrl(headers["location"], "the order");
+}
+
+async function renewalWindow(session: Session, chain: string): Promise<RenewalWindow | undefined> {
+  const { renewalInfo } = await session.directory();
+  const id = renewalId(chain);
+  if (renewalInfo === undefined || id === undefined) return undefined;
+  const base = requireUrl(renewalInfo, "renewalInfo").replace(/\/$/, "");
+  const { fields, headers } = await session.get(`${base}/${id}`);
+  const { start, end } = fieldsOf(fields["suggestedWindow"]);
+  const [startMs, endMs] = [timeOf(start), timeOf(end)];
+  if (startMs < endMs) return { startMs, endMs, retryAfterMs: retryAfterOf(headers) };
+  throw new AcmeError("unavailable", "the answer has no window for the renewal");
+}
+
+function timeOf(value: unknown): number {
+  return typeof value === "string" ? Date.parse(value) : Number.NaN;
+}
+
+/** RFC 9773, section 4.1. */
+function renewalId(chain: string): string | undefined {
+  const { issuerKeyId, serial } = firstOf(chain);
+  return issuerKeyId && `${issuerKeyId.toString("base64url")}.${serial.toString("base64url")}`;
+}

@@ -1,0 +1,18 @@
+/**
+ * A client for ACME (RFC 8555) with the challenge `http-01`, and for renewal information (RFC 9773). It keeps no state of an
+ * order and has no timers, so another process can continue an order from its URL and key.
+ * @packageDocumentation
+ */
+export { ACME_ANSWER_BYTES_MAX } from "../limits.ts";
+export { createAcmeClient } from "./client.ts";
+export type {
+  AcmeClient,
+  AcmeOrder,
+  OrderProgress,
+  Registration,
+  RenewalWindow,
+} from "./client.ts";
+export { AcmeError, isAcmeError } from "./errors.ts";
+export type { AcmeErrorCode } from "./errors.ts";
+export { accountThumbprint } from "./jws.ts";
+export type { AcmeAnswer, AcmeHttp, AcmeOptions, AcmeRequest } from "./session.ts";

@@ -1,0 +1,119 @@
+import type { KeyObject } from "node:crypto";
+import { ACME_ANSWER_BYTES_MAX, ACME_NONCE_ATTEMPTS_MAX } from "../limits.ts";
+import { type Fields, parseFields, problemOf, requireUrl, retryAfterOf } from "./answers.ts";
+import { AcmeError } from "./errors.ts";
+import { jwkOf, openAccountKey, signRequest } from "./jws.ts";
+
+/** A request to the authority. Its URL begins with `https:`. */
+export interface AcmeRequest {
+  readonly method: "GET" | "HEAD" | "POST";
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** An answer of the authority. */
+export interface AcmeAnswer {
+  readonly status: number;
+  /** By names in lower case. */
+  readonly headers: Readonly<Record<string, string | undefined>>;
+  readonly body: string;
+}
+
+/** Sends one request, and follows no redirect. Rejects when the signal is aborted, and beyond `ACME_ANSWER_BYTES_MAX`. */
+export type AcmeHttp = (request: AcmeRequest) => Promise<AcmeAnswer>;
+
+/** Options of {@link createAcmeClient}. */
+export interface AcmeOptions {
+  readonly directoryUrl: string;
+  /** The account's P-256 key as PEM. */
+  readonly key: string;
+  /** The result of an earlier `register`. Default: call `register` before any order. */
+  readonly accountUrl?: string | undefined;
+  readonly http: AcmeHttp;
+  /** Ends all calls of this client. Give it a deadline. */
+  readonly signal: AbortSignal;
+}
+
+/** A successful answer. */
+export interface Reply extends AcmeAnswer {
+  readonly fields: Fields;
+}
+
+/** Signed requests of one account, with their nonces. */
+export class Session {
+  readonly key: KeyObject;
+  accountUrl: string | undefined;
+  readonly #options: AcmeOptions;
+  #directory: Fields | undefined;
+  #nonce: string | undefined;
+
+  constructor(options: AcmeOptions) {
+    this.key = openAccountKey(options.key);
+    this.accountUrl = options.accountUrl;
+    this.#options = options;
+  }
+
+  async directory(): Promise<Fields> {
+    if (this.#directory !== undefined) return this.#directory;
+    const { fields } = await this.get(requireUrl(this.#options.directoryUrl, "the directory"));
+    if (fields["newOrder"] === undefined)
+      throw new AcmeError("unavailable", "the answer is not an ACME directory");
+    return (this.#directory = fields);
+  }
+
+  async urlOf(name: "newNonce" | "newAccount" | "newOrder"): Promise<string> {
+    return requireUrl((await this.directory())[name], name);
+  }
+
+  get(url: string): Promise<Reply> {
+    return this.#send("GET", url);
+  }
+
+  /** Without a payload, it only reads. */
+  async post(url: string, payload?: object): Promise<Reply> {
+    const { key, accountUrl } = this;
+    const signer = accountUrl === undefined ? { jwk: jwkOf(key) } : { kid: accountUrl };
+    for (let attempt = 1; ; attempt++) {
+      if (this.#nonce === undefined) await this.#send("HEAD", await this.urlOf("newNonce"));
+      const header = { ...signer, nonce: this.#nonce, url };
+      this.#nonce = undefined;
+      try {
+        return await this.#send("POST", url, JSON.stringify(signRequest(key, header, payload)));
+      } catch (error) {
+        const isBadNonce = error instanceof AcmeError && error.type === "badNonce";
+        if (!isBadNonce || attempt === ACME_NONCE_ATTEMPTS_MAX) throw error;
+      }
+    }
+  }
+
+  async #send(method: AcmeRequest["method"], url: string, body?: string): Promise<Reply> {
+    const { http, signal } = this.#options;
+    const headers = {
+      "user-agent": "waggle-acme",
+      ...(body !== undefined && { "content-type": "application/jose+json" }),
+    };
+    const answer = await http({ method, url, headers, body, signal }).catch((error: unknown) => {
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new AcmeError("unavailable", signal.aborted ? "no answer in time" : reason);
+    });
+    if (answer.body.length > ACME_ANSWER_BYTES_MAX)
+      throw new AcmeError("unavailable", "the answer is too long");
+    this.#nonce = answer.headers["replay-nonce"] ?? this.#nonce;
+    const reply = { ...answer, fields: parseFields(answer.body) };
+    if (answer.status >= 200 && answer.status < 300) return reply;
+    throw errorOf(reply);
+  }
+}
+
+function errorOf({ status, headers, fields }: Reply): AcmeError {
+  const { type, detail } = problemOf(fields);
+  const details = { type, retryAfterMs: retryAfterOf(headers) };
+  const message = detail || `the answer has the HTTP status ${status}`;
+  if (type === "rateLimited" || status === 429)
+    return new AcmeError("rate-limited", message, details);
+  // A refusal without a type may come from a proxy on the way, and says nothing about the order.
+  const isRefusal = status < 500 && (status === 404 || (type !== "" && type !== "badNonce"));
+  return new AcmeError(isRefusal ? "refused" : "unavailable", message, details);
+}
