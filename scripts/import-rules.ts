@@ -64,6 +64,7 @@ export const notSimulated: readonly string[] = [
   // The dashboard.
   "roles/dashboard/in-batches.ts",
   "roles/dashboard/live-stream.ts",
+  "roles/dashboard/stacks.ts",
   // The doctor's probes.
   "protocols/doctor/check-direction.ts",
   "protocols/doctor/datagram-probes.ts",

@@ -152,6 +152,7 @@ export type {
   StackView,
   StackWrites,
 } from "./stacks/stack-api.ts";
+export { revisionChanges, type RevisionChange } from "./stacks/revision-changes.ts";
 export type {
   VolumeMoveRequest,
   VolumeReads,

@@ -32,7 +32,7 @@ export function beginState(): void {
 
 export function completeState(): void {
   const deleted = [...(unconfirmed ?? [])];
-  applyRows({ nodes: [], services: [], tasks: [], deleted });
+  applyRows({ nodes: [], services: [], tasks: [], stacks: [], deleted });
   unconfirmed = undefined;
   isLoaded.value = true;
 }

@@ -1,8 +1,7 @@
-import type { PortConfig, Service, ServiceMode, StackService, View } from "@waggle/swarm-state";
+import type { PortConfig, ServiceMode, StackService, View } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { givenName } from "./files.ts";
 import { FILE_KINDS } from "./members.ts";
-import { asStackService } from "./proposal.ts";
 
 /** Names for users where that of the field would be unclear. */
 const WORDS: Readonly<Record<string, string>> = {
@@ -18,8 +17,7 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** What differs between two specs of a service. Variables, commands and labels can hold secrets, so only names are given. */
-export function differences(view: View, before: Service, after: Service): string[] {
-  const [old, next] = [asStackService(view, before), asStackService(view, after)];
+export function differences(view: View, old: StackService, next: StackService): string[] {
   const [a, b] = [shownOf(old), shownOf(next)];
   const [left, right] = [namedOf(view, old), namedOf(view, next)];
   return [

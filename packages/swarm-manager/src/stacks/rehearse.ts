@@ -13,7 +13,7 @@ import { firstProgress } from "./first-progress.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { contentOf, FILE_KINDS, findStack, membersOf } from "./members.ts";
 import type { FileKind } from "./members.ts";
-import { about } from "./proposal.ts";
+import { about, asStackService } from "./proposal.ts";
 import type { Proposal } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
@@ -112,7 +112,7 @@ function rehearseService(
   const action = runs ? "run" : old === undefined ? "create" : "update";
   const made = change(isJob(next.spec) ? "job" : "service", name, action);
   if (old === undefined) return made;
-  const details = differences(view, old, next);
+  const details = differences(view, asStackService(view, old), asStackService(view, next));
   const replaced = [...view.listBy("task", "running", old.id)].filter(
     (task) =>
       isLive(task) &&

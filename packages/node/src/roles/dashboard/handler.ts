@@ -17,6 +17,7 @@ import {
 import { LIVE_STREAMS_MAX } from "./limits.ts";
 import { streamLive } from "./live-stream.ts";
 import { type PageFiles, pageFilesOf } from "./page-files.ts";
+import { readRevisions, readStorage } from "./stacks.ts";
 import { Terminals } from "./terminals.ts";
 import { isSameToken, proofOf, tokenOf } from "./token.ts";
 
@@ -89,6 +90,12 @@ class Handler {
     switch (`${request.method ?? ""} /${name}/ID${last}`) {
       case "GET /history/ID":
         sendJson(response, 200, await readHistory(manager.store, id));
+        break;
+      case "GET /revisions/ID":
+        sendJson(response, 200, await readRevisions(manager.store, id));
+        break;
+      case "GET /storage/ID":
+        sendJson(response, 200, await readStorage(manager.store, id));
         break;
       case "POST /terminal/ID":
         await this.#terminals.start(id, response);

@@ -22,3 +22,5 @@ export const HISTORY_TASKS_MAX = 200;
 export const HISTORY_VERSIONS_MAX = 20;
 /** Characters of a command, message or error in lists. The rest is left out. */
 export const ROW_TEXT_LENGTH_MAX = 500;
+/** A task counts as a restart of those that ended by themselves within this time before it. */
+export const RESTART_WINDOW_MS = 300_000;

@@ -2,7 +2,7 @@ import { EventEmitter, once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { LiveMessage, Server } from "./protocol.ts";
-import { type ChangeEvent, hasEnded } from "@waggle/swarm-state";
+import { type Caller, type ChangeEvent, hasEnded } from "@waggle/swarm-state";
 import type { DashboardSource } from "./dashboard.ts";
 import { inBatches } from "./in-batches.ts";
 import {
@@ -20,6 +20,8 @@ export interface LiveOptions {
   readonly server: Server;
   /** The token of the request. The stream ends when it is no longer valid. */
   readonly token: string;
+  /** The page offers only what this user may do. Absent: an administrator. */
+  readonly caller?: Caller | undefined;
 }
 
 /** Sends the state, and then its changes and measurements, as server-sent events. Resolves when the stream has ended. */
@@ -44,7 +46,7 @@ class LiveStream {
   }
 
   async run(): Promise<void> {
-    const { manager, server } = this.#options;
+    const { manager, server, caller } = this.#options;
     const { signal } = this.#ended;
     if (this.#response.destroyed) return;
     this.#response.once("close", () => this.#ended.abort());
@@ -52,7 +54,7 @@ class LiveStream {
     const unsubscribe = manager.store.subscribe((event) => this.#note(event));
     const heartbeat = setInterval(() => this.#writeLeader(), LIVE_HEARTBEAT_MS);
     try {
-      this.#write({ type: "hello", ...server });
+      this.#write({ type: "hello", ...server, caller });
       this.#writeLeader();
       await this.#sendState();
       const { monitor } = manager;
@@ -75,7 +77,11 @@ class LiveStream {
   #note({ changes, restored }: ChangeEvent): void {
     for (const { object } of changes) {
       const { kind, id } = object;
-      if (kind === "node" || kind === "service" || kind === "task") this.#changed.set(id, kind);
+      if (kind === "node" || kind === "service" || kind === "stack" || kind === "task")
+        this.#changed.set(id, kind);
+      // The row of a job has the outcome of its run.
+      if (kind === "task" && object.jobIteration !== undefined && hasEnded(object))
+        this.#changed.set(object.serviceId, "service");
       if (kind === "cluster") this.#checkToken();
     }
     // The page then connects again, and reads the whole state.
@@ -92,11 +98,11 @@ class LiveStream {
 
   async #sendState(): Promise<void> {
     const { store } = this.#options.manager;
-    for (const kind of ["service", "node", "task"] as const) {
+    for (const kind of ["service", "stack", "node", "task"] as const) {
       for await (const batch of inBatches((after) => store.view().list(kind, after))) {
         const rows = emptyRows();
         for (const object of batch) {
-          if (object.kind !== "task" || !hasEnded(object)) addRow(rows, object);
+          if (object.kind !== "task" || !hasEnded(object)) addRow(rows, object, store.view());
         }
         await this.#send({ type: "rows", ...rows });
       }
@@ -129,7 +135,7 @@ class LiveStream {
       this.#changed.delete(id);
       const object = view.get(kind, id);
       if (object === undefined) rows.deleted.push(id);
-      else addRow(rows, object);
+      else addRow(rows, object, view);
       if (++count === ROWS_PER_TURN) break;
     }
     await this.#send({ type: "rows", ...rows });

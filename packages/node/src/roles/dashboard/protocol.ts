@@ -1,5 +1,7 @@
 // What a manager sends to the page, besides the answers of the Engine API. Times are Unix milliseconds.
 import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
+import type { RevisionChange } from "@waggle/swarm-manager";
+import type { Caller, Deployment, PortConfig, Volume } from "@waggle/swarm-state";
 
 export interface NodeRow {
   readonly id: string;
@@ -23,12 +25,18 @@ export interface NodeRow {
 export interface ServiceRow {
   readonly id: string;
   readonly name: string;
+  /** The name of its stack. Empty if it has none. */
+  readonly stack: string;
   readonly createdAtMs: number;
   /** The image, or the command of a process. */
   readonly runs: string;
   readonly mode: string;
   /** Only in mode `replicated`. */
   readonly replicas?: number | undefined;
+  /** Only for a job whose run is over. */
+  readonly outcome?: "completed" | "failed" | undefined;
+  /** Absent if it has none. */
+  readonly ports?: readonly PortRow[] | undefined;
   /** Changes with each change of the service. */
   readonly version: number;
   /** Increases when the service needs new tasks. */
@@ -38,6 +46,23 @@ export interface ServiceRow {
     | { readonly state: string; readonly message: string; readonly startedAtMs: number }
     | undefined;
 }
+
+export type PortRow = Pick<PortConfig, "publishedPort" | "targetPort" | "protocol">;
+
+/** A stack with revisions. Other stacks are only a label of their services. */
+export interface StackRow {
+  readonly id: string;
+  readonly name: string;
+  /** Changes with each step of a deployment. */
+  readonly version: number;
+  /** The latest one. */
+  readonly revision: RevisionRow;
+}
+
+export type RevisionRow = Pick<
+  Deployment,
+  "number" | "createdAtMs" | "author" | "state" | "rollbackTo" | "failure"
+>;
 
 export interface TaskRow {
   readonly id: string;
@@ -54,6 +79,8 @@ export interface TaskRow {
   readonly atMs: number;
   readonly error?: string | undefined;
   readonly exitCode?: number | undefined;
+  /** How many tasks of its replica ended by themselves right before it. Absent: none. */
+  readonly restarts?: number | undefined;
   /** Reservations. Absent: none. */
   readonly nanoCpus?: number | undefined;
   readonly memoryBytes?: number | undefined;
@@ -64,6 +91,7 @@ export interface Rows {
   readonly nodes: NodeRow[];
   readonly services: ServiceRow[];
   readonly tasks: TaskRow[];
+  readonly stacks: StackRow[];
   readonly deleted: string[];
 }
 
@@ -77,10 +105,11 @@ export interface Server {
 /**
  * The server-sent events of `GET /live`. First come `hello`, `rows` with all objects except ended tasks, and `complete`.
  * Then `rows` has the changes. `leader` comes every second; its id is empty while there is none. `load`, `managers` and
- * `gossip` come every few seconds. `expired` ends the stream when the token has changed.
+ * `gossip` come every few seconds. `expired` ends the stream when the token has changed. Without a `caller`, the user is an
+ * administrator.
  */
 export type LiveMessage =
-  | ({ readonly type: "hello" } & Server)
+  | ({ readonly type: "hello"; readonly caller?: Caller | undefined } & Server)
   | ({ readonly type: "rows" } & Rows)
   | { readonly type: "complete" }
   | { readonly type: "leader"; readonly nodeId: string }
@@ -95,6 +124,28 @@ export interface History {
   readonly ended: readonly TaskRow[];
   /** One task of each version of the task spec that a stored task has, newest first. */
   readonly versions: readonly TaskRow[];
+}
+
+/** An item of the answer of `GET /revisions/STACK_ID`, which is sorted newest first. */
+export interface RevisionDetails extends RevisionRow {
+  /** Compared with the revision before it. Absent if that one is no longer kept. */
+  readonly changes?: readonly RevisionChange[] | undefined;
+}
+
+/** A volume, secret or config, and the ids of the stack's services that use it. */
+export interface UsedObject {
+  readonly name: string;
+  readonly serviceIds: readonly string[];
+}
+
+/** The answer of `GET /storage/SERVICE`, for all services in the stack of this one. */
+export interface Storage {
+  /** `pin` is absent if the volume is not bound to one node, or not yet. */
+  readonly volumes: readonly (UsedObject & {
+    readonly pin?: Pick<Volume, "nodeId" | "move" | "failure"> | undefined;
+  })[];
+  readonly secrets: readonly UsedObject[];
+  readonly configs: readonly UsedObject[];
 }
 
 /** The answer of `GET /proof?nonce=TEXT`. The page checks it before it sends its token to another process. */

@@ -1,27 +1,34 @@
-import type { NodeRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
+import type { NodeRow, RevisionRow, Rows, ServiceRow, StackRow, TaskRow } from "./protocol.ts";
 import {
   conditionsOf,
+  type Deployment,
   executorFor,
   hasEnded,
   hostnameOf,
+  jobKey,
   type Node,
   replicaNumber,
+  replicaKey,
   type Service,
+  type Stack,
+  STACK_LABEL,
   type Task,
+  type View,
 } from "@waggle/swarm-state";
-import { ROW_TEXT_LENGTH_MAX } from "./limits.ts";
+import { RESTART_WINDOW_MS, ROW_TEXT_LENGTH_MAX } from "./limits.ts";
 
 /** The objects that the page follows. */
-export type Shown = Node | Service | Task;
+export type Shown = Node | Service | Stack | Task;
 
 export function emptyRows(): Rows {
-  return { nodes: [], services: [], tasks: [], deleted: [] };
+  return { nodes: [], services: [], tasks: [], stacks: [], deleted: [] };
 }
 
-export function addRow(rows: Rows, object: Shown): void {
+export function addRow(rows: Rows, object: Shown, view: View): void {
   if (object.kind === "node") rows.nodes.push(nodeRow(object));
-  else if (object.kind === "service") rows.services.push(serviceRow(object));
-  else rows.tasks.push(taskRow(object));
+  else if (object.kind === "service") rows.services.push(serviceRow(object, view));
+  else if (object.kind === "stack") rows.stacks.push(stackRow(object));
+  else rows.tasks.push({ ...taskRow(object), restarts: restartsOf(object, view) || undefined });
 }
 
 function nodeRow(node: Node): NodeRow {
@@ -43,16 +50,22 @@ function nodeRow(node: Node): NodeRow {
   };
 }
 
-function serviceRow(service: Service): ServiceRow {
+function serviceRow(service: Service, view: View): ServiceRow {
   const { id, version, specVersion, spec, updateStatus: update } = service;
   const { image, command, args } = spec.task.container;
+  const ports = (service.endpoint ?? spec.endpoint)?.ports.map(
+    ({ publishedPort, targetPort, protocol }) => ({ publishedPort, targetPort, protocol }),
+  );
   return {
     id,
     name: spec.name,
+    stack: spec.labels[STACK_LABEL] ?? "",
     createdAtMs: service.createdAtMs,
     runs: shortened(executorFor(image) === "process" ? [...command, ...args].join(" ") : image),
     mode: spec.mode.type,
     replicas: spec.mode.type === "replicated" ? spec.mode.replicas : undefined,
+    outcome: outcomeOf(service, view),
+    ports: ports?.length === 0 ? undefined : ports,
     version,
     specVersion,
     canRollBack: service.previousSpec !== undefined,
@@ -62,6 +75,53 @@ function serviceRow(service: Service): ServiceRow {
       startedAtMs: update.startedAtMs,
     },
   };
+}
+
+/** The page has no ended tasks, so it cannot tell how a job has ended. */
+function outcomeOf({ id, jobStatus }: Service, view: View): ServiceRow["outcome"] {
+  if (jobStatus === undefined) return undefined;
+  if (view.countBy("task", "job", jobKey(id, jobStatus.iteration)) > 0) return undefined;
+  const [started, completed] = [new Set<string>(), new Set<string>()];
+  for (const task of view.tasksOfService(id)) {
+    if (task.jobIteration !== jobStatus.iteration) continue;
+    started.add(replicaKey(task));
+    if (task.status.state === "complete") completed.add(replicaKey(task));
+  }
+  if (started.size === 0) return undefined;
+  return completed.size === started.size ? "completed" : "failed";
+}
+
+function stackRow({ id, name, version, deployment }: Stack): StackRow {
+  return { id, name, version, revision: revisionRow(deployment) };
+}
+
+export function revisionRow(deployment: Deployment): RevisionRow {
+  const { number, createdAtMs, author, state, rollbackTo, failure } = deployment;
+  return {
+    number,
+    createdAtMs,
+    author,
+    state,
+    rollbackTo,
+    failure: failure && { ...failure, message: shortened(failure.message) },
+  };
+}
+
+function restartsOf(task: Task, view: View): number {
+  const earlier = [...view.tasksOfReplica(task)]
+    .filter((other) => other.id !== task.id && other.createdAtMs <= task.createdAtMs)
+    .sort((a, b) => b.createdAtMs - a.createdAtMs);
+  const end = earlier.findIndex((other) => !causedRestart(other, task));
+  return end < 0 ? earlier.length : end;
+}
+
+function causedRestart({ status, specVersion, jobIteration }: Task, next: Task): boolean {
+  return (
+    ["complete", "failed", "rejected"].includes(status.state) &&
+    specVersion === next.specVersion &&
+    jobIteration === next.jobIteration &&
+    next.createdAtMs - status.appliedAtMs < RESTART_WINDOW_MS
+  );
 }
 
 export function taskRow(task: Task): TaskRow {
