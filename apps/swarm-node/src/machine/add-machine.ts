@@ -11,6 +11,7 @@ import type { SshAddress } from "../remote/ssh-address.ts";
 import { SshFailure } from "../remote/ssh-failure.ts";
 import { quote, Ssh } from "../remote/ssh.ts";
 import { withMachines } from "../remote/with-machines.ts";
+import { initBesideDocker, LISTEN_BESIDE_DOCKER } from "./docker-swarm.ts";
 import { packRelease, UNPACK } from "./release.ts";
 import type { SetupRequest, SetupResult } from "./setup.ts";
 import { type Survey, surveyMachine } from "./survey.ts";
@@ -23,6 +24,8 @@ export interface MachineOptions {
   readonly advertiseAddr?: string;
   readonly listenAddr?: string;
 }
+
+type Settings = MachineOptions & Pick<SetupResult, "dockerSwarmPort">;
 
 /** `swarm-node machine add`. Each step first looks at what is there, so a second run completes the first. */
 export async function addMachine(
@@ -38,7 +41,8 @@ export async function addMachine(
   const managers = listed.map((machine) => new Ssh(machine, env));
   const swarm = await findSwarm(managers, address, signal);
   const members = Array.isArray(swarm) ? swarm.map(({ ID }) => ID) : undefined;
-  await install(ssh, survey, { user: survey.user, members }, io);
+  const { dockerSwarmPort } = await install(ssh, survey, { user: survey.user, members }, io);
+  const settings = { ...options, dockerSwarmPort };
   const node = await withMachines([ssh], signal, async (machine) => {
     const {
       NodeID: id,
@@ -53,12 +57,12 @@ export async function addMachine(
     const isNew = id === "";
     if (Array.isArray(swarm)) {
       return withMachines(managers, signal, async (manager) => {
-        if (isNew) await join(machine, manager, swarm, options);
+        if (isNew) await join(machine, manager, swarm, settings);
         return awaitReady(machine, manager, signal);
       });
     }
     if (isNew && swarm !== undefined) throw swarm;
-    if (isNew) await createSwarm(machine, survey, options);
+    if (isNew) await createSwarm(machine, survey, settings);
     else if (!isManager)
       throw (
         swarm ??
@@ -68,6 +72,10 @@ export async function addMachine(
   });
   const { Role: role } = node.Spec;
   io.out(`${node.Description.Hostname} is a ${role} of the swarm, at ${node.Status.Addr}.\n`);
+  if (dockerSwarmPort !== undefined)
+    io.out(
+      "Docker Swarm runs there too. `swarm-node doctor network` checks the ports of this swarm.\n",
+    );
   if (role !== (options.role ?? role))
     io.out(`To change that: swarm-node node update --role ${options.role} ${node.ID}\n`);
   await addToContext({ name: options.context, machines: role === "manager" ? [address] : [] }, env);
@@ -111,7 +119,12 @@ function isBare(ssh: Ssh, signal: AbortSignal): Promise<boolean> {
 }
 
 /** Copies this release to the machine, and lets it set itself up. */
-async function install(ssh: Ssh, survey: Survey, request: SetupRequest, io: CliIo): Promise<void> {
+async function install(
+  ssh: Ssh,
+  survey: Survey,
+  request: SetupRequest,
+  io: CliIo,
+): Promise<SetupResult> {
   const run = async (args: readonly string[], input: string | Uint8Array): Promise<string> => {
     const words = [...(survey.rights === "sudo" ? ["sudo", "-n", "-H"] : []), survey.node, ...args];
     const script = `cd / && exec ${words.map(quote).join(" ")}`;
@@ -127,17 +140,20 @@ async function install(ssh: Ssh, survey: Survey, request: SetupRequest, io: CliI
     [`${folder}/bundle/main.js`, "machine", "setup"],
     JSON.stringify(request),
   );
-  const { notes, gid = 0 } = JSON.parse(output.trim().split("\n").at(-1) ?? "") as SetupResult;
+  const result = JSON.parse(output.trim().split("\n").at(-1) ?? "") as SetupResult;
+  const { notes, gid = 0 } = result;
   for (const note of notes) io.out(`${note}\n`);
   if (survey.rights === "sudo" && !survey.groups.includes(gid)) await ssh.logOut();
+  return result;
 }
 
 /** The others probably reach the machine where ssh did. Without such an address, the node takes that of its default route. */
 async function createSwarm(
   machine: Client,
   { address }: Survey,
-  { role, advertiseAddr, listenAddr }: MachineOptions,
+  settings: Settings,
 ): Promise<void> {
+  const { role, advertiseAddr, listenAddr, dockerSwarmPort } = settings;
   if (role === "worker")
     throw new NodeError(
       "invalid-argument",
@@ -145,7 +161,11 @@ async function createSwarm(
     );
   const isUsable = listenAddr === undefined && isIPv4(address) && !isLoopback(address);
   const AdvertiseAddr = advertiseAddr ?? (isUsable ? address : undefined);
-  await machine.swarm.init({ AdvertiseAddr, ListenAddr: listenAddr });
+  await machine.swarm.init({
+    AdvertiseAddr,
+    ListenAddr: listenAddressOf(settings),
+    ...(dockerSwarmPort !== undefined && initBesideDocker(dockerSwarmPort)),
+  });
 }
 
 /** By default, the node takes the address from which it reaches a manager. The token travels only inside of ssh. */
@@ -153,17 +173,28 @@ async function join(
   machine: Client,
   manager: Client,
   nodes: readonly NodeJson[],
-  { role, advertiseAddr, listenAddr }: MachineOptions,
+  settings: Settings,
 ): Promise<void> {
+  const { role, advertiseAddr, dockerSwarmPort } = settings;
   const managers = nodes.flatMap(({ ManagerStatus }) => ManagerStatus?.Addr ?? []);
   const isManager = role === undefined ? managers.length < MACHINE_MANAGERS : role === "manager";
-  const { JoinTokens: tokens } = await manager.swarm.inspect();
+  const { JoinTokens: tokens, DataPathPort: port } = await manager.swarm.inspect();
+  if (port === dockerSwarmPort)
+    throw new NodeError(
+      "invalid-argument",
+      `the machine is in a Docker Swarm, whose networks use UDP port ${port}, as this swarm's do. It has not joined.` +
+        " Let it leave that swarm, or begin a new swarm with this machine, under another --context.",
+    );
   await machine.swarm.join({
     RemoteAddrs: managers,
     JoinToken: isManager ? tokens.Manager : tokens.Worker,
     AdvertiseAddr: advertiseAddr,
-    ListenAddr: listenAddr,
+    ListenAddr: listenAddressOf(settings),
   });
+}
+
+function listenAddressOf({ listenAddr, dockerSwarmPort }: Settings): string | undefined {
+  return listenAddr ?? (dockerSwarmPort === undefined ? undefined : LISTEN_BESIDE_DOCKER);
 }
 
 async function awaitReady(

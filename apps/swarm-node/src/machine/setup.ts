@@ -9,6 +9,7 @@ import {
   SYSTEM_DATA_DIRECTORY,
 } from "@waggle/node/host";
 import type { CliIo } from "../cli/context.ts";
+import { askSocket, dockerSwarmPortOf } from "../doctor/machine/subject.ts";
 import { NodeError } from "../errors.ts";
 import { MACHINE_RELEASES_KEPT } from "../limits.ts";
 import { packageFolder } from "../own-files.ts";
@@ -32,6 +33,8 @@ export interface SetupResult {
   readonly notes: readonly string[];
   /** The group of the socket of root's node. */
   readonly gid: number | undefined;
+  /** The UDP port of Docker Swarm's networks, if the Engine is in such a swarm. */
+  readonly dockerSwarmPort?: number | undefined;
 }
 
 /** The part of `machine add` that runs on the machine, from `PREFIX/lib/waggle/releases/NAME`. */
@@ -66,7 +69,8 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
       ? "There is no Docker Engine, so only services with `image: process` run there. The node finds one that you install later."
       : `Containers run in the Docker Engine at ${engine}.`,
   );
-  return { notes, gid };
+  if (engine === undefined) return { notes, gid };
+  return { notes, gid, dockerSwarmPort: dockerSwarmPortOf(await askSocket(engine)) };
 }
 
 /** Resolves to whether a node runs. @throws NodeError if it is newer than this release, in another swarm, or closed to this user. */

@@ -12,7 +12,7 @@ import { checkClock } from "../../src/doctor/machine/clock.ts";
 import { checkDisk, judgeLatency, judgeSpace } from "../../src/doctor/machine/disk.ts";
 import { checkFreePort, checkManagerPort, checkPort } from "../../src/doctor/machine/ports.ts";
 import { checkPrograms } from "../../src/doctor/machine/programs.ts";
-import { checkEngine, checkVersions } from "../../src/doctor/machine/software.ts";
+import { checkDockerSwarm, checkEngine, checkVersions } from "../../src/doctor/machine/software.ts";
 import { askSocket, readSubject, type SocketAnswer } from "../../src/doctor/machine/subject.ts";
 import { createFakeHost } from "../../../../packages/node/test/support/fake-host.ts";
 import {
@@ -127,7 +127,7 @@ test("checks the MTU of the interface that leads to the managers", async () => {
 test.each([
   ["28.1.0", "1.49", "inactive", "ok: version 28.1.0"],
   ["19.03.1", "1.40", "inactive", "fault: version 19.03.1 is too old"],
-  ["28.1.0", "1.49", "active", "fault: it is in Docker's own swarm mode"],
+  ["28.1.0", "1.49", "active", "ok: version 28.1.0"],
 ])("judges the Engine %s, API %s, swarm %s", async (version, api, swarm, expected) => {
   const socket = join(await temporaryDirectory(), "engine.sock");
   expect(await checkEngine({ socket, isGiven: true }, undefined)).toMatchObject({
@@ -136,6 +136,18 @@ test.each([
   await serveEngine(version, api, swarm, socket);
   const { level, message } = await checkEngine({ socket, isGiven: true }, undefined);
   expect(`${level}: ${message}`).toContain(expected);
+});
+
+test.each([
+  ["inactive", {}, []],
+  ["active", undefined, ["ok: runs here too. Use other ports, such as --listen-addr 0.0.0.0:2378"]],
+  ["active", { trust: { dataPathPort: 4790 } }, ["ok: runs here too, with other ports"]],
+  ["locked", {}, ["fault: runs here too, and both swarms use UDP port 4789 for their networks"]],
+])("judges a Docker Swarm that is %s, beside the node %j", async (swarm, identity, expected) => {
+  const socket = join(await temporaryDirectory(), "engine.sock");
+  await serveEngine("28.1.0", "1.49", swarm, socket);
+  const found = await checkDockerSwarm({ socket, isGiven: true }, { identity } as never);
+  expect(found.map(({ level, message }) => `${level}: ${message}`)).toEqual(expected);
 });
 
 test("names the programs of overlay networks that are missing", async () => {

@@ -15,6 +15,8 @@ export interface Laptop extends SshAccess, AsyncDisposable {
   start(args: readonly string[], options?: CommandOptions): RunningCommand;
   /** Resolves to the output of `swarm-node`. @throws if it fails. */
   run(args: readonly string[], options?: CommandOptions): Promise<string>;
+  /** Resolves to the output of lines for bash, which may use `swarm-node`. @throws if one fails. */
+  shell(script: string, options?: CommandOptions): Promise<string>;
   close(): Promise<void>;
 }
 
@@ -48,17 +50,38 @@ export async function createLaptop(options: {
     },
   );
   const env = { ...access.env, DOCKER_HOST: `unix://${host.engineSocket}` };
-  const start: Laptop["start"] = (args, more) => {
-    const [file, ...rest] = host.command([process.execPath, program, ...args]);
+  const startLine = (line: readonly string[], more?: CommandOptions): RunningCommand => {
+    const [file, ...rest] = host.command(line);
     return startCommand(file, rest, { ...more, env: { ...env, ...more?.env } });
   };
-  const run: Laptop["run"] = async (args, more) => {
-    const { code, stdout, stderr } = await start(args, more).result;
-    if (code === 0) return stdout;
-    throw new Error(`swarm-node ${args.join(" ")} failed (${code}): ${stdout}${stderr}`);
+  const start: Laptop["start"] = (args, more) =>
+    startLine([process.execPath, program, ...args], more);
+  const run: Laptop["run"] = (args, more) =>
+    outputOf(start(args, more), `swarm-node ${args.join(" ")}`);
+  const shell: Laptop["shell"] = (script, more) => {
+    const lines = `swarm-node() { "${process.execPath}" "${program}" "$@"; }\n${script}`;
+    const line = ["bash", "-e", "-o", "pipefail", "-c", lines];
+    return outputOf(startLine(line, { cwd: host.directory, ...more }), script);
   };
   const close = (): Promise<void> => hosts.close();
-  return { ...access, env, hosts, host, servers, start, run, close, [Symbol.asyncDispose]: close };
+  return {
+    ...access,
+    env,
+    hosts,
+    host,
+    servers,
+    start,
+    run,
+    shell,
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+async function outputOf({ result }: RunningCommand, name: string): Promise<string> {
+  const { code, stdout, stderr } = await result;
+  if (code === 0) return stdout;
+  throw new Error(`${name} failed (${code}): ${stdout}${stderr}`);
 }
 
 /** Resolves to the built program. It is built here, because the laptop has no registry for the libraries. */

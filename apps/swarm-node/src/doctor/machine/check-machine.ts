@@ -15,7 +15,7 @@ import { checkDisk } from "./disk.ts";
 import { checkManagerPort, checkPort } from "./ports.ts";
 import { checkPrograms } from "./programs.ts";
 import { reportOn } from "./report.ts";
-import { checkEngine, checkVersions, type EngineChoice } from "./software.ts";
+import { checkDockerSwarm, checkEngine, checkVersions, type EngineChoice } from "./software.ts";
 import { readSubject, type Subject } from "./subject.ts";
 
 export interface MachineOptions {
@@ -40,12 +40,13 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
   const subject = await readSubject(options.dataDirectory, options.socketPath);
   const { running, address } = subject;
   const managers = [...new Set([...given, ...subject.managers])].slice(0, DOCTOR_MANAGERS_MAX);
-  const [port, probes, names, mtu, engine] = await Promise.all([
+  const [port, probes, names, mtu, engine, dockerSwarm] = await Promise.all([
     checkPort(subject, options.listenAddress),
     Promise.all(managers.map(probeManager)),
     checkNames({ address, managers }, systemNetwork),
     checkMtu({ address, managers }, systemNetwork),
     checkEngine(options.engine, running),
+    checkDockerSwarm(options.engine, subject),
   ]);
   return [
     ...subject.findings,
@@ -60,6 +61,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     // Last and alone, so that other checks do not slow it down.
     ...(await checkDisk(options.dataDirectory, address !== undefined && !subject.isManager)),
     engine,
+    ...dockerSwarm,
   ];
 }
 

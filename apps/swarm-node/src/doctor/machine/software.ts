@@ -1,18 +1,20 @@
 import { existsSync } from "node:fs";
 import { codeOf } from "../../errors.ts";
+import { DATA_PATH_PORT, LISTEN_BESIDE_DOCKER } from "../../machine/docker-swarm.ts";
 import { VERSION } from "../../version.ts";
 import type { Finding } from "@waggle/node/host";
-import { askSocket, type SocketAnswer } from "./subject.ts";
+import {
+  askSocket,
+  dockerSwarmPortOf,
+  ownComponent,
+  type SocketAnswer,
+  type Subject,
+} from "./subject.ts";
 import { reportOn } from "./report.ts";
 
 /** Docker Engine 20.10. */
 const ENGINE_API_MINOR_MIN = 41;
 const engine = reportOn("engine", "Docker Engine");
-
-/** A node with a Docker Engine answers with the Engine's version, and lists its own as a component. */
-function ownComponent({ version }: SocketAnswer): string | undefined {
-  return version.Components?.find(({ Name: name }) => name === "Waggle")?.Version;
-}
 
 export function checkVersions(running: SocketAnswer | undefined): Finding {
   const { ok, warning } = reportOn("versions");
@@ -47,14 +49,26 @@ export async function checkEngine(
       : "systemctl restart docker";
     return engine.fault(`no answer at ${socket} (${answer.message})`, fix);
   }
-  if (!["", "inactive"].includes(answer.swarm.LocalNodeState)) {
-    const message = "it is in Docker's own swarm mode, which uses the same ports";
-    return engine.fault(message, `docker -H unix://${socket} swarm leave`);
-  }
   return judgeVersion(answer);
 }
 
 function judgeVersion({ version: { Version: version, ApiVersion: api } }: SocketAnswer): Finding {
   if (Number(api.split(".")[1]) >= ENGINE_API_MINOR_MIN) return engine.ok(`version ${version}`);
   return engine.fault(`version ${version} is too old`, "install 20.10 or later");
+}
+
+/** An Engine may be in a Docker Swarm too, if the two swarms use different ports. */
+export async function checkDockerSwarm(
+  { socket }: EngineChoice,
+  { identity }: Pick<Subject, "identity">,
+): Promise<Finding[]> {
+  const port = socket === undefined ? undefined : dockerSwarmPortOf(await askSocket(socket));
+  if (port === undefined) return [];
+  const { ok, fault } = reportOn("docker-swarm", "Docker Swarm");
+  if (identity === undefined)
+    return [ok(`runs here too. Use other ports, such as --listen-addr ${LISTEN_BESIDE_DOCKER}`)];
+  if (port !== (identity.trust?.dataPathPort ?? DATA_PATH_PORT))
+    return [ok("runs here too, with other ports")];
+  const fix = `docker -H unix://${socket} swarm leave, or create this swarm again with another --data-path-port`;
+  return [fault(`runs here too, and both swarms use UDP port ${port} for their networks`, fix)];
 }

@@ -2,6 +2,7 @@ import { createClient, type InfoJson, type VersionJson } from "@waggle/client";
 import { codeOf, messageOf } from "../../errors.ts";
 import { DOCTOR_ANSWER_MS, type Identity, readIdentity } from "@waggle/node/maintenance";
 import { type Finding, systemDisk } from "@waggle/node/host";
+import { DATA_PATH_PORT } from "../../machine/docker-swarm.ts";
 import { reportOn } from "./report.ts";
 
 const AS_ROOT = "sudo swarm-node doctor";
@@ -41,6 +42,19 @@ export async function askSocket(path: string): Promise<SocketAnswer | Error> {
   } finally {
     client.close();
   }
+}
+
+/** A node with a Docker Engine answers with the Engine's version, and lists its own as a component. */
+export function ownComponent({ version }: SocketAnswer): string | undefined {
+  return version.Components?.find(({ Name: name }) => name === "Waggle")?.Version;
+}
+
+/** The port of Docker Swarm's networks, if this is the answer of an Engine in such a swarm. A node may have taken its socket. */
+export function dockerSwarmPortOf(answer: SocketAnswer | Error): number | undefined {
+  if (answer instanceof Error || ownComponent(answer) !== undefined) return undefined;
+  const { LocalNodeState: state, Cluster: cluster } = answer.swarm;
+  // Only its managers report the port.
+  return ["", "inactive"].includes(state) ? undefined : (cluster?.DataPathPort ?? DATA_PATH_PORT);
 }
 
 export async function readSubject(dataDirectory: string, socketPath: string): Promise<Subject> {
