@@ -69,11 +69,17 @@ export type { AttachedContainer, Attachment } from "./objects/attachment.ts";
 export {
   needsCertificate,
   ROUTE_LABEL,
+  routedPortsOf,
   routesOf,
   ROUTES_SINCE,
   secretsOfRoute,
 } from "./objects/route.ts";
 export type { Route, RouteSecret } from "./objects/route.ts";
+export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./objects/route-labels.ts";
+export type { LabelledRoutes, RouteSpec } from "./objects/route-labels.ts";
+export { routePortsOf, ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "./objects/node.ts";
+export type { RoutePorts } from "./objects/node.ts";
+export type { Site, SiteRoute } from "./session/site.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";
 export { HOST_ACCESS_FEATURE, needsHostAccess } from "./objects/host-access.ts";
 export type { TargetPort } from "./objects/target-ports.ts";

@@ -3,6 +3,7 @@ import { ComposeError } from "../errors.ts";
 import { nodeFileSystem } from "../file-system.ts";
 import type { Named } from "../model/common.ts";
 import type { ComposeModel, Project, Resource } from "../model/project.ts";
+import { secretsInLabels, secretsInRoutes } from "../model/route-secrets.ts";
 import type { Service } from "../model/service.ts";
 import type { LoadOptions } from "../options.ts";
 import { Reading } from "../reading.ts";
@@ -113,13 +114,18 @@ function isActive({ profiles }: Service, active: readonly string[]): boolean {
   );
 }
 
-/** Keeps the top-level entries that a service uses, and gives them their names. */
+/** Keeps the top-level entries that a service or its routes use, and gives them their names. */
 function withUsedEntries(model: ComposeModel): ComposeModel {
   const used = new Set(
     Object.values(model.services)
       .flatMap(usesOf)
       .map(({ section, name }) => `${section}/${name}`),
   );
+  const inRoutes = new Set(Object.values(model.services).flatMap(secretsInRoutes));
+  const inLabels = new Set(Object.values(model.services).flatMap(secretsInLabels));
+  for (const [key, { name }] of Object.entries<Partial<Resource>>(model.secrets ?? {}))
+    if (inRoutes.has(key) || inLabels.has(name ?? `${model.name}_${key}`))
+      used.add(`secrets/${key}`);
   const sections = SECTIONS.map((section) => {
     const entries = Object.entries<Partial<Resource>>(model[section] ?? {}).filter(([key]) =>
       used.has(`${section}/${key}`),

@@ -12,6 +12,7 @@ import { NAME_LENGTH_MAX } from "./limits.ts";
 import { dirIn } from "./mounts.ts";
 import { attachmentsOf } from "./networks.ts";
 import { endpointOf } from "./ports.ts";
+import { routeLabelsOf } from "./routes.ts";
 import { modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
 import { namedImage } from "./sources.ts";
 import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
@@ -56,6 +57,7 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
         ...(task.ContainerSpec.Mounts?.some(isLocalVolume) === true && {
           "waggle.pin-volumes": "true",
         }),
+        ...(await routeLabelsOf(context)),
         ...service.deploy?.labels,
         ...(service.image !== undefined && { "com.docker.stack.image": service.image }),
         [STACK_LABEL]: project.model.name,

@@ -4,6 +4,8 @@ export interface RouteCertificateJson {
   readonly Source: "own" | "acme" | "swarm" | "none";
   /** When it expires, in RFC 3339. */
   readonly NotAfter?: string | undefined;
+  /** Whether the first one of the right authority is being ordered, and no attempt has failed. */
+  readonly IsAwaited?: boolean | undefined;
   /** Why there is none, or why it is not valid or not renewed. */
   readonly Problem?: string | undefined;
 }

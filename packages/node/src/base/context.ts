@@ -27,6 +27,10 @@ export interface NodeContext {
   readonly labels?: Labels | undefined;
   /** What the node offers to tasks besides processors and memory, such as GPUs. Default: nothing. */
   readonly genericResources?: readonly GenericResource[] | undefined;
+  /** The ports on which the node serves routes. 0: any free port. Default: 80 and 443. */
+  readonly routePorts?:
+    | { readonly http?: number | undefined; readonly https?: number | undefined }
+    | undefined;
   /** What happens to this node's tasks when it was removed from the swarm. Default: `stop`. */
   readonly tasksWhenRemoved?: "stop" | "keep" | undefined;
   /** Whether to postpone all steps after which the earlier release could not run this node again. Default: no. */

@@ -1,5 +1,5 @@
-import { CLIENT_ADDRESS_LABEL, STORED_IMAGES_FEATURE } from "@waggle/swarm-state";
-import type { NodeDescription } from "@waggle/swarm-state";
+import { CLIENT_ADDRESS_LABEL, ROUTES_FEATURE, STORED_IMAGES_FEATURE } from "@waggle/swarm-state";
+import type { NodeDescription, RoutePorts } from "@waggle/swarm-state";
 import type { NodeContext } from "../base/context.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 
@@ -13,6 +13,7 @@ export interface NodeFacts {
   readonly wireGuardKey?: string | undefined;
   /** The port of the node's relay; 0 while it does not run. Absent: the node cannot relay. */
   readonly relayPort?: number | undefined;
+  readonly routePorts?: RoutePorts | undefined;
 }
 
 /** The description that this node sends to the managers. The agent adds that of its executors. */
@@ -24,7 +25,7 @@ export function describeNode(
     genericResources: generic = [],
     labels = {},
   }: Pick<NodeContext, "hostname" | "program" | "platform" | "genericResources" | "labels">,
-  { address, networks, wireGuardKey, relayPort }: NodeFacts,
+  { address, networks, wireGuardKey, relayPort, routePorts }: NodeFacts,
 ): NodeDescription {
   const { osType, architecture, cpus, memoryBytes } = platform.machine.facts();
   return {
@@ -44,10 +45,12 @@ export function describeNode(
       features: [
         PROTOCOLS.taskAccess.name,
         STORED_IMAGES_FEATURE,
+        ROUTES_FEATURE,
         ...(networks.some((name) => name.startsWith("overlay")) ? [CLIENT_ADDRESS_LABEL] : []),
       ],
       ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),
     },
     address,
+    routePorts,
   };
 }

@@ -149,6 +149,7 @@ function localOptions(
         wireGuardKey: networks.wireGuardKey,
         // Relays need certificates to connect to each other.
         relayPort: usesCertificates === true ? (relay?.relay.peerPort ?? 0) : undefined,
+        routePorts: relay?.routing.routePorts,
       }),
     clock: {
       now: clock.now,

@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Relay } from "@waggle/relay";
+import { LATENCY_BOUNDS_MS } from "@waggle/relay";
+import type { Relay, RouteStats } from "@waggle/relay";
 import { METRICS_ANSWER_MS } from "./limits.ts";
-import { counter, type Family, gauge } from "../base/registry.ts";
+import { counter, type Family, gauge, type Sample } from "../base/registry.ts";
+import { routeOfId } from "./relay/sites.ts";
 
 /** Asks the relay's processes for their numbers. While there are none, counters have no value: 0 would look like a reset. */
 export async function relayMetrics(relay: Pick<Relay, "stats" | "problems">): Promise<Family[]> {
@@ -33,5 +35,44 @@ export async function relayMetrics(relay: Pick<Relay, "stats" | "problems">): Pr
       "Failed attempts to reach a task",
       () => stats?.targetFailuresTotal,
     ),
+    ...routeMetrics(stats?.routes ?? []),
+  ];
+}
+
+/** Requests that match no route have an empty host and path. */
+function routeMetrics(routes: readonly RouteStats[]): Family[] {
+  return [
+    counter("route_requests_total", "Answered requests, by route and class of status", () =>
+      routes.flatMap(({ id, statusCounts }) =>
+        statusCounts.map((value, at) => ({
+          labels: { ...routeOfId(id), status: `${at + 1}xx` },
+          value,
+        })),
+      ),
+    ),
+    gauge("route_open_requests", "Requests in progress, including streams and WebSockets", () =>
+      routes.map(({ id, open }) => ({ labels: routeOfId(id), value: open })),
+    ),
+    {
+      name: "route_response_seconds",
+      help: "Time from a request to the head of its answer",
+      type: "histogram",
+      samples: () => routes.flatMap(latencySamples),
+    },
+  ];
+}
+
+function latencySamples({ id, latencyCounts, latencySumMs }: RouteStats): Sample[] {
+  const labels = routeOfId(id);
+  let count = 0;
+  const buckets = latencyCounts.map((value, at) => {
+    const boundMs = LATENCY_BOUNDS_MS[at];
+    const le = boundMs === undefined ? "+Inf" : String(boundMs / 1_000);
+    return { suffix: "_bucket", labels: { ...labels, le }, value: (count += value) };
+  });
+  return [
+    ...buckets,
+    { suffix: "_sum", labels, value: latencySumMs / 1_000 },
+    { suffix: "_count", labels, value: count },
   ];
 }

@@ -31,9 +31,11 @@ export function createDependencies(
         if (kind === "secret" || kind === "config") files.remove(kind, id);
       }
       for (const item of dependencies) if (isFile(item)) files.put(item);
+      const sites = dependencies.filter((item) => item.kind === "site");
       networks.apply({
         complete,
-        changed: dependencies.filter((item) => !isFile(item)),
+        changed: dependencies.filter((item) => !isFile(item) && item.kind !== "site"),
+        ...(sites.length > 0 && { sites }),
         removed: removed.filter((key) => !/^(?:secret|config)\//.test(key)),
       });
     },

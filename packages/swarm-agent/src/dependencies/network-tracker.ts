@@ -1,11 +1,13 @@
 import { dependencyKey } from "@waggle/swarm-state";
-import type { Network, NetworkMember, NetworkService } from "@waggle/swarm-state";
+import type { Network, NetworkMember, NetworkService, Site } from "@waggle/swarm-state";
 
 /** Changes in the networks that this node is connected to. */
 export interface NetworkUpdate {
   /** Whether `changed` is complete: everything that it does not contain was removed. */
   readonly complete: boolean;
   readonly changed: readonly (Network | NetworkMember | NetworkService)[];
+  /** New and changed sites, if the node serves routes. In a complete update: all of them. */
+  readonly sites?: readonly Site[] | undefined;
   /** Removed items, by `dependencyKey`. */
   readonly removed: readonly string[];
 }
@@ -61,7 +63,8 @@ export function createNetworkTracker({ isInUse, onUpdate }: NetworkTrackerOption
         return;
       }
       const removed = update.removed.filter(remove);
-      if (update.changed.length + removed.length > 0) onUpdate({ ...update, removed });
+      const { changed, sites = [] } = update;
+      if (changed.length + sites.length + removed.length > 0) onUpdate({ ...update, removed });
     },
     taskRemoved: () => {
       const removed = [...leaving].filter(remove);

@@ -1,4 +1,4 @@
-import { addressKey, portKey } from "@waggle/swarm-state";
+import { addressKey, portKey, readRouteLabels } from "@waggle/swarm-state";
 import type {
   Network,
   NetworkAddress,
@@ -11,6 +11,7 @@ import { chooseAddress, isAddressTaken } from "../addressing/choose-address.ts";
 import { precondition } from "../errors.ts";
 import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "./limits.ts";
 import { proxyProtocolOf } from "./proxy-protocol.ts";
+import { resolveRoutes } from "./routes.ts";
 import { requireObject } from "../require.ts";
 
 /** What {@link allocateEndpoint} needs to know of the service. */
@@ -24,7 +25,7 @@ export interface EndpointRequest {
 }
 
 /**
- * Allocates virtual IPs and published ports for a service. Returns undefined if it needs none. Call it in the
+ * Allocates virtual IPs and published ports for a service, and reads its routes. Returns undefined if it needs none. Call it in the
  * transaction that writes the service, so that no other service gets the same ones.
  * @throws ControlError `failed-precondition` if a network has no free address, or no port is free.
  */
@@ -37,8 +38,9 @@ export function allocateEndpoint(
   );
   const published = spec.endpoint?.ports ?? [];
   const proxyProtocol = proxyProtocolOf(view, spec);
-  if (networks.length === 0 && published.length === 0) return undefined;
-  if (published.some((port) => port.publishMode === "ingress")) networks.unshift(ingress());
+  const routes = resolveRoutes(view, spec);
+  if (networks.length + published.length + routes.length === 0) return undefined;
+  if (usesIngress(spec)) networks.unshift(ingress());
   const isVirtual = spec.endpoint?.mode !== "dnsrr";
   return {
     virtualAddresses: isVirtual
@@ -46,7 +48,16 @@ export function allocateEndpoint(
       : [],
     ports: choosePorts(view, published, before?.ports ?? []),
     ...(proxyProtocol !== undefined && { proxyProtocol }),
+    ...(routes.length > 0 && { routes }),
   };
+}
+
+/** Whether the tasks are connected to the ingress network. */
+export function usesIngress({ labels, endpoint }: ServiceSpec): boolean {
+  return (
+    endpoint?.ports.some((port) => port.publishMode === "ingress") === true ||
+    readRouteLabels(labels).routes.some(({ port }) => port !== undefined)
+  );
 }
 
 function virtualAddress(

@@ -1,6 +1,7 @@
-import { STATE_VERSION, understoodVersion } from "@waggle/swarm-state";
+import { isRouteLabel, ROUTES_SINCE, STATE_VERSION, understoodVersion } from "@waggle/swarm-state";
 import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
 import { checkParameters } from "../requests.ts";
+import type { DeployRequest } from "../stacks/stack-api.ts";
 import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";
 import type { NewContent } from "./managers-too-old.ts";
 import { withValidTemplates } from "./validate/templates.ts";
@@ -18,10 +19,23 @@ export function contentTooNew(
   if (understood >= STATE_VERSION) return undefined;
   const { since = 1, request: schema } = WRITE_METHODS[name];
   checkParameters(schema, name, request);
+  if (understood < ROUTES_SINCE && hasRouteLabels(name, request))
+    return { kind: "service", stateVersion: ROUTES_SINCE, path: "endpoint.routes" };
   const stored = asStored(view, name, request);
   const content = since > 1 ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
   if (content === undefined || content.stateVersion <= understood) return undefined;
   return { kind: kindOf(name), ...content };
+}
+
+/** An earlier leader would store these labels, without any effect. */
+function hasRouteLabels(name: ControlWrite, request: unknown): boolean {
+  const specs =
+    name === "deployStack"
+      ? ((request as DeployRequest).spec?.services ?? []).map(({ spec }) => spec)
+      : name === "createService" || name === "updateService"
+        ? [(request as { spec: ServiceSpec }).spec]
+        : [];
+  return specs.some((spec) => Object.keys(spec.labels).some(isRouteLabel));
 }
 
 /** The leader lists the templates of a service. An earlier one would store them as text. */

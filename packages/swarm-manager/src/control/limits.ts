@@ -107,3 +107,12 @@ export const IMAGE_NAME_LENGTH_MAX = 255;
 
 /** Characters of the name of a node's label. Longer ones are refused. */
 export const NODE_LABEL_NAME_LENGTH_MAX = 1_024;
+
+/** Routes of a swarm. A service that would add more is refused. */
+export const ROUTES_MAX = 5_000;
+
+/** Routes of one host name. Nodes get them as one item. */
+export const ROUTES_PER_HOST_MAX = 100;
+
+/** Bytes of a secret that a route uses: about 200 passwords, or a chain of eight certificates. */
+export const ROUTE_SECRET_BYTES_MAX = 16_384;

@@ -1,5 +1,15 @@
-import type { Assignments, Dependency, NodeDescription, Task, View } from "@waggle/swarm-state";
+import { routePortsOf } from "@waggle/swarm-state";
+import type {
+  Assignments,
+  Dependency,
+  Node,
+  NodeDescription,
+  Task,
+  View,
+} from "@waggle/swarm-state";
 import { canJoin } from "../planner/network-needs.ts";
+import { hasRoutes } from "../routes/sites.ts";
+import { SITES } from "./networks/describe.ts";
 import type { NetworkDirectory } from "./networks/network-directory.ts";
 import { NodeNetworks } from "./networks/node-networks.ts";
 import { RelayNetworks, relayNetworksOfNode } from "./networks/relay-networks.ts";
@@ -175,7 +185,14 @@ export class TrackedAssignmentSet implements AssignmentSet {
       ...(node.addresses ?? []).map(({ networkId }) => networkId).filter((id) => this.#canJoin(id)),
       ...relayNetworksOfNode(this.#view(), node),
       ...this.#relayNetworks.ids,
+      ...(this.#servesRoutes(node) ? [SITES] : []),
     ]);
+  }
+
+  /** An agent of an earlier release would end its session at a site. */
+  #servesRoutes({ spec, description: stored }: Node): boolean {
+    const { description = stored } = this.#options;
+    return routePortsOf({ spec, description }) !== undefined && hasRoutes(this.#view());
   }
 
   /** An agent of an earlier release would send the frames of an encrypted network in clear text. */

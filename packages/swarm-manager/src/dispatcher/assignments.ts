@@ -3,6 +3,7 @@ import type { NodeDescription, Change, ChangeEvent, View } from "@waggle/swarm-s
 import { addTo, deleteFrom } from "../internal/map-of-sets.ts";
 import { TrackedAssignmentSet } from "./assignment-set.ts";
 import type { AssignmentSet } from "./assignment-set.ts";
+import { hasRoutes } from "../routes/sites.ts";
 import { NetworkDirectory } from "./networks/network-directory.ts";
 
 /** Computes the assignments of all agents that are connected to this manager. */
@@ -15,8 +16,10 @@ export class AssignmentSource {
   readonly #byFile = new Map<string, Set<TrackedAssignmentSet>>();
   /** Callbacks to call once the whole event is processed. */
   readonly #changed = new Set<() => void>();
+  #hadRoutes: boolean;
 
   constructor(view: () => View) {
+    this.#hadRoutes = hasRoutes(view());
     this.#view = view;
     this.#networks = new NetworkDirectory(view);
   }
@@ -53,6 +56,10 @@ export class AssignmentSource {
       // Networks first, so that a node that joins one gets its current members.
       this.#networks.apply(changes);
       for (const change of changes) this.#note(change);
+    }
+    if (hasRoutes(this.#view()) !== this.#hadRoutes) {
+      this.#hadRoutes = !this.#hadRoutes;
+      for (const set of this.#byNode.values()) set.noteNode();
     }
     const changed = [...this.#changed];
     this.#changed.clear();

@@ -1,5 +1,5 @@
 import { encodeDispatcherMessage, isSessionCodecError } from "@waggle/swarm-state";
-import type { Assignments, Dependency, DispatcherMessage, Task } from "@waggle/swarm-state";
+import type { Assignments, Dependency, DispatcherMessage, Site, Task } from "@waggle/swarm-state";
 import {
   DEPENDENCIES_PER_MESSAGE_MAX,
   FILE_CHARACTERS_PER_MESSAGE_MAX,
@@ -76,5 +76,14 @@ function isSurelyTooLarge({ tasks, dependencies = [] }: Assignments): boolean {
   let characters = 0;
   for (const item of dependencies)
     if (item.kind === "secret" || item.kind === "config") characters += item.spec.data.length;
+    else if (item.kind === "site") characters += charactersOf(item);
   return characters > FILE_CHARACTERS_PER_MESSAGE_MAX;
+}
+
+function charactersOf({ certificate, routes }: Site): number {
+  const { chain = "", key = "" } = certificate ?? {};
+  return routes.reduce(
+    (sum, { htpasswd = "" }) => sum + htpasswd.length,
+    chain.length + key.length,
+  );
 }

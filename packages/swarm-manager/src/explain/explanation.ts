@@ -39,6 +39,8 @@ export type FindingCause =
   | "node-suspected"
   | "node-condition"
   | "port-not-open"
+  | "route"
+  | "route-not-served"
   | "artifact-lost"
   | "demotion-waits"
   | "node-never-connected"

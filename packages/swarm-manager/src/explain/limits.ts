@@ -24,3 +24,6 @@ export const SIMULATED_TASKS_MAX = 50_000;
 
 /** Time for one preview. After that it ends as incomplete. */
 export const PREVIEW_MS_MAX = 20_000;
+
+/** Time before the end of a route's own certificate from which that is a problem: 14 days, or a quarter of its life. */
+export const OWN_CERTIFICATE_WARNING_MS = 1_209_600_000;

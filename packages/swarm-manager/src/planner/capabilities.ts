@@ -3,6 +3,8 @@ import {
   bundlesOf,
   CLIENT_ADDRESS_LABEL,
   executorFor,
+  offersOverlay,
+  ROUTES_FEATURE,
   HOST_ACCESS_FEATURE,
   needsHostAccess,
   processFeaturesOf,
@@ -45,6 +47,13 @@ const BUILT_IN_LOG_DRIVERS: ReadonlySet<string> = new Set([
   "syslog",
 ]);
 
+/** The relay of an earlier release does not let other nodes reach a port that only a route names. */
+const ROUTED_PORTS: Capability = {
+  isOffered: (engine) =>
+    engine.features?.includes(ROUTES_FEATURE) === true || offersOverlay(engine),
+  name: "support for routes: update the node",
+};
+
 /** What decides about the needs of a task. */
 type Demands = Pick<Task, "spec" | "hostPorts">;
 
@@ -69,6 +78,8 @@ export function capabilitiesFor(
         },
   ];
   if (usesOverlay(spec, service)) needs.push(overlayOrRelay(view, spec));
+  if (service?.endpoint?.routes?.some(({ port }) => port !== undefined) === true)
+    needs.push(ROUTED_PORTS);
   for (const id of networksOf(spec, service)) {
     const network = view.get("network", id);
     if (network !== undefined) needs.push(...networkNeeds(network));

@@ -1,4 +1,4 @@
-import { executorFor, offersOverlay, targetPortsOf } from "@waggle/swarm-state";
+import { executorFor, offersOverlay, routesOf, targetPortsOf } from "@waggle/swarm-state";
 import type { Node, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { Capability } from "./capabilities.ts";
@@ -55,7 +55,9 @@ export function relayFieldsOf(
   if (networkIds.length === 0 || stateVersionOf(view) < RELAY_STATE_VERSION) return {};
   const isRelayed = !hasOverlay(node);
   const needsPorts = isRelayed || executorFor(spec.container.image) === "process";
-  const targetPorts = needsPorts ? targetPortsOf(spec, service?.spec.endpoint) : [];
+  const targetPorts = needsPorts
+    ? targetPortsOf(spec, service?.spec.endpoint, service && routesOf(service))
+    : [];
   return {
     ...(isRelayed && { relayNetworkIds: networkIds }),
     ...(targetPorts.length > 0 && { targetPorts }),
@@ -63,9 +65,9 @@ export function relayFieldsOf(
 }
 
 /** A task learns its ports when it starts. Ports that it no longer needs do no harm, except for the main one. */
-export function lacksPort({ spec }: Service, { targetPorts: own }: Task): boolean {
+export function lacksPort(service: Service, { targetPorts: own }: Task): boolean {
   if (own === undefined) return false;
-  return targetPortsOf(spec.task, spec.endpoint).some(
+  return targetPortsOf(service.spec.task, service.spec.endpoint, routesOf(service)).some(
     ({ protocol, port }, index) =>
       (index === 0 && port !== own[0]?.port) ||
       !own.some((other) => other.protocol === protocol && other.port === port),

@@ -1,4 +1,11 @@
-import type { PortConfig, ServiceMode, StackService, View } from "@waggle/swarm-state";
+import { isRouteLabel, readRouteLabels } from "@waggle/swarm-state";
+import type {
+  PortConfig,
+  Route,
+  ServiceMode,
+  StackService,
+  View,
+} from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { givenName } from "./files.ts";
 import { FILE_KINDS } from "./members.ts";
@@ -24,10 +31,28 @@ export function differences(view: View, old: StackService, next: StackService): 
     ...Object.keys(b)
       .filter((key) => a[key] !== b[key])
       .map((key) => `${key} ${a[key]} → ${b[key]}`),
+    ...routeDifferences(old, next),
     ...new Set(
       [...left.keys(), ...right.keys()].filter((key) => !deepEqual(left.get(key), right.get(key))),
     ),
   ];
+}
+
+export function routeName({ host, path }: Pick<Route, "host" | "path">): string {
+  return path === "/" ? host : host + path;
+}
+
+function routeDifferences(old: StackService, next: StackService): string[] {
+  const byName = ({ spec }: StackService) =>
+    new Map(readRouteLabels(spec.labels).routes.map((route) => [routeName(route), route]));
+  const [before, after] = [byName(old), byName(next)];
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) => {
+    const [a, b] = [before.get(name), after.get(name)];
+    if (a === undefined || b === undefined) return `route ${name} ${a ? "removed" : "added"}`;
+    const keys = (Object.keys(b) as (keyof typeof b)[]).filter((key) => a[key] !== b[key]);
+    const words = keys.map((key) => (key === "bodyBytesMax" ? "size limit" : key));
+    return keys.length === 0 ? [] : `route ${name} (${words.join(", ")})`;
+  });
 }
 
 function shownOf({ spec }: StackService): Readonly<Record<string, string>> {
@@ -64,7 +89,8 @@ function namedOf(view: View, service: StackService): Map<string, unknown> {
     }
   for (const network of service.networks) parts.set(`network ${network.name}`, network);
   for (const mount of mounts) parts.set(`mount ${mount.target}`, mount);
-  for (const [name, value] of Object.entries(labels)) parts.set(`label ${name}`, value);
+  for (const [name, value] of Object.entries(labels))
+    if (!isRouteLabel(name)) parts.set(`label ${name}`, value);
   parts.set("endpoint mode", endpoint?.mode ?? "vip");
   for (const [key, value] of Object.entries({ ...containerSettings, ...taskSettings, ...settings }))
     parts.set(WORDS[key] ?? key.replace(/Ms$/, "").replace(/[A-Z]/g, " $&").toLowerCase(), value);

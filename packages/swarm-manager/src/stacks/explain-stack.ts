@@ -6,7 +6,8 @@ import { explainService } from "../explain/explain-service.ts";
 import type { Explanation, Finding } from "../explain/explanation.ts";
 import { FINDINGS_MAX } from "../explain/limits.ts";
 import { counted, namedTask } from "../explain/words.ts";
-import { findStack } from "./members.ts";
+import { explainRoutes } from "../routes/route-views.ts";
+import { findStack, membersOf } from "./members.ts";
 import { Rollout } from "./rollout.ts";
 import { stackView, statusOf } from "./status.ts";
 
@@ -33,6 +34,7 @@ export async function explainStack(
       }),
     );
   }
+  findings.push(...(await explainRoutes(context, membersOf(view, "service", name))));
   const ready = `${services.length - open.length} of ${counted(services.length, "service")}`;
   return {
     id,

@@ -1,7 +1,8 @@
-import { toStackService } from "@waggle/swarm-state";
+import { renameRouteSecrets, toStackService } from "@waggle/swarm-state";
 import type { Deployment, RevisionSpec, Service, StackService, View } from "@waggle/swarm-state";
 import { list, networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
 import type { ForkWork } from "../control/methods/explain.ts";
+import { routeSpecsOf, validateRoutesFit } from "../control/routes.ts";
 import { validateName } from "../control/validate/name.ts";
 import { validateNetwork } from "../control/validate/network.ts";
 import { ControlError, controlErrorOf, invalid, isControlError, precondition } from "../errors.ts";
@@ -68,6 +69,8 @@ async function fromSpec(context: Context, stack: string, spec: StackSpec): Promi
     checkParameters(jobsSchema, `${path}.preStart`, service.preStart);
   }
   const ordered = servicesInOrder(spec);
+  for (const { spec: each } of ordered) about(`service ${each.name}`, () => routeSpecsOf(each));
+  validateRoutesFit(ordered.map((service) => service.spec));
   const files: StackFile[] = [];
   const names = { secret: new Map<string, string>(), config: new Map<string, string>() };
   for (const kind of FILE_KINDS) {
@@ -84,10 +87,14 @@ async function fromSpec(context: Context, stack: string, spec: StackSpec): Promi
     await pause();
     const stored = (kind: FileKind): StackService["secrets"] =>
       service[`${kind}s`].map(({ name, file }) => ({ name: names[kind].get(name) ?? name, file }));
+    const labels = renameRouteSecrets(
+      service.spec.labels,
+      (name) => names.secret.get(name) ?? name,
+    );
     services.push(
       readParameters(stackServiceSchema, service.spec.name, {
         ...service,
-        spec: withStackLabel(withCredentials(view, service), stack),
+        spec: withStackLabel({ ...withCredentials(view, service), labels }, stack),
         secrets: stored("secret"),
         configs: stored("config"),
       }),

@@ -1,3 +1,4 @@
+import { routesOf } from "@waggle/swarm-state";
 import type { NetworkSpec, Service, StackService, View } from "@waggle/swarm-state";
 import type { ForkWork } from "../control/methods/explain.ts";
 import { isJob } from "../control/methods/service.ts";
@@ -7,7 +8,7 @@ import { isTaskDirty } from "../planner/task-dirt.ts";
 import { isLive } from "../planner/task-facts.ts";
 import { requireObject } from "../require.ts";
 import { take } from "./advance.ts";
-import { differences } from "./differences.ts";
+import { differences, routeName } from "./differences.ts";
 import { givenName, writeFile } from "./files.ts";
 import { firstProgress } from "./first-progress.ts";
 import { Handover, surplusServices } from "./handover.ts";
@@ -111,7 +112,8 @@ function rehearseService(
   const runs = isJob(next.spec) && rollout.hasNewTasks(name);
   const action = runs ? "run" : old === undefined ? "create" : "update";
   const made = change(isJob(next.spec) ? "job" : "service", name, action);
-  if (old === undefined) return made;
+  if (old === undefined)
+    return { ...made, details: routesOf(next).map((route) => `route ${routeName(route)}`) };
   const details = differences(view, asStackService(view, old), asStackService(view, next));
   const replaced = [...view.listBy("task", "running", old.id)].filter(
     (task) =>

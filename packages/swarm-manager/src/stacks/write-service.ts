@@ -35,7 +35,7 @@ export function writeService(
   takePorts(writing, spec);
   if (live === undefined) {
     const serviceId = newId();
-    writeNewService(tx, { id: serviceId, spec, newId });
+    writeNewService(tx, { id: serviceId, spec, newId, stack: rollout.name });
     return { serviceId, hasNewTasks: true };
   }
   // The service's settings for rollbacks apply only to its previous spec.
@@ -48,11 +48,11 @@ export function writeService(
 
 /** An update without a change continues a paused one. */
 export function update(
-  { tx, newId }: Writing,
+  { tx, rollout, newId }: Writing,
   { id }: Service,
   change: { readonly spec: ServiceSpec; readonly rollback?: boolean },
 ): void {
-  writeServiceUpdate(tx, { id, newId, ...change });
+  writeServiceUpdate(tx, { id, newId, stack: rollout.name, ...change });
 }
 
 /** @throws ControlError `already-exists` unless the object has the label of the stack. */

@@ -45,7 +45,7 @@ const inWords = (item: Dependency): string => {
     const ports = item.ports.map(({ publishedPort }) => `, port ${publishedPort}`);
     return `service ${places.join(", ")}${ports.join("")}`;
   }
-  return `${item.kind} ${item.spec.name}`;
+  return `${item.kind} ${item.kind === "site" ? item.id : item.spec.name}`;
 };
 const known = (agent: ModelAgent): string[] => {
   agent.read();

@@ -70,6 +70,12 @@ export interface HostRoute {
   readonly isDirect: boolean;
 }
 
+/** The ports on which a node serves routes. 0: it chooses one when the first route exists. */
+export interface RoutePorts {
+  readonly http: number;
+  readonly https: number;
+}
+
 /** What an agent reports about its node when it opens a session. */
 export interface NodeDescription {
   readonly hostname: string;
@@ -101,6 +107,8 @@ export interface NodeDescription {
   readonly runId?: string | undefined;
   /** The port of a manager's dashboard, on its loopback. */
   readonly dashboardPort?: number | undefined;
+  /** Absent if the node cannot serve routes. Only nodes with this field get sites. */
+  readonly routePorts?: RoutePorts | undefined;
   /** Largest MTU of a plain overlay network that the node's interface can carry. Absent: unknown. */
   readonly overlayMtu?: number | undefined;
   /** Only of nodes with overlay networks. New networks must not hide these IPv4 addresses. */
@@ -170,6 +178,20 @@ export function conditionsOf({ description, status }: Node): readonly NodeCondit
   return (status.state === "down" ? undefined : description?.conditions) ?? NO_CONDITIONS;
 }
 
+/** A node with this label and the value `false` serves no routes, and gets none of their keys and passwords. */
+export const SERVE_ROUTES_LABEL = "waggle.serve-routes";
+
+/** Among the `features` of a node whose relay lets other nodes reach the routed ports of its tasks. */
+export const ROUTES_FEATURE = "routes";
+
+/** Undefined if the node serves no routes. */
+export function routePortsOf({
+  spec,
+  description,
+}: Pick<Node, "spec" | "description">): RoutePorts | undefined {
+  return spec.labels[SERVE_ROUTES_LABEL] === "false" ? undefined : description?.routePorts;
+}
+
 /** Whether a node supports overlay networks, with an address of either family. */
 export function offersOverlay({ networks = [] }: NodeDescription["engine"]): boolean {
   return networks.includes("overlay") || networks.includes("overlay-over-ipv6");
@@ -216,6 +238,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
   address: shortText,
   runId: optional(shortText),
   dashboardPort: optional(integer(1, 65_535)),
+  routePorts: optional(record<RoutePorts>({ http: portNumber, https: portNumber })),
   overlayMtu: optional(integer(1)),
   hostRoutes: hostRoutes(matching(/^\d{1,3}(\.\d{1,3}){3}\/\d{1,2}$/, "an IPv4 subnet")),
   ipv6HostRoutes: hostRoutes(

@@ -1,6 +1,6 @@
 import { optional, record } from "../schema/composites.ts";
 import { flag, integer, oneOf } from "../schema/scalars.ts";
-import type { Schema } from "../schema/schema.ts";
+import type { Fields, Schema } from "../schema/schema.ts";
 import { objectId, shortText } from "./fields.ts";
 
 /** A secret that a route uses. */
@@ -36,6 +36,9 @@ export interface Route {
 /** The start of the names of the labels that describe a service's routes. */
 export const ROUTE_LABEL = "waggle.route";
 
+/** The keys of a route that name secrets. */
+export const ROUTE_SECRETS = ["password", "certificate", "key"] as const;
+
 /** The state version that added routes. */
 export const ROUTES_SINCE = 9;
 
@@ -53,6 +56,11 @@ export function needsCertificate({ tls, certificate }: Route): boolean {
   return tls && certificate === undefined;
 }
 
+/** The distinct ports of tasks to which the routes lead. */
+export function routedPortsOf(routes: readonly Pick<Route, "port">[]): readonly number[] {
+  return [...new Set(routes.flatMap(({ port }) => port ?? []))].sort((a, b) => a - b);
+}
+
 /** The secrets that a route uses. */
 export function secretsOfRoute({ password, certificate, key }: Route): readonly RouteSecret[] {
   return [password, certificate, key].filter((secret) => secret !== undefined);
@@ -60,14 +68,19 @@ export function secretsOfRoute({ password, certificate, key }: Route): readonly 
 
 const secret = optional(record<RouteSecret>({ id: objectId, name: shortText }));
 
-export const routeSchema: Schema<Route> = record<Route>({
-  host: shortText,
+/** The fields that nodes get as they are. */
+export const routeFields: Fields<Omit<Route, "host" | (typeof ROUTE_SECRETS)[number]>> = {
   path: shortText,
   port: optional(integer(1, 65_535)),
   protocol: optional(oneOf(["h2c"])),
   redirect: optional(shortText),
   tls: flag,
   bodyBytesMax: optional(integer(1)),
+};
+
+export const routeSchema: Schema<Route> = record<Route>({
+  ...routeFields,
+  host: shortText,
   password: secret,
   certificate: secret,
   key: secret,

@@ -3,6 +3,8 @@ import { oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { portNumber } from "./fields.ts";
+import { routedPortsOf } from "./route.ts";
+import type { Route } from "./route.ts";
 import type { EndpointSpec } from "./service.ts";
 import type { TaskSpec } from "./task-spec.ts";
 
@@ -22,11 +24,13 @@ const PORT_VARIABLE = /^PORT(?:=([1-9]\d{0,4})|_([1-9]\d{0,4})=\2)$/;
 
 /**
  * The ports of a service: the targets of its ports in mode `ingress`, and the numbers in its variables `PORT` and
- * `PORT_<number>`, which count for both protocols. The main port is first: that of `PORT`, or else the lowest.
+ * `PORT_<number>`, which count for both protocols. The main port is first: that of `PORT`, or else the lowest. Ports
+ * that only routes name come last, so that a new route does not change the main port.
  */
 export function targetPortsOf(
   { container }: TaskSpec,
   endpoint: EndpointSpec | undefined,
+  routes: readonly Pick<Route, "port">[] = [],
 ): readonly TargetPort[] {
   const ports = new Map<string, TargetPort>();
   const add = (protocol: TargetPort["protocol"], port: number): void => {
@@ -45,5 +49,9 @@ export function targetPortsOf(
   }
   const rank = ({ protocol, port }: TargetPort): number =>
     (port === main ? 0 : port) * 2 + Number(protocol === "udp");
-  return [...ports.values()].sort((a, b) => rank(a) - rank(b)).slice(0, LIST_ITEMS_MAX);
+  const routed = routedPortsOf(routes)
+    .filter((port) => !ports.has(`tcp/${port}`))
+    .map((port): TargetPort => ({ protocol: "tcp", port }));
+  const sorted = [...ports.values()].sort((a, b) => rank(a) - rank(b));
+  return [...sorted, ...routed].slice(0, LIST_ITEMS_MAX);
 }

@@ -20,6 +20,8 @@ import { portSchema } from "../objects/service.ts";
 import type { PortConfig } from "../objects/service.ts";
 import { targetPortsSchema } from "../objects/target-ports.ts";
 import type { TargetPort } from "../objects/target-ports.ts";
+import { siteSchema } from "./site.ts";
+import type { Site } from "./site.ts";
 
 /** A task, node or attachment in one of this node's networks. */
 export interface NetworkMember {
@@ -72,6 +74,8 @@ export interface NetworkService {
   readonly ports: readonly PortConfig[];
   /** The ports on which its tasks listen, the main one first. */
   readonly targetPorts?: readonly TargetPort[] | undefined;
+  /** The TCP ports of its tasks to which routes lead. */
+  readonly routedPorts?: readonly number[] | undefined;
   /** See `ServiceEndpoint.proxyProtocol`. */
   readonly proxyProtocol?: number | undefined;
 }
@@ -80,7 +84,7 @@ export interface NetworkService {
  * What the tasks of a node need besides their specs. A secret is sent only to nodes with a task that uses it. Kind and
  * id identify a dependency.
  */
-export type Dependency = Secret | Config | Network | NetworkMember | NetworkService;
+export type Dependency = Secret | Config | Network | NetworkMember | NetworkService | Site;
 
 const memberSchema = record<NetworkMember>({
   kind: oneOf(["member"]),
@@ -115,6 +119,7 @@ const endpointSchema = record<NetworkService>({
   ),
   ports: list(portSchema, LIST_ITEMS_MAX),
   targetPorts: optional(targetPortsSchema),
+  routedPorts: optional(list(portNumber, LIST_ITEMS_MAX)),
   proxyProtocol: optional(integer(1, 2)),
 });
 
@@ -126,6 +131,7 @@ export const dependencySchemas: {
   network: networkSchema,
   member: memberSchema,
   endpoint: endpointSchema,
+  site: siteSchema,
 };
 
 /** Key of a dependency: its kind, a slash, its id. */

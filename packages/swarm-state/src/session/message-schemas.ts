@@ -56,6 +56,7 @@ export const dependencySchema: Schema<Dependency> = variants<Dependency, "kind">
   network: { schema: dependencySchemas.network },
   member: { schema: dependencySchemas.member },
   endpoint: { schema: dependencySchemas.endpoint },
+  site: { schema: dependencySchemas.site },
 });
 
 const assignmentFields = {

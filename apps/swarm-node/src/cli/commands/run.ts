@@ -33,6 +33,8 @@ interface RunOptions extends GlobalOptions {
   readonly advertiseAddr?: string;
   readonly peerAddr: readonly string[];
   readonly metricsAddr?: string;
+  readonly httpPort?: number;
+  readonly httpsPort?: number;
   readonly dashboardAddr?: string;
   readonly hostname: string;
   readonly engine?: string;
@@ -173,7 +175,22 @@ function withAddressOptions(command: Command): Command {
       collect,
       [],
     )
+    .addOption(routePortOption("http", 80))
+    .addOption(routePortOption("https", 443))
     .addOption(dashboardOption());
+}
+
+function routePortOption(scheme: string, standard: number): Option {
+  const name = scheme.toUpperCase();
+  return new Option(
+    `--${scheme}-port <port>`,
+    `port for ${name} requests to routes; it is open only while a route exists (default: ${standard}; 0: any free port)`,
+  )
+    .env(`WAGGLE_${name}_PORT`)
+    .argParser((text) => {
+      if (/^\d{1,5}$/.test(text) && Number(text) <= 65_535) return Number(text);
+      throw new InvalidArgumentError("It must be a number from 0 to 65535.");
+    });
 }
 
 async function runNode(options: RunOptions, io: CliIo): Promise<void> {
@@ -211,6 +228,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       metricsAddress: options.metricsAddr,
       dashboard: dashboardSettings(options.dashboardAddr, files.socketPath),
       ...(await engineOfNode(options, files.socketPath, io)),
+      routePorts: { http: options.httpPort, https: options.httpsPort },
       labels: pairs(options.label),
       genericResources: readGenericResources(options.nodeGenericResource),
       tasksWhenRemoved: options.keepTasksWhenRemoved ? "keep" : "stop",

@@ -1,4 +1,4 @@
-import type { NetworkMember, NetworkService } from "@waggle/swarm-state";
+import { type NetworkMember, type NetworkService, portKey } from "@waggle/swarm-state";
 import { Groups } from "../../base/groups.ts";
 
 /** The members and services of this node's networks, with the look-ups that the relay needs. */
@@ -8,6 +8,8 @@ export class NetworkIndex {
   readonly membersOfService = new Groups<NetworkMember>();
   readonly membersOfNode = new Groups<NetworkMember>();
   readonly servicesOfNetwork = new Groups<NetworkService>();
+  /** By `portKey`. */
+  readonly servicesOfPort = new Groups<NetworkService>();
   /** Members without addresses, by network id, and by network id and service id. */
   readonly #relayed = new Groups<NetworkMember>();
   /** By network id and name in lower case. */
@@ -74,6 +76,7 @@ export class NetworkIndex {
 
   #indexService(service: NetworkService, isIn: boolean): void {
     if (isIn) this.services.set(service.id, service);
+    for (const port of service.ports) this.servicesOfPort.set(portKey(port), service, isIn);
     for (const { networkId, names } of service.networks) {
       this.servicesOfNetwork.set(networkId, service, isIn);
       for (const name of names)

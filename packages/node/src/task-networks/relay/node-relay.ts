@@ -1,7 +1,13 @@
 import type { Relay, RelayChange } from "@waggle/relay";
 import { ExecutorError } from "@waggle/swarm-agent";
 import type { Agent, LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@waggle/swarm-agent";
-import { hasEnded, STACK_LABEL, type Task, type TaskStatus } from "@waggle/swarm-state";
+import {
+  hasEnded,
+  type RoutePorts,
+  STACK_LABEL,
+  type Task,
+  type TaskStatus,
+} from "@waggle/swarm-state";
 import { type Clock, sleep } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
@@ -12,9 +18,13 @@ import { LOOPBACK } from "../../base/ip-address.ts";
 import { PortConditions } from "./port-conditions.ts";
 import { type Overlay, PublishedPorts } from "./published-ports.ts";
 import { type LocalTask, Routes, type RoutesOptions } from "./routes.ts";
+import { routeListenerId } from "./sites.ts";
 import { type Locate, numbersOf, portVariables, serviceVariables } from "./variables.ts";
 
-export interface NodeRelayOptions extends Pick<RoutesOptions, "nodeId" | "hasOverlay" | "host"> {
+export interface NodeRelayOptions extends Pick<
+  RoutesOptions,
+  "nodeId" | "hasOverlay" | "host" | "routePorts"
+> {
   readonly relay: Pick<Relay, "apply" | "replaceAll" | "problems" | "portOf" | "subscribe">;
   readonly conditions: Pick<Conditions, "set">;
   readonly ports: LocalPorts;
@@ -60,17 +70,40 @@ export class NodeRelay implements TaskRelay {
       : update.removed.map((key) => key.replace("member/", ""));
     const released = ids.filter((id) => !routes.index.members.has(id) && ports.release(id));
     if (update.complete || released.length > 0) routes.setLinks(ports.links);
-    const { published, ...change } = routes.take();
+    const {
+      published,
+      sites: { acmeThumbprint, ...ofSites },
+      ...ofTasks
+    } = routes.take();
+    const change = { ...ofTasks, ...ofSites };
     if (update.complete) {
       for (const id of this.#lost) if (!routes.index.membersOfNode.has(id)) this.#lost.delete(id);
       const listeners = [...change.listeners.put, ...published.put];
-      const state = { listeners, targets: change.targets.put, peers: change.peers.put };
+      const state = {
+        listeners,
+        targets: change.targets.put,
+        peers: change.peers.put,
+        routes: change.routes.put,
+        certificates: change.certificates.put,
+        acmeThumbprint,
+      };
       this.#conditions.clear();
       void this.#follow(relay.replaceAll(state), { listeners: { put: listeners } });
-    } else if (Object.values(change).some(({ put, remove }) => put.length + remove.length > 0)) {
-      void this.#apply(change);
+    } else if (
+      acmeThumbprint !== undefined ||
+      Object.values(change).some(({ put, remove }) => put.length + remove.length > 0)
+    ) {
+      void this.#apply({ ...change, acmeThumbprint });
     }
     this.#published.update(update, published);
+  }
+
+  /** The ports for routes. Where the setting is 0, the one that the relay has chosen, while it is open. */
+  get routePorts(): RoutePorts {
+    const { relay, routePorts } = this.#options;
+    const portOf = (serves: keyof RoutePorts): number =>
+      routePorts[serves] || (relay.portOf(routeListenerId(serves, routePorts)) ?? 0);
+    return { http: portOf("http"), https: portOf("https") };
   }
 
   /** From now on, also serves IPv6 clients of the ports that the kernel serves only for IPv4. */
@@ -157,13 +190,14 @@ export class NodeRelay implements TaskRelay {
   }
 
   #newRoutes(): Routes {
-    const { nodeId, hasOverlay, host, ports } = this.#options;
+    const { nodeId, hasOverlay, host, routePorts, ports } = this.#options;
     const localPortOf = (taskId: string, port: number): number | undefined =>
       ports.portOf(taskId, port);
     const routes = new Routes({
       nodeId,
       hasOverlay,
       host,
+      routePorts,
       localPortOf,
       localTaskOf: (taskId) => this.#localTasks.get(taskId),
       lost: this.#lost,

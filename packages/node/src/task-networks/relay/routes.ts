@@ -1,12 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Address, Changes, Listener, Peer, Target } from "@waggle/relay";
 import type { NetworkUpdate } from "@waggle/swarm-agent";
-import type { NetworkMember, NetworkService, TargetPort } from "@waggle/swarm-state";
+import { portKey } from "@waggle/swarm-state";
+import type { NetworkMember, NetworkService, RoutePorts, TargetPort } from "@waggle/swarm-state";
 import { Declared } from "./declared.ts";
 import type { Link } from "./local-ports.ts";
 import { NetworkIndex } from "./network-index.ts";
 import { LOOPBACK } from "../../base/ip-address.ts";
 import { idOf, planService, type ServicePlan } from "./service-plan.ts";
+import { type SiteChanges, Sites } from "./sites.ts";
 
 export interface LocalTask {
   readonly hasEnded: boolean;
@@ -19,6 +21,7 @@ export interface RoutesOptions {
   readonly hasOverlay: boolean;
   /** The address on which published ports listen. */
   readonly host: string;
+  readonly routePorts: RoutePorts;
   /** The port that a task on this node uses in place of a target port. */
   readonly localPortOf: (taskId: string, targetPort: number) => number | undefined;
   /** What the agent knows of a task on this node. The managers learn it later, or not at all while they are away. */
@@ -29,18 +32,20 @@ export interface RoutesOptions {
 
 /** What has changed for the relay. */
 export interface RouteChanges {
-  /** Listeners of links. */
+  /** Listeners of links and routes. */
   readonly listeners: Required<Changes<Listener>>;
   readonly targets: Required<Changes<Target>>;
   readonly peers: Required<Changes<Peer>>;
   /** Listeners of published ports. */
   readonly published: Required<Changes<Listener>>;
+  readonly sites: SiteChanges;
 }
 
 /** Derives the state of this node's relay from the members and services of its networks. Does no I/O. */
 export class Routes {
   readonly index = new NetworkIndex();
   readonly #options: RoutesOptions;
+  readonly #sites: Sites;
   readonly #plans = new Map<string, ServicePlan>();
   #links: readonly Link[] = [];
   /** Ids of the services to which links lead. */
@@ -59,14 +64,19 @@ export class Routes {
 
   constructor(options: RoutesOptions) {
     this.#options = options;
+    this.#sites = new Sites(options);
   }
 
-  update({ changed, removed }: Omit<NetworkUpdate, "complete">): void {
+  update({ changed, sites = [], removed }: Omit<NetworkUpdate, "complete">): void {
+    const hadNoSites = this.#sites.isEmpty;
     for (const key of removed) {
       const [kind, id = ""] = key.split("/");
       if (kind === "member") this.#setMember(id, undefined);
       else if (kind === "endpoint") this.#setService(id, undefined);
+      else if (kind === "site") this.#sites.set(id, undefined);
     }
+    for (const site of sites) this.#sites.set(site.id, site);
+    if (this.#sites.isEmpty !== hadNoSites) this.#markServices();
     for (const item of changed) {
       if (item.kind === "member") this.#setMember(item.id, item);
       else if (item.kind === "endpoint") this.#setService(item.id, item);
@@ -102,6 +112,9 @@ export class Routes {
   take(): RouteChanges {
     if (this.#areLinksStale) this.#resolveLinks();
     this.#replan();
+    const isPublished = (publishedPort: number): boolean =>
+      this.index.servicesOfPort.has(portKey({ protocol: "tcp", publishedPort }));
+    this.#listeners.set("routes", this.#sites.listeners(isPublished));
     for (const id of this.#staleMembers) this.#targets.set(id, this.#targetsOf(id));
     for (const id of this.#staleNodes) this.#peers.set(id, this.#peerOf(id));
     this.#staleMembers.clear();
@@ -111,6 +124,7 @@ export class Routes {
       targets: this.#targets.take(),
       peers: this.#peers.take(),
       published: this.#published.take(),
+      sites: this.#sites.take(),
     };
   }
 
@@ -174,12 +188,14 @@ export class Routes {
     const { hasOverlay, host } = this.#options;
     const needsIpv6 = (ingressId: string): boolean =>
       this.#servesIpv6 && ingressId !== this.#ipv6IngressId;
+    const servesRoutes = !this.#sites.isEmpty;
     const changed: (readonly [string, ServicePlan | undefined])[] = [];
     for (const id of this.#staleServices) {
       const service = index.services.get(id);
       const isLinked = this.#linked.has(id);
       const planned =
-        service && planService(service, { index, hasOverlay, host, isLinked, needsIpv6 });
+        service &&
+        planService(service, { index, hasOverlay, host, isLinked, servesRoutes, needsIpv6 });
       const plan = planned?.offered.length === 0 ? undefined : planned;
       if (!isDeepStrictEqual(plan, this.#plans.get(id))) changed.push([id, plan]);
     }

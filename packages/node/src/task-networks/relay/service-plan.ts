@@ -6,7 +6,7 @@ import type { NetworkIndex } from "./network-index.ts";
 export interface ServicePlan {
   /** The published ports that the relay serves. Their ids are `portKey`s, unless the kernel serves the port for IPv4. */
   readonly listeners: readonly Listener[];
-  /** Empty if the service has no published ports. */
+  /** Empty if the service has neither published ports nor routes. */
   readonly ingressId: string;
   /** Ports on which this relay connects to all tasks of the service. */
   readonly used: readonly TargetPort[];
@@ -21,6 +21,7 @@ export interface PlanOptions {
   readonly host: string;
   /** Whether a process on this node reaches the service through a local port. */
   readonly isLinked: boolean;
+  readonly servesRoutes: boolean;
   /** Whether this host has IPv6 clients that the kernel cannot send through this ingress network. */
   readonly needsIpv6: (ingressId: string) => boolean;
 }
@@ -32,8 +33,8 @@ export function idOf(ownerId: string, { protocol, port }: TargetPort): string {
 
 /** With overlay networks, the kernel serves a port unless it cannot reach all tasks, or must send the PROXY protocol. */
 export function planService(service: NetworkService, options: PlanOptions): ServicePlan {
-  const { index, hasOverlay, host, isLinked, needsIpv6 } = options;
-  const { id, networks, targetPorts = [] } = service;
+  const { index, hasOverlay, host, isLinked, servesRoutes, needsIpv6 } = options;
+  const { id, networks, targetPorts = [], routedPorts = [] } = service;
   const ingressId = networks.find(({ names }) => names.length === 0)?.networkId ?? "";
   const servesAll = !hasOverlay || index.hasRelayedTask(ingressId, id);
   const listeners: Listener[] = [];
@@ -42,6 +43,9 @@ export function planService(service: NetworkService, options: PlanOptions): Serv
     ({ networkId }) => networkId !== ingressId && index.hasRelayedMember(networkId),
   );
   const offered = [...(isInRelayedNetwork ? targetPorts : [])];
+  const routed = routedPorts.map((port): TargetPort => ({ protocol: "tcp", port }));
+  if (servesRoutes) used.push(...routed);
+  if (index.hasRelayedMember(ingressId)) offered.push(...routed);
   for (const published of service.ports) {
     const { protocol, publishedPort: port } = published;
     if (protocol === "sctp") continue;

@@ -26,7 +26,15 @@ export interface RunningRelay {
 }
 
 export async function startNodeRelay(
-  { dataDirectory, program, platform, logger, conditions, stopsTasks = false }: NodeContext,
+  {
+    dataDirectory,
+    program,
+    platform,
+    logger,
+    conditions,
+    stopsTasks = false,
+    routePorts,
+  }: NodeContext,
   identity: IdentityStore,
   networks: NodeNetworks,
 ): Promise<RunningRelay> {
@@ -49,6 +57,7 @@ export async function startNodeRelay(
     nodeId,
     hasOverlay,
     host,
+    routePorts: { http: routePorts?.http ?? 80, https: routePorts?.https ?? 443 },
     relay,
     ports,
     overlay: networks,

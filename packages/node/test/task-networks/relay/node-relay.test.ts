@@ -26,6 +26,7 @@ function setup(failure?: Error) {
   };
   let conditions: readonly NodeCondition[] = [];
   const routing = new NodeRelay({
+    routePorts: { http: 80, https: 443 },
     clock: systemClock,
     nodeId: "n1",
     hasOverlay: false,

@@ -14,6 +14,7 @@ function open(hasOverlay: boolean, changed: readonly Item[], lost = new Set<stri
     nodeId: "n1",
     hasOverlay,
     host: "::",
+    routePorts: { http: 80, https: 443 },
     lost,
     localPortOf: () => 40_000,
   });

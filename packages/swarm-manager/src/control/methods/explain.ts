@@ -1,5 +1,6 @@
 import type { StateFork } from "@waggle/swarm-state";
 import { createTurns } from "../../clock.ts";
+import { ranked } from "../../explain/context.ts";
 import { PREVIEW_MS_MAX } from "../../explain/limits.ts";
 import type { ControlReads } from "../control-api.ts";
 import { ControlError, controlErrorOf } from "../../errors.ts";
@@ -22,9 +23,11 @@ export const explainReads: ReadMethods<Pick<ControlReads, "explain" | "previewCh
       if (kind === "service") {
         const { explainService } = await import("../../explain/explain-service.ts");
         const { explainDeployment } = await import("../../stacks/explain-stack.ts");
+        const { explainRoutes } = await import("../../routes/route-views.ts");
         const service = requireObject(view, kind, id);
         const own = await explainService(facts, service);
-        return { ...own, findings: [...own.findings, ...explainDeployment(view, service)] };
+        const findings = ranked([...own.findings, ...(await explainRoutes(facts, [service]))]);
+        return { ...own, findings: [...findings, ...explainDeployment(view, service)] };
       }
       const { explainNode } = await import("../../explain/explain-node.ts");
       const { gossip } = context;

@@ -1,4 +1,4 @@
-import { executorFor, targetPortsOf } from "@waggle/swarm-state";
+import { executorFor, readRouteLabels, targetPortsOf } from "@waggle/swarm-state";
 import type { ServiceSpec, View } from "@waggle/swarm-state";
 import { canUseRelay, fitsOverlayNode } from "../../planner/task-relay.ts";
 
@@ -19,7 +19,8 @@ export function networkWarnings(view: View, spec: ServiceSpec): readonly string[
   return [...lowPorts, ...warningsOfNetworks(view, spec)];
 }
 
-function warningsOfNetworks(view: View, { name, task, endpoint }: ServiceSpec): readonly string[] {
+function warningsOfNetworks(view: View, spec: ServiceSpec): readonly string[] {
+  const { name, task, endpoint, labels } = spec;
   if ((task.networks ?? []).length === 0 || fitsOverlayNode(view, task)) return [];
   if (!canUseRelay(view, task)) {
     const isProcess = executorFor(task.container.image) === "process";
@@ -34,7 +35,7 @@ function warningsOfNetworks(view: View, { name, task, endpoint }: ServiceSpec): 
       `${start}. Tasks on nodes with overlay networks reach it only through published ports.`,
     ];
   const usesVariables =
-    targetPortsOf(task, endpoint).length > 0 ||
+    targetPortsOf(task, endpoint, readRouteLabels(labels).routes).length > 0 ||
     task.container.env.some((entry) => /^\w+_(?:ADDRESS|HOST|URL)=/.test(entry));
   if (usesVariables) return [];
   return [

@@ -1,8 +1,9 @@
-import { targetPortsOf } from "@waggle/swarm-state";
+import { readRouteLabels, targetPortsOf } from "@waggle/swarm-state";
 import type {
   ContainerSpec,
   Service,
   ServiceSpec,
+  TargetPort,
   Transaction,
   UpdateStatus,
 } from "@waggle/swarm-state";
@@ -26,9 +27,10 @@ import { networkWarnings } from "./network-warnings.ts";
 import { withAnyKey } from "./read-list.ts";
 import { requireIngress } from "./network.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
+import { validateRoutes } from "../../routes/validate.ts";
 import { selectObjects } from "./select-objects.ts";
 import { stateVersionOf } from "../../internal/state-version-of.ts";
-import { allocateEndpoint } from "../allocate-endpoint.ts";
+import { allocateEndpoint, usesIngress } from "../allocate-endpoint.ts";
 import { serviceView, serviceViews } from "../service-view.ts";
 import { validateGracePeriod } from "../validate/duration.ts";
 import { validatePortsFree, validateProtocols } from "../validate/endpoint.ts";
@@ -104,11 +106,7 @@ export function validSpec(spec: ServiceSpec): ServiceSpec {
 /** `spec` must come from {@link validSpec}. */
 export function writeNewService(
   tx: Transaction,
-  {
-    id,
-    spec,
-    newId,
-  }: { readonly id: string; readonly spec: ServiceSpec; readonly newId: () => string },
+  { id, spec, newId, stack }: Pick<ServiceUpdate, "id" | "spec" | "newId" | "stack">,
 ): void {
   if (tx.byName("service", spec.name) !== undefined) {
     throw new ControlError(
@@ -120,6 +118,7 @@ export function writeNewService(
   validateReferences(tx, spec.task);
   validateProtocols(spec.endpoint, undefined);
   validatePortsFree(tx, spec.endpoint, undefined);
+  validateRoutes(tx, spec, { serviceId: id, stack });
   tx.create<Service>({
     kind: "service",
     id,
@@ -160,6 +159,8 @@ interface ServiceUpdate {
   readonly version?: number;
   readonly spec: ServiceSpec;
   readonly rollback?: boolean | undefined;
+  /** The stack whose deployment writes the service. */
+  readonly stack?: string | undefined;
   readonly newId: () => string;
 }
 
@@ -183,6 +184,7 @@ export function writeServiceUpdate(
   validateReferences(tx, spec.task);
   validateProtocols(spec.endpoint, stored.endpoint);
   validatePortsFree(tx, spec.endpoint, id);
+  validateRoutes(tx, spec, { serviceId: id, stack: request.stack });
   const sameTasks = needsSameTasks(spec, service.spec);
   tx.update({
     ...service,
@@ -249,12 +251,11 @@ export function needsSameTasks(a: ServiceSpec, b: ServiceSpec): boolean {
   return (
     hasSameSpec(a.task, b.task) &&
     deepEqual(hostPortsOf(a), hostPortsOf(b)) &&
-    publishesIngress(a) === publishesIngress(b) &&
-    deepEqual(targetPortsOf(a.task, a.endpoint), targetPortsOf(b.task, b.endpoint))
+    usesIngress(a) === usesIngress(b) &&
+    deepEqual(portsOf(a), portsOf(b))
   );
 }
 
-/** Whether the tasks are connected to the ingress network. */
-function publishesIngress({ endpoint }: ServiceSpec): boolean {
-  return endpoint?.ports.some((port) => port.publishMode === "ingress") === true;
+function portsOf({ task, endpoint, labels }: ServiceSpec): readonly TargetPort[] {
+  return targetPortsOf(task, endpoint, readRouteLabels(labels).routes);
 }

@@ -1,6 +1,7 @@
 import type { ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
 import { REPLICAS_MAX, SERVICE_SPEC_BYTES_MAX } from "../limits.ts";
+import { validateRoutesFit } from "../routes.ts";
 import { validateClientAddress } from "./client-address.ts";
 import { validateEndpoint } from "./endpoint.ts";
 import { validateName } from "./name.ts";
@@ -18,6 +19,7 @@ export function validateService(spec: ServiceSpec): void {
   validateUpdate(spec.rollback);
   validateEndpoint(spec.endpoint);
   validateClientAddress(spec);
+  validateRoutesFit([spec]);
   validateMode(spec);
   const bytes = new TextEncoder().encode(JSON.stringify(spec)).length;
   if (bytes > SERVICE_SPEC_BYTES_MAX) {

@@ -2,6 +2,8 @@ import {
   CLIENT_ADDRESS_LABEL,
   directNetworkOf,
   holdsAddresses,
+  routedPortsOf,
+  routesOf,
   targetPortsOf,
   taskName,
 } from "@waggle/swarm-state";
@@ -13,6 +15,7 @@ import type {
   Node,
   NodeDescription,
   Service,
+  Site,
   SwarmObject,
   Task,
   View,
@@ -26,7 +29,10 @@ import { dnsOf } from "./task-dns.ts";
  * What agents get for a network: the network itself, its members and its services. Deeply frozen, so that it is encoded
  * once.
  */
-export type NetworkItem = Network | NetworkMember | NetworkService;
+export type NetworkItem = Network | NetworkMember | NetworkService | Site;
+
+/** Sites are sent like the contents of a network with this id. The nodes that serve routes are in it. */
+export const SITES = "sites";
 
 const NONE: readonly never[] = Object.freeze([]);
 
@@ -165,13 +171,18 @@ function describeService({ id, spec, endpoint }: Service): NetworkService | unde
     }),
   );
   const ports = (endpoint?.ports ?? []).filter((port) => port.publishMode === "ingress");
-  const targetPorts = targetPortsOf(spec.task, spec.endpoint).map((port) => Object.freeze(port));
+  const routes = routesOf({ endpoint });
+  const targetPorts = targetPortsOf(spec.task, spec.endpoint, routes).map((port) =>
+    Object.freeze(port),
+  );
+  const routedPorts = routedPortsOf(routes);
   return Object.freeze({
     kind: "endpoint",
     id,
     networks: Object.freeze(networks),
     ports: Object.freeze(ports),
     ...(targetPorts.length > 0 && { targetPorts: Object.freeze(targetPorts) }),
+    ...(routedPorts.length > 0 && { routedPorts: Object.freeze(routedPorts) }),
     ...(endpoint?.proxyProtocol !== undefined && { proxyProtocol: endpoint.proxyProtocol }),
   });
 }
@@ -179,6 +190,7 @@ function describeService({ id, spec, endpoint }: Service): NetworkService | unde
 /** Ids of the networks that an item belongs to. */
 export function networksOf(item: NetworkItem): readonly string[] {
   if (item.kind === "network") return [item.id];
+  if (item.kind === "site") return [SITES];
   if (item.kind === "member" && item.relayNetworkIds !== undefined) return item.relayNetworkIds;
   const places = item.kind === "member" ? item.addresses : item.networks;
   return places.map(({ networkId }) => networkId);
@@ -186,7 +198,7 @@ export function networksOf(item: NetworkItem): readonly string[] {
 
 /** Removes everything that concerns other networks from an item. */
 export function reduceTo(item: NetworkItem, networkIds: ReadonlySet<string>): NetworkItem {
-  if (item.kind === "network") return item;
+  if (item.kind === "network" || item.kind === "site") return item;
   if (item.kind === "member" && item.relayNetworkIds !== undefined) {
     const relayNetworkIds = item.relayNetworkIds.filter((id) => networkIds.has(id));
     return Object.freeze({ ...item, relayNetworkIds: Object.freeze(relayNetworkIds) });

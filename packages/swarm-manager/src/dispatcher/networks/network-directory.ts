@@ -9,8 +9,9 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { describeSite, hostsOfChange, routedHosts } from "../../routes/sites.ts";
 import { DEPENDENCIES_PER_MESSAGE_MAX, NETWORK_CONTENTS_KEPT_MAX } from "../limits.ts";
-import { describeAttachments, describeObject } from "./describe.ts";
+import { describeAttachments, describeObject, SITES } from "./describe.ts";
 import type { NetworkItem } from "./describe.ts";
 import { ImpairedTasks } from "./impaired-tasks.ts";
 import { NetworkFeed } from "./network-feed.ts";
@@ -105,6 +106,7 @@ export class NetworkDirectory {
         for (const node of this.#view().listBy("node", "mode", "relay")) this.#refresh(node);
       }
     }
+    if (this.#feeds.has(SITES)) this.#refreshSites(changes);
     for (const task of this.#impaired.takeOutdated(this.#view())) this.#refresh(task);
     for (const [feed, isUrgent] of this.#changed)
       for (const follower of feed.followers) follower.networkChanged(isUrgent);
@@ -136,6 +138,7 @@ export class NetworkDirectory {
     const view = this.#view();
     const feed = new NetworkFeed(networkId);
     this.#feeds.set(networkId, feed);
+    if (networkId === SITES) return this.#loadSites(feed);
     const add = (object: SwarmObject | undefined): void => {
       const key = object && keyOf(object);
       if (object === undefined || key === undefined) return;
@@ -162,6 +165,24 @@ export class NetworkDirectory {
         feed.participants.set(dependencyKey(item), participant);
       }
     return feed;
+  }
+
+  #loadSites(feed: NetworkFeed): NetworkFeed {
+    for (const host of routedHosts(this.#view())) {
+      const site = describeSite(this.#view(), host);
+      if (site === undefined) continue;
+      const participant = new Participant(site);
+      this.#participants.set(dependencyKey(site), participant);
+      feed.participants.set(dependencyKey(site), participant);
+    }
+    return feed;
+  }
+
+  #refreshSites(changes: readonly Change[]): void {
+    const view = this.#view();
+    for (const change of changes)
+      for (const id of hostsOfChange(view, change))
+        this.#replace(dependencyKey({ kind: "site", id }), describeSite(view, id));
   }
 
   /** Returns the present attachments of a node, and remembers their keys. */

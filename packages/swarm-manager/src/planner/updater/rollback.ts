@@ -1,5 +1,6 @@
 import type { Service, ServiceEndpoint, ServiceSpec, View } from "@waggle/swarm-state";
 import { allocateEndpoint } from "../../control/allocate-endpoint.ts";
+import { resolveRoutes, validateRoutesFree } from "../../control/routes.ts";
 import { ControlError } from "../../errors.ts";
 import { validatePortsFree } from "../../control/validate/endpoint.ts";
 import { validateReferences } from "../../control/validate/references.ts";
@@ -11,7 +12,7 @@ export type Rollback =
 
 /**
  * Checks the previous spec as the API checks a user's rollback: its secrets, configs and networks may be gone, and its
- * ports taken. Undefined if both specs need the same tasks, as in a rebalance, so that a rollback would not help.
+ * ports and routes taken. Undefined if both specs need the same tasks, as in a rebalance, so that a rollback would not help.
  */
 export function prepareRollback(view: View, service: Service): Rollback | undefined {
   const { id: serviceId, previousSpec: spec, endpoint: before } = service;
@@ -24,6 +25,7 @@ export function prepareRollback(view: View, service: Service): Rollback | undefi
   try {
     validateReferences(view, spec.task);
     validatePortsFree(view, spec.endpoint, serviceId);
+    validateRoutesFree(view, resolveRoutes(view, spec), { serviceId });
     return { spec, endpoint: allocateEndpoint(view, { serviceId, spec, before, ingress }) };
   } catch (error) {
     if (error instanceof ControlError) return { obstacle: error.message };

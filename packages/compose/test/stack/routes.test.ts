@@ -1,0 +1,83 @@
+import { expect, test } from "vitest";
+import { translate, web } from "./support.ts";
+
+async function labelsOf(keys: string, rest = ""): Promise<string[]> {
+  const { service } = await translate(web(keys, rest));
+  return Object.entries(service("web").Labels ?? {})
+    .filter(([name]) => name.startsWith("waggle.route."))
+    .map(([name, value]) => `${name.slice("waggle.route.".length)}=${value}`);
+}
+
+test("each route becomes labels", async () => {
+  const api =
+    "{ host: Bücher.example, path: /api/, port: '4000', protocol: h2c, max_body: 1k, tls: false }";
+  expect(await labelsOf(`x-routes: [${api}, { host: www.example, redirect: example }]`)).toEqual([
+    ...["1.host=xn--bcher-kva.example", "1.path=/api", "1.port=4000", "1.protocol=h2c"],
+    ...["1.max-body=1024", "1.tls=false", "2.host=www.example", "2.redirect=example"],
+  ]);
+});
+
+test.each([
+  "expose: [3000, 53/udp], x-routes: shop.example",
+  "ports: ['80:3000'], x-routes: [shop.example]",
+  "expose: [1, 2], environment: [PORT=3000], x-routes: { host: shop.example }",
+])("the port is clear in %s", async (keys) => {
+  expect(await labelsOf(keys)).toEqual(["1.host=shop.example", "1.port=3000"]);
+});
+
+test("secrets of routes are in the stack, but not in its tasks", async () => {
+  const text = web(
+    "x-routes: { host: a, port: 1, password: users, certificate: crt, key: key }",
+    "secrets: { users: { file: users }, crt: { external: true }, key: { external: true, name: other } }",
+  );
+  const { stack, service, container } = await translate(text, { users: "ann:hash" });
+  expect(stack.Secrets).toMatchObject([{ Name: "shop_users", Data: btoa("ann:hash") }]);
+  expect(service("web").Labels).toMatchObject({
+    "waggle.route.1.password": "shop_users",
+    "waggle.route.1.certificate": "crt",
+    "waggle.route.1.key": "other",
+  });
+  expect(container("web").Secrets ?? []).toEqual([]);
+});
+
+test("a secret that only a label names is in the stack too", async () => {
+  const text = web(
+    "deploy: { labels: [waggle.route.password=shop_users] }",
+    "secrets: { users: { file: users } }",
+  );
+  expect((await translate(text, { users: "ann:hash" })).stack.Secrets).toMatchObject([
+    { Name: "shop_users" },
+  ]);
+});
+
+test("mistakes are refused together, each with its line", async () => {
+  const text = `services:
+  web:
+    image: nginx
+    x-routes:
+      - host: https://shop.example
+        prot: 80
+        domain: a
+      - shop.example
+      - { host: a, port: 80, password: "ann:s3cret", key: }
+      - { redirect: b, port: 80 }
+      - [a]
+`;
+  const error = await translate(text).catch((thrown: unknown) => thrown);
+  expect((error as Error).message.replaceAll("services.web.x-routes", "").split("\n")).toEqual([
+    expect.stringMatching(/^5.* \.host: write a host name such as/),
+    expect.stringMatching(/^6.* \.prot: a route has no such key. Write `port`/),
+    expect.stringMatching(/^7.* \.domain: .* Write `host`/),
+    expect.stringMatching(/^8.*: add `port`/),
+    expect.stringMatching(/^9.* \.password: write the name of a secret(?!.*s3cret)/),
+    expect.stringMatching(/^9.* \.key: write the name of a secret/),
+    expect.stringMatching(/^10.*: add `host`/),
+    expect.stringMatching(/^10.* \.port: remove it/),
+    expect.stringMatching(/^11.*: write a host name, or a mapping/),
+  ]);
+});
+
+test("routes under a similar key get a notice", async () => {
+  const { notices } = await translate(web("x-route: a, deploy: { x-routes: a }"));
+  expect(notices.join()).toMatch(/write `x-routes`.*move it out of `deploy`/);
+});

@@ -1,0 +1,83 @@
+import type { Site } from "@waggle/swarm-state";
+import { expect, test } from "vitest";
+import { Routes } from "../../../src/task-networks/relay/routes.ts";
+import { member, relayed, service } from "./samples.ts";
+
+const WEB = { ...service("web"), ports: [], routedPorts: [3000] };
+const MEMBERS = [member("n1", "n1"), member("t1", "n1"), member("t2", "n2")];
+
+function site(id: string, tls: boolean): Site {
+  const routes = [{ serviceId: "web", path: "/", port: 3000, tls }];
+  return {
+    kind: "site",
+    id,
+    routes,
+    thumbprint: "print",
+    certificate: tls ? { chain: "c", key: "k" } : undefined,
+  };
+}
+
+function open() {
+  const routePorts = { http: 80, https: 443 };
+  const options = {
+    nodeId: "n1",
+    hasOverlay: true,
+    host: "::",
+    routePorts,
+    lost: new Set<string>(),
+  };
+  const routes = new Routes({ ...options, localPortOf: () => undefined });
+  return (update: Partial<Parameters<Routes["update"]>[0]>) => {
+    routes.update({ changed: [], removed: [], ...update });
+    return routes.take();
+  };
+}
+
+test("ports and pools exist only while a route needs them", () => {
+  const apply = open();
+  expect(apply({ changed: [WEB, ...MEMBERS] })).toMatchObject({
+    listeners: { put: [] },
+    targets: { put: [] },
+  });
+  expect(apply({ sites: [site("a", false)] })).toMatchObject({
+    listeners: { put: [{ port: 80, serves: "http" }] },
+    targets: { put: [{ pool: "web/tcp/3000" }, { pool: "web/tcp/3000" }] },
+    sites: {
+      routes: { put: [{ id: "a/", host: "a", pool: "web/tcp/3000" }] },
+      acmeThumbprint: "print",
+    },
+  });
+  expect(apply({ sites: [site("b", true)] })).toMatchObject({
+    listeners: { put: [{ port: 443, serves: "https" }] },
+    targets: { put: [] },
+    sites: {
+      routes: { put: [{ id: "b/" }] },
+      certificates: { put: [{ id: "b" }] },
+      acmeThumbprint: undefined,
+    },
+  });
+  expect(apply({ removed: ["site/a", "site/b"] })).toMatchObject({
+    listeners: { remove: ["http/tcp/80", "https/tcp/443"] },
+    targets: { remove: ["t1/tcp/3000", "t2/tcp/3000"] },
+    sites: {
+      routes: { remove: ["a/", "b/"] },
+      certificates: { remove: ["b"] },
+      acmeThumbprint: "",
+    },
+  });
+});
+
+test("a node without sites offers its tasks to nodes without overlay networks", () => {
+  const { targets } = open()({ changed: [WEB, ...MEMBERS, relayed("n3", "n3")] });
+  expect(targets.put).toMatchObject([{ id: "t1/tcp/3000" }]);
+});
+
+test("a published port belongs to its service, until that gives it up", () => {
+  const apply = open();
+  const other = service("proxy");
+  const proxy = { ...other, ports: [{ ...other.ports[0]!, publishedPort: 80 }] };
+  expect(apply({ changed: [WEB, proxy], sites: [site("a", true)] }).listeners.put).toMatchObject([
+    { port: 443 },
+  ]);
+  expect(apply({ removed: ["endpoint/proxy"] }).listeners.put).toMatchObject([{ port: 80 }]);
+});

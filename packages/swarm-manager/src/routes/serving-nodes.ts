@@ -1,0 +1,111 @@
+import { conditionsOf, portKey, routePortsOf, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
+import type { Node, RoutePorts, View } from "@waggle/swarm-state";
+import { problem } from "../explain/context.ts";
+import type { ExplainContext } from "../explain/context.ts";
+import type { Finding } from "../explain/explanation.ts";
+import { NAMED_NODES_MAX } from "../explain/limits.ts";
+import { counted, namedNode, nodeNames } from "../explain/words.ts";
+import { addCount } from "../internal/add-count.ts";
+
+type Scheme = keyof RoutePorts;
+
+const SCHEMES = ["http", "https"] as const;
+
+/** How the nodes that are up serve routes. */
+export interface ServingNodes {
+  /** The most common ones. Absent: no node has such a port. */
+  readonly ports: Partial<RoutePorts>;
+  /** What keeps nodes from serving a route without TLS, or with it. */
+  findings(tls: boolean): readonly Finding[];
+}
+
+export async function surveyServingNodes({ view, pause }: ExplainContext): Promise<ServingNodes> {
+  const counts = { http: new Map<number, number>(), https: new Map<number, number>() };
+  const closed = { http: new Map<string, string>(), https: new Map<string, string>() };
+  const old: string[] = [];
+  let isServed = false;
+  for (const node of [...view.list("node")]) {
+    await pause();
+    if (node.status.state === "down" || node.description === undefined) continue;
+    const ports = routePortsOf(node);
+    if (ports === undefined) {
+      if (node.spec.labels[SERVE_ROUTES_LABEL] !== "false") old.push(node.id);
+      continue;
+    }
+    isServed = true;
+    for (const scheme of SCHEMES) {
+      if (ports[scheme] !== 0) addCount(counts[scheme], ports[scheme], 1);
+      const reason = whyClosed(view, node, ports[scheme]);
+      if (reason !== undefined) closed[scheme].set(node.id, reason);
+    }
+  }
+  const [http, https] = SCHEMES.map((scheme) => closedFindings(view, scheme, closed[scheme]));
+  const always = [
+    ...(isServed ? [] : [unservedFinding()]),
+    ...oldFindings(view, old),
+    ...(http ?? []),
+  ];
+  return {
+    ports: Object.fromEntries(
+      SCHEMES.flatMap((scheme) => {
+        const [first] = [...counts[scheme]].sort((a, b) => b[1] - a[1] || a[0] - b[0]);
+        return first === undefined ? [] : [[scheme, first[0]]];
+      }),
+    ),
+    findings: (tls) => (tls ? [...always, ...(https ?? [])] : always),
+  };
+}
+
+/** A node leaves a port in mode `ingress` to its service. In mode `host`, the first to open it has it. */
+function whyClosed(view: View, node: Node, port: number): string | undefined {
+  const key = portKey({ protocol: "tcp", publishedPort: port });
+  const [service] = view.listBy("service", "port", key);
+  const published = service?.endpoint?.ports.find((each) => portKey(each) === key);
+  const { message } =
+    conditionsOf(node).find(({ kind, subject }) => kind === "port" && subject === `${port}/tcp`) ??
+    {};
+  return service !== undefined && (published?.publishMode === "ingress" || message !== undefined)
+    ? `service ${service.spec.name} publishes port ${port}: publish another one, or give it a route instead`
+    : message;
+}
+
+function closedFindings(
+  view: View,
+  scheme: Scheme,
+  reasons: ReadonlyMap<string, string>,
+): Finding[] {
+  const ids = [...reasons.keys()];
+  if (ids.length === 0) return [];
+  const text = `The port for ${scheme.toUpperCase()} routes is not open on ${counted(ids.length, "node")} (${nodeNames(view, ids)}).`;
+  return [
+    problem("port-not-open", text, {
+      details: [...reasons]
+        .slice(0, NAMED_NODES_MAX)
+        .map(([id, reason]) => `${namedNode(view, id).name}: ${reason}`),
+      advice: [
+        `Start the node with another port: \`swarm-node run --${scheme}-port PORT\`.`,
+        `Turn routes off there: \`docker node update --label-add ${SERVE_ROUTES_LABEL}=false NODE\`.`,
+      ],
+      related: ids.map((id) => namedNode(view, id)),
+    }),
+  ];
+}
+
+function oldFindings(view: View, ids: readonly string[]): Finding[] {
+  if (ids.length === 0) return [];
+  const text = `Routes are not served on ${counted(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
+  return [
+    problem("route-not-served", text, {
+      details: ["Nodes without overlay networks cannot pass requests to the tasks there."],
+      advice: ["Update these nodes. Until then, leave them out of the DNS records."],
+      related: ids.map((id) => namedNode(view, id)),
+    }),
+  ];
+}
+
+function unservedFinding(): Finding {
+  const advice = [
+    `Let a node serve them: \`docker node update --label-rm ${SERVE_ROUTES_LABEL} NODE\`.`,
+  ];
+  return problem("route-not-served", "No node serves routes.", { advice });
+}

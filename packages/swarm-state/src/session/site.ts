@@ -1,0 +1,38 @@
+import { list, optional, record } from "../schema/composites.ts";
+import { oneOf } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import { longText, objectId, shortText } from "../objects/fields.ts";
+import { routeFields } from "../objects/route.ts";
+import type { Route } from "../objects/route.ts";
+
+/** A route as nodes get it. */
+export interface SiteRoute extends Omit<Route, "host" | "password" | "certificate" | "key"> {
+  readonly serviceId: string;
+  /** The content of the route's secret `password`. */
+  readonly htpasswd?: string | undefined;
+}
+
+/** All that a node needs to answer for one host name. Only nodes that serve routes get it. */
+export interface Site {
+  readonly kind: "site";
+  /** The host name. */
+  readonly id: string;
+  /** No two have the same path. */
+  readonly routes: readonly SiteRoute[];
+  /** As PEM. */
+  readonly certificate?: { readonly chain: string; readonly key: string } | undefined;
+  /** Of the swarm's ACME account, so the same in all sites. Answers the challenge `http-01`. */
+  readonly thumbprint?: string | undefined;
+}
+
+export const siteSchema: Schema<Site> = record<Site>({
+  kind: oneOf(["site"]),
+  id: shortText,
+  routes: list(
+    record<SiteRoute>({ ...routeFields, serviceId: objectId, htpasswd: optional(longText) }),
+    LIST_ITEMS_MAX,
+  ),
+  certificate: optional(record({ chain: longText, key: longText })),
+  thumbprint: optional(shortText),
+});

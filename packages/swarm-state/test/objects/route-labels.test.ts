@@ -1,0 +1,82 @@
+import { expect, test } from "vitest";
+import {
+  defaultTaskSpec,
+  readRouteLabels,
+  renameRouteSecrets,
+  targetPortsOf,
+} from "../../src/index.ts";
+
+const labelsOf = (keys: Record<string, string>): Record<string, string> =>
+  Object.fromEntries(Object.entries(keys).map(([key, value]) => [`waggle.route.${key}`, value]));
+
+test("labels with the same name are one route, in its normal form", () => {
+  const labels = labelsOf({
+    "www.host": "www.example.com",
+    "www.redirect": "Example.com",
+    "api.host": "example.com",
+    "api.path": "/api/",
+    "api.port": "4000",
+    "api.protocol": "h2c",
+    "api.max-body": "1.5MB",
+    "api.password": "admins",
+    host: "Example.COM.",
+    port: "3000",
+  });
+  const site = { host: "example.com", tls: true };
+  expect(readRouteLabels({ ...labels, "waggle.routes-of-others": "" }).routes).toEqual([
+    { ...site, path: "/", port: 3000 },
+    {
+      ...site,
+      path: "/api",
+      port: 4000,
+      protocol: "h2c",
+      bodyBytesMax: 1_572_864,
+      password: "admins",
+    },
+    { host: "www.example.com", path: "/", redirect: "example.com", tls: true },
+  ]);
+});
+
+test.each<[Record<string, string>, string]>([
+  [{ hots: "a" }, "waggle.route.hots is unknown"],
+  [{ "b.port": "1" }, "waggle.route.b.host is missing"],
+  [{ "b.host": "b" }, "waggle.route.b.port is missing"],
+  ...["https://a.com", "a.com:80", "*.a.com", "a..com", "-a.com", "bücher.de", ""].map(
+    (host): [Record<string, string>, string] => [{ host }, "host must be a host name"],
+  ),
+  ...["api", "/a//b", "/a/../b", "/a*", "/a?b"].map((path): [Record<string, string>, string] => [
+    { path },
+    "path must be a prefix",
+  ]),
+  [{ host: "10.0.0.1" }, "is an IP address"],
+  [{ port: "65536" }, "port must be a port"],
+  [{ tls: "no" }, "tls must be true or false"],
+  [{ "max-body": "0" }, "max-body must be a size"],
+  [{ redirect: "a.com" }, "names the route's own host"],
+  [{ redirect: "b.com" }, "port has no effect in a redirect"],
+  [{ key: "k" }, "certificate is missing"],
+  [{ key: "k", certificate: "c", tls: "false" }, "has no effect without TLS"],
+])("%j is a mistake", (keys, problem) => {
+  const result = readRouteLabels(labelsOf({ host: "a.com", port: "80", ...keys }));
+  expect([result.routes, result.problem]).toEqual([[], expect.stringContaining(problem)]);
+});
+
+test("a password in place of its secret's name is not repeated", () => {
+  const { problem } = readRouteLabels(labelsOf({ host: "a", port: "1", password: "ann:s3cret" }));
+  expect(problem).toBe("the label waggle.route.password must be the name of a secret");
+});
+
+test("only the names of secrets are renamed", () => {
+  const labels = { ...labelsOf({ "key.host": "a", "key.key": "a" }), "other.key": "a" };
+  expect(renameRouteSecrets(labels, () => "b")).toEqual({ ...labels, "waggle.route.key.key": "b" });
+});
+
+test("a routed port does not replace the main one", () => {
+  const task = defaultTaskSpec({ image: "process", env: ["PORT_9000=9000"] });
+  const ports = targetPortsOf(task, undefined, [{ port: 80 }, { port: 9000 }, {}]);
+  expect(ports.map(({ protocol, port }) => `${port}/${protocol}`)).toEqual([
+    "9000/tcp",
+    "9000/udp",
+    "80/tcp",
+  ]);
+});
