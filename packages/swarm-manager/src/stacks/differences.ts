@@ -1,11 +1,5 @@
 import { isRouteLabel, readRouteLabels } from "@waggle/swarm-state";
-import type {
-  PortConfig,
-  Route,
-  ServiceMode,
-  StackService,
-  View,
-} from "@waggle/swarm-state";
+import type { PortConfig, Route, ServiceMode, StackService, View } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { givenName } from "./files.ts";
 import { FILE_KINDS } from "./members.ts";
