@@ -5,7 +5,7 @@ const brand = Symbol.for("@waggle/engine-api.EngineApiError");
  *
  * | status | cause | state changed | retry |
  * | --- | --- | --- | --- |
- * | 400, 401, 404, 409, 413, 414 | the request | no | no |
+ * | 400, 401, 403, 404, 409, 413, 414 | the request | no | no |
  * | 501 | the request needs something that this swarm does not support | no | no |
  * | 503 | this node is not a working manager, or the swarm has no leader | no | yes, later or on another manager |
  * | 500 | see the message: outdated version, invalid filter, unknown outcome, or a bug | maybe | after reading the state |
@@ -78,6 +78,7 @@ export function toApiError(error: unknown): EngineApiError {
   const message = messageOf(error);
   const code = codeOf(error);
   if (error instanceof Error && error.name === "ControlError" && code !== undefined) {
+    if (code === "permission-denied") return new EngineApiError(403, message, { cause: error });
     const known = controlStatuses.get(code) ?? { rpc: "Internal", status: 500 };
     return new EngineApiError(known.status, `rpc error: code = ${known.rpc} desc = ${message}`, {
       cause: error,

@@ -108,3 +108,10 @@ export const USAGE_TASKS_MAX = 2_000;
 
 /** Nodes that it asks, each over a new connection. */
 export const USAGE_NODES_MAX = 250;
+
+/** Refusals of one user that a manager records within {@link RECORDED_REFUSALS_MS}. Later ones are only answered. */
+export const RECORDED_REFUSALS_MAX = 20;
+/** The time for which refusals are counted. */
+export const RECORDED_REFUSALS_MS = 60_000;
+/** Uploads by users with the role `deploy` that a manager remembers, until their image or bundle is stored. */
+export const REMEMBERED_UPLOADS_MAX = 10_000;

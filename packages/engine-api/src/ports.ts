@@ -329,6 +329,12 @@ export interface EnginePorts {
   artifacts?(): ArtifactsPort | undefined;
   /** Probes the network between two nodes, given by id. Resolves to JSON. Default: its route answers with status 501. */
   checkPath?(from: string, to: string): Promise<readonly object[]>;
+  /** Writes a user's request to the node's log: each that the role `read` cannot make. Never has a body. Default: none. */
+  logRequest?(entry: {
+    readonly user: string;
+    readonly request: string;
+    readonly status: number;
+  }): void;
   /** Returns the time in Unix milliseconds. */
   now(): number;
 }

@@ -10,6 +10,7 @@ import { isStoreError } from "@waggle/swarm-state";
  * | `already-exists` | the name is in use | no | with another name |
  * | `out-of-sequence` | the spec changed since it was read | no | after reading it again |
  * | `failed-precondition` | the current state of the swarm does not allow it | no | after changing that state |
+ * | `permission-denied` | the user's role or stacks do not allow it | no | as another user |
  * | `unimplemented` | the operation is not supported | no | no |
  * | `no-leader` | there is no leader, or leadership moved before the call ran | no | yes |
  * | `unavailable` | this manager cannot serve the call, or cannot reach the leader | no | yes |
@@ -21,6 +22,7 @@ export type ControlErrorCode =
   | "already-exists"
   | "out-of-sequence"
   | "failed-precondition"
+  | "permission-denied"
   | "unimplemented"
   | "no-leader"
   | "unavailable"
@@ -32,6 +34,7 @@ const CODES: readonly ControlErrorCode[] = [
   "already-exists",
   "out-of-sequence",
   "failed-precondition",
+  "permission-denied",
   "unimplemented",
   "no-leader",
   "unavailable",

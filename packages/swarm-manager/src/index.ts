@@ -43,6 +43,7 @@ export type {
   PlannerRun,
   PlannerStore,
 } from "./loop/planner-loop.ts";
+export type { CallerCall } from "./control/methods/caller.ts";
 export type { ArtifactWrites } from "./control/methods/artifact.ts";
 export { describeCertificate } from "./certificates/describe.ts";
 export type { CertificateView } from "./certificates/describe.ts";

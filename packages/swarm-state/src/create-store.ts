@@ -133,7 +133,8 @@ class ReplicatedStore implements FullSwarmStore {
       this.#state.timeUs = timeOf(entry, this.#state.timeUs);
     }
     this.#pipeline.applied(entry, data, effective);
-    this.#publish({ index, changes, restored: false });
+    const { user, action } = entry;
+    this.#publish({ index, changes, restored: false, ...(effective && user && { user, action }) });
   }
 
   snapshot(): AsyncIterable<Uint8Array> {

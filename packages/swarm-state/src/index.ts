@@ -118,6 +118,7 @@ export type {
   FullSwarmStore,
   SwarmStore,
   Transaction,
+  UserAction,
   View,
 } from "./store.ts";
 export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
@@ -136,7 +137,7 @@ export type { Artifact, BlobReference } from "./objects/artifact.ts";
 export { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX } from "./limits.ts";
 export { BUNDLE_MEDIA_TYPE, BUNDLES_FEATURE, bundlesOf } from "./objects/bundle.ts";
 export { ENGINE_PLATFORM_FEATURE, platformFor } from "./objects/engine-platform.ts";
-export { executorFor, PROCESS_IMAGE } from "./objects/executors.ts";
+export { executorFor, imageRepository, PROCESS_IMAGE } from "./objects/executors.ts";
 export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";
 export type { ProcessFeature } from "./objects/process-features.ts";
 export type { ExecutorName } from "./objects/executors.ts";

@@ -1,5 +1,5 @@
-import { encodeEntry } from "./codec/entry.ts";
-import type { LogEntry } from "./codec/entry.ts";
+import { encodeEntry, eventCount } from "./codec/entry.ts";
+import type { Attribution, LogEntry } from "./codec/entry.ts";
 import { COMPACT_SINCE, compactChange, wholeChange } from "./codec/logged-change.ts";
 import type { LoggedChange } from "./codec/logged-change.ts";
 import { StoreError } from "./errors.ts";
@@ -97,9 +97,10 @@ export class Pipeline {
       this.#committed.lineage + 1,
       Math.floor(this.#options.now()),
     );
-    const { result, changes } = this.#write(write, token);
+    const { result, changes, attribution } = this.#write(write, token);
+    const events = eventCount({ changes, ...attribution });
     const last = this.#newest;
-    if (changes.length === 0) return this.#waitFor(last, result);
+    if (events === 0) return this.#waitFor(last, result);
     if (changes.length > this.#options.transactionChangesMax)
       throw new StoreError(
         "too-large",
@@ -107,8 +108,8 @@ export class Pipeline {
       );
     const after = last?.token ?? this.#committed.lineage;
     const beforeUs = last?.entry.timeUs ?? this.#committed.timeUs;
-    const timeUs = Math.max(Math.floor(this.#nowMs * 1_000), beforeUs) + changes.length;
-    const entry = { token, after, timeUs, changes: this.#describe(changes) };
+    const timeUs = Math.max(Math.floor(this.#nowMs * 1_000), beforeUs) + events;
+    const entry = { token, after, timeUs, ...attribution, changes: this.#describe(changes) };
     const data = encodeEntry(entry, this.#options.transactionBytesMax);
     this.#token = token;
     const written: InFlight = { token, entry, data, changes, waiters: [], unknown: false };
@@ -154,7 +155,11 @@ export class Pipeline {
   #write<T>(
     write: (tx: Transaction) => T,
     token: number,
-  ): { readonly result: T; readonly changes: readonly Change[] } {
+  ): {
+    readonly result: T;
+    readonly changes: readonly Change[];
+    readonly attribution: Attribution;
+  } {
     // Clocks of managers differ. A later write must not have an earlier time, or planners would mix up old and new
     // tasks.
     const nowMs = Math.max(this.#options.now(), this.#nowMs, this.#committed.writtenAtMs);
@@ -187,7 +192,7 @@ export class Pipeline {
         "a transaction must be synchronous: do not pass an async function",
       );
     }
-    return { result, changes };
+    return { result, changes, attribution: tx.attribution };
   }
 
   /** The changes as they are logged, relative to the state before them. */

@@ -55,6 +55,12 @@ export interface View {
   countBy(kind: ObjectKind, index: IndexName, key: string): number;
 }
 
+/** What a user did that does not change the state, such as `exec`. */
+export interface UserAction {
+  readonly name: string;
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
 /** A view with write access. Reads include the transaction's own writes. */
 export interface Transaction extends View {
   /** Time of the transaction by the leader's clock: `createdAtMs` and `updatedAtMs` of what it writes. Never decreases. */
@@ -69,6 +75,11 @@ export interface Transaction extends View {
   update(object: SwarmObject): void;
   /** @throws StoreError `not-found`. */
   delete(kind: ObjectKind, id: string): void;
+  /**
+   * Names the user in the log entry, for `ChangeEvent`. With an action, an entry is written even without changes.
+   * @throws StoreError `managers-too-old` for an action before state version 9.
+   */
+  attribute?(user: string, action?: UserAction): void;
 }
 
 /**
@@ -92,6 +103,10 @@ export interface ChangeEvent {
    * microsecond apart. So every change has its own time, which is the same on all managers. The store always sets it.
    */
   readonly timeUs?: number | undefined;
+  /** The user that caused the entry. Absent for the managers' own changes, and for those through a local socket. */
+  readonly user?: string | undefined;
+  /** It comes after the changes, and has the time `timeUs`. */
+  readonly action?: UserAction | undefined;
 }
 
 /** A private copy of the state, for trying out changes. Nothing that is written to it is logged or seen by others. */

@@ -1,3 +1,4 @@
+import { ACTIONS_SINCE, actionSchema, type Attribution } from "./codec/entry.ts";
 import { StoreError } from "./errors.ts";
 import { jsonBytes } from "./internal/plain.ts";
 import type { PlainSize } from "./internal/plain.ts";
@@ -7,7 +8,7 @@ import type { ObjectDraft, ObjectKind, SwarmObject } from "./objects/object.ts";
 import { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
 import { newContentOf, STATE_VERSION, understoodVersion } from "./objects/state-version.ts";
 import { validateAndMeasure } from "./objects/validate-object.ts";
-import type { Change, Transaction } from "./store.ts";
+import type { Change, Transaction, UserAction } from "./store.ts";
 import { addressKey } from "./tables/index-keys.ts";
 import { nameOf } from "./tables/name-index.ts";
 import { overlayTables } from "./tables/tables.ts";
@@ -32,6 +33,7 @@ export class OpenTransaction extends TablesView implements Transaction {
   /** The net change per object, in the order of the first write. An object that was created and deleted is left out. */
   readonly #changes = new Map<string, Change>();
   #open = true;
+  attribution: Attribution = {};
 
   constructor(setup: TransactionSetup) {
     const tables = overlayTables(setup.below);
@@ -98,6 +100,13 @@ export class OpenTransaction extends TablesView implements Transaction {
     const key = `${kind}/${id}`;
     if (this.#changes.get(key)?.type === "create") this.#changes.delete(key);
     else this.#changes.set(key, { type: "delete", object: stored });
+  }
+
+  attribute(user: string, action?: UserAction): void {
+    this.#assertOpen();
+    if (action !== undefined && understoodVersion(this) < ACTIONS_SINCE)
+      throw new StoreError("managers-too-old", "some managers do not understand actions of users");
+    this.attribution = { user, action: action && actionSchema.read(action, "action") };
   }
 
   /** Ends the transaction and returns its changes. */

@@ -57,3 +57,21 @@ test("entries of earlier releases get a time from their token", async () => {
   }
   expect(follower.times()).toEqual([50_000, 51_000, 52_000]);
 });
+
+test("followers get the user of an entry, and an action has an entry and a time of its own", async () => {
+  const leader = open(50);
+  const action = { name: "exec", attributes: { task: "web.1" } };
+  await leader.store.update((tx) => {
+    tx.attribute?.("ada");
+    tx.create(nodeDraft("n1"));
+  });
+  await leader.store.update((tx) => tx.attribute?.("ada"));
+  await leader.store.update((tx) => tx.attribute?.("bob", action));
+  const follower = open(9_000);
+  for (const [at, data] of leader.log.entries()) follower.store.apply(at + 1, data);
+  expect(follower.events).toEqual(leader.events);
+  expect(follower.events).toMatchObject([
+    { user: "ada", timeUs: 50_001 },
+    { user: "bob", action, changes: [], timeUs: 50_002 },
+  ]);
+});

@@ -1,4 +1,4 @@
-import type { Caller } from "@waggle/swarm-state";
+import { type Annotations, type Caller, STACK_LABEL } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 
 /**
@@ -13,16 +13,46 @@ export type Access = Caller["role"];
 const RANKS: Readonly<Record<Access, number>> = { read: 0, deploy: 1, admin: 2 };
 
 /** Whether the caller's role is enough. A request without a caller is from an administrator. */
-export function hasAccess(caller: Caller | undefined, access: Access): boolean {
+function hasAccess(caller: Caller | undefined, access: Access): boolean {
   return caller === undefined || RANKS[caller.role] >= RANKS[access];
 }
 
-/** @param what - Completes "may not", e.g. `use GET /swarm/unlockkey`. @throws EngineApiError 403 */
+/** @throws EngineApiError 403, see {@link refusal}. */
 export function requireAccess(caller: Caller | undefined, access: Access, what: string): void {
-  if (caller === undefined || hasAccess(caller, access)) return;
+  if (caller !== undefined && !hasAccess(caller, access)) throw refusal(caller, access, what);
+}
+
+/** @param what - Completes "may not", e.g. `use GET /swarm/unlockkey`. */
+export function refusal(caller: Caller, access: Access, what: string): EngineApiError {
   const others = access === "admin" ? "An administrator" : "A user with the role deploy";
-  throw new EngineApiError(
+  return new EngineApiError(
     403,
     `user ${caller.name} has the role ${caller.role}, and may not ${what}. Nothing changed. ${others} can do this`,
+  );
+}
+
+/** Whether the caller has fewer rights than an administrator. */
+export function isRestricted(caller: Caller | undefined): caller is Caller {
+  return !hasAccess(caller, "admin");
+}
+
+/** Whether the caller may see everything of a stack. `undefined` stands for objects without one. */
+export function hasStack(caller: Caller | undefined, stack: string | undefined): boolean {
+  if (!isRestricted(caller)) return true;
+  return caller.role === "deploy" && stack !== undefined && caller.stacks.includes(stack);
+}
+
+/** @param what - Completes "may not", before the name of the service. @throws EngineApiError 403 */
+export function requireOwnService(
+  caller: Caller | undefined,
+  what: string,
+  { name, labels }: Annotations,
+): void {
+  const stack = labels[STACK_LABEL];
+  if (hasStack(caller, stack)) return;
+  const owner = stack === undefined ? "no stack" : `stack ${stack}`;
+  throw new EngineApiError(
+    403,
+    `user ${caller?.name} may not ${what} service ${name}, which belongs to ${owner}. Nothing changed. An administrator can do this`,
   );
 }

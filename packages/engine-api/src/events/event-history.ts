@@ -1,7 +1,7 @@
 import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
 import { OBJECT_EVENTS_MAX, TASK_EVENTS_MAX } from "../limits.ts";
 import { EventRing } from "./event-ring.ts";
-import { eventOf, type SwarmEvent } from "./swarm-event.ts";
+import { eventOf, eventOfAction, type SwarmEvent } from "./swarm-event.ts";
 
 /** Which part of the history to read. Tasks have their own limit, so that their many events do not displace the others. */
 export interface EventKinds {
@@ -63,14 +63,16 @@ class History implements EventHistory {
     this.#notify();
   }
 
-  #record({ changes, restored, timeUs = this.latestUs + changes.length }: ChangeEvent): void {
+  #record(entry: ChangeEvent): void {
+    const { changes, restored, user, action, timeUs = this.latestUs + changes.length } = entry;
     this.latestUs = timeUs;
     if (restored) for (const ring of [this.#tasks, this.#others]) ring.reset(timeUs);
-    let changeUs = timeUs - changes.length;
+    let changeUs = timeUs - changes.length - (action === undefined ? 0 : 1);
     for (const change of changes) {
-      const event = eventOf(change, ++changeUs);
+      const event = eventOf(change, ++changeUs, user);
       if (event !== undefined) (event.type === "task" ? this.#tasks : this.#others).push(event);
     }
+    if (action !== undefined) this.#others.push(eventOfAction(action, timeUs, user ?? ""));
     this.#notify();
   }
 

@@ -1,23 +1,28 @@
+import type { Caller } from "@waggle/swarm-state";
+import { hasStack } from "../access/access.ts";
+import { publicError } from "../access/public-texts.ts";
 import { EVENTS_PER_WRITE } from "../limits.ts";
 import type { EngineEvent } from "./engine-events.ts";
 import type { EventHistory } from "./event-history.ts";
 import { type EventRequest, matchesEvent } from "./event-request.ts";
-import { writeEvent } from "./swarm-event.ts";
+import { type SwarmEvent, writeEvent } from "./swarm-event.ts";
 
 /** One client's position in the history. It has no queue, so a slow client needs no memory. */
 export class EventReader {
   readonly #history: EventHistory;
   readonly #request: EventRequest;
+  readonly #caller: Caller | undefined;
   /** Time of the last event that was read. */
   #cursorUs: number;
   /** The client knows that events until this time may be missing. */
   #reportedUs = -Infinity;
   #engineEvents: EngineEvent[] = [];
 
-  constructor(history: EventHistory, request: EventRequest) {
+  constructor(history: EventHistory, request: EventRequest, caller?: Caller) {
     const { sinceUs, untilUs, kinds } = request;
     this.#history = history;
     this.#request = request;
+    this.#caller = caller;
     this.#cursorUs = sinceUs === undefined ? history.latestUs : sinceUs - 1;
     if (sinceUs !== undefined || untilUs === undefined) return;
     // As in Docker, `until` alone asks for all that is kept.
@@ -41,7 +46,8 @@ export class EventReader {
     const gap = this.#lostEvents();
     const events = this.#history
       .after(this.#cursorUs, kinds, EVENTS_PER_WRITE)
-      .filter(({ timeUs }) => timeUs <= untilUs);
+      .filter(({ timeUs }) => timeUs <= untilUs)
+      .map((event) => this.#visible(event));
     let lines = gap;
     for (const event of events) {
       this.#cursorUs = event.timeUs;
@@ -57,6 +63,12 @@ export class EventReader {
   gap(message: string): string {
     const timeUs = Math.max(this.#cursorUs, 0);
     return writeEvent({ timeUs, type: "swarm", action: "gap", id: "", attributes: { message } });
+  }
+
+  #visible(event: SwarmEvent): SwarmEvent {
+    const { error } = event.attributes;
+    if (error === undefined || hasStack(this.#caller, event.stack)) return event;
+    return { ...event, attributes: { ...event.attributes, error: publicError(error) } };
   }
 
   #lostEvents(): string {

@@ -25,7 +25,7 @@ export async function streamEvents(exchange: Exchange, source: EventSource): Pro
   const { request, history } = source;
   const signal = signalOf(response);
   if (signal.aborted) return { type: "handled" };
-  const reader = new EventReader(history, request);
+  const reader = new EventReader(history, request, exchange.caller);
   const engine = request.wantsLocal ? ports.engine?.() : undefined;
   const local = engine && (await openEngineEvents(engine, exchange, { ...request, signal }));
   reader.include(local?.past ?? []);

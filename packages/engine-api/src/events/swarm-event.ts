@@ -4,8 +4,11 @@ import {
   type Node,
   replicaNumber,
   type Service,
+  type Stack,
+  STACK_LABEL,
   type SwarmObject,
   type Task,
+  type UserAction,
 } from "@waggle/swarm-state";
 import { EVENT_ERROR_LENGTH_MAX } from "../limits.ts";
 
@@ -19,6 +22,8 @@ export interface SwarmEvent {
   readonly action: string;
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;
+  /** The stack of a task. It is not sent. */
+  readonly stack?: string | undefined;
 }
 
 /** The types of events that come from the state. */
@@ -29,15 +34,28 @@ export const SWARM_EVENT_TYPES: readonly string[] = [
   "secret",
   "config",
   "task",
+  "stack",
+  "user",
 ];
 
 /** The event for a change of the state. `undefined` if the change has none. */
-export function eventOf(change: Change, timeUs: number): SwarmEvent | undefined {
+export function eventOf(change: Change, timeUs: number, user?: string): SwarmEvent | undefined {
   const { object } = change;
   const attributes = attributesOf(object, change.type === "delete" ? undefined : change.previous);
   if (attributes === undefined) return undefined;
   const action = change.type === "delete" ? "remove" : change.type;
-  return { timeUs, type: object.kind, action, id: object.id, attributes };
+  if (user !== undefined) attributes["user"] = user;
+  const stack = object.kind === "task" ? object.service.labels[STACK_LABEL] : undefined;
+  return { timeUs, type: object.kind, action, id: object.id, attributes, stack };
+}
+
+/** The event for what a user did without a change of the state. */
+export function eventOfAction(
+  { name, attributes }: UserAction,
+  timeUs: number,
+  user: string,
+): SwarmEvent {
+  return { timeUs, type: "user", action: name, id: user, attributes: { ...attributes, user } };
 }
 
 /** One line in Docker's format. */
@@ -65,6 +83,10 @@ function attributesOf(object: SwarmObject, before?: SwarmObject): Attributes | u
     case "secret":
     case "config":
       return { name: object.spec.name };
+    case "stack":
+      return ofStack(object, before as Stack | undefined);
+    case "user":
+      return { name: object.name, role: object.role };
     default:
       return undefined;
   }
@@ -82,6 +104,27 @@ function ofService(service: Service, before: Service | undefined): Attributes {
       mode.type === "replicated" ? String(mode.replicas) : undefined,
     ),
     ...pair("updatestate", ({ updateStatus }) => updateStatus?.state.replace("-", "_")),
+  };
+}
+
+/** Only the start and the end of a deployment are events. A failed one ends in the entry that starts its rollback. */
+function ofStack(
+  { name, deployment, history }: Stack,
+  before: Stack | undefined,
+): Attributes | undefined {
+  const { number, state, rollbackTo } = deployment;
+  if (before?.deployment.number === number && before.deployment.state === state) return undefined;
+  const last = history.at(-1);
+  const hasFailed =
+    before?.deployment.state === "deploying" &&
+    before.deployment.number === last?.number &&
+    last.state === "failed";
+  return {
+    name,
+    revision: String(number),
+    state,
+    ...(rollbackTo !== undefined && { rollbackto: String(rollbackTo) }),
+    ...(hasFailed && { failed: String(last.number) }),
   };
 }
 
@@ -140,7 +183,8 @@ function changed(name: string, old: string | undefined, now: string | undefined)
   };
 }
 
-function shortened(text: string): string {
+/** Cuts a text for an event. */
+export function shortened(text: string): string {
   if (text.length <= EVENT_ERROR_LENGTH_MAX) return text;
   // A slice would keep the whole text in memory.
   return Buffer.from(`${text.slice(0, EVENT_ERROR_LENGTH_MAX - 1)}…`).toString();

@@ -8,6 +8,8 @@ export interface ExecInstance {
   readonly id: string;
   readonly task: Task;
   readonly command: ExecCommand;
+  /** The user that created it. */
+  readonly user: string | undefined;
   state: "created" | "running" | "ended";
   /** The latest size that the client has named. */
   size: TerminalSize | undefined;
@@ -22,10 +24,17 @@ export class ExecTable {
   readonly #instances = new Map<string, ExecInstance>();
 
   /** @throws EngineApiError 503 if too many commands run. */
-  add(task: Task, command: ExecCommand): ExecInstance {
+  add(task: Task, command: ExecCommand, user?: string): ExecInstance {
     if (this.#instances.size >= EXECS_MAX) this.#forgetOne();
     const id = randomBytes(32).toString("hex");
-    const instance: ExecInstance = { id, task, command, state: "created", size: command.size };
+    const instance: ExecInstance = {
+      id,
+      task,
+      command,
+      user,
+      state: "created",
+      size: command.size,
+    };
     this.#instances.set(id, instance);
     return instance;
   }

@@ -7,7 +7,8 @@ import {
 } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Caller } from "@waggle/swarm-state";
-import { requireAccess } from "../access/access.ts";
+import { RequestLog } from "../access/audit.ts";
+import { runRoute } from "../access/run-route.ts";
 import { refuseOwnRequest } from "../engine/headers.ts";
 import { EngineApiError, toApiError } from "../errors.ts";
 import { createTurns, type Turns } from "../internal/turns.ts";
@@ -45,15 +46,20 @@ export function createListeners(
   ports: EnginePorts,
   routes: Routes,
 ): (callerOf: CallerOf) => HttpListeners {
-  const turns = createTurns(REQUESTS_TURN_MS);
+  const shared = {
+    ports,
+    routes,
+    turns: createTurns(REQUESTS_TURN_MS),
+    log: new RequestLog(ports),
+  };
   return (callerOf) => ({
     request: (request, response) => {
-      void serve({ ports, routes, turns, callerOf, request, response, upgrade: undefined });
+      void serve({ ...shared, callerOf, request, response, upgrade: undefined });
     },
     upgrade: (request, socket, head) => {
       if (head.length > 0) socket.unshift(head);
       const response = createUpgradeResponse(request, socket);
-      void serve({ ports, routes, turns, callerOf, request, response, upgrade: socket });
+      void serve({ ...shared, callerOf, request, response, upgrade: socket });
     },
   });
 }
@@ -82,6 +88,7 @@ interface Serving extends Pick<Exchange, "ports" | "request" | "response" | "upg
   readonly routes: Routes;
   readonly turns: Turns;
   readonly callerOf: CallerOf;
+  readonly log: RequestLog;
 }
 
 async function serve(serving: Serving): Promise<void> {
@@ -101,7 +108,7 @@ async function serve(serving: Serving): Promise<void> {
   }
 }
 
-async function answer({ routes, callerOf, ...serving }: Serving): Promise<Reply> {
+async function answer({ routes, callerOf, log, ...serving }: Serving): Promise<Reply> {
   const { ports, request } = serving;
   refuseOwnRequest(request);
   const caller = await callerOf(request);
@@ -118,9 +125,8 @@ async function answer({ routes, callerOf, ...serving }: Serving): Promise<Reply>
   if (request.method === "OPTIONS") return { type: "empty", status: 200 };
   const found = routes(request.method ?? "GET", route, ports);
   if (found === undefined) throw new EngineApiError(404, "page not found");
-  requireAccess(caller, found.access, `use ${found.method} ${found.path}`);
   const query = new URLSearchParams(search);
-  return found.route({ ...serving, caller, params: found.params, query, version });
+  return runRoute(found, { ...serving, caller, params: found.params, query, version }, log);
 }
 
 function setCommonHeaders(response: ServerResponse, ports: EnginePorts): void {

@@ -1,5 +1,6 @@
 import { PassThrough } from "node:stream";
 import type { Task, TaskAccess } from "@waggle/swarm-state";
+import { enterTask } from "../access/audit.ts";
 import { EngineApiError } from "../errors.ts";
 import { empty, type Exchange, type Reply } from "../http/exchange.ts";
 import { booleanParameter } from "../http/query.ts";
@@ -58,8 +59,10 @@ async function write(exchange: Exchange, task: Task): Promise<Reply> {
 }
 
 /** The access ends when the client disconnects. */
-function open({ ports, response }: Exchange, task: Task): Promise<TaskAccess> {
-  return accessTask(ports, task, signalOf(response));
+async function open(exchange: Exchange, task: Task): Promise<TaskAccess> {
+  const signal = signalOf(exchange.response);
+  await enterTask(exchange, "copy", task);
+  return accessTask(exchange.ports, task, signal);
 }
 
 async function setStatHeader(exchange: Exchange, access: TaskAccess): Promise<void> {

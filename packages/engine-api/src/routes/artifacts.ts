@@ -1,8 +1,10 @@
 import { isDigest } from "@waggle/swarm-state";
+import { isRestricted, requireAccess } from "../access/access.ts";
+import { recordRequest } from "../access/audit.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
-import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
-import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import { empty, type Exchange, json } from "../http/exchange.ts";
+import { REMEMBERED_UPLOADS_MAX, UPLOAD_IDLE_MS_MAX } from "../limits.ts";
 import type { ArtifactsPort } from "../ports.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
@@ -15,17 +17,39 @@ export function addArtifactRoutes(router: Router): void {
       throw new EngineApiError(400, "the body must be a list of digests");
     return json(await storeOf(exchange).missing(digests.map(digestOf)));
   });
-  router.on("PUT", "/blobs/:digest", "deploy", upload);
-  router.on("PUT", "/artifacts/:digest", "deploy", async (exchange) => {
-    await storeOf(exchange).create(digestOf(exchange.params["digest"]));
+  // Each user can read the digest of a running image. Only the upload of its manifest shows that a user has the image.
+  const uploads = new Set<string>();
+  const keyOf = ({ caller, params }: Exchange): string => `${caller?.name} ${params["digest"]}`;
+  router.on("PUT", "/blobs/:digest", "deploy", async (exchange) => {
+    await upload(exchange);
+    if (isRestricted(exchange.caller)) uploads.add(keyOf(exchange));
+    const [oldest = ""] = uploads;
+    if (uploads.size > REMEMBERED_UPLOADS_MAX) uploads.delete(oldest);
     return empty(201);
   });
-  router.on("POST", "/artifacts/:digest/keep", "deploy", async (exchange) =>
-    json(await storeOf(exchange).has(digestOf(exchange.params["digest"]))),
-  );
+  router.on("PUT", "/artifacts/:digest", "deploy", async (exchange) => {
+    const { caller, ports, params } = exchange;
+    const digest = digestOf(params["digest"]);
+    if (!uploads.has(keyOf(exchange)))
+      requireAccess(
+        caller,
+        "admin",
+        "store an image or bundle without uploading its manifest to this manager",
+      );
+    recordRequest(exchange);
+    await storeOf(exchange).create(digest);
+    if (isRestricted(caller)) await requireControl(ports).shareArtifact({ digest });
+    return empty(201);
+  });
+  router.on("POST", "/artifacts/:digest/keep", "deploy", async (exchange) => {
+    const { caller, ports, params } = exchange;
+    const digest = digestOf(params["digest"]);
+    const mayUse = !isRestricted(caller) || (await requireControl(ports).keepArtifact({ digest }));
+    return json(mayUse && (await storeOf(exchange).has(digest)));
+  });
 }
 
-async function upload(exchange: Exchange): Promise<Reply> {
+async function upload(exchange: Exchange): Promise<void> {
   const { request, params, query } = exchange;
   const { socket } = request;
   const store = storeOf(exchange);
@@ -37,7 +61,6 @@ async function upload(exchange: Exchange): Promise<Reply> {
   await store
     .upload(blob, request.iterator({ destroyOnReturn: false }))
     .finally(() => socket.setTimeout(0));
-  return empty(201);
 }
 
 function storeOf({ ports }: Exchange): ArtifactsPort {

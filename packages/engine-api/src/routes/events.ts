@@ -1,3 +1,4 @@
+import { requireAccess } from "../access/access.ts";
 import { unimplemented } from "../errors.ts";
 import { readEventRequest } from "../events/event-request.ts";
 import { streamEvents } from "../events/stream-events.ts";
@@ -13,7 +14,10 @@ export function addEventRoute(router: Router): void {
   router.on("GET", "/events", "read", (exchange) => {
     const { ports } = exchange;
     const request = readEventRequest(exchange.query);
-    if (!request.kinds.tasks && !request.kinds.others) return passOnEvents(exchange);
+    if (!request.kinds.tasks && !request.kinds.others) {
+      requireAccess(exchange.caller, "admin", "read the events of the node's Docker Engine");
+      return passOnEvents(exchange);
+    }
     const port = ports.events?.();
     if (port !== undefined) return streamEvents(exchange, { ...port, request, turns });
     if (request.wantsLocal && ports.engine?.() !== undefined) return passOnEvents(exchange);

@@ -1,4 +1,6 @@
 import { type Task, taskName } from "@waggle/swarm-state";
+import { requireAccess } from "../access/access.ts";
+import { enterTask } from "../access/audit.ts";
 import { readUpgradeBody } from "../engine/upgrade-body.ts";
 import { EngineApiError } from "../errors.ts";
 import { type ExecInstance, ExecTable } from "../exec/exec-table.ts";
@@ -22,10 +24,18 @@ export function addExecRoutes(router: Router): void {
   const onExec = (method: "GET" | "POST", action: string, route: ExecRoute): void =>
     router.on(method, `/exec/:id/${action}`, "deploy", (exchange) => {
       const instance = table.get(exchange.params["id"] ?? "");
-      return instance === undefined ? passOnRoute(exchange) : route(exchange, instance);
+      if (instance === undefined) return passOnRoute(exchange);
+      if (instance.user !== exchange.caller?.name)
+        requireAccess(exchange.caller, "admin", "use the command of another user");
+      return route(exchange, instance);
     });
-  const create = async ({ request }: Exchange, task: Task): Promise<Reply> =>
-    json({ Id: table.add(task, readExecCommand(await readJson(request))).id }, 201);
+  const create = async (exchange: Exchange, task: Task): Promise<Reply> => {
+    const { request, caller } = exchange;
+    const command = readExecCommand(await readJson(request));
+    if (command.privileged) requireAccess(caller, "admin", "run a privileged command");
+    await enterTask(exchange, "exec", task);
+    return json({ Id: table.add(task, command, caller?.name).id }, 201);
+  };
   router.on("GET", "/containers/:id/json", "deploy", taskRoute(inspectTask));
   router.on("POST", "/containers/:id/exec", "deploy", taskRoute(create));
   onExec("POST", "start", (exchange, instance) => start(exchange, table, instance));

@@ -1,4 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
+import { requireOwnService } from "../access/access.ts";
 import { EngineApiError } from "../errors.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
@@ -14,6 +15,7 @@ export function addLogRoutes(router: Router): void {
   router.on("GET", "/services/:id/logs", "deploy", async (exchange) => {
     const options = logParameters(exchange.query);
     const { service } = await findService(exchange);
+    requireOwnService(exchange.caller, "read the logs of", service.spec);
     const control = requireControl(exchange.ports);
     const { tty } = service.spec.task.container;
     const present = (): Promise<readonly Task[]> => control.listTasks({ serviceIds: [service.id] });
@@ -27,6 +29,7 @@ export function addLogRoutes(router: Router): void {
   router.on("GET", "/tasks/:id/logs", "deploy", async (exchange) => {
     const options = logParameters(exchange.query);
     const task = await findTask(exchange);
+    requireOwnService(exchange.caller, "read the logs of", task.service);
     const { tty } = task.spec.container;
     return stream(exchange, { ...options, tty }, { tasks: [task], later: undefined });
   });

@@ -1,9 +1,13 @@
 import { requireAccess } from "../access/access.ts";
+import { recordRequest } from "../access/audit.ts";
 import { passOn } from "../engine/pass-on.ts";
 import { passOnUpgrade } from "../engine/pass-on-upgrade.ts";
 import { EngineApiError } from "../errors.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import type { EnginePorts, LocalEngine } from "../ports.ts";
+
+/** What only administrators may do. */
+export const USE_ENGINE = "use the node's Docker Engine";
 
 /** Returns the node's Docker Engine. @throws EngineApiError 501 if it has none. */
 export function requireEngine(ports: EnginePorts): LocalEngine {
@@ -20,8 +24,9 @@ export function requireEngine(ports: EnginePorts): LocalEngine {
  * @throws EngineApiError 501 without an Engine, 503 if it does not answer.
  */
 export function passOnRoute(exchange: Exchange, body?: Uint8Array): Promise<Reply> {
-  requireAccess(exchange.caller, "admin", "use the node's Docker Engine");
+  requireAccess(exchange.caller, "admin", USE_ENGINE);
   const engine = requireEngine(exchange.ports);
+  recordRequest(exchange);
   const { upgrade } = exchange;
   return upgrade === undefined
     ? passOn(engine, exchange, { body })

@@ -1,4 +1,5 @@
-import type { Service, ServiceSpec } from "@waggle/swarm-state";
+import { imageRepository, type Service, type ServiceSpec } from "@waggle/swarm-state";
+import { isRestricted } from "../access/access.ts";
 import { EngineApiError } from "../errors.ts";
 import type { Exchange } from "../http/exchange.ts";
 
@@ -8,20 +9,29 @@ import type { Exchange } from "../http/exchange.ts";
  * @throws EngineApiError 500 with Docker's text.
  */
 export function withRegistryAuth(
-  { request, query }: Pick<Exchange, "request" | "query">,
+  exchange: Pick<Exchange, "request" | "query" | "caller">,
   spec: ServiceSpec,
   before?: Service,
 ): ServiceSpec {
-  const given = request.headers["x-registry-auth"];
+  const given = exchange.request.headers["x-registry-auth"];
   const registryAuth =
-    typeof given === "string" && given !== ""
-      ? given
-      : keptSpec(query, before)?.task.container.registryAuth;
+    typeof given === "string" && given !== "" ? given : keptAuth(exchange, spec, before);
   if (registryAuth === undefined) return spec;
   return {
     ...spec,
     task: { ...spec.task, container: { ...spec.task.container, registryAuth } },
   };
+}
+
+/** With another image, the role `deploy` could send them to its own registry, or pull what is not for this stack. */
+function keptAuth(
+  { query, caller }: Pick<Exchange, "query" | "caller">,
+  { task }: ServiceSpec,
+  before: Service | undefined,
+): string | undefined {
+  const { image = "", registryAuth } = keptSpec(query, before)?.task.container ?? {};
+  const isSame = imageRepository(image) === imageRepository(task.container.image);
+  return isSame || !isRestricted(caller) ? registryAuth : undefined;
 }
 
 function keptSpec(query: URLSearchParams, before: Service | undefined): ServiceSpec | undefined {

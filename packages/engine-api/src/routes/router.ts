@@ -11,6 +11,8 @@ export interface DeclaredRoute {
   readonly path: string;
   readonly access: Access;
   readonly route: Route;
+  /** What a refusal says that the user may not do. Default: use the method and path. */
+  readonly action?: string | undefined;
 }
 
 /** A route with the parameters of the requested path. */

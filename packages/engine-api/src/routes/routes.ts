@@ -13,7 +13,7 @@ import { addFileRoutes } from "./files.ts";
 import { addLogRoutes } from "./logs.ts";
 import { addNetworkRoutes } from "./networks.ts";
 import { addNodeRoutes } from "./nodes.ts";
-import { passOnRoute } from "./pass-on-route.ts";
+import { passOnRoute, USE_ENGINE } from "./pass-on-route.ts";
 import { addRebalanceRoute } from "./rebalance.ts";
 import { createRouter, type FoundRoute, type Router } from "./router.ts";
 import { addServiceRoutes } from "./services.ts";
@@ -27,6 +27,10 @@ import { addRoutesWithoutEngine } from "./without-engine.ts";
 
 /** A Docker Engine would answer these for its own swarm mode. */
 const SWARM_PATH = /^\/(?:swarm|nodes|services|stacks|tasks|secrets|configs)(?:\/|$)/;
+
+const BUILD_PATH = /^\/(?:build|session|grpc)$/;
+const BUILD =
+  "build on a manager: run `swarm-node deploy` on a machine with Docker, which builds there and uploads the image";
 
 /** All routes of the API. */
 export type Routes = (method: string, path: string, ports: EnginePorts) => FoundRoute | undefined;
@@ -68,9 +72,11 @@ export function createRoutes(): Routes {
   return (method, path, ports) => {
     const found = router.find(method, path);
     if (found !== undefined || SWARM_PATH.test(path)) return found;
-    return ports.engine?.() === undefined
-      ? withoutEngine.find(method, path)
-      : { method, path, access: "admin", route: engineRoute(method, path), params: {} };
+    const ofEngine: FoundRoute | undefined =
+      ports.engine?.() === undefined
+        ? withoutEngine.find(method, path)
+        : { method, path, access: "admin", route: engineRoute(method, path), params: {} };
+    return ofEngine && { ...ofEngine, action: BUILD_PATH.test(path) ? BUILD : USE_ENGINE };
   };
 }
 

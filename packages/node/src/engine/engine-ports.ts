@@ -61,6 +61,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
         throw new NodeError("unavailable", "this node is no longer a manager");
       return checkPath({ name: context.hostname, view, network }, [from, to]);
     },
+    logRequest: (entry) => context.logger.info("request of a user", entry),
     now: clock.now,
   };
 }

@@ -4,6 +4,7 @@ import { checkParameters } from "../requests.ts";
 import type { DeployRequest } from "../stacks/stack-api.ts";
 import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";
 import type { NewContent } from "./managers-too-old.ts";
+import type { CallerCall } from "./methods/caller.ts";
 import { withValidTemplates } from "./validate/templates.ts";
 
 /**
@@ -17,6 +18,10 @@ export function contentTooNew(
 ): NewContent | undefined {
   const understood = understoodVersion(view);
   if (understood >= STATE_VERSION) return undefined;
+  if (name === "writeAs") {
+    const call = request as CallerCall;
+    return contentTooNew(view, call.method as ControlWrite, call.request);
+  }
   const { since = 1, request: schema } = WRITE_METHODS[name];
   checkParameters(schema, name, request);
   if (understood < ROUTES_SINCE && hasRouteLabels(name, request))

@@ -24,6 +24,7 @@ import type {
   ProposedChange,
 } from "../explain/explanation.ts";
 import type { ArtifactWrites } from "./methods/artifact.ts";
+import type { CallerReads, CallerWrites } from "./methods/caller.ts";
 import type { VolumeReads, VolumeWrites } from "./volume-api.ts";
 
 /** A node with its current role in the Raft group, which is not part of the stored state. */
@@ -167,7 +168,7 @@ export interface ReadOptions {
 }
 
 /** Reads of the control API. They are linearizable on every manager. Lists without a selection are complete. */
-export interface ControlReads extends StackReads, VolumeReads {
+export interface ControlReads extends CallerReads, StackReads, VolumeReads {
   /**
    * Ids of the objects that a user may mean: the one with this id, else those with this name, else those whose id starts
    * with the text. Does not read other objects.
@@ -205,7 +206,7 @@ export interface ControlReads extends StackReads, VolumeReads {
  * Writes of the control API. They run on the leader. An update names the version of the object that the caller read,
  * and fails if the spec has changed since.
  */
-export interface ControlWrites extends ArtifactWrites, StackWrites, VolumeWrites {
+export interface ControlWrites extends CallerWrites, ArtifactWrites, StackWrites, VolumeWrites {
   updateCluster(request: {
     readonly version: number;
     readonly spec: ClusterSpec;
@@ -295,7 +296,7 @@ export interface ControlWrites extends ArtifactWrites, StackWrites, VolumeWrites
  * that calls can be forwarded.
  *
  * @throws ControlError on every method. Nothing changed, and the same call fails again: `invalid-argument`, `not-found`,
- * `already-exists`, `out-of-sequence`, `failed-precondition`, `unimplemented`. Nothing changed, retry: `no-leader`,
+ * `already-exists`, `out-of-sequence`, `failed-precondition`, `permission-denied`, `unimplemented`. Nothing changed, retry: `no-leader`,
  * `unavailable`. The change may have happened: `unknown-outcome`.
  */
 export interface FullControlApi extends ControlReads, ControlWrites {}

@@ -1,5 +1,6 @@
 import { artifactWrites } from "./methods/artifact.ts";
 import { attachmentWrites } from "./methods/attachment.ts";
+import { callerReads, callerWrites } from "./methods/caller.ts";
 import { clusterReads, clusterWrites } from "./methods/cluster.ts";
 import type { ControlReads, ControlWrites } from "./control-api.ts";
 import { explainReads } from "./methods/explain.ts";
@@ -16,6 +17,7 @@ import { volumeReads, volumeWrites } from "./methods/volume.ts";
 
 /** All reads of the control API. The API and its retries are generated from this table. */
 export const READ_METHODS: ReadMethods<ControlReads> = {
+  ...callerReads(() => READ_METHODS),
   ...clusterReads,
   ...nodeReads,
   ...serviceReads,
@@ -43,6 +45,10 @@ export const WRITE_METHODS: WriteMethods<ControlWrites> = {
   ...since(8, artifactWrites),
   ...since(8, stackWrites),
   ...since(8, volumeWrites),
+  ...since(
+    9,
+    callerWrites(() => WRITE_METHODS),
+  ),
 };
 
 function since<T extends Partial<WriteMethods<ControlWrites>>>(stateVersion: number, writes: T): T {

@@ -1,4 +1,4 @@
-import type { SwarmStore, View } from "@waggle/swarm-state";
+import type { Caller, SwarmStore, View } from "@waggle/swarm-state";
 import type { Check } from "@waggle/swarm-state/calls";
 import type { Schema } from "@waggle/swarm-state/schema";
 import type { CryptoPort } from "../ports/crypto.ts";
@@ -10,6 +10,8 @@ import type { MembershipPort } from "../ports/membership.ts";
 /** What the methods of the control API need. */
 export interface ControlContext {
   readonly store: SwarmStore;
+  /** Set by `readAs` and `writeAs`. Default: an administrator without a name. */
+  readonly caller?: Caller | undefined;
   /** The current view of each manager, by node id. */
   readonly managers: () => ReadonlyMap<string, ManagerView>;
   readonly membership: Pick<MembershipPort, "canRemoveManager" | "isMember">;

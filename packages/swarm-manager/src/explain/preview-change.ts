@@ -1,4 +1,5 @@
 import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
+import { transactionOf } from "../access/guard.ts";
 import type { ControlContext } from "../control/method.ts";
 import { writeNodeSpec } from "../control/methods/node.ts";
 import { requireObject } from "../require.ts";
@@ -22,7 +23,7 @@ import type { SimulationOptions } from "./simulation.ts";
 import { wouldLeaveData } from "./volumes.ts";
 import { counted, durationText, namedNode, namedTask, serviceOf } from "./words.ts";
 
-type PreviewOptions = SimulationOptions & Pick<ControlContext, "membership">;
+type PreviewOptions = SimulationOptions & Pick<ControlContext, "membership" | "caller">;
 
 /** The tasks that a change affects, as they are after it. */
 interface Outcome {
@@ -44,7 +45,7 @@ export async function previewChange(
   const simulation = new Simulation(options);
   await simulation.prepare();
   const startMs = time.nowMs;
-  const serviceId = fork.update((tx) => write(tx, change, options));
+  const serviceId = fork.update((tx) => write(transactionOf(tx, options.caller), change, options));
   const tasks =
     change.type === "update-node"
       ? view.tasksOfNode(change.nodeId)

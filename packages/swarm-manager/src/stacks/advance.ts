@@ -5,6 +5,7 @@ import type {
   StackService,
   Transaction,
 } from "@waggle/swarm-state";
+import { transactionOf } from "../access/guard.ts";
 import { writeNewNetwork } from "../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../errors.ts";
 import { isLive } from "../planner/task-facts.ts";
@@ -37,14 +38,14 @@ export function advance(
   { newId, graceUntilMs }: { readonly newId: () => string; readonly graceUntilMs: number },
 ): number {
   const rollout = Rollout.of(tx, stack);
-  const writing = { tx, rollout, newId };
-  const { timeoutMs } = stack.deployment;
+  const { timeoutMs, caller } = stack.deployment;
+  const writing = { tx: transactionOf(tx, caller), rollout, newId };
   const { steps, wakeAtMs } = nextSteps(rollout, { nowMs: tx.nowMs, timeoutMs, graceUntilMs });
   if (steps.length === 0) return wakeAtMs;
   let ending: End | undefined;
   for (const step of portionOf(steps)) ending ??= attempt(writing, step);
   const advanced = { ...stack, progress: [...rollout.progress.values()] };
-  tx.update(ending === undefined ? advanced : end(writing, advanced, ending));
+  tx.update(ending === undefined ? advanced : end({ ...writing, tx }, advanced, ending));
   return wakeAtMs;
 }
 
@@ -146,13 +147,13 @@ function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End):
     for (const { id } of removableNetworks(rollout)) tx.delete("network", id);
     return ended;
   }
-  const { author, onFailure, timeoutMs } = stack.deployment;
+  const { author, caller, onFailure, timeoutMs } = stack.deployment;
   const good = lastGoodOf(stack.history);
   if (isFinal === true || rollout.isRollback || onFailure === "stop" || good === undefined)
     return ended;
   stopJob(tx, rollout, failure);
   const { revisionId, number: rollbackTo } = good;
-  const order = { revisionId, rollbackTo, author, onFailure, timeoutMs };
+  const order = { revisionId, rollbackTo, author, caller, onFailure, timeoutMs };
   return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, order) };
 }
 

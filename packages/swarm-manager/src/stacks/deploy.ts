@@ -1,4 +1,11 @@
-import type { Deployment, Revision, RevisionSpec, Stack, Transaction } from "@waggle/swarm-state";
+import type {
+  Caller,
+  Deployment,
+  Revision,
+  RevisionSpec,
+  Stack,
+  Transaction,
+} from "@waggle/swarm-state";
 import type { ControlContext } from "../control/method.ts";
 import { withFork } from "../control/methods/explain.ts";
 import { ControlError, precondition } from "../errors.ts";
@@ -21,7 +28,7 @@ export async function deployStack(
   context: ControlContext,
   request: DeployRequest,
 ): Promise<Deployment> {
-  const { store, newId } = context;
+  const { store, newId, caller } = context;
   const { name } = request;
   // Fails on a follower, and waits for writes in flight.
   await store.update(() => undefined);
@@ -43,7 +50,7 @@ export async function deployStack(
   for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));
   return store.update((tx) => {
     requireVersion(name, findStack(tx, name)?.deployment.number ?? 0, version);
-    return writeDeployment(tx, { request, proposal, newId });
+    return writeDeployment(tx, { request, proposal, newId, caller });
   });
 }
 
@@ -58,10 +65,13 @@ interface Submission {
   readonly request: DeployRequest;
   readonly proposal: Proposal;
   readonly newId: () => string;
+  readonly caller: Caller | undefined;
 }
 
-function writeDeployment(tx: Transaction, { request, proposal, newId }: Submission): Deployment {
-  const { name, author = "", onFailure = "rollback", timeoutMs = DEPLOYMENT_TIMEOUT_MS } = request;
+function writeDeployment(tx: Transaction, submission: Submission): Deployment {
+  const { request, proposal, newId, caller } = submission;
+  const author = caller?.name ?? request.author ?? "";
+  const { name, onFailure = "rollback", timeoutMs = DEPLOYMENT_TIMEOUT_MS } = request;
   if (proposal.files.some(({ kind, id }) => tx.get(kind, id) === undefined))
     throw new ControlError("unavailable", "a secret or config was removed just now. Try again.");
   const create = (spec: RevisionSpec): string => {
@@ -90,6 +100,7 @@ function writeDeployment(tx: Transaction, { request, proposal, newId }: Submissi
     { stack, before },
     {
       ...settings,
+      caller,
       revisionId,
       rollbackTo: restores?.number,
     },

@@ -24,7 +24,8 @@ export async function planStack(
   const view = fork.view();
   const latest = findStack(view, request.name)?.deployment;
   const proposal = await propose(work, request);
-  if (request.spec !== undefined) fork.update((tx) => assumeUploaded(tx, proposal.content));
+  if (request.spec !== undefined)
+    fork.update((tx) => assumeUploaded(tx, proposal.content, work.caller?.stacks));
   const simulation = new Simulation(work);
   await simulation.prepare();
   fork.update((tx) => pinAhead(tx, proposal.content));
@@ -46,10 +47,18 @@ export async function planStack(
 }
 
 /** A dry run uploads nothing. */
-function assumeUploaded(tx: Transaction, { services }: RevisionSpec): void {
-  for (const digest of services.flatMap(({ spec }) => artifactsOf(spec.task.container)))
-    if (findArtifact(tx, digest) === undefined)
-      tx.create({ kind: "artifact", id: artifactIdOf(digest), digest, blobs: [], holders: [] });
+function assumeUploaded(
+  tx: Transaction,
+  { services }: RevisionSpec,
+  stacks: readonly string[] | undefined,
+): void {
+  for (const digest of services.flatMap(({ spec }) => artifactsOf(spec.task.container))) {
+    const id = artifactIdOf(digest);
+    const known = findArtifact(tx, digest);
+    if (known === undefined)
+      tx.create({ kind: "artifact", id, digest, blobs: [], holders: [], stacks });
+    else tx.update({ ...known, stacks });
+  }
 }
 
 async function warningsOf(

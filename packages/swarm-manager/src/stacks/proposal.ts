@@ -1,6 +1,7 @@
-import { renameRouteSecrets, toStackService } from "@waggle/swarm-state";
+import { imageRepository, renameRouteSecrets, toStackService } from "@waggle/swarm-state";
 import type { Deployment, RevisionSpec, Service, StackService, View } from "@waggle/swarm-state";
 import { list, networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
+import { isRestricted, requireStackAccess } from "../access/ownership.ts";
 import type { ForkWork } from "../control/methods/explain.ts";
 import { routeSpecsOf, validateRoutesFit } from "../control/routes.ts";
 import { validateName } from "../control/validate/name.ts";
@@ -33,6 +34,7 @@ const jobsSchema = list(stackServiceSchema, STACK_SERVICES_MAX);
 export async function propose(context: Context, request: DeployRequest): Promise<Proposal> {
   const { fork, newId, pause } = context;
   const { name, spec, rollbackTo } = request;
+  requireStackAccess(context.caller, name);
   about(`stack ${name}`, () => validateName(name));
   if (spec === undefined) {
     const restores = rollbackTarget(fork.view(), request);
@@ -54,7 +56,7 @@ export function about<T>(subject: string, run: () => T): T {
     return run();
   } catch (thrown) {
     const cause = controlErrorOf(thrown);
-    if (!isControlError(cause)) throw cause;
+    if (!isControlError(cause) || cause.code === "permission-denied") throw cause;
     throw new ControlError(cause.code, `${subject}: ${cause.message}`, { cause });
   }
 }
@@ -94,7 +96,7 @@ async function fromSpec(context: Context, stack: string, spec: StackSpec): Promi
     services.push(
       readParameters(stackServiceSchema, service.spec.name, {
         ...service,
-        spec: withStackLabel({ ...withCredentials(view, service), labels }, stack),
+        spec: withStackLabel({ ...withCredentials(context, service), labels }, stack),
         secrets: stored("secret"),
         configs: stored("config"),
       }),
@@ -108,11 +110,12 @@ async function fromSpec(context: Context, stack: string, spec: StackSpec): Promi
   return { content: { services, networks, secrets, configs }, files };
 }
 
-/** A service keeps its credentials while its image comes from the same place. */
-function withCredentials(view: View, { spec }: StackService): StackService["spec"] {
+/** A service keeps its credentials while its image comes from the same place. For the role `deploy`, that is the repository. */
+function withCredentials({ fork, caller }: Context, { spec }: StackService): StackService["spec"] {
+  const placeOf = isRestricted(caller) ? imageRepository : originOf;
   const { container } = spec.task;
-  const live = view.byName("service", spec.name)?.spec.task.container;
-  const isSamePlace = live !== undefined && originOf(live.image) === originOf(container.image);
+  const live = fork.view().byName("service", spec.name)?.spec.task.container;
+  const isSamePlace = live !== undefined && placeOf(live.image) === placeOf(container.image);
   if (container.registryAuth !== undefined || !isSamePlace) return spec;
   const { registryAuth } = live;
   return { ...spec, task: { ...spec.task, container: { ...container, registryAuth } } };

@@ -1,5 +1,6 @@
 import { routesOf } from "@waggle/swarm-state";
 import type { NetworkSpec, Service, StackService, View } from "@waggle/swarm-state";
+import { transactionOf } from "../access/guard.ts";
 import type { ForkWork } from "../control/methods/explain.ts";
 import { isJob } from "../control/methods/service.ts";
 import { precondition } from "../errors.ts";
@@ -28,7 +29,7 @@ type Write = (step: Parameters<typeof take>[1]) => void;
  * @throws the first error of a step.
  */
 export async function rehearse(
-  { fork, time, pause, newId }: ForkWork & { readonly newId: () => string },
+  { fork, time, pause, newId, caller }: ForkWork & { readonly newId: () => string },
   name: string,
   { content, files, restores }: Proposal,
 ): Promise<StackChange[]> {
@@ -38,7 +39,8 @@ export async function rehearse(
   const stack = findStack(view, name);
   const progress = firstProgress(view, content, { stack, nowMs: time.nowMs });
   const rollout = new Rollout(view, setup, progress);
-  const write: Write = (step) => fork.update((tx) => take({ tx, rollout, newId }, step));
+  const write: Write = (step) =>
+    fork.update((tx) => take({ tx: transactionOf(tx, caller), rollout, newId }, step));
   const before = new Map(membersOf(view, "service", name).map((each) => [each.spec.name, each]));
   const filesBefore = filesInUse(view, name);
   const changes: StackChange[] = [];
@@ -50,7 +52,7 @@ export async function rehearse(
   }
   for (const file of files) {
     await pause();
-    fork.update((tx) => writeFile(tx, file));
+    fork.update((tx) => writeFile(transactionOf(tx, caller), file));
   }
   for (const kind of FILE_KINDS)
     changes.push(

@@ -24,6 +24,7 @@ export interface DeployRequest {
   readonly rollbackTo?: number | undefined;
   /** `version` of the plan. The request is refused if another deployment began since. */
   readonly version?: number | undefined;
+  /** Ignored for an authenticated user, whose name is stored. */
   readonly author?: string | undefined;
   /** Default: `rollback`. */
   readonly onFailure?: Deployment["onFailure"] | undefined;

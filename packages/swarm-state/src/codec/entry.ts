@@ -1,8 +1,10 @@
 import { StoreError } from "../errors.ts";
 import { decodeUtf8, encodeUtf8 } from "../internal/utf8.ts";
-import { isPlain, ShapeError } from "../schema/schema.ts";
+import { record } from "../schema/composites.ts";
+import { isPlain, type Schema, ShapeError } from "../schema/schema.ts";
+import type { ChangeEvent, UserAction } from "../store.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from "../limits.ts";
-import { isObjectId } from "../objects/fields.ts";
+import { isObjectId, labels, shortText } from "../objects/fields.ts";
 import { isObjectKind } from "../objects/object.ts";
 import { isCompact } from "./logged-change.ts";
 import type { LoggedChange } from "./logged-change.ts";
@@ -14,11 +16,22 @@ import type { LoggedChange } from "./logged-change.ts";
 const WHOLE_OBJECTS = 1;
 const COMPACT = 2;
 
+/** Earlier releases ignore the user of an entry, but refuse an entry without changes. */
+export const ACTIONS_SINCE = 9;
+
+/** Schema of {@link UserAction}. */
+export const actionSchema: Schema<UserAction> = record<UserAction>({
+  name: shortText,
+  attributes: labels,
+});
+
+export type Attribution = Pick<ChangeEvent, "user" | "action">;
+
 /**
  * A transaction in the log. `after` is the `token` of the entry that the transaction was built on (0 for the first
  * one). The entry takes effect only if that entry was the last one that took effect.
  */
-export interface LogEntry {
+export interface LogEntry extends Attribution {
   readonly token: number;
   readonly after: number;
   /** See `ChangeEvent.timeUs`. Earlier releases ignore it and write none. */
@@ -57,16 +70,19 @@ function readEntry(data: Uint8Array): LogEntry {
   if (text === undefined) throw new ShapeError("entry: not UTF-8");
   const value: unknown = JSON.parse(text);
   if (!isPlain(value)) throw new ShapeError("entry: not an object");
-  const { token, after, timeUs, changes } = value;
+  const { token, after, timeUs, changes, user, action } = value;
   if (!isToken(token) || !isToken(after) || token <= after)
     throw new ShapeError("entry: expected a token greater than that of the previous entry");
-  if (!Array.isArray(changes) || changes.length === 0 || changes.length > TRANSACTION_CHANGES_MAX)
-    throw new ShapeError(`changes: expected 1 to ${TRANSACTION_CHANGES_MAX}`);
+  const least = action === undefined ? 1 : 0;
+  if (!Array.isArray(changes) || changes.length < least || changes.length > TRANSACTION_CHANGES_MAX)
+    throw new ShapeError(`changes: expected ${least} to ${TRANSACTION_CHANGES_MAX}`);
   return {
     token,
     after,
     timeUs: isToken(timeUs) ? timeUs : undefined,
     changes: changes.map((change) => readChange(change)),
+    ...(typeof user === "string" && { user }),
+    ...(action !== undefined && { action: actionSchema.read(action, "action") }),
   };
 }
 
@@ -104,5 +120,13 @@ function isTexts(value: unknown): value is readonly string[] {
 
 /** The time of an entry's last change, after a change at `beforeUs`. Without a time, the token is the best estimate. */
 export function timeOf(entry: LogEntry, beforeUs: number): number {
-  return Math.max(entry.timeUs ?? entry.token * 1_000, beforeUs + entry.changes.length);
+  return Math.max(entry.timeUs ?? entry.token * 1_000, beforeUs + eventCount(entry));
+}
+
+/** Each change and the action take one microsecond. */
+export function eventCount({
+  changes,
+  action,
+}: Attribution & { readonly changes: readonly unknown[] }): number {
+  return changes.length + (action === undefined ? 0 : 1);
 }

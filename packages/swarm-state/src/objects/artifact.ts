@@ -5,7 +5,7 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import type { View } from "../store.ts";
 import { bundlesOf } from "./bundle.ts";
 import type { ContainerSpec } from "./container-spec.ts";
-import { amount, count, objectId } from "./fields.ts";
+import { amount, count, objectId, requiredName } from "./fields.ts";
 import { metaFields } from "./meta.ts";
 import type { ObjectMeta } from "./meta.ts";
 
@@ -28,6 +28,8 @@ export interface Artifact extends ObjectMeta {
   readonly holders: readonly string[];
   /** Since when nothing names it and no client has asked for it, in Unix milliseconds. It is deleted a day later. */
   readonly unusedSinceMs?: number | undefined;
+  /** The stacks of the users with the role `deploy` that have uploaded it. */
+  readonly stacks?: readonly string[] | undefined;
 }
 
 /** In `engine.features` of a node that can pull images from the managers' store. */
@@ -95,4 +97,5 @@ export const artifactSchema: Schema<Artifact> = record<Artifact>({
   blobs: list(blobReferenceSchema, LIST_ITEMS_MAX),
   holders: list(objectId, LIST_ITEMS_MAX),
   unusedSinceMs: optional(amount),
+  stacks: optional(list(requiredName, LIST_ITEMS_MAX), { since: 9 }),
 });

@@ -8,3 +8,8 @@ export type ExecutorName = "process" | "docker";
 export function executorFor(image: string): ExecutorName {
   return image === PROCESS_IMAGE || image === `${PROCESS_IMAGE}:latest` ? "process" : "docker";
 }
+
+/** The name of an image without its tag and digest. */
+export function imageRepository(image: string): string {
+  return image.replace(/@.*/s, "").replace(/:[^/:]*$/, "");
+}

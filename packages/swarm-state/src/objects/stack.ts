@@ -5,6 +5,7 @@ import type { Schema } from "../schema/schema.ts";
 import { amount, count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields } from "./meta.ts";
 import type { ObjectMeta } from "./meta.ts";
+import { type Caller, callerSchema } from "./user.ts";
 
 /** Why a service did not become ready. */
 export interface DeploymentFailure {
@@ -21,6 +22,8 @@ export interface Deployment {
   readonly revisionId: string;
   readonly createdAtMs: number;
   readonly author: string;
+  /** The authenticated user. Each step, also of the rollback after a failure, has only this user's rights. */
+  readonly caller?: Caller | undefined;
   /** `replaced`: the next one began before this one was complete. */
   readonly state: "deploying" | "deployed" | "failed" | "replaced";
   /** The number of the deployment that this one restores. */
@@ -77,6 +80,7 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
   revisionId: objectId,
   createdAtMs: number(),
   author: shortText,
+  caller: optional(callerSchema, { since: 9 }),
   state: oneOf(["deploying", "deployed", "failed", "replaced"]),
   rollbackTo: optional(count),
   onFailure: oneOf(["rollback", "stop"]),

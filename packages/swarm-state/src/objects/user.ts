@@ -1,7 +1,7 @@
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { matching, number, oneOf } from "../schema/scalars.ts";
-import type { Schema } from "../schema/schema.ts";
+import type { Fields, Schema } from "../schema/schema.ts";
 import { requiredName } from "./fields.ts";
 import { metaFields } from "./meta.ts";
 import type { ObjectMeta } from "./meta.ts";
@@ -44,13 +44,20 @@ export interface User extends ObjectMeta, Caller {
 
 const hash = matching(/^[0-9a-f]{64}$/, "a SHA-256 hash in hexadecimal digits");
 
+const callerFields: Fields<Caller> = {
+  name: requiredName,
+  role: oneOf(ROLES),
+  stacks: list(requiredName, LIST_ITEMS_MAX),
+};
+
+/** Schema of {@link Caller}. */
+export const callerSchema: Schema<Caller> = record<Caller>(callerFields);
+
 /** Schema of {@link User}. */
 export const userSchema: Schema<User> = record<User>({
   ...metaFields,
   kind: oneOf(["user"]),
-  name: requiredName,
-  role: oneOf(ROLES),
-  stacks: list(requiredName, LIST_ITEMS_MAX),
+  ...callerFields,
   keys: list(record<UserKey>({ keyHash: hash, addedAtMs: number() }), LIST_ITEMS_MAX),
   invitation: optional(record<UserInvitation>({ secretHash: hash, expiresAtMs: number() })),
 });

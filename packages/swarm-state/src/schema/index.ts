@@ -20,5 +20,6 @@ export { deploymentSchema } from "../objects/stack.ts";
 export { taskSchema, taskStatusSchema } from "../objects/task.ts";
 export { trustSchema } from "../session/trust.ts";
 export { attachedContainerSchema, attachmentSchema } from "../objects/attachment.ts";
-export { userSchema } from "../objects/user.ts";
+export { actionSchema } from "../codec/entry.ts";
+export { callerSchema, userSchema } from "../objects/user.ts";
 export { volumeSchema } from "../objects/volume.ts";

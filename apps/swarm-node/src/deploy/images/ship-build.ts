@@ -36,7 +36,7 @@ export async function shipBuild(
   const engine = fits(manager) ? manager : (local ?? manager);
   if (engine === undefined) {
     throw new Error(
-      "neither this machine nor the manager has a Docker Engine that could build it. Start Docker, or set DOCKER_HOST",
+      "neither this machine nor the manager has a Docker Engine that could build it, and only administrators may use that of a manager. Start Docker, or set DOCKER_HOST",
     );
   }
   shipment.say(name, engine === local ? "building" : "building on the manager");

@@ -1,6 +1,8 @@
 import { artifactIdOf, findArtifact, holdersOf, understoodVersion } from "@waggle/swarm-state";
 import type { BlobReference, Transaction } from "@waggle/swarm-state";
 import { blobReferenceSchema, digestSchema, flag, list, record } from "@waggle/swarm-state/schema";
+import { isRestricted } from "../../access/ownership.ts";
+import { mayUseArtifact } from "../../access/service-rules.ts";
 import { isMajority } from "../../artifacts/copies.ts";
 import { ARTIFACT_BLOBS_MAX, ARTIFACT_RENEW_MS, ARTIFACTS_MAX } from "../../artifacts/limits.ts";
 import { invalid, precondition } from "../../errors.ts";
@@ -21,7 +23,7 @@ export interface ArtifactWrites {
     readonly nodeId: string;
     readonly hasBlobs: boolean;
   }): Promise<void>;
-  /** Keeps the artifact for another day. Resolves to whether a majority of the managers has it. */
+  /** Keeps the artifact for another day. Resolves to whether a majority of the managers has it, and the user may use it. */
   keepArtifact(request: { readonly digest: string }): Promise<boolean>;
 }
 
@@ -54,12 +56,13 @@ export const artifactWrites: WriteMethods<ArtifactWrites> = {
   keepArtifact: {
     request: record<Request<"keepArtifact">>({ digest: digestSchema }),
     answer: flag,
-    run: ({ store }, { digest }) =>
+    run: ({ store, caller }, { digest }) =>
       store.update((tx) => {
         // Clients ask this first. Later, an old manager would only refuse the copies, without a reason.
         if (understoodVersion(tx) < ARTIFACTS.stateVersion) throw managersTooOld(tx, ARTIFACTS);
         const artifact = findArtifact(tx, digest);
         if (artifact === undefined) return false;
+        if (isRestricted(caller) && !mayUseArtifact({ view: tx, caller }, digest)) return false;
         if (tx.nowMs - (artifact.unusedSinceMs ?? Infinity) >= ARTIFACT_RENEW_MS)
           tx.update({ ...artifact, unusedSinceMs: undefined });
         return isMajority(tx, artifact.holders);

@@ -1,4 +1,4 @@
-import type { StateFork } from "@waggle/swarm-state";
+import type { Caller, StateFork } from "@waggle/swarm-state";
 import { createTurns } from "../../clock.ts";
 import { ranked } from "../../explain/context.ts";
 import { PREVIEW_MS_MAX } from "../../explain/limits.ts";
@@ -47,6 +47,8 @@ export const explainReads: ReadMethods<Pick<ControlReads, "explain" | "previewCh
 
 export interface ForkWork {
   readonly fork: StateFork;
+  /** The user whose change is tried. */
+  readonly caller?: Caller | undefined;
   /** The time of the fork's transactions. */
   readonly time: { nowMs: number };
   readonly pause: () => Promise<void> | undefined;
@@ -59,7 +61,7 @@ export async function withFork<T>(
   context: ControlContext,
   use: (work: ForkWork) => Promise<T>,
 ): Promise<T> {
-  const { store, clock } = context;
+  const { store, clock, caller } = context;
   if (store.fork === undefined)
     throw new ControlError("unimplemented", "explanations and plans need a store that can fork");
   const time = { nowMs: Math.max(nowOf(context), (store.latestMs ?? -Infinity) + 1) };
@@ -74,7 +76,7 @@ export async function withFork<T>(
   const endMs = nowOf(context) + PREVIEW_MS_MAX;
   const isLate = (): boolean => nowOf(context) > endMs;
   try {
-    return await use({ fork, time, pause: () => turns?.pause(), isLate });
+    return await use({ fork, caller, time, pause: () => turns?.pause(), isLate });
   } catch (error) {
     throw controlErrorOf(error);
   } finally {

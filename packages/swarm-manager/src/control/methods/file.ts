@@ -6,6 +6,7 @@ import {
   record,
   secretSchema,
 } from "@waggle/swarm-state/schema";
+import { requireOwner } from "../../access/ownership.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import type { ControlReads, ControlWrites } from "../control-api.ts";
@@ -90,12 +91,14 @@ interface UpdateRequest {
 
 /** Only labels can change, because running tasks keep the old content. */
 async function update<K extends FileKind>(
-  { store }: ControlContext,
+  { store, caller }: ControlContext,
   kind: K,
   { id, version, spec }: UpdateRequest,
 ): Promise<ObjectOf<K>> {
   await store.update((tx: Transaction) => {
     const stored: Secret | Config = requireObject<FileKind>(tx, kind, id);
+    // First, or the answer would tell whether `data` is the content of the secret.
+    requireOwner(caller, `change ${kind}`, stored.spec);
     requireSpecSeen(stored, version);
     const wanted = { ...stored.spec, labels: spec.labels };
     const given = { ...spec, data: spec.data === "" ? stored.spec.data : spec.data };

@@ -89,19 +89,21 @@ export function refuseRemoval(view: View, network: Network): void {
   refuseAttached(view, network);
 }
 
+export const DEFAULT_INGRESS: NetworkSpec = {
+  name: "ingress",
+  labels: {},
+  driver: { name: "overlay", options: {} },
+  internal: false,
+  attachable: false,
+  ingress: true,
+};
+
 /** The ingress network, which carries traffic to published ports. Created when the first service needs it. */
 export function requireIngress(tx: Transaction, newId: () => string): Network {
   const existing = findIngress(tx);
   if (existing !== undefined) return existing;
   const id = newId();
-  createNetwork(tx, id, {
-    name: "ingress",
-    labels: {},
-    driver: { name: "overlay", options: {} },
-    internal: false,
-    attachable: false,
-    ingress: true,
-  });
+  createNetwork(tx, id, DEFAULT_INGRESS);
   return requireObject(tx, "network", id);
 }
 

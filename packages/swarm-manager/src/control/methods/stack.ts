@@ -11,6 +11,7 @@ import {
   text,
 } from "@waggle/swarm-state/schema";
 import type { Schema } from "@waggle/swarm-state/schema";
+import { requireStackAccess } from "../../access/ownership.ts";
 import { nextTurn } from "../../clock.ts";
 import { checkParameters } from "../../requests.ts";
 import { deployStack } from "../../stacks/deploy.ts";
@@ -91,6 +92,9 @@ export const stackWrites: WriteMethods<StackWrites> = {
   },
   removeStack: {
     request: record<{ readonly name: string }>({ name: shortText }),
-    run: ({ store }, { name }) => removeStack(store, name),
+    run: ({ store, caller }, { name }) => {
+      requireStackAccess(caller, name);
+      return removeStack(store, name);
+    },
   },
 };

@@ -1,0 +1,62 @@
+// The error of a task can quote its command, a variable, or the output of its health check. Messages and explanations
+// repeat such errors, always after a colon or in their details.
+import type { Explanation, Finding, StackView } from "@waggle/swarm-manager";
+import type { Deployment } from "@waggle/swarm-state";
+
+const HIDDEN = "(only users that may change this stack see the cause)";
+
+/** These findings are about nodes and settings. They quote no error of a task. */
+const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
+  "no-suitable-node",
+  "waits-for-old-task",
+  "waits-for-node",
+  "completed",
+  "not-restarted",
+  "stopped",
+  "moved",
+  "no-replicas",
+  "node-without-task",
+  "node-down",
+  "replacement-held",
+  "node-condition",
+  "port-not-open",
+  "volume-pinned",
+  "volume-not-pinned",
+  "waits-for-volume",
+  "left-data",
+] as const);
+
+/** Keeps only an exit code. */
+export function publicError(error: string): string {
+  return error === "" ? "" : (/^task: non-zero exit \(\d+\)/.exec(error)?.[0] ?? HIDDEN);
+}
+
+/** The text before the first colon. */
+export function withoutCause(text: string): string {
+  const at = text.indexOf(": ");
+  return at < 0 ? text : `${text.slice(0, at)}: ${publicError(text.slice(at + 2))}`;
+}
+
+export function publicExplanation<T extends Pick<Explanation, "findings">>(explanation: T): T {
+  const findings = explanation.findings.map((finding) =>
+    PUBLIC_CAUSES.has(finding.cause)
+      ? finding
+      : { ...finding, text: withoutCause(finding.text), details: [] },
+  );
+  return { ...explanation, findings };
+}
+
+export function publicDeployment({ failure, ...deployment }: Deployment): Deployment {
+  return {
+    ...deployment,
+    failure: failure && { ...failure, message: withoutCause(failure.message) },
+  };
+}
+
+export function publicStack(stack: StackView): StackView {
+  return {
+    ...stack,
+    deployment: publicDeployment(stack.deployment),
+    services: stack.services.map((each) => ({ ...each, message: withoutCause(each.message) })),
+  };
+}
