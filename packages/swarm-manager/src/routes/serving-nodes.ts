@@ -1,5 +1,6 @@
 import { conditionsOf, portKey, routePortsOf, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
 import type { Node, RoutePorts, View } from "@waggle/swarm-state";
+import { hostOf } from "../addressing/host-of.ts";
 import { problem } from "../explain/context.ts";
 import type { ExplainContext } from "../explain/context.ts";
 import type { Finding } from "../explain/explanation.ts";
@@ -8,6 +9,13 @@ import { counted, namedNode, nodeNames } from "../explain/words.ts";
 import { addCount } from "../internal/add-count.ts";
 
 type Scheme = keyof RoutePorts;
+
+/** A port that a node has not opened. */
+interface Closed {
+  readonly id: string;
+  readonly address: string;
+  readonly reason: string;
+}
 
 const SCHEMES = ["http", "https"] as const;
 
@@ -21,7 +29,8 @@ export interface ServingNodes {
 
 export async function surveyServingNodes({ view, pause }: ExplainContext): Promise<ServingNodes> {
   const counts = { http: new Map<number, number>(), https: new Map<number, number>() };
-  const closed = { http: new Map<string, string>(), https: new Map<string, string>() };
+  const closed: Record<Scheme, Closed[]> = { http: [], https: [] };
+  const open = new Set<string>();
   const old: string[] = [];
   let isServed = false;
   for (const node of [...view.list("node")]) {
@@ -36,10 +45,19 @@ export async function surveyServingNodes({ view, pause }: ExplainContext): Promi
     for (const scheme of SCHEMES) {
       if (ports[scheme] !== 0) addCount(counts[scheme], ports[scheme], 1);
       const reason = whyClosed(view, node, ports[scheme]);
-      if (reason !== undefined) closed[scheme].set(node.id, reason);
+      const address = `${hostOf(node.description.address)} ${ports[scheme]}`;
+      if (reason === undefined) open.add(address);
+      else closed[scheme].push({ id: node.id, address, reason });
     }
   }
-  const [http, https] = SCHEMES.map((scheme) => closedFindings(view, scheme, closed[scheme]));
+  // Nodes can share a machine, as in the demo. One of them then has the port.
+  const [http, https] = SCHEMES.map((scheme) =>
+    closedFindings(
+      view,
+      scheme,
+      closed[scheme].filter(({ address }) => !open.has(address)),
+    ),
+  );
   const always = [
     ...(isServed ? [] : [unservedFinding()]),
     ...oldFindings(view, old),
@@ -69,19 +87,15 @@ function whyClosed(view: View, node: Node, port: number): string | undefined {
     : message;
 }
 
-function closedFindings(
-  view: View,
-  scheme: Scheme,
-  reasons: ReadonlyMap<string, string>,
-): Finding[] {
-  const ids = [...reasons.keys()];
+function closedFindings(view: View, scheme: Scheme, closed: readonly Closed[]): Finding[] {
+  const ids = closed.map(({ id }) => id);
   if (ids.length === 0) return [];
   const text = `The port for ${scheme.toUpperCase()} routes is not open on ${counted(ids.length, "node")} (${nodeNames(view, ids)}).`;
   return [
     problem("port-not-open", text, {
-      details: [...reasons]
+      details: closed
         .slice(0, NAMED_NODES_MAX)
-        .map(([id, reason]) => `${namedNode(view, id).name}: ${reason}`),
+        .map(({ id, reason }) => `${namedNode(view, id).name}: ${reason}`),
       advice: [
         `Start the node with another port: \`swarm-node run --${scheme}-port PORT\`.`,
         `Turn routes off there: \`docker node update --label-add ${SERVE_ROUTES_LABEL}=false NODE\`.`,
