@@ -52,8 +52,10 @@ export function checkRoute(route: Route): void {
   checkOneOf(`route ${id}: protocol`, route.protocol ?? "http", ["http", "h2c"]);
 }
 
-export function checkCertificate({ id }: HostCertificate): void {
+export function checkCertificate({ id }: HostCertificate, isUsable: boolean): void {
   checkHostName("the id of a certificate", id);
+  if (!isUsable)
+    throw invalid(`the certificate of ${id} or its key cannot be read, or they do not match`);
 }
 
 function checkHostName(name: string, host: string): void {

@@ -71,3 +71,67 @@ export const RETRY_MS = 500;
 
 /** A relay that was replaced by another version keeps its connections for this time. Then it closes them. */
 export const DRAIN_MS = 3_600_000;
+
+/** HTTP connections of one process; at most 60 % of its limit of open files. One client address gets half of what others leave. Further ones are reset. */
+export const HTTP_CONNECTIONS_MAX = 50_000;
+
+/**
+ * Requests and WebSockets that one process carries; at most 25 % of its limit of open files. One route gets half of what others leave, and
+ * one client address a third. Further ones get status 503.
+ */
+export const HTTP_REQUESTS_MAX = 50_000;
+
+/** Bytes and fields in the head of a request or an answer. A larger request gets status 431, a larger answer becomes 502. */
+export const HEAD_BYTES_MAX: number = 32 * 1024;
+export const HEAD_FIELDS_MAX = 200;
+
+/** Time for the TLS handshake of a client, and then for the head of a request. Then the connection is closed. */
+export const HEAD_TIMEOUT_MS = 10_000;
+
+/** An HTTP connection of a client is closed after this time without a request. */
+export const CLIENT_IDLE_MS = 120_000;
+
+/** Until the answer starts, a client must send this many bytes of its body in this time, or it gets status 408. Not for gRPC. */
+export const BODY_BYTES_MIN = 1_024;
+export const BODY_TIMEOUT_MS = 20_000;
+
+/** An answer is aborted if its client takes nothing for this time. */
+export const READER_TIMEOUT_MS = 60_000;
+
+/** Answers of one process whose clients have taken nothing for two seconds. Further ones are aborted. */
+export const SLOW_READERS_MAX = 1_000;
+
+/** Time in which a client can finish sending a request that was answered already, or leave a connection that is closing. */
+export const LINGER_MS = 5_000;
+
+/** Time for a target to take more of a body, and then to start its answer. Then the client gets status 504. Not for gRPC. */
+export const TARGET_TIMEOUT_MS = 300_000;
+
+/** Requests at a time on one connection. HTTP/2 refuses further ones; with HTTP/1.1 they close the connection. */
+export const STREAMS_MAX = 100;
+
+/** Requests that an HTTP/2 client may cancel at once, and in each further second. More close its connection. */
+export const CANCELS_MAX = 500;
+export const CANCELS_PER_SECOND = 50;
+
+/** Unused HTTP connections that one process keeps with each target, and the time for which it keeps them. */
+export const KEPT_CONNECTIONS_MAX = 256;
+export const KEPT_CONNECTION_MS = 30_000;
+
+/** A request that cannot be repeated uses a kept connection only if that was used within this time. Servers close older ones. */
+export const RECENT_CONNECTION_MS = 1_000;
+
+/** Times that an idempotent request without a body is sent again, if its connection closes before any answer. */
+export const REPEATS_MAX = 2;
+
+/** Passwords that wait for their check in one process. One route gets half, and one client address a fifth. Further ones get status 429. */
+export const PASSWORD_CHECKS_MAX = 64;
+
+/** Share of one core that a process uses for wrong passwords. Further checks wait. */
+export const WRONG_PASSWORDS_CPU_SHARE = 0.25;
+
+/** Highest cost of a bcrypt hash. A user with a higher one cannot sign in. */
+export const BCRYPT_COST_MAX = 14;
+
+/** Right passwords that a process remembers for each route. A further one replaces the oldest. */
+export const KNOWN_PASSWORDS_MAX = 1_000;

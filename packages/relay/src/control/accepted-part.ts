@@ -6,15 +6,19 @@ import {
   checkTarget,
 } from "../check-values.ts";
 import { messageOf } from "../errors.ts";
+import type { HostCertificate } from "../http-types.ts";
 import { CERTIFICATES_MAX, LISTENERS_MAX, PEERS_MAX, ROUTES_MAX, TARGETS_MAX } from "../limits.ts";
 import type { Model } from "../model.ts";
 import type { Changes, RelayChange } from "../types.ts";
+import { unusableCertificates } from "./usable-certificates.ts";
 
 /** A change without its invalid items, and without new ones beyond a limit. `refusal` is the reason for the first. */
-export function acceptedPart(
+export async function acceptedPart(
   { listeners, targets, peers, routes, certificates, acmeThumbprint }: RelayChange,
   model: Model,
-): { readonly change: RelayChange; readonly refusal: string | undefined } {
+): Promise<{ readonly change: RelayChange; readonly refusal: string | undefined }> {
+  const unusable = await unusableCertificates(certificates?.put ?? [], model.certificates);
+  const checkUsable = (item: HostCertificate): void => checkCertificate(item, !unusable.has(item));
   let refusal: string | undefined;
   const accept = <T extends { readonly id: string }>(
     name: Exclude<keyof RelayChange, "acmeThumbprint">,
@@ -47,7 +51,7 @@ export function acceptedPart(
     targets: accept("targets", targets, checkTarget, TARGETS_MAX),
     peers: accept("peers", peers, checkPeer, PEERS_MAX),
     routes: accept("routes", routes, checkRoute, ROUTES_MAX),
-    certificates: accept("certificates", certificates, checkCertificate, CERTIFICATES_MAX),
+    certificates: accept("certificates", certificates, checkUsable, CERTIFICATES_MAX),
     acmeThumbprint: isThumbprint ? acmeThumbprint : undefined,
   };
   return { change, refusal };

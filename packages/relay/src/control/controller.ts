@@ -139,7 +139,7 @@ class Controller implements Relay {
   }
 
   async #change(wanted: RelayChange): Promise<void> {
-    const { change, refusal } = acceptedPart(wanted, this.#model);
+    const { change, refusal } = await acceptedPart(wanted, this.#model);
     if (refusal !== undefined && !this.#isPartial) throw invalid(refusal);
     this.#model.apply(change);
     this.#isDeclared = true;

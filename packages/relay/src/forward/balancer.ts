@@ -38,26 +38,37 @@ export class Balancer {
    */
   async serve(listener: Listener, client: Stream, header?: Buffer): Promise<Target | undefined> {
     this.counts.connectionsTotal++;
-    const attempts = Math.min(ATTEMPTS_MAX, this.pools.sizeOf(listener));
     const tried: string[] = [];
     while (tried.length < ATTEMPTS_MAX) {
       const target = this.pools.choose(listener, tried, performance.now());
       if (target === undefined) break;
-      const isLast = tried.push(target.id) >= attempts;
-      const timeoutMs = isLast ? LAST_ATTEMPT_TIMEOUT_MS : ATTEMPT_TIMEOUT_MS;
-      const upstream = await this.#reach(target, timeoutMs);
+      const upstream = await this.attempt(target, tried.push(target.id));
       if (upstream !== undefined) {
         if (header !== undefined) upstream.write(header);
         Stream.join(client, upstream);
         return target;
       }
-      this.counts.targetFailuresTotal++;
-      this.pools.markFailed(target.id, performance.now());
       if (client.isBroken) break;
     }
     this.counts.connectionsFailedTotal++;
     client.abort();
     return undefined;
+  }
+
+  /** Connects to a target of a pool. `number` counts the attempts for one client, from 1. The last gets more time. */
+  async attempt(target: Target, number: number): Promise<Upstream | undefined> {
+    const isLast = number >= Math.min(ATTEMPTS_MAX, this.pools.sizeOf(target));
+    const upstream = await this.#reach(
+      target,
+      isLast ? LAST_ATTEMPT_TIMEOUT_MS : ATTEMPT_TIMEOUT_MS,
+    );
+    if (upstream === undefined) this.markFailed(target);
+    return upstream;
+  }
+
+  markFailed({ id }: Target): void {
+    this.counts.targetFailuresTotal++;
+    this.pools.markFailed(id, performance.now());
   }
 
   async #servePeer(tunnel: Tunnel, targetId: string): Promise<void> {

@@ -1,7 +1,8 @@
 import type { Socket as UdpSocket } from "node:dgram";
-import type { Server, Socket } from "node:net";
+import type { AddressInfo, Server, Socket } from "node:net";
+import { HttpProxy } from "../http/http-proxy.ts";
 import { CONNECTIONS_MAX, FLOWS_MAX, KEEP_ALIVE_MS } from "../limits.ts";
-import { Model } from "../model.ts";
+import { changedIds, Model } from "../model.ts";
 import type { RelayChange, RelayCredentials, RelayStats } from "../types.ts";
 import { Balancer } from "./balancer.ts";
 import { proxyHeader } from "./proxy-header.ts";
@@ -18,14 +19,32 @@ export class Forwarder {
   #clients = 0;
   #peers = 0;
   readonly #flows = new Flows(FLOWS_MAX);
+  readonly #command: readonly [string, ...string[]];
+  /** The port of each open TCP listener, and the ids of those for HTTP. */
+  readonly #ports = new Map<string, number>();
+  readonly #httpIds = new Set<string>();
+  /** Created for the first HTTP client. */
+  #http: HttpProxy | undefined;
+  #httpClients = 0;
+
+  /** `command` starts a process of the relay. */
+  constructor(command: readonly [string, ...string[]]) {
+    this.#command = command;
+  }
 
   get stats(): RelayStats {
-    const connectionsOpen = this.#clients + this.#flows.size;
-    return { processes: 1, ...this.#balancer.counts, connectionsOpen };
+    const connectionsOpen = this.#clients + this.#httpClients + this.#flows.size;
+    return { processes: 1, ...this.#balancer.counts, connectionsOpen, routes: this.#http?.stats };
   }
 
   apply(change: RelayChange): void {
     this.#balancer.apply(change);
+    this.#http?.apply(change);
+    for (const id of changedIds(change.listeners)) {
+      if (!this.model.listeners.has(id)) this.#ports.delete(id);
+      if (this.model.listeners.get(id)?.serves === undefined) this.#httpIds.delete(id);
+      else this.#httpIds.add(id);
+    }
   }
 
   setCredentials(credentials: RelayCredentials): void {
@@ -35,8 +54,11 @@ export class Forwarder {
   serveTcp(id: string, server: Server): void {
     // Without free file descriptors, the system drops the new connection.
     server.on("error", () => undefined);
+    this.#ports.set(id, (server.address() as AddressInfo).port);
     server.on("connection", (socket) => {
-      if (this.#clients + this.#peers >= CONNECTIONS_MAX) reset(socket);
+      const scheme = this.model.listeners.get(id)?.serves;
+      if (scheme !== undefined) this.#acceptHttp(socket, scheme);
+      else if (this.#clients + this.#peers >= CONNECTIONS_MAX) reset(socket);
       else if (id === PEER_PORT_ID) this.#acceptPeer(socket);
       else this.#acceptClient(id, socket);
     });
@@ -53,6 +75,30 @@ export class Forwarder {
   /** Afterwards, only open connections keep the process running. */
   retire(): void {
     this.#balancer.tunnels.retire();
+    this.#http?.retire();
+  }
+
+  #acceptHttp(socket: Socket, scheme: "http" | "https"): void {
+    this.#http ??= new HttpProxy({
+      model: this.model,
+      balancer: this.#balancer,
+      command: this.#command,
+      portOf: (wanted) => {
+        const id = [...this.#httpIds].find(
+          (each) => this.model.listeners.get(each)?.serves === wanted,
+        );
+        return id === undefined
+          ? undefined
+          : (this.#ports.get(id) ?? this.model.listeners.get(id)?.port);
+      },
+    });
+    if (!this.#http.accept(socket, scheme)) {
+      reset(socket);
+      return;
+    }
+    this.#balancer.counts.connectionsTotal++;
+    this.#httpClients++;
+    socket.on("close", () => this.#httpClients--);
   }
 
   #acceptPeer(socket: Socket): void {

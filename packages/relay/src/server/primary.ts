@@ -28,7 +28,7 @@ export function runPrimary(settings: RelaySettings): void {
 
 class Primary {
   readonly #settings: RelaySettings;
-  readonly #forwarder = new Forwarder();
+  readonly #forwarder: Forwarder;
   readonly #workers: Workers;
   readonly #ports: Ports;
   readonly #server = createServer({ allowHalfOpen: true }, (socket) => this.#serve(socket));
@@ -41,6 +41,7 @@ class Primary {
 
   constructor(settings: RelaySettings) {
     this.#settings = settings;
+    this.#forwarder = new Forwarder(settings.command);
     this.#workers = new Workers(settings.command);
     this.#ports = new Ports(this.#forwarder, this.#workers);
   }

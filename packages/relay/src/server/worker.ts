@@ -23,8 +23,8 @@ export interface WorkerReply {
 }
 
 /** A further process of the relay. It accepts TCP connections on the same sockets as the primary. */
-export function runWorker(): void {
-  const forwarder = new Forwarder();
+export function runWorker(command: readonly [string, ...string[]]): void {
+  const forwarder = new Forwarder(command);
   const servers = new Map<string, Server>();
   const measureLoad = createLoadMeter();
 

@@ -23,7 +23,7 @@ export class Workers {
   async start(): Promise<Worker> {
     const worker = new Worker(this.#command, () => this.#all.delete(worker));
     const timer = setTimeout(() => worker.child.kill("SIGKILL"), ANSWER_TIMEOUT_MS);
-    await worker.ask({ role: "worker" });
+    await worker.ask({ role: "worker", command: this.#command });
     clearTimeout(timer);
     worker.watch();
     return worker;

@@ -1,0 +1,93 @@
+import { isIPv6, type Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+import {
+  CANCELS_MAX,
+  CANCELS_PER_SECOND,
+  CLIENT_IDLE_MS,
+  HEAD_TIMEOUT_MS,
+  LINGER_MS,
+} from "../../limits.ts";
+import { TICK_MS } from "../ticks.ts";
+import type { Exchange } from "./exchange.ts";
+
+/** The connection of an HTTP client, after its TLS handshake. Closes it when it is idle or too slow. */
+export class Client {
+  readonly socket: Socket;
+  readonly address: string;
+  /** See {@link networkOf}. */
+  readonly network: string;
+  /** The name in the TLS handshake. `undefined` without TLS. */
+  readonly serverName: string | undefined;
+  readonly exchanges: Set<Exchange> = new Set<Exchange>();
+  /** For HTTP/2: tells the client to start no further request. */
+  goAway: (() => void) | undefined;
+  /** Whether the client should use another connection for its next request. */
+  isClosing = false;
+  #leftMs = HEAD_TIMEOUT_MS;
+  /** The bytes that had arrived at the end of the last request. */
+  #bytesRead = 0;
+  #cancelsLeft = CANCELS_MAX;
+
+  constructor(socket: Socket | TLSSocket) {
+    this.socket = socket;
+    this.address = addressOf(socket);
+    this.network = networkOf(this.address);
+    if ("encrypted" in socket) {
+      const { servername } = socket as { servername?: string | false };
+      this.serverName = typeof servername === "string" ? nameOf(servername) : "";
+    }
+    socket.on("close", () => {
+      for (const exchange of this.exchanges) exchange.close();
+    });
+  }
+
+  remove(exchange: Exchange): void {
+    this.exchanges.delete(exchange);
+    this.#leftMs = this.isClosing ? LINGER_MS : CLIENT_IDLE_MS;
+    if (this.goAway === undefined) this.#bytesRead = this.socket.bytesRead;
+  }
+
+  /** A cancelled request costs the client almost nothing, but it costs a target a connection. */
+  countCancel(): void {
+    if (--this.#cancelsLeft < 0) this.socket.destroy();
+  }
+
+  /** Closes the connection after the requests that are under way. */
+  close(): void {
+    this.isClosing = true;
+    this.#leftMs = LINGER_MS;
+    this.goAway?.();
+  }
+
+  tick(): void {
+    this.#cancelsLeft = Math.min(CANCELS_MAX, this.#cancelsLeft + CANCELS_PER_SECOND);
+    if (this.exchanges.size > 0) return;
+    if (this.goAway === undefined && this.socket.bytesRead > this.#bytesRead) {
+      // The head of a request has begun.
+      this.#bytesRead = Infinity;
+      this.#leftMs = HEAD_TIMEOUT_MS;
+    }
+    this.#leftMs -= TICK_MS;
+    if (this.#leftMs >= 0) return;
+    if (this.goAway === undefined || this.isClosing) this.socket.destroy();
+    else this.close();
+  }
+}
+
+/** A name of a TLS handshake in the form that routes have. */
+export function nameOf(serverName: string): string {
+  return serverName.toLowerCase().replace(/\.$/, "");
+}
+
+/** Empty if the client has reset the connection already. */
+export function addressOf({ remoteAddress = "" }: Socket): string {
+  return remoteAddress.replace(/^::ffff:(?=\d+\.)/, "");
+}
+
+/** What counts as one client in limits: an IPv4 address, or the first 64 bits of an IPv6 address. */
+export function networkOf(address: string): string {
+  if (!isIPv6(address)) return address;
+  const [start = [], end = []] = address.split("::").map((part) => part.match(/[^:]+/g) ?? []);
+  const zeros = Array.from({ length: 8 - start.length - end.length }, () => "0");
+  return [...start, ...zeros, ...end].slice(0, 4).join(":");
+}

@@ -1,0 +1,136 @@
+import type { Duplex, Readable } from "node:stream";
+import { LINGER_MS, READER_TIMEOUT_MS } from "../../limits.ts";
+import type { Answer } from "../answers.ts";
+import type { Fields } from "../fields.ts";
+import type { RouteCounters } from "../route-counters.ts";
+import { TICK_MS } from "../ticks.ts";
+import type { Client } from "./client.ts";
+
+/** The head of an answer. */
+export interface Head {
+  readonly status: number;
+  readonly fields: Fields;
+  /** The value of `content-length`. */
+  readonly length: number | undefined;
+  /** What can follow the head. */
+  readonly rest: "nothing" | "body" | "body and trailers";
+}
+
+/** Gets the events of an exchange. */
+export interface ExchangeObserver {
+  /** The client takes more of the answer. */
+  onClientDrain(): void;
+  /** The exchange has ended, with or without an answer. */
+  onClientClose(): void;
+  tick(): void;
+}
+
+/** One request of a client and its answer, in either version of HTTP. */
+export abstract class Exchange {
+  readonly client: Client;
+  observer: ExchangeObserver | undefined;
+  state: "waiting" | "answering" | "answered" | "closed" = "waiting";
+  /** Time for which the client has taken nothing. `undefined` while nothing waits for it. */
+  blockedMs: number | undefined;
+  #counters: RouteCounters | undefined;
+  #lingerMs = 0;
+  readonly #startMs = performance.now();
+
+  constructor(client: Client) {
+    this.client = client;
+    client.exchanges.add(this);
+  }
+
+  abstract readonly body: Readable;
+  /** Whether the client has sent its whole request. Node also ends a body that was cut off. */
+  abstract readonly isComplete: boolean;
+  /** Whether the client asks for a WebSocket. */
+  readonly isUpgrade: boolean = false;
+  abstract sendContinue(): void;
+  /** Sends a head that would otherwise wait for the first part of the body. */
+  abstract flush(): void;
+  /** Ends the exchange so that the client sees a failure. */
+  abstract abort(): void;
+  protected abstract sendHead(head: Head): void;
+  protected abstract sendBody(chunk: Buffer): boolean;
+  protected abstract sendEnd(trailers: Fields | undefined): void;
+  /** Whether the whole answer has been handed to the system. */
+  protected abstract readonly isSent: boolean;
+
+  countIn(counters: RouteCounters): void {
+    this.#counters = counters;
+    counters.open++;
+  }
+
+  /** @throws if Node refuses a field. */
+  start(head: Head): void {
+    if (this.state !== "waiting") return;
+    this.sendHead(head);
+    this.#started(head.status);
+  }
+
+  /** Returns false if the buffer is full. The observer learns when it is empty again. */
+  write(chunk: Buffer): boolean {
+    if (this.state !== "answering" || this.sendBody(chunk)) return true;
+    this.blockedMs ??= 0;
+    return false;
+  }
+
+  end(trailers?: Fields): void {
+    if (this.state !== "answering") return;
+    this.state = "answered";
+    this.blockedMs ??= 0;
+    this.sendEnd(trailers);
+    // A client may read the answer only after it has sent its body.
+    if (!this.isComplete) this.body.removeAllListeners("data").resume();
+  }
+
+  /** Sends an answer of the relay itself. Aborts the exchange if another answer has begun. */
+  answer({ status, text, field }: Answer): void {
+    if (this.state === "answering") this.abort();
+    if (this.state !== "waiting") return;
+    const body = Buffer.from(text);
+    const fields: Fields = [["content-type", "text/plain; charset=utf-8"]];
+    if (field !== undefined) fields.push([...field]);
+    this.start({ status, fields, length: body.length, rest: "body" });
+    this.write(body);
+    this.end();
+  }
+
+  /** Accepts a WebSocket. Returns the client's connection. */
+  upgrade(fields: Fields): Duplex {
+    const lines = fields.map(([name, value]) => `${name}: ${value}\r\n`).join("");
+    const head = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket";
+    this.client.socket.write(`${head}\r\n${lines}\r\n`, "latin1");
+    this.#started(101);
+    return this.client.socket;
+  }
+
+  tick(): void {
+    if (this.state !== "answered") this.observer?.tick();
+    else if (this.isSent) {
+      this.blockedMs = undefined;
+      this.#lingerMs += TICK_MS;
+    }
+    if (this.blockedMs !== undefined) this.blockedMs += TICK_MS;
+    if ((this.blockedMs ?? 0) > READER_TIMEOUT_MS || this.#lingerMs > LINGER_MS) this.abort();
+  }
+
+  close(): void {
+    if (this.state === "closed") return;
+    this.state = "closed";
+    this.client.remove(this);
+    if (this.#counters !== undefined) this.#counters.open--;
+    this.observer?.onClientClose();
+  }
+
+  protected drained(): void {
+    this.blockedMs = undefined;
+    this.observer?.onClientDrain();
+  }
+
+  #started(status: number): void {
+    this.state = "answering";
+    this.#counters?.count(status, performance.now() - this.#startMs);
+  }
+}

@@ -1,0 +1,117 @@
+import { HEAD_FIELDS_MAX } from "../../limits.ts";
+import { type Answer, REFUSALS } from "../answers.ts";
+import { type Fields, isForwarded, isToken, withoutNamed } from "../fields.ts";
+
+/** The head of a request as Node has parsed it. */
+export interface RawRequest {
+  readonly method: string;
+  readonly target: string;
+  /** Names and values in turn. */
+  readonly rawHeaders: readonly string[];
+  readonly version: string;
+  /** For HTTP/2: whether the stream continues after the head. */
+  readonly isOpen: boolean;
+}
+
+/** The checked head of a request. */
+export interface Request {
+  readonly method: string;
+  /** The path and the query, unchanged. */
+  readonly target: string;
+  /** The host and the port, in lower case. */
+  readonly authority: string;
+  /** The host, in the form that routes have. */
+  readonly host: string;
+  /** The fields for the target, without `host` and those of the body's length. */
+  readonly fields: Fields;
+  /** `undefined` if there is a body of unknown length. */
+  readonly bodyBytes: number | undefined;
+  readonly authorization: string | undefined;
+  readonly expectsContinue: boolean;
+  readonly isGrpc: boolean;
+}
+
+const AUTHORITY = /^([\w.-]{1,254}?|\[[\da-f:.]{2,45}\])\.?(?::\d{0,5})?$/;
+const TARGET = /^\/[!"$-~\u0080-\u00FF]*$/;
+
+/** A target would believe these. CGI and its successors read `_` as `-`, and `proxy` as the variable `HTTP_PROXY`. */
+const FORGED = /^(?:x[_-]forwarded[_-]|(?:x[_-]real[_-]ip|forwarded|proxy)$)/;
+
+/** The fields that the relay reads. Repeats are joined, which makes a host or a length invalid. */
+const READ_FIELDS = [
+  ":authority",
+  "authorization",
+  "connection",
+  "content-length",
+  "content-type",
+  "cookie",
+  "expect",
+  "host",
+  "transfer-encoding",
+] as const;
+const READ: ReadonlySet<string> = new Set(READ_FIELDS);
+type Read = Map<(typeof READ_FIELDS)[number], string>;
+
+/** Returns the refusal if the request is invalid or contradictory. */
+export function readRequest(raw: RawRequest): Request | Answer {
+  const { method, rawHeaders } = raw;
+  if (rawHeaders.length > 2 * HEAD_FIELDS_MAX) return REFUSALS.manyFields;
+  const { fields, read } = sortFields(rawHeaders);
+  const authority = (read.get(":authority") ?? read.get("host") ?? "").toLowerCase();
+  const host = AUTHORITY.exec(authority)?.[1];
+  if (host === undefined || (read.get("host")?.toLowerCase() ?? authority) !== authority)
+    return REFUSALS.badHost;
+  const target = raw.target.startsWith("/") ? raw.target : withoutOrigin(raw.target, authority);
+  if (!TARGET.test(target) || !isToken(method) || method === "CONNECT") return REFUSALS.badTarget;
+  const bodyBytes = bodyBytesOf(raw, read);
+  if (Number.isNaN(bodyBytes)) return REFUSALS.badLength;
+  return {
+    method,
+    target,
+    authority,
+    host,
+    fields: withoutNamed(fields, read.get("connection") ?? ""),
+    bodyBytes,
+    authorization: read.get("authorization"),
+    expectsContinue: raw.version !== "1.0" && read.get("expect")?.toLowerCase() === "100-continue",
+    isGrpc: read.get("content-type")?.startsWith("application/grpc") === true,
+  };
+}
+
+function sortFields(rawHeaders: readonly string[]): { fields: Fields; read: Read } {
+  const fields: Fields = [];
+  const read = new Map<string, string>();
+  for (let at = 0; at < rawHeaders.length; at += 2) {
+    const original = rawHeaders[at] ?? "";
+    const value = rawHeaders[at + 1] ?? "";
+    const name = original.toLowerCase();
+    if (READ.has(name)) {
+      const before = read.get(name);
+      const separator = name === "cookie" ? "; " : ", ";
+      read.set(name, before === undefined ? value : before + separator + value);
+      if (name === "host" || name === "cookie" || name === "expect") continue;
+    }
+    if (!name.startsWith(":") && isForwarded(name) && !FORGED.test(name))
+      fields.push([original, value]);
+  }
+  // HTTP/2 may split this field, but HTTP/1.1 may not.
+  const cookie = read.get("cookie");
+  if (cookie !== undefined) fields.push(["Cookie", cookie]);
+  return { fields, read: read as Read };
+}
+
+/** The path and query of a whole URL. Empty if it has another host than the request. */
+function withoutOrigin(url: string, authority: string): string {
+  const [, named, rest = ""] = /^https?:\/\/([^/?]*)\/?(.*)$/is.exec(url) ?? [];
+  return named?.toLowerCase() === authority ? `/${rest}` : "";
+}
+
+/** `NaN` if the fields are invalid or contradict each other. */
+function bodyBytesOf({ version, isOpen }: RawRequest, read: Read): number | undefined {
+  const length = read.get("content-length");
+  const coding = read.get("transfer-encoding")?.toLowerCase();
+  if (coding !== undefined)
+    return coding === "chunked" && length === undefined && version === "1.1" ? undefined : NaN;
+  if (length === undefined) return isOpen ? undefined : 0;
+  return /^\d{1,15}$/.test(length) ? Number(length) : NaN;
+}

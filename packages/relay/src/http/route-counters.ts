@@ -1,0 +1,25 @@
+import { LATENCY_BOUNDS_MS, type RouteStats } from "../http-types.ts";
+
+/** The numbers of one route in one process. */
+export class RouteCounters implements RouteStats {
+  readonly id: string;
+  readonly statusCounts: number[] = [0, 0, 0, 0, 0];
+  readonly latencyCounts: number[] = [0, ...LATENCY_BOUNDS_MS.map(() => 0)];
+  latencySumMs = 0;
+  open = 0;
+
+  constructor(id: string) {
+    this.id = id;
+  }
+
+  count(status: number, latencyMs: number): void {
+    const bucket = LATENCY_BOUNDS_MS.findIndex((bound) => latencyMs <= bound);
+    increment(this.statusCounts, Math.floor(status / 100) - 1);
+    increment(this.latencyCounts, bucket < 0 ? LATENCY_BOUNDS_MS.length : bucket);
+    this.latencySumMs += latencyMs;
+  }
+}
+
+function increment(counts: number[], at: number): void {
+  counts[at] = (counts[at] ?? 0) + 1;
+}

@@ -1,0 +1,99 @@
+import type { Route } from "../../http-types.ts";
+import { isUnsafe, looseReadings, strictSegments } from "./paths.ts";
+
+/** The routes with one prefix, and those below it by their next segment. */
+interface Branch {
+  readonly routes: Route[];
+  readonly below: Map<string, Branch>;
+}
+
+interface Trees {
+  readonly strict: Branch;
+  /** Only the routes with a password, by the loose reading of their paths. */
+  readonly guarded: Branch;
+}
+
+interface Site {
+  readonly routes: Map<string, Route>;
+  /** Built at the first request after a change. */
+  trees: Trees | undefined;
+}
+
+/** Finds the route of a host name and a path. */
+export class RouteTable {
+  readonly #sites = new Map<string, Site>();
+  readonly #hostOfRoute = new Map<string, string>();
+
+  /** `route` is `undefined` if it was removed. */
+  update(id: string, route: Route | undefined): void {
+    const formerHost = this.#hostOfRoute.get(id) ?? "";
+    const former = this.#sites.get(formerHost);
+    this.#hostOfRoute.delete(id);
+    if (former !== undefined) {
+      former.routes.delete(id);
+      former.trees = undefined;
+      if (former.routes.size === 0) this.#sites.delete(formerHost);
+    }
+    if (route === undefined) return;
+    const routes = this.#sites.get(route.host)?.routes ?? new Map<string, Route>();
+    this.#sites.set(route.host, { routes: routes.set(id, route), trees: undefined });
+    this.#hostOfRoute.set(id, route.host);
+  }
+
+  has(host: string): boolean {
+    return this.#sites.has(host);
+  }
+
+  /** The route with the longest prefix. `unclear` if a server could read the path as that of another route with a password. */
+  find(host: string, path: string): Route | "unclear" | undefined {
+    const site = this.#sites.get(host);
+    if (site === undefined) return undefined;
+    if (isUnsafe(path)) return "unclear";
+    const { strict, guarded } = (site.trees ??= treesOf(site.routes.values()));
+    if (strict.below.size === 0) return strict.routes[0];
+    const passed = branchesOn(strict, strictSegments(path));
+    const route = passed.findLast(({ routes }) => routes.length > 0)?.routes[0];
+    if (route === undefined || guarded.below.size === 0) return route;
+    const isPassed = (other: Route): boolean => passed.some(({ routes }) => routes.includes(other));
+    const isClear = looseReadings(path)
+      .flatMap((segments) => branchesOn(guarded, segments))
+      .every(({ routes }) => routes.every(isPassed));
+    return isClear ? route : "unclear";
+  }
+}
+
+function treesOf(routes: Iterable<Route>): Trees {
+  const trees = { strict: newBranch(), guarded: newBranch() };
+  for (const route of [...routes].sort((a, b) => (a.id < b.id ? -1 : 1))) {
+    const path = Buffer.from(route.path ?? "/").toString("latin1");
+    const segments = strictSegments(path).filter((segment) => segment !== "");
+    insert(trees.strict, segments, route);
+    if (route.htpasswd !== undefined) insert(trees.guarded, looseReadings(path)[0] ?? [], route);
+  }
+  return trees;
+}
+
+function newBranch(): Branch {
+  return { routes: [], below: new Map() };
+}
+
+function insert(root: Branch, segments: readonly string[], route: Route): void {
+  let branch = root;
+  for (const segment of segments) {
+    const next = branch.below.get(segment) ?? newBranch();
+    branch.below.set(segment, next);
+    branch = next;
+  }
+  branch.routes.push(route);
+}
+
+/** The root, and the branches of all prefixes of the path. */
+function branchesOn(root: Branch, segments: readonly string[]): Branch[] {
+  const branches = [root];
+  for (const segment of segments) {
+    const next = branches.at(-1)?.below.get(segment);
+    if (next === undefined) break;
+    branches.push(next);
+  }
+  return branches;
+}

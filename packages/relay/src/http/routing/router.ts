@@ -1,0 +1,143 @@
+import type { Balancer } from "../../forward/balancer.ts";
+import type { Route, RouteStats } from "../../http-types.ts";
+import { changedIds, type Model } from "../../model.ts";
+import type { RelayChange } from "../../types.ts";
+import { type Answer, REFUSALS } from "../answers.ts";
+import type { Client } from "../clients/client.ts";
+import type { Exchange } from "../clients/exchange.ts";
+import { type RawRequest, readRequest, type Request } from "../clients/request.ts";
+import { RouteCounters } from "../route-counters.ts";
+import { Quota } from "../shares.ts";
+import { Call } from "../targets/call.ts";
+import { Connections } from "../targets/connections.ts";
+import { PasswordProcess } from "./password-process.ts";
+import { Passwords } from "./passwords.ts";
+import { RouteTable } from "./route-table.ts";
+
+export interface RouterOptions {
+  readonly model: Model;
+  readonly balancer: Balancer;
+  /** Starts a process of the relay. */
+  readonly command: readonly [string, ...string[]];
+  readonly requestsMax: number;
+  /** The port of a listener that serves this scheme. */
+  readonly portOf: (scheme: Scheme) => number | undefined;
+}
+
+type Scheme = keyof typeof DEFAULT_PORTS;
+
+const DEFAULT_PORTS = { http: 80, https: 443 };
+const CHALLENGE = /^\/\.well-known\/acme-challenge\/([\w-]{1,256})$/;
+
+/** Answers each request, or passes it to a target. */
+export class Router {
+  readonly connections: Connections;
+  readonly #options: RouterOptions;
+  readonly #table = new RouteTable();
+  readonly #counters = new Map<string, RouteCounters>();
+  readonly #passwords: Passwords;
+  readonly #requests: Quota;
+
+  constructor(options: RouterOptions) {
+    this.#options = options;
+    this.connections = new Connections(options.balancer, options.model.targets);
+    this.#passwords = new Passwords(new PasswordProcess(options.command));
+    this.#requests = new Quota(options.requestsMax, 2);
+  }
+
+  get stats(): RouteStats[] {
+    return [...this.#counters.values()];
+  }
+
+  /** The model and the balancer have the change already. */
+  apply(change: RelayChange): void {
+    for (const id of changedIds(change.targets)) this.connections.update(id);
+    for (const id of changedIds(change.routes)) {
+      const route = this.#options.model.routes.get(id);
+      this.#table.update(id, route);
+      if (route === undefined) this.#counters.delete(id);
+      if (route?.htpasswd === undefined) this.#passwords.forget(id);
+    }
+  }
+
+  handle(exchange: Exchange, raw: RawRequest): void {
+    if (exchange.state !== "waiting") return;
+    const request = readRequest(raw);
+    const route = "status" in request ? request : this.#find(exchange.client, request);
+    exchange.countIn(this.#countersOf("id" in route ? route.id : ""));
+    if ("status" in route) exchange.answer(route);
+    else this.#serve(exchange, request as Request, route);
+  }
+
+  #find({ serverName }: Client, { host, target }: Request): Route | Answer {
+    if (serverName !== undefined && serverName !== host) return REFUSALS.otherName;
+    const { acmeThumbprint } = this.#options.model;
+    const path = pathOf(target);
+    const token = acmeThumbprint === "" ? undefined : CHALLENGE.exec(path)?.[1];
+    if (token !== undefined && this.#table.has(host))
+      return { status: 200, text: `${token}.${acmeThumbprint}` };
+    const route = this.#table.find(host, path);
+    return route === "unclear" ? REFUSALS.unclearPath : (route ?? REFUSALS.noRoute);
+  }
+
+  #serve(exchange: Exchange, request: Request, route: Route): void {
+    const { client } = exchange;
+    const verdict =
+      this.#redirectOf(client, request, route) ??
+      (route.htpasswd === undefined
+        ? undefined
+        : this.#passwords.check(route, request.authorization ?? "", client.network));
+    const proceed = (answer: Answer | undefined): void => {
+      if (exchange.state !== "waiting") return;
+      if (answer !== undefined) exchange.answer(answer);
+      else if ((request.bodyBytes ?? 0) > (route.bodyBytesMax ?? Infinity))
+        exchange.answer(REFUSALS.largeBody);
+      else if (!this.#requests.take(route.id, client.network)) exchange.answer(REFUSALS.busy);
+      else {
+        const onClose = (): void => this.#requests.release(route.id, client.network);
+        new Call({ exchange, request, route, connections: this.connections, onClose }).start();
+      }
+    };
+    if (verdict instanceof Promise) void verdict.then(proceed);
+    else proceed(verdict);
+  }
+
+  #redirectOf(client: Client, request: Request, route: Route): Answer | undefined {
+    const { host, target } = request;
+    const isPlain = client.serverName === undefined;
+    if (route.redirect !== undefined) {
+      const next = this.#table.find(route.redirect, pathOf(target));
+      const isTls = typeof next === "object" ? next.tls !== false : route.tls !== false;
+      const scheme = isTls ? "https" : "http";
+      const port = this.#table.has(route.redirect) ? this.#portText(scheme, client, request) : "";
+      return redirect(`${scheme}://${route.redirect}${port}${target}`);
+    }
+    if (!isPlain || route.tls === false) return undefined;
+    if (!this.#options.model.certificates.has(host)) return REFUSALS.noCertificate;
+    return redirect(`https://${host}${this.#portText("https", client, request)}${target}`);
+  }
+
+  #portText(scheme: Scheme, { serverName, socket }: Client, { authority }: Request): string {
+    const current = serverName === undefined ? "http" : "https";
+    const named = Number(/:(\d+)$/.exec(authority)?.[1] ?? DEFAULT_PORTS[current]);
+    // A router in front maps the default ports to those of the listeners.
+    const isMapped = named === DEFAULT_PORTS[current] && named !== socket.localPort;
+    const port = scheme === current ? named : this.#options.portOf(scheme);
+    return isMapped || port === undefined || port === DEFAULT_PORTS[scheme] ? "" : `:${port}`;
+  }
+
+  #countersOf(id: string): RouteCounters {
+    let counters = this.#counters.get(id);
+    if (counters === undefined) this.#counters.set(id, (counters = new RouteCounters(id)));
+    return counters;
+  }
+}
+
+function pathOf(target: string): string {
+  const end = target.indexOf("?");
+  return end < 0 ? target : target.slice(0, end);
+}
+
+function redirect(location: string): Answer {
+  return { status: 308, text: "", field: ["location", location] };
+}

@@ -1,0 +1,156 @@
+import { HEAD_BYTES_MAX, HEAD_FIELDS_MAX } from "../../limits.ts";
+import type { Head } from "../clients/exchange.ts";
+import { type Fields, isForwarded, itemsOf, isToken, withoutNamed } from "../fields.ts";
+
+/** Gets the parts of an answer. A chunk is valid only during the call. */
+export interface AnswerParts {
+  onHead(head: Head): void;
+  onBody(chunk: Buffer): void;
+}
+
+const STATUS_LINE = /^HTTP\/1\.([01]) ([1-5]\d\d)(?: |$)/;
+const CHUNK_LINE = /^([\da-f]{1,12})[\t ]*(?:;|$)/i;
+const INVALID_IN_VALUE = /[^\t -~\u0080-\u00FF]/;
+const LINE_FEED = 10;
+
+/**
+ * Reads one HTTP/1.1 answer of a target, and skips interim ones. It accepts only answers whose end is certain: bytes of one answer must
+ * never reach the client of the next.
+ */
+export class AnswerReader {
+  state: "status" | "fields" | "body" | "size" | "chunk" | "chunk end" | "trailers" | "done" =
+    "status";
+  /** Whether the connection can carry another request after this answer. */
+  isReusable = false;
+  status = 0;
+  /** The fields of the head, and then those of the trailer. */
+  fields: Fields = [];
+  readonly #parts: AnswerParts;
+  readonly #isHead: boolean;
+  #line = "";
+  /** Bytes of lines since the last data. */
+  #lineBytes = 0;
+  #missing = 0;
+  #length: string | undefined;
+  #coding: string | undefined;
+  #connection = "";
+
+  constructor(parts: AnswerParts, method: string) {
+    this.#parts = parts;
+    this.#isHead = method === "HEAD";
+  }
+
+  /** Whether the end of the connection is the end of the answer. */
+  get endsWithConnection(): boolean {
+    return this.state === "body" && this.#missing === Infinity;
+  }
+
+  /**
+   * Returns how many of the bytes belong to the answer.
+   * @throws if the answer is invalid.
+   */
+  push(chunk: Buffer): number {
+    let at = 0;
+    while (at < chunk.length && this.state !== "done")
+      at =
+        this.state === "body" || this.state === "chunk"
+          ? this.#data(chunk, at)
+          : this.#text(chunk, at);
+    return at;
+  }
+
+  #data(chunk: Buffer, start: number): number {
+    const end = Math.min(chunk.length, start + this.#missing);
+    this.#missing -= end - start;
+    this.#lineBytes = 0;
+    if (this.#missing === 0) this.state = this.state === "body" ? "done" : "chunk end";
+    this.#parts.onBody(chunk.subarray(start, end));
+    return end;
+  }
+
+  #text(chunk: Buffer, start: number): number {
+    const found = chunk.indexOf(LINE_FEED, start);
+    const end = found < 0 ? chunk.length : found;
+    this.#lineBytes += end + 1 - start;
+    if (this.#lineBytes > HEAD_BYTES_MAX) throw new Error("the head is too large");
+    this.#line += chunk.toString("latin1", start, end);
+    if (found < 0) return end;
+    const line = this.#line.endsWith("\r") ? this.#line.slice(0, -1) : this.#line;
+    this.#line = "";
+    this.#takeLine(line);
+    return end + 1;
+  }
+
+  #takeLine(line: string): void {
+    if (this.state === "status") this.#takeStatus(line);
+    else if (this.state === "size") {
+      this.#missing = Number.parseInt(CHUNK_LINE.exec(line)?.[1] ?? "", 16);
+      if (Number.isNaN(this.#missing)) throw new Error("the size of a chunk is invalid");
+      this.state = this.#missing === 0 ? "trailers" : "chunk";
+    } else if (this.state === "chunk end") {
+      if (line !== "") throw new Error("a chunk is longer than its size");
+      this.state = "size";
+    } else if (line !== "") this.#takeField(line);
+    else if (this.state === "trailers") this.state = "done";
+    else this.#endHead();
+  }
+
+  #takeStatus(line: string): void {
+    const match = STATUS_LINE.exec(line);
+    if (match === null) throw new Error("the status line is invalid");
+    this.state = "fields";
+    this.status = Number(match[2]);
+    this.isReusable = match[1] === "1";
+    this.fields = [];
+    this.#length = this.#coding = undefined;
+    this.#connection = "";
+  }
+
+  #takeField(line: string): void {
+    const colon = line.indexOf(":");
+    const original = line.slice(0, Math.max(colon, 0));
+    if (!isToken(original) || INVALID_IN_VALUE.test(line)) throw new Error("a field is invalid");
+    const name = original.toLowerCase();
+    const value = trimBlanks(line, colon + 1);
+    if (isForwarded(name)) {
+      if (this.fields.push([original, value]) > HEAD_FIELDS_MAX) throw new Error("too many fields");
+    } else if (name === "connection") this.#connection += (this.#connection && ",") + value;
+    else if (name === "transfer-encoding") this.#coding = (this.#coding ?? "") + value;
+    else if (name === "content-length") {
+      if (!/^\d{1,15}$/.test(value) || (this.#length ?? value) !== value)
+        throw new Error("the length is invalid");
+      this.#length = value;
+    }
+  }
+
+  #endHead(): void {
+    const { status } = this;
+    const fields = withoutNamed(this.fields, this.#connection);
+    if (status < 200) {
+      this.fields = fields;
+      this.state = status === 101 ? "done" : "status";
+      return;
+    }
+    const isChunked = this.#coding !== undefined;
+    if (isChunked && (this.#coding?.toLowerCase() !== "chunked" || this.#length !== undefined))
+      throw new Error("the length is unclear");
+    const length = this.#length === undefined || status === 204 ? undefined : Number(this.#length);
+    const isEmpty = this.#isHead || status === 204 || status === 304 || length === 0;
+    this.#missing = length ?? Infinity;
+    this.fields = [];
+    if (isEmpty) this.state = "done";
+    else this.state = isChunked ? "size" : "body";
+    const closes = this.#connection !== "keep-alive" && itemsOf(this.#connection).includes("close");
+    if (closes || this.endsWithConnection) this.isReusable = false;
+    const rest = isChunked ? "body and trailers" : "body";
+    this.#parts.onHead({ status, fields, length, rest: isEmpty ? "nothing" : rest });
+  }
+}
+
+/** `trim` would also remove the byte 0xA0, with which a character in UTF-8 can end. */
+function trimBlanks(line: string, from: number): string {
+  let [start, end] = [from, line.length];
+  while (start < end && line.charCodeAt(start) <= 32) start++;
+  while (end > start && line.charCodeAt(end - 1) <= 32) end--;
+  return line.slice(start, end);
+}

@@ -1,0 +1,47 @@
+import type { Duplex } from "node:stream";
+import type { Head } from "../clients/exchange.ts";
+import type { Request } from "../clients/request.ts";
+import type { Fields } from "../fields.ts";
+
+/** Gets the answer to a request. Nothing follows `onEnd`, `onUpgrade` or `onFailure`. */
+export interface Receiver {
+  onHead(head: Head): void;
+  /** Returns false if the rest should wait for {@link Sender.resume}. */
+  onBody(chunk: Buffer): boolean;
+  /** The head has arrived without any of the body. */
+  onPause(): void;
+  onEnd(trailers?: Fields): void;
+  onUpgrade(fields: Fields, connection: Duplex): void;
+  /** `isSilent` tells that the target has sent nothing. */
+  onFailure(isSilent: boolean): void;
+  /** The target takes more of the request's body. */
+  onTargetDrain(): void;
+}
+
+/** A request on its way to a target. */
+export interface Sender {
+  /** Returns false if the rest should wait for {@link Receiver.onTargetDrain}. */
+  sendBody(chunk: Buffer): boolean;
+  sendEnd(): void;
+  resumeAnswer(): void;
+  /** The receiver gets nothing more. */
+  cancel(): void;
+}
+
+/** A connection with a target, in either version of HTTP. */
+export interface Connection {
+  /** When its last request ended, as of `performance.now()`. `undefined` while it has one. */
+  readonly idleSinceMs: number | undefined;
+  /** Whether it can take another request now. */
+  readonly hasRoom: boolean;
+  send(request: Request, receiver: Receiver, isUpgrade: boolean): Sender;
+  /** Closes it after the requests that are under way. */
+  close(): void;
+}
+
+/** Keeps connections for later requests. */
+export interface Keeper {
+  /** The connection has room for another request. */
+  offer(connection: Connection): void;
+  forget(connection: Connection): void;
+}

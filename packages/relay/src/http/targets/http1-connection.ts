@@ -1,0 +1,180 @@
+import { Stream } from "../../forward/stream.ts";
+import type { Head } from "../clients/exchange.ts";
+import type { Request } from "../clients/request.ts";
+import { type AnswerParts, AnswerReader } from "./answer-reader.ts";
+import type { Connection, Keeper, Receiver, Sender } from "./connection.ts";
+import { toDuplex } from "./duplex-stream.ts";
+
+/** Some servers demand a length for these, also without a body. */
+const METHODS_WITH_BODY = new Set(["POST", "PUT", "PATCH"]);
+const LINE_END = Buffer.from("\r\n");
+const LAST_CHUNK = Buffer.from("0\r\n\r\n");
+
+/** The request that a connection carries. */
+interface Current {
+  readonly receiver: Receiver;
+  readonly reader: AnswerReader;
+  readonly isUpgrade: boolean;
+  readonly isChunked: boolean;
+  /** Whether the whole request was sent. */
+  isSent: boolean;
+  isSilent: boolean;
+}
+
+/** An HTTP/1.1 connection with a target. It carries one request at a time. */
+export class Http1Connection extends Stream implements Connection, Sender, AnswerParts {
+  idleSinceMs: number | undefined;
+  readonly #upstream: Stream;
+  readonly #keeper: Keeper;
+  #current: Current | undefined;
+  #isClosing = false;
+  #isTargetFull = false;
+  #isClientFull = false;
+  #isHeadAlone = false;
+  #isJoined = false;
+
+  constructor(upstream: Stream, keeper: Keeper) {
+    super();
+    this.#upstream = upstream;
+    this.#keeper = keeper;
+  }
+
+  get hasRoom(): boolean {
+    return this.#current === undefined;
+  }
+
+  send(request: Request, receiver: Receiver, isUpgrade: boolean): Sender {
+    const { method, target, authority, fields, bodyBytes } = request;
+    const isChunked = bodyBytes === undefined;
+    const reader = new AnswerReader(this, method);
+    this.idleSinceMs = undefined;
+    this.#current = {
+      receiver,
+      reader,
+      isUpgrade,
+      isChunked,
+      isSent: bodyBytes === 0,
+      isSilent: true,
+    };
+    let head = `${method} ${target} HTTP/1.1\r\nHost: ${authority}\r\n`;
+    for (const [name, value] of fields) head += `${name}: ${value}\r\n`;
+    if (isUpgrade) head += "Connection: Upgrade\r\nUpgrade: websocket\r\n";
+    else if (isChunked) head += "Transfer-Encoding: chunked\r\n";
+    else if (bodyBytes > 0 || METHODS_WITH_BODY.has(method))
+      head += `Content-Length: ${bodyBytes}\r\n`;
+    this.onData(Buffer.from(`${head}\r\n`, "latin1"));
+    // What the target has sent since it accepted, such as a reset, now has a request to fail.
+    if (!this.#isJoined) Stream.join(this, this.#upstream);
+    this.#isJoined = true;
+    return this;
+  }
+
+  sendBody(chunk: Buffer): boolean {
+    if (this.#current?.isChunked !== true) this.onData(chunk);
+    else if (chunk.length > 0)
+      this.onData(
+        Buffer.concat([Buffer.from(`${chunk.length.toString(16)}\r\n`), chunk, LINE_END]),
+      );
+    return !this.#isTargetFull;
+  }
+
+  sendEnd(): void {
+    if (this.#current === undefined) return;
+    this.#current.isSent = true;
+    if (this.#current.isChunked) this.onData(LAST_CHUNK);
+  }
+
+  resumeAnswer(): void {
+    this.onDrain();
+  }
+
+  cancel(): void {
+    this.#current = undefined;
+    this.#keeper.forget(this);
+    this.onBroken();
+  }
+
+  close(): void {
+    this.#isClosing = true;
+    if (this.#current !== undefined) return;
+    this.onEnd();
+    this.cancel();
+  }
+
+  onHead(head: Head): void {
+    this.#isHeadAlone = true;
+    this.#current?.receiver.onHead(head);
+  }
+
+  onBody(chunk: Buffer): void {
+    this.#isHeadAlone = false;
+    if (this.#current?.receiver.onBody(Buffer.from(chunk)) === false) this.#isClientFull = true;
+  }
+
+  /** The connection has failed, or the target has broken the protocol. */
+  override abort(): void {
+    const current = this.#current;
+    this.cancel();
+    current?.receiver.onFailure(current.isSilent);
+  }
+
+  /** Takes bytes of the target. */
+  protected override write(chunk: Buffer): boolean {
+    const current = this.#current;
+    if (current === undefined) {
+      this.cancel();
+      return true;
+    }
+    current.isSilent = this.#isClientFull = this.#isHeadAlone = false;
+    try {
+      const used = current.reader.push(chunk);
+      if (this.#current !== current) return true;
+      if (current.reader.state !== "done") return this.#awaitRest(current);
+      if (current.reader.status === 101) this.#upgrade(current, chunk.subarray(used));
+      else this.#finish(current, used === chunk.length);
+    } catch {
+      this.abort();
+    }
+    return true;
+  }
+
+  /** The target has closed its side. */
+  protected override end(): void {
+    if (this.#current === undefined) this.close();
+    else if (this.#current.reader.endsWithConnection) this.#finish(this.#current, false);
+    else this.abort();
+  }
+
+  protected override pause(): void {
+    this.#isTargetFull = true;
+  }
+
+  protected override resume(): void {
+    this.#isTargetFull = false;
+    this.#current?.receiver.onTargetDrain();
+  }
+
+  #awaitRest({ receiver }: Current): boolean {
+    if (this.#isHeadAlone) receiver.onPause();
+    return !this.#isClientFull;
+  }
+
+  #finish({ receiver, reader, isSent }: Current, isClean: boolean): void {
+    this.#current = undefined;
+    this.idleSinceMs = performance.now();
+    if (!isSent) this.cancel();
+    else if (isClean && reader.isReusable && !this.#isClosing) {
+      // A tunnel passes on what it has read, also while it is paused.
+      this.onDrain();
+      this.#keeper.offer(this);
+    } else this.close();
+    receiver.onEnd(reader.fields.length > 0 ? reader.fields : undefined);
+  }
+
+  #upgrade({ receiver, reader, isUpgrade }: Current, early: Buffer): void {
+    if (!isUpgrade) throw new Error("the request did not ask for an upgrade");
+    this.#current = undefined;
+    this.#keeper.forget(this);
+    receiver.onUpgrade(reader.fields, toDuplex(this.#upstream, early));
+  }
+}

@@ -1,0 +1,122 @@
+import {
+  type ClientHttp2Session,
+  type ClientHttp2Stream,
+  connect,
+  constants,
+  type Settings,
+} from "node:http2";
+import type { Stream } from "../../forward/stream.ts";
+import { STREAMS_MAX } from "../../limits.ts";
+import { HTTP2_OPTIONS, HTTP2_WINDOW_BYTES } from "../clients/http2.ts";
+import type { Request } from "../clients/request.ts";
+import { type Fields, fromHttp2, toHttp2 } from "../fields.ts";
+import type { Connection, Keeper, Receiver, Sender } from "./connection.ts";
+import { toDuplex } from "./duplex-stream.ts";
+
+/** An HTTP/2 connection with a target, without TLS. It carries many requests at a time. */
+export class Http2Connection implements Connection {
+  idleSinceMs: number | undefined;
+  readonly #session: ClientHttp2Session;
+  readonly #keeper: Keeper;
+  readonly #destroy: () => void;
+  #streams = 0;
+  #streamsMax = STREAMS_MAX;
+
+  constructor(upstream: Stream, keeper: Keeper) {
+    const duplex = toDuplex(upstream);
+    this.#keeper = keeper;
+    this.#destroy = () => duplex.destroy();
+    this.#session = connect("http://target", { ...HTTP2_OPTIONS, createConnection: () => duplex })
+      .on("error", () => undefined)
+      .on("remoteSettings", ({ maxConcurrentStreams = STREAMS_MAX }: Settings) => {
+        this.#streamsMax = Math.min(maxConcurrentStreams, STREAMS_MAX);
+      })
+      .on("close", () => {
+        keeper.forget(this);
+        duplex.destroy();
+      });
+    this.#session.setLocalWindowSize(HTTP2_WINDOW_BYTES);
+  }
+
+  get hasRoom(): boolean {
+    return this.#streams < this.#streamsMax && !this.#session.closed && !this.#session.destroyed;
+  }
+
+  send(request: Request, receiver: Receiver): Sender {
+    const { method, target, authority, fields, bodyBytes } = request;
+    const headers = Object.assign(toHttp2(fields), {
+      ":method": method,
+      ":path": target,
+      ":authority": authority,
+      te: "trailers",
+    });
+    if (bodyBytes !== undefined && bodyBytes > 0) headers["content-length"] = String(bodyBytes);
+    const aborter = new AbortController();
+    const endStream = bodyBytes === 0;
+    const stream = this.#session.request(headers, { endStream, signal: aborter.signal });
+    this.#streams++;
+    this.idleSinceMs = undefined;
+    stream.on("close", () => {
+      if (--this.#streams === 0) this.idleSinceMs = performance.now();
+      if (this.hasRoom) this.#keeper.offer(this);
+      else if (this.#session.closed) this.close();
+    });
+    if (this.hasRoom) this.#keeper.offer(this);
+    receive(stream, method, receiver, aborter);
+    return {
+      sendBody: (chunk) => !stream.writable || stream.write(chunk),
+      sendEnd: () => void stream.end(),
+      resumeAnswer: () => void stream.resume(),
+      cancel: () => aborter.abort(),
+    };
+  }
+
+  close(): void {
+    this.#keeper.forget(this);
+    this.#session.close();
+    // The session would wait for a target that hangs.
+    if (this.#streams === 0) setImmediate(this.#destroy);
+  }
+}
+
+function receive(
+  stream: ClientHttp2Stream,
+  method: string,
+  receiver: Receiver,
+  aborter: AbortController,
+): void {
+  let isSilent = true;
+  let missing: number | undefined;
+  let trailers: Fields | undefined;
+  const finish = (isWhole: boolean): void => {
+    if (aborter.signal.aborted) return;
+    // Ends a request whose answer came before its whole body.
+    aborter.abort();
+    if (isWhole) receiver.onEnd(trailers);
+    else receiver.onFailure(isSilent);
+  };
+  stream.on("response", (headers, flags) => {
+    const { ":status": status = 0, "content-length": text } = headers;
+    const length = text === undefined ? undefined : Number(text);
+    const isEmpty = (flags & constants.NGHTTP2_FLAG_END_STREAM) !== 0;
+    isSilent = false;
+    missing = method === "HEAD" || status === 304 ? undefined : length;
+    if (aborter.signal.aborted) return;
+    if (status < 200 || status > 599) finish(false);
+    else {
+      const rest = isEmpty ? "nothing" : "body and trailers";
+      receiver.onHead({ status, fields: fromHttp2(headers), length, rest });
+      receiver.onPause();
+      // An earlier listener could get data before the head.
+      stream.on("data", (chunk: Buffer) => {
+        if (missing !== undefined) missing -= chunk.length;
+        if (!aborter.signal.aborted && !receiver.onBody(chunk)) stream.pause();
+      });
+    }
+  });
+  stream.on("trailers", (headers: Record<string, string>) => (trailers = fromHttp2(headers)));
+  stream.on("drain", () => receiver.onTargetDrain());
+  // Node also ends the data of a stream that was reset.
+  stream.on("end", () => finish(!isSilent && !stream.rstCode && (missing ?? 0) === 0));
+  stream.on("error", () => undefined).on("close", () => finish(false));
+}
