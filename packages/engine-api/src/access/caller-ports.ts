@@ -4,6 +4,9 @@ import { controlOf } from "../routes/control.ts";
 import { isRestricted, refusal, requireOwnService } from "./access.ts";
 import { controlFor } from "./caller-control.ts";
 
+/** The docker command prints it in place of a join token. */
+const NO_TOKEN = "only-for-administrators";
+
 /** Has every port, so that a new one does not compile without a decision. */
 type EveryPort = { readonly [K in keyof Required<EnginePorts>]: EnginePorts[K] | undefined };
 
@@ -22,7 +25,7 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
     control,
     swarm: {
       status: () => ports.swarm.status(),
-      joinTokens: () => Promise.resolve({ worker: "", manager: "" }),
+      joinTokens: () => Promise.resolve({ worker: NO_TOKEN, manager: NO_TOKEN }),
       init: refuse,
       join: refuse,
       leave: refuse,

@@ -1,0 +1,153 @@
+import { defaultTaskSpec, ROLES } from "@waggle/swarm-state";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { createSwarmRouter } from "../../src/routes/routes.ts";
+import { addTasks, serviceSpec, taskDraft } from "../support/samples.ts";
+import { idOf } from "../support/swarm.ts";
+import { inStack, openUsers, UNTIL, type Users } from "./users.ts";
+
+const { declared } = createSwarmRouter();
+const requestOf = ({ method, path }: (typeof declared)[number]): string => `${method} ${path}`;
+const withAccess = (access: string): string[] =>
+  declared.filter((route) => route.access === access).map(requestOf).sort();
+
+const SERVICE = { Name: "shop_web", Labels: inStack("shop"), TaskTemplate: { ContainerSpec: { Image: "nginx" } } };
+const FILE = { Name: "shop_file", Labels: inStack("shop"), Data: btoa("x") };
+const STACK = { Spec: { Name: "shop", Services: [{ Spec: SERVICE }] } };
+const TASK = idOf("task");
+
+/** For each route of the role `deploy`, a request about stack `shop`. `null`: it concerns no stack, and has its own test. */
+const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object] | null>> = {
+  "POST /services/create": ["/services/create", { ...SERVICE, Name: "shop_new" }],
+  "POST /services/:id/update": ["/services/shop_web/update?version=VERSION", SERVICE],
+  "DELETE /services/:id": ["/services/shop_web"],
+  "GET /services/:id/logs": ["/services/shop_web/logs?stdout=1"],
+  "GET /tasks/:id/logs": [`/tasks/${TASK}/logs?stdout=1`],
+  "POST /swarm/plan": ["/swarm/plan", { Action: "restart", Service: "shop_web" }],
+  "POST /networks/create": ["/networks/create", { Name: "shop_new", Driver: "overlay", Labels: inStack("shop") }],
+  "DELETE /networks/*": ["/networks/shop_net"],
+  "POST /secrets/create": ["/secrets/create", { ...FILE, Name: "shop_new" }],
+  "POST /secrets/:id/update": ["/secrets/shop_file/update?version=1", FILE],
+  "DELETE /secrets/:id": ["/secrets/shop_file"],
+  "POST /configs/create": ["/configs/create", { ...FILE, Name: "shop_new" }],
+  "POST /configs/:id/update": ["/configs/shop_file/update?version=1", FILE],
+  "DELETE /configs/:id": ["/configs/shop_file"],
+  "POST /stacks/:id/plan": ["/stacks/shop/plan", STACK],
+  "POST /stacks/:id/deploy": ["/stacks/shop/deploy", STACK],
+  "DELETE /stacks/:id": ["/stacks/shop"],
+  "POST /containers/:id/exec": [`/containers/${TASK.slice(0, 12)}/exec`, { Cmd: ["sh"] }],
+  "HEAD /containers/:id/archive": ["/containers/shop_web.1/archive?path=/"],
+  "GET /containers/:id/archive": ["/containers/shop_web.1/archive?path=/"],
+  "PUT /containers/:id/archive": ["/containers/shop_web.1/archive?path=/"],
+  "GET /containers/:id/json": null,
+  "POST /exec/:id/start": null,
+  "POST /exec/:id/resize": null,
+  "GET /exec/:id/json": null,
+  "GET /distribution/*": null,
+  "POST /blobs/missing": null,
+  "PUT /blobs/:digest": null,
+  "PUT /artifacts/:digest": null,
+  "POST /artifacts/:digest/keep": null,
+};
+
+let users: Users;
+let version: number;
+let changes = 0;
+
+beforeAll(async () => {
+  users = await openUsers();
+  const { control, store } = users.engine.swarm;
+  const spec = serviceSpec("shop_web", { labels: inStack("shop"), task: defaultTaskSpec({ image: "nginx" }) });
+  const service = await control.createService({ spec });
+  ({ version } = service);
+  await addTasks(store, taskDraft("task", service.id, { service: { name: spec.name, labels: spec.labels }, spec: spec.task }));
+  for (const kind of ["secrets", "configs"]) await users.call("admin", `POST /${kind}/create`, FILE);
+  await users.call("admin", "POST /networks/create", { Name: "shop_net", Driver: "overlay", Labels: inStack("shop") });
+  store.subscribe((event) => void (changes += event.changes.length));
+});
+
+afterAll(() => users.close());
+
+test("each route declares a role, and the role read has only these", () => {
+  for (const { access } of declared) expect(ROLES).toContain(access);
+  expect(withAccess("deploy")).toEqual(Object.keys(ABOUT_SHOP).sort());
+  expect(withAccess("read")).toMatchInlineSnapshot(`
+    [
+      "GET /_ping",
+      "GET /configs",
+      "GET /configs/:id",
+      "GET /events",
+      "GET /info",
+      "GET /networks",
+      "GET /networks/",
+      "GET /networks/*",
+      "GET /nodes",
+      "GET /nodes/:id",
+      "GET /nodes/:id/explain",
+      "GET /secrets",
+      "GET /secrets/:id",
+      "GET /services",
+      "GET /services/:id",
+      "GET /services/:id/explain",
+      "GET /stacks",
+      "GET /stacks/:id",
+      "GET /stacks/:id/explain",
+      "GET /stacks/:id/history",
+      "GET /swarm",
+      "GET /swarm/gossip",
+      "GET /swarm/load",
+      "GET /swarm/managers",
+      "GET /swarm/volumes",
+      "GET /swarm/volumes/:name",
+      "GET /tasks",
+      "GET /tasks/:id",
+      "GET /tasks/:id/explain",
+      "GET /usage",
+      "GET /version",
+      "HEAD /_ping",
+    ]
+  `);
+});
+
+test("no route of the role deploy reaches another stack", async () => {
+  for (const [route, about] of Object.entries(ABOUT_SHOP)) {
+    if (about === null) continue;
+    const request = `${route.split(" ")[0]} ${about[0].replace("VERSION", String(version))}`;
+    const { status, text } = await users.call("other", request, about[1]);
+    expect(status, `${request} ${text}`).toBe(403);
+    if (!route.startsWith("HEAD")) expect(text).toMatch(/user bloggers may not .+\. Nothing changed\. .*administrator/);
+  }
+  expect(changes).toBe(0);
+});
+
+test("only administrators reach the Docker Engine", async () => {
+  users.docker.heard.length = 0;
+  const events = `GET /events?filters=${encodeURIComponent('{"type":["container"]}')}`;
+  const requests = ["GET /containers/json", "GET /images/json", "GET /volumes", "POST /containers/c/start", "POST /containers/create", "POST /networks/create", "POST /exec/e/start", "POST /build", events];
+  for (const request of requests) expect((await users.call("deploy", request)).status, request).toBe(403);
+  expect((await users.call("deploy", "POST /build")).text).toContain("on a machine with Docker");
+  expect((await users.call("deploy", "POST /containers/local/exec", { Cmd: ["sh"] })).status).toBe(404);
+  expect(users.docker.heard).toEqual([]);
+});
+
+test("a command belongs to its user, and is not privileged", async () => {
+  const create = (Privileged: boolean) => users.call("deploy", "POST /containers/shop_web.1/exec", { Cmd: ["sh"], Privileged });
+  expect((await create(true)).status).toBe(403);
+  const { Id } = (await create(false)).json as { Id: string };
+  for (const request of [`POST /exec/${Id}/start`, `POST /exec/${Id}/resize?h=1&w=1`, `GET /exec/${Id}/json`])
+    expect((await users.call("other", request)).status).toBe(403);
+  expect((await users.call("deploy", `GET /exec/${Id}/json`)).status).toBe(200);
+});
+
+// Last, because the administrator's requests change the swarm.
+test.each(ROLES)("the role %s is refused exactly the routes of higher roles", async (role) => {
+  users.docker.heard.length = 0;
+  for (const route of declared) {
+    const request = `${requestOf(route).replaceAll(/:\w+|\*/g, "none")}?${route.path === "/events" ? UNTIL : ""}`;
+    const { status, text } = await users.call(role, request);
+    const isRefused = status === 403 && (text === "" || text.includes(`may not use ${requestOf(route)}.`));
+    expect(isRefused, request).toBe(ROLES.indexOf(role) < ROLES.indexOf(route.access));
+  }
+  if (role !== "admin") expect(changes).toBe(0);
+  expect(users.docker.heard.length > 0).toBe(role === "admin");
+});
+
