@@ -1,0 +1,88 @@
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+
+/** Automatic certificates. Beyond it, those without a route are deleted before they expire. */
+export const CERTIFICATES_MAX = 10_000;
+
+/** Names for which the leader talks to the network at once; and as many for which it only writes. */
+export const CERTIFICATE_STEPS_MAX = 8;
+
+/** Time for the requests of one step, or of a registration. */
+export const ACME_STEP_MS = 30_000;
+
+/** Time for the leader's own check of a name. */
+export const CHECK_MS = 10_000;
+
+/** Addresses of a name that the leader checks. */
+export const CHECKED_ADDRESSES_MAX = 8;
+
+/** Failed checks of a name before its problem is stored. Nodes need a moment to open the port for a new route. */
+export const QUIET_CHECKS_MAX = 4;
+
+/** How long a failing check delays an order. Behind NAT, the leader may not reach the swarm's public address. */
+export const CHECK_DELAY_MS: number = 10 * MINUTE_MS;
+
+/** First and longest pause before a check or a poll is repeated. It doubles. */
+export const REPEAT_MS: { readonly first: number; readonly check: number; readonly poll: number } = {
+  first: 250,
+  check: 5 * MINUTE_MS,
+  poll: 10_000,
+};
+
+/** Polls of an order, about 5 minutes, before the attempt counts as failed. */
+export const POLLS_MAX = 35;
+
+/** Age at which an order is given up if an attempt fails. */
+export const ORDER_AGE_MS_MAX: number = 24 * HOUR_MS;
+
+/** First and longest back-off while the authority is unavailable. It doubles. */
+export const UNAVAILABLE_BACKOFF_MS: { readonly first: number; readonly max: number } = {
+  first: 10_000,
+  max: HOUR_MS,
+};
+
+/** The back-off after the first, second, … failed order. The last one repeats. */
+export const ORDER_BACKOFF_MS: readonly number[] = [1, 3, 9, 27, 81, 180, 360].map(
+  (minutes) => minutes * MINUTE_MS,
+);
+
+/** Failed orders of a name in {@link FAILURE_WINDOW_MS}. Let's Encrypt allows 5. */
+export const FAILED_ORDERS_MAX = 4;
+
+/** See {@link FAILED_ORDERS_MAX}. */
+export const FAILURE_WINDOW_MS: number = HOUR_MS;
+
+/** Shortest back-off after the authority reports a rate limit without a time, and longest one with a time. */
+export const RATE_LIMIT_MS: { readonly unknown: number; readonly max: number } = {
+  unknown: HOUR_MS,
+  max: 7 * 24 * HOUR_MS,
+};
+
+/** The swarm places one order in this time, after a burst. So it has at most 280 in 3 hours; Let's Encrypt allows 300. */
+export const ORDER_INTERVAL_MS: number = MINUTE_MS;
+
+/** The burst of orders that each kind may use up. So new names cannot delay renewals, and failing names delay neither. */
+export const ORDER_BURSTS: Readonly<Record<"renewal" | "first" | "retry", number>> = {
+  renewal: 100,
+  first: 80,
+  retry: 40,
+};
+
+/** Time between two automatic certificates of a name, whatever the clock says. Let's Encrypt allows 5 a week. */
+export const RENEWAL_PAUSE_MS: number = 36 * HOUR_MS;
+
+/** Time until the authority is asked for the time of renewal again: the default, and the bounds of its `Retry-After`. */
+export const ASK_MS: { readonly usual: number; readonly min: number; readonly max: number } = {
+  usual: 6 * HOUR_MS,
+  min: HOUR_MS,
+  max: 24 * HOUR_MS,
+};
+
+/** The leader looks at all names this often, because the system clock may have been set. */
+export const SURVEY_INTERVAL_MS: number = 10 * MINUTE_MS;
+
+/** Characters of an authority's roots as PEM. */
+export const TRUSTED_ROOTS_LENGTH_MAX = 65_536;
+
+/** Names whose next step the leader computes in one turn of the event loop. */
+export const NAMES_PER_TURN_MAX = 500;

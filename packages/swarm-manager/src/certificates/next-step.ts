@@ -1,0 +1,78 @@
+import { certificateOf, issuersOf } from "@waggle/swarm-state";
+import type { AcmeAccount, Certificate, KeyedCertificate, View } from "@waggle/swarm-state";
+import { forAccount, heldUntilMs, kindOfOrder, orderAllowedAtMs } from "./attempts.ts";
+import { CERTIFICATES_MAX } from "./limits.ts";
+import { isNeeded, isPrivateName } from "./names.ts";
+
+/**
+ * - `remove`: deletes a certificate that no route needs.
+ * - `issue`: issues one of the swarm's own authority.
+ * - `begin`: checks the name, and stores the key of an order.
+ * - `advance`: does what the order needs next.
+ * - `ask`: asks the authority when to renew.
+ */
+export type Action = "remove" | "issue" | "begin" | "advance" | "ask";
+
+export interface Step {
+  readonly action: Action;
+  /** By the state's clock. */
+  readonly atMs: number;
+  /** Whether the name has a problem. Other names go first. */
+  readonly isFailing?: boolean;
+}
+
+/** The state's clock measures delays, and never goes back. The system clock says whether a certificate is valid. */
+export interface Times {
+  readonly stateMs: number;
+  readonly systemMs: number;
+}
+
+/** What is due next for a host name. It follows from the state alone. */
+export function nextStep(view: View, host: string, times: Times): Step | undefined {
+  const stored = certificateOf(view, host);
+  if (!isNeeded(view, host)) {
+    if (stored === undefined) return undefined;
+    const isKept = stored.issued !== undefined && view.count("certificate") <= CERTIFICATES_MAX;
+    return { action: "remove", atMs: isKept ? inStateTime(stored.issued.notAfterMs, times) : 0 };
+  }
+  if (stored?.issued === undefined) return { action: "issue", atMs: 0 };
+  const { issued } = stored;
+  const account = isPrivateName(host) ? undefined : issuersOf(view)?.acme;
+  const steps: Step[] = [];
+  if (issued.directoryUrl === undefined) {
+    const isRequested = stored.isRequested === true && isPrivateName(host);
+    // A leader whose clock was ahead has issued one that is not valid yet.
+    const isDue = isRequested || times.systemMs < issued.notBeforeMs;
+    steps.push({ action: "issue", atMs: isDue ? 0 : renewalTime(issued, times) });
+  }
+  if (account !== undefined) {
+    steps.push(orderStep(forAccount(stored, account), account, times));
+    if (issued.askAtMs !== undefined && issued.directoryUrl === account.directoryUrl)
+      steps.push({ action: "ask", atMs: issued.askAtMs });
+  }
+  return steps.find(({ atMs }) => atMs <= times.stateMs) ?? steps.sort((a, b) => a.atMs - b.atMs)[0];
+}
+
+function orderStep(certificate: Certificate, account: AcmeAccount, times: Times): Step {
+  const { issued, order, problem, nextAttemptMs, isRequested } = certificate;
+  const isFailing = problem !== undefined && isRequested !== true;
+  if (order !== undefined) return { action: "advance", atMs: nextAttemptMs, isFailing };
+  const isPresent = issued !== undefined && issued.directoryUrl === account.directoryUrl;
+  // After a failed renewal that a user asked for, the certificate may be far from its time.
+  const dueMs = isPresent && isRequested !== true ? renewalTime(issued, times) : 0;
+  // A failing check is repeated during the back-off.
+  const backoffMs = problem?.isCheckFailing === true ? 0 : nextAttemptMs;
+  const allowedMs = orderAllowedAtMs(account, kindOfOrder(certificate));
+  const atMs = Math.max(dueMs, backoffMs, heldUntilMs(certificate), allowedMs);
+  return { action: "begin", atMs, isFailing };
+}
+
+/** By the system clock, or by the certificate's age if that clock is behind. */
+function renewalTime(issued: KeyedCertificate, times: Times): number {
+  const byAge = issued.orderedAtMs + (issued.renewAtMs - issued.notBeforeMs);
+  return Math.min(inStateTime(issued.renewAtMs, times), byAge);
+}
+
+function inStateTime(ms: number, { stateMs, systemMs }: Times): number {
+  return stateMs + (ms - systemMs);
+}
