@@ -32,13 +32,19 @@ export function createTurns(clock: Clock): Turns {
   );
 }
 
-/** Runs `work` with a signal that is aborted after `delayMs`. */
+/** Runs `work` with a signal that is aborted after `delayMs`, or with `parent`. */
 export function withDeadline<T>(
   clock: Clock,
   delayMs: number,
   work: (signal: AbortSignal) => Promise<T>,
+  parent?: AbortSignal,
 ): Promise<T> {
   const abort = new AbortController();
-  const cancel = clock.setTimer(delayMs, () => abort.abort());
-  return work(abort.signal).finally(cancel);
+  const end = (): void => abort.abort();
+  const cancel = clock.setTimer(delayMs, end);
+  parent?.addEventListener("abort", end);
+  return work(abort.signal).finally(() => {
+    cancel();
+    parent?.removeEventListener("abort", end);
+  });
 }

@@ -17,6 +17,7 @@ export function writeCertificate(view: CertificateView): CertificateJson {
     }),
     Problem: problem && { Cause: problem.cause, Message: problem.message },
     NextAttempt: nextAttemptMs === undefined ? undefined : toTime(nextAttemptMs),
+    InUse: view.isUsed,
     Renewing: view.isRequested,
     Summary: view.summary,
   };

@@ -20,10 +20,35 @@ export interface CertificateJson {
         readonly Message: string;
       }
     | undefined;
-  /** Present after a failed attempt. */
+  /** Present during a back-off. */
   readonly NextAttempt?: string | undefined;
+  /** Whether a route needs it. Otherwise it is deleted when it expires. */
+  readonly InUse: boolean;
   /** Whether a renewal that a user asked for is under way. */
   readonly Renewing: boolean;
   /** All of this in sentences. */
   readonly Summary: string;
+}
+
+/** The body of `POST /acme`. */
+export interface AcmeRequestJson {
+  readonly DirectoryURL: string;
+  /** Without it, the request fails with the address of the terms, and changes nothing. */
+  readonly AcceptTerms?: boolean | undefined;
+  readonly Email?: string | undefined;
+  /** The roots of the authority's HTTPS server, as PEM. Default: the public ones. */
+  readonly TrustedRoots?: string | undefined;
+  /** For external account binding, with the next field. Neither is stored. */
+  readonly ExternalKeyID?: string | undefined;
+  /** In base64url. */
+  readonly ExternalKey?: string | undefined;
+}
+
+/** The swarm's ACME authority, and its account there. */
+export interface AcmeJson extends Pick<AcmeRequestJson, "DirectoryURL" | "Email" | "TrustedRoots"> {
+  readonly AccountURL: string;
+  /** Of the account's public key. */
+  readonly Thumbprint: string;
+  /** The terms that were accepted. */
+  readonly TermsURL?: string | undefined;
 }

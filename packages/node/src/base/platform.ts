@@ -5,6 +5,7 @@ import type { Relay, RelayOptions } from "@waggle/relay";
 import type { Executor, RecordFiles } from "@waggle/swarm-agent";
 import type { DockerExecutor, DockerExecutorOptions } from "@waggle/swarm-agent/docker";
 import type { Entropy } from "@waggle/swarm-identity";
+import type { AcmeAnswer, AcmeRequest } from "@waggle/swarm-identity/acme";
 import type { NodeDescription } from "@waggle/swarm-state";
 import type { Address, Transport } from "@waggle/transport";
 import type { TlsTransport, TlsTransportOptions } from "@waggle/transport/tls";
@@ -21,6 +22,8 @@ export interface Platform {
   readonly executors: ExecutorPort;
   readonly hostNetwork: HostNetworkPort;
   readonly machine: Machine;
+  /** Default: the leader reaches no ACME authority. */
+  readonly web?: WebPort;
   /** Waits for an `import()`. A simulation stops its clock meanwhile. */
   readonly load: <T>(code: Promise<T>) => Promise<T>;
 }
@@ -61,6 +64,16 @@ export interface NetworkPort extends Host {
   ): { readonly plain: Transport; readonly tls: Omit<TlsTransport, "stats" | "bind"> };
   /** Opens a TCP connection and closes it. Rejects with the system's error, or with `ETIMEDOUT`. */
   probe(address: Address): Promise<void>;
+}
+
+/** DNS and HTTP outside the swarm, for the certificates of routes. Errors have the `code` of the system. */
+export interface WebPort {
+  /** The addresses in the A and AAAA records of a name. */
+  resolve(host: string, signal: AbortSignal): Promise<readonly string[]>;
+  /** Follows no redirect, and rejects beyond `bytesMax`. Without `trustedRoots`, it trusts the public ones. */
+  request(
+    request: AcmeRequest & { readonly trustedRoots?: string | undefined; readonly bytesMax: number },
+  ): Promise<AcmeAnswer>;
 }
 
 export interface ExecutorPort {

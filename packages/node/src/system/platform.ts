@@ -10,6 +10,7 @@ import { createLoadMeter } from "./machine-load.ts";
 import { isMachineStopping } from "./machine-state.ts";
 import { systemNetwork } from "./network.ts";
 import { MachineTenancy } from "./predecessor/tenancy.ts";
+import { systemWeb } from "./web.ts";
 
 let operatingSystem: string | undefined;
 
@@ -34,6 +35,7 @@ export const systemPlatform: Platform = {
     isStopping: () => isMachineStopping(process.env),
     openTenancy: (context) => MachineTenancy.open(context),
   },
+  web: systemWeb,
   load: (code) => code,
 };
 

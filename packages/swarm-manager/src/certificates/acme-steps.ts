@@ -32,7 +32,7 @@ export type Pause = number | undefined;
 export async function beginOrder(step: AcmeStep): Promise<Pause> {
   const { store, issuer, certificate, repeats } = step;
   const name = { host: certificate.name, token: step.newId(), thumbprint: step.account.thumbprint };
-  const problem = await within(step, CHECK_MS, (signal) => checkName({ ...name, view: store.view(), issuer, signal }));
+  const problem = await withDeadline(step.clock, CHECK_MS, (signal) => checkName({ ...name, view: store.view(), issuer, signal }), step.signal);
   let pause: Pause;
   await change(step, (present, tx, account) => {
     const isRequested = present.isRequested === true;
@@ -107,11 +107,7 @@ async function attempt<T>(step: AcmeStep, work: (acme: AcmePort) => Promise<T>):
 }
 
 function call<T>(step: AcmeStep, work: (acme: AcmePort) => Promise<T>): Promise<T> {
-  return within(step, ACME_STEP_MS, async (signal) => work(step.issuer.connect(step.account, signal)));
-}
-
-function within<T>({ clock, signal }: AcmeStep, delayMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  return withDeadline(clock, delayMs, work, signal);
+  return withDeadline(step.clock, ACME_STEP_MS, async (signal) => work(step.issuer.connect(step.account, signal)), step.signal);
 }
 
 /** Does nothing if a user has changed the account meanwhile. */

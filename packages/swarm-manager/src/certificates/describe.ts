@@ -1,6 +1,7 @@
 import { certificateOf, issuersOf } from "@waggle/swarm-state";
-import type { CertificateProblem, KeyedCertificate, View } from "@waggle/swarm-state";
-import { isPrivateName } from "./names.ts";
+import type { AcmeAccount, Certificate, CertificateProblem, KeyedCertificate, View } from "@waggle/swarm-state";
+import { forAccount, kindOfOrder, orderAllowedAtMs } from "./attempts.ts";
+import { isNeeded, isPrivateName } from "./names.ts";
 
 /** What a host name has, until when, and why not. It contains no key. */
 export interface CertificateView {
@@ -21,9 +22,11 @@ export interface CertificateView {
   readonly problem?:
     | { readonly cause: CertificateProblem["cause"] | "no-authority"; readonly message: string }
     | undefined;
-  /** Orders that failed since the last success. */
+  /** Whether a route needs it. Otherwise it is not renewed, and is deleted when it expires. */
+  readonly isUsed: boolean;
+  /** Attempts that failed since the last success. */
   readonly failures: number;
-  /** Present after a failed attempt. */
+  /** Present during a back-off. */
   readonly nextAttemptMs?: number | undefined;
   /** Whether a renewal that a user asked for is under way. */
   readonly isRequested: boolean;
@@ -31,32 +34,48 @@ export interface CertificateView {
   readonly summary: string;
 }
 
-const NO_AUTHORITY = {
+export const NO_AUTHORITY = {
   cause: "no-authority",
   message:
     "No ACME authority is set. Set one with `swarm-node certificate authority set URL --accept-terms`.",
 } as const;
 
+const WAITS_FOR_TURN = {
+  cause: "rate-limit",
+  message: "Its order waits, because the swarm places one a minute to stay within the authority's limits.",
+} as const;
+
 /** Describes the automatic certificate of a host name. `nowMs` is the time of the system clock. */
 export function describeCertificate(view: View, host: string, nowMs: number): CertificateView {
-  const {
-    issued,
-    problem,
-    failures = 0,
-    nextAttemptMs,
-    isRequested,
-  } = certificateOf(view, host) ?? {};
-  const lacksAuthority = !isPrivateName(host) && issuersOf(view)?.acme === undefined;
-  const facts = {
-    host,
-    state: stateOf(host, issued, nowMs),
-    issued: issued && withoutKey(issued),
-    problem: lacksAuthority ? NO_AUTHORITY : problem,
-    failures,
-    nextAttemptMs: problem && !lacksAuthority ? nextAttemptMs : undefined,
-    isRequested: isRequested === true,
-  };
+  const stored = certificateOf(view, host);
+  const issued = stored?.issued;
+  const isUsed = isNeeded(view, host);
+  const attempts =
+    isUsed && !isPrivateName(host)
+      ? attemptsOf(stored, issuersOf(view)?.acme, nowMs)
+      : { failures: 0, isRequested: isUsed && stored?.isRequested === true };
+  const facts = { host, state: stateOf(host, issued, nowMs), issued: issued && withoutKey(issued), isUsed, ...attempts };
   return { ...facts, summary: summaryOf(facts) };
+}
+
+function attemptsOf(
+  stored: Certificate | undefined,
+  account: AcmeAccount | undefined,
+  nowMs: number,
+): Pick<CertificateView, "problem" | "failures" | "nextAttemptMs" | "isRequested"> {
+  if (account === undefined) return { problem: NO_AUTHORITY, failures: 0, isRequested: false };
+  if (stored === undefined) return { failures: 0, isRequested: false };
+  const certificate = forAccount(stored, account);
+  const { issued, order, problem, failures, nextAttemptMs, isRequested = false } = certificate;
+  if (problem !== undefined) {
+    // A failing check is repeated much earlier.
+    const isWaiting = !problem.isCheckFailing && nextAttemptMs > 0;
+    const { cause, message } = problem;
+    return { problem: { cause, message }, failures, nextAttemptMs: isWaiting ? nextAttemptMs : undefined, isRequested };
+  }
+  const isDue = order === undefined && issued?.directoryUrl !== account.directoryUrl;
+  const waits = isDue && orderAllowedAtMs(account, kindOfOrder(certificate)) > nowMs;
+  return { problem: waits ? WAITS_FOR_TURN : undefined, failures, isRequested };
 }
 
 function stateOf(
@@ -75,9 +94,10 @@ function withoutKey(issued: KeyedCertificate): CertificateView["issued"] {
 }
 
 function summaryOf(facts: Omit<CertificateView, "summary">): string {
-  const { host, state, issued, problem, nextAttemptMs } = facts;
+  const { host, state, issued, isUsed, problem, nextAttemptMs } = facts;
   const sentences = [`${host} ${whatItHas(state, issued)}.`];
-  if (problem !== undefined) sentences.push(problem.message);
+  if (!isUsed) sentences.push("No route uses it.");
+  else if (problem !== undefined) sentences.push(problem.message);
   else if (state === "temporary" || state === "expired")
     sentences.push("A new one is being ordered.");
   if (nextAttemptMs !== undefined)

@@ -86,3 +86,6 @@ export const TRUSTED_ROOTS_LENGTH_MAX = 65_536;
 
 /** Names whose next step the leader computes in one turn of the event loop. */
 export const NAMES_PER_TURN_MAX = 500;
+
+/** Characters of the URL of an authority's directory. */
+export const DIRECTORY_URL_LENGTH_MAX = 1_024;

@@ -58,8 +58,7 @@ function orderStep(certificate: Certificate, account: AcmeAccount, times: Times)
   const isFailing = problem !== undefined && isRequested !== true;
   if (order !== undefined) return { action: "advance", atMs: nextAttemptMs, isFailing };
   const isPresent = issued !== undefined && issued.directoryUrl === account.directoryUrl;
-  // After a failed renewal that a user asked for, the certificate may be far from its time.
-  const dueMs = isPresent && isRequested !== true ? renewalTime(issued, times) : 0;
+  const dueMs = isPresent && isRequested !== true && problem === undefined ? renewalTime(issued, times) : 0;
   // A failing check is repeated during the back-off.
   const backoffMs = problem?.isCheckFailing === true ? 0 : nextAttemptMs;
   const allowedMs = orderAllowedAtMs(account, kindOfOrder(certificate));

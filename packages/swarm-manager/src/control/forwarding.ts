@@ -1,7 +1,7 @@
 import { withDeadline } from "../clock.ts";
 import type { Clock } from "../clock.ts";
 import type { ControlApi, FullControlApi } from "./control-api.ts";
-import { CONTROL_WRITES, READ_METHODS } from "./control-methods.ts";
+import { CONTROL_WRITES, READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
 import type { ControlWrite } from "./control-methods.ts";
 import { isControlError, type ControlError } from "../errors.ts";
 import {
@@ -23,7 +23,7 @@ export interface ForwardingOptions {
   readonly call: (
     method: ControlWrite,
     params: unknown,
-    options: { readonly signal: AbortSignal },
+    options: { readonly signal: AbortSignal; readonly timeoutMs?: number },
   ) => Promise<unknown>;
   readonly clock: Clock;
   /** Whether this manager has left the swarm or was demoted. Calls are then not retried. Default: never. */
@@ -54,13 +54,14 @@ export function createForwardingControlApi(options: ForwardingOptions): ControlA
     api[name] = (...args) => retryWhileUndone(options, () => call(local, name, args));
   for (const name of CONTROL_WRITES.filter(isOffered))
     api[name] = (request) =>
-      retryWhileUndone(options, (deadlineMs) =>
-        options.isLeader()
-          ? call(local, name, [request])
-          : withDeadline(options.clock, Math.max(0, deadlineMs - options.clock.now()), (signal) =>
-              options.call(name, request, { signal }),
-            ),
-      );
+      retryWhileUndone(options, (deadlineMs) => {
+        if (options.isLeader()) return call(local, name, [request]);
+        const { timeoutMs } = WRITE_METHODS[name];
+        const leftMs = timeoutMs ?? Math.max(0, deadlineMs - options.clock.now());
+        return withDeadline(options.clock, leftMs, (signal) =>
+          options.call(name, request, timeoutMs === undefined ? { signal } : { signal, timeoutMs }),
+        );
+      });
   // The tables contain exactly the methods of FullControlApi.
   return api as unknown as ControlApi;
 }

@@ -3,6 +3,7 @@ import type { Check } from "@waggle/swarm-state/calls";
 import type { Schema } from "@waggle/swarm-state/schema";
 import type { CryptoPort } from "../ports/crypto.ts";
 import type { Clock } from "../clock.ts";
+import type { IssuerPort } from "../ports/issuer.ts";
 import type { GossipPort } from "../ports/gossip.ts";
 import type { ManagerView } from "./control-api.ts";
 import type { MembershipPort } from "../ports/membership.ts";
@@ -21,6 +22,10 @@ export interface ControlContext {
   readonly crypto?: CryptoPort | undefined;
   /** For pauses in long computations. Default: the system clock, and no pauses. */
   readonly clock?: Clock | undefined;
+  /** For the certificates of routes. Default: no authority can be set. */
+  readonly issuer?: IssuerPort | undefined;
+  /** For the validity of certificates. Default: `clock`. */
+  readonly systemClock?: Pick<Clock, "now"> | undefined;
   /** For explanations. Default: they name only suspicions that are stored in the state. */
   readonly gossip?: Pick<GossipPort, "stateOf" | "suspicionOf"> | undefined;
 }
@@ -46,5 +51,7 @@ export type WriteMethods<T> = {
     readonly run: (context: ControlContext, request: RequestOf<T[K]>) => Promise<ResultOf<T[K]>>;
     /** State version of the release that added the method. Earlier leaders do not know it. Absent means 1. */
     readonly since?: number;
+    /** Time for the leader's answer, if the method takes longer than a write. */
+    readonly timeoutMs?: number;
   };
 };

@@ -4,6 +4,7 @@ import type { Clock } from "../clock.ts";
 import type { NewClusterSettings } from "../control/validate/cluster.ts";
 import type { DispatcherOptions } from "../dispatcher/dispatcher.ts";
 import type { GossipPort } from "../ports/gossip.ts";
+import type { IssuerPort } from "../ports/issuer.ts";
 import type { Logger } from "../logger.ts";
 import type { PlannerRun } from "../loop/planner-loop.ts";
 import type { EndReason } from "./follow-raft.ts";
@@ -36,6 +37,8 @@ export interface ManagerOptions {
   readonly newRaftId: () => number;
   /** Gives the swarm a certificate authority. Agents must then prove who they are. Default: no certificates. */
   readonly crypto?: CryptoPort | undefined;
+  /** Gets the certificates of routes. Default: routes have only their own certificates. */
+  readonly issuer?: IssuerPort | undefined;
   /** The secret that nodes of earlier releases use, in base64. Such a swarm changes to certificates in steps. Default: none. */
   readonly sharedSecret?: string | undefined;
   /** Keeps the swarm's state version, so that managers can go back to the earlier release. Default: no. */

@@ -1,0 +1,108 @@
+import type { AcmeJson, CertificateJson } from "@waggle/client";
+import type { CliCommand, CliIo } from "../context.ts";
+import { type FormatOptions, formatOption, oneLine, print, renderTable } from "../output.ts";
+import { readText } from "../read-file.ts";
+
+interface AuthorityOptions {
+  readonly acceptTerms: boolean;
+  readonly email?: string;
+  readonly caFile?: string;
+  readonly eabId?: string;
+  readonly eabKeyFile?: string;
+}
+
+/** `certificate ls | renew | root | authority` */
+export function addCertificateCommands(program: CliCommand, io: CliIo): void {
+  const certificate = program.command("certificate").description("manage the HTTPS certificates of routes");
+  certificate
+    .command("ls")
+    .alias("list")
+    .description("list the automatic certificates, with their ends and problems")
+    .addOption(formatOption())
+    .clientAction(async (client, options: FormatOptions) =>
+      print(await client.certificates.list(), renderCertificates, options, io),
+    );
+  certificate
+    .command("renew")
+    .description("get a new certificate now; the present one stays if that fails")
+    .argument("<host>", "host name of a route")
+    .option("-d, --detach", "do not wait; `certificate ls` shows the result", false)
+    .clientAction(async (client, host: string, { detach }: { readonly detach: boolean }) => {
+      await client.certificates.renew(host);
+      if (detach) return;
+      const renewed = await client.certificates.waitForRenewal(host, { signal: io.signal }).catch((cause: unknown) => {
+        if (!io.signal.aborted) throw cause;
+        throw new Error("interrupted. The leader goes on: see `swarm-node certificate ls`.", { cause });
+      });
+      io.out(`Renewed. ${oneLine(renewed.Summary)}\n`);
+    });
+  certificate
+    .command("root")
+    .description("print the root of the swarm's own authority, for browsers and `curl --cacert`")
+    .clientAction(async (client) => io.out(await client.certificates.root()));
+  addAuthorityCommands(certificate, io);
+}
+
+function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
+  const authority = certificate.command("authority").description("manage the ACME authority for public names");
+  authority
+    .command("set")
+    .description("name the authority, and create the swarm's account there")
+    .argument("<url>", "the https:// URL of its ACME directory")
+    .option("--accept-terms", "accept its terms; without this, only their address is shown", false)
+    .option("--email <address>", "where the authority may write to")
+    .option("--ca-file <file>", "the root of its HTTPS server as PEM, if that is not a public one")
+    .option("--eab-id <id>", "the id for external account binding")
+    .option("--eab-key-file <file>", "the key for external account binding; - is standard input")
+    .clientAction(async (client, url: string, options: AuthorityOptions) => {
+      const read = (file: string | undefined) => (file === undefined ? undefined : readText(file, io));
+      const account = await client.certificates.setAuthority({
+        DirectoryURL: url,
+        AcceptTerms: options.acceptTerms,
+        Email: options.email,
+        TrustedRoots: await read(options.caFile),
+        ExternalKeyID: options.eabId,
+        ExternalKey: (await read(options.eabKeyFile))?.trim(),
+      });
+      io.out(`${renderAuthority(account)}Public names now get their certificates there. See \`swarm-node certificate ls\`.\n`);
+    });
+  authority
+    .command("show")
+    .description("show the authority and the account")
+    .addOption(formatOption())
+    .clientAction(async (client, options: FormatOptions) =>
+      print(await client.certificates.authority(), renderAuthority, options, io),
+    );
+  authority
+    .command("unset")
+    .description("forget the account; certificates stay, and are not renewed")
+    .clientAction(async (client) => {
+      await client.certificates.unsetAuthority();
+      io.out("No authority is set. Public names keep their certificates, which are not renewed.\n");
+    });
+}
+
+function renderCertificates(certificates: readonly CertificateJson[]): string {
+  const rows = certificates.map((each) => [
+    each.Host,
+    each.State + (each.InUse ? "" : ", no route"),
+    each.Source === "swarm" ? "this swarm" : (each.Issuer ?? ""),
+    each.NotAfter?.slice(0, 10) ?? "",
+    each.InUse && each.State === "valid" ? (each.RenewAt?.slice(0, 10) ?? "") : "",
+  ]);
+  const problems = certificates.filter(({ Problem }) => Problem).map(({ Summary }) => `\n${oneLine(Summary)}\n`);
+  return renderTable(["HOST", "STATE", "ISSUER", "EXPIRES", "RENEWAL"], rows) + problems.join("");
+}
+
+function renderAuthority(account: AcmeJson): string {
+  const lines = {
+    Authority: account.DirectoryURL,
+    Account: account.AccountURL,
+    Terms: account.TermsURL,
+    "E-mail": account.Email,
+    Roots: account.TrustedRoots === undefined ? "the public ones" : "from --ca-file",
+  };
+  return Object.entries(lines)
+    .map(([name, value]) => (value === undefined ? "" : `${`${name}:`.padEnd(11)}${oneLine(value)}\n`))
+    .join("");
+}

@@ -1,0 +1,63 @@
+import type { AcmeJson, AcmeRequestJson, CertificateJson } from "@waggle/engine-api";
+import { type Connection, pathOf } from "./connection.ts";
+import { ClientError, isClientError } from "./errors.ts";
+import type { CallOptions } from "./options.ts";
+
+const RENEWAL_TIMEOUT_MS = 300_000;
+const POLL_MS = 200;
+
+/** The automatic certificates of routes, and their authorities. */
+export interface Certificates {
+  list(options?: CallOptions): Promise<CertificateJson[]>;
+  /** Begins a renewal, which the leader carries out. */
+  renew(host: string, options?: CallOptions): Promise<void>;
+  /** Waits for the end of that renewal; by default for 5 minutes. Rejects with `refused` if it has failed. */
+  waitForRenewal(host: string, options?: CallOptions): Promise<CertificateJson>;
+  /** The root of the swarm's own authority for routes, as PEM. */
+  root(options?: CallOptions): Promise<string>;
+  /** Rejects with the status 404 if none is set. */
+  authority(options?: CallOptions): Promise<AcmeJson>;
+  /** Creates an account at the ACME authority, or updates the present one. */
+  setAuthority(request: AcmeRequestJson, options?: CallOptions): Promise<AcmeJson>;
+  /** Forgets the account. Certificates stay, and are not renewed. */
+  unsetAuthority(options?: CallOptions): Promise<void>;
+}
+
+export function createCertificates(http: Connection): Certificates {
+  return {
+    list: (options) => http.json("GET", "/certificates", options),
+    renew: (host, options) => http.send("POST", `${pathOf("/certificates", host)}/renew`, options),
+    waitForRenewal: (host, options = {}) => waitForRenewal(http, host, options),
+    root: async (options) =>
+      (await http.json<{ Certificate: string }>("GET", "/certificates/root", options)).Certificate,
+    authority: (options) => http.json("GET", "/acme", options),
+    setAuthority: (body, options) => http.json("POST", "/acme", { ...options, body }),
+    unsetAuthority: (options) => http.send("DELETE", "/acme", options),
+  };
+}
+
+async function waitForRenewal(
+  http: Connection,
+  host: string,
+  { signal, timeoutMs = RENEWAL_TIMEOUT_MS }: CallOptions,
+): Promise<CertificateJson> {
+  const { clock } = http;
+  const deadlineMs = clock.now() + timeoutMs;
+  while (clock.now() < deadlineMs) {
+    const found = await http
+      .json<CertificateJson[]>("GET", "/certificates", { signal, query: { host } })
+      .catch((error: unknown) => {
+        // The renewal outlasts an election, and a restart of this manager.
+        if (!isClientError(error) || (error.code === "refused" && error.status !== 503)) throw error;
+      });
+    const certificate = found?.[0];
+    if (found !== undefined && certificate?.InUse !== true)
+      throw new ClientError("refused", `no route uses an automatic certificate for ${host}`);
+    if (certificate?.Renewing === false) {
+      if (certificate.Problem === undefined) return certificate;
+      throw new ClientError("refused", `the renewal failed. ${certificate.Summary}`);
+    }
+    await new Promise<void>((resolve) => void clock.setTimer(POLL_MS, resolve));
+  }
+  throw new ClientError("timeout", `the renewal of ${host} has not ended yet. The leader goes on`);
+}
