@@ -287,7 +287,11 @@ importers:
         specifier: workspace:^
         version: link:../test-hosts
 
-  packages/swarm-identity: {}
+  packages/swarm-identity:
+    devDependencies:
+      '@waggle/test-hosts':
+        specifier: workspace:^
+        version: link:../test-hosts
 
   packages/swarm-manager:
     dependencies:
