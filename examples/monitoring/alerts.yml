@@ -97,6 +97,31 @@ groups:
           summary: A published port cannot be opened on {{ $labels.instance }}.
           action: The log of the node names the port and the reason. Free the port, or publish another port.
 
+  - name: waggle-certificates
+    rules:
+      - alert: WaggleRouteCertificateEndsSoon
+        # An automatic certificate is renewed when a fifth of its time is left, at the latest.
+        expr: |
+          max by (job, host, source) (
+            waggle_route_certificate_expiry_timestamp_seconds{source!="temporary"} - time()
+              < clamp_max(0.15 * (
+                waggle_route_certificate_expiry_timestamp_seconds - waggle_route_certificate_start_timestamp_seconds
+              ), 14 * 86400)
+          )
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: The certificate of {{ $labels.host }} ends in {{ $value | humanizeDuration }}.
+          action: Run `swarm-node route ls`. If the source is `secret`, deploy a new certificate.
+
+      - alert: WaggleRouteCertificateFails
+        expr: max by (job, host) (waggle_route_certificate_problem)
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.host }} has got no new certificate for an hour."
+          action: Run `swarm-node certificate ls`.
+
   - name: waggle-services
     rules:
       - alert: WaggleTasksCrashInLoop
