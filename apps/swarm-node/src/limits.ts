@@ -62,13 +62,16 @@ export const COMPLETION_SSH_TIMEOUT_MS = 3_000;
 export const DIAL_REPORT_INTERVAL_MS = 1_000;
 
 /** Time for a machine of a context to answer before the next one is tried as well. */
-export const SSH_HEAD_START_MS = 1_500;
+export const MACHINE_HEAD_START_MS = 1_500;
 
 /** Time without a sign of life after which a command changes to another manager, if one answers. */
-export const SSH_SILENCE_MS = 4_000;
+export const MACHINE_SILENCE_MS = 4_000;
 
-/** Time without a sign of life after which a connection over ssh is given up. */
+/** Time without a sign of life after which a connection to a machine of a context is given up. */
 export const SSH_TIMEOUT_MS = 20_000;
+
+/** Managers that a user's context remembers. Those that were named longest ago are forgotten. */
+export const CONTEXT_MANAGERS_MAX = 16;
 
 /** How long a shared ssh connection stays open after its last use. */
 export const SSH_PERSIST_SECONDS = 60;

@@ -23,6 +23,7 @@ import { createServices, type Services } from "./services.ts";
 import { createStacks, type Stacks } from "./stacks.ts";
 import { type EventMessage, type EventOptions, readEvents } from "./streams.ts";
 import { createSwarm, type Swarm } from "./swarm.ts";
+import { createUsers, type Users } from "./users.ts";
 import { createVolumes, type Volumes } from "./volumes.ts";
 
 /** The API of one node. Most calls need a manager. All of them fail with a {@link ClientError}. */
@@ -35,6 +36,7 @@ export interface Client {
   readonly secrets: Files;
   readonly configs: Files;
   readonly networks: Networks;
+  readonly users: Users;
   readonly volumes: Volumes;
   readonly artifacts: Artifacts;
   info(options?: CallOptions): Promise<InfoJson>;
@@ -67,6 +69,7 @@ export function createClient(clientOptions: ClientOptions): Client {
     secrets: createFiles(http, "/secrets"),
     configs: createFiles(http, "/configs"),
     networks: createNetworks(http),
+    users: createUsers(http),
     volumes: createVolumes(http),
     artifacts: createArtifacts(http),
     info: (options) => http.json("GET", "/info", options),

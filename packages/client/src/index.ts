@@ -24,6 +24,7 @@ export type { Stacks } from "./stacks.ts";
 export type { EventMessage, EventOptions, LogLine, LogOptions, Time } from "./streams.ts";
 export type { BackupOptions, RestoreOptions, RotateOptions, Swarm } from "./swarm.ts";
 export type { Change } from "./update.ts";
+export type { Users } from "./users.ts";
 export type { WaitOptions } from "./wait.ts";
 export type {
   CheckJson,
@@ -37,6 +38,8 @@ export type {
   FindingJson,
   GossipJson,
   InfoJson,
+  InvitationJson,
+  InviteRequestJson,
   InitRequestJson,
   JoinRequestJson,
   LoadJson,
@@ -73,8 +76,12 @@ export type {
   UpdateConfigJson,
   UsageJson,
   VersionJson,
+  UserJson,
+  UserRequestJson,
+  UserRightsJson,
   VolumeMoveJson,
   VolumeNodeJson,
+  WhoAmIJson,
 } from "@waggle/engine-api";
 export type {
   VolumeImportOptions,

@@ -66,7 +66,7 @@ export interface Swarm {
   restore(backup: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<RestoreJson>;
   /** Ends the change to certificates of a swarm that began without them. With `force`, also if nodes have none yet. */
   finishUpgrade(options?: CallOptions & { readonly force?: boolean | undefined }): Promise<void>;
-  /** The link to this manager's dashboard. Its token controls the swarm. */
+  /** The link to this manager's dashboard. Its token controls the swarm; that for a user expires, and has the role of the user. */
   dashboardLink(options?: CallOptions): Promise<string>;
   /** The Raft state of each manager. */
   managers(options?: CallOptions): Promise<ManagersJson>;

@@ -3,6 +3,8 @@
  * @packageDocumentation
  */
 export { createEngineApi } from "./engine-api.ts";
+export { hasStack } from "./access/access.ts";
+export { publicError, withoutCause } from "./access/public-texts.ts";
 export { EngineApiError, isEngineApiError } from "./errors.ts";
 export { createEventHistory } from "./events/event-history.ts";
 export { API_VERSION, API_VERSION_MIN } from "./http/api-version.ts";
@@ -61,6 +63,7 @@ export type {
   SystemPort,
   TasksPort,
   WantedEndpoint,
+  UsersPort,
 } from "./ports.ts";
 export type { CertificateJson } from "./types/certificate.ts";
 export type {
@@ -140,5 +143,13 @@ export type {
 } from "./types/stack.ts";
 export type { JobJson, JobRunJson, ScheduleJson } from "./types/job.ts";
 export type { MeasuredJson, ServiceUsageJson, TaskUsageJson, UsageJson } from "./types/usage.ts";
+export type {
+  InvitationJson,
+  InviteRequestJson,
+  UserJson,
+  UserRequestJson,
+  UserRightsJson,
+  WhoAmIJson,
+} from "./types/user.ts";
 export type { PinnedVolumeJson, VolumeMoveJson, VolumeNodeJson } from "./types/volume.ts";
 export type { RouteCertificateJson, RouteJson } from "./types/route.ts";

@@ -1,12 +1,14 @@
 import type { ControlApi, NewClusterSettings } from "@waggle/swarm-manager";
 import type {
   Availability,
+  Caller,
   LogLine,
   Network,
   Node,
   Task,
   TaskAccess,
   TaskUsage,
+  User,
   VolumeAccess,
 } from "@waggle/swarm-state";
 import type { EventHistory } from "./events/event-history.ts";
@@ -130,6 +132,18 @@ export interface SwarmPort {
   ): Promise<AsyncIterable<Uint8Array>>;
   /** Makes a node without a swarm the only manager of the swarm in a backup. Default: not supported. */
   restore?(request: SwarmRestoreRequest): Promise<SwarmRestore>;
+}
+
+/** What a manager offers to users on other machines. */
+export interface UsersPort {
+  /** The managers' ports for users, as `host:port`. */
+  addresses(): readonly string[];
+  /** Creates a secret, and lets `store` write its hash. Resolves to the text of the invitation, and the addresses in it. */
+  invite(
+    store: (secretHash: string) => Promise<User>,
+  ): Promise<{ readonly user: User; readonly text: string; readonly addresses: readonly string[] }>;
+  /** Returns the link to this manager's dashboard over HTTPS, with an expiring token of the user. */
+  dashboardLink(caller: Caller): string;
 }
 
 /** A backup, and how to restore it. */
@@ -327,6 +341,8 @@ export interface EnginePorts {
   monitoring?(): MonitoringPort | undefined;
   /** Returns `undefined` on workers. Default: its routes answer with status 501. */
   artifacts?(): ArtifactsPort | undefined;
+  /** Returns `undefined` on workers. Default: users cannot be invited. */
+  users?(): UsersPort | undefined;
   /** Probes the network between two nodes, given by id. Resolves to JSON. Default: its route answers with status 501. */
   checkPath?(from: string, to: string): Promise<readonly object[]>;
   /** Writes a user's request to the node's log: each that the role `read` cannot make. Never has a body. Default: none. */

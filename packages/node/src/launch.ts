@@ -20,7 +20,7 @@ import { standInOf } from "./task-networks/overlay/stand-in.ts";
 /** Addresses are as a user types them. */
 export interface LaunchOptions extends Omit<
   NodeContext,
-  "conditions" | "inTurn" | "tenancy" | "onCopyRefused"
+  "conditions" | "inTurn" | "tenancy" | "onCopyRefused" | "enginePorts"
 > {
   /** Where to serve metrics. Default: nowhere. */
   readonly metricsAddress?: string | undefined;
@@ -55,6 +55,7 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
     tenancy: await platform.machine.openTenancy?.(options),
     inTurn: (change) => state.inTurn(change),
     onCopyRefused: (address) => void endAsCopy(context, state, address),
+    enginePorts: () => createEnginePorts(context, state),
   };
   const metrics = await startMetrics(context, state, options.metricsAddress);
   const stop = async (tasks: "stop" | "leave-running", announcesRestart = false): Promise<void> => {
@@ -79,7 +80,7 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
     // A join waits for it, the API does not.
     if (state.member === undefined && state.locked === undefined)
       void state.inTurn(async () => context.tenancy?.endPredecessors());
-    const api = await serve(createEnginePorts(context, state));
+    const api = await serve(context.enginePorts());
     return {
       api,
       state,

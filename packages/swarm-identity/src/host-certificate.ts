@@ -54,28 +54,31 @@ export function createHostAuthority(name: string, entropy: Entropy = systemEntro
 }
 
 /**
- * Creates a key, and a web server's certificate for a DNS name or an IPv4 address. Both are PEM.
+ * Creates a key, and a web server's certificate for one or more DNS names and IP addresses. Both are PEM.
  * @throws IdentityError `bad-authority`.
  */
 export function issueHostCertificate(
   authority: Authority,
-  host: string,
+  host: string | readonly string[],
   { nowMs = Date.now(), validityMs = HOST_VALIDITY_MS, entropy = systemEntropy }: HostOptions = {},
 ): { readonly certificate: string; readonly key: string } {
+  const hosts = [host].flat();
   const signer = openAuthority(authority);
   const key = entropy.createKey();
   const publicKey = createPublicKey(key).export({ type: "spki", format: "der" });
   const fields = {
     issuer: signer.certificate.subject,
     // A common name has at most 64 characters. Clients read only the alternative name.
-    subject: encodeName([["commonName", host.slice(-64)]]),
+    subject: encodeName([["commonName", (hosts[0] ?? "").replaceAll("_", "-").slice(-64)]]),
     publicKey,
     notBeforeMs: nowMs - AUTHORITY_BACKDATING_MS,
     notAfterMs: nowMs + validityMs,
   };
-  const extensions = serverExtensions(keyIdOf(publicKey), authorityKeyId(signer.certificate), [
-    host,
-  ]);
+  const extensions = serverExtensions(
+    keyIdOf(publicKey),
+    authorityKeyId(signer.certificate),
+    hosts,
+  );
   return {
     certificate: signCertificate(fields, extensions, signer.key, entropy),
     key: exportKey(key),

@@ -9,10 +9,12 @@ export type { Entropy } from "./entropy.ts";
 export type { IdentityErrorCode } from "./errors.ts";
 export type { HostCertificate, HostOptions } from "./host-certificate.ts";
 export type { RandomBytes } from "./ids.ts";
+export type { Invitation } from "./invitation.ts";
 export type { JoinToken } from "./join-token.ts";
 export type { IssueOptions, NodeCertificate, NodeIdentity, NodeRole } from "./node-certificate.ts";
 export type { KeyPurpose } from "./secret.ts";
 export type { TlsCredentials } from "./tls-options.ts";
+export type { CertifiedKey } from "./user-key.ts";
 export type { VerifyOptions } from "./verify.ts";
 export {
   authorityFingerprint,
@@ -29,6 +31,7 @@ export {
   issueHostCertificate,
   readHostCertificate,
 } from "./host-certificate.ts";
+export { formatInvitation, parseInvitation } from "./invitation.ts";
 export { createObjectId, createRaftId } from "./ids.ts";
 export {
   createJoinSecret,
@@ -59,4 +62,5 @@ export { issueCertificate, readCertificate } from "./node-certificate.ts";
 export { renewalTime } from "./renewal.ts";
 export { createSwarmSecret, deriveKey, equalSecrets, swarmFingerprint } from "./secret.ts";
 export { tlsOptions } from "./tls-options.ts";
+export { createUserKey, keyHashOf } from "./user-key.ts";
 export { peerChain, verifyPeer } from "./verify.ts";

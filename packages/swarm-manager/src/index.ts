@@ -160,4 +160,5 @@ export type {
   VolumeView,
   VolumeWrites,
 } from "./control/volume-api.ts";
+export type { NewInvitation, UserReads, UserWrites } from "./users/user-api.ts";
 export type { OpenVolumes } from "./volumes/attempt.ts";

@@ -259,7 +259,7 @@ export {
   PIN_VOLUMES_LABEL,
 } from "./objects/local-volumes.ts";
 export type { VolumeUser } from "./objects/local-volumes.ts";
-export { ROLES } from "./objects/user.ts";
+export { invitedUser, ROLES, userWithKey } from "./objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
 export { volumeId, volumeNamed, VOLUMES_SINCE } from "./objects/volume.ts";
 export type { Volume, VolumeMove } from "./objects/volume.ts";

@@ -3,7 +3,7 @@ import type { Command, Option } from "commander";
 import { COMPLETION_SSH_TIMEOUT_MS, COMPLETION_TIMEOUT_MS } from "../limits.ts";
 import { LOCAL, readContexts } from "../remote/contexts.ts";
 import { createRemoteClient } from "../remote/managers.ts";
-import { Ssh } from "../remote/ssh.ts";
+import { machinesOf } from "../remote/with-machines.ts";
 import { type CliIo, clientSocketPath, selectContext } from "./context.ts";
 import { splitWords } from "./split-words.ts";
 
@@ -15,6 +15,7 @@ const NAMES: Readonly<Record<string, (client: Client) => Promise<(string | undef
   secret: async ({ secrets }) => (await secrets.list()).map(({ Spec }) => Spec.Name),
   config: async ({ configs }) => (await configs.list()).map(({ Spec }) => Spec.Name),
   network: async ({ networks }) => (await networks.list()).map(({ Name }) => Name),
+  user: async ({ users }) => (await users.list()).map(({ Name }) => Name),
   node: async ({ nodes }) => (await nodes.list()).map(({ Description }) => Description.Hostname),
 };
 
@@ -80,13 +81,11 @@ async function namesOf(kind: string, { values }: Position, io: CliIo): Promise<s
   if (kind === "context") return [LOCAL, ...readContexts(io.env).all.map(({ name }) => name)];
   const list = NAMES[kind];
   if (list === undefined) return [];
-  const machines = selectContext(values, io)?.machines.map(
-    (address) => new Ssh(address, io.env, "never"),
-  );
+  const context = selectContext(values, io);
   const client =
-    machines === undefined
+    context === undefined
       ? createClient({ socketPath: clientSocketPath(values, io), timeoutMs: COMPLETION_TIMEOUT_MS })
-      : createRemoteClient(machines, COMPLETION_SSH_TIMEOUT_MS);
+      : createRemoteClient(machinesOf(context, io.env, "never"), COMPLETION_SSH_TIMEOUT_MS);
   const names = await list(client).catch(() => []);
   client.close();
   return names.flatMap((name = "") => (/^[\w.-]+$/.test(name) ? [name] : []));

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from "commander";
-import { LOCAL } from "../remote/contexts.ts";
+import { type Context, isUserContext, LOCAL } from "../remote/contexts.ts";
 import { type CliIo, type GlobalOptions, selectContext } from "./context.ts";
 
 /** Commands that always act on this machine. */
@@ -15,6 +15,15 @@ export function guardMachine(command: Command, io: CliIo): void {
   const options = command.optsWithGlobals<GlobalOptions>();
   if (HERE.includes(name)) guardThisMachine(name, options, io);
   else if (OF_ONE_NODE.includes(name)) guardOneNode(name, options, io);
+  else if (name === "unlock") requireSsh(name, selectContext(options, io));
+}
+
+/** Only working managers have a port for users. */
+function requireSsh(name: string, context: Context | undefined): void {
+  if (context === undefined || !isUserContext(context)) return;
+  throw new InvalidArgumentError(
+    `\`${name}\` does not work through the context of a user (${context.name}). Name the node with --context ssh://USER@HOST, or ${LOCAL}.`,
+  );
 }
 
 function guardThisMachine(name: string, options: GlobalOptions, io: CliIo): void {
@@ -37,6 +46,7 @@ function guardThisMachine(name: string, options: GlobalOptions, io: CliIo): void
 function guardOneNode(name: string, options: GlobalOptions, io: CliIo): void {
   const context = selectContext(options, io);
   if (context === undefined) return;
+  requireSsh(name, context);
   const urls = context.machines.map(({ url }) => url);
   // `leave` deletes the node's state, and its user may have forgotten the current context.
   const isNamed = Boolean(options.context ?? io.env["WAGGLE_CONTEXT"]);

@@ -24,6 +24,7 @@ import { addStackCommands } from "./commands/stack.ts";
 import { addSwarmCommands } from "./commands/swarm.ts";
 import { addSystemdCommands } from "./commands/systemd.ts";
 import { addTopCommand } from "./commands/top.ts";
+import { addUserCommands } from "./commands/user.ts";
 import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand, type CliIo } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
@@ -66,6 +67,7 @@ export function createProgram(io: CliIo): Command {
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);
   addVolumeCommands(program, io);
+  addUserCommands(program, io);
   addExecCommand(program, io);
   addEventsCommand(program, io);
   addTopCommand(program, io);

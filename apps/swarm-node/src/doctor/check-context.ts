@@ -1,7 +1,7 @@
 import type { Finding } from "@waggle/node/host";
 import type { CliIo } from "../cli/context.ts";
 import { messageOf } from "../errors.ts";
-import type { Context } from "../remote/contexts.ts";
+import type { SshContext } from "../remote/contexts.ts";
 import { quote, Ssh, withSwarmNode } from "../remote/ssh.ts";
 
 /** Only root can check the files and the firewall of root's node. */
@@ -10,7 +10,7 @@ const AS_OWNER =
 
 /** Runs `doctor` with these options on each machine of a context. One that does not answer is a fault. */
 export async function checkContext(
-  { machines }: Context,
+  { machines }: SshContext,
   options: readonly string[],
   { env, signal }: CliIo,
 ): Promise<Finding[]> {

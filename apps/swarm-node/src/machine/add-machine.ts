@@ -6,9 +6,9 @@ import type { CliIo } from "../cli/context.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { MACHINE_MANAGERS } from "../limits.ts";
 import { NoMachineError } from "../remote/choose-manager.ts";
-import { addToContext, readContexts } from "../remote/contexts.ts";
+import { addToContext, isUserContext, readContexts } from "../remote/contexts.ts";
 import type { SshAddress } from "../remote/ssh-address.ts";
-import { SshFailure } from "../remote/ssh-failure.ts";
+import { MachineFailure } from "../remote/machine.ts";
 import { quote, Ssh } from "../remote/ssh.ts";
 import { withMachines } from "../remote/with-machines.ts";
 import { initBesideDocker, LISTEN_BESIDE_DOCKER } from "./docker-swarm.ts";
@@ -35,7 +35,12 @@ export async function addMachine(
 ): Promise<void> {
   const { env, signal } = io;
   const stored = readContexts(env);
-  const listed = stored.all.find(({ name }) => name === options.context)?.machines ?? [];
+  const context = stored.all.find(({ name }) => name === options.context);
+  if (context !== undefined && isUserContext(context)) {
+    const message = `the context ${context.name} is that of a user, and machines are added over ssh. Name another --context.`;
+    throw new NodeError("invalid-argument", message);
+  }
+  const listed = context?.machines ?? [];
   const ssh = new Ssh(address, env, "now");
   const survey = await surveyMachine(ssh, signal);
   const managers = listed.map((machine) => new Ssh(machine, env));
@@ -50,7 +55,7 @@ export async function addMachine(
       ControlAvailable: isManager,
     } = (await machine.info()).Swarm;
     if (state === "locked")
-      throw new SshFailure(
+      throw new MachineFailure(
         address,
         `its node is locked. Run \`swarm-node --context ${address.url} unlock\`.`,
       );
@@ -66,7 +71,7 @@ export async function addMachine(
     else if (!isManager)
       throw (
         swarm ??
-        new SshFailure(address, "it is a worker of a swarm. Add a manager of that swarm first.")
+        new MachineFailure(address, "it is a worker of a swarm. Add a manager of that swarm first.")
       );
     return awaitReady(machine, machine, signal);
   });

@@ -1,4 +1,4 @@
-import { SshFailure } from "../remote/ssh-failure.ts";
+import { MachineFailure } from "../remote/machine.ts";
 import type { Ssh } from "../remote/ssh.ts";
 
 /** What a machine offers to the user of ssh. */
@@ -40,7 +40,7 @@ done
 exit 0
 `;
 
-/** Changes nothing. @throws SshFailure, also if the machine has no usable Node. */
+/** Changes nothing. @throws MachineFailure, also if the machine has no usable Node. */
 export async function surveyMachine(ssh: Ssh, signal: AbortSignal): Promise<Survey> {
   const { output, failure } = await ssh.run("exec sh", { input: SCRIPT, signal });
   if (failure !== undefined) throw failure;
@@ -48,7 +48,7 @@ export async function surveyMachine(ssh: Ssh, signal: AbortSignal): Promise<Surv
   const node = valueOf("node").replace(/^\S+ /, "");
   if (node === "") {
     const old = valueOf("old").replace(" ", " at ");
-    throw new SshFailure(
+    throw new MachineFailure(
       ssh.address,
       `swarm-node needs Node 20.8 or newer, and this machine has ${old === "" ? "none" : `only ${old}`}. Nothing was changed.` +
         " Install it there, then run this command again: `apt-get install nodejs` on Debian 13 or Ubuntu 26.04," +

@@ -1,22 +1,61 @@
 import { existsSync, readFileSync } from "node:fs";
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { InvalidArgumentError } from "commander";
 import type { CliIo } from "../cli/context.ts";
 import { variable } from "../cli/variable.ts";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
+import { CONTEXT_MANAGERS_MAX } from "../limits.ts";
 import { writeWhole } from "../write-whole.ts";
+import {
+  type Credentials,
+  type ExportedContext,
+  parseExport,
+  readCredentials,
+  writeCredentials,
+} from "./credentials.ts";
 import { readSshAddress, type SshAddress } from "./ssh-address.ts";
+import { isTlsUrl, readTlsAddress, type TlsAddress } from "./tls-address.ts";
 
 /** The name that stands for the node of this machine. */
 export const LOCAL = "local";
 
-/** A swarm on other machines. */
-export interface Context {
+const FILE = "contexts.json";
+
+/** The variable with an exported context, and the name of that context. */
+const CREDENTIALS = "WAGGLE_CREDENTIALS";
+
+/** A swarm on other machines. `machines` has its managers, in the order in which they are tried. */
+export type Context = SshContext | UserContext;
+
+export interface SshContext {
   readonly name: string;
-  /** Its managers, in the order in which they are tried. */
   readonly machines: readonly SshAddress[];
+}
+
+/** A context over mutual TLS. */
+export interface UserContext {
+  readonly name: string;
+  readonly machines: readonly TlsAddress[];
+  /** Absent if they are in the context's folder. */
+  readonly credentials?: Credentials;
+}
+
+export function isUserContext(context: Context): context is UserContext {
+  return isTlsUrl(context.machines[0]?.url ?? "");
+}
+
+/** A context with these machines, each of them once. @throws InvalidArgumentError */
+export function contextOf(name: string, urls: readonly string[]): Context {
+  const unique = <T extends { url: string }>(all: T[]): T[] => [
+    ...new Map(all.map((machine) => [machine.url, machine])).values(),
+  ];
+  if (!urls.some(isTlsUrl)) return { name, machines: unique(urls.map(readSshAddress)) };
+  if (urls.every(isTlsUrl)) return { name, machines: unique(urls.map(readTlsAddress)) };
+  throw new InvalidArgumentError(
+    `the context ${name} cannot have both ssh:// and tls:// addresses. Use another context.`,
+  );
 }
 
 /** What a user has stored. */
@@ -59,21 +98,20 @@ function parseContexts(json: string): Contexts {
   const all = Object.entries(contexts).map(([name, urls]) => {
     if (!Array.isArray(urls) || urls.length === 0 || !urls.every((url) => typeof url === "string"))
       throw new TypeError(`${name} needs a list of machines`);
-    return { name: readContextName(name), machines: urls.map(readSshAddress) };
+    return contextOf(readContextName(name), urls);
   });
   return { current, all };
 }
 
 /** The context of commands that name none. */
 export function currentName(env: CliIo["env"]): string {
-  return variable(env, "WAGGLE_CONTEXT") ?? readContexts(env).current;
+  const exported = variable(env, CREDENTIALS) === undefined ? undefined : CREDENTIALS;
+  return variable(env, "WAGGLE_CONTEXT") ?? exported ?? readContexts(env).current;
 }
 
 /** Replaces the stored contexts. After a crash, the file has the old ones or the new ones. */
 export async function writeContexts({ current, all }: Contexts, env: CliIo["env"]): Promise<void> {
-  const file = fileOf(env);
-  if (file === undefined)
-    throw new InvalidArgumentError("this user has no home directory for contexts: set HOME.");
+  const file = join(requireFolder(env), FILE);
   const contexts = Object.fromEntries(
     all.map(({ name, machines }) => [name, machines.map(({ url }) => url)]),
   );
@@ -86,16 +124,73 @@ export async function writeContexts({ current, all }: Contexts, env: CliIo["env"
 export async function addToContext({ name, machines }: Context, env: CliIo["env"]): Promise<void> {
   const { all } = readContexts(env);
   const known = all.find((context) => context.name === name)?.machines ?? [];
-  const byUrl = new Map([...known, ...machines].map((machine) => [machine.url, machine]));
-  const others = all.filter((context) => context.name !== name);
-  const added = { name, machines: [...byUrl.values()] };
-  await writeContexts({ current: name, all: [...others, added] }, env);
+  await replaceContext(contextOf(name, urlsOf([...known, ...machines])), env);
+}
+
+/** Creates or replaces a user's context, and makes it the current one. */
+export async function storeUserContext(
+  name: string,
+  { machines, credentials }: ExportedContext,
+  env: CliIo["env"],
+): Promise<void> {
+  await writeCredentials(credentialsFolder(name, env), credentials);
+  await replaceContext(contextOf(name, urlsOf(machines)), env);
+}
+
+async function replaceContext(context: Context, env: CliIo["env"]): Promise<void> {
+  const others = readContexts(env).all.filter(({ name }) => name !== context.name);
+  await writeContexts({ current: context.name, all: [...others, context] }, env);
+}
+
+/** Puts these managers first in a stored context. The others stay, because they may be addresses that only the user knows. */
+export async function rememberManagers(
+  { name }: Context,
+  addresses: readonly string[],
+  env: CliIo["env"],
+): Promise<void> {
+  const stored = readContexts(env);
+  const before = stored.all.find((context) => context.name === name);
+  if (before === undefined) return;
+  const { machines } = contextOf(
+    name,
+    urlsOf([...addresses.map(readTlsAddress), ...before.machines]),
+  );
+  const after = contextOf(name, urlsOf(machines).slice(0, CONTEXT_MANAGERS_MAX));
+  if (urlsOf(after.machines).join() === urlsOf(before.machines).join()) return;
+  const all = stored.all.map((context) => (context === before ? after : context));
+  await writeContexts({ ...stored, all }, env);
+}
+
+export function urlsOf(machines: readonly { readonly url: string }[]): string[] {
+  return machines.map(({ url }) => url);
+}
+
+/** The folder with the key of a user's context. @throws InvalidArgumentError */
+export function credentialsFolder(name: string, env: CliIo["env"]): string {
+  return join(requireFolder(env), "keys", name);
+}
+
+/** @throws NodeError `invalid-argument` */
+export function credentialsOf({ name, credentials }: UserContext, env: CliIo["env"]): Credentials {
+  return credentials ?? readCredentials(credentialsFolder(name, env));
+}
+
+export function deleteCredentials(name: string, env: CliIo["env"]): Promise<void> {
+  return rm(credentialsFolder(name, env), { recursive: true, force: true });
 }
 
 /** `name` can also be the address of one machine. `undefined` for the local node. @throws InvalidArgumentError */
 export function findContext(name: string, env: CliIo["env"]): Context | undefined {
   if (name === LOCAL) return undefined;
   if (name.startsWith("ssh://")) return { name, machines: [readSshAddress(name)] };
+  const exported = name === CREDENTIALS ? variable(env, CREDENTIALS) : undefined;
+  if (exported !== undefined) return { name, ...parseExport(exported, CREDENTIALS) };
+  // The next error would print it.
+  if (/^WGL(?:INV|CTX)-/.test(name)) {
+    throw new InvalidArgumentError(
+      `this is a secret, not the name of a context. Pass it to \`swarm-node context add NAME\`, or put an exported context into ${CREDENTIALS}.`,
+    );
+  }
   const { all } = readContexts(env);
   const found = all.find((context) => context.name === name);
   if (found !== undefined) return found;
@@ -113,5 +208,11 @@ export function readContextName(name: string): string {
 
 function fileOf(env: CliIo["env"]): string | undefined {
   const folder = configurationFolder(env);
-  return folder === undefined ? undefined : join(folder, "contexts.json");
+  return folder === undefined ? undefined : join(folder, FILE);
+}
+
+function requireFolder(env: CliIo["env"]): string {
+  const folder = configurationFolder(env);
+  if (folder !== undefined) return folder;
+  throw new InvalidArgumentError("this user has no home directory for contexts: set HOME.");
 }

@@ -1,24 +1,24 @@
 import { setMaxListeners } from "node:events";
 import { type Client, createClient } from "@waggle/client";
 import { forwardAbort } from "@waggle/node/host";
-import { SSH_DIALS_AT_ONCE, SSH_SILENCE_MS } from "../limits.ts";
-import { chooseManager, SERVING } from "./choose-manager.ts";
-import type { Ssh } from "./ssh.ts";
-import { Tunnel } from "./tunnel.ts";
+import { SSH_DIALS_AT_ONCE, MACHINE_SILENCE_MS } from "../limits.ts";
+import { chooseManager } from "./choose-manager.ts";
+import type { Machine } from "./machine.ts";
+import { SERVING, type Tunnel } from "./tunnel.ts";
 
 /** A client of the machines of a context. `close()` is final. */
-export interface RemoteClient extends Client {
+export interface RemoteClient<M extends Machine = Machine> extends Client {
   /** The machine that gets the requests now. */
-  machine(): Ssh;
+  machine(): M;
 }
 
 /** @param machines - At least one. */
-export function createRemoteClient(machines: readonly Ssh[], timeoutMs?: number): RemoteClient {
+export function createRemoteClient<M extends Machine>(machines: readonly M[], timeoutMs?: number): RemoteClient<M> {
   const managers = new Managers(machines);
   const client = createClient({ connect: () => managers.connect(), keepAlive: true, timeoutMs });
   return {
     ...client,
-    machine: () => managers.first(),
+    machine: () => managers.first() as M,
     close: () => {
       client.close();
       managers.close();
@@ -29,7 +29,7 @@ export function createRemoteClient(machines: readonly Ssh[], timeoutMs?: number)
 /** Connects to one manager for as long as it serves, because uploads and `exec` take several requests. Then to another. */
 class Managers {
   /** The chosen one is the first, and those that have failed are the last. */
-  #order: readonly Ssh[];
+  #order: readonly Machine[];
   /** Resolves when a machine is chosen. */
   #choice: Promise<unknown> | undefined;
   readonly #tunnels = new Set<Tunnel>();
@@ -37,12 +37,12 @@ class Managers {
   /** Each connection starts after the one that is {@link SSH_DIALS_AT_ONCE} places before it. */
   readonly #turns: Promise<unknown>[] = [];
 
-  constructor(machines: readonly Ssh[]) {
+  constructor(machines: readonly Machine[]) {
     this.#order = machines;
     setMaxListeners(0, this.#closed.signal);
   }
 
-  first(): Ssh {
+  first(): Machine {
     const [first] = this.#order;
     if (first === undefined) throw new RangeError("a context has at least one machine");
     return first;
@@ -63,13 +63,16 @@ class Managers {
   async #connect(): Promise<Tunnel> {
     while (this.#choice !== undefined) {
       await this.#choice;
-      const ssh = this.first();
-      const tunnel = await this.#dial(ssh).catch(() => undefined);
+      const machine = this.first();
+      const tunnel = await this.#dial(machine).catch(() => undefined);
       if (tunnel !== undefined) return this.#watch(tunnel);
-      this.#abandon(ssh);
+      this.#abandon(machine);
     }
     const chosen = chooseManager(this.#order, this.#closed.signal).then((tunnel) => {
-      this.#order = [tunnel.ssh, ...this.#order.filter((ssh) => ssh !== tunnel.ssh)];
+      this.#order = [
+        tunnel.machine,
+        ...this.#order.filter((machine) => machine !== tunnel.machine),
+      ];
       return this.#watch(tunnel);
     });
     this.#choice = chosen;
@@ -80,15 +83,17 @@ class Managers {
   }
 
   /** A further connection to the chosen machine. It may be slow while others show that the machine lives. */
-  async #dial(ssh: Ssh): Promise<Tunnel> {
+  async #dial(machine: Machine): Promise<Tunnel> {
     const late = new AbortController();
     const stopForwarding = forwardAbort(this.#closed.signal, late);
     const timer = setInterval(() => {
-      const isAlive = [...this.#tunnels].some((other) => other.ssh === ssh && !other.isSilent);
+      const isAlive = [...this.#tunnels].some(
+        (other) => other.machine === machine && !other.isSilent,
+      );
       if (!isAlive && this.#order.length > 1) late.abort();
-    }, SSH_SILENCE_MS);
+    }, MACHINE_SILENCE_MS);
     try {
-      return await Tunnel.open(ssh, late.signal);
+      return await machine.open(late.signal);
     } finally {
       clearInterval(timer);
       stopForwarding();
@@ -101,7 +106,7 @@ class Managers {
     if (this.#order.length === 1) return tunnel;
     const leaveIfUseless = (): void => {
       if (!tunnel.isIdle || (tunnel.state === SERVING && !tunnel.isSilent)) return;
-      this.#abandon(tunnel.ssh);
+      this.#abandon(tunnel.machine);
       tunnel.destroy();
     };
     return tunnel
@@ -112,16 +117,16 @@ class Managers {
 
   /** Ends a silent connection only if another machine answers. Otherwise the cause may be on this side, and pass. */
   async #replace(silent: Tunnel): Promise<void> {
-    this.#abandon(silent.ssh);
+    this.#abandon(silent.machine);
     const other = await this.connect().catch(() => undefined);
     other?.destroy();
-    if (other !== undefined && other.ssh !== silent.ssh && silent.isSilent)
+    if (other !== undefined && other.machine !== silent.machine && silent.isSilent)
       silent.reset("the machine or its node does not answer any more");
   }
 
-  #abandon(ssh: Ssh): void {
-    if (this.first() !== ssh) return;
-    this.#order = [...this.#order.slice(1), ssh];
+  #abandon(machine: Machine): void {
+    if (this.first() !== machine) return;
+    this.#order = [...this.#order.slice(1), machine];
     this.#choice = undefined;
   }
 }

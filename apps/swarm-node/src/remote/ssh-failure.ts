@@ -1,29 +1,21 @@
 import { oneLine } from "../cli/output.ts";
+import { type FailureKind, MachineFailure } from "./machine.ts";
 import type { SshAddress } from "./ssh-address.ts";
-
-/** `login`: ssh could get further by asking the user. `not-installed`: the machine has no node. */
-export type SshFailureKind = "login" | "not-installed" | "other";
-
-/** A machine could not be reached, or a command failed there. The message names the machine, the cause and the remedy. */
-export class SshFailure extends Error {
-  readonly kind: SshFailureKind;
-
-  constructor({ url }: SshAddress, reason: string, kind: SshFailureKind = "other") {
-    super(`${url}: ${reason}`);
-    this.kind = kind;
-  }
-}
 
 /** Exit codes of ssh for its own errors, and of a shell for an unknown program. */
 const [SSH_FAILED, NOT_FOUND] = [255, 127];
 
 /** Explains why ssh ended, from its exit code and its messages. */
-export function explainExit(address: SshAddress, code: number | null, said: string): SshFailure {
+export function explainExit(
+  address: SshAddress,
+  code: number | null,
+  said: string,
+): MachineFailure {
   const login = `${address.port === undefined ? "" : `-p ${address.port} `}${address.destination}`;
   const add = `\`swarm-node machine add ${address.url.slice("ssh://".length)}\``;
   const last = oneLine(said.trim().split("\n").at(-1) ?? "").trim() || `exit code ${code}`;
-  const failure = (reason: string, kind?: SshFailureKind): SshFailure =>
-    new SshFailure(address, reason, kind);
+  const failure = (reason: string, kind?: FailureKind): MachineFailure =>
+    new MachineFailure(address, reason, kind);
   if (code === SSH_FAILED) {
     if (said.includes("IDENTIFICATION HAS CHANGED"))
       return failure(

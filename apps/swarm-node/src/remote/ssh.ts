@@ -16,8 +16,11 @@ import {
   SSH_TIMEOUT_MS,
 } from "../limits.ts";
 import { configurationFolder } from "./contexts.ts";
+import { type Machine, MachineFailure } from "./machine.ts";
 import { type SshAddress, sshTarget } from "./ssh-address.ts";
-import { explainExit, SshFailure } from "./ssh-failure.ts";
+import { explainExit } from "./ssh-failure.ts";
+import { SshTunnel } from "./ssh-tunnel.ts";
+import type { Tunnel } from "./tunnel.ts";
 
 /** A socket's path has at most 103 bytes on macOS. ssh appends 17 characters at first, and reads `%` and spaces itself. */
 const USABLE_CONTROL_PATH = /^\/[\w./+@-]{1,85}$/;
@@ -36,11 +39,11 @@ export type Questions = "now" | "as-last-resort" | "never";
 export interface SshProcess {
   readonly child: ChildProcessWithoutNullStreams;
   /** Resolves when it has ended, to the reason unless it succeeded. */
-  readonly ended: Promise<SshFailure | undefined>;
+  readonly ended: Promise<MachineFailure | undefined>;
 }
 
 /** The system's `ssh` for one machine. */
-export class Ssh {
+export class Ssh implements Machine {
   readonly address: SshAddress;
   questions: Questions;
   readonly #env: CliIo["env"];
@@ -50,6 +53,17 @@ export class Ssh {
     this.address = address;
     this.questions = isatty(0) ? questions : "never";
     this.#env = env;
+  }
+
+  async open(signal: AbortSignal): Promise<Tunnel> {
+    const script = `${withSwarmNode(this.address)} exec swarm-node dial-stdio`;
+    return new SshTunnel(this, await this.start(script)).untilReady(signal);
+  }
+
+  allowQuestions(): boolean {
+    if (this.questions !== "as-last-resort") return false;
+    this.questions = "now";
+    return true;
   }
 
   /** Starts a script for `sh` on the machine. Scripts are one line, because the user's shell may be csh. */
@@ -78,7 +92,7 @@ export class Ssh {
   async run(
     script: string,
     { input, signal }: { readonly input?: string | Uint8Array; readonly signal: AbortSignal },
-  ): Promise<{ readonly output: string; readonly failure: SshFailure | undefined }> {
+  ): Promise<{ readonly output: string; readonly failure: MachineFailure | undefined }> {
     const { child, ended } = await this.start(script);
     const stop = (): void => {
       child.kill();
@@ -94,7 +108,7 @@ export class Ssh {
       const reason = signal.aborted ? "interrupted" : "the command there did not end in time";
       return {
         output: "",
-        failure: new SshFailure(this.address, `${reason}. It is safe to try again.`),
+        failure: new MachineFailure(this.address, `${reason}. It is safe to try again.`),
       };
     } finally {
       clearTimeout(timer);
@@ -108,7 +122,7 @@ export class Ssh {
     await ended;
   }
 
-  async #awaitEnd(child: ChildProcessWithoutNullStreams): Promise<SshFailure | undefined> {
+  async #awaitEnd(child: ChildProcessWithoutNullStreams): Promise<MachineFailure | undefined> {
     let said = "";
     child.stderr.setEncoding("utf8").on("data", (more: string) => {
       said = (said + more).slice(-SSH_MESSAGE_CHARS_MAX);
@@ -123,7 +137,7 @@ export class Ssh {
     } catch (error) {
       const isMissing = codeOf(error) === "ENOENT";
       const reason = isMissing ? "this machine has no `ssh`. Install OpenSSH." : messageOf(error);
-      return new SshFailure(this.address, reason);
+      return new MachineFailure(this.address, reason);
     }
   }
 

@@ -1,28 +1,43 @@
 import { ClientError, isClientError } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
 import { NoMachineError } from "./choose-manager.ts";
-import type { Context } from "./contexts.ts";
+import { type Context, credentialsOf, isUserContext, rememberManagers } from "./contexts.ts";
+import type { Machine } from "./machine.ts";
 import { createRemoteClient, type RemoteClient } from "./managers.ts";
-import { Ssh } from "./ssh.ts";
+import { type Questions, Ssh } from "./ssh.ts";
+import { TlsMachine } from "./tls-machine.ts";
 
-/** {@link withMachines} for the machines of a context. */
+/** @throws NodeError if the key of a user's context cannot be read. */
+export function machinesOf(context: Context, env: CliIo["env"], questions?: Questions): Machine[] {
+  if (!isUserContext(context))
+    return context.machines.map((address) => new Ssh(address, env, questions));
+  const credentials = credentialsOf(context, env);
+  return context.machines.map((address) => new TlsMachine(address, credentials));
+}
+
+/** {@link withMachines} for the machines of a context. That of a user also follows changes of the managers. */
 export function withContext<T>(
-  { machines }: Pick<Context, "machines">,
+  context: Context,
   { env, signal }: CliIo,
   use: (client: RemoteClient) => Promise<T>,
 ): Promise<T> {
-  return withMachines(
-    machines.map((address) => new Ssh(address, env)),
-    signal,
-    use,
+  return withMachines(machinesOf(context, env), signal, (client) =>
+    use(client).finally(async () => {
+      const machine = client.machine();
+      if (!(machine instanceof TlsMachine) || machine.managers.length === 0) return;
+      // A folder that cannot be written must not fail the command.
+      await rememberManagers(context, [machine.address.url, ...machine.managers], env).catch(
+        () => undefined,
+      );
+    }),
   );
 }
 
 /** Runs `use` with a client of these machines, then closes the client. So does the signal. */
-export async function withMachines<T>(
-  machines: readonly Ssh[],
+export async function withMachines<T, M extends Machine>(
+  machines: readonly M[],
   signal: AbortSignal,
-  use: (client: RemoteClient) => Promise<T>,
+  use: (client: RemoteClient<M>) => Promise<T>,
 ): Promise<T> {
   const client = createRemoteClient(machines);
   const close = (): void => client.close();

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { SSH_HEAD_START_MS, SSH_SILENCE_MS, SSH_TIMEOUT_MS } from "../../src/limits.ts";
+import { MACHINE_HEAD_START_MS, MACHINE_SILENCE_MS, SSH_TIMEOUT_MS } from "../../src/limits.ts";
 import { createRemoteClient } from "../../src/remote/managers.ts";
 import { MemoryMachine } from "./memory-machine.ts";
 
@@ -53,7 +53,7 @@ it.each([
   ["active/worker", 0],
   ["locked", 0],
   ["error", 0],
-  ["hung", SSH_HEAD_START_MS],
+  ["hung", MACHINE_HEAD_START_MS],
 ])("passes over a machine that is %s", async (state, ms) => {
   const { a, ask } = setup(state, "active/manager");
   expect(await ask()).toEqual({ answer: "b", ms });
@@ -62,7 +62,7 @@ it.each([
 
 it("asks a manager without a leader if there is no better one, and looks again later", async () => {
   const { a, ask } = setup("active/worker", "error", "hung");
-  expect(await ask()).toEqual({ answer: "b", ms: SSH_SILENCE_MS });
+  expect(await ask()).toEqual({ answer: "b", ms: MACHINE_SILENCE_MS });
   a.state = "active/manager";
   expect(await ask()).toMatchObject({ answer: "a" });
 });
@@ -81,7 +81,7 @@ it("names the cause for each machine if none answers, and tries again with the n
 
 it.each([
   ["is killed", (machine: MemoryMachine) => machine.kill(), 0],
-  ["vanishes", (machine: MemoryMachine) => (machine.state = "hung"), SSH_SILENCE_MS],
+  ["vanishes", (machine: MemoryMachine) => (machine.state = "hung"), MACHINE_SILENCE_MS],
 ])("reads from another manager when its own %s", async (_, fault, ms) => {
   const { a, ask } = setup("active/manager", "active/manager");
   await ask();
@@ -109,6 +109,6 @@ it("keeps a request while this side has no network", async () => {
   const { a, machines, ask } = setup("active/manager", "active/manager");
   await ask();
   for (const machine of machines) machine.state = "hung";
-  setTimeout(() => (a.state = "active/manager"), 3 * SSH_SILENCE_MS);
+  setTimeout(() => (a.state = "active/manager"), 3 * MACHINE_SILENCE_MS);
   expect(await ask("POST")).toMatchObject({ answer: "a" });
 });

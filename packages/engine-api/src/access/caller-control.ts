@@ -130,6 +130,12 @@ const TREATMENTS: { readonly [M in keyof FullControlApi]: Treatment<M> } = {
   removeConfig: "write",
   deployStack: "write",
   removeStack: "write",
+  listUsers: "admin",
+  createUser: "write",
+  updateUser: "write",
+  inviteUser: "write",
+  acceptInvitation: "admin",
+  removeUser: "write",
   moveVolume: "write",
   releaseVolume: "write",
 };

@@ -26,12 +26,12 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "left-data",
 ] as const);
 
-/** Keeps only an exit code. */
+/** The error of a task for users outside of its stack. Keeps only an exit code. */
 export function publicError(error: string): string {
   return error === "" ? "" : (/^task: non-zero exit \(\d+\)/.exec(error)?.[0] ?? HIDDEN);
 }
 
-/** The text before the first colon. */
+/** A message for users outside of its stack: the text before the first colon. */
 export function withoutCause(text: string): string {
   const at = text.indexOf(": ");
   return at < 0 ? text : `${text.slice(0, at)}: ${publicError(text.slice(at + 2))}`;

@@ -22,6 +22,7 @@ import { addSwarmRoutes } from "./swarm.ts";
 import { addSystemRoutes } from "./system.ts";
 import { addTaskRoutes } from "./tasks.ts";
 import { addUsageRoute } from "./usage.ts";
+import { addUserRoutes } from "./users.ts";
 import { addVolumeRoutes } from "./volumes.ts";
 import { addRoutesWithoutEngine } from "./without-engine.ts";
 
@@ -42,6 +43,7 @@ export function createSwarmRouter(): Router {
   addSwarmRoutes(router);
   addBackupRoutes(router);
   addArtifactRoutes(router);
+  addUserRoutes(router);
   addVolumeRoutes(router);
   addNodeRoutes(router);
   addServiceRoutes(router);

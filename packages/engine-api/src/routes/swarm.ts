@@ -24,7 +24,7 @@ export function addSwarmRoutes(router: Router): void {
   router.on("GET", "/swarm", "read", inspect);
   router.on("POST", "/swarm/update", "admin", update);
   router.on("GET", "/swarm/unlockkey", "admin", unlockKey);
-  router.on("GET", "/swarm/dashboard", "admin", dashboard);
+  router.on("GET", "/swarm/dashboard", "read", dashboard);
   router.on("POST", "/swarm/unlock", "admin", unlock);
   router.on("POST", "/swarm/finish-upgrade", "admin", finishUpgrade);
   router.on("GET", "/swarm/managers", "read", async ({ ports }) =>
@@ -69,10 +69,12 @@ async function recover({ ports, request }: Exchange): Promise<Reply> {
 }
 
 /** Not part of Docker's API. */
-function dashboard({ ports }: Exchange): Reply {
+function dashboard({ ports, caller }: Exchange): Reply {
   requireControl(ports);
-  if (ports.swarm.dashboardLink === undefined) throw unimplemented("this node has no dashboard");
-  return json({ URL: ports.swarm.dashboardLink() });
+  // No user gets the token of the swarm, which would outlive the user.
+  const link = caller ? ports.users?.()?.dashboardLink(caller) : ports.swarm.dashboardLink?.();
+  if (link === undefined) throw unimplemented("this node has no dashboard");
+  return json({ URL: link });
 }
 
 async function join({ ports, request }: Exchange): Promise<Reply> {

@@ -1,8 +1,10 @@
+import type { EnginePorts } from "@waggle/engine-api";
 import type { Availability, GenericResource, Labels, SwarmStore } from "@waggle/swarm-state";
 import type { Conditions } from "./conditions.ts";
 import type { DashboardSettings } from "./dashboard-settings.ts";
 import type { Logger } from "./logger.ts";
 import type { Platform } from "./platform.ts";
+import type { UserSettings } from "./user-settings.ts";
 
 /** The parts of a node that do not depend on its swarm. */
 export interface NodeContext {
@@ -17,6 +19,10 @@ export interface NodeContext {
   readonly peerAddresses?: readonly string[] | undefined;
   /** For the time in which this node is a manager. Default: no dashboard. */
   readonly dashboard?: DashboardSettings | undefined;
+  /** For the time in which this node is a manager. Default: it serves no users. */
+  readonly users?: UserSettings | undefined;
+  /** Returns what an Engine API of this node needs. */
+  readonly enginePorts: () => EnginePorts;
   /** The Docker Engine's Unix socket. `undefined`: there was none at the start. */
   readonly engineSocket: string | undefined;
   /** Without `engineSocket`. Default: the node runs no containers. */

@@ -25,6 +25,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
     events: () => manager()?.monitor.events,
     monitoring: () => manager()?.monitor,
     artifacts: () => manager()?.artifacts,
+    users: () => state.member?.users,
     swarm: createSwarmPort(context, state),
     logs: { taskLogs: (task, options) => taskLogs(clock, state, task, options) },
     tasks: {

@@ -9,6 +9,7 @@ import type { AuthorityAnswer, AuthorityClient } from "../protocols/certificates
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import type { Peer } from "../peer/network/peer.ts";
 import type { Dashboard } from "../roles/dashboard/dashboard.ts";
+import type { UserAccess } from "../roles/users/user-access.ts";
 import { codeOf, messageOf } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import { createLogKey, type Identity, type ManagerKeys } from "../base/identity/identity.ts";
@@ -25,8 +26,8 @@ export interface ManagerRoleOptions extends Pick<StartManagerOptions, "network" 
   readonly context: NodeContext;
   readonly identity: IdentityStore;
   readonly otherManagers: () => readonly AuthorityClient[];
-  /** Called when the dashboard has started or stopped. */
-  readonly onDashboardChanged: () => void;
+  /** Called when the dashboard or a port for users has opened or closed. */
+  readonly onPortsChanged: () => void;
   /** Aborted when the member stops. */
   readonly signal: AbortSignal;
 }
@@ -38,6 +39,7 @@ export interface ManagerRoleOptions extends Pick<StartManagerOptions, "network" 
 export class ManagerRole {
   manager: RunningManager | undefined;
   dashboard: Dashboard | undefined;
+  users: UserAccess | undefined;
   readonly #options: ManagerRoleOptions;
   #outage: Outage | undefined;
   /** After a lost log: ends the requests to remove this node's member from the Raft group. */
@@ -82,11 +84,12 @@ export class ManagerRole {
     this.#setOutage(undefined);
     this.#followTrust(this.manager);
     await this.#openDashboard(this.manager);
+    await this.#serveUsers(this.manager);
   }
 
-  /** Stops the manager and its dashboard. */
+  /** Stops the manager and its ports. */
   async stop(): Promise<void> {
-    await this.#closeDashboard();
+    await this.#closePorts();
     await this.manager?.stop();
     this.#setOutage(undefined);
   }
@@ -218,27 +221,41 @@ export class ManagerRole {
   }
 
   async #openDashboard(manager: RunningManager): Promise<void> {
-    const { context, identity, onDashboardChanged } = this.#options;
+    const { context, identity, onPortsChanged } = this.#options;
     const { dashboard: settings, logger } = context;
     if (settings === undefined) return;
     const { openDashboard } = await import("../roles/dashboard/dashboard.ts");
     const { nodeId } = identity.current;
     this.dashboard = await openDashboard({ ...settings, nodeId, manager, logger });
-    onDashboardChanged();
+    onPortsChanged();
   }
 
-  async #closeDashboard(): Promise<void> {
-    const closing = this.dashboard;
-    if (closing === undefined) return;
-    this.dashboard = undefined;
-    await closing.close();
-    this.#options.onDashboardChanged();
+  async #serveUsers(manager: RunningManager): Promise<void> {
+    const { context, identity, onPortsChanged: onChanged } = this.#options;
+    const { users: settings } = context;
+    if (settings === undefined) return;
+    const { startUserAccess } = await import("../roles/users/user-access.ts");
+    this.users = startUserAccess({
+      context,
+      settings,
+      identity: identity.current,
+      manager,
+      onChanged,
+    });
+  }
+
+  async #closePorts(): Promise<void> {
+    const { dashboard, users } = this;
+    if (dashboard === undefined && users === undefined) return;
+    [this.dashboard, this.users] = [undefined, undefined];
+    await Promise.all([dashboard?.close(), users?.close()]);
+    this.#options.onPortsChanged();
   }
 
   async #stopManager(): Promise<void> {
     const ending = this.manager;
     this.manager = undefined;
-    await this.#closeDashboard();
+    await this.#closePorts();
     await ending?.stop();
   }
 

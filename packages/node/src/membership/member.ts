@@ -15,6 +15,7 @@ import { CertificateKeeper } from "../protocols/certificates/keeper.ts";
 import { logUpgrade } from "../protocols/certificates/log-upgrade.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
+import type { UserAccess } from "../roles/users/user-access.ts";
 import type { Dashboard } from "../roles/dashboard/dashboard.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { type GossipNetwork, startGossip } from "../peer/gossip/gossip-network.ts";
@@ -115,6 +116,10 @@ export class Member {
     return this.#role?.manager;
   }
 
+  get users(): UserAccess | undefined {
+    return this.#role?.users;
+  }
+
   get dashboard(): Dashboard | undefined {
     return this.#role?.dashboard;
   }
@@ -184,7 +189,10 @@ export class Member {
       network,
       initialManagers: () => this.knownManagers(),
       announcedAddressOf: (id) => gossip.addressOf(id),
-      dashboardPort: () => this.dashboard?.port,
+      managerPorts: () => ({
+        dashboardPort: this.dashboard?.port,
+        userPorts: this.users?.report(),
+      }),
       containerNetworks: this.#containerNetworks,
       relay: this.#relay,
       reachability: this.#followReachability(gossip),
@@ -269,7 +277,7 @@ export class Member {
       network: this.network,
       gossip,
       otherManagers: () => this.#otherManagers(),
-      onDashboardChanged: () => this.#agent?.refreshDescription(),
+      onPortsChanged: () => this.#agent?.refreshDescription(),
       signal: this.#stopped.signal,
     });
     this.#role = role;

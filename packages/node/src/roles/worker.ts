@@ -5,7 +5,7 @@ import {
   type ArtifactSource,
   createAgent,
 } from "@waggle/swarm-agent";
-import type { ManagerPeer } from "@waggle/swarm-state";
+import type { ManagerPeer, NodeDescription } from "@waggle/swarm-state";
 import { type Address, parseAddress } from "@waggle/transport";
 import type { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { describeTls } from "../protocols/certificates/own-certificate.ts";
@@ -37,7 +37,7 @@ export interface StartAgentOptions extends NodeContext {
   readonly initialManagers: () => readonly ManagerPeer[];
   /** The address that a living node announces by gossip. */
   readonly announcedAddressOf: (nodeId: string) => Address | undefined;
-  readonly dashboardPort: () => number | undefined;
+  readonly managerPorts: () => Pick<NodeDescription, "dashboardPort" | "userPorts">;
   readonly containerNetworks: NodeNetworks;
   readonly relay: RunningRelay;
   readonly attachments: NodeAttachments;
@@ -62,7 +62,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
     describe: () => ({
       ...local.describe(),
       runId: options.runId,
-      dashboardPort: options.dashboardPort(),
+      ...options.managerPorts(),
       ...containerNetworks.describeHost(),
       // The swarm relies on it, so it must survive a crash.
       tls: options.usesCertificates ? describeTls(identity.stored) : undefined,

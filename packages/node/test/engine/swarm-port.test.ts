@@ -22,6 +22,7 @@ const context: NodeContext = {
   logger: createSilentLogger(),
   conditions: createConditions(createSilentLogger()),
   inTurn: (change) => change(),
+  enginePorts: () => expect.unreachable(),
 };
 const joinRequest = {
   listenAddress: "",

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { isIPv4 } from "node:net";
+import { isIP, isIPv4 } from "node:net";
 import {
   bodyOf,
   encode,
@@ -84,14 +84,22 @@ export function serverExtensions(
   ];
 }
 
-/** The alternative names for DNS names and IPv4 addresses. */
+/** The alternative names for DNS names and IP addresses. */
 export function hostsExtension(hosts: readonly string[]): Buffer {
   const names = hosts.map((host) =>
-    isIPv4(host)
-      ? encode(0x87, Buffer.from(host.split(".").map(Number)))
-      : encode(0x82, Buffer.from(host, "latin1")),
+    isIP(host) === 0 ? encode(0x82, Buffer.from(host, "latin1")) : encode(0x87, bytesOf(host)),
   );
   return extension("alternativeNames", sequence(...names));
+}
+
+function bytesOf(address: string): Buffer {
+  if (isIPv4(address)) return Buffer.from(address.split(".").map(Number));
+  // A URL has only hexadecimal groups.
+  const [head = "", tail = ""] = new URL(`http://[${address}]`).hostname
+    .slice(1, -1)
+    .split("::")
+    .map((part) => part.replace(/(\w+):?/g, (_, group: string) => group.padStart(4, "0")));
+  return Buffer.from(head + tail.padStart(32 - head.length, "0"), "hex");
 }
 
 /** The usual identifier of a public key: the SHA-1 of its bits. It only helps to find the issuer; nothing trusts it. */

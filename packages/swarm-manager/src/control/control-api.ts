@@ -25,6 +25,7 @@ import type {
 } from "../explain/explanation.ts";
 import type { ArtifactWrites } from "./methods/artifact.ts";
 import type { CallerReads, CallerWrites } from "./methods/caller.ts";
+import type { UserReads, UserWrites } from "../users/user-api.ts";
 import type { VolumeReads, VolumeWrites } from "./volume-api.ts";
 
 /** A node with its current role in the Raft group, which is not part of the stored state. */
@@ -168,7 +169,7 @@ export interface ReadOptions {
 }
 
 /** Reads of the control API. They are linearizable on every manager. Lists without a selection are complete. */
-export interface ControlReads extends CallerReads, StackReads, VolumeReads {
+export interface ControlReads extends CallerReads, StackReads, UserReads, VolumeReads {
   /**
    * Ids of the objects that a user may mean: the one with this id, else those with this name, else those whose id starts
    * with the text. Does not read other objects.
@@ -206,7 +207,8 @@ export interface ControlReads extends CallerReads, StackReads, VolumeReads {
  * Writes of the control API. They run on the leader. An update names the version of the object that the caller read,
  * and fails if the spec has changed since.
  */
-export interface ControlWrites extends CallerWrites, ArtifactWrites, StackWrites, VolumeWrites {
+export interface ControlWrites
+  extends CallerWrites, ArtifactWrites, StackWrites, UserWrites, VolumeWrites {
   updateCluster(request: {
     readonly version: number;
     readonly spec: ClusterSpec;

@@ -13,6 +13,7 @@ import { rebalanceWrites } from "./methods/rebalance-service.ts";
 import { serviceReads, serviceWrites } from "./methods/service.ts";
 import { stackReads, stackWrites } from "./methods/stack.ts";
 import { taskReads } from "./methods/task.ts";
+import { userReads, userWrites } from "../users/methods.ts";
 import { volumeReads, volumeWrites } from "./methods/volume.ts";
 
 /** All reads of the control API. The API and its retries are generated from this table. */
@@ -28,6 +29,7 @@ export const READ_METHODS: ReadMethods<ControlReads> = {
   ...explainReads,
   ...stackReads,
   ...volumeReads,
+  ...userReads,
 };
 
 /**
@@ -49,6 +51,7 @@ export const WRITE_METHODS: WriteMethods<ControlWrites> = {
     9,
     callerWrites(() => WRITE_METHODS),
   ),
+  ...since(9, userWrites),
 };
 
 function since<T extends Partial<WriteMethods<ControlWrites>>>(stateVersion: number, writes: T): T {

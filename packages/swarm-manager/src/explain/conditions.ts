@@ -30,6 +30,8 @@ export function partOf(view: View, { kind, subject = "" }: NodeCondition): strin
       return `port ${subject}`;
     case "store":
       return "its store of images and bundles";
+    case "users":
+      return "its ports for users";
     case "manager":
       return "its role as a manager";
     default:

@@ -97,6 +97,8 @@ export interface SwarmKeys {
   readonly unlock?: string | undefined;
   /** The secret of earlier releases in base64. Present during the upgrade. */
   readonly sharedSecret?: string | undefined;
+  /** Signs the certificates of the managers' ports for users, and nothing else. Both are PEM. Absent before the first user. */
+  readonly userAuthority?: { readonly certificate: string; readonly key: string } | undefined;
 }
 
 /** What the managers know of a node's certificates. */
@@ -162,6 +164,7 @@ export const swarmKeysSchema: Schema<SwarmKeys> = record<SwarmKeys>({
   isGossipExposed: flag,
   unlock: optional(shortText),
   sharedSecret: optional(shortText),
+  userAuthority: optional(record({ certificate: longText, key: longText }), { since: 9 }),
 });
 
 export const issuedCertificateSchema: Schema<IssuedCertificate> = record<IssuedCertificate>({

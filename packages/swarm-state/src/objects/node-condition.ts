@@ -14,6 +14,7 @@ import { shortText } from "./fields.ts";
  * - `host`: the machine lacks a program or a setting, so some traffic fails. The subject is its name.
  * - `manager`: the node cannot work as a manager.
  * - `store`: a manager cannot store or copy images and bundles.
+ * - `users`: a manager cannot open a port for users.
  * - `identity`: another machine uses the node's identity.
  */
 export type NodeConditionKind =
@@ -24,6 +25,7 @@ export type NodeConditionKind =
   | "host"
   | "manager"
   | "store"
+  | "users"
   | "identity";
 
 /** A problem that a node has now. It reports the problem until it is solved. */

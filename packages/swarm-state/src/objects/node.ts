@@ -107,6 +107,10 @@ export interface NodeDescription {
   readonly runId?: string | undefined;
   /** The port of a manager's dashboard, on its loopback. */
   readonly dashboardPort?: number | undefined;
+  /** Where users reach a manager, as `host:port`. Absent while the swarm has no users; a part is absent if its port is not open. */
+  readonly userPorts?:
+    | { readonly api?: string | undefined; readonly dashboard?: string | undefined }
+    | undefined;
   /** Absent if the node cannot serve routes. Only nodes with this field get sites. */
   readonly routePorts?: RoutePorts | undefined;
   /** Largest MTU of a plain overlay network that the node's interface can carry. Absent: unknown. */
@@ -238,6 +242,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
   address: shortText,
   runId: optional(shortText),
   dashboardPort: optional(integer(1, 65_535)),
+  userPorts: optional(record({ api: optional(shortText), dashboard: optional(shortText) })),
   routePorts: optional(record<RoutePorts>({ http: portNumber, https: portNumber })),
   overlayMtu: optional(integer(1)),
   hostRoutes: hostRoutes(matching(/^\d{1,3}(\.\d{1,3}){3}\/\d{1,2}$/, "an IPv4 subnet")),

@@ -2,7 +2,7 @@ import { createInterface } from "node:readline";
 import type { Client } from "@waggle/client";
 import { Argument, type Command } from "commander";
 import { messageOf, NodeError } from "../../errors.ts";
-import type { Context } from "../../remote/contexts.ts";
+import { type Context, contextOf } from "../../remote/contexts.ts";
 import { type CliCommand, type CliIo, selectContext, withClient } from "../context.ts";
 import { type FormatOptions, formatOption, print } from "../output.ts";
 
@@ -76,7 +76,7 @@ async function unlockContext({ name, machines }: Context, io: CliIo): Promise<vo
   const failures: string[] = [];
   for (const machine of machines) {
     io.signal.throwIfAborted();
-    await withContext({ machines: [machine] }, io, async (client) => {
+    await withContext(contextOf(name, [machine.url]), io, async (client) => {
       if (!(await isLocked(client))) return;
       await client.swarm.unlock(await (key ??= readKey(io)));
       io.out(`${machine.url} is unlocked.\n`);

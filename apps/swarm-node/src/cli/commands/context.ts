@@ -1,29 +1,38 @@
 import { InvalidArgumentError } from "commander";
 import {
   addToContext,
+  contextOf,
   currentName,
+  deleteCredentials,
   findContext,
+  isUserContext,
   LOCAL,
   readContextName,
   readContexts,
+  urlsOf,
   writeContexts,
 } from "../../remote/contexts.ts";
-import { readSshAddress } from "../../remote/ssh-address.ts";
+import { isTlsUrl } from "../../remote/tls-address.ts";
 import type { CliCommand, CliIo } from "../context.ts";
 import { type FormatOptions, formatOption, jsonOption, print, renderTable } from "../output.ts";
+import { addUserContext, addUserContextCommands, isSecretArgument } from "./user-context.ts";
 
 /** `context`: the swarms on other machines that commands can go to. */
 export function addContextCommands(program: CliCommand, io: CliIo): void {
   const group = program
     .command("context")
-    .description("send commands to a swarm on other machines, over ssh");
+    .description("send commands to a swarm on other machines, over ssh or TLS");
   group
     .command("add")
     .description("create a context, or add managers to one, and use it from now on")
     .argument("<name>", "name of the context", readContextName)
-    .argument("<address...>", "ssh://USER@HOST[:PORT] of managers; the first that answers is used")
-    .action(async (name: string, addresses: string[]) => {
-      await addToContext({ name, machines: addresses.map(readSshAddress) }, io.env);
+    .argument(
+      "[address...]",
+      "ssh://USER@HOST[:PORT] of managers; the first that answers is used. Or an invitation or exported context (- reads it from" +
+        " standard input; default: $WAGGLE_INVITATION), and further managers as tls://HOST[:PORT]",
+    )
+    .action(async (name: string, words: string[]) => {
+      await add(name, words, io);
       io.out(describeUse(name, io));
     });
   group
@@ -61,29 +70,43 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
     .argument("<context>", "name of a context", readContextName)
     .argument("[address...]", "machines to forget (default: the whole context)")
     .action((name: string, addresses: string[]) => remove(name, addresses, io));
+  addUserContextCommands(group, io);
+}
+
+async function add(name: string, words: readonly string[], io: CliIo): Promise<void> {
+  const secret = words.find(isSecretArgument);
+  const addresses = words.filter((word) => !isSecretArgument(word));
+  const hasKey = readContexts(io.env).all.some((each) => each.name === name && isUserContext(each));
+  const needsKey = addresses.length === 0 || (addresses.every(isTlsUrl) && !hasKey);
+  if (secret !== undefined || needsKey) await addUserContext(name, secret, addresses, io);
+  else await addToContext(contextOf(name, addresses), io.env);
 }
 
 async function remove(name: string, addresses: readonly string[], io: CliIo): Promise<void> {
-  const known = findContext(name, io.env)?.machines ?? [];
-  const urls = addresses.map((address) => readSshAddress(address).url);
-  const unknown = urls.find((url) => !known.some((machine) => machine.url === url));
+  const known = urlsOf(findContext(name, io.env)?.machines ?? []);
+  const urls = urlsOf(contextOf(name, addresses).machines);
+  const unknown = urls.find((url) => !known.includes(url));
   if (unknown !== undefined) throw new InvalidArgumentError(`${name} has no machine ${unknown}.`);
-  const machines = urls.length === 0 ? [] : known.filter(({ url }) => !urls.includes(url));
+  const machines = urls.length === 0 ? [] : known.filter((url) => !urls.includes(url));
   const stored = readContexts(io.env);
   const all = stored.all
-    .map((context) => (context.name === name ? { name, machines } : context))
+    .map((context) => (context.name === name ? contextOf(name, machines) : context))
     .filter((context) => context.machines.length > 0);
   const current = stored.current === name && machines.length === 0 ? LOCAL : stored.current;
   await writeContexts({ current, all }, io.env);
+  if (machines.length === 0) await deleteCredentials(name, io.env);
   io.out(`Removed ${machines.length === 0 ? `the context ${name}` : urls.join(", ")}.\n`);
   if (current !== stored.current) io.out(describeUse(current, io));
 }
 
 /** Says where commands go after `name` has become the current context. */
 export function describeUse(name: string, { env }: CliIo): string {
-  const stronger = ["WAGGLE_SOCKET", "WAGGLE_DATA_DIR", "WAGGLE_CONTEXT"].find(
-    (variable) => env[variable] && env[variable] !== name,
-  );
+  const stronger = [
+    "WAGGLE_SOCKET",
+    "WAGGLE_DATA_DIR",
+    "WAGGLE_CONTEXT",
+    "WAGGLE_CREDENTIALS",
+  ].find((variable) => env[variable] && env[variable] !== name);
   const but =
     stronger === undefined ? "" : `In this shell they do not, because ${stronger} is set.\n`;
   return name === LOCAL

@@ -4,7 +4,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import type { DashboardSettings } from "@waggle/node";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/host";
 import { loadDashboardPage } from "../../own-files.ts";
-import type { Context } from "../../remote/contexts.ts";
+import { isUserContext, type SshContext } from "../../remote/contexts.ts";
 import { type CliCommand, type CliIo, selectContext, withClient } from "../context.ts";
 import { type FormatOptions, formatOption, print } from "../output.ts";
 
@@ -14,11 +14,13 @@ const STDOUT = 1;
 export function addDashboardCommand(program: CliCommand, io: CliIo): void {
   program
     .command("dashboard")
-    .description("print the link to the dashboard of this manager; its token controls the swarm")
+    .description(
+      "print the link to the dashboard of a manager. Its token controls the swarm; with a user's context, it has that role and expires",
+    )
     .addOption(formatOption())
     .action(async (options: FormatOptions, command: Command) => {
       const context = selectContext(command.optsWithGlobals(), io);
-      const url = await (context === undefined
+      const url = await (context === undefined || isUserContext(context)
         ? withClient(command, io, ({ swarm }) => swarm.dashboardLink())
         : forwardDashboard(context, io));
       print({ url }, () => `${url}\n`, options, io);
@@ -26,10 +28,12 @@ export function addDashboardCommand(program: CliCommand, io: CliIo): void {
 }
 
 /** Resolves to a link for this machine. Its port keeps the process alive. */
-async function forwardDashboard(context: Context, io: CliIo): Promise<string> {
-  const { withContext } = await import("../../remote/with-machines.ts");
+async function forwardDashboard(context: SshContext, io: CliIo): Promise<string> {
+  const { withMachines } = await import("../../remote/with-machines.ts");
   const { forwardPort } = await import("../../remote/forward-port.ts");
-  return withContext(context, io, async (client) => {
+  const { Ssh } = await import("../../remote/ssh.ts");
+  const machines = context.machines.map((address) => new Ssh(address, io.env));
+  return withMachines(machines, io.signal, async (client) => {
     const link = new URL(await client.swarm.dashboardLink());
     const ssh = client.machine();
     link.port = String(await forwardPort(ssh, link.host, io));
@@ -53,8 +57,8 @@ export function readDashboardAddress(given: string): string {
   const port = /^(?:(?:127\.0\.0\.1|localhost):)?(\d{1,5})$/.exec(given)?.[1];
   if (port !== undefined && Number(port) <= 65_535) return port;
   throw new InvalidArgumentError(
-    `use ${DASHBOARD_HOST}:PORT, a port, or none. The dashboard is not encrypted, so it listens only on loopback. From` +
-      ` another machine, use a tunnel: ssh -L PORT:${DASHBOARD_HOST}:PORT MANAGER`,
+    `use ${DASHBOARD_HOST}:PORT, a port, or none. This port is not encrypted, so it listens only on loopback. From` +
+      ` another machine, use HTTPS as a user (\`swarm-node user add\`), or a tunnel: ssh -L PORT:${DASHBOARD_HOST}:PORT MANAGER`,
   );
 }
 

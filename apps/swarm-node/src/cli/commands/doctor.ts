@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { checkSwarmNetwork } from "../../doctor/check-swarm.ts";
 import { printFindings } from "../../doctor/print-findings.ts";
+import { isUserContext } from "../../remote/contexts.ts";
 import {
   type CliIo,
   clientSocketPath,
@@ -44,11 +45,11 @@ export function addDoctorCommands(program: Command, io: CliIo): void {
       const context = selectContext(options, io);
       if (context !== undefined) {
         const { checkContext } = await import("../../doctor/check-context.ts");
-        printFindings(
-          await checkContext(context, flagsOf(options), io),
-          options.format ?? "table",
-          io,
-        );
+        const { checkUserContext } = await import("../../doctor/check-user-context.ts");
+        const findings = await (isUserContext(context)
+          ? checkUserContext(context, io)
+          : checkContext(context, flagsOf(options), io));
+        printFindings(findings, options.format ?? "table", io);
         return;
       }
       const { checkMachine } = await import("../../doctor/machine/check-machine.ts");

@@ -19,6 +19,7 @@ import { engineOfNode } from "../engine-option.ts";
 import { readGenericResources } from "../generic-resources.ts";
 import { collect } from "../output.ts";
 import { dashboardOption, dashboardSettings } from "./dashboard.ts";
+import { type UserPortOptions, userSettings, withUserOptions } from "./user-ports.ts";
 import { pairs } from "../service-options/values.ts";
 import {
   type CliIo,
@@ -28,7 +29,7 @@ import {
   socketPath,
 } from "../context.ts";
 
-interface RunOptions extends GlobalOptions {
+interface RunOptions extends UserPortOptions, GlobalOptions {
   readonly listenAddr?: string;
   readonly advertiseAddr?: string;
   readonly peerAddr: readonly string[];
@@ -53,7 +54,7 @@ interface RunOptions extends GlobalOptions {
 
 /** `run`: runs the node until SIGTERM or SIGINT. */
 export function addRunCommand(program: Command, io: CliIo): void {
-  withSocketOptions(withAddressOptions(program.command("run")))
+  withSocketOptions(withUserOptions(withAddressOptions(program.command("run"))))
     .description("run the node in the foreground, until SIGINT or SIGTERM")
     .option("--hostname <name>", "name of the node in lists", readHostname, hostname())
     .option(
@@ -227,6 +228,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       peerAddresses: options.peerAddr,
       metricsAddress: options.metricsAddr,
       dashboard: dashboardSettings(options.dashboardAddr, files.socketPath),
+      users: userSettings(options),
       ...(await engineOfNode(options, files.socketPath, io)),
       routePorts: { http: options.httpPort, https: options.httpsPort },
       labels: pairs(options.label),

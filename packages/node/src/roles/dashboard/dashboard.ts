@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer, type RequestListener, type Server } from "node:http";
+import { createServer, type RequestListener, type Server, type ServerOptions } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import type { MonitoringPort } from "@waggle/engine-api";
 import type { SwarmStore } from "@waggle/swarm-state";
@@ -10,7 +10,9 @@ import {
   type DashboardSettings,
   DEFAULT_DASHBOARD_PORT,
 } from "../../base/dashboard-settings.ts";
+import type { Entrance } from "./entrance.ts";
 import { BROWSER_CONNECTIONS_MAX, BROWSER_REQUEST_TIMEOUT_MS, DEFAULT_PORTS } from "./limits.ts";
+import { loopbackEntrance } from "./loopback-entrance.ts";
 import { tokenOf } from "./token.ts";
 
 /** What the dashboard reads from its manager. */
@@ -27,6 +29,22 @@ export interface DashboardOptions extends DashboardSettings {
   readonly logger: Logger;
 }
 
+/** What the servers on loopback and over HTTPS have in common. */
+export type HandlerSettings = Pick<DashboardOptions, "nodeId" | "manager" | "logger" | "loadPage">;
+
+export interface HandlerOptions extends HandlerSettings {
+  readonly port: number;
+  /** Called once, before the first request. */
+  readonly entrance: () => Entrance;
+  /** Called for each request with a valid token. */
+  readonly onAuthorized?: (socket: Socket) => void;
+}
+
+export const TIMEOUTS: ServerOptions = {
+  headersTimeout: BROWSER_REQUEST_TIMEOUT_MS,
+  requestTimeout: BROWSER_REQUEST_TIMEOUT_MS,
+};
+
 /** The web server of a manager. */
 export interface Dashboard {
   /** `undefined` if it could not listen. */
@@ -39,10 +57,7 @@ export interface Dashboard {
 /** Listens for browsers. Never rejects, because a manager also works without a dashboard. */
 export async function openDashboard(options: DashboardOptions): Promise<Dashboard> {
   const { manager, logger } = options;
-  const server = createServer({
-    headersTimeout: BROWSER_REQUEST_TIMEOUT_MS,
-    requestTimeout: BROWSER_REQUEST_TIMEOUT_MS,
-  });
+  const server = createServer(TIMEOUTS);
   let port: number;
   try {
     port = await listen(server, options.port);
@@ -59,7 +74,7 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
   }
   // A failed `accept` affects only that client.
   server.on("error", () => undefined);
-  serve(server, port, options);
+  serveBrowsers(server, { ...options, port, entrance: () => loopbackEntrance(options, port) });
   logger.info("dashboard started", { address: `${DASHBOARD_HOST}:${port}` });
   const linkTo = (token: string): string => `http://${DASHBOARD_HOST}:${port}/#token=${token}`;
   const unsubscribe = followToken(manager, (token) => options.onLink(linkTo(token)));
@@ -95,12 +110,16 @@ async function listen(server: Server, wanted: number | undefined): Promise<numbe
 }
 
 /** Loads the code for requests at the first one. */
-function serve(server: Server, port: number, options: DashboardOptions): void {
-  const onAuthorized = limitConnections(server);
+export function serveBrowsers(server: Server, options: HandlerOptions): void {
+  const keep = limitConnections(server);
+  const onAuthorized = (socket: Socket): void => {
+    keep(socket);
+    options.onAuthorized?.(socket);
+  };
   let handler: Promise<RequestListener> | undefined;
   server.on("request", (request, response) => {
     handler ??= import("./handler.ts").then(({ createHandler }) =>
-      createHandler({ ...options, port, onAuthorized }),
+      createHandler({ ...options, onAuthorized }),
     );
     handler.then(
       (handle) => handle(request, response),

@@ -1,6 +1,7 @@
 import { type IncomingMessage, request as send } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { messageOf } from "../../base/errors.ts";
+import type { Visitor } from "./entrance.ts";
 import { type Exchange, Refusal } from "./http.ts";
 
 /** The routes of the Engine API that the page uses. No others are forwarded. */
@@ -22,7 +23,7 @@ const ROUTES = [
 /** Passes a request for `/api/PATH` to this node's Engine API, without the browser's headers. @throws Refusal */
 export async function forwardToEngineApi(
   { request, response, url }: Exchange,
-  socketPath: string,
+  { api }: Visitor,
 ): Promise<void> {
   const { method = "" } = request;
   const path = /^\/api(\/.*)$/.exec(url.pathname)?.[1] ?? "";
@@ -30,11 +31,10 @@ export async function forwardToEngineApi(
     throw new Refusal(404, "the dashboard has no such page");
   }
   const sent = send({
-    socketPath,
+    ...api,
     method,
     path: path + url.search,
     headers: method === "GET" ? {} : { "Content-Type": "application/json" },
-    agent: false,
   });
   response.once("close", () => sent.destroy());
   if (method === "GET") sent.end();

@@ -17,14 +17,19 @@ export class Refusal extends Error {
   }
 }
 
+export function invalidToken(): Refusal {
+  return new Refusal(
+    401,
+    "the token is missing or outdated. `swarm-node dashboard` prints a link with the token",
+  );
+}
+
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
   // The terminal creates style elements. Styles can load nothing from elsewhere.
   "style-src 'self' 'unsafe-inline'",
   "img-src 'self'",
-  // The page looks for another manager when its own has stopped.
-  "connect-src 'self' http://127.0.0.1:*/proof",
   "base-uri 'none'",
   "form-action 'none'",
   "frame-ancestors 'none'",
@@ -35,8 +40,9 @@ const POLICY = [
 /** Any port, because a tunnel can have another one than the server. */
 const LOOPBACK = /^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d{1,5})?$/;
 
-export function setSafetyHeaders(response: ServerResponse): void {
-  response.setHeader("Content-Security-Policy", POLICY);
+/** @param managers - A pattern for the origins of other managers. The page looks for one when its own has stopped. */
+export function setSafetyHeaders(response: ServerResponse, managers: string): void {
+  response.setHeader("Content-Security-Policy", `${POLICY}; connect-src 'self' ${managers}/proof`);
   response.setHeader("Cross-Origin-Opener-Policy", "same-origin");
   response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
   response.setHeader("X-Content-Type-Options", "nosniff");
@@ -51,8 +57,8 @@ export function assertLoopbackHost({ headers }: IncomingMessage): void {
 }
 
 /** @throws Refusal if a browser sent the request for a page of another origin. */
-export function assertSameOrigin({ headers }: IncomingMessage): void {
-  const own = `http://${headers.host ?? ""}`;
+export function assertSameOrigin({ headers }: IncomingMessage, scheme: "http" | "https"): void {
+  const own = `${scheme}://${headers.host ?? ""}`;
   const { origin = own, "sec-fetch-site": site = "same-origin" } = headers;
   if (origin === own && site === "same-origin") return;
   throw new Refusal(403, "the request comes from another site. Nothing changed");

@@ -4,6 +4,10 @@ export const DEFAULT_PORTS = 10;
 export const BROWSER_CONNECTIONS_MAX = 256;
 /** Time for a browser to send a complete request. After it the connection is closed. */
 export const BROWSER_REQUEST_TIMEOUT_MS = 10_000;
+/** Requests on one connection over HTTPS. The browser then opens another, and the limits for handshakes apply again. */
+export const REQUESTS_PER_CONNECTION_MAX = 100;
+/** Validity of a user's link: 12 hours. Then its streams are closed. */
+export const USER_TOKEN_MS: number = 12 * 3_600_000;
 /** Pages that follow the swarm through one manager. More are refused. */
 export const LIVE_STREAMS_MAX = 32;
 /** Time for which changes are collected before they are sent to a page. */

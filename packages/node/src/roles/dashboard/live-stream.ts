@@ -1,7 +1,7 @@
 import { EventEmitter, once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import type { LiveMessage, Server } from "./protocol.ts";
+import type { LiveMessage, Rows, Server } from "./protocol.ts";
 import { type Caller, type ChangeEvent, hasEnded } from "@waggle/swarm-state";
 import type { DashboardSource } from "./dashboard.ts";
 import { inBatches } from "./in-batches.ts";
@@ -14,12 +14,13 @@ import {
 } from "./limits.ts";
 import { addRow, emptyRows, type Shown } from "./rows.ts";
 import { tokenOf } from "./token.ts";
+import { visibleRows } from "./visible-rows.ts";
 
 export interface LiveOptions {
   readonly manager: DashboardSource;
   readonly server: Server;
-  /** The token of the request. The stream ends when it is no longer valid. */
-  readonly token: string;
+  /** The token of the swarm, if the request had that one. The stream ends when it is no longer valid. */
+  readonly token?: string | undefined;
   /** The page offers only what this user may do. Absent: an administrator. */
   readonly caller?: Caller | undefined;
 }
@@ -91,7 +92,7 @@ class LiveStream {
 
   #checkToken(): void {
     const { manager, token } = this.#options;
-    if (tokenOf(manager.store.view()) === token) return;
+    if (token === undefined || tokenOf(manager.store.view()) === token) return;
     this.#write({ type: "expired" });
     this.#ended.abort();
   }
@@ -104,7 +105,7 @@ class LiveStream {
         for (const object of batch) {
           if (object.kind !== "task" || !hasEnded(object)) addRow(rows, object, store.view());
         }
-        await this.#send({ type: "rows", ...rows });
+        await this.#sendRows(rows);
       }
     }
     await this.#send({ type: "complete" });
@@ -138,8 +139,13 @@ class LiveStream {
       else addRow(rows, object, view);
       if (++count === ROWS_PER_TURN) break;
     }
-    await this.#send({ type: "rows", ...rows });
+    await this.#sendRows(rows);
     if (count === ROWS_PER_TURN) await nextTurn();
+  }
+
+  #sendRows(rows: Rows): Promise<void> {
+    const { manager, caller } = this.#options;
+    return this.#send({ type: "rows", ...visibleRows(rows, { caller, view: manager.store.view() }) });
   }
 
   #writeLeader(): void {

@@ -1,6 +1,7 @@
 import { type IncomingMessage, request as send, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import type { Visitor } from "./entrance.ts";
 import { Refusal } from "./http.ts";
 
 /**
@@ -8,22 +9,19 @@ import { Refusal } from "./http.ts";
  * So one response carries the output, and further requests carry the input.
  */
 export class Terminals {
-  readonly #socketPath: string;
   /** By the id of the exec. Each has a connection of a browser, which limits their number. */
-  readonly #open = new Map<string, Duplex>();
-
-  constructor(socketPath: string) {
-    this.#socketPath = socketPath;
-  }
+  readonly #open = new Map<
+    string,
+    { readonly terminal: Duplex; readonly user: string | undefined }
+  >();
 
   /** Starts an exec and sends its output. When the page closes the response, the terminal is hung up. */
-  async start(execId: string, response: ServerResponse): Promise<void> {
+  async start(execId: string, response: ServerResponse, { api, caller }: Visitor): Promise<void> {
     const sent = send({
-      socketPath: this.#socketPath,
+      ...api,
       method: "POST",
       path: `/exec/${execId}/start`,
       headers: { "Content-Type": "application/json", Connection: "Upgrade", Upgrade: "tcp" },
-      agent: false,
     });
     response.once("close", () => sent.destroy());
     const answer = await new Promise<{ refusal: IncomingMessage } | { terminal: Duplex }>(
@@ -41,7 +39,7 @@ export class Terminals {
       await pipeline(answer.refusal, response);
       return;
     }
-    this.#open.set(execId, answer.terminal);
+    this.#open.set(execId, { terminal: answer.terminal, user: caller?.name });
     try {
       response.writeHead(200, { "Content-Type": "application/octet-stream" }).flushHeaders();
       await pipeline(answer.terminal, response);
@@ -51,10 +49,11 @@ export class Terminals {
     }
   }
 
-  /** Passes the body of the request to the command. @throws Refusal */
-  async write(execId: string, request: IncomingMessage): Promise<void> {
-    const terminal = this.#open.get(execId);
-    if (terminal === undefined) throw new Refusal(404, "this terminal is closed");
+  /** Passes the body of the request to the command, if the same user has started it. @throws Refusal */
+  async write(execId: string, request: IncomingMessage, { caller }: Visitor): Promise<void> {
+    const { terminal, user } = this.#open.get(execId) ?? {};
+    if (terminal === undefined || user !== caller?.name)
+      throw new Refusal(404, "this terminal is closed");
     for await (const chunk of request)
       await new Promise((resolve) => terminal.write(chunk, resolve));
   }

@@ -1,6 +1,7 @@
 import { createHash, createHmac, timingSafeEqual } from "node:crypto";
 import type { Server } from "./protocol.ts";
-import { clusterOf, type View } from "@waggle/swarm-state";
+import { clusterOf, type User, type View } from "@waggle/swarm-state";
+import type { Credential } from "../users/sessions.ts";
 
 /**
  * The token of the dashboard. It is derived from the join token for managers, so it is valid at every manager and changes
@@ -11,6 +12,33 @@ export function tokenOf(view: View): string | undefined {
   if (cluster === undefined) return undefined;
   const mac = createHmac("sha256", cluster.joinSecrets.manager).update("waggle dashboard");
   return mac.digest("hex").slice(0, 32);
+}
+
+/**
+ * A token of a user, which every manager accepts: `USER_EXPIRY_MAC`. It depends on the user's first key, so it ends when the keys
+ * are revoked. `undefined` for a user without a key.
+ */
+export function userTokenOf(view: View, user: User, expiresAtMs: number): string | undefined {
+  const secret = clusterOf(view)?.keys?.userAuthority?.key;
+  const [key] = user.keys;
+  if (secret === undefined || key === undefined) return undefined;
+  const claim = `${user.id}_${Math.floor(expiresAtMs).toString(36)}`;
+  const mac = createHmac("sha256", secret).update(`waggle dashboard ${claim} ${key.keyHash}`);
+  return `${claim}_${mac.digest("hex").slice(0, 32)}`;
+}
+
+/** `undefined` unless a manager has made the token. It may have expired. */
+export function readUserToken(
+  view: View,
+  token: string,
+): (Credential & { readonly expiresAtMs: number }) | undefined {
+  const [userId = "", expiry = ""] = token.split("_");
+  const [user, expiresAtMs] = [view.get("user", userId), Number.parseInt(expiry, 36)];
+  const keyHash = user?.keys[0]?.keyHash;
+  const expected = user && userTokenOf(view, user, expiresAtMs);
+  if (keyHash === undefined || expected === undefined || !isSameToken(token, expected))
+    return undefined;
+  return { userId, keyHash, expiresAtMs };
 }
 
 /** Takes the same time wherever the texts differ. */

@@ -1,0 +1,114 @@
+import { createHash, X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { connect } from "node:tls";
+import { type Client, isClientError, type WhoAmIJson } from "@waggle/client";
+import { authorityFingerprint, createUserKey, parseInvitation } from "@waggle/swarm-identity";
+import { InvalidArgumentError } from "commander";
+import type { CliIo } from "../cli/context.ts";
+import { messageOf, NodeError } from "../errors.ts";
+import { SSH_TIMEOUT_MS } from "../limits.ts";
+import { credentialsFolder, storeUserContext } from "./contexts.ts";
+import { CREDENTIAL_FILES, readCredentials, writeCredentials } from "./credentials.ts";
+import { MachineFailure } from "./machine.ts";
+import { readTlsAddress, type TlsAddress } from "./tls-address.ts";
+import { explainTlsFailure, TlsMachine } from "./tls-machine.ts";
+import { withMachines } from "./with-machines.ts";
+
+/**
+ * Makes a key, has the managers add it to the invited user, and stores the context. The key is on disk before it is sent. So
+ * after a lost answer, the same call finds that the managers already know it.
+ * @param given - Addresses that are tried before those of the invitation.
+ */
+export async function acceptInvitation(
+  name: string,
+  text: string,
+  given: readonly TlsAddress[],
+  io: CliIo,
+): Promise<WhoAmIJson> {
+  const { addresses, fingerprint, secret } = parseInvitation(text);
+  const machines = [...given, ...addresses.map(readTlsAddress)];
+  if (machines.length === 0)
+    throw new InvalidArgumentError("the invitation names no manager. Add one as tls://HOST:PORT.");
+  const id = createHash("sha256").update(`folder ${secret}`).digest("hex").slice(0, 16);
+  const pending = credentialsFolder(`.invitation-${id}`, io.env);
+  // The key is the last file.
+  if (!existsSync(join(pending, CREDENTIAL_FILES.key))) {
+    const authority = await fetchAuthority(machines, fingerprint, io.signal);
+    await writeCredentials(pending, { authority, ...createUserKey() });
+  }
+  const credentials = readCredentials(pending);
+  const user = await withMachines(
+    machines.map((address) => new TlsMachine(address, credentials)),
+    io.signal,
+    (client) => redeem(client, secret),
+  ).catch((cause: unknown) => {
+    if (isClientError(cause) && cause.status === 403) throw cause;
+    const message = `${messageOf(cause)}\nThe invitation is not lost: run the same command again on this machine.`;
+    throw new NodeError("unavailable", message, { cause });
+  });
+  await storeUserContext(name, { machines, credentials }, io.env);
+  await rm(pending, { recursive: true, force: true });
+  return user;
+}
+
+async function redeem(client: Client, secret: string): Promise<WhoAmIJson> {
+  try {
+    return await client.users.whoAmI();
+  } catch (error) {
+    if (!isClientError(error) || error.status !== 401) throw error;
+  }
+  await client.request("POST", "/invitation", { headers: { authorization: `Bearer ${secret}` } });
+  return client.users.whoAmI();
+}
+
+/** Resolves to the certificate with the fingerprint, from the first manager that shows it. */
+async function fetchAuthority(
+  machines: readonly TlsAddress[],
+  fingerprint: string,
+  interrupted: AbortSignal,
+): Promise<string> {
+  const done = new AbortController();
+  const end = (): void => done.abort();
+  const deadline = setTimeout(end, SSH_TIMEOUT_MS);
+  interrupted.addEventListener("abort", end);
+  try {
+    return await Promise.any(machines.map((at) => authorityAt(at, fingerprint, done.signal)));
+  } catch (cause) {
+    const reasons = (cause as AggregateError).errors.map(messageOf).join("\n");
+    const advice =
+      "The invitation was not used. If the managers have other addresses here, add one as tls://HOST:PORT.";
+    throw new NodeError("unavailable", `${reasons}\n${advice}`, { cause });
+  } finally {
+    clearTimeout(deadline);
+    interrupted.removeEventListener("abort", end);
+    end();
+  }
+}
+
+/** Nothing is sent on this connection, because nothing is verified yet. @throws MachineFailure */
+async function authorityAt(
+  address: TlsAddress,
+  fingerprint: string,
+  signal: AbortSignal,
+): Promise<string> {
+  const socket = connect({ host: address.host, port: address.port, rejectUnauthorized: false });
+  try {
+    await once(socket, "secureConnect", { signal }).catch((error: unknown) => {
+      if (signal.aborted) throw new MachineFailure(address, "no answer. Check the firewalls.");
+      throw explainTlsFailure(address, error);
+    });
+    try {
+      const { raw } = socket.getPeerCertificate(true).issuerCertificate;
+      const authority = new X509Certificate(raw).toString();
+      if (authorityFingerprint(authority) === fingerprint) return authority;
+    } catch {
+      // It has shown no authority.
+    }
+    throw new MachineFailure(address, "it is not a manager of the swarm in the invitation.");
+  } finally {
+    socket.destroy();
+  }
+}

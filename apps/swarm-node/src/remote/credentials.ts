@@ -1,0 +1,74 @@
+import { readFileSync } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { InvalidArgumentError } from "commander";
+import { messageOf, NodeError } from "../errors.ts";
+import { writeWhole } from "../write-whole.ts";
+import { readTlsAddress, type TlsAddress } from "./tls-address.ts";
+
+/** What a user needs for mutual TLS with the managers, as PEM. */
+export interface Credentials {
+  readonly authority: string;
+  readonly certificate: string;
+  readonly key: string;
+}
+
+/** The names that the docker command line expects in `DOCKER_CERT_PATH`. */
+export const CREDENTIAL_FILES = {
+  authority: "ca.pem",
+  certificate: "cert.pem",
+  key: "key.pem",
+} as const;
+
+/** The beginning of a context as one word. */
+export const EXPORT_PREFIX = "WGLCTX-1-";
+
+/** @throws NodeError `invalid-argument` */
+export function readCredentials(folder: string): Credentials {
+  const read = (part: keyof Credentials): string =>
+    readFileSync(join(folder, CREDENTIAL_FILES[part]), "utf8");
+  try {
+    return { authority: read("authority"), certificate: read("certificate"), key: read("key") };
+  } catch (cause) {
+    const message = `cannot read the key of the context (${messageOf(cause)}). Add the context again, with a new invitation.`;
+    throw new NodeError("invalid-argument", message, { cause });
+  }
+}
+
+/** Only this user can read the files. @throws NodeError `unavailable` */
+export async function writeCredentials(folder: string, credentials: Credentials): Promise<void> {
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  for (const part of ["authority", "certificate", "key"] as const) {
+    await writeWhole(join(folder, CREDENTIAL_FILES[part]), (partial) =>
+      writeFile(partial, credentials[part], { mode: 0o600 }),
+    );
+  }
+}
+
+/** A context with its key. */
+export interface ExportedContext {
+  readonly machines: readonly TlsAddress[];
+  readonly credentials: Credentials;
+}
+
+/** One word, so that CI systems can hide it in logs. */
+export function formatExport({ machines, credentials }: ExportedContext): string {
+  const json = JSON.stringify({ ...credentials, machines: machines.map(({ url }) => url) });
+  return EXPORT_PREFIX + Buffer.from(json).toString("base64url");
+}
+
+/** @param source - Where the text is from. Errors never contain the text. @throws InvalidArgumentError */
+export function parseExport(text: string, source: string): ExportedContext {
+  try {
+    const json = Buffer.from(text.trim().slice(EXPORT_PREFIX.length), "base64url").toString();
+    const { machines, ...credentials } = JSON.parse(json) as Credentials & { machines: string[] };
+    const parts = [credentials.authority, credentials.certificate, credentials.key, machines[0]];
+    if (parts.every((part) => typeof part === "string"))
+      return { machines: machines.map(readTlsAddress), credentials };
+  } catch {
+    // Its message may quote the key.
+  }
+  throw new InvalidArgumentError(
+    `${source} is not a complete context. It must be the whole output of \`swarm-node context export\`, not an invitation.`,
+  );
+}

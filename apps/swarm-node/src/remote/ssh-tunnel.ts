@@ -1,0 +1,63 @@
+import type { Socket } from "node:net";
+import { createInterface } from "node:readline";
+import { MachineFailure } from "./machine.ts";
+import type { Ssh, SshProcess } from "./ssh.ts";
+import { Tunnel } from "./tunnel.ts";
+
+/** A connection through `ssh … swarm-node dial-stdio`, which reports the node's state on standard error. */
+export class SshTunnel extends Tunnel {
+  readonly #ssh: Ssh;
+  readonly #child: SshProcess["child"];
+
+  constructor(ssh: Ssh, { child, ended }: SshProcess) {
+    super(ssh);
+    this.#ssh = ssh;
+    this.#child = child;
+    let isAsked = false;
+    this.once("request", () => (isAsked = true));
+    child.stdout.on("data", (chunk: Buffer) => {
+      this.heard();
+      // A node never speaks first. The start files of a shell may.
+      if (isAsked && !this.push(chunk)) child.stdout.pause();
+    });
+    child.stdout.on("end", () => this.ended());
+    createInterface({ input: child.stderr }).on("line", (line) => {
+      const [, state] = /dial-stdio: state (\S+)$/.exec(line) ?? [];
+      if (state !== undefined) this.report(state);
+    });
+    void ended.then((failure) => {
+      if (!isAsked) this.destroy(failure ?? new MachineFailure(ssh.address, "the node hung up"));
+      else if (failure !== undefined && child.exitCode !== null) this.reset("ssh has ended");
+    });
+  }
+
+  override _read(): void {
+    this.#child.stdout.resume();
+  }
+
+  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
+    this.emit("request");
+    // If ssh has ended, the reader notices.
+    this.#child.stdin.write(chunk, () => done());
+  }
+
+  override _final(done: () => void): void {
+    this.#child.stdin.end();
+    done();
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.#child.kill();
+    for (const stream of this.#child.stdio) stream?.destroy();
+    done(error);
+  }
+
+  protected handles(): readonly (Socket | SshProcess["child"])[] {
+    return [this.#child, ...(this.#child.stdio as unknown as Socket[])];
+  }
+
+  /** Reports wait behind output that is not read. And a user may need time for a question of ssh. */
+  protected isHeldUp(): boolean {
+    return this.#child.stdout.isPaused() || (this.state === "" && this.#ssh.questions === "now");
+  }
+}

@@ -1,0 +1,134 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { connect, type TLSSocket } from "node:tls";
+import { createClient, isClientError } from "@waggle/client";
+import { codeOf, messageOf } from "../errors.ts";
+import { DIAL_REPORT_INTERVAL_MS, SSH_TIMEOUT_MS } from "../limits.ts";
+import type { Credentials } from "./credentials.ts";
+import { type Machine, MachineFailure } from "./machine.ts";
+import type { TlsAddress } from "./tls-address.ts";
+import { SERVING, Tunnel } from "./tunnel.ts";
+
+/** A manager's port for users. While connections are open, one more asks for the manager's state each second. */
+export class TlsMachine implements Machine {
+  readonly address: TlsAddress;
+  /** The ports of all managers, as this one has last named them. */
+  managers: readonly string[] = [];
+  readonly #credentials: Credentials;
+  /** Those whose handshake is complete. */
+  readonly #tunnels = new Set<Tunnel>();
+  /** Ends the questions about the state. */
+  #asking: AbortController | undefined;
+  #state: string | undefined;
+
+  constructor(address: TlsAddress, credentials: Credentials) {
+    this.address = address;
+    this.#credentials = credentials;
+  }
+
+  open(signal: AbortSignal): Promise<Tunnel> {
+    const socket = connectTls(this.address, this.#credentials);
+    const tunnel = new TlsTunnel(this, socket);
+    socket.once("secureConnect", () => {
+      this.#tunnels.add(tunnel);
+      if (this.#state !== undefined) tunnel.report(this.#state);
+      if (this.#asking === undefined) void this.#follow((this.#asking = new AbortController()));
+    });
+    tunnel.once("close", () => {
+      if (!this.#tunnels.delete(tunnel) || this.#tunnels.size > 0) return;
+      this.#asking?.abort();
+      [this.#asking, this.#state] = [undefined, undefined];
+    });
+    return tunnel.untilReady(signal);
+  }
+
+  async #follow({ signal }: AbortController): Promise<void> {
+    const client = createClient({
+      connect: () => connectTls(this.address, this.#credentials),
+      keepAlive: true,
+      timeoutMs: SSH_TIMEOUT_MS,
+    });
+    signal.addEventListener("abort", () => client.close());
+    for (;;) {
+      const state = await client.users.whoAmI().then(({ Managers }) => {
+        this.managers = Managers;
+        return SERVING;
+      }, stateOfFailure);
+      if (signal.aborted) return;
+      this.#state = state;
+      if (state !== undefined) for (const tunnel of this.#tunnels) tunnel.report(state);
+      await sleep(DIAL_REPORT_INTERVAL_MS, undefined, { ref: false });
+      if (this.#asking?.signal !== signal) return;
+    }
+  }
+}
+
+/** Other managers would refuse the user too. So that refusal counts as serving, and the command prints its reason. */
+function stateOfFailure(error: unknown): string | undefined {
+  if (!isClientError(error) || error.status === 0) return undefined;
+  return error.status === 401 ? SERVING : "error";
+}
+
+/** The authority signs only ports for users. So any name will do, also one that a proxy or NAT adds. */
+function connectTls({ host, port }: TlsAddress, credentials: Credentials): TLSSocket {
+  const { authority: ca, certificate: cert, key } = credentials;
+  const options = { ca, cert, key, allowHalfOpen: true, checkServerIdentity: () => undefined };
+  return connect({ ...options, host, port, minVersion: "TLSv1.3" }).setNoDelay();
+}
+
+/** Explains why a connection to a port for users has failed. */
+export function explainTlsFailure(address: Machine["address"], error: unknown): MachineFailure {
+  const code = codeOf(error);
+  let reason = `cannot connect (${code || messageOf(error)}). Check the address, and the firewalls on the way.`;
+  if (code === "ECONNREFUSED")
+    reason = "its port is closed. A node opens it while it is a manager and the swarm has users.";
+  else if (/CERT|VERIFY|ISSUER/.test(code))
+    reason = `its certificate is not accepted (${messageOf(error)}). If this is the right swarm and both clocks are right, ask for a new invitation.`;
+  else if (code.startsWith("ERR_SSL") || code === "EPROTO")
+    reason = "another program answers there, not a manager's port for users.";
+  return new MachineFailure(address, reason);
+}
+
+class TlsTunnel extends Tunnel {
+  readonly #socket: TLSSocket;
+
+  constructor(machine: Machine, socket: TLSSocket) {
+    super(machine);
+    this.#socket = socket;
+    socket.on("data", (chunk: Buffer) => {
+      this.heard();
+      if (!this.push(chunk)) socket.pause();
+    });
+    socket.on("end", () => (this.state === "" ? this.reset("the node hung up") : this.ended()));
+    socket.on("error", (error: Error) => {
+      this.destroy(this.state === "" ? explainTlsFailure(machine.address, error) : error);
+    });
+  }
+
+  override _read(): void {
+    this.#socket.resume();
+  }
+
+  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
+    // Errors arrive as events.
+    this.#socket.write(chunk, () => done());
+  }
+
+  override _final(done: () => void): void {
+    this.#socket.end();
+    done();
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.#socket.destroy();
+    done(error);
+  }
+
+  protected handles(): readonly TLSSocket[] {
+    return [this.#socket];
+  }
+
+  /** Reports have their own connection. */
+  protected isHeldUp(): boolean {
+    return false;
+  }
+}

@@ -1,0 +1,48 @@
+import type { MetaJson } from "./common.ts";
+
+/** What a user may do. Only the role `deploy` has stacks. */
+export interface UserRightsJson {
+  readonly Role: "read" | "deploy" | "admin";
+  readonly Stacks: readonly string[];
+}
+
+/** An item of `GET /users`. */
+export interface UserJson extends MetaJson, UserRightsJson {
+  readonly Name: string;
+  /** One for each invitation that was used. `Hash` is the SHA-256 of the public key. */
+  readonly Keys: readonly { readonly Hash: string; readonly AddedAt: string }[];
+  /** Absent unless an invitation is unused. */
+  readonly InvitationExpiresAt?: string | undefined;
+}
+
+/** The body of `POST /users/{name}/invite`. */
+export interface InviteRequestJson {
+  /** The validity in nanoseconds. Default: a day. */
+  readonly Validity?: number | undefined;
+  /** Removes the keys that the user has. */
+  readonly Revoke?: boolean | undefined;
+}
+
+/** The body of `POST /users/create`. */
+export interface UserRequestJson extends Pick<InviteRequestJson, "Validity"> {
+  readonly Name: string;
+  readonly Role: UserRightsJson["Role"];
+  readonly Stacks?: readonly string[] | undefined;
+}
+
+/** A new invitation. It cannot be read again. */
+export interface InvitationJson {
+  readonly User: UserJson;
+  /** The text for `swarm-node context add`. */
+  readonly Invitation: string;
+  /** The ports for users that it names, as `host:port`. */
+  readonly Managers: readonly string[];
+}
+
+/** The answer of `GET /whoami`. */
+export interface WhoAmIJson extends UserRightsJson {
+  /** Empty on a node's own socket. */
+  readonly Name: string;
+  /** The managers' ports for users, as `host:port`. */
+  readonly Managers: readonly string[];
+}

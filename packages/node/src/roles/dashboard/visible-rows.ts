@@ -1,0 +1,49 @@
+// Commands and errors can contain secrets. As in the Engine API, users see them only in their own stacks.
+import { hasStack, publicError, withoutCause } from "@waggle/engine-api";
+import { type Caller, executorFor, STACK_LABEL, type View } from "@waggle/swarm-state";
+import type { RevisionRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
+
+/** A request's user, and the state from which its rows come. */
+export interface Viewer {
+  readonly caller: Caller | undefined;
+  readonly view: View;
+}
+
+export function visibleRows(rows: Rows, viewer: Viewer): Rows {
+  return {
+    ...rows,
+    services: rows.services.map((row) => visibleService(row, viewer)),
+    tasks: rows.tasks.map((row) => visibleTask(row, viewer)),
+    stacks: rows.stacks.map((row) => ({
+      ...row,
+      revision: visibleRevision(row.revision, row.id, viewer),
+    })),
+  };
+}
+
+function visibleService(row: ServiceRow, { caller, view }: Viewer): ServiceRow {
+  if (hasStack(caller, row.stack)) return row;
+  const image = view.get("service", row.id)?.spec.task.container.image ?? "";
+  return {
+    ...row,
+    runs: executorFor(image) === "process" ? image : row.runs,
+    update: row.update && { ...row.update, message: withoutCause(row.update.message) },
+  };
+}
+
+export function visibleTask(row: TaskRow, { caller, view }: Viewer): TaskRow {
+  // Only the scheduler writes the error of a task that has no node yet.
+  if (row.error === undefined || row.state === "pending") return row;
+  const stack = view.get("task", row.id)?.service.labels[STACK_LABEL];
+  return hasStack(caller, stack) ? row : { ...row, error: publicError(row.error) };
+}
+
+export function visibleRevision<T extends RevisionRow>(
+  row: T,
+  stackId: string,
+  { caller, view }: Viewer,
+): T {
+  const { failure } = row;
+  if (failure === undefined || hasStack(caller, view.get("stack", stackId)?.name)) return row;
+  return { ...row, failure: { ...failure, message: withoutCause(failure.message) } };
+}

@@ -1,0 +1,119 @@
+import { createHash } from "node:crypto";
+import { createServer, type IncomingMessage } from "node:http";
+import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+import { type EngineApi, EngineApiError, isEngineApiError } from "@waggle/engine-api";
+import { keyHashOf } from "@waggle/swarm-identity";
+import type { UserWrites } from "@waggle/swarm-manager";
+import { invitedUser, userWithKey } from "@waggle/swarm-state";
+import { codeOf, messageOf } from "../../base/errors.ts";
+import type { Logger } from "../../base/logger.ts";
+import { UNAUTHENTICATED_HEADER_BYTES_MAX } from "./limits.ts";
+import { type Sessions, type SessionSource, UNKNOWN_KEY } from "./sessions.ts";
+import type { TlsService } from "./tls-port.ts";
+
+export interface ApiServiceOptions {
+  readonly api: Pick<EngineApi, "serveConnection">;
+  readonly manager: Pick<SessionSource, "store"> & {
+    readonly control: Pick<UserWrites, "acceptInvitation">;
+  };
+  readonly sessions: Sessions;
+  readonly logger: Logger;
+}
+
+/** Why a connection does not get to the Engine API. */
+interface Refused {
+  /** Absent without a client certificate. */
+  readonly keyHash: string | undefined;
+  readonly reason: unknown;
+}
+
+const NO_CERTIFICATE =
+  "this port needs the client certificate of a user. `swarm-node context add` makes one from an invitation";
+
+const NO_INVITATION =
+  "the invitation was already used, has expired, or was replaced. Ask an administrator for a new one: swarm-node user invite NAME";
+
+/** The hash by which the state knows an invitation. */
+export function hashSecret(secret: string): string {
+  return createHash("sha256").update(secret).digest("hex");
+}
+
+/**
+ * Serves the Engine API to clients with the key of a user. The handshake proves that a client has the key of its certificate;
+ * the rest of that certificate means nothing. Other clients get one answer, and may accept an invitation with it.
+ */
+export function createApiService(options: ApiServiceOptions): TlsService {
+  const refused = new WeakMap<Socket, Refused>();
+  const others = createServer({ maxHeaderSize: UNAUTHENTICATED_HEADER_BYTES_MAX });
+  others.on("request", (request, response) => {
+    const connection = refused.get(request.socket);
+    // A client may send many requests at once.
+    if (connection === undefined) return void request.socket.destroy();
+    refused.delete(request.socket);
+    response.setHeader("Connection", "close");
+    answerRefused(request, connection, options).then(
+      () => response.writeHead(204).end(),
+      (error: unknown) => {
+        const status = isEngineApiError(error) ? error.status : 503;
+        response.writeHead(status, { "Content-Type": "application/json" });
+        response.end(JSON.stringify({ message: messageOf(error) }));
+      },
+    );
+  });
+  const serve = async (socket: TLSSocket, authenticated: () => void): Promise<void> => {
+    let keyHash: string | undefined;
+    try {
+      const certificate = socket.getPeerX509Certificate();
+      if (certificate === undefined) throw new EngineApiError(401, NO_CERTIFICATE);
+      keyHash = keyHashOf(certificate);
+      await serveUser(socket, keyHash, options);
+      authenticated();
+    } catch (reason) {
+      refused.set(socket, { keyHash, reason });
+      if (!socket.destroyed) others.emit("connection", socket);
+    }
+  };
+  return {
+    tls: { minVersion: "TLSv1.3", requestCert: true, rejectUnauthorized: false },
+    serve: (socket, authenticated) => void serve(socket, authenticated),
+    close: () => undefined,
+  };
+}
+
+/** @throws EngineApiError */
+async function serveUser(
+  socket: TLSSocket,
+  keyHash: string,
+  { api, manager, sessions }: ApiServiceOptions,
+): Promise<void> {
+  // Another manager may have added the key just now.
+  const user =
+    userWithKey(manager.store.view(), keyHash) ??
+    userWithKey(await sessions.confirmedView(), keyHash);
+  if (user === undefined) throw new EngineApiError(401, UNKNOWN_KEY);
+  if (socket.destroyed) return;
+  const credential = { userId: user.id, keyHash };
+  socket.once(
+    "close",
+    sessions.open(credential, () => socket.destroy()),
+  );
+  api.serveConnection(socket, () => sessions.callerOf(credential));
+}
+
+/** Resolves if the request has accepted an invitation. */
+async function answerRefused(
+  { method, url, headers, socket }: IncomingMessage,
+  { keyHash, reason }: Refused,
+  { manager, sessions, logger }: ApiServiceOptions,
+): Promise<void> {
+  if (method !== "POST" || url !== "/invitation" || keyHash === undefined) throw reason;
+  const secretHash = hashSecret((headers.authorization ?? "").replace(/^Bearer /, ""));
+  // Only a client with the secret causes work for the leader.
+  const user = invitedUser(await sessions.confirmedView(), secretHash);
+  if (user === undefined) throw new EngineApiError(403, NO_INVITATION);
+  await manager.control.acceptInvitation({ secretHash, keyHash }).catch((error: unknown) => {
+    throw codeOf(error) === "not-found" ? new EngineApiError(403, NO_INVITATION) : error;
+  });
+  logger.info("invitation accepted", { user: user.name, keyHash, from: socket.remoteAddress });
+}

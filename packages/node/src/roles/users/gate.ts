@@ -1,0 +1,64 @@
+import type { Clock } from "../../base/clock.ts";
+import {
+  AUTHENTICATION_TIMEOUT_MS,
+  HANDSHAKES_PER_ADDRESS_MAX,
+  HANDSHAKES_PER_SECOND_MAX,
+  UNAUTHENTICATED_MAX,
+  UNAUTHENTICATED_PER_ADDRESS_MAX,
+} from "./limits.ts";
+
+/** A connection that is not authenticated yet. */
+export interface Admission {
+  /** The limits no longer apply to it, and its handshake does not count. */
+  authenticated(): void;
+  closed(): void;
+}
+
+interface Waiting {
+  readonly address: string;
+  readonly drop: () => void;
+}
+
+/** Limits the memory and processor time that clients get before they authenticate. Handshakes share a thread with Raft. */
+export class Gate {
+  readonly #clock: Clock;
+  /** The oldest first. */
+  readonly #waiting = new Set<Waiting>();
+  /** The connections of the last second. */
+  readonly #recent = new Set<Waiting>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** `undefined` if the connection must be refused. Otherwise `close` is called when it is over a limit. */
+  admit(address: string, close: () => void): Admission | undefined {
+    const ofAddress = (all: Set<Waiting>) => [...all].filter((each) => each.address === address);
+    if (this.#recent.size >= HANDSHAKES_PER_SECOND_MAX) return undefined;
+    if (ofAddress(this.#recent).length >= HANDSHAKES_PER_ADDRESS_MAX) return undefined;
+    const own = ofAddress(this.#waiting);
+    const [oldest] = this.#waiting;
+    if (own.length >= UNAUTHENTICATED_PER_ADDRESS_MAX) own[0]?.drop();
+    else if (this.#waiting.size >= UNAUTHENTICATED_MAX) oldest?.drop();
+    const closed = (): void => {
+      cancel();
+      this.#waiting.delete(entry);
+    };
+    const drop = (): void => {
+      closed();
+      close();
+    };
+    const entry = { address, drop };
+    const cancel = this.#clock.setTimer(AUTHENTICATION_TIMEOUT_MS, drop);
+    this.#waiting.add(entry);
+    this.#recent.add(entry);
+    this.#clock.setTimer(1_000, () => this.#recent.delete(entry), { ref: false });
+    return {
+      closed,
+      authenticated: () => {
+        closed();
+        this.#recent.delete(entry);
+      },
+    };
+  }
+}

@@ -1,0 +1,128 @@
+import { EngineApiError } from "@waggle/engine-api";
+import { type Caller, ROLES, type SwarmStore, type View } from "@waggle/swarm-state";
+import { type Clock, sleep } from "../../base/clock.ts";
+import { CONFIRM_INTERVAL_MS, CONFIRM_TIMEOUT_MS, SESSIONS_PER_USER_MAX } from "./limits.ts";
+
+/** What a client has proved. It counts for as long as the user has the key. */
+export interface Credential {
+  readonly userId: string;
+  readonly keyHash: string;
+}
+
+/** The manager whose users are checked. */
+export interface SessionSource {
+  readonly store: Pick<SwarmStore, "view" | "subscribe">;
+  /** Whether the store has all changes that were acknowledged before the call. */
+  hasQuorum(timeoutMs: number): Promise<boolean>;
+}
+
+interface Session extends Credential {
+  caller: Caller;
+  readonly close: () => void;
+}
+
+export const UNKNOWN_KEY =
+  "this swarm does not know your key: the user was removed, or its keys were revoked. Nothing changed. Ask an administrator for an invitation";
+
+const NO_QUORUM =
+  "this manager cannot reach a majority of the managers, so it cannot check users. Nothing changed. Try again, or use another manager";
+
+/**
+ * Looks up the user of each request, and closes what a user has open when the user loses a right. A manager without a quorum may
+ * have missed a removal, so it serves no user.
+ */
+export class Sessions {
+  readonly #manager: SessionSource;
+  readonly #clock: Clock;
+  readonly #open = new Set<Session>();
+  readonly #unsubscribe: () => void;
+  #isWatching = false;
+
+  constructor(manager: SessionSource, clock: Clock) {
+    this.#manager = manager;
+    this.#clock = clock;
+    this.#unsubscribe = manager.store.subscribe(({ changes, restored }) => {
+      if (restored || changes.some(({ object }) => object.kind === "user")) this.#recheck();
+    });
+  }
+
+  /** Resolves to a state that has every acknowledged change. @throws EngineApiError 503 */
+  async confirmedView(): Promise<View> {
+    if (!(await this.#isConfirmed())) throw new EngineApiError(503, NO_QUORUM);
+    return this.#manager.store.view();
+  }
+
+  /** @throws EngineApiError 401, 503 */
+  async callerOf(credential: Credential): Promise<Caller> {
+    return requireCaller(await this.confirmedView(), credential);
+  }
+
+  /** Calls `close` when the user loses a right, or the quorum is lost. Returns a cancel function. @throws EngineApiError 401, 429 */
+  open(credential: Credential, close: () => void): () => void {
+    const caller = requireCaller(this.#manager.store.view(), credential);
+    const own = [...this.#open].filter(({ userId }) => userId === credential.userId);
+    if (own.length >= SESSIONS_PER_USER_MAX) {
+      throw new EngineApiError(
+        429,
+        `user ${caller.name} already has ${SESSIONS_PER_USER_MAX} connections to this manager. Nothing changed. Close some`,
+      );
+    }
+    const session = { ...credential, caller, close };
+    this.#open.add(session);
+    if (!this.#isWatching) void this.#watchQuorum();
+    return () => void this.#open.delete(session);
+  }
+
+  close(): void {
+    this.#unsubscribe();
+    this.#endAll();
+  }
+
+  #isConfirmed(): Promise<boolean> {
+    return this.#manager.hasQuorum(CONFIRM_TIMEOUT_MS).catch(() => false);
+  }
+
+  async #watchQuorum(): Promise<void> {
+    this.#isWatching = true;
+    do {
+      await sleep(this.#clock, CONFIRM_INTERVAL_MS, { ref: false });
+      if (this.#open.size > 0 && !(await this.#isConfirmed())) this.#endAll();
+    } while (this.#open.size > 0);
+    this.#isWatching = false;
+  }
+
+  #recheck(): void {
+    const view = this.#manager.store.view();
+    for (const session of this.#open) {
+      const caller = findCaller(view, session);
+      if (caller !== undefined && hasAllRightsOf(caller, session.caller)) session.caller = caller;
+      else this.#end(session);
+    }
+  }
+
+  #endAll(): void {
+    for (const session of this.#open) this.#end(session);
+  }
+
+  #end(session: Session): void {
+    this.#open.delete(session);
+    session.close();
+  }
+}
+
+function findCaller(view: View, { userId, keyHash }: Credential): Caller | undefined {
+  const user = view.get("user", userId);
+  if (user?.keys.some((key) => key.keyHash === keyHash) !== true) return undefined;
+  return { name: user.name, role: user.role, stacks: user.stacks };
+}
+
+function requireCaller(view: View, credential: Credential): Caller {
+  const caller = findCaller(view, credential);
+  if (caller === undefined) throw new EngineApiError(401, UNKNOWN_KEY);
+  return caller;
+}
+
+function hasAllRightsOf(caller: Caller, other: Caller): boolean {
+  if (caller.role !== other.role) return ROLES.indexOf(caller.role) > ROLES.indexOf(other.role);
+  return other.stacks.every((stack) => caller.stacks.includes(stack));
+}

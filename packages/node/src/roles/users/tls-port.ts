@@ -1,0 +1,87 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { createServer as createTlsServer, type TlsOptions, type TLSSocket } from "node:tls";
+import type { CertifiedKey } from "@waggle/swarm-identity";
+import type { Address } from "@waggle/transport";
+import type { Clock } from "../../base/clock.ts";
+import { type Admission, Gate } from "./gate.ts";
+import { KEEP_ALIVE_MS } from "./limits.ts";
+
+/** What is served on a port. */
+export interface TlsService {
+  readonly tls: TlsOptions;
+  /** Called after the handshake. The connection is closed soon, unless `authenticated` is called. */
+  serve(socket: TLSSocket, authenticated: () => void): void;
+  close(): void;
+}
+
+/** A port that may face the Internet. */
+export interface TlsPort {
+  readonly address: Address;
+  /** Open connections stay. */
+  useKey(key: CertifiedKey): void;
+  /** Also closes the connections and the service. */
+  close(): Promise<void>;
+}
+
+/** @throws the system's error if it cannot listen. */
+export async function openTlsPort(
+  address: Address,
+  createService: (port: number) => TlsService,
+  clock: Clock,
+): Promise<TlsPort> {
+  // `docker exec` closes its side at the end of the input.
+  const tcp = createServer({
+    allowHalfOpen: true,
+    noDelay: true,
+    keepAlive: true,
+    keepAliveInitialDelay: KEEP_ALIVE_MS,
+  });
+  await once(tcp.listen(address.port, address.host), "listening");
+  // A failed `accept` affects only that client.
+  tcp.on("error", () => undefined);
+  const { port } = tcp.address() as AddressInfo;
+  const service = createService(port);
+  const gate = new Gate(clock);
+  /** By {@link endsOf}, because Node does not tell the TCP socket of a TLS socket. */
+  const open = new Map<string, { readonly socket: Socket; readonly admission: Admission }>();
+  const tls = createTlsServer(service.tls, (socket) => {
+    const admission = open.get(endsOf(socket))?.admission;
+    socket.on("error", () => socket.destroy());
+    if (admission === undefined) socket.destroy();
+    else service.serve(socket, () => admission.authenticated());
+  });
+  tls.on("tlsClientError", (_error, socket) => socket.destroy());
+  tcp.on("connection", (socket) => {
+    const admission = gate.admit(clientOf(socket), () => socket.destroy());
+    if (admission === undefined) return void socket.destroy();
+    const ends = endsOf(socket);
+    open.set(ends, { socket, admission });
+    socket.once("close", () => {
+      if (open.get(ends)?.socket === socket) open.delete(ends);
+      admission.closed();
+    });
+    tls.emit("connection", socket);
+  });
+  return {
+    address: { host: address.host, port },
+    useKey: ({ certificate: cert, key }) => tls.setSecureContext({ ...service.tls, cert, key }),
+    close: async () => {
+      const closed = once(tcp, "close");
+      tcp.close();
+      for (const { socket } of open.values()) socket.destroy();
+      service.close();
+      await closed;
+    },
+  };
+}
+
+function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return [localAddress, remoteAddress, remotePort].join();
+}
+
+/** One IPv6 client usually has a whole /64. */
+function clientOf({ remoteAddress = "" }: Socket): string {
+  if (remoteAddress.includes(".")) return remoteAddress;
+  return remoteAddress.replace(/::.*/, "").split(":", 4).join(":");
+}

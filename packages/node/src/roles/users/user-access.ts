@@ -1,0 +1,91 @@
+import { createEngineApi, type UsersPort } from "@waggle/engine-api";
+import type { Caller, NodeDescription, View } from "@waggle/swarm-state";
+import type { NodeContext } from "../../base/context.ts";
+import { NodeError } from "../../base/errors.ts";
+import {
+  DEFAULT_HTTPS_DASHBOARD_PORT,
+  DEFAULT_USER_PORT,
+  type UserSettings,
+} from "../../base/user-settings.ts";
+import { createHttpsDashboard } from "../dashboard/https.ts";
+import { USER_TOKEN_MS } from "../dashboard/limits.ts";
+import { userTokenOf } from "../dashboard/token.ts";
+import type { RunningManager } from "../manager.ts";
+import { type Machine, userAddresses } from "./addresses.ts";
+import { createApiService } from "./api-service.ts";
+import { inviteWith } from "./invite.ts";
+import { Sessions } from "./sessions.ts";
+import { UserPorts, type WantedPort } from "./user-ports.ts";
+
+export interface UserAccessOptions {
+  readonly context: NodeContext;
+  readonly settings: UserSettings;
+  readonly identity: Machine["identity"] & { readonly nodeId: string };
+  readonly manager: RunningManager;
+  /** Called when the result of {@link UserAccess.report} has changed. */
+  readonly onChanged: () => void;
+}
+
+/** What a manager offers to users on other machines. */
+export interface UserAccess extends UsersPort {
+  report(): NodeDescription["userPorts"];
+  close(): Promise<void>;
+}
+
+/** Follows the users of the manager's state. Problems become conditions of the node. */
+export function startUserAccess(options: UserAccessOptions): UserAccess {
+  const { context, settings, identity, manager, onChanged } = options;
+  const { dashboard, logger } = context;
+  const { clock, network: host } = context.platform;
+  const { store } = manager;
+  const sessions = new Sessions(manager, clock);
+  const api = createEngineApi(context.enginePorts());
+  const wanted: WantedPort[] = [
+    {
+      name: "api",
+      option: "--user-addr",
+      typed: settings.address ?? "",
+      defaultPort: DEFAULT_USER_PORT,
+      createService: () => createApiService({ api, manager, sessions, logger }),
+    },
+  ];
+  if (dashboard !== undefined) {
+    const shared = { nodeId: identity.nodeId, manager, logger, sessions, api, clock };
+    wanted.push({
+      name: "dashboard",
+      option: "--dashboard-https-addr",
+      typed: settings.dashboardAddress ?? "",
+      defaultPort: DEFAULT_HTTPS_DASHBOARD_PORT,
+      createService: (port) => createHttpsDashboard({ ...dashboard, ...shared }, port),
+    });
+  }
+  const ports = new UserPorts({
+    wanted: wanted.filter(({ typed }) => typed !== "none"),
+    machine: { settings, identity, hostname: context.hostname, host },
+    store,
+    clock,
+    conditions: context.conditions,
+    onChanged,
+  });
+  return {
+    report: () => ports.report,
+    addresses: () => userAddresses(store.view()),
+    invite: inviteWith(manager, clock),
+    dashboardLink: (caller) => linkOf(store.view(), caller, ports.report?.dashboard, clock.now()),
+    close: async () => {
+      sessions.close();
+      await Promise.all([ports.close(), api.close()]);
+    },
+  };
+}
+
+/** @throws NodeError `unavailable` */
+function linkOf(view: View, { name }: Caller, address: string | undefined, nowMs: number): string {
+  const user = view.byName("user", name);
+  const token = user && userTokenOf(view, user, nowMs + USER_TOKEN_MS);
+  if (address !== undefined && token !== undefined) return `https://${address}/#token=${token}`;
+  throw new NodeError(
+    "unavailable",
+    "this manager serves no dashboard over HTTPS. It is turned off, or `swarm-node node explain self` names the problem",
+  );
+}

@@ -1,0 +1,133 @@
+import { type Authority, issueHostCertificate } from "@waggle/swarm-identity";
+import { clusterOf, type NodeDescription, type SwarmStore } from "@waggle/swarm-state";
+import { type Address, formatAddress } from "@waggle/transport";
+import type { Clock } from "../../base/clock.ts";
+import type { Conditions } from "../../base/conditions.ts";
+import { messageOf } from "../../base/errors.ts";
+import { certifiedNames, listenAddressOf, type Machine, publicAddressOf } from "./addresses.ts";
+import { PORT_CERTIFICATE_MS, PORT_CHECK_INTERVAL_MS } from "./limits.ts";
+import { openTlsPort, type TlsPort, type TlsService } from "./tls-port.ts";
+
+type Report = NonNullable<NodeDescription["userPorts"]>;
+
+/** A port that should be open while the swarm has users. */
+export interface WantedPort {
+  readonly name: keyof Report;
+  /** The option of `run` that sets its address, and the value. Empty: the default. */
+  readonly option: string;
+  readonly typed: string;
+  readonly defaultPort: number;
+  readonly createService: (port: number) => TlsService;
+}
+
+export interface UserPortsOptions {
+  readonly wanted: readonly WantedPort[];
+  readonly machine: Machine;
+  readonly store: Pick<SwarmStore, "view" | "subscribe">;
+  readonly clock: Clock;
+  readonly conditions: Pick<Conditions, "set">;
+  /** Called when {@link UserPorts.report} has changed. */
+  readonly onChanged: () => void;
+}
+
+const NO_AUTHORITY =
+  "the rotation of a compromised root has ended the access of all users. Invite each again with `swarm-node user invite NAME`";
+
+/** Keeps a manager's ports for users open while there is a user, each with a current certificate. */
+export class UserPorts {
+  /** The public addresses of the open ports. `undefined` while none should be open. */
+  report: Report | undefined;
+  readonly #options: UserPortsOptions;
+  readonly #open = new Map<keyof Report, TlsPort>();
+  readonly #unsubscribe: () => void;
+  #turn: Promise<void> = Promise.resolve();
+  #cancelCheck: (() => void) | undefined;
+  #isClosed = false;
+  /** What the present certificate was made from. */
+  #certified = "";
+
+  constructor(options: UserPortsOptions) {
+    this.#options = options;
+    this.#unsubscribe = options.store.subscribe(({ changes, restored }) => {
+      if (restored || changes.some(({ object }) => ["user", "cluster"].includes(object.kind)))
+        void this.#check();
+    });
+    void this.#check();
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    this.#unsubscribe();
+    return this.#check();
+  }
+
+  #check(): Promise<void> {
+    return (this.#turn = this.#turn.then(() => this.#adjust()));
+  }
+
+  /** Never rejects. */
+  async #adjust(): Promise<void> {
+    const { store, clock, conditions, machine, onChanged } = this.#options;
+    const hasUsers = !this.#isClosed && store.view().count("user") > 0;
+    const authority = hasUsers ? clusterOf(store.view())?.keys?.userAuthority : undefined;
+    const problems = hasUsers && authority === undefined ? [NO_AUTHORITY] : [];
+    this.#cancelCheck?.();
+    if (authority === undefined) await this.#closeAll();
+    else {
+      problems.push(...(await this.#openAll(authority)));
+      this.#cancelCheck = clock.setTimer(PORT_CHECK_INTERVAL_MS, () => void this.#check());
+    }
+    conditions.set(
+      "users",
+      problems.map((message) => ({ kind: "users", message })),
+    );
+    const addresses = [...this.#open].map(
+      ([name, { address }]) => [name, formatAddress(publicAddressOf(machine, address))] as const,
+    );
+    const before = JSON.stringify(this.report);
+    this.report = authority && Object.fromEntries(addresses);
+    if (JSON.stringify(this.report) !== before) onChanged();
+  }
+
+  async #closeAll(): Promise<void> {
+    await Promise.all(Array.from(this.#open.values(), (port) => port.close()));
+    this.#open.clear();
+    this.#certified = "";
+  }
+
+  /** Returns the problems. */
+  async #openAll(authority: Authority): Promise<string[]> {
+    const { wanted, machine, clock } = this.#options;
+    const problems: string[] = [];
+    for (const { name, option, typed, defaultPort, createService } of wanted) {
+      try {
+        if (!this.#open.has(name)) {
+          const address = await listenAddressOf(machine, typed, option, defaultPort);
+          this.#open.set(name, await openTlsPort(address, createService, clock));
+        }
+        this.#certify(authority);
+      } catch (error) {
+        problems.push(
+          `a port for users cannot be opened (${messageOf(error)}). Free it, or restart the node with another ${option}`,
+        );
+      }
+    }
+    return problems;
+  }
+
+  /** Replaces the certificate when a name changes, and after half of its validity. */
+  #certify(authority: Authority): void {
+    const { machine, clock } = this.#options;
+    const listening: Address[] = Array.from(this.#open.values(), ({ address }) => address);
+    const names = certifiedNames(machine, listening);
+    const nowMs = clock.now();
+    const period = Math.floor(nowMs / (PORT_CERTIFICATE_MS / 2));
+    const certified = JSON.stringify([authority.certificate, names, listening, period]);
+    if (certified === this.#certified) return;
+    const key = issueHostCertificate(authority, names, { nowMs, validityMs: PORT_CERTIFICATE_MS });
+    // An invitation has only the fingerprint of the authority.
+    const certificate = key.certificate + authority.certificate;
+    for (const port of this.#open.values()) port.useKey({ ...key, certificate });
+    this.#certified = certified;
+  }
+}

@@ -1,0 +1,11 @@
+/** Users of a swarm. More are refused. */
+export const USERS_MAX = 1_000;
+
+/** Keys of one user. Then invitations are refused, unless they revoke the keys. */
+export const USER_KEYS_MAX = 16;
+
+/** Stacks of one user. More are refused. */
+export const USER_STACKS_MAX = 200;
+
+/** Longest validity of an invitation: 30 days. Longer ones are refused. */
+export const INVITATION_VALIDITY_MS_MAX: number = 30 * 86_400_000;

@@ -1,0 +1,36 @@
+import type { Caller, Role, User } from "@waggle/swarm-state";
+
+/** An invitation. The managers get only the hash of its secret. */
+export interface NewInvitation {
+  /** SHA-256, in hexadecimal digits. */
+  readonly secretHash: string;
+  readonly validityMs: number;
+}
+
+/** Reads of users. */
+export interface UserReads {
+  listUsers(): Promise<readonly User[]>;
+}
+
+/** Writes of users. `name` is the complete name of a user, in any case. */
+export interface UserWrites {
+  createUser(request: Caller & { readonly invitation: NewInvitation }): Promise<User>;
+  /** What is absent stays, except that a user keeps stacks only with the role `deploy`. */
+  updateUser(request: {
+    readonly name: string;
+    readonly role?: Role | undefined;
+    readonly stacks?: readonly string[] | undefined;
+  }): Promise<User>;
+  /** Replaces the user's invitation. `revokesKeys` also removes all keys that the user has. */
+  inviteUser(request: {
+    readonly name: string;
+    readonly invitation: NewInvitation;
+    readonly revokesKeys: boolean;
+  }): Promise<User>;
+  /** Adds the key to the invited user, and ends the invitation. Fails with `not-found` if it is unknown, used or expired. */
+  acceptInvitation(request: {
+    readonly secretHash: string;
+    readonly keyHash: string;
+  }): Promise<void>;
+  removeUser(request: { readonly name: string }): Promise<void>;
+}
