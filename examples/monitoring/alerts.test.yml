@@ -110,19 +110,55 @@ tests:
   - name: certificates of routes
     interval: 1m
     input_series:
-      - { series: 'waggle_route_certificate_start_timestamp_seconds{host="due",source="acme"}', values: -5270400+0x70 }
-      - { series: 'waggle_route_certificate_expiry_timestamp_seconds{host="due",source="acme"}', values: 2505600+0x70 }
-      - { series: 'waggle_route_certificate_start_timestamp_seconds{host="late",source="acme"}', values: -6912000+0x70 }
-      - { series: 'waggle_route_certificate_expiry_timestamp_seconds{host="late",source="acme"}', values: 864000+0x70 }
-      - { series: 'waggle_route_certificate_start_timestamp_seconds{host="short-lived",source="acme"}', values: -345600+0x70 }
-      - { series: 'waggle_route_certificate_expiry_timestamp_seconds{host="short-lived",source="acme"}', values: 172800+0x70 }
-      - { series: 'waggle_route_certificate_start_timestamp_seconds{host="own",source="secret"}', values: -30672000+0x70 }
-      - { series: 'waggle_route_certificate_expiry_timestamp_seconds{host="own",source="secret"}', values: 864000+0x70 }
-      - { series: 'waggle_route_certificate_start_timestamp_seconds{host="own-for-long",source="secret"}', values: -28944000+0x70 }
-      - { series: 'waggle_route_certificate_expiry_timestamp_seconds{host="own-for-long",source="secret"}', values: 2592000+0x70 }
+      - {
+          series: 'waggle_route_certificate_start_timestamp_seconds{host="due",source="acme"}',
+          values: -5270400+0x70,
+        }
+      - {
+          series: 'waggle_route_certificate_expiry_timestamp_seconds{host="due",source="acme"}',
+          values: 2505600+0x70,
+        }
+      - {
+          series: 'waggle_route_certificate_start_timestamp_seconds{host="late",source="acme"}',
+          values: -6912000+0x70,
+        }
+      - {
+          series: 'waggle_route_certificate_expiry_timestamp_seconds{host="late",source="acme"}',
+          values: 864000+0x70,
+        }
+      - {
+          series: 'waggle_route_certificate_start_timestamp_seconds{host="short-lived",source="acme"}',
+          values: -345600+0x70,
+        }
+      - {
+          series: 'waggle_route_certificate_expiry_timestamp_seconds{host="short-lived",source="acme"}',
+          values: 172800+0x70,
+        }
+      - {
+          series: 'waggle_route_certificate_start_timestamp_seconds{host="own",source="secret"}',
+          values: -30672000+0x70,
+        }
+      - {
+          series: 'waggle_route_certificate_expiry_timestamp_seconds{host="own",source="secret"}',
+          values: 864000+0x70,
+        }
+      - {
+          series: 'waggle_route_certificate_start_timestamp_seconds{host="own-for-long",source="secret"}',
+          values: -28944000+0x70,
+        }
+      - {
+          series: 'waggle_route_certificate_expiry_timestamp_seconds{host="own-for-long",source="secret"}',
+          values: 2592000+0x70,
+        }
       - { series: 'waggle_route_certificate_problem{host="wrong",cause="dns"}', values: 1x30 stale }
-      - { series: 'waggle_route_certificate_problem{host="wrong",cause="connection"}', values: _x31 1x40 }
-      - { series: 'waggle_route_certificate_problem{host="corrected",cause="dns"}', values: 1x30 stale }
+      - {
+          series: 'waggle_route_certificate_problem{host="wrong",cause="connection"}',
+          values: _x31 1x40,
+        }
+      - {
+          series: 'waggle_route_certificate_problem{host="corrected",cause="dns"}',
+          values: 1x30 stale,
+        }
     promql_expr_test:
       - expr: count by (alertname, host) (ALERTS{alertstate="firing"})
         eval_time: 65m

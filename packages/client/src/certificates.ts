@@ -48,7 +48,8 @@ async function waitForRenewal(
       .json<CertificateJson[]>("GET", "/certificates", { signal, query: { host } })
       .catch((error: unknown) => {
         // The renewal outlasts an election, and a restart of this manager.
-        if (!isClientError(error) || (error.code === "refused" && error.status !== 503)) throw error;
+        if (!isClientError(error) || (error.code === "refused" && error.status !== 503))
+          throw error;
       });
     const certificate = found?.[0];
     if (found !== undefined && certificate?.InUse !== true)

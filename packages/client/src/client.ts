@@ -6,6 +6,7 @@ import type {
   VersionJson,
 } from "@waggle/engine-api";
 import { type Artifacts, createArtifacts } from "./artifacts.ts";
+import { type Certificates, createCertificates } from "./certificates.ts";
 import { Connection } from "./connection.ts";
 import { type Exec, exec, execDetached } from "./exec.ts";
 import {
@@ -39,6 +40,7 @@ export interface Client {
   readonly users: Users;
   readonly volumes: Volumes;
   readonly artifacts: Artifacts;
+  readonly certificates: Certificates;
   info(options?: CallOptions): Promise<InfoJson>;
   version(options?: CallOptions): Promise<VersionJson>;
   /** The request starts when the first event is read. */
@@ -72,6 +74,7 @@ export function createClient(clientOptions: ClientOptions): Client {
     users: createUsers(http),
     volumes: createVolumes(http),
     artifacts: createArtifacts(http),
+    certificates: createCertificates(http),
     info: (options) => http.json("GET", "/info", options),
     version: (options) => http.json("GET", "/version", options),
     events: (options) => readEvents(http, options),

@@ -65,7 +65,7 @@ export type {
   WantedEndpoint,
   UsersPort,
 } from "./ports.ts";
-export type { CertificateJson } from "./types/certificate.ts";
+export type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certificate.ts";
 export type {
   DriverJson,
   GenericResourceJson,

@@ -47,6 +47,13 @@ export type { CallerCall } from "./control/methods/caller.ts";
 export type { ArtifactWrites } from "./control/methods/artifact.ts";
 export { describeCertificate } from "./certificates/describe.ts";
 export type { CertificateView } from "./certificates/describe.ts";
+export type {
+  AcmeRequest,
+  CertificateReads,
+  CertificateWrites,
+  IssuersView,
+} from "./certificates/certificate-api.ts";
+export type { AcmeAccess, AcmePort, IssuerPort } from "./ports/issuer.ts";
 export { createManager } from "./manager/manager.ts";
 export type { Manager } from "./manager/manager.ts";
 export type { ManagerOptions } from "./manager/options.ts";

@@ -3,6 +3,7 @@ import { refuseEmptyArguments } from "./arguments.ts";
 import { addAutolockCommands } from "./commands/autolock.ts";
 import { addBackupCommands } from "./commands/backup.ts";
 import { addCaCommands } from "./commands/ca.ts";
+import { addCertificateCommands } from "./commands/certificate.ts";
 import { addCompletionCommands } from "./commands/completion.ts";
 import { addContextCommands } from "./commands/context.ts";
 import { addDashboardCommand } from "./commands/dashboard.ts";
@@ -67,6 +68,7 @@ export function createProgram(io: CliIo): Command {
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);
   addVolumeCommands(program, io);
+  addCertificateCommands(program, io);
   addUserCommands(program, io);
   addExecCommand(program, io);
   addEventsCommand(program, io);

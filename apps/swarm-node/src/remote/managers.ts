@@ -13,7 +13,10 @@ export interface RemoteClient<M extends Machine = Machine> extends Client {
 }
 
 /** @param machines - At least one. */
-export function createRemoteClient<M extends Machine>(machines: readonly M[], timeoutMs?: number): RemoteClient<M> {
+export function createRemoteClient<M extends Machine>(
+  machines: readonly M[],
+  timeoutMs?: number,
+): RemoteClient<M> {
   const managers = new Managers(machines);
   const client = createClient({ connect: () => managers.connect(), keepAlive: true, timeoutMs });
   return {

@@ -24,7 +24,17 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
   /** The body and the serial number, as a client that trusts only this root gets them from a node. */
   const fetchFrom = async (node: string, host: string, rootFile: string): Promise<string> => {
     const to = ["--resolve", `${host}:443:${hosts.get(node).address}`, `https://${host}`];
-    const curl = ["curl", "-sSf", "--noproxy", "*", "--cacert", rootFile, "-w", "\n%{certs}", ...to];
+    const curl = [
+      "curl",
+      "-sSf",
+      "--noproxy",
+      "*",
+      "--cacert",
+      rootFile,
+      "-w",
+      "\n%{certs}",
+      ...to,
+    ];
     const output = await hosts.get("h3").run(curl);
     return `${output.split("\n")[0]} ${/Serial Number:(\w+)/.exec(output)?.[1]}`;
   };
@@ -40,11 +50,22 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
       const host = hosts.get(name);
       const input = `nameserver ${hosts.get("h3").address}\n`;
       await host.run(["sh", "-c", "rm -f /etc/resolv.conf && cat > /etc/resolv.conf"], { input });
-      const node = createTestNode({ name, directory: host.directory, launcher: host.command([]), listenAddress: `${host.address}:2377`, engine: "none", flags: METRICS_FLAGS });
+      const node = createTestNode({
+        name,
+        directory: host.directory,
+        launcher: host.command([]),
+        listenAddress: `${host.address}:2377`,
+        engine: "none",
+        flags: METRICS_FLAGS,
+      });
       await node.start();
       return node;
     };
-    [leader, follower, pebble] = await Promise.all([start("h1"), start("h2"), startPebble({ host: hosts.get("h3") })]);
+    [leader, follower, pebble] = await Promise.all([
+      start("h1"),
+      start("h2"),
+      startPebble({ host: hosts.get("h3") }),
+    ]);
     await pebble.setAddresses(SHOP, [hosts.get("h2").address]);
     await pebble.setAddresses(WRONG, [hosts.get("h3").address]);
     await formSwarm([leader, follower], []);
@@ -52,7 +73,10 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
       [`waggle.route.r${at}.host`, host] as const,
       [`waggle.route.r${at}.port`, "3000"] as const,
     ]);
-    await leader.client.services.create({ ...processSpec("web", SERVER), Labels: Object.fromEntries(labels) });
+    await leader.client.services.create({
+      ...processSpec("web", SERVER),
+      Labels: Object.fromEntries(labels),
+    });
   });
 
   afterAll(async () => {
@@ -61,7 +85,8 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
   });
 
   test("without an authority, all names have certificates of the swarm's own one", async () => {
-    const states = async () => (await follower.client.certificates.list()).map(({ State }) => State);
+    const states = async () =>
+      (await follower.client.certificates.list()).map(({ State }) => State);
     await expect.poll(states, WAIT).toEqual(["temporary", "valid", "temporary"]);
     const rootFile = join(hosts.get("h3").directory, "root.pem");
     const root = await swarmNode(follower, "certificate", "root");
@@ -73,9 +98,14 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
   test("the authority is set only with the right root and accepted terms", async () => {
     const set = ["certificate", "authority", "set", pebble.directoryUrl];
     const { certificates } = follower.client;
-    await expect(certificates.setAuthority({ DirectoryURL: pebble.directoryUrl, AcceptTerms: true })).rejects.toThrow("--ca-file");
+    await expect(
+      certificates.setAuthority({ DirectoryURL: pebble.directoryUrl, AcceptTerms: true }),
+    ).rejects.toThrow("--ca-file");
     set.push("--ca-file", pebble.serverRootFile);
-    expect(await trySwarmNode(follower, set)).toMatchObject({ code: 1, stderr: expect.stringContaining("add --accept-terms") as string });
+    expect(await trySwarmNode(follower, set)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("add --accept-terms") as string,
+    });
     await expect(certificates.authority()).rejects.toMatchObject({ status: 404 });
     expect(await swarmNode(follower, ...set, "--accept-terms")).toContain(pebble.directoryUrl);
   });
@@ -84,7 +114,9 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
     await expect.poll(async () => (await certificate(SHOP))?.Summary, WAIT).toContain("Pebble");
     await expectServed(SHOP, pebble.issuingRootFile);
     const before = await certificate(SHOP);
-    expect(await swarmNode(follower, "certificate", "renew", "SHOP.example.com")).toMatch(/^Renewed\./);
+    expect(await swarmNode(follower, "certificate", "renew", "SHOP.example.com")).toMatch(
+      /^Renewed\./,
+    );
     expect((await certificate(SHOP))?.Serial).not.toBe(before?.Serial);
     await expectServed(SHOP, pebble.issuingRootFile);
   });
@@ -94,14 +126,20 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
     await follower.client.certificates.renew(WRONG);
     await expect(follower.client.certificates.waitForRenewal(WRONG)).rejects.toThrow(reason);
     expect(await swarmNode(follower, "certificate", "ls")).toContain(reason);
-    const scrapes = [leader, follower].map((node) => hosts.get(node.name).run(["curl", "-sSf", "--noproxy", "*", metricsUrl(node)]));
+    const scrapes = [leader, follower].map((node) =>
+      hosts.get(node.name).run(["curl", "-sSf", "--noproxy", "*", metricsUrl(node)]),
+    );
     const metrics = (await Promise.all(scrapes)).join("");
     expect(metrics).toContain(`waggle_route_certificate_problem{host="${WRONG}",cause="dns"} 1`);
-    expect(metrics).toContain(`waggle_route_certificate_expiry_timestamp_seconds{host="${SHOP}",source="acme"}`);
+    expect(metrics).toContain(
+      `waggle_route_certificate_expiry_timestamp_seconds{host="${SHOP}",source="acme"}`,
+    );
   });
 
   test("no answer has a key", async () => {
-    const answers = ["/swarm", "/info", "/acme", "/certificates", "/routes"].map((path) => follower.client.request("GET", path));
+    const answers = ["/swarm", "/info", "/acme", "/certificates", "/routes"].map((path) =>
+      follower.client.request("GET", path),
+    );
     expect(JSON.stringify(await Promise.all(answers))).not.toContain("PRIVATE KEY");
   });
 });

@@ -142,7 +142,10 @@ async function startSession(context: string): Promise<RunningCommand> {
 
 test("a removal at another manager ends a session of the user, and the link", async () => {
   await first.client.users.update("ci", { Role: "admin" });
-  const [session, link] = await Promise.all([startSession("ci"), run(["--context=ci", "dashboard"])]);
+  const [session, link] = await Promise.all([
+    startSession("ci"),
+    run(["--context=ci", "dashboard"]),
+  ]);
   const used = await managerOf("ci");
   await swarm.managers.find((node) => node !== used)!.client.users.remove("ci");
   expect((await session.result).code).not.toBe(0);

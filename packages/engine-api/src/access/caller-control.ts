@@ -89,6 +89,8 @@ const TREATMENTS: { readonly [M in keyof FullControlApi]: Treatment<M> } = {
   getConfig: configs.one,
   listVolumes: "public",
   getVolume: "public",
+  listCertificates: "public",
+  getIssuers: "public",
   listStacks: (stacks, { caller }) =>
     stacks.map((stack) => (hasStack(caller, stack.name) ? stack : publicStack(stack))),
   getStack: (stack, { caller }) => (hasStack(caller, stack.name) ? stack : publicStack(stack)),
@@ -130,6 +132,9 @@ const TREATMENTS: { readonly [M in keyof FullControlApi]: Treatment<M> } = {
   removeConfig: "write",
   deployStack: "write",
   removeStack: "write",
+  setAcmeAuthority: "write",
+  unsetAcmeAuthority: "write",
+  renewCertificate: "write",
   listUsers: "admin",
   createUser: "write",
   updateUser: "write",

@@ -32,7 +32,10 @@ export function addCertificateRoutes(router: Router): void {
   router.on("GET", "/certificates/root", "read", async ({ ports }) => {
     const { ownRoot } = await requireControl(ports).getIssuers();
     if (ownRoot !== undefined) return json({ Certificate: ownRoot });
-    throw new EngineApiError(404, "the swarm has no authority for routes yet. The first route with HTTPS creates it");
+    throw new EngineApiError(
+      404,
+      "the swarm has no authority for routes yet. The first route with HTTPS creates it",
+    );
   });
   router.onStrict("/certificates/:host/renew", "admin", [], async ({ ports, params }) => {
     await requireControl(ports).renewCertificate({ host: hostOf(params["host"] ?? "") });
@@ -53,14 +56,21 @@ export function addCertificateRoutes(router: Router): void {
 function readRequest(body: unknown): AcmeRequest {
   const { keyId, hmacKey, ...request } = acmeRequest.read(body, "");
   if (keyId === "" && hmacKey === "") return request;
-  if (keyId !== "" && /^[\w+/-]+=*$/.test(hmacKey)) return { ...request, externalAccount: { keyId, hmacKey } };
-  throw new EngineApiError(400, "an external account needs its id, and its key in base64url. Nothing changed");
+  if (keyId !== "" && /^[\w+/-]+=*$/.test(hmacKey))
+    return { ...request, externalAccount: { keyId, hmacKey } };
+  throw new EngineApiError(
+    400,
+    "an external account needs its id, and its key in base64url. Nothing changed",
+  );
 }
 
 async function inspect({ ports }: Exchange): Promise<Reply> {
   const { acme } = await requireControl(ports).getIssuers();
   if (acme === undefined)
-    throw new EngineApiError(404, "no ACME authority is set. Set one with `swarm-node certificate authority set URL`");
+    throw new EngineApiError(
+      404,
+      "no ACME authority is set. Set one with `swarm-node certificate authority set URL`",
+    );
   return json({
     DirectoryURL: acme.directoryUrl,
     AccountURL: acme.url,

@@ -3,6 +3,7 @@ import type { EnginePorts } from "../ports.ts";
 import { addArchiveRoutes } from "./archive.ts";
 import { addArtifactRoutes } from "./artifacts.ts";
 import { addBackupRoutes } from "./backup.ts";
+import { addCertificateRoutes } from "./certificates.ts";
 import { addContainerRoutes, startContainer } from "./attachments.ts";
 import { passOnWithNetworkNames } from "./container-networks.ts";
 import { addDistributionRoutes } from "./distribution.ts";
@@ -27,7 +28,8 @@ import { addVolumeRoutes } from "./volumes.ts";
 import { addRoutesWithoutEngine } from "./without-engine.ts";
 
 /** A Docker Engine would answer these for its own swarm mode. */
-const SWARM_PATH = /^\/(?:swarm|nodes|services|stacks|tasks|secrets|configs)(?:\/|$)/;
+const SWARM_PATH =
+  /^\/(?:swarm|nodes|services|stacks|tasks|certificates|acme|secrets|configs)(?:\/|$)/;
 
 const BUILD_PATH = /^\/(?:build|session|grpc)$/;
 const BUILD =
@@ -45,6 +47,7 @@ export function createSwarmRouter(): Router {
   addArtifactRoutes(router);
   addUserRoutes(router);
   addVolumeRoutes(router);
+  addCertificateRoutes(router);
   addNodeRoutes(router);
   addServiceRoutes(router);
   addRebalanceRoute(router);

@@ -43,7 +43,9 @@ test("the role deploy runs a stack with the docker command, and the role read lo
   await docker("deploy", "service scale -d shop_web=2");
   await docker("deploy", "service update -d --image nginx:2 shop_web");
   await docker("deploy", "service rollback -d shop_web");
-  await expect(docker("deploy", "stack deploy -c compose.yaml blog")).rejects.toThrow("outside of the stacks shop. Nothing changed");
+  await expect(docker("deploy", "stack deploy -c compose.yaml blog")).rejects.toThrow(
+    "outside of the stacks shop. Nothing changed",
+  );
   for (const [line, text] of Object.entries({
     "service ls": "shop_web",
     "service ps shop_web": "shop_web.2",

@@ -8,9 +8,16 @@ import { inStack, openUsers, UNTIL, type Users } from "./users.ts";
 const { declared } = createSwarmRouter();
 const requestOf = ({ method, path }: (typeof declared)[number]): string => `${method} ${path}`;
 const withAccess = (access: string): string[] =>
-  declared.filter((route) => route.access === access).map(requestOf).sort();
+  declared
+    .filter((route) => route.access === access)
+    .map(requestOf)
+    .sort();
 
-const SERVICE = { Name: "shop_web", Labels: inStack("shop"), TaskTemplate: { ContainerSpec: { Image: "nginx" } } };
+const SERVICE = {
+  Name: "shop_web",
+  Labels: inStack("shop"),
+  TaskTemplate: { ContainerSpec: { Image: "nginx" } },
+};
 const FILE = { Name: "shop_file", Labels: inStack("shop"), Data: btoa("x") };
 const STACK = { Spec: { Name: "shop", Services: [{ Spec: SERVICE }] } };
 const TASK = idOf("task");
@@ -23,7 +30,10 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
   "GET /services/:id/logs": ["/services/shop_web/logs?stdout=1"],
   "GET /tasks/:id/logs": [`/tasks/${TASK}/logs?stdout=1`],
   "POST /swarm/plan": ["/swarm/plan", { Action: "restart", Service: "shop_web" }],
-  "POST /networks/create": ["/networks/create", { Name: "shop_new", Driver: "overlay", Labels: inStack("shop") }],
+  "POST /networks/create": [
+    "/networks/create",
+    { Name: "shop_new", Driver: "overlay", Labels: inStack("shop") },
+  ],
   "DELETE /networks/*": ["/networks/shop_net"],
   "POST /secrets/create": ["/secrets/create", { ...FILE, Name: "shop_new" }],
   "POST /secrets/:id/update": ["/secrets/shop_file/update?version=1", FILE],
@@ -56,12 +66,26 @@ let changes = 0;
 beforeAll(async () => {
   users = await openUsers();
   const { control, store } = users.engine.swarm;
-  const spec = serviceSpec("shop_web", { labels: inStack("shop"), task: defaultTaskSpec({ image: "nginx" }) });
+  const spec = serviceSpec("shop_web", {
+    labels: inStack("shop"),
+    task: defaultTaskSpec({ image: "nginx" }),
+  });
   const service = await control.createService({ spec });
   ({ version } = service);
-  await addTasks(store, taskDraft("task", service.id, { service: { name: spec.name, labels: spec.labels }, spec: spec.task }));
-  for (const kind of ["secrets", "configs"]) await users.call("admin", `POST /${kind}/create`, FILE);
-  await users.call("admin", "POST /networks/create", { Name: "shop_net", Driver: "overlay", Labels: inStack("shop") });
+  await addTasks(
+    store,
+    taskDraft("task", service.id, {
+      service: { name: spec.name, labels: spec.labels },
+      spec: spec.task,
+    }),
+  );
+  for (const kind of ["secrets", "configs"])
+    await users.call("admin", `POST /${kind}/create`, FILE);
+  await users.call("admin", "POST /networks/create", {
+    Name: "shop_net",
+    Driver: "overlay",
+    Labels: inStack("shop"),
+  });
   store.subscribe((event) => void (changes += event.changes.length));
 });
 
@@ -114,7 +138,8 @@ test("no route of the role deploy reaches another stack", async () => {
     const request = `${route.split(" ")[0]} ${about[0].replace("VERSION", String(version))}`;
     const { status, text } = await users.call("other", request, about[1]);
     expect(status, `${request} ${text}`).toBe(403);
-    if (!route.startsWith("HEAD")) expect(text).toMatch(/user bloggers may not .+\. Nothing changed\. .*administrator/);
+    if (!route.startsWith("HEAD"))
+      expect(text).toMatch(/user bloggers may not .+\. Nothing changed\. .*administrator/);
   }
   expect(changes).toBe(0);
 });
@@ -122,18 +147,36 @@ test("no route of the role deploy reaches another stack", async () => {
 test("only administrators reach the Docker Engine", async () => {
   users.docker.heard.length = 0;
   const events = `GET /events?filters=${encodeURIComponent('{"type":["container"]}')}`;
-  const requests = ["GET /containers/json", "GET /images/json", "GET /volumes", "POST /containers/c/start", "POST /containers/create", "POST /networks/create", "POST /exec/e/start", "POST /build", events];
-  for (const request of requests) expect((await users.call("deploy", request)).status, request).toBe(403);
+  const requests = [
+    "GET /containers/json",
+    "GET /images/json",
+    "GET /volumes",
+    "POST /containers/c/start",
+    "POST /containers/create",
+    "POST /networks/create",
+    "POST /exec/e/start",
+    "POST /build",
+    events,
+  ];
+  for (const request of requests)
+    expect((await users.call("deploy", request)).status, request).toBe(403);
   expect((await users.call("deploy", "POST /build")).text).toContain("on a machine with Docker");
-  expect((await users.call("deploy", "POST /containers/local/exec", { Cmd: ["sh"] })).status).toBe(404);
+  expect((await users.call("deploy", "POST /containers/local/exec", { Cmd: ["sh"] })).status).toBe(
+    404,
+  );
   expect(users.docker.heard).toEqual([]);
 });
 
 test("a command belongs to its user, and is not privileged", async () => {
-  const create = (Privileged: boolean) => users.call("deploy", "POST /containers/shop_web.1/exec", { Cmd: ["sh"], Privileged });
+  const create = (Privileged: boolean) =>
+    users.call("deploy", "POST /containers/shop_web.1/exec", { Cmd: ["sh"], Privileged });
   expect((await create(true)).status).toBe(403);
   const { Id } = (await create(false)).json as { Id: string };
-  for (const request of [`POST /exec/${Id}/start`, `POST /exec/${Id}/resize?h=1&w=1`, `GET /exec/${Id}/json`])
+  for (const request of [
+    `POST /exec/${Id}/start`,
+    `POST /exec/${Id}/resize?h=1&w=1`,
+    `GET /exec/${Id}/json`,
+  ])
     expect((await users.call("other", request)).status).toBe(403);
   expect((await users.call("deploy", `GET /exec/${Id}/json`)).status).toBe(200);
 });
@@ -144,10 +187,10 @@ test.each(ROLES)("the role %s is refused exactly the routes of higher roles", as
   for (const route of declared) {
     const request = `${requestOf(route).replaceAll(/:\w+|\*/g, "none")}?${route.path === "/events" ? UNTIL : ""}`;
     const { status, text } = await users.call(role, request);
-    const isRefused = status === 403 && (text === "" || text.includes(`may not use ${requestOf(route)}.`));
+    const isRefused =
+      status === 403 && (text === "" || text.includes(`may not use ${requestOf(route)}.`));
     expect(isRefused, request).toBe(ROLES.indexOf(role) < ROLES.indexOf(route.access));
   }
   if (role !== "admin") expect(changes).toBe(0);
   expect(users.docker.heard.length > 0).toBe(role === "admin");
 });
-

@@ -12,7 +12,12 @@ let users: Users;
 beforeEach(async () => {
   const create = (digest: string) =>
     users.engine.swarm.control.createArtifact({ blobs: [{ digest, size: 1 }], holders: [QUEEN] });
-  const store = { missing: () => Promise.resolve([]), upload: () => Promise.resolve(), create, has: () => Promise.resolve(true) };
+  const store = {
+    missing: () => Promise.resolve([]),
+    upload: () => Promise.resolve(),
+    create,
+    has: () => Promise.resolve(true),
+  };
   users = await openUsers({ artifacts: () => store });
 });
 
@@ -26,17 +31,28 @@ const web = (Image = "nginx", stack = "shop") => ({
 
 async function history(): Promise<string[]> {
   const events = await users.events("read");
-  return events.filter(({ Type }) => Type !== "task").map(({ Type, Action, Actor: { Attributes: all } }) =>
-    `${all["user"]}: ${Type} ${Action} ${all["name"] ?? all["request"]}`,
-  );
+  return events
+    .filter(({ Type }) => Type !== "task")
+    .map(
+      ({ Type, Action, Actor: { Attributes: all } }) =>
+        `${all["user"]}: ${Type} ${Action} ${all["name"] ?? all["request"]}`,
+    );
 }
 
 test("changes, commands and refusals are events and lines of the log, with their user and without bodies", async () => {
-  const { ID: id } = (await users.call("deploy", "POST /v1.45/services/create", web())).json as { ID: string };
+  const { ID: id } = (await users.call("deploy", "POST /v1.45/services/create", web())).json as {
+    ID: string;
+  };
   const { spec } = users.engine.swarm.store.view().get("service", id)!;
-  await addTasks(users.engine.swarm.store, taskDraft("task", id, { service: { name: spec.name, labels: spec.labels }, spec: spec.task }));
+  await addTasks(
+    users.engine.swarm.store,
+    taskDraft("task", id, { service: { name: spec.name, labels: spec.labels }, spec: spec.task }),
+  );
   await users.call("deploy", "POST /containers/shop_web.1/exec", { Cmd: ["echo", "private"] });
-  await users.call("deploy", "POST /stacks/shop/deploy", { Spec: { Name: "shop", Services: [{ Spec: web("caddy") }] }, Author: "ada" });
+  await users.call("deploy", "POST /stacks/shop/deploy", {
+    Spec: { Name: "shop", Services: [{ Spec: web("caddy") }] },
+    Author: "ada",
+  });
   await users.call("other", "DELETE /services/shop_web");
   await users.call("admin", "POST /build?buildargs=private");
   await users.call("read", "GET /services");
@@ -54,7 +70,11 @@ test("changes, commands and refusals are events and lines of the log, with their
     { user: "ci", request: "POST /services/create", status: 201, created: id },
     { user: "ci", request: "POST /containers/shop_web.1/exec", status: 201 },
     { user: "ci", request: "POST /stacks/shop/deploy", status: 200 },
-    { user: "bloggers", status: 403, reason: expect.stringContaining("belongs to stack shop") as string },
+    {
+      user: "bloggers",
+      status: 403,
+      reason: expect.stringContaining("belongs to stack shop") as string,
+    },
     { user: "ada", request: "POST /build", status: 404 },
   ]);
   expect(JSON.stringify([users.log, await users.events("admin")])).not.toContain("private");
@@ -86,18 +106,38 @@ test("a user can run a stored image only after uploading its manifest", async ()
   expect((await users.call("other", "POST /services/create", web(image, "blog"))).status).toBe(403);
   await upload("other");
   expect((await users.call("other", "POST /services/create", web(image, "blog"))).status).toBe(201);
-  expect(users.engine.swarm.store.view().get("artifact", artifactIdOf(digest))?.stacks).toEqual(["shop", "blog"]);
+  expect(users.engine.swarm.store.view().get("artifact", artifactIdOf(digest))?.stacks).toEqual([
+    "shop",
+    "blog",
+  ]);
 });
 
 test("stored credentials do not follow a user to another repository", async () => {
   const headers = { "X-Registry-Auth": "credentials" };
-  await call(users.engine.socketPath, { method: "POST", path: "/services/create", body: web("a.test/shop:1"), headers });
+  await call(users.engine.socketPath, {
+    method: "POST",
+    path: "/services/create",
+    body: web("a.test/shop:1"),
+    headers,
+  });
   const stored = () => users.engine.swarm.store.view().byName("service", "shop_web")!;
   const kept = [];
-  for (const [image, from] of [["a.test/shop:2", "spec"], ["b.test/shop:2", "spec"], ["b.test/shop:3", "previous-spec"]]) {
-    await users.call("deploy", `POST /services/shop_web/update?version=${stored().version}&registryAuthFrom=${from}`, web(image));
+  for (const [image, from] of [
+    ["a.test/shop:2", "spec"],
+    ["b.test/shop:2", "spec"],
+    ["b.test/shop:3", "previous-spec"],
+  ]) {
+    await users.call(
+      "deploy",
+      `POST /services/shop_web/update?version=${stored().version}&registryAuthFrom=${from}`,
+      web(image),
+    );
     const { container } = stored().spec.task;
     kept.push(`${container.image} ${container.registryAuth}`);
   }
-  expect(kept).toEqual(["a.test/shop:2 credentials", "b.test/shop:2 undefined", "b.test/shop:3 undefined"]);
+  expect(kept).toEqual([
+    "a.test/shop:2 credentials",
+    "b.test/shop:2 undefined",
+    "b.test/shop:3 undefined",
+  ]);
 });

@@ -52,7 +52,9 @@ export async function openUsers(more: Partial<EnginePorts> = {}): Promise<Users>
   });
   const socketOf = (user: string): string => `${engine.socketPath}.${user}`;
   const servers = Object.entries(CALLERS).map(([user, caller]) =>
-    createServer({ allowHalfOpen: true }, (socket) => api.serveConnection(socket, () => caller)).listen(socketOf(user)),
+    createServer({ allowHalfOpen: true }, (socket) =>
+      api.serveConnection(socket, () => caller),
+    ).listen(socketOf(user)),
   );
   await Promise.all(servers.map((server) => once(server, "listening")));
   const send: Users["call"] = (user, request, body) => {
@@ -67,7 +69,10 @@ export async function openUsers(more: Partial<EnginePorts> = {}): Promise<Users>
     call: send,
     events: async (user, query = `filters=${encodeURIComponent('{"scope":["swarm"]}')}`) => {
       const { text } = await send(user, `GET /events?${UNTIL}&${query}`);
-      return text.split("\n").filter(Boolean).map((line) => JSON.parse(line) as EventJson);
+      return text
+        .split("\n")
+        .filter(Boolean)
+        .map((line) => JSON.parse(line) as EventJson);
     },
     close: async () => {
       for (const server of servers) server.close();

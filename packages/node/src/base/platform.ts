@@ -72,7 +72,10 @@ export interface WebPort {
   resolve(host: string, signal: AbortSignal): Promise<readonly string[]>;
   /** Follows no redirect, and rejects beyond `bytesMax`. Without `trustedRoots`, it trusts the public ones. */
   request(
-    request: AcmeRequest & { readonly trustedRoots?: string | undefined; readonly bytesMax: number },
+    request: AcmeRequest & {
+      readonly trustedRoots?: string | undefined;
+      readonly bytesMax: number;
+    },
   ): Promise<AcmeAnswer>;
 }
 

@@ -1,19 +1,33 @@
-import { createHostAuthority, issueHostCertificate, readHostCertificate } from "@waggle/swarm-identity";
-import { ACME_ANSWER_BYTES_MAX, accountThumbprint, createAcmeClient } from "@waggle/swarm-identity/acme";
+import {
+  createHostAuthority,
+  issueHostCertificate,
+  readHostCertificate,
+} from "@waggle/swarm-identity";
+import {
+  ACME_ANSWER_BYTES_MAX,
+  accountThumbprint,
+  createAcmeClient,
+} from "@waggle/swarm-identity/acme";
 import type { IssuerPort } from "@waggle/swarm-manager";
 import type { Platform, WebPort } from "../base/platform.ts";
 
-const unreachable = (): Promise<never> => Promise.reject(new Error("this node cannot reach the web"));
+const unreachable = (): Promise<never> =>
+  Promise.reject(new Error("this node cannot reach the web"));
 const NO_WEB: WebPort = { resolve: unreachable, request: unreachable };
 
 /** The cryptography and the network for the certificates of routes. */
-export function routeIssuer({ clock, random, web = NO_WEB }: Pick<Platform, "clock" | "random" | "web">): IssuerPort {
+export function routeIssuer({
+  clock,
+  random,
+  web = NO_WEB,
+}: Pick<Platform, "clock" | "random" | "web">): IssuerPort {
   const bytesMax = ACME_ANSWER_BYTES_MAX;
   return {
     createKey: () => random.createKey().export({ type: "pkcs8", format: "pem" }).toString(),
     thumbprint: accountThumbprint,
     createRoot: (name) => createHostAuthority(name, random),
-    issue: (root, host) => issueHostCertificate(root, host, { nowMs: clock.now(), entropy: random }),
+    issue: (root, host) =>
+      issueHostCertificate(root, host, { nowMs: clock.now(), entropy: random }),
     read: readHostCertificate,
     connect: ({ directoryUrl, trustedRoots, key, url: accountUrl }, signal) =>
       createAcmeClient({
@@ -26,7 +40,13 @@ export function routeIssuer({ clock, random, web = NO_WEB }: Pick<Platform, "clo
     resolve: (host, signal) => web.resolve(host, signal),
     fetch: ({ address, host, path }, signal) => {
       const url = `http://${address.includes(":") ? `[${address}]` : address}${path}`;
-      return web.request({ method: "GET", url, headers: { host, connection: "close" }, signal, bytesMax });
+      return web.request({
+        method: "GET",
+        url,
+        headers: { host, connection: "close" },
+        signal,
+        bytesMax,
+      });
     },
   };
 }

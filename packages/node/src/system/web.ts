@@ -13,9 +13,13 @@ export const systemWeb: WebPort = {
     return (await Promise.all(families.map((lookup) => lookup.catch(noneIfMissing)))).flat();
   },
   request: async ({ url, body, trustedRoots, bytesMax, ...options }) => {
-    const { request } = url.startsWith("https:") ? await import("node:https") : await import("node:http");
+    const { request } = url.startsWith("https:")
+      ? await import("node:https")
+      : await import("node:http");
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request(url, { ...options, ca: trustedRoots }, resolve).on("error", reject).end(body);
+      request(url, { ...options, ca: trustedRoots }, resolve)
+        .on("error", reject)
+        .end(body);
     }).catch(firstError);
     const chunks: Buffer[] = [];
     let bytes = 0;
@@ -24,8 +28,14 @@ export const systemWeb: WebPort = {
       if (bytes > bytesMax) throw new Error(`the answer has more than ${bytesMax} bytes`);
       chunks.push(chunk);
     }
-    const headers = Object.entries(response.headers).map(([name, value]) => [name, String(value)] as const);
-    return { status: response.statusCode ?? 0, headers: Object.fromEntries(headers), body: Buffer.concat(chunks).toString() };
+    const headers = Object.entries(response.headers).map(
+      ([name, value]) => [name, String(value)] as const,
+    );
+    return {
+      status: response.statusCode ?? 0,
+      headers: Object.fromEntries(headers),
+      body: Buffer.concat(chunks).toString(),
+    };
   },
 };
 

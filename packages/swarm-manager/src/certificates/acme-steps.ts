@@ -5,7 +5,16 @@ import type { Logger } from "../logger.ts";
 import type { AcmePort, IssuerPort } from "../ports/issuer.ts";
 import { forAccount, kindOfOrder, orderAllowedAtMs, withOrder } from "./attempts.ts";
 import { checkName } from "./check.ts";
-import { ACME_STEP_MS, ASK_MS, CHECK_DELAY_MS, CHECK_MS, POLLS_MAX, QUIET_CHECKS_MAX, RATE_LIMIT_MS, REPEAT_MS } from "./limits.ts";
+import {
+  ACME_STEP_MS,
+  ASK_MS,
+  CHECK_DELAY_MS,
+  CHECK_MS,
+  POLLS_MAX,
+  QUIET_CHECKS_MAX,
+  RATE_LIMIT_MS,
+  REPEAT_MS,
+} from "./limits.ts";
 import { afterFailure, afterSuccess, failureOf, withRenewalTime, withWindow } from "./outcomes.ts";
 import type { AcmeFailure } from "./outcomes.ts";
 import { writeIssuers } from "./writes.ts";
@@ -32,12 +41,23 @@ export type Pause = number | undefined;
 export async function beginOrder(step: AcmeStep): Promise<Pause> {
   const { store, issuer, certificate, repeats } = step;
   const name = { host: certificate.name, token: step.newId(), thumbprint: step.account.thumbprint };
-  const problem = await withDeadline(step.clock, CHECK_MS, (signal) => checkName({ ...name, view: store.view(), issuer, signal }), step.signal);
+  const problem = await withDeadline(
+    step.clock,
+    CHECK_MS,
+    (signal) => checkName({ ...name, view: store.view(), issuer, signal }),
+    step.signal,
+  );
   let pause: Pause;
   await change(step, (present, tx, account) => {
     const isRequested = present.isRequested === true;
-    const mayOrder = problem === undefined || isRequested || (present.problem !== undefined && tx.nowMs >= present.nextAttemptMs);
-    if (mayOrder && orderAllowedAtMs(account, kindOfOrder(present, problem === undefined)) <= tx.nowMs) {
+    const mayOrder =
+      problem === undefined ||
+      isRequested ||
+      (present.problem !== undefined && tx.nowMs >= present.nextAttemptMs);
+    if (
+      mayOrder &&
+      orderAllowedAtMs(account, kindOfOrder(present, problem === undefined)) <= tx.nowMs
+    ) {
       writeIssuers(tx, { acme: withOrder(account, tx.nowMs) });
       const order = { key: issuer.createKey(), startedAtMs: tx.nowMs };
       const earlier = present.problem?.isCheckFailing === true ? undefined : present.problem;
@@ -45,34 +65,57 @@ export async function beginOrder(step: AcmeStep): Promise<Pause> {
     }
     pause = doubled(repeats, REPEAT_MS.check);
     // The stored text may go on with that of the authority.
-    if (problem === undefined || present.problem?.message.startsWith(problem.message) === true) return undefined;
+    if (problem === undefined || present.problem?.message.startsWith(problem.message) === true)
+      return undefined;
     if (present.problem !== undefined) return { ...present, problem };
-    return repeats < QUIET_CHECKS_MAX ? undefined : { ...present, problem, nextAttemptMs: tx.nowMs + CHECK_DELAY_MS };
+    return repeats < QUIET_CHECKS_MAX
+      ? undefined
+      : { ...present, problem, nextAttemptMs: tx.nowMs + CHECK_DELAY_MS };
   });
   return pause;
 }
 
 /** The order's URL is stored before the authority validates or issues anything. So no leader orders a certificate twice. */
 export async function advanceOrder(step: AcmeStep): Promise<Pause> {
-  const { issuer, account: { directoryUrl }, certificate: { name, issued, order }, repeats } = step;
+  const {
+    issuer,
+    account: { directoryUrl },
+    certificate: { name, issued, order },
+    repeats,
+  } = step;
   if (order === undefined) return undefined;
   const { key, url, startedAtMs } = order;
   if (url === undefined) {
     const replaces = issued?.directoryUrl === directoryUrl ? issued.chain : undefined;
     const created = await attempt(step, (acme) => acme.createOrder([name], replaces));
     if (created !== undefined)
-      await change(step, (present, tx) => ({ ...present, order: { key, url: created, startedAtMs: tx.nowMs } }));
+      await change(step, (present, tx) => ({
+        ...present,
+        order: { key, url: created, startedAtMs: tx.nowMs },
+      }));
     return undefined;
   }
   const progress = await attempt(step, async (acme) => {
     const result = await acme.advanceOrder({ url, key, hosts: [name] });
-    if (result.chain === undefined && repeats >= POLLS_MAX) throw new Error("the order takes too long");
+    if (result.chain === undefined && repeats >= POLLS_MAX)
+      throw new Error("the order takes too long");
     return result;
   });
   if (progress === undefined) return undefined;
   const { chain, retryAfterMs = 0 } = progress;
-  if (chain === undefined) return Math.max(doubled(repeats, REPEAT_MS.poll), Math.min(retryAfterMs, RATE_LIMIT_MS.unknown));
-  const fresh = { chain, key, directoryUrl, ...issuer.read(chain), orderedAtMs: startedAtMs, askAtMs: 0 };
+  if (chain === undefined)
+    return Math.max(
+      doubled(repeats, REPEAT_MS.poll),
+      Math.min(retryAfterMs, RATE_LIMIT_MS.unknown),
+    );
+  const fresh = {
+    chain,
+    key,
+    directoryUrl,
+    ...issuer.read(chain),
+    orderedAtMs: startedAtMs,
+    askAtMs: 0,
+  };
   await change(step, (present, tx) => afterSuccess(present, withRenewalTime(fresh), tx.nowMs));
   return undefined;
 }
@@ -94,7 +137,10 @@ export function doubled(repeats: number, maxMs: number): number {
 }
 
 /** Resolves to `undefined` after a failure, which it has stored. */
-async function attempt<T>(step: AcmeStep, work: (acme: AcmePort) => Promise<T>): Promise<T | undefined> {
+async function attempt<T>(
+  step: AcmeStep,
+  work: (acme: AcmePort) => Promise<T>,
+): Promise<T | undefined> {
   let failure: AcmeFailure;
   try {
     return await call(step, work);
@@ -102,12 +148,20 @@ async function attempt<T>(step: AcmeStep, work: (acme: AcmePort) => Promise<T>):
     failure = failureOf(error);
   }
   await change(step, (present, tx) => afterFailure(present, failure, tx.nowMs));
-  step.logger.warn({ host: step.certificate.name, reason: failure.message }, "could not get a certificate; trying again later");
+  step.logger.warn(
+    { host: step.certificate.name, reason: failure.message },
+    "could not get a certificate; trying again later",
+  );
   return undefined;
 }
 
 function call<T>(step: AcmeStep, work: (acme: AcmePort) => Promise<T>): Promise<T> {
-  return withDeadline(step.clock, ACME_STEP_MS, async (signal) => work(step.issuer.connect(step.account, signal)), step.signal);
+  return withDeadline(
+    step.clock,
+    ACME_STEP_MS,
+    async (signal) => work(step.issuer.connect(step.account, signal)),
+    step.signal,
+  );
 }
 
 /** Does nothing if a user has changed the account meanwhile. */

@@ -2,7 +2,10 @@ import type { AcmeAccount, Certificate } from "@waggle/swarm-state";
 import { FAILED_ORDERS_MAX, FAILURE_WINDOW_MS, ORDER_BURSTS, ORDER_INTERVAL_MS } from "./limits.ts";
 
 /** The certificate without the orders and failures of another account. */
-export function forAccount(certificate: Certificate, account: AcmeAccount | undefined): Certificate {
+export function forAccount(
+  certificate: Certificate,
+  account: AcmeAccount | undefined,
+): Certificate {
   if (certificate.accountUrl === account?.url) return certificate;
   const fresh = { order: undefined, problem: undefined, failedAtMs: undefined };
   return { ...certificate, ...fresh, accountUrl: account?.url, failures: 0, nextAttemptMs: 0 };
@@ -15,7 +18,10 @@ export function heldUntilMs({ problem, nextAttemptMs, failedAtMs = [] }: Certifi
 }
 
 /** Which share of the account's orders the name may use. `isReachable` is the result of the leader's check. */
-export function kindOfOrder(certificate: Certificate, isReachable = true): keyof typeof ORDER_BURSTS {
+export function kindOfOrder(
+  certificate: Certificate,
+  isReachable = true,
+): keyof typeof ORDER_BURSTS {
   const { issued, problem, failedAtMs = [], isRequested } = certificate;
   if (isRequested === true) return "renewal";
   const isMended = isReachable && problem?.isCheckFailing !== false;

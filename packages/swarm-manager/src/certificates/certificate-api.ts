@@ -23,7 +23,9 @@ export interface IssuersView {
 /** Reads of the automatic certificates of routes. */
 export interface CertificateReads {
   /** Sorted by name. With `host`, at most that one. */
-  listCertificates(selection?: { readonly host?: string | undefined }): Promise<readonly CertificateView[]>;
+  listCertificates(selection?: {
+    readonly host?: string | undefined;
+  }): Promise<readonly CertificateView[]>;
   getIssuers(): Promise<IssuersView>;
 }
 

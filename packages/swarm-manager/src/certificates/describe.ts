@@ -1,5 +1,11 @@
 import { certificateOf, issuersOf } from "@waggle/swarm-state";
-import type { AcmeAccount, Certificate, CertificateProblem, KeyedCertificate, View } from "@waggle/swarm-state";
+import type {
+  AcmeAccount,
+  Certificate,
+  CertificateProblem,
+  KeyedCertificate,
+  View,
+} from "@waggle/swarm-state";
 import { forAccount, kindOfOrder, orderAllowedAtMs } from "./attempts.ts";
 import { isNeeded, isPrivateName } from "./names.ts";
 
@@ -42,7 +48,8 @@ export const NO_AUTHORITY = {
 
 const WAITS_FOR_TURN = {
   cause: "rate-limit",
-  message: "Its order waits, because the swarm places one a minute to stay within the authority's limits.",
+  message:
+    "Its order waits, because the swarm places one a minute to stay within the authority's limits.",
 } as const;
 
 /** Describes the automatic certificate of a host name. `nowMs` is the time of the system clock. */
@@ -54,7 +61,13 @@ export function describeCertificate(view: View, host: string, nowMs: number): Ce
     isUsed && !isPrivateName(host)
       ? attemptsOf(stored, issuersOf(view)?.acme, nowMs)
       : { failures: 0, isRequested: isUsed && stored?.isRequested === true };
-  const facts = { host, state: stateOf(host, issued, nowMs), issued: issued && withoutKey(issued), isUsed, ...attempts };
+  const facts = {
+    host,
+    state: stateOf(host, issued, nowMs),
+    issued: issued && withoutKey(issued),
+    isUsed,
+    ...attempts,
+  };
   return { ...facts, summary: summaryOf(facts) };
 }
 
@@ -71,7 +84,12 @@ function attemptsOf(
     // A failing check is repeated much earlier.
     const isWaiting = !problem.isCheckFailing && nextAttemptMs > 0;
     const { cause, message } = problem;
-    return { problem: { cause, message }, failures, nextAttemptMs: isWaiting ? nextAttemptMs : undefined, isRequested };
+    return {
+      problem: { cause, message },
+      failures,
+      nextAttemptMs: isWaiting ? nextAttemptMs : undefined,
+      isRequested,
+    };
   }
   const isDue = order === undefined && issued?.directoryUrl !== account.directoryUrl;
   const waits = isDue && orderAllowedAtMs(account, kindOfOrder(certificate)) > nowMs;

@@ -23,11 +23,12 @@ export const QUIET_CHECKS_MAX = 4;
 export const CHECK_DELAY_MS: number = 10 * MINUTE_MS;
 
 /** First and longest pause before a check or a poll is repeated. It doubles. */
-export const REPEAT_MS: { readonly first: number; readonly check: number; readonly poll: number } = {
-  first: 250,
-  check: 5 * MINUTE_MS,
-  poll: 10_000,
-};
+export const REPEAT_MS: { readonly first: number; readonly check: number; readonly poll: number } =
+  {
+    first: 250,
+    check: 5 * MINUTE_MS,
+    poll: 10_000,
+  };
 
 /** Polls of an order, about 5 minutes, before the attempt counts as failed. */
 export const POLLS_MAX = 35;

@@ -10,7 +10,9 @@ export function isPrivateName(host: string): boolean {
 
 /** The names for which a service needs automatic certificates. */
 export function hostsOf(service: Parameters<typeof routesOf>[0]): string[] {
-  return routesOf(service).filter(needsCertificate).map(({ host }) => host);
+  return routesOf(service)
+    .filter(needsCertificate)
+    .map(({ host }) => host);
 }
 
 /** Whether a route needs an automatic certificate for the name. */

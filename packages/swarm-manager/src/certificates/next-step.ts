@@ -50,7 +50,9 @@ export function nextStep(view: View, host: string, times: Times): Step | undefin
     if (issued.askAtMs !== undefined && issued.directoryUrl === account.directoryUrl)
       steps.push({ action: "ask", atMs: issued.askAtMs });
   }
-  return steps.find(({ atMs }) => atMs <= times.stateMs) ?? steps.sort((a, b) => a.atMs - b.atMs)[0];
+  return (
+    steps.find(({ atMs }) => atMs <= times.stateMs) ?? steps.sort((a, b) => a.atMs - b.atMs)[0]
+  );
 }
 
 function orderStep(certificate: Certificate, account: AcmeAccount, times: Times): Step {
@@ -58,7 +60,8 @@ function orderStep(certificate: Certificate, account: AcmeAccount, times: Times)
   const isFailing = problem !== undefined && isRequested !== true;
   if (order !== undefined) return { action: "advance", atMs: nextAttemptMs, isFailing };
   const isPresent = issued !== undefined && issued.directoryUrl === account.directoryUrl;
-  const dueMs = isPresent && isRequested !== true && problem === undefined ? renewalTime(issued, times) : 0;
+  const dueMs =
+    isPresent && isRequested !== true && problem === undefined ? renewalTime(issued, times) : 0;
   // A failing check is repeated during the back-off.
   const backoffMs = problem?.isCheckFailing === true ? 0 : nextAttemptMs;
   const allowedMs = orderAllowedAtMs(account, kindOfOrder(certificate));

@@ -51,11 +51,22 @@ export function withWindow(
   if (window === undefined) return { ...issued, askAtMs: undefined };
   const { startMs, endMs, retryAfterMs = ASK_MS.usual } = window;
   const share = Number.parseInt(issued.serial.slice(-4), 16) / 0x10000;
-  const renewAtMs = Math.min(Math.round(startMs + share * (endMs - startMs)), afterShare(issued, 0.8));
-  return { ...issued, renewAtMs, askAtMs: nowMs + Math.min(Math.max(retryAfterMs, ASK_MS.min), ASK_MS.max) };
+  const renewAtMs = Math.min(
+    Math.round(startMs + share * (endMs - startMs)),
+    afterShare(issued, 0.8),
+  );
+  return {
+    ...issued,
+    renewAtMs,
+    askAtMs: nowMs + Math.min(Math.max(retryAfterMs, ASK_MS.min), ASK_MS.max),
+  };
 }
 
-export function afterSuccess(certificate: Certificate, issued: KeyedCertificate, nowMs: number): Certificate {
+export function afterSuccess(
+  certificate: Certificate,
+  issued: KeyedCertificate,
+  nowMs: number,
+): Certificate {
   const pauseMs = Math.min(RENEWAL_PAUSE_MS, (issued.notAfterMs - issued.notBeforeMs) / 4);
   return {
     ...certificate,
@@ -70,9 +81,18 @@ export function afterSuccess(certificate: Certificate, issued: KeyedCertificate,
 }
 
 /** Keeps the present certificate, and the order if it may still succeed. */
-export function afterFailure(certificate: Certificate, failure: AcmeFailure, nowMs: number): Certificate {
+export function afterFailure(
+  certificate: Certificate,
+  failure: AcmeFailure,
+  nowMs: number,
+): Certificate {
   const { order, failures, failedAtMs = [] } = certificate;
-  const failed = { ...certificate, problem: problemOf(certificate, failure), failures: failures + 1, isRequested: undefined };
+  const failed = {
+    ...certificate,
+    problem: problemOf(certificate, failure),
+    failures: failures + 1,
+    isRequested: undefined,
+  };
   if (failure.code === "refused" || failure.code === "order-failed") {
     const times = [...failedAtMs, nowMs].slice(-ORDER_BACKOFF_MS.length);
     const nextAttemptMs = nowMs + (ORDER_BACKOFF_MS[times.length - 1] ?? 0);
@@ -89,20 +109,38 @@ export function afterFailure(certificate: Certificate, failure: AcmeFailure, now
 }
 
 function problemOf({ problem: checked }: Certificate, failure: AcmeFailure): CertificateProblem {
-  const problem = (cause: CertificateProblem["cause"], start: string, advice = ""): CertificateProblem =>
-    ({ cause, message: `${start}: ${detailOf(failure)}${advice}`, isCheckFailing: false });
+  const problem = (
+    cause: CertificateProblem["cause"],
+    start: string,
+    advice = "",
+  ): CertificateProblem => ({
+    cause,
+    message: `${start}: ${detailOf(failure)}${advice}`,
+    isCheckFailing: false,
+  });
   const { code, type } = failure;
   const cause = code === "order-failed" ? VALIDATION_CAUSES.get(type) : undefined;
   if (cause !== undefined && checked?.isCheckFailing === true)
-    return { ...checked, message: `${checked.message} The authority reports: ${detailOf(failure)}` };
-  if (cause !== undefined) return problem(cause, "The authority could not fetch the challenge from port 80");
+    return {
+      ...checked,
+      message: `${checked.message} The authority reports: ${detailOf(failure)}`,
+    };
+  if (cause !== undefined)
+    return problem(cause, "The authority could not fetch the challenge from port 80");
   if (code === "rate-limited") return problem("rate-limit", "A limit of the authority is reached");
   if (type === "accountDoesNotExist" || type === "userActionRequired")
     return problem("refused", "The authority refuses the account", " Set the authority again.");
-  if (code === "refused" || type === "caa") return problem("refused", "The authority refuses the order");
-  return problem("authority", code === "order-failed" ? "The order failed" : "The authority is unavailable");
+  if (code === "refused" || type === "caa")
+    return problem("refused", "The authority refuses the order");
+  return problem(
+    "authority",
+    code === "order-failed" ? "The order failed" : "The authority is unavailable",
+  );
 }
 
-function afterShare({ notBeforeMs, notAfterMs }: Omit<KeyedCertificate, "renewAtMs">, share: number): number {
+function afterShare(
+  { notBeforeMs, notAfterMs }: Omit<KeyedCertificate, "renewAtMs">,
+  share: number,
+): number {
   return Math.round(notBeforeMs + share * (notAfterMs - notBeforeMs));
 }

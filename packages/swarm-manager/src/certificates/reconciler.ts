@@ -5,7 +5,12 @@ import type { Logger } from "../logger.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
 import { advanceOrder, askForWindow, beginOrder, doubled, type Pause } from "./acme-steps.ts";
 import { forAccount } from "./attempts.ts";
-import { CERTIFICATE_STEPS_MAX, NAMES_PER_TURN_MAX, REPEAT_MS, SURVEY_INTERVAL_MS } from "./limits.ts";
+import {
+  CERTIFICATE_STEPS_MAX,
+  NAMES_PER_TURN_MAX,
+  REPEAT_MS,
+  SURVEY_INTERVAL_MS,
+} from "./limits.ts";
 import { allHosts, hostsOf } from "./names.ts";
 import { type Action, nextStep, type Step, type Times } from "./next-step.ts";
 import { issueOwn } from "./writes.ts";
@@ -23,7 +28,10 @@ export interface CertificateReconcilerOptions {
 const ACME_STEPS = { begin: beginOrder, advance: advanceOrder, ask: askForWindow };
 
 /** Gets and renews the certificates of routes. Runs only on the leader; the next one continues from the state. */
-export function createCertificateReconciler(options: CertificateReconcilerOptions): { start(): void; stop(): void } {
+export function createCertificateReconciler(options: CertificateReconcilerOptions): {
+  start(): void;
+  stop(): void;
+} {
   let term: Term | undefined;
   return {
     start: () => void (term ??= new Term(options)),
@@ -66,7 +74,8 @@ class Term {
       const previous = change.type === "update" ? change.previous : undefined;
       if (object.kind === "issuers") {
         this.#surveyAtMs = -Infinity;
-        if (previous?.kind === "issuers" && previous.acme?.url !== object.acme?.url) this.#repeated.clear();
+        if (previous?.kind === "issuers" && previous.acme?.url !== object.acme?.url)
+          this.#repeated.clear();
       } else if (object.kind === "certificate") {
         this.#changed.add(object.name);
         if (object.isRequested === true) this.#repeated.delete(object.name);
@@ -106,7 +115,11 @@ class Term {
       const repeated = this.#repeated.get(host);
       if (repeated?.action !== step?.action) this.#repeated.delete(host);
       if (step === undefined) this.#planned.delete(host);
-      else this.#planned.set(host, { ...step, atMs: Math.max(step.atMs, this.#repeated.get(host)?.atMs ?? 0) });
+      else
+        this.#planned.set(host, {
+          ...step,
+          atMs: Math.max(step.atMs, this.#repeated.get(host)?.atMs ?? 0),
+        });
     }
   }
 
@@ -122,7 +135,9 @@ class Term {
     // Steps without the network have their own places, so a slow authority delays none of them.
     const used = { local: 0, network: 0 };
     for (const { action } of this.#running.values()) used[placeOf(action)]++;
-    for (const [host, { action }] of due.sort(([, a], [, b]) => rankOf(a) - rankOf(b) || a.atMs - b.atMs))
+    for (const [host, { action }] of due.sort(
+      ([, a], [, b]) => rankOf(a) - rankOf(b) || a.atMs - b.atMs,
+    ))
       if (used[placeOf(action)]++ < CERTIFICATE_STEPS_MAX) void this.#run(host, action);
     if (this.#planned.size > 0) this.#wakeIn(Math.max(0, nextMs - nowMs));
   }
@@ -133,10 +148,13 @@ class Term {
     const abort = new AbortController();
     const repeats = this.#repeated.get(host)?.count ?? 0;
     this.#running.set(host, { action, abort });
-    const pause = await this.#carryOut(host, action, repeats, abort.signal).catch((error: unknown) => {
-      if (!abort.signal.aborted) logger.warn({ host, error }, "could not update a certificate; trying again");
-      return doubled(repeats, REPEAT_MS.check);
-    });
+    const pause = await this.#carryOut(host, action, repeats, abort.signal).catch(
+      (error: unknown) => {
+        if (!abort.signal.aborted)
+          logger.warn({ host, error }, "could not update a certificate; trying again");
+        return doubled(repeats, REPEAT_MS.check);
+      },
+    );
     if (abort.signal.aborted) return;
     this.#running.delete(host);
     if (pause === undefined) this.#repeated.delete(host);
@@ -145,7 +163,12 @@ class Term {
     this.#wakeIn(0);
   }
 
-  async #carryOut(host: string, action: Action, repeats: number, signal: AbortSignal): Promise<Pause> {
+  async #carryOut(
+    host: string,
+    action: Action,
+    repeats: number,
+    signal: AbortSignal,
+  ): Promise<Pause> {
     const { store, issuer, newId } = this.#options;
     if (action === "issue" || action === "remove") {
       await store.update((tx) => {

@@ -13,11 +13,15 @@ import { writeIssuers } from "./writes.ts";
 const ISSUERS = { kind: "issuers", path: "", stateVersion: 9 } as const;
 
 /** Registers at the authority, and then stores the account. So a wrong address or root changes nothing. */
-export async function setAuthority({ store, issuer, clock }: ControlContext, request: AcmeRequest): Promise<void> {
+export async function setAuthority(
+  { store, issuer, clock }: ControlContext,
+  request: AcmeRequest,
+): Promise<void> {
   if (issuer === undefined || clock === undefined)
     throw new ControlError("unimplemented", "this manager cannot get certificates for routes");
   validate(request, issuer);
-  if (stateVersionOf(store.view()) < ISSUERS.stateVersion) throw managersTooOld(store.view(), ISSUERS);
+  if (stateVersionOf(store.view()) < ISSUERS.stateVersion)
+    throw managersTooOld(store.view(), ISSUERS);
   const { directoryUrl, trustedRoots, email } = request;
   // As a transaction, it fails on a manager that is not the leader, before any request.
   const present = await store.update((tx) => issuersOf(tx)?.acme);
@@ -36,37 +40,62 @@ export async function setAuthority({ store, issuer, clock }: ControlContext, req
   });
 }
 
-async function register(acme: AcmePort, request: AcmeRequest): Promise<Pick<AcmeAccount, "url" | "termsUrl">> {
+async function register(
+  acme: AcmePort,
+  request: AcmeRequest,
+): Promise<Pick<AcmeAccount, "url" | "termsUrl">> {
   const { termsUrl, needsExternalAccount } = await acme.terms();
   if (!request.acceptsTerms) {
-    const where = termsUrl === undefined ? "The authority names no page with its terms." : `The authority's terms are at ${termsUrl}`;
+    const where =
+      termsUrl === undefined
+        ? "The authority names no page with its terms."
+        : `The authority's terms are at ${termsUrl}`;
     throw precondition(`${where}\nNothing changed. To accept them, add --accept-terms.`);
   }
   if (needsExternalAccount && request.externalAccount === undefined)
-    throw precondition("The authority serves only its customers. Nothing changed. Add --eab-id and --eab-key-file.");
+    throw precondition(
+      "The authority serves only its customers. Nothing changed. Add --eab-id and --eab-key-file.",
+    );
   return { termsUrl, url: await acme.register(request) };
 }
 
 function unusable({ directoryUrl }: AcmeRequest, error: unknown): ControlError {
   const failure = failureOf(error);
   const isUntrusted = /self.signed|unable to (verify|get)/.test(failure.message);
-  const advice = isUntrusted ? " If its HTTPS server has a private root, name that with --ca-file." : "";
-  return precondition(`The leader cannot use the authority at ${directoryUrl}: ${detailOf(failure)} Nothing changed.${advice}`);
+  const advice = isUntrusted
+    ? " If its HTTPS server has a private root, name that with --ca-file."
+    : "";
+  return precondition(
+    `The leader cannot use the authority at ${directoryUrl}: ${detailOf(failure)} Nothing changed.${advice}`,
+  );
 }
 
 function validate({ directoryUrl, email, trustedRoots }: AcmeRequest, issuer: IssuerPort): void {
-  if (directoryUrl.length > DIRECTORY_URL_LENGTH_MAX || !/^https:\/\/[^\s/@]+(\/[!-~]*)?$/.test(directoryUrl))
-    throw invalid("the authority must be the https:// URL of its ACME directory, without a password. Nothing changed.");
+  if (
+    directoryUrl.length > DIRECTORY_URL_LENGTH_MAX ||
+    !/^https:\/\/[^\s/@]+(\/[!-~]*)?$/.test(directoryUrl)
+  )
+    throw invalid(
+      "the authority must be the https:// URL of its ACME directory, without a password. Nothing changed.",
+    );
   if (email !== undefined && !/^[^\s@,?]{1,64}@[^\s@,?]{1,253}$/.test(email))
-    throw invalid("the e-mail address must be one address, such as ops@example.com. Nothing changed.");
+    throw invalid(
+      "the e-mail address must be one address, such as ops@example.com. Nothing changed.",
+    );
   if (trustedRoots === undefined) return;
   if (trustedRoots.includes("PRIVATE KEY"))
-    throw invalid("the file of roots contains a private key. Nothing changed. Give only certificates.");
+    throw invalid(
+      "the file of roots contains a private key. Nothing changed. Give only certificates.",
+    );
   if (trustedRoots.length > TRUSTED_ROOTS_LENGTH_MAX)
-    throw invalid("the file of roots is too large. Nothing changed. Give only the root of this authority.");
+    throw invalid(
+      "the file of roots is too large. Nothing changed. Give only the root of this authority.",
+    );
   try {
     issuer.read(trustedRoots);
   } catch (cause) {
-    throw invalid("the file of roots has no certificate in PEM format. Nothing changed.", { cause });
+    throw invalid("the file of roots has no certificate in PEM format. Nothing changed.", {
+      cause,
+    });
   }
 }

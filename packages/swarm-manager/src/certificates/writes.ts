@@ -15,7 +15,12 @@ export function writeIssuers(tx: Transaction, change: Pick<Issuers, "acme" | "ow
 }
 
 /** Issues a certificate of the swarm's own authority. That of a public name serves until the ACME authority's is there. */
-export function issueOwn(tx: Transaction, host: string, issuer: IssuerPort, newId: () => string): void {
+export function issueOwn(
+  tx: Transaction,
+  host: string,
+  issuer: IssuerPort,
+  newId: () => string,
+): void {
   const { certificate: chain, key } = issuer.issue(ownRoot(tx, issuer), host);
   const issued = withRenewalTime({ chain, key, ...issuer.read(chain), orderedAtMs: tx.nowMs });
   const stored = certificateOf(tx, host);

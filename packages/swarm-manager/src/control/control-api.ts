@@ -16,6 +16,7 @@ import type {
   Task,
 } from "@waggle/swarm-state";
 import type { StackReads, StackWrites } from "../stacks/stack-api.ts";
+import type { CertificateReads, CertificateWrites } from "../certificates/certificate-api.ts";
 import type { RootRequest } from "../authority/root-rotation.ts";
 import type {
   ChangePreview,
@@ -169,7 +170,8 @@ export interface ReadOptions {
 }
 
 /** Reads of the control API. They are linearizable on every manager. Lists without a selection are complete. */
-export interface ControlReads extends CallerReads, StackReads, UserReads, VolumeReads {
+export interface ControlReads
+  extends CertificateReads, CallerReads, StackReads, UserReads, VolumeReads {
   /**
    * Ids of the objects that a user may mean: the one with this id, else those with this name, else those whose id starts
    * with the text. Does not read other objects.
@@ -208,7 +210,7 @@ export interface ControlReads extends CallerReads, StackReads, UserReads, Volume
  * and fails if the spec has changed since.
  */
 export interface ControlWrites
-  extends CallerWrites, ArtifactWrites, StackWrites, UserWrites, VolumeWrites {
+  extends CertificateWrites, CallerWrites, ArtifactWrites, StackWrites, UserWrites, VolumeWrites {
   updateCluster(request: {
     readonly version: number;
     readonly spec: ClusterSpec;

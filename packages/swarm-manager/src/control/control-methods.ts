@@ -1,6 +1,7 @@
 import { artifactWrites } from "./methods/artifact.ts";
 import { attachmentWrites } from "./methods/attachment.ts";
 import { callerReads, callerWrites } from "./methods/caller.ts";
+import { certificateReads, certificateWrites } from "./methods/certificate.ts";
 import { clusterReads, clusterWrites } from "./methods/cluster.ts";
 import type { ControlReads, ControlWrites } from "./control-api.ts";
 import { explainReads } from "./methods/explain.ts";
@@ -29,6 +30,7 @@ export const READ_METHODS: ReadMethods<ControlReads> = {
   ...explainReads,
   ...stackReads,
   ...volumeReads,
+  ...certificateReads,
   ...userReads,
 };
 
@@ -47,6 +49,7 @@ export const WRITE_METHODS: WriteMethods<ControlWrites> = {
   ...since(8, artifactWrites),
   ...since(8, stackWrites),
   ...since(8, volumeWrites),
+  ...since(9, certificateWrites),
   ...since(
     9,
     callerWrites(() => WRITE_METHODS),

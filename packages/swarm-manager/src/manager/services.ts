@@ -2,6 +2,7 @@ import { STATE_VERSION } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
 import { createArtifactCollector } from "../artifacts/collector.ts";
 import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
+import { createCertificateReconciler } from "../certificates/reconciler.ts";
 import { CERTIFICATE_CALLS } from "../membership/certificate-calls.ts";
 import { Certificates } from "../membership/certificate-service.ts";
 import type { FullControlApi } from "../control/control-api.ts";
@@ -48,9 +49,9 @@ export function createServices(
   peers: PeerDirectory,
 ): Services {
   const { self, store, raft, gossip, channels, crypto, newId, logger = silentLogger } = options;
-  const { admitWrite, sharedSecret } = options;
+  const { admitWrite, sharedSecret, issuer, clock: systemClock } = options;
   const barrier = (): Promise<void> => passBarrier(raft);
-  const shared = { store, newId, clock, logger, barrier };
+  const shared = { store, newId, clock, systemClock, issuer, logger, barrier };
   const stateVersion = (): number =>
     options.holdStateVersion === true ? stateVersionOf(store.view()) : STATE_VERSION;
   const membership = createRaftMembership(raft, peers);
@@ -102,6 +103,7 @@ export function createServices(
       new StackReconciler(shared),
       new VolumeMover({ ...shared, open: options.openVolumes }),
       ...authority,
+      ...(issuer ? [createCertificateReconciler({ ...shared, issuer })] : []),
     ],
     membership,
     asFirst: { availability: options.availability ?? "active", hostname: options.hostname },

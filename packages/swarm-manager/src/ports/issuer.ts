@@ -10,7 +10,10 @@ export type AcmeAccess = Pick<AcmeAccount, "directoryUrl" | "trustedRoots" | "ke
  * `type` and `retryAfterMs` of its `AcmeError`. Any other error counts as `unavailable`.
  */
 export interface AcmePort {
-  terms(): Promise<{ readonly termsUrl: string | undefined; readonly needsExternalAccount: boolean }>;
+  terms(): Promise<{
+    readonly termsUrl: string | undefined;
+    readonly needsExternalAccount: boolean;
+  }>;
   register(registration: {
     readonly email?: string | undefined;
     readonly externalAccount?: { readonly keyId: string; readonly hmacKey: string } | undefined;
@@ -21,8 +24,14 @@ export interface AcmePort {
     readonly hosts: readonly string[];
     readonly key: string;
   }): Promise<{ readonly chain?: string | undefined; readonly retryAfterMs?: number | undefined }>;
-  renewalWindow(chain: string): Promise<
-    | { readonly startMs: number; readonly endMs: number; readonly retryAfterMs: number | undefined }
+  renewalWindow(
+    chain: string,
+  ): Promise<
+    | {
+        readonly startMs: number;
+        readonly endMs: number;
+        readonly retryAfterMs: number | undefined;
+      }
     | undefined
   >;
 }
@@ -36,7 +45,9 @@ export interface IssuerPort {
   /** Issues a certificate of that authority, by the system clock. */
   issue(root: CertificateAndKey, host: string): CertificateAndKey;
   /** Reads the first certificate. @throws if it is damaged. */
-  read(chain: string): Pick<KeyedCertificate, "issuerName" | "serial" | "notBeforeMs" | "notAfterMs">;
+  read(
+    chain: string,
+  ): Pick<KeyedCertificate, "issuerName" | "serial" | "notBeforeMs" | "notAfterMs">;
   /** The signal ends all calls of the result. */
   connect(access: AcmeAccess, signal: AbortSignal): AcmePort;
   /** The IPv4 and IPv6 addresses in DNS; none if it has no record. Rejects with the system's `code`, like `fetch`. */

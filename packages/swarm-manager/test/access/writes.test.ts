@@ -1,5 +1,12 @@
 import { defaultServiceSpec, defaultTaskSpec, storedImageName } from "@waggle/swarm-state";
-import type { ContainerSpec, Mount, PortConfig, Service, ServiceSpec, TaskSpec } from "@waggle/swarm-state";
+import type {
+  ContainerSpec,
+  Mount,
+  PortConfig,
+  Service,
+  ServiceSpec,
+  TaskSpec,
+} from "@waggle/swarm-state";
 import { beforeEach, expect, test } from "vitest";
 import type { FullControlApi } from "../../src/index.ts";
 import { StagedSwarm } from "../explain/staged-swarm.ts";
@@ -15,20 +22,32 @@ beforeEach(async () => {
   ({ api } = swarm);
 });
 
-function spec(container: Partial<ContainerSpec> = {}, task: Partial<TaskSpec> = {}, more: Partial<ServiceSpec> = {}): ServiceSpec {
+function spec(
+  container: Partial<ContainerSpec> = {},
+  task: Partial<TaskSpec> = {},
+  more: Partial<ServiceSpec> = {},
+): ServiceSpec {
   const whole = { ...defaultTaskSpec({ image: "nginx", ...container }), ...task };
   return defaultServiceSpec({ name: "shop_web", ...inStack("shop"), task: whole, ...more });
 }
 
 const mounting = (mount: Partial<Mount>): ServiceSpec =>
-  spec({ mounts: [{ type: "volume", source: "shop_data", target: "/d", readOnly: false, ...mount }] });
+  spec({
+    mounts: [{ type: "volume", source: "shop_data", target: "/d", readOnly: false, ...mount }],
+  });
 
-function publishing(publishedPort: number, publishMode: PortConfig["publishMode"] = "ingress"): ServiceSpec {
-  const ports = [{ name: "", protocol: "tcp", targetPort: 80, publishedPort, publishMode } as const];
+function publishing(
+  publishedPort: number,
+  publishMode: PortConfig["publishMode"] = "ingress",
+): ServiceSpec {
+  const ports = [
+    { name: "", protocol: "tcp", targetPort: 80, publishedPort, publishMode } as const,
+  ];
   return spec({}, {}, { endpoint: { mode: "vip", ports } });
 }
 
-const create = (wanted: ServiceSpec) => asUser(api, "createService", { spec: wanted }) as Promise<Service>;
+const create = (wanted: ServiceSpec) =>
+  asUser(api, "createService", { spec: wanted }) as Promise<Service>;
 const update = ({ id, version }: Service, wanted: ServiceSpec, rollback = false) =>
   asUser(api, "updateService", { id, version, spec: wanted, rollback });
 const target = { name: "f", uid: "0", gid: "0", mode: 0o444 };
@@ -46,19 +65,34 @@ test("what could make root of a node is refused, in plans too, and nothing is wr
     [spec({ sysctls: { "kernel.shmmax": "1" } }), "the sysctl kernel.shmmax"],
     [spec({ oomScoreAdjust: -1 }), "a negative OOM score"],
     [spec({ ulimits: [{ name: "rtprio", soft: 9, hard: 9 }] }), "the ulimit rtprio"],
-    [spec({ privileges: { seccomp: { mode: "custom", profile: "{}" } } }), "the seccomp mode custom"],
+    [
+      spec({ privileges: { seccomp: { mode: "custom", profile: "{}" } } }),
+      "the seccomp mode custom",
+    ],
     [spec({ privileges: { appArmor: "disabled" } }), "the AppArmor mode disabled"],
     [spec({ privileges: { seLinux } }), "settings of SELinux"],
     [spec({ labels: { "waggle.network.id": "x" } }), "the label waggle.network.id"],
     [spec(inStack("blog")), "the label of another stack"],
     [spec({}, { logDriver: { name: "syslog", options: {} } }), "the log driver syslog"],
     [spec({}, { logDriver: { name: "", options: { "syslog-address": "x" } } }), "the log option"],
-    [spec({}, { reservations: { nanoCpus: 0, memoryBytes: 0, generic: [{ kind: "gpu", count: 1 }] } }), "a generic resource"],
+    [
+      spec(
+        {},
+        { reservations: { nanoCpus: 0, memoryBytes: 0, generic: [{ kind: "gpu", count: 1 }] } },
+      ),
+      "a generic resource",
+    ],
     [mounting({ type: "bind", source: "/" }), "the mount type bind"],
     [mounting({ type: "image", source: "nginx" }), "the mount type image"],
     [mounting({ type: "tmpfs", source: "", tmpfs: { options: ["dev"] } }), "the tmpfs option dev"],
-    [mounting({ volume: { driver: { name: "", options: { device: "/" } } } }), "the volume option device"],
-    [mounting({ source: "", volume: { driver: { name: "nfs", options: {} } } }), "the volume driver nfs"],
+    [
+      mounting({ volume: { driver: { name: "", options: { device: "/" } } } }),
+      "the volume option device",
+    ],
+    [
+      mounting({ source: "", volume: { driver: { name: "nfs", options: {} } } }),
+      "the volume driver nfs",
+    ],
     [mounting({ source: "blog_data" }), "does not begin with shop_"],
     [mounting({ source: "shop_{{.Service.Name}}" }), "a template other than"],
     [publishing(443), "port 443, which is below 1024"],
@@ -69,16 +103,24 @@ test("what could make root of a node is refused, in plans too, and nothing is wr
   for (const [wanted, text] of cases) {
     const answer = await refused(create(wanted));
     expect(answer).toContain(text);
-    expect(answer).toMatch(/^permission-denied: user ci may not give service shop_web .+\. Nothing changed\. An administrator/);
-    expect(await refused(asUser(api, "previewChange", { type: "create", spec: wanted }))).toBe(answer);
+    expect(answer).toMatch(
+      /^permission-denied: user ci may not give service shop_web .+\. Nothing changed\. An administrator/,
+    );
+    expect(await refused(asUser(api, "previewChange", { type: "create", spec: wanted }))).toBe(
+      answer,
+    );
   }
   expect(swarm.store.view().index).toBe(index);
 });
 
 test("a usual service is created, changed, rolled back and removed", async () => {
   const own = inStack("shop");
-  const { id: networkId } = (await asUser(api, "createNetwork", { spec: network("shop_default", own) })) as Service;
-  const { id } = (await asUser(api, "createSecret", { spec: { ...file("shop_key", "x"), ...own } })) as Service;
+  const { id: networkId } = (await asUser(api, "createNetwork", {
+    spec: network("shop_default", own),
+  })) as Service;
+  const { id } = (await asUser(api, "createSecret", {
+    spec: { ...file("shop_key", "x"), ...own },
+  })) as Service;
   const container = {
     ...mounting({ source: "shop_db_data-{{.Task.Slot}}" }).task.container,
     secrets: [{ id, name: "shop_key", file: target }],
@@ -86,26 +128,52 @@ test("a usual service is created, changed, rolled back and removed", async () =>
     capabilityAdd: ["CAP_NET_BIND_SERVICE"],
     privileges: { noNewPrivileges: true },
   };
-  const wanted = spec(container, { networks: [{ networkId, aliases: ["web"] }] }, { endpoint: publishing(8080).endpoint });
+  const wanted = spec(
+    container,
+    { networks: [{ networkId, aliases: ["web"] }] },
+    { endpoint: publishing(8080).endpoint },
+  );
   const changed = (await update(await create(wanted), spec())) as Service;
-  expect(await update(changed, wanted, true)).toMatchObject({ spec: { endpoint: wanted.endpoint } });
+  expect(await update(changed, wanted, true)).toMatchObject({
+    spec: { endpoint: wanted.endpoint },
+  });
   await asUser(api, "removeService", { id: changed.id });
   expect(await api.listServices()).toEqual([]);
 });
 
 test("objects of other stacks, and of none, can be neither used nor changed", async () => {
-  const secret = await api.createSecret({ spec: { ...file("blog_key", "right"), ...inStack("blog") } });
+  const secret = await api.createSecret({
+    spec: { ...file("blog_key", "right"), ...inStack("blog") },
+  });
   const config = await api.createConfig({ spec: file("shop_unlabelled", "x") });
   const net = await api.createNetwork({ spec: network("blog_net", inStack("blog")) });
-  const other = await api.createService({ spec: { ...mounting({}), name: "blog_web", ...inStack("blog") } });
+  const other = await api.createService({
+    spec: { ...mounting({}), name: "blog_web", ...inStack("blog") },
+  });
   const guess = (text: string) =>
-    asUser(api, "updateSecret", { id: secret.id, version: secret.version, spec: { ...secret.spec, data: btoa(text) } });
+    asUser(api, "updateSecret", {
+      id: secret.id,
+      version: secret.version,
+      spec: { ...secret.spec, data: btoa(text) },
+    });
   const cases = [
-    [() => create(spec({ secrets: [{ id: secret.id, name: "blog_key", file: target }] })), "secret blog_key of stack blog"],
-    [() => create(spec({ configs: [{ id: config.id, name: config.spec.name, file: target }] })), "of no stack"],
-    [() => create(spec({}, { networks: [{ networkId: net.id, aliases: [] }] })), "network blog_net of stack blog"],
+    [
+      () => create(spec({ secrets: [{ id: secret.id, name: "blog_key", file: target }] })),
+      "secret blog_key of stack blog",
+    ],
+    [
+      () => create(spec({ configs: [{ id: config.id, name: config.spec.name, file: target }] })),
+      "of no stack",
+    ],
+    [
+      () => create(spec({}, { networks: [{ networkId: net.id, aliases: [] }] })),
+      "network blog_net of stack blog",
+    ],
     [() => create(mounting({})), "which service blog_web uses"],
-    [() => create(spec({}, {}, { labels: {} })), "Give it the label com.docker.stack.namespace=shop"],
+    [
+      () => create(spec({}, {}, { labels: {} })),
+      "Give it the label com.docker.stack.namespace=shop",
+    ],
     [() => create(spec({}, {}, { name: "blog_db" })), "is a name of stack blog"],
     [() => update(other, { ...other.spec, ...inStack("shop") }), "belongs to stack blog"],
     [() => asUser(api, "removeService", { id: other.id }), "belongs to stack blog"],
@@ -115,14 +183,24 @@ test("objects of other stacks, and of none, can be neither used nor changed", as
     [() => guess("right"), "belongs to stack blog"],
     [() => guess("wrong"), "belongs to stack blog"],
   ] as const;
-  for (const [call, text] of cases) expect(await refused(call())).toMatch(new RegExp(`^permission-denied: .*${text}`));
+  for (const [call, text] of cases)
+    expect(await refused(call())).toMatch(new RegExp(`^permission-denied: .*${text}`));
 });
 
 test("a network gets no subnet or options of its own, and is not the ingress network", async () => {
-  const driver = { name: "overlay", options: { "com.docker.network.driver.overlay.vxlanid_list": "1" } } as const;
-  for (const more of [{ addressing: { subnet: "192.168.7.0/24" } }, { ingress: true }, { driver }]) {
+  const driver = {
+    name: "overlay",
+    options: { "com.docker.network.driver.overlay.vxlanid_list": "1" },
+  } as const;
+  for (const more of [
+    { addressing: { subnet: "192.168.7.0/24" } },
+    { ingress: true },
+    { driver },
+  ]) {
     const wanted = network("shop_net", { ...inStack("shop"), ...more });
-    expect(await refused(asUser(api, "createNetwork", { spec: wanted }))).toContain("may not give network shop_net");
+    expect(await refused(asUser(api, "createNetwork", { spec: wanted }))).toContain(
+      "may not give network shop_net",
+    );
   }
 });
 
@@ -146,7 +224,8 @@ test("a privileged service of an administrator cannot be changed, removed, enter
   const privileged = await api.createService({ spec: spec({ privileged: true }) });
   await swarm.pass(1_000, 5);
   const [task] = await api.listTasks();
-  const enter = () => asUser(api, "recordAction", { action: { name: "exec", attributes: {} }, taskId: task!.id });
+  const enter = () =>
+    asUser(api, "recordAction", { action: { name: "exec", attributes: {} }, taskId: task!.id });
   for (const call of [
     () => update(privileged, spec({ privileged: true, image: "evil" })),
     () => update(privileged, spec()),
@@ -164,7 +243,9 @@ test("a privileged service of an administrator cannot be changed, removed, enter
 test("a stored image needs an upload, unless the stack has it already", async () => {
   const digest = `sha256:${"a".repeat(64)}`;
   const blobs = [{ digest, size: 1 }];
-  await swarm.store.update((tx) => tx.create({ kind: "artifact", id: "a".repeat(25), digest, blobs, holders: [] }));
+  await swarm.store.update((tx) =>
+    tx.create({ kind: "artifact", id: "a".repeat(25), digest, blobs, holders: [] }),
+  );
   const wanted = spec({ image: storedImageName("shop_web", digest) });
   for (const each of [wanted, mounting({ type: "bundle", source: digest })])
     expect(await refused(create(each))).toContain("without uploading it");
@@ -184,9 +265,15 @@ test("the owner counts as it is in the transaction, also if that change is still
 
 test("nodes are for administrators, the role read writes nothing, and a call cannot name a second user", async () => {
   const [{ node }] = (await api.listNodes()) as [Awaited<ReturnType<typeof api.getNode>>];
-  const drain = { id: node.id, version: node.version, spec: { ...node.spec, availability: "drain" } } as const;
+  const drain = {
+    id: node.id,
+    version: node.version,
+    spec: { ...node.spec, availability: "drain" },
+  } as const;
   expect(await refused(asUser(api, "updateNode", drain))).toContain("may not change a node");
-  expect(await refused(asUser(api, "createService", { spec: spec() }, { ...CI, role: "read" }))).toContain("permission-denied");
+  expect(
+    await refused(asUser(api, "createService", { spec: spec() }, { ...CI, role: "read" })),
+  ).toContain("permission-denied");
   const inner = { caller: { ...CI, role: "admin" }, method: "updateNode", request: drain } as const;
   expect(await refused(asUser(api, "writeAs", inner))).toContain("no such call");
   await expect(api.writeAs(inner)).resolves.toMatchObject({ spec: { availability: "drain" } });

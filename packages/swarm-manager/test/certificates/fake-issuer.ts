@@ -63,7 +63,10 @@ export class FakeIssuer implements IssuerPort {
 
   issue(_root: unknown, host: string) {
     const key = this.createKey();
-    return { certificate: JSON.stringify(this.#sign(host, key, "own", this.#systemMs(), 90 * DAY)), key };
+    return {
+      certificate: JSON.stringify(this.#sign(host, key, "own", this.#systemMs(), 90 * DAY)),
+      key,
+    };
   }
 
   resolve = (host: string) => Promise.resolve(this.dns.get(host) ?? [NODE_ADDRESS]);
@@ -86,7 +89,8 @@ export class FakeIssuer implements IssuerPort {
       return result;
     };
     return {
-      terms: () => Promise.resolve({ termsUrl: `${directoryUrl}/terms`, needsExternalAccount: false }),
+      terms: () =>
+        Promise.resolve({ termsUrl: `${directoryUrl}/terms`, needsExternalAccount: false }),
       register: () => Promise.resolve(`${directoryUrl}/account/${key.slice(11)}`),
       createOrder: ([host]) => call("create", () => this.#create(host!)),
       advanceOrder: (order) => call("advance", () => this.#advance(order, directoryUrl)),
@@ -99,13 +103,17 @@ export class FakeIssuer implements IssuerPort {
     return String(this.orders.push({ host, atMs: this.#clock.now(), status: "pending" }) - 1);
   }
 
-  #advance({ url, key }: { url: string; key: string }, issuerName: string): { chain?: string | undefined } {
+  #advance(
+    { url, key }: { url: string; key: string },
+    issuerName: string,
+  ): { chain?: string | undefined } {
     const order = this.orders[Number(url)]!;
     const { host, status } = order;
     const atMs = this.#clock.now();
     const own = (each: { host: string }): boolean => each.host === host;
     if (status === "valid") return { chain: order.chain };
-    if (status === "invalid") throw acmeError("order-failed", "wrong answer", { type: "unauthorized" });
+    if (status === "invalid")
+      throw acmeError("order-failed", "wrong answer", { type: "unauthorized" });
     if (atMs - order.atMs > 7 * DAY) throw acmeError("order-failed", "the order has expired");
     if (status === "pending") {
       order.status = this.dns.get(host)?.includes(NODE_ADDRESS) === false ? "invalid" : "ready";
@@ -126,9 +134,22 @@ export class FakeIssuer implements IssuerPort {
     if (recent.length >= max) this.violations.push(what);
   }
 
-  #sign(host: string, key: string, issuerName: string, atMs: number, lifetimeMs: number): FakeCertificate {
+  #sign(
+    host: string,
+    key: string,
+    issuerName: string,
+    atMs: number,
+    lifetimeMs: number,
+  ): FakeCertificate {
     const serial = (++this.#serial * 40_503).toString(16);
-    return { host, key, issuerName, serial, notBeforeMs: atMs - HOUR, notAfterMs: atMs - HOUR + lifetimeMs };
+    return {
+      host,
+      key,
+      issuerName,
+      serial,
+      notBeforeMs: atMs - HOUR,
+      notAfterMs: atMs - HOUR + lifetimeMs,
+    };
   }
 
   #wait(delayMs: number, signal: AbortSignal): Promise<void> {

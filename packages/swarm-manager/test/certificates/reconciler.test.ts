@@ -17,9 +17,12 @@ async function withShop() {
 
 describe("the first certificate", () => {
   test("reserved names, single labels and addresses are private", () => {
-    const own = "localhost a.localhost a.local a.internal a.lan home.arpa a.home.arpa a.test a.example a.invalid nas 10.0.0.1";
+    const own =
+      "localhost a.localhost a.local a.internal a.lan home.arpa a.home.arpa a.test a.example a.invalid nas 10.0.0.1";
     expect(own.split(" ").filter((host) => !isPrivateName(host))).toEqual([]);
-    expect([SHOP, "test.org", "a.contest", "local.example.net", "1.de"].filter(isPrivateName)).toEqual([]);
+    expect(
+      [SHOP, "test.org", "a.contest", "local.example.net", "1.de"].filter(isPrivateName),
+    ).toEqual([]);
   });
 
   test("a private name gets and renews one of the swarm, without a request to the authority", async () => {
@@ -39,55 +42,81 @@ describe("the first certificate", () => {
   });
 
   test("a public name has a temporary one until a user names the authority and accepts its terms", async () => {
-    const { route, clock, describe: view, issuer, api, setAuthority } = await createWorld({ hasAuthority: false });
+    const {
+      route,
+      clock,
+      describe: view,
+      issuer,
+      api,
+      setAuthority,
+    } = await createWorld({ hasAuthority: false });
     await route(SHOP);
-    expect(await refused(api.setAcmeAuthority({ directoryUrl: DIRECTORY, acceptsTerms: false }))).toContain(`${DIRECTORY}/terms`);
+    expect(
+      await refused(api.setAcmeAuthority({ directoryUrl: DIRECTORY, acceptsTerms: false })),
+    ).toContain(`${DIRECTORY}/terms`);
     await clock.advance(DAY);
     expect(view(SHOP)).toMatchObject({ state: "temporary", problem: { cause: "no-authority" } });
-    expect(await refused(api.renewCertificate({ host: SHOP }))).toContain("No ACME authority is set");
+    expect(await refused(api.renewCertificate({ host: SHOP }))).toContain(
+      "No ACME authority is set",
+    );
     expect(issuer.calls).toBe(0);
     await setAuthority();
     await clock.advance(MINUTE);
-    expect(view(SHOP).summary).toBe(`${SHOP} has a certificate of ${DIRECTORY}, valid until 2027-04-01 23:00 UTC.`);
+    expect(view(SHOP).summary).toBe(
+      `${SHOP} has a certificate of ${DIRECTORY}, valid until 2027-04-01 23:00 UTC.`,
+    );
   });
 
   test.each([
     [[], "dns", `DNS has no A or AAAA record for ${SHOP}`],
-    [["192.0.2.7"], "dns", `to 192.0.2.7, which no node advertises, and where another server answers on port 80 (status 404). Point it only to nodes, such as ${NODE_ADDRESS}`],
+    [
+      ["192.0.2.7"],
+      "dns",
+      `to 192.0.2.7, which no node advertises, and where another server answers on port 80 (status 404). Point it only to nodes, such as ${NODE_ADDRESS}`,
+    ],
     [["192.0.2.99"], "dns", "port 80 does not answer (timeout)"],
     [[NODE_ADDRESS, "2001:db8::7"], "dns", "to 2001:db8::7, which no node advertises"],
-  ])("the check explains the addresses %j, and the order follows their correction", async (addresses, cause, text) => {
-    const { route, clock, describe: view, issuer } = await createWorld();
-    issuer.dns.set(SHOP, addresses);
-    await route(SHOP);
-    await clock.advance(2 * MINUTE);
-    expect(view(SHOP).problem?.cause).toBe(cause);
-    expect(view(SHOP).summary).toContain(text);
-    expect(issuer.calls).toBe(0);
-    issuer.dns.clear();
-    await clock.advance(3 * MINUTE);
-    expect(view(SHOP)).toMatchObject({ state: "valid", problem: undefined });
-  });
+  ])(
+    "the check explains the addresses %j, and the order follows their correction",
+    async (addresses, cause, text) => {
+      const { route, clock, describe: view, issuer } = await createWorld();
+      issuer.dns.set(SHOP, addresses);
+      await route(SHOP);
+      await clock.advance(2 * MINUTE);
+      expect(view(SHOP).problem?.cause).toBe(cause);
+      expect(view(SHOP).summary).toContain(text);
+      expect(issuer.calls).toBe(0);
+      issuer.dns.clear();
+      await clock.advance(3 * MINUTE);
+      expect(view(SHOP)).toMatchObject({ state: "valid", problem: undefined });
+    },
+  );
 
   test("a check that fails wrongly only delays the order", async () => {
     const { route, clock, describe: view, issuer } = await createWorld();
     issuer.hairpinError = "ECONNREFUSED";
     await route(SHOP);
     await clock.advance(MINUTE);
-    expect(view(SHOP).problem).toEqual({ cause: "connection", message: expect.stringContaining("port 80 is closed") as string });
+    expect(view(SHOP).problem).toEqual({
+      cause: "connection",
+      message: expect.stringContaining("port 80 is closed") as string,
+    });
     await clock.advance(15 * MINUTE);
     expect(view(SHOP)).toMatchObject({ state: "valid", problem: undefined });
   });
 
-  test.each(["create", "advance"])("a new leader continues when each answer to %s is lost once", async (call) => {
-    const { route, clock, served, issuer, newLeader } = await createWorld();
-    let left = 3;
-    issuer.after = (name) => void (name === call && left-- > 0 && newLeader());
-    await route(SHOP);
-    await clock.advance(MINUTE);
-    expect(issuer.issued).toMatchObject([served(SHOP)!]);
-    expect(issuer.orders.filter(({ status }) => status !== "pending")).toHaveLength(1);
-  });
+  test.each(["create", "advance"])(
+    "a new leader continues when each answer to %s is lost once",
+    async (call) => {
+      const { route, clock, served, issuer, newLeader } = await createWorld();
+      let left = 3;
+      issuer.after = (name) => void (name === call && left-- > 0 && newLeader());
+      await route(SHOP);
+      await clock.advance(MINUTE);
+      expect(issuer.issued).toMatchObject([served(SHOP)!]);
+      expect(issuer.orders.filter(({ status }) => status !== "pending")).toHaveLength(1);
+    },
+  );
 });
 
 describe("rate limits", () => {
@@ -130,8 +159,12 @@ describe("rate limits", () => {
     await clock.advance(MINUTE);
     issuer.before = () => undefined;
     newLeader();
-    expect(view(SHOP).summary).toContain("A limit of the authority is reached: too many certificates. The next attempt is at 2027-01-03 00:00 UTC.");
-    expect(await refused(api.renewCertificate({ host: SHOP }))).toContain("before 2027-01-03 00:00 UTC");
+    expect(view(SHOP).summary).toContain(
+      "A limit of the authority is reached: too many certificates. The next attempt is at 2027-01-03 00:00 UTC.",
+    );
+    expect(await refused(api.renewCertificate({ host: SHOP }))).toContain(
+      "before 2027-01-03 00:00 UTC",
+    );
     await clock.advance(2 * DAY - 2 * MINUTE);
     expect(issuer.calls).toBe(1);
     await clock.advance(3 * MINUTE);
@@ -144,7 +177,9 @@ describe("rate limits", () => {
     await route(...hosts);
     await clock.advance(10 * MINUTE);
     expect(hosts.filter((host) => served(host) === undefined)).toEqual([]);
-    expect(hosts.filter((host) => view(host).problem?.cause === "rate-limit").length).toBeGreaterThan(900);
+    expect(
+      hosts.filter((host) => view(host).problem?.cause === "rate-limit").length,
+    ).toBeGreaterThan(900);
     await api.renewCertificate({ host: SHOP });
     await clock.advance(5_000);
     expect(issuer.issued.filter(({ host }) => host === SHOP)).toHaveLength(2);
@@ -185,7 +220,8 @@ describe("renewals", () => {
 
   test("the authority's window sets the time, also when it moves", async () => {
     const { route, clock, describe: view, issuer } = await createWorld();
-    const window = (startMs: number) => () => Promise.resolve({ startMs, endMs: startMs + HOUR, retryAfterMs: undefined });
+    const window = (startMs: number) => () =>
+      Promise.resolve({ startMs, endMs: startMs + HOUR, retryAfterMs: undefined });
     issuer.window = window(clock.now() + 65 * DAY);
     await route(SHOP);
     await clock.advance(5 * DAY);
@@ -195,17 +231,20 @@ describe("renewals", () => {
     expect(issuer.issued).toHaveLength(2);
   });
 
-  test.each([1, 2, 3])("an outage that outlasts the order and the certificates, after call %i", async (calls) => {
-    const { clock, describe: view, issuer, api, stopLeader, newLeader } = await withShop();
-    let left = calls;
-    issuer.after = () => void (--left === 0 && stopLeader());
-    await api.renewCertificate({ host: SHOP });
-    await clock.advance(200 * DAY);
-    expect(view(SHOP).state).toBe("expired");
-    newLeader();
-    await clock.advance(2 * MINUTE);
-    expect(view(SHOP)).toMatchObject({ state: "valid", problem: undefined });
-  });
+  test.each([1, 2, 3])(
+    "an outage that outlasts the order and the certificates, after call %i",
+    async (calls) => {
+      const { clock, describe: view, issuer, api, stopLeader, newLeader } = await withShop();
+      let left = calls;
+      issuer.after = () => void (--left === 0 && stopLeader());
+      await api.renewCertificate({ host: SHOP });
+      await clock.advance(200 * DAY);
+      expect(view(SHOP).state).toBe("expired");
+      newLeader();
+      await clock.advance(2 * MINUTE);
+      expect(view(SHOP)).toMatchObject({ state: "valid", problem: undefined });
+    },
+  );
 
   test("a clock that is set back a year does not delay the renewal", async () => {
     const { clock, issuer, setOffset } = await withShop();
@@ -243,7 +282,9 @@ describe("renewals", () => {
     await clock.advance(DAY);
     await removeAgain();
     await clock.advance(87 * DAY);
-    expect(await api.listCertificates()).toMatchObject([{ host: SHOP, isUsed: false, state: "valid" }]);
+    expect(await api.listCertificates()).toMatchObject([
+      { host: SHOP, isUsed: false, state: "valid" },
+    ]);
     await clock.advance(DAY);
     expect(await api.listCertificates()).toEqual([]);
     expect(issuer.issued).toHaveLength(1);
@@ -259,7 +300,12 @@ describe("the control API", () => {
     };
     await api.renewCertificate({ host: SHOP });
     await clock.advance(MINUTE);
-    const shown = [await api.listCertificates(), await api.getIssuers(), await api.getCluster(), warnings];
+    const shown = [
+      await api.listCertificates(),
+      await api.getIssuers(),
+      await api.getCluster(),
+      warnings,
+    ];
     expect(warnings).not.toEqual([]);
     expect(JSON.stringify(shown)).not.toContain("secret-key");
   });
@@ -273,7 +319,11 @@ describe("the control API", () => {
     [{ trustedRoots: "-----BEGIN PRIVATE KEY-----" }, "contains a private key"],
   ])("the authority %j is refused", async (request, text) => {
     const { api } = await createWorld({ hasAuthority: false });
-    expect(await refused(api.setAcmeAuthority({ directoryUrl: DIRECTORY, acceptsTerms: true, ...request }))).toContain(text);
+    expect(
+      await refused(
+        api.setAcmeAuthority({ directoryUrl: DIRECTORY, acceptsTerms: true, ...request }),
+      ),
+    ).toContain(text);
     expect((await api.getIssuers()).acme).toBeUndefined();
   });
 });

@@ -1,4 +1,10 @@
-import { certificateOf, type Cluster, defaultClusterSpec, type Service, STATE_VERSION } from "@waggle/swarm-state";
+import {
+  certificateOf,
+  type Cluster,
+  defaultClusterSpec,
+  type Service,
+  STATE_VERSION,
+} from "@waggle/swarm-state";
 import { createCertificateReconciler } from "../../src/certificates/reconciler.ts";
 import { createControlApi, describeCertificate } from "../../src/index.ts";
 import { createSteadyClock } from "../../src/steady-clock.ts";
@@ -18,7 +24,10 @@ export async function createWorld({ hasAuthority = true } = {}) {
   let offsetMs = 0;
   const systemClock = { ...clock, now: () => clock.now() + offsetMs, monotonic: () => clock.now() };
   const issuer = new FakeIssuer(clock, systemClock.now);
-  const logger = { warn: (fields: object, message: string) => void warnings.push(`${message} ${JSON.stringify(fields)}`) };
+  const logger = {
+    warn: (fields: object, message: string) =>
+      void warnings.push(`${message} ${JSON.stringify(fields)}`),
+  };
   const shared = { store, issuer, newId, systemClock, logger };
   const api = createControlApi({
     ...shared,
@@ -43,12 +52,18 @@ export async function createWorld({ hasAuthority = true } = {}) {
     reconciler = next;
   };
   const joinSecrets = { worker: "w", manager: "m" };
-  const cluster = { kind: "cluster", id: idOf("cluster"), spec: defaultClusterSpec(), joinSecrets } as const;
+  const cluster = {
+    kind: "cluster",
+    id: idOf("cluster"),
+    spec: defaultClusterSpec(),
+    joinSecrets,
+  } as const;
   await store.update((tx) => tx.create<Cluster>({ ...cluster, stateVersion: STATE_VERSION }));
   const first = node(idOf("n1"));
   await create(store, { ...first, status: { ...first.status, address: `${NODE_ADDRESS}:2377` } });
   newLeader();
-  const setAuthority = (directoryUrl = DIRECTORY) => api.setAcmeAuthority({ directoryUrl, acceptsTerms: true });
+  const setAuthority = (directoryUrl = DIRECTORY) =>
+    api.setAcmeAuthority({ directoryUrl, acceptsTerms: true });
   if (hasAuthority) await setAuthority();
   return {
     clock,
@@ -74,7 +89,15 @@ export async function createWorld({ hasAuthority = true } = {}) {
       const id = newId();
       const routes = hosts.map((host) => ({ host, path: "/", port: 80, tls: true }));
       const endpoint = { ports: [], virtualIps: [], routes };
-      await store.update((tx) => tx.create<Service>({ kind: "service", id, spec: serviceSpec(`s${id}`), specVersion: 1, endpoint }));
+      await store.update((tx) =>
+        tx.create<Service>({
+          kind: "service",
+          id,
+          spec: serviceSpec(`s${id}`),
+          specVersion: 1,
+          endpoint,
+        }),
+      );
       return () => store.update((tx) => tx.delete("service", id));
     },
   };

@@ -22,7 +22,8 @@ test("names always have a valid certificate through a year of outages and new le
     await clock.advance(HOUR);
     let wasDown = false;
     for (const { fault, hours, offsetDays } of faults) {
-      const isDown: boolean = !wasDown && ["no-leader", "authority-down", "rate-limit"].includes(fault);
+      const isDown: boolean =
+        !wasDown && ["no-leader", "authority-down", "rate-limit"].includes(fault);
       wasDown = isDown;
       if (isDown && fault === "no-leader") stopLeader();
       else if (isDown) {
@@ -46,7 +47,9 @@ test("names always have a valid certificate through a year of outages and new le
     // One each 60 days, or a few days earlier by a clock that is ahead. A second one for the same renewal would show.
     for (const host of GOOD) {
       const times = issuer.issued.filter((each) => each.host === host).map(({ atMs }) => atMs);
-      expect(Math.min(...times.slice(1).map((atMs, at) => atMs - times[at]!))).toBeGreaterThan(40 * DAY);
+      expect(Math.min(...times.slice(1).map((atMs, at) => atMs - times[at]!))).toBeGreaterThan(
+        40 * DAY,
+      );
     }
   });
   await fc.assert(property, { numRuns: 3, endOnFailure: true });

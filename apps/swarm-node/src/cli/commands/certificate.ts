@@ -13,7 +13,9 @@ interface AuthorityOptions {
 
 /** `certificate ls | renew | root | authority` */
 export function addCertificateCommands(program: CliCommand, io: CliIo): void {
-  const certificate = program.command("certificate").description("manage the HTTPS certificates of routes");
+  const certificate = program
+    .command("certificate")
+    .description("manage the HTTPS certificates of routes");
   certificate
     .command("ls")
     .alias("list")
@@ -30,10 +32,14 @@ export function addCertificateCommands(program: CliCommand, io: CliIo): void {
     .clientAction(async (client, host: string, { detach }: { readonly detach: boolean }) => {
       await client.certificates.renew(host);
       if (detach) return;
-      const renewed = await client.certificates.waitForRenewal(host, { signal: io.signal }).catch((cause: unknown) => {
-        if (!io.signal.aborted) throw cause;
-        throw new Error("interrupted. The leader goes on: see `swarm-node certificate ls`.", { cause });
-      });
+      const renewed = await client.certificates
+        .waitForRenewal(host, { signal: io.signal })
+        .catch((cause: unknown) => {
+          if (!io.signal.aborted) throw cause;
+          throw new Error("interrupted. The leader goes on: see `swarm-node certificate ls`.", {
+            cause,
+          });
+        });
       io.out(`Renewed. ${oneLine(renewed.Summary)}\n`);
     });
   certificate
@@ -44,7 +50,9 @@ export function addCertificateCommands(program: CliCommand, io: CliIo): void {
 }
 
 function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
-  const authority = certificate.command("authority").description("manage the ACME authority for public names");
+  const authority = certificate
+    .command("authority")
+    .description("manage the ACME authority for public names");
   authority
     .command("set")
     .description("name the authority, and create the swarm's account there")
@@ -55,7 +63,8 @@ function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
     .option("--eab-id <id>", "the id for external account binding")
     .option("--eab-key-file <file>", "the key for external account binding; - is standard input")
     .clientAction(async (client, url: string, options: AuthorityOptions) => {
-      const read = (file: string | undefined) => (file === undefined ? undefined : readText(file, io));
+      const read = (file: string | undefined) =>
+        file === undefined ? undefined : readText(file, io);
       const account = await client.certificates.setAuthority({
         DirectoryURL: url,
         AcceptTerms: options.acceptTerms,
@@ -64,7 +73,9 @@ function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
         ExternalKeyID: options.eabId,
         ExternalKey: (await read(options.eabKeyFile))?.trim(),
       });
-      io.out(`${renderAuthority(account)}Public names now get their certificates there. See \`swarm-node certificate ls\`.\n`);
+      io.out(
+        `${renderAuthority(account)}Public names now get their certificates there. See \`swarm-node certificate ls\`.\n`,
+      );
     });
   authority
     .command("show")
@@ -90,7 +101,9 @@ function renderCertificates(certificates: readonly CertificateJson[]): string {
     each.NotAfter?.slice(0, 10) ?? "",
     each.InUse && each.State === "valid" ? (each.RenewAt?.slice(0, 10) ?? "") : "",
   ]);
-  const problems = certificates.filter(({ Problem }) => Problem).map(({ Summary }) => `\n${oneLine(Summary)}\n`);
+  const problems = certificates
+    .filter(({ Problem }) => Problem)
+    .map(({ Summary }) => `\n${oneLine(Summary)}\n`);
   return renderTable(["HOST", "STATE", "ISSUER", "EXPIRES", "RENEWAL"], rows) + problems.join("");
 }
 
@@ -103,6 +116,8 @@ function renderAuthority(account: AcmeJson): string {
     Roots: account.TrustedRoots === undefined ? "the public ones" : "from --ca-file",
   };
   return Object.entries(lines)
-    .map(([name, value]) => (value === undefined ? "" : `${`${name}:`.padEnd(11)}${oneLine(value)}\n`))
+    .map(([name, value]) =>
+      value === undefined ? "" : `${`${name}:`.padEnd(11)}${oneLine(value)}\n`,
+    )
     .join("");
 }

@@ -66,12 +66,19 @@ class Handler {
       case "GET /history/ID": {
         const { ended, versions } = await readHistory(manager.store, id);
         const visible = (rows: readonly TaskRow[]) => rows.map((row) => visibleTask(row, viewer()));
-        sendJson(response, 200, { ended: visible(ended), versions: visible(versions) } satisfies History);
+        sendJson(response, 200, {
+          ended: visible(ended),
+          versions: visible(versions),
+        } satisfies History);
         break;
       }
       case "GET /revisions/ID": {
         const all = await readRevisions(manager.store, id);
-        sendJson(response, 200, all.map((row) => visibleRevision(row, id, viewer())));
+        sendJson(
+          response,
+          200,
+          all.map((row) => visibleRevision(row, id, viewer())),
+        );
         break;
       }
       case "GET /storage/ID":

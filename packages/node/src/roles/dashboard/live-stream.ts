@@ -145,7 +145,10 @@ class LiveStream {
 
   #sendRows(rows: Rows): Promise<void> {
     const { manager, caller } = this.#options;
-    return this.#send({ type: "rows", ...visibleRows(rows, { caller, view: manager.store.view() }) });
+    return this.#send({
+      type: "rows",
+      ...visibleRows(rows, { caller, view: manager.store.view() }),
+    });
   }
 
   #writeLeader(): void {

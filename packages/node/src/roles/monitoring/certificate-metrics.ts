@@ -21,7 +21,8 @@ interface Served {
 export function certificateMetrics(store: Pick<SwarmStore, "view">, now: () => number): Family[] {
   const validities = new WeakMap<Secret, Validity | undefined>();
   const validityOf = (secret: Secret | undefined): Validity | undefined => {
-    if (secret !== undefined && !validities.has(secret)) validities.set(secret, readValidity(secret));
+    if (secret !== undefined && !validities.has(secret))
+      validities.set(secret, readValidity(secret));
     return secret && validities.get(secret);
   };
   const each = (read: (served: Served) => Sample | undefined) =>
@@ -32,14 +33,27 @@ export function certificateMetrics(store: Pick<SwarmStore, "view">, now: () => n
       }
     };
   const time = (which: keyof Validity) =>
-    each(({ host, source, validity }) => validity && { labels: { host, source }, value: validity[which] / 1_000 });
+    each(
+      ({ host, source, validity }) =>
+        validity && { labels: { host, source }, value: validity[which] / 1_000 },
+    );
   return [
-    gauge("route_certificate_start_timestamp_seconds", "Start of the certificate of a host name", time("notBeforeMs")),
-    gauge("route_certificate_expiry_timestamp_seconds", "End of the certificate of a host name", time("notAfterMs")),
+    gauge(
+      "route_certificate_start_timestamp_seconds",
+      "Start of the certificate of a host name",
+      time("notBeforeMs"),
+    ),
+    gauge(
+      "route_certificate_expiry_timestamp_seconds",
+      "End of the certificate of a host name",
+      time("notAfterMs"),
+    ),
     gauge(
       "route_certificate_failures",
       "Failed attempts to get the certificate of a host name, since the last success",
-      each(({ host, failures }) => (failures === undefined ? undefined : { labels: { host }, value: failures })),
+      each(({ host, failures }) =>
+        failures === undefined ? undefined : { labels: { host }, value: failures },
+      ),
     ),
     gauge(
       "route_certificate_problem",
@@ -49,7 +63,11 @@ export function certificateMetrics(store: Pick<SwarmStore, "view">, now: () => n
   ];
 }
 
-function* allServed(view: View, nowMs: number, validityOf: (secret: Secret | undefined) => Validity | undefined): Generator<Served> {
+function* allServed(
+  view: View,
+  nowMs: number,
+  validityOf: (secret: Secret | undefined) => Validity | undefined,
+): Generator<Served> {
   const seen = new Set<string>();
   for (const service of view.listBy("service", "host", "*")) {
     for (const { host, tls, certificate } of routesOf(service)) {
@@ -66,7 +84,13 @@ function* allServed(view: View, nowMs: number, validityOf: (secret: Secret | und
 function automatic(view: View, host: string, nowMs: number): Served {
   const { state, issued, problem, failures } = describeCertificate(view, host, nowMs);
   const own = state === "temporary" ? state : "swarm";
-  return { host, source: issued?.directoryUrl === undefined ? own : "acme", validity: issued, problem, failures };
+  return {
+    host,
+    source: issued?.directoryUrl === undefined ? own : "acme",
+    validity: issued,
+    problem,
+    failures,
+  };
 }
 
 function readValidity({ spec }: Secret): Validity | undefined {

@@ -56,7 +56,10 @@ export function prepareMonitor(options: ManagerMonitorOptions): PreparedMonitor 
   const nodeIdOf = (raftId: number | undefined): string =>
     peers.all().find((peer) => peer.raftId === raftId)?.nodeId ?? "";
   let isLeader = (): boolean => false;
-  const stateMetrics = [...storeMetrics(store), ...swarmMetrics(store, () => isLeader())];
+  const stateMetrics = [
+    ...storeMetrics(store),
+    ...swarmMetrics(store, () => isLeader(), options.clock.now),
+  ];
   const start: PreparedMonitor["start"] = (raft, manager) => {
     isLeader = () => raft.status().state === "running" && raft.status().leader === raft.id;
     const stopRecording = recorder.follow(raft);

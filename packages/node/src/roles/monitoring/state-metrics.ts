@@ -8,6 +8,7 @@ import {
   type SwarmStore,
 } from "@waggle/swarm-state";
 import { byLabel, counter, type Family, gauge, type Sample } from "../../base/registry.ts";
+import { certificateMetrics } from "./certificate-metrics.ts";
 import { countTasks, type ServiceCounts } from "./task-counts.ts";
 
 type Store = Pick<SwarmStore, "view" | "subscribe">;
@@ -34,11 +35,17 @@ export function storeMetrics(store: Store): Family[] {
 }
 
 /** Metrics of the whole swarm. They have values only on the leader, so that each is scraped once. */
-export function swarmMetrics(store: Store, isLeader: () => boolean): Family[] {
-  return [...serviceMetrics(store), ...nodeMetrics(store)].map((family) => ({
-    ...family,
-    samples: () => (isLeader() ? family.samples() : []),
-  }));
+export function swarmMetrics(
+  store: Store,
+  isLeader: () => boolean,
+  now: () => number = Date.now,
+): Family[] {
+  return [...serviceMetrics(store), ...nodeMetrics(store), ...certificateMetrics(store, now)].map(
+    (family) => ({
+      ...family,
+      samples: () => (isLeader() ? family.samples() : []),
+    }),
+  );
 }
 
 function serviceMetrics(store: Store): Family[] {

@@ -1,7 +1,11 @@
 import { certificateOf, issuersOf, type Transaction } from "@waggle/swarm-state";
 import { flag, optional, record, text } from "@waggle/swarm-state/schema";
 import { forAccount, heldUntilMs } from "../../certificates/attempts.ts";
-import type { AcmeRequest, CertificateReads, CertificateWrites } from "../../certificates/certificate-api.ts";
+import type {
+  AcmeRequest,
+  CertificateReads,
+  CertificateWrites,
+} from "../../certificates/certificate-api.ts";
 import { describeCertificate, NO_AUTHORITY, timeText } from "../../certificates/describe.ts";
 import { ACME_STEP_MS } from "../../certificates/limits.ts";
 import { allHosts, isNeeded, isPrivateName } from "../../certificates/names.ts";
@@ -25,7 +29,10 @@ export const certificateReads: ReadMethods<CertificateReads> = {
     const { acme, own } = issuersOf(view) ?? {};
     if (acme === undefined) return { ownRoot: own?.certificate };
     const { directoryUrl, trustedRoots, email, termsUrl, url, thumbprint } = acme;
-    return { acme: { directoryUrl, trustedRoots, email, termsUrl, url, thumbprint }, ownRoot: own?.certificate };
+    return {
+      acme: { directoryUrl, trustedRoots, email, termsUrl, url, thumbprint },
+      ownRoot: own?.certificate,
+    };
   },
 };
 
@@ -56,11 +63,16 @@ export const certificateWrites: WriteMethods<CertificateWrites> = {
 
 function requestRenewal(tx: Transaction, host: string): void {
   if (!isNeeded(tx, host))
-    throw new ControlError("not-found", `no route uses an automatic certificate for ${host}. See \`swarm-node route ls\`.`);
+    throw new ControlError(
+      "not-found",
+      `no route uses an automatic certificate for ${host}. See \`swarm-node route ls\`.`,
+    );
   const stored = certificateOf(tx, host);
-  if (stored === undefined) throw new ControlError("unavailable", `${host} is getting its first certificate. Try again.`);
+  if (stored === undefined)
+    throw new ControlError("unavailable", `${host} is getting its first certificate. Try again.`);
   const account = isPrivateName(host) ? undefined : issuersOf(tx)?.acme;
-  if (account === undefined && !isPrivateName(host)) throw precondition(`${NO_AUTHORITY.message} Nothing changed.`);
+  if (account === undefined && !isPrivateName(host))
+    throw precondition(`${NO_AUTHORITY.message} Nothing changed.`);
   const certificate = forAccount(stored, account);
   const heldMs = heldUntilMs(certificate);
   if (heldMs > tx.nowMs)
