@@ -97,6 +97,9 @@ test("each route declares a role, and the role read has only these", () => {
   expect(withAccess("read")).toMatchInlineSnapshot(`
     [
       "GET /_ping",
+      "GET /acme",
+      "GET /certificates",
+      "GET /certificates/root",
       "GET /configs",
       "GET /configs/:id",
       "GET /events",
@@ -117,6 +120,7 @@ test("each route declares a role, and the role read has only these", () => {
       "GET /stacks/:id/explain",
       "GET /stacks/:id/history",
       "GET /swarm",
+      "GET /swarm/dashboard",
       "GET /swarm/gossip",
       "GET /swarm/load",
       "GET /swarm/managers",
@@ -127,6 +131,7 @@ test("each route declares a role, and the role read has only these", () => {
       "GET /tasks/:id/explain",
       "GET /usage",
       "GET /version",
+      "GET /whoami",
       "HEAD /_ping",
     ]
   `);
