@@ -39,7 +39,7 @@ it("sends all requests over one connection to the first manager, and closes it",
   for (let count = 0; count < 3; count += 1) expect(await ask()).toEqual({ answer: "a", ms: 0 });
   expect([a.dials, b.dials]).toEqual([1, 0]);
   client.close();
-  expect(a.open.size).toBe(0);
+  expect(a.running.size).toBe(0);
 });
 
 it("sends requests at the same time to one manager", async () => {
@@ -57,7 +57,7 @@ it.each([
 ])("passes over a machine that is %s", async (state, ms) => {
   const { a, ask } = setup(state, "active/manager");
   expect(await ask()).toEqual({ answer: "b", ms });
-  expect(a.open.size).toBe(0);
+  expect(a.running.size).toBe(0);
 });
 
 it("asks a manager without a leader if there is no better one, and looks again later", async () => {

@@ -14,7 +14,7 @@ export class MemoryMachine extends Ssh {
   state: string;
   dials = 0;
   /** Of processes of ssh that have not ended. */
-  readonly open: Set<() => void> = new Set<() => void>();
+  readonly running: Set<() => void> = new Set<() => void>();
   readonly requests: string[] = [];
   readonly #server = createServer((request, response) => {
     this.requests.push(request.method ?? "");
@@ -33,7 +33,7 @@ export class MemoryMachine extends Ssh {
   /** The node ends, and its connections with it. */
   kill(): void {
     this.state = "down";
-    for (const end of this.open) end();
+    for (const end of this.running) end();
   }
 
   override start(): Promise<SshProcess> {
@@ -49,11 +49,11 @@ export class MemoryMachine extends Ssh {
       const timer = setInterval(report, DIAL_REPORT_INTERVAL_MS);
       const kill = (): void => {
         clearInterval(timer);
-        this.open.delete(kill);
+        this.running.delete(kill);
         stdout.end();
         resolve(explainExit(this.address, 255, "Connection refused"));
       };
-      this.open.add(kill);
+      this.running.add(kill);
       Object.assign(child, { kill, exitCode: 255 });
       if (this.state === "down") {
         kill();
