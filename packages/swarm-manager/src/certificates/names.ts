@@ -1,4 +1,5 @@
-import { needsCertificate, routesOf, type View } from "@waggle/swarm-state";
+import { needsCertificate, routesOf } from "@waggle/swarm-state";
+import type { Route, Service, View } from "@waggle/swarm-state";
 
 /** Reserved by RFC 6761, RFC 6762, RFC 8375 and ICANN; `lan` by custom. A number at the end makes an IP address. */
 const PRIVATE_END = /\.(localhost|local|internal|lan|home\.arpa|test|example|invalid|\d+)$/;
@@ -8,17 +9,22 @@ export function isPrivateName(host: string): boolean {
   return !host.includes(".") || PRIVATE_END.test(`.${host}`);
 }
 
+/** A service can have a thousand routes, and each name asks for its own. */
+const hostsOfRoutes = new WeakMap<readonly Route[], ReadonlySet<string>>();
+
 /** The names for which a service needs automatic certificates. */
-export function hostsOf(service: Parameters<typeof routesOf>[0]): string[] {
-  return routesOf(service)
-    .filter(needsCertificate)
-    .map(({ host }) => host);
+export function hostsOf(service: Service): ReadonlySet<string> {
+  const routes = routesOf(service);
+  const hosts =
+    hostsOfRoutes.get(routes) ?? new Set(routes.filter(needsCertificate).map(({ host }) => host));
+  hostsOfRoutes.set(routes, hosts);
+  return hosts;
 }
 
 /** Whether a route needs an automatic certificate for the name. */
 export function isNeeded(view: View, host: string): boolean {
   for (const service of view.listBy("service", "host", host))
-    if (hostsOf(service).includes(host)) return true;
+    if (hostsOf(service).has(host)) return true;
   return false;
 }
 

@@ -88,13 +88,16 @@ export async function createWorld({ hasAuthority = true } = {}) {
     route: async (...hosts: string[]) => {
       const id = newId();
       const routes = hosts.map((host) => ({ host, path: "/", port: 80, tls: true }));
-      const endpoint = { ports: [], virtualIps: [], routes };
+      const endpoint = { ports: [], virtualAddresses: [], routes };
       await store.update((tx) =>
         tx.create<Service>({
           kind: "service",
           id,
           spec: serviceSpec(`s${id}`),
           specVersion: 1,
+          previousSpec: undefined,
+          previousSpecVersion: undefined,
+          updateStatus: undefined,
           endpoint,
         }),
       );
