@@ -139,3 +139,7 @@ export const UNHEALTHY_STACK_WAIT_MS = 30_000;
 
 /** The last lines of a failed task that `deploy` shows. */
 export const FAILURE_LOG_LINES = 20;
+
+/** Time for which `deploy` waits for the first certificates of routes, and between two looks at them. */
+export const CERTIFICATE_WAIT_MS = 30_000;
+export const CERTIFICATE_POLL_MS = 250;

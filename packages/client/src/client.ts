@@ -20,6 +20,7 @@ import {
   type Tasks,
 } from "./objects.ts";
 import type { CallOptions, ClientOptions, Method, RequestOptions } from "./options.ts";
+import { createRoutes, type Routes } from "./routes.ts";
 import { createServices, type Services } from "./services.ts";
 import { createStacks, type Stacks } from "./stacks.ts";
 import { type EventMessage, type EventOptions, readEvents } from "./streams.ts";
@@ -40,6 +41,7 @@ export interface Client {
   readonly users: Users;
   readonly volumes: Volumes;
   readonly artifacts: Artifacts;
+  readonly routes: Routes;
   readonly certificates: Certificates;
   info(options?: CallOptions): Promise<InfoJson>;
   version(options?: CallOptions): Promise<VersionJson>;
@@ -74,6 +76,7 @@ export function createClient(clientOptions: ClientOptions): Client {
     users: createUsers(http),
     volumes: createVolumes(http),
     artifacts: createArtifacts(http),
+    routes: createRoutes(http),
     certificates: createCertificates(http),
     info: (options) => http.json("GET", "/info", options),
     version: (options) => http.json("GET", "/version", options),

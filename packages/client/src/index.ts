@@ -19,6 +19,7 @@ export type {
   Method,
   RequestOptions,
 } from "./options.ts";
+export type { Routes } from "./routes.ts";
 export type { ServiceResult, Services, SpecOptions } from "./services.ts";
 export type { Stacks } from "./stacks.ts";
 export type { EventMessage, EventOptions, LogLine, LogOptions, Time } from "./streams.ts";
@@ -63,6 +64,8 @@ export type {
   RestoreJson,
   RevisionFailureJson,
   RevisionJson,
+  RouteCertificateJson,
+  RouteJson,
   ServiceJson,
   ServiceModeJson,
   ServiceSpecJson,

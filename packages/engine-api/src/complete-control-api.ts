@@ -72,6 +72,7 @@ const fallbacks: Fallbacks = {
   inviteUser: lacks("users"),
   acceptInvitation: lacks("users"),
   removeUser: lacks("users"),
+  listRoutes: none,
   listCertificates: none,
   getIssuers: lacks("certificates of routes"),
   setAcmeAuthority: lacks("certificates of routes"),

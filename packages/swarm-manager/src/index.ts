@@ -54,6 +54,7 @@ export type {
   IssuersView,
 } from "./certificates/certificate-api.ts";
 export type { AcmeAccess, AcmePort, IssuerPort } from "./ports/issuer.ts";
+export type { RouteCertificate, RouteReads, RouteView } from "./routes/route-api.ts";
 export { createManager } from "./manager/manager.ts";
 export type { Manager } from "./manager/manager.ts";
 export type { ManagerOptions } from "./manager/options.ts";

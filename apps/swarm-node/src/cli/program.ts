@@ -26,6 +26,7 @@ import { addSwarmCommands } from "./commands/swarm.ts";
 import { addSystemdCommands } from "./commands/systemd.ts";
 import { addTopCommand } from "./commands/top.ts";
 import { addUserCommands } from "./commands/user.ts";
+import { addRouteCommands } from "./commands/route.ts";
 import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand, type CliIo } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
@@ -67,6 +68,7 @@ export function createProgram(io: CliIo): Command {
   addFileCommands(program, "secret", io);
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);
+  addRouteCommands(program, io);
   addVolumeCommands(program, io);
   addCertificateCommands(program, io);
   addUserCommands(program, io);

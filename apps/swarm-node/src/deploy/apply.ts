@@ -6,6 +6,7 @@ import { describeAddresses } from "./addresses.ts";
 import { followRevision } from "./follow.ts";
 import { renderPlan } from "./render-plan.ts";
 import { repeatWhileDown } from "./repeat.ts";
+import { printRoutes } from "./routes.ts";
 
 /** The options that `deploy` and `stack rollback` share. */
 export interface ApplyOptions {
@@ -41,6 +42,7 @@ export async function applyToStack(
   await followRevision(client, name, revision.Number, io);
   io.out(`Revision ${revision.Number} of ${name} is deployed.\n`);
   io.out(await repeatWhileDown(() => describeAddresses(client, name), io));
+  await printRoutes(client, name, io);
 }
 
 function authorOf({ env }: CliIo): string {

@@ -45,7 +45,7 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
   };
 
   beforeAll(async () => {
-    hosts = await createHosts({ count: 3, ownFiles: ["h1", "h2"] });
+    hosts = await createHosts({ count: 3, engines: false, ownFiles: ["h1", "h2"] });
     const start = async (name: string): Promise<LocalNode> => {
       const host = hosts.get(name);
       const input = `nameserver ${hosts.get("h3").address}\n`;
@@ -74,7 +74,7 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
       [`waggle.route.r${at}.port`, "3000"] as const,
     ]);
     await leader.client.services.create({
-      ...processSpec("web", SERVER),
+      ...processSpec("web", [process.execPath, "-e", SERVER]),
       Labels: Object.fromEntries(labels),
     });
   });

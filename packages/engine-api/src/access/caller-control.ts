@@ -89,6 +89,7 @@ const TREATMENTS: { readonly [M in keyof FullControlApi]: Treatment<M> } = {
   getConfig: configs.one,
   listVolumes: "public",
   getVolume: "public",
+  listRoutes: "public",
   listCertificates: "public",
   getIssuers: "public",
   listStacks: (stacks, { caller }) =>

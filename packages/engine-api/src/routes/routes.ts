@@ -11,6 +11,7 @@ import { addEventRoute } from "./events.ts";
 import { addExplainRoutes } from "./explain.ts";
 import { addExecRoutes } from "./exec.ts";
 import { addFileRoutes } from "./files.ts";
+import { addHostRoutes } from "./host-routes.ts";
 import { addLogRoutes } from "./logs.ts";
 import { addNetworkRoutes } from "./networks.ts";
 import { addNodeRoutes } from "./nodes.ts";
@@ -29,7 +30,7 @@ import { addRoutesWithoutEngine } from "./without-engine.ts";
 
 /** A Docker Engine would answer these for its own swarm mode. */
 const SWARM_PATH =
-  /^\/(?:swarm|nodes|services|stacks|tasks|certificates|acme|secrets|configs)(?:\/|$)/;
+  /^\/(?:swarm|nodes|services|stacks|tasks|routes|certificates|acme|secrets|configs)(?:\/|$)/;
 
 const BUILD_PATH = /^\/(?:build|session|grpc)$/;
 const BUILD =
@@ -47,6 +48,7 @@ export function createSwarmRouter(): Router {
   addArtifactRoutes(router);
   addUserRoutes(router);
   addVolumeRoutes(router);
+  addHostRoutes(router);
   addCertificateRoutes(router);
   addNodeRoutes(router);
   addServiceRoutes(router);

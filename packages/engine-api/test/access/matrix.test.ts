@@ -110,6 +110,7 @@ test("each route declares a role, and the role read has only these", () => {
       "GET /nodes",
       "GET /nodes/:id",
       "GET /nodes/:id/explain",
+      "GET /routes",
       "GET /secrets",
       "GET /secrets/:id",
       "GET /services",

@@ -15,6 +15,7 @@ import type {
   ServiceSpec,
   Task,
 } from "@waggle/swarm-state";
+import type { RouteReads } from "../routes/route-api.ts";
 import type { StackReads, StackWrites } from "../stacks/stack-api.ts";
 import type { CertificateReads, CertificateWrites } from "../certificates/certificate-api.ts";
 import type { RootRequest } from "../authority/root-rotation.ts";
@@ -171,7 +172,7 @@ export interface ReadOptions {
 
 /** Reads of the control API. They are linearizable on every manager. Lists without a selection are complete. */
 export interface ControlReads
-  extends CertificateReads, CallerReads, StackReads, UserReads, VolumeReads {
+  extends CertificateReads, CallerReads, RouteReads, StackReads, UserReads, VolumeReads {
   /**
    * Ids of the objects that a user may mean: the one with this id, else those with this name, else those whose id starts
    * with the text. Does not read other objects.

@@ -11,6 +11,7 @@ import { findReads } from "./methods/find-ids.ts";
 import { networkReads, networkWrites } from "./methods/network.ts";
 import { nodeReads, nodeWrites } from "./methods/node.ts";
 import { rebalanceWrites } from "./methods/rebalance-service.ts";
+import { routeReads } from "./methods/route.ts";
 import { serviceReads, serviceWrites } from "./methods/service.ts";
 import { stackReads, stackWrites } from "./methods/stack.ts";
 import { taskReads } from "./methods/task.ts";
@@ -30,6 +31,7 @@ export const READ_METHODS: ReadMethods<ControlReads> = {
   ...explainReads,
   ...stackReads,
   ...volumeReads,
+  ...routeReads,
   ...certificateReads,
   ...userReads,
 };

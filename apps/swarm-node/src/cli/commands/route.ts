@@ -1,0 +1,46 @@
+import type { RouteJson } from "@waggle/client";
+import type { CliCommand, CliIo } from "../context.ts";
+import { type FormatOptions, formatOption, oneLine, print, renderTable } from "../output.ts";
+
+const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority", none: "none yet" } as const;
+
+/** `route ls` */
+export function addRouteCommands(program: CliCommand, io: CliIo): void {
+  program
+    .command("route")
+    .description("show the routes from host names to services")
+    .command("ls")
+    .alias("list")
+    .description("list routes with their services, certificates and problems")
+    .addOption(formatOption())
+    .clientAction(async (client, options: FormatOptions) =>
+      print(await client.routes.list(), renderRoutes, options, io),
+    );
+}
+
+function renderRoutes(routes: readonly RouteJson[]): string {
+  const table = renderTable(
+    ["NAME", "PATH", "SERVICE", "TO", "READY", "CERTIFICATE", "UNTIL"],
+    routes.map(({ Host, Path, ServiceName, Port, Redirect, ReadyTasks, Certificate }) => [
+      Host,
+      Path,
+      ServiceName,
+      Redirect ?? `port ${Port}`,
+      Redirect === undefined ? String(ReadyTasks) : "",
+      Certificate === undefined ? "no TLS" : SOURCES[Certificate.Source],
+      Certificate?.NotAfter?.slice(0, 10) ?? "",
+    ]),
+  );
+  const problems = renderRouteProblems(routes);
+  return problems === "" ? table : `${table}\n${problems}`;
+}
+
+/** One line for each problem. Those of nodes are the same for many routes. */
+export function renderRouteProblems(routes: readonly RouteJson[]): string {
+  const problems = routes.flatMap(({ Host, Certificate, Problems }) => {
+    const text = Certificate?.Problem;
+    if (text === undefined) return Problems;
+    return [...Problems, text.startsWith(`${Host} `) ? text : `${Host}: ${text}`];
+  });
+  return Array.from(new Set(problems), (text) => `${oneLine(text)}\n`).join("");
+}

@@ -1,0 +1,13 @@
+import type { RouteJson } from "@waggle/engine-api";
+import type { Connection } from "./connection.ts";
+import type { CallOptions } from "./options.ts";
+
+/** The routes from host names to services. The labels `waggle.route.…` of a service set them. */
+export interface Routes {
+  /** Sorted by host name and path. */
+  list(options?: CallOptions): Promise<RouteJson[]>;
+}
+
+export function createRoutes(http: Connection): Routes {
+  return { list: (options) => http.json("GET", "/routes", options) };
+}
