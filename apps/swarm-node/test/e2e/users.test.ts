@@ -114,7 +114,7 @@ test("the dashboard has the role of the link's user, until the user loses a righ
   const service = await text(await browse(link, "GET", `/api/services/${ID}`));
   expect(service).toContain("blog_web");
   expect(service).not.toContain("KEY=secret");
-  expect((await browse(link, "POST", `/api/containers/${ID}/exec`)).statusCode).toBe(403);
+  expect((await browse(link, "GET", `/api/services/${ID}/logs?stdout=1`)).statusCode).toBe(403);
   const live = await browse(link, "GET", "/live");
   let messages = "";
   live.on("data", (chunk) => (messages += String(chunk))).on("error", () => undefined);

@@ -1,7 +1,7 @@
 import { executorFor, PIN_VOLUMES_LABEL, STACK_LABEL } from "@waggle/swarm-state";
 import type { ContainerSpec, FileReference, Labels, Mount, Privileges } from "@waggle/swarm-state";
 import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.ts";
-import { ownerText, owns, ownsStack, whyForeignName } from "./ownership.ts";
+import { ownerText, owns, ownsStack, stackOfName, whyForeignName } from "./ownership.ts";
 
 /** Containers have these anyway, unless they drop them. */
 const DEFAULT_CAPABILITIES = [
@@ -39,6 +39,18 @@ const VOLUME_NAME = /^[\w.-]+(?:\{\{ *\.Task\.Slot *\}\}[a-zA-Z\d.-]*)?$/;
 
 /** Engines take this for the start of the id of any image that they have. */
 const IMAGE_ID = /^(?:sha256:)?[\da-f]+$/;
+
+/** The name that a build gives its image, such as `shop_web`, in each form that an Engine accepts. */
+const BUILT_IMAGE = /^(?:(?:index\.)?docker\.io\/)?(?:library\/)?([\w.-]+)(?:[:@][^/]*)?$/;
+
+/** If a pull fails, a node uses the image that its Engine has under that name. */
+const imageName: Rule<string> = (image, scope) => {
+  if (executorFor(image) === "process") return "a process without a container";
+  if (IMAGE_ID.test(image)) return "the id of an image instead of its name";
+  const stack = stackOfName(scope, BUILT_IMAGE.exec(image)?.[1] ?? "");
+  if (stack === undefined || ownsStack(scope.caller, stack)) return undefined;
+  return `the image ${image}, which is a name of stack ${stack}`;
+};
 
 /** A network, secret or config must be in one of the user's stacks. */
 export function ownObject(kind: "network" | "secret" | "config"): Rule<string> {
@@ -110,10 +122,7 @@ const files = (kind: "secret" | "config"): Rule<readonly FileReference[]> =>
 
 /** Images and bundles of the managers' store have their own rule, which depends on the stored service. */
 export const containerRule: Rule<ContainerSpec> = fields<ContainerSpec>({
-  image: (image) => {
-    if (executorFor(image) === "process") return "a process without a container";
-    return IMAGE_ID.test(image) ? "the id of an image instead of its name" : undefined;
-  },
+  image: imageName,
   labels: engineLabels,
   command: any,
   args: any,

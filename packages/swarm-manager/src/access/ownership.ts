@@ -51,16 +51,23 @@ export function requireOwner(caller: Caller | undefined, action: string, spec: A
 }
 
 /**
- * Why the user may not take a name. A stack has the names that begin with its own and `_`. But `a_b_c` is a name of stack
+ * A stack has the names that begin with its own and `_`. But `a_b_c` is a name of stack
  * `a_b`, not of `a`, if that stack exists or a user has it.
  */
-export function whyForeignName({ view, caller }: Scope, name: string): string | undefined {
+export function stackOfName({ view, caller }: Scope, name: string): string | undefined {
   for (let at = name.lastIndexOf("_"); at > 0; at = name.lastIndexOf("_", at - 1)) {
     const stack = name.slice(0, at);
-    if (ownsStack(caller, stack)) return undefined;
-    if (isKnownStack(view, stack)) return `is a name of stack ${stack}`;
+    if (ownsStack(caller, stack) || isKnownStack(view, stack)) return stack;
   }
-  return `does not begin with ${caller.stacks.map((stack) => `${stack}_`).join(" or ")}`;
+  return undefined;
+}
+
+/** Why the user may not take a name. */
+export function whyForeignName(scope: Scope, name: string): string | undefined {
+  const stack = stackOfName(scope, name);
+  if (stack === undefined)
+    return `does not begin with ${scope.caller.stacks.map((own) => `${own}_`).join(" or ")}`;
+  return ownsStack(scope.caller, stack) ? undefined : `is a name of stack ${stack}`;
 }
 
 /** Names of objects are unique in any case. */

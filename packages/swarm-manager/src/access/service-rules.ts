@@ -25,6 +25,7 @@ import { ownerText, owns, ownsStack, type Scope } from "./ownership.ts";
 
 const FIRST_UNPRIVILEGED_PORT = 1_024;
 const DEFAULT_DATA_PATH_PORT = 4_789;
+const WIREGUARD_PORT = 4_788;
 
 const LOG_OPTIONS = [
   "compress",
@@ -79,11 +80,18 @@ const port = fields<PortConfig>({
   },
 });
 
+/** A service could take such a port while its node restarts, and get the tokens that browsers send. */
 function isPortOfNodes(view: View, number: number): boolean {
-  if (number === (clusterOf(view)?.dataPathPort ?? DEFAULT_DATA_PATH_PORT)) return true;
-  return [...view.list("node")].some(({ status, description }) =>
-    [status.address, description?.address].some((address) => address?.endsWith(`:${number}`)),
-  );
+  const dataPathPort = clusterOf(view)?.dataPathPort ?? DEFAULT_DATA_PATH_PORT;
+  if (number === dataPathPort || number === WIREGUARD_PORT) return true;
+  return [...view.list("node")].some(({ status, description }) => {
+    const { address, userPorts, dashboardPort, routePorts } = description ?? {};
+    const addresses = [status.address, address, userPorts?.api, userPorts?.dashboard];
+    return (
+      [dashboardPort, routePorts?.http, routePorts?.https].includes(number) ||
+      addresses.some((each) => each?.endsWith(`:${number}`))
+    );
+  });
 }
 
 export const specRule: Rule<ServiceSpec> = fields<ServiceSpec>({

@@ -256,6 +256,26 @@ test("a stored image needs an upload, unless the stack has it already", async ()
   await expect(create(wanted)).resolves.toMatchObject({ spec: { name: "shop_web" } });
 });
 
+test("the names under which Engines keep the images of other stacks are refused", async () => {
+  await api.createNetwork({ spec: network("blog_net", inStack("blog")) });
+  const pulled = `waggle.invalid/blog_web:${"a".repeat(64)}`;
+  expect(await refused(create(spec({ image: pulled })))).toContain("needs a digest");
+  for (const image of ["blog_web", "blog_web:latest", "docker.io/library/blog_web"])
+    expect(await refused(create(spec({ image })))).toContain("a name of stack blog");
+  for (const image of ["shop_web", "my_app:1", "team/blog_web"])
+    await asUser(api, "removeService", { id: (await create(spec({ image }))).id });
+});
+
+test("the ports of the nodes cannot be published", async () => {
+  await swarm.connect("a", {
+    dashboardPort: 7377,
+    userPorts: { api: "a.test:7376", dashboard: "a.test:7443" },
+    routePorts: { http: 8080, https: 8443 },
+  });
+  for (const port of [4788, 7376, 7377, 7443, 8080, 8443])
+    expect(await refused(create(publishing(port)))).toContain(`port ${port}, which nodes use`);
+});
+
 test("the owner counts as it is in the transaction, also if that change is still in flight", async () => {
   const { id, version } = await create(spec());
   const moving = api.updateService({ id, version, spec: spec({}, {}, inStack("blog")) });
