@@ -1,4 +1,4 @@
-import type { IncomingMessage } from "node:http";
+import { type IncomingMessage, request as plainRequest } from "node:http";
 import type { WebPort } from "../base/platform.ts";
 
 /** Only a leader with routes uses it, so its modules are loaded late. */
@@ -13,9 +13,7 @@ export const systemWeb: WebPort = {
     return (await Promise.all(families.map((lookup) => lookup.catch(noneIfMissing)))).flat();
   },
   request: async ({ url, body, trustedRoots, bytesMax, ...options }) => {
-    const { request } = url.startsWith("https:")
-      ? await import("node:https")
-      : await import("node:http");
+    const request = url.startsWith("https:") ? (await import("node:https")).request : plainRequest;
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(url, { ...options, ca: trustedRoots }, resolve)
         .on("error", reject)
