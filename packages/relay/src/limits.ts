@@ -107,6 +107,9 @@ export const LINGER_MS = 5_000;
 /** Time for a target to take more of a body, and then to start its answer. Then the client gets status 504. Not for gRPC. */
 export const TARGET_TIMEOUT_MS = 300_000;
 
+/** After a route has lost its last target, requests wait this long for another. Later ones get status 503 at once. */
+export const REPLACEMENT_WAIT_MS = 15_000;
+
 /** Requests at a time on one connection. HTTP/2 refuses further ones; with HTTP/1.1 they close the connection. */
 export const STREAMS_MAX = 100;
 

@@ -1,4 +1,4 @@
-import { FAILED_TARGET_PAUSE_MS } from "../limits.ts";
+import { FAILED_TARGET_PAUSE_MS, REPLACEMENT_WAIT_MS } from "../limits.ts";
 import type { Listener, Peer, Target } from "../types.ts";
 
 interface Entry {
@@ -21,6 +21,8 @@ export class Pools {
   readonly #peers: ReadonlyMap<string, Peer>;
   readonly #pools = new Map<string, Pool>();
   readonly #entries = new Map<string, Entry>();
+  /** When pools lost their last target, the earliest first. */
+  readonly #emptiedAtMs = new Map<string, number>();
 
   constructor(peers: ReadonlyMap<string, Peer>) {
     this.#peers = peers;
@@ -39,6 +41,12 @@ export class Pools {
 
   sizeOf(name: PoolName): number {
     return this.#pools.get(keyOf(name))?.entries.length ?? 0;
+  }
+
+  /** Whether the pool has just lost its last target, as when the only task of a service is replaced. */
+  awaitsReplacement(name: PoolName): boolean {
+    const emptiedAtMs = this.#emptiedAtMs.get(keyOf(name)) ?? -Infinity;
+    return performance.now() - emptiedAtMs < REPLACEMENT_WAIT_MS;
   }
 
   /** Whether the target gets new connections of this pool. */
@@ -78,6 +86,7 @@ export class Pools {
   #add(target: Target): void {
     const pool = this.#pools.get(keyOf(target)) ?? { entries: [], next: 0 };
     this.#pools.set(keyOf(target), pool);
+    this.#emptiedAtMs.delete(keyOf(target));
     const entry = { target, position: pool.entries.length, failedAtMs: -Infinity };
     pool.entries.push(entry);
     this.#entries.set(target.id, entry);
@@ -92,7 +101,17 @@ export class Pools {
       last.position = position;
       entries[position] = last;
     }
-    if (entries.length === 0) this.#pools.delete(keyOf(target));
+    if (entries.length === 0) this.#noteEmpty(keyOf(target));
+  }
+
+  #noteEmpty(key: string): void {
+    const nowMs = performance.now();
+    this.#pools.delete(key);
+    this.#emptiedAtMs.set(key, nowMs);
+    for (const [earlier, atMs] of this.#emptiedAtMs) {
+      if (nowMs - atMs < REPLACEMENT_WAIT_MS) break;
+      this.#emptiedAtMs.delete(earlier);
+    }
   }
 }
 

@@ -2,11 +2,12 @@ import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import * as limits from "../../src/limits.ts";
-import { dial, say, serve } from "../support.ts";
+import { dial, say, serve, target } from "../support.ts";
 import {
   ask,
   askOn,
   dialTls,
+  mirror,
   openProxy,
   openSession,
   openWebSocket,
@@ -21,7 +22,7 @@ import {
   VERSIONS,
 } from "./support.ts";
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ["setInterval"] }));
+beforeEach(() => void vi.useFakeTimers({ toFake: ["setInterval", "performance"] }));
 afterEach(() => void vi.useRealTimers());
 
 const GET = "GET / HTTP/1.1\r\nHost: shop.test\r\n";
@@ -109,6 +110,27 @@ test("stops an HTTP/2 client that keeps sending after its answer", async () => {
   await expect.poll(() => (exceed(limits.LINGER_MS), stream.closed)).toBe(true);
   expect(stream.rstCode).toBe(0);
 });
+
+test.for(VERSIONS)(
+  "%s: a request waits a short time for the replacement of the last target",
+  async (version) => {
+    const proxy = await openProxy([SHOP], await saying("old"));
+    const open = () => proxy.forwarder.stats.routes?.find(({ id }) => id === SHOP.id)?.open;
+    proxy.apply({ targets: { remove: ["t0"] } });
+    const first = ask(proxy, version, { method: "POST", body: "order" });
+    await expect.poll(open).toBe(1);
+    proxy.apply({ targets: { put: [target("t1", await mirror())] } });
+    exceed(0);
+    expect(JSON.parse((await first).body)).toMatchObject({ body: "order" });
+
+    proxy.apply({ targets: { remove: ["t1"] } });
+    await expect.poll(open).toBe(0);
+    const second = ask(proxy, version);
+    await expect.poll(open).toBe(1);
+    exceed(limits.REPLACEMENT_WAIT_MS);
+    expect([(await second).status, (await ask(proxy, version)).status]).toEqual([503, 503]);
+  },
+);
 
 test("WebSockets and gRPC streams have no deadline", async () => {
   const [started, start] = signal<() => void>();

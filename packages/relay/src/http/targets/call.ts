@@ -43,6 +43,8 @@ export class Call implements Receiver, ExchangeObserver {
   #sender: Sender | undefined;
   /** Increases when a sender is given up. */
   #turn = 0;
+  /** Whether the request waits for a target. Each tick looks for one. */
+  #isHeld = false;
   #repeats = 0;
   #bodyBytes = 0;
   /** Time since the body last made progress, and its bytes at that time. */
@@ -70,6 +72,8 @@ export class Call implements Receiver, ExchangeObserver {
     const { connections } = this.#options;
     const tried = this.#tried;
     const target = connections.balancer.pools.choose(this.#pool, tried, performance.now());
+    this.#isHeld = target === undefined && connections.balancer.pools.awaitsReplacement(this.#pool);
+    if (this.#isHeld) return;
     if (target === undefined || tried.length >= ATTEMPTS_MAX) {
       this.#refuse(tried.length + this.#repeats > 0 ? REFUSALS.unreachable : REFUSALS.noTarget);
       return;
@@ -138,6 +142,7 @@ export class Call implements Receiver, ExchangeObserver {
   }
 
   tick(): void {
+    if (this.#isHeld && this.#exchange.state === "waiting") this.start();
     const { state, body, isComplete } = this.#exchange;
     const isStreamed = this.#options.request.isGrpc && this.#dialect === "h2c";
     if (state !== "waiting" || this.#sender === undefined || isStreamed) return;
