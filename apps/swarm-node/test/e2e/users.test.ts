@@ -82,6 +82,10 @@ test("a context in a variable needs no files, and has the user's role", async ()
   const env = { WAGGLE_CREDENTIALS: exported, XDG_CONFIG_HOME: join(folder, "empty") };
   expect(await run(["whoami"], { env })).toBe("ci (role deploy: shop)\n");
   expect((await start(["user", "ls"], { env }).result).stderr).toContain("has the role deploy");
+  expect(await start(["join-token", "worker"], { env }).result).toMatchObject({
+    code: 1,
+    stdout: "",
+  });
 });
 
 test("the docker command line uses the context", { tags: ["docker"] }, async () => {

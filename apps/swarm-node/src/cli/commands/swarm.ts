@@ -170,6 +170,9 @@ function addJoinToken(program: CliCommand, io: CliIo): void {
       if (options.rotate)
         await client.swarm.update((spec) => spec, { [`rotate${key}Token`]: true });
       const token = (await client.swarm.inspect()).JoinTokens[key];
+      // For other roles, the node sends a text that the docker command can print.
+      if (token === "only-for-administrators")
+        throw new Error("only administrators see the join tokens");
       const managers = ((await client.info()).Swarm.RemoteManagers ?? []).map((peer) => peer.Addr);
       const text =
         `To add a ${role}, run on its machine:\n\n` +

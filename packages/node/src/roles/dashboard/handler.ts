@@ -12,7 +12,7 @@ import { type PageFiles, pageFilesOf } from "./page-files.ts";
 import type { History, TaskRow } from "./protocol.ts";
 import { readRevisions, readStorage } from "./stacks.ts";
 import { Terminals } from "./terminals.ts";
-import { type Viewer, visibleRevision, visibleTask } from "./visible-rows.ts";
+import { type Viewer, visibleDetails, visibleTask } from "./visible-rows.ts";
 
 /** Answers browsers. The files of the page and the proof need no token, because they say nothing about the swarm. */
 export async function createHandler(options: HandlerOptions): Promise<RequestListener> {
@@ -74,11 +74,8 @@ class Handler {
       }
       case "GET /revisions/ID": {
         const all = await readRevisions(manager.store, id);
-        sendJson(
-          response,
-          200,
-          all.map((row) => visibleRevision(row, id, viewer())),
-        );
+        const visible = all.map((row) => visibleDetails(row, id, viewer()));
+        sendJson(response, 200, visible);
         break;
       }
       case "GET /storage/ID":

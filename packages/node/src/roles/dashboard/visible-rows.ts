@@ -1,7 +1,7 @@
 // Commands and errors can contain secrets. As in the Engine API, users see them only in their own stacks.
 import { hasStack, publicError, withoutCause } from "@waggle/engine-api";
 import { type Caller, executorFor, STACK_LABEL, type View } from "@waggle/swarm-state";
-import type { RevisionRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
+import type { RevisionDetails, RevisionRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
 
 /** A request's user, and the state from which its rows come. */
 export interface Viewer {
@@ -38,7 +38,21 @@ export function visibleTask(row: TaskRow, { caller, view }: Viewer): TaskRow {
   return hasStack(caller, stack) ? row : { ...row, error: publicError(row.error) };
 }
 
-export function visibleRevision<T extends RevisionRow>(
+/** Differences have no values, but the names of variables and labels. */
+export function visibleDetails(
+  row: RevisionDetails,
+  stackId: string,
+  viewer: Viewer,
+): RevisionDetails {
+  if (hasStack(viewer.caller, viewer.view.get("stack", stackId)?.name)) return row;
+  const changes = row.changes?.map((change) => {
+    const details = change.details.map((text) => text.replace(/^(variable|label) .*/s, "$1s"));
+    return { ...change, details: [...new Set(details)] };
+  });
+  return { ...visibleRevision(row, stackId, viewer), changes };
+}
+
+function visibleRevision<T extends RevisionRow>(
   row: T,
   stackId: string,
   { caller, view }: Viewer,

@@ -21,13 +21,13 @@ interface Waiting {
 
 /** Limits the memory and processor time that clients get before they authenticate. Handshakes share a thread with Raft. */
 export class Gate {
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, "setTimer">;
   /** The oldest first. */
   readonly #waiting = new Set<Waiting>();
   /** The connections of the last second. */
   readonly #recent = new Set<Waiting>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Pick<Clock, "setTimer">) {
     this.#clock = clock;
   }
 

@@ -33,12 +33,12 @@ const NO_QUORUM =
  */
 export class Sessions {
   readonly #manager: SessionSource;
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, "setTimer">;
   readonly #open = new Set<Session>();
   readonly #unsubscribe: () => void;
   #isWatching = false;
 
-  constructor(manager: SessionSource, clock: Clock) {
+  constructor(manager: SessionSource, clock: Pick<Clock, "setTimer">) {
     this.#manager = manager;
     this.#clock = clock;
     this.#unsubscribe = manager.store.subscribe(({ changes, restored }) => {
