@@ -82,6 +82,8 @@ export type {
   PeerDirectoryOptions,
 } from "./membership/peer-directory.ts";
 export type { RaftPort, RaftPortEvent, RaftPortStatus } from "./ports/raft.ts";
+export type { JobReads, JobView, JobWrites, RunView } from "./schedules/job-api.ts";
+export type { NextTime } from "./schedules/times.ts";
 export type { Clock } from "./clock.ts";
 export type { Logger } from "./logger.ts";
 export { ControlError, isControlError } from "./errors.ts";

@@ -84,6 +84,8 @@ export { targetPortsOf } from "./objects/target-ports.ts";
 export { HOST_ACCESS_FEATURE, needsHostAccess } from "./objects/host-access.ts";
 export type { TargetPort } from "./objects/target-ports.ts";
 export { CLIENT_ADDRESS_LABEL, directNetworkOf } from "./objects/client-address.ts";
+export { isScaledToZero, openRunOf, SCHEDULE_LABEL, SCHEDULES_SINCE } from "./objects/schedule.ts";
+export type { JobRun, Schedule, ScheduleSpec, SkippedTimes, TimeSpan } from "./objects/schedule.ts";
 export type { Mount } from "./objects/mount.ts";
 export { toStackService } from "./objects/revision.ts";
 export type { Revision, RevisionSpec, StackDependency, StackService } from "./objects/revision.ts";
@@ -200,6 +202,8 @@ export {
   TRANSACTION_CHANGES_MAX,
   TRANSACTIONS_IN_FLIGHT_MAX,
   WATCH_EVENTS_MAX,
+  HANDLED_SPANS_MAX,
+  KEPT_RUNS_MAX,
 } from "./limits.ts";
 export {
   DEFAULT_ADDRESS_POOL,

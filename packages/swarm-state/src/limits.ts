@@ -100,6 +100,12 @@ export const TEMPLATE_DEPTH_MAX = 200;
 /** Variables of a template that are in scope at the same time. */
 export const TEMPLATE_VARIABLES_MAX = 200;
 
+/** Runs that a scheduled job keeps, with their tasks. It keeps as many records of skipped times. Older ones are deleted. */
+export const KEPT_RUNS_MAX = 10;
+
+/** Periods whose times a schedule never repeats. An outage or a jump of the clock begins a new one, and the oldest is forgotten. */
+export const HANDLED_SPANS_MAX = 16;
+
 /** Files, folders and links in one bundle. */
 export const BUNDLE_FILES_MAX = 500_000;
 

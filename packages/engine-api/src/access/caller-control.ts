@@ -15,7 +15,7 @@ import {
   publicService,
   publicTask,
 } from "./public-objects.ts";
-import { publicDeployment, publicExplanation, publicStack } from "./public-texts.ts";
+import { publicDeployment, publicExplanation, publicRun, publicStack } from "./public-texts.ts";
 
 interface Reading<Request> {
   readonly caller: Caller;
@@ -103,6 +103,14 @@ const TREATMENTS: { readonly [M in keyof FullControlApi]: Treatment<M> } = {
     result.kind === "node" || hasStack(caller, await stackOf(control, result))
       ? result
       : publicExplanation(result),
+  listJobs: (jobs, { caller }) =>
+    jobs.map((job) =>
+      hasStack(caller, job.stack)
+        ? job
+        : { ...job, lastRun: job.lastRun && publicRun(job.lastRun) },
+    ),
+  listRuns: async (runs, { caller, control, request: id }) =>
+    hasStack(caller, await stackOf(control, { kind: "service", id })) ? runs : runs.map(publicRun),
   previewChange: "plan",
   planStack: "plan",
   readAs: "admin",
@@ -142,13 +150,14 @@ const TREATMENTS: { readonly [M in keyof FullControlApi]: Treatment<M> } = {
   inviteUser: "write",
   acceptInvitation: "admin",
   removeUser: "write",
+  runJob: "write",
   moveVolume: "write",
   releaseVolume: "write",
 };
 
 async function stackOf(
   control: FullControlApi,
-  { kind, id }: NamedObject,
+  { kind, id }: Pick<NamedObject, "kind" | "id">,
 ): Promise<string | undefined> {
   const { labels } =
     kind === "task"

@@ -1,6 +1,6 @@
 // The error of a task can quote its command, a variable, or the output of its health check. Messages and explanations
 // repeat such errors, always after a colon or in their details.
-import type { Explanation, Finding, StackView } from "@waggle/swarm-manager";
+import type { Explanation, Finding, RunView, StackView } from "@waggle/swarm-manager";
 import type { Deployment } from "@waggle/swarm-state";
 
 const HIDDEN = "(only users that may change this stack see the cause)";
@@ -15,6 +15,8 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "stopped",
   "moved",
   "no-replicas",
+  "run-skipped",
+  "schedule-blocked",
   "node-without-task",
   "node-down",
   "replacement-held",
@@ -51,6 +53,11 @@ export function publicDeployment({ failure, ...deployment }: Deployment): Deploy
     ...deployment,
     failure: failure && { ...failure, message: withoutCause(failure.message) },
   };
+}
+
+export function publicRun({ run, message, taskIds }: RunView): RunView {
+  const hidden = withoutCause(message);
+  return { run: "reason" in run ? run : { ...run, message: hidden }, message: hidden, taskIds };
 }
 
 export function publicStack(stack: StackView): StackView {

@@ -3,6 +3,7 @@ import {
   hostnameOf,
   type Node,
   replicaNumber,
+  type Schedule,
   type Service,
   type Stack,
   STACK_LABEL,
@@ -104,7 +105,26 @@ function ofService(service: Service, before: Service | undefined): Attributes {
       mode.type === "replicated" ? String(mode.replicas) : undefined,
     ),
     ...pair("updatestate", ({ updateStatus }) => updateStatus?.state.replace("-", "_")),
+    ...ofSchedule(service.schedule, before.schedule),
   };
+}
+
+/** One change can end a run, skip times, and start the next run. */
+function ofSchedule(schedule: Schedule | undefined, before: Schedule | undefined): Attributes {
+  const attributes: Attributes = {};
+  if (schedule === undefined || before === undefined) return attributes;
+  const [last, lastBefore] = [schedule.runs.at(-1), before.runs.at(-1)];
+  if (last !== undefined && last.iteration !== lastBefore?.iteration)
+    attributes["run.started"] = String(last.iteration);
+  const ended = schedule.runs.find(({ iteration }) => iteration === lastBefore?.iteration);
+  if (ended !== undefined && ended.state !== lastBefore?.state) {
+    attributes["run.ended"] = String(ended.iteration);
+    attributes["run.result"] = ended.state;
+  }
+  const skipped = schedule.skipped.at(-1);
+  if (skipped !== undefined && skipped.toMs !== before.skipped.at(-1)?.toMs)
+    attributes["run.skipped"] = skipped.reason;
+  return attributes;
 }
 
 /** Only the start and the end of a deployment are events. A failed one ends in the entry that starts its rollback. */

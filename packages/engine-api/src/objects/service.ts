@@ -34,7 +34,7 @@ export function writeService(
     RollbackSpec:
       isSpecRepeated && !isDeepStrictEqual(previousSpec, service.spec) ? rollbackSpec : undefined,
     Endpoint: writeEndpoint(service, networks),
-    UpdateStatus: updateStatus ? writeUpdateStatus(updateStatus) : writeJobFailure(view),
+    UpdateStatus: updateStatus ? writeUpdateStatus(updateStatus) : writeJobState(view),
     ServiceStatus: style.status
       ? {
           RunningTasks: view.runningTasks,
@@ -72,11 +72,14 @@ function writeEndpoint(
   };
 }
 
-/** The docker command line waits for a job for ever, unless it reads this. Docker has no state for failed jobs. */
-function writeJobFailure({
+/** The docker command line waits for a job for ever, unless it reads this. Docker has no state for failed or scheduled jobs. */
+function writeJobState({
+  service,
   completedTasks = 0,
   failedTask,
 }: ServiceView): UpdateStatusJson | undefined {
+  if (service.schedule !== undefined)
+    return { State: "completed", Message: "the job runs at the times of its schedule" };
   return (
     failedTask && {
       State: "paused",

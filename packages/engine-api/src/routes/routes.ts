@@ -12,6 +12,7 @@ import { addExplainRoutes } from "./explain.ts";
 import { addExecRoutes } from "./exec.ts";
 import { addFileRoutes } from "./files.ts";
 import { addHostRoutes } from "./host-routes.ts";
+import { addJobRoutes } from "./jobs.ts";
 import { addLogRoutes } from "./logs.ts";
 import { addNetworkRoutes } from "./networks.ts";
 import { addNodeRoutes } from "./nodes.ts";
@@ -55,6 +56,7 @@ export function createSwarmRouter(): Router {
   addRebalanceRoute(router);
   addExplainRoutes(router);
   addStackRoutes(router);
+  addJobRoutes(router);
   addTaskRoutes(router);
   addUsageRoute(router);
   addLogRoutes(router);

@@ -42,7 +42,7 @@ export interface JobJson {
   /** Absent if it belongs to no stack. */
   readonly Stack?: string | undefined;
   readonly Schedule: ScheduleJson;
-  /** Absent for a moment after the schedule has changed, and if it has no further time. */
+  /** Absent if the job is scaled to 0, and for a moment after its schedule has changed. */
   readonly NextRunAt?: string | undefined;
   /** The run that started last. It may still be running. */
   readonly LastRun?: JobRunJson | undefined;

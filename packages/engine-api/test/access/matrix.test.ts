@@ -29,6 +29,7 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
   "DELETE /services/:id": ["/services/shop_web"],
   "GET /services/:id/logs": ["/services/shop_web/logs?stdout=1"],
   "GET /tasks/:id/logs": [`/tasks/${TASK}/logs?stdout=1`],
+  "POST /jobs/:id/run": ["/jobs/shop_web/run"],
   "POST /swarm/plan": ["/swarm/plan", { Action: "restart", Service: "shop_web" }],
   "POST /networks/create": [
     "/networks/create",
@@ -104,6 +105,8 @@ test("each route declares a role, and the role read has only these", () => {
       "GET /configs/:id",
       "GET /events",
       "GET /info",
+      "GET /jobs",
+      "GET /jobs/:id/runs",
       "GET /networks",
       "GET /networks/",
       "GET /networks/*",

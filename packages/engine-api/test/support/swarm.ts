@@ -80,6 +80,7 @@ export async function createSwarm(now: () => number = () => clock.now()): Promis
     barrier: () => Promise.resolve(),
     managers: () => managers,
     membership: { canRemoveManager: () => true },
+    nextTime: (_schedule, afterMs) => afterMs + 60_000,
     newId,
   });
   const queen = { id: QUEEN, raftId: 1, address: "10.0.0.1:2377", availability: "active" as const };

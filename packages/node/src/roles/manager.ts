@@ -37,6 +37,7 @@ import {
   LOG_TRAILING_BYTES,
   SNAPSHOT_INTERVAL_BYTES,
 } from "./limits.ts";
+import { nextTime } from "./next-time.ts";
 import type { Logger } from "../base/logger.ts";
 import type { Registry } from "../base/registry.ts";
 import { type ManagerMonitor, prepareMonitor } from "./monitoring/manager-monitor.ts";
@@ -220,6 +221,7 @@ function settingsOf(
     sharedSecret: swarmSecret && toBase64(swarmSecret),
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
     openVolumes: (node, signal) => connectVolumes(options.network, node, signal),
+    nextTime,
     holdStateVersion: options.holdsUpgrade,
     onEnded: options.onEnded,
   };

@@ -18,7 +18,7 @@ import { SimulatedTasks } from "./tasks.ts";
 import type { VirtualTime } from "./time.ts";
 
 /** Unix time at which each run starts. */
-const EPOCH_MS = 1_800_000_000_000;
+export const EPOCH_MS = 1_800_000_000_000;
 
 /** The data directory on each simulated disk. */
 export const DATA_DIRECTORY = "/host/waggle";

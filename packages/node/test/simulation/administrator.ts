@@ -163,10 +163,16 @@ export class Administrator {
     const { random } = this.#options;
     const mayBeLarge = number === 1 && random.chance(0.5);
     const drawn = await this.#equip(control, drawService({ random, number, mayBeLarge }));
-    const spec = { ...drawn, labels: { write: String(number) } };
+    const spec = numbered(drawn, number);
     this.#options.count(`create: ${spec.mode.type}`);
-    const { id } = await control.createService({ spec });
+    const { id, schedule } = await control.createService({ spec });
     this.#acknowledge(id, number);
+    if (schedule !== undefined) await this.#runJob(control, id);
+  }
+
+  async #runJob(control: FullControlApi, id: string): Promise<void> {
+    this.#options.count("run a scheduled job");
+    await control.runJob({ id, replace: this.#options.random.chance(0.5) });
   }
 
   /** Gives some services a secret of their own, and some one of two networks. */
@@ -210,7 +216,8 @@ export class Administrator {
         return;
       }
       const { service } = await control.getService(id);
-      const { previousSpec } = service;
+      const { previousSpec, schedule } = service;
+      if (schedule !== undefined && random.chance(0.3)) await this.#runJob(control, id);
       const [name, change] = random.pick<readonly [string, (spec: ServiceSpec) => ServiceSpec]>([
         ["scale", (spec) => scaled(spec, random)],
         ["update", (spec) => updated(spec, this.#writes)],
@@ -257,7 +264,7 @@ export class Administrator {
   ): Promise<void> {
     const { id, version } = service;
     const number = (this.#writes += 1);
-    const spec = { ...change(service.spec), labels: { write: String(number) } };
+    const spec = numbered(change(service.spec), number);
     // Its user may not know yet whether the service was created.
     this.#acknowledge(id, numberOf(service.spec));
     const { unknown } = this.#writesOf(id);
@@ -292,6 +299,10 @@ export class Administrator {
     const { id, version, spec } = node;
     await control.updateNode({ id, version, spec: { ...spec, ...change } });
   }
+}
+
+function numbered(spec: ServiceSpec, number: number): ServiceSpec {
+  return { ...spec, labels: { ...spec.labels, write: String(number) } };
 }
 
 function numberOf({ labels }: ServiceSpec): number {

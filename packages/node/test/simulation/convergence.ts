@@ -32,6 +32,10 @@ function findJobDifference(
   const tasks = [...view.tasksOfService(service.id)];
   const active = tasks.find(isWanted);
   if (active !== undefined) return `task ${active.id} of the job is ${active.status.state}`;
+  if (service.schedule !== undefined) {
+    if (service.schedule.next === undefined) return "it has no next time";
+    return service.schedule.runs.at(-1)?.state === "running" ? "its run has not ended" : undefined;
+  }
   const results = tasks.filter(
     ({ jobIteration, status }) => jobIteration === iteration && status.state === "complete",
   );

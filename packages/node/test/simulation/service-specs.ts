@@ -5,6 +5,7 @@ import {
   defaultTaskSpec,
   type Network,
   type NetworkSpec,
+  SCHEDULE_LABEL,
   type Secret,
   type ServiceMode,
   type ServiceSpec,
@@ -13,6 +14,7 @@ import {
 
 const REPLICAS_MAX = 5;
 const MEMORY = 2 ** 20;
+const EACH_MINUTE = "* * * * *";
 
 export interface DrawServiceOptions {
   readonly random: Random;
@@ -42,6 +44,7 @@ export function drawService({ random, number, mayBeLarge }: DrawServiceOptions):
   const reservations = { nanoCpus: 0, memoryBytes: isLarge ? 200 * MEMORY : 0 };
   const spec = defaultServiceSpec({
     name,
+    labels: isJob && number % 2 === 0 ? { [SCHEDULE_LABEL]: EACH_MINUTE } : {},
     task: { ...task, restart, reservations },
     mode,
     update: isJob ? undefined : drawUpdate(random, isLarge),
@@ -141,9 +144,9 @@ export function constrained(spec: ServiceSpec, random: Random): ServiceSpec {
   return withTask(spec, { placement: { ...spec.task.placement, constraints } });
 }
 
-/** Whether all replicas run although tasks have failed and nodes are few. */
-export function isUnlimited({ mode, task }: ServiceSpec): boolean {
-  if (mode.type.endsWith("job")) return true;
+/** Whether all replicas run although tasks have failed and nodes are few, and the service then comes to rest. */
+export function isUnlimited({ mode, task, labels }: ServiceSpec): boolean {
+  if (mode.type.endsWith("job")) return labels[SCHEDULE_LABEL] !== EACH_MINUTE;
   const { restart, placement } = task;
   return (
     restart.condition === "any" && restart.maxAttempts === 0 && placement.maxReplicasPerNode === 0
@@ -152,6 +155,7 @@ export function isUnlimited({ mode, task }: ServiceSpec): boolean {
 
 /** Lifts the limits, and replaces all tasks. */
 export function unlimited(spec: ServiceSpec): ServiceSpec {
+  if (SCHEDULE_LABEL in spec.labels) return { ...spec, labels: { [SCHEDULE_LABEL]: "@yearly" } };
   if (isUnlimited(spec)) return forced(spec);
   const { restart, placement } = spec.task;
   return withTask(forced(spec), {

@@ -8,6 +8,7 @@ import {
   type View,
 } from "@waggle/swarm-state";
 import { isAssigned, hasEnded, hasSpecOf, isAllowedOn, isWanted, replicaOf } from "./facts.ts";
+import { ScheduleChecker } from "./schedule-checker.ts";
 
 const DESIRED_ORDER = ["ready", "running", "shutdown", "remove"];
 
@@ -20,6 +21,7 @@ export class StateChecker {
   readonly #updating = new Map<string, Set<string>>();
   /** Tasks that were created beside the one they replace. A later update of the service may have another order. */
   readonly #startedFirst = new Set<string>();
+  readonly #schedules = new ScheduleChecker((text) => this.#fail(text));
   readonly #record: (what: string) => void;
   readonly #fail: (text: string) => void;
   /** Changes of tasks and services so far. */
@@ -44,6 +46,7 @@ export class StateChecker {
     this.#index = index;
     if (restored) this.#restart(view);
     for (const change of changes) this.#take(change);
+    for (const change of changes) this.#schedules.take(change, view);
     // An entry is one transaction, so rules between objects hold after all of its changes.
     for (const { type, object } of changes) {
       if (object.kind === "task" && type !== "delete") this.#checkPlace(object);
@@ -52,6 +55,7 @@ export class StateChecker {
 
   /** A recovery and a restore change the state outside of the log. */
   #restart(view: View): void {
+    this.#schedules.restart();
     for (const objects of [this.#tasks, this.#nodes, this.#services, this.#updating])
       objects.clear();
     for (const task of view.list("task")) keep(this.#tasks, task, false);

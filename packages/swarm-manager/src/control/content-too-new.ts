@@ -1,4 +1,11 @@
-import { isRouteLabel, ROUTES_SINCE, STATE_VERSION, understoodVersion } from "@waggle/swarm-state";
+import {
+  isRouteLabel,
+  ROUTES_SINCE,
+  SCHEDULE_LABEL,
+  SCHEDULES_SINCE,
+  STATE_VERSION,
+  understoodVersion,
+} from "@waggle/swarm-state";
 import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
 import { checkParameters } from "../requests.ts";
 import type { DeployRequest } from "../stacks/stack-api.ts";
@@ -24,8 +31,10 @@ export function contentTooNew(
   }
   const { since = 1, request: schema } = WRITE_METHODS[name];
   checkParameters(schema, name, request);
-  if (understood < ROUTES_SINCE && hasRouteLabels(name, request))
+  if (understood < ROUTES_SINCE && hasLabel(name, request, isRouteLabel))
     return { kind: "service", stateVersion: ROUTES_SINCE, path: "endpoint.routes" };
+  if (understood < SCHEDULES_SINCE && hasLabel(name, request, (label) => label === SCHEDULE_LABEL))
+    return { kind: "service", stateVersion: SCHEDULES_SINCE, path: "schedule" };
   const stored = asStored(view, name, request);
   const content = since > 1 ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
   if (content === undefined || content.stateVersion <= understood) return undefined;
@@ -33,14 +42,18 @@ export function contentTooNew(
 }
 
 /** An earlier leader would store these labels, without any effect. */
-function hasRouteLabels(name: ControlWrite, request: unknown): boolean {
+function hasLabel(
+  name: ControlWrite,
+  request: unknown,
+  isNew: (label: string) => boolean,
+): boolean {
   const specs =
     name === "deployStack"
       ? ((request as DeployRequest).spec?.services ?? []).map(({ spec }) => spec)
       : name === "createService" || name === "updateService"
         ? [(request as { spec: ServiceSpec }).spec]
         : [];
-  return specs.some((spec) => Object.keys(spec.labels).some(isRouteLabel));
+  return specs.some((spec) => Object.keys(spec.labels).some(isNew));
 }
 
 /** The leader lists the templates of a service. An earlier one would store them as text. */

@@ -25,6 +25,7 @@ import type {
   NamedObject,
   ProposedChange,
 } from "../explain/explanation.ts";
+import type { JobReads, JobWrites } from "../schedules/job-api.ts";
 import type { ArtifactWrites } from "./methods/artifact.ts";
 import type { CallerReads, CallerWrites } from "./methods/caller.ts";
 import type { UserReads, UserWrites } from "../users/user-api.ts";
@@ -172,7 +173,7 @@ export interface ReadOptions {
 
 /** Reads of the control API. They are linearizable on every manager. Lists without a selection are complete. */
 export interface ControlReads
-  extends CertificateReads, CallerReads, RouteReads, StackReads, UserReads, VolumeReads {
+  extends CertificateReads, CallerReads, JobReads, RouteReads, StackReads, UserReads, VolumeReads {
   /**
    * Ids of the objects that a user may mean: the one with this id, else those with this name, else those whose id starts
    * with the text. Does not read other objects.
@@ -211,7 +212,14 @@ export interface ControlReads
  * and fails if the spec has changed since.
  */
 export interface ControlWrites
-  extends CertificateWrites, CallerWrites, ArtifactWrites, StackWrites, UserWrites, VolumeWrites {
+  extends
+    CertificateWrites,
+    CallerWrites,
+    ArtifactWrites,
+    StackWrites,
+    UserWrites,
+    VolumeWrites,
+    JobWrites {
   updateCluster(request: {
     readonly version: number;
     readonly spec: ClusterSpec;
@@ -239,7 +247,7 @@ export interface ControlWrites
 
   createService(request: { readonly spec: ServiceSpec }): Promise<Service>;
   /**
-   * Replaces tasks as the update settings say. A changed task spec starts a new run of a job. With `rollback`, restores
+   * Replaces tasks as the update settings say. A changed task spec starts a new run of a job without a schedule. With `rollback`, restores
    * the previous spec with the rollback settings; `spec` must then be that previous spec, for leaders of earlier
    * releases.
    */

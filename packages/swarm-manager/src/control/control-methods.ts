@@ -8,6 +8,7 @@ import { explainReads } from "./methods/explain.ts";
 import { fileReads, fileWrites } from "./methods/file.ts";
 import type { ReadMethods, WriteMethods } from "./method.ts";
 import { findReads } from "./methods/find-ids.ts";
+import { jobReads, jobWrites } from "./methods/job.ts";
 import { networkReads, networkWrites } from "./methods/network.ts";
 import { nodeReads, nodeWrites } from "./methods/node.ts";
 import { rebalanceWrites } from "./methods/rebalance-service.ts";
@@ -31,6 +32,7 @@ export const READ_METHODS: ReadMethods<ControlReads> = {
   ...explainReads,
   ...stackReads,
   ...volumeReads,
+  ...jobReads,
   ...routeReads,
   ...certificateReads,
   ...userReads,
@@ -51,6 +53,7 @@ export const WRITE_METHODS: WriteMethods<ControlWrites> = {
   ...since(8, artifactWrites),
   ...since(8, stackWrites),
   ...since(8, volumeWrites),
+  ...since(9, jobWrites),
   ...since(9, certificateWrites),
   ...since(
     9,

@@ -5,6 +5,7 @@ import type { CryptoPort } from "../ports/crypto.ts";
 import type { Clock } from "../clock.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
 import type { GossipPort } from "../ports/gossip.ts";
+import type { NextTime } from "../schedules/times.ts";
 import type { ManagerView } from "./control-api.ts";
 import type { MembershipPort } from "../ports/membership.ts";
 
@@ -24,8 +25,10 @@ export interface ControlContext {
   readonly clock?: Clock | undefined;
   /** For the certificates of routes. Default: no authority can be set. */
   readonly issuer?: IssuerPort | undefined;
-  /** For the validity of certificates. Default: `clock`. */
+  /** For the validity of certificates, and the runs of jobs. Default: `clock`. */
   readonly systemClock?: Pick<Clock, "now"> | undefined;
+  /** Checks the schedules of jobs. Default: they are refused. */
+  readonly nextTime?: NextTime | undefined;
   /** For explanations. Default: they name only suspicions that are stored in the state. */
   readonly gossip?: Pick<GossipPort, "stateOf" | "suspicionOf"> | undefined;
 }

@@ -3,6 +3,7 @@ import { serviceView } from "../control/service-view.ts";
 import { hostPortsOf } from "../planner/host-ports.ts";
 import { isResult, readReplica, replicaOf } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
+import { isBetweenRuns, isScheduledJob } from "../schedules/runs.ts";
 import { lostArtifacts } from "./artifacts.ts";
 import { readsNodeKeys } from "./bundles.ts";
 import { closedPorts } from "./conditions.ts";
@@ -11,6 +12,7 @@ import type { ExplainContext } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 import { createTrial, TurnedAway } from "./placement.ts";
+import { explainSchedule, scheduleSummary } from "./schedule.ts";
 import { topicsOf } from "./task-findings.ts";
 import type { Topic } from "./task-findings.ts";
 import { explainUpdate } from "./update.ts";
@@ -40,12 +42,13 @@ export async function explainService(
   const survey = await surveyTasks(context, service);
   const findings = [
     ...explainUpdate(context, service, survey),
+    ...(isScheduledJob(service) ? explainSchedule(view, service) : []),
     ...lostArtifacts(view, service),
     ...(await closedPorts(context, service)),
     ...readsNodeKeys(view, service, survey.nodeIds),
   ];
   for (const group of survey.groups) findings.push(await explainGroup(view, group));
-  if (mode.type === "global" || mode.type === "global-job")
+  if (mode.type.startsWith("global") && !isBetweenRuns(service))
     findings.push(...(await nodesWithoutTask(context, service, survey.nodeIds)));
   if (mode.type === "replicated" && mode.replicas === 0) {
     const advice = [`Start a task: \`docker service scale ${name}=1\`.`];
@@ -56,6 +59,7 @@ export async function explainService(
 }
 
 function summaryOf(view: View, service: Service): string {
+  if (isScheduledJob(service)) return scheduleSummary(service);
   const { runningTasks, desiredTasks, completedTasks } = serviceView(view, service);
   return service.jobStatus === undefined
     ? `Running: ${runningTasks} of ${counted(desiredTasks, "task")}.`
@@ -67,6 +71,7 @@ async function* currentTasks(
   { view, pause }: ExplainContext,
   service: Service,
 ): AsyncGenerator<readonly [Task, readonly Task[]]> {
+  if (isBetweenRuns(service)) return;
   const seen = new Set<number | string>();
   for (const task of view.tasksOfService(service.id)) {
     await pause();

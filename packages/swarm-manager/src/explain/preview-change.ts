@@ -3,6 +3,8 @@ import { transactionOf } from "../access/guard.ts";
 import type { ControlContext } from "../control/method.ts";
 import { writeNodeSpec } from "../control/methods/node.ts";
 import { requireObject } from "../require.ts";
+import { isBetweenRuns } from "../schedules/runs.ts";
+import { validateTimes } from "../schedules/times.ts";
 import { validSpec, writeNewService, writeServiceUpdate } from "../control/methods/service.ts";
 import { isResult } from "../planner/replicas.ts";
 import { isLive, isUnassigned, wasAssigned } from "../planner/task-facts.ts";
@@ -23,7 +25,8 @@ import type { SimulationOptions } from "./simulation.ts";
 import { wouldLeaveData } from "./volumes.ts";
 import { counted, durationText, namedNode, namedTask, serviceOf } from "./words.ts";
 
-type PreviewOptions = SimulationOptions & Pick<ControlContext, "membership" | "caller">;
+type PreviewOptions = SimulationOptions &
+  Pick<ControlContext, "membership" | "caller" | "nextTime">;
 
 /** The tasks that a change affects, as they are after it. */
 interface Outcome {
@@ -45,6 +48,8 @@ export async function previewChange(
   const simulation = new Simulation(options);
   await simulation.prepare();
   const startMs = time.nowMs;
+  if (change.type === "create" || change.type === "update")
+    validateTimes(change.spec, options.nextTime);
   const serviceId = fork.update((tx) => write(transactionOf(tx, options.caller), change, options));
   const tasks =
     change.type === "update-node"
@@ -186,7 +191,7 @@ export async function explainNoTask(
   context: ExplainContext,
   service: Service | undefined,
 ): Promise<readonly Finding[]> {
-  if (service?.spec.mode.type.startsWith("global") !== true) return [];
+  if (service?.spec.mode.type.startsWith("global") !== true || isBetweenRuns(service)) return [];
   for (const task of context.view.tasksOfService(service.id)) {
     if (isLive(task) || isResult(service, task)) return [];
     await context.pause();
@@ -203,6 +208,7 @@ function summaryOf({ started, stopped, pending }: Outcome): string {
 }
 
 function notesOf(service: Service | undefined, outcome: Outcome, passedMs: number): string[] {
+  if (service?.schedule !== undefined) return ["The job waits for the next time of its schedule."];
   if (service?.jobStatus !== undefined)
     return service.spec.mode.type === "replicated-job"
       ? ["These are the first tasks of the job. Others start when these have completed."]

@@ -74,7 +74,9 @@ function isOfOtherRun(a: Task, b: Task): boolean {
 
 function isGivenUp(view: View, task: Task, history: readonly Task[]): boolean {
   const service = view.get("service", task.serviceId);
-  if (service === undefined || task.desiredState === "remove") return false;
+  // The explanation of a scheduled job says how its run has ended.
+  if (service === undefined || service.schedule !== undefined || task.desiredState === "remove")
+    return false;
   return !isResult(service, task) && isFinished(task, history);
 }
 
@@ -147,6 +149,10 @@ function stopped(view: View, task: Task, history: readonly Task[]): Finding {
   // Nobody reports on the task while its node is down, so it last changed when it was stopped.
   const stoppedAtMs = history[history.indexOf(task) + 1]?.createdAtMs ?? task.updatedAtMs;
   const outage = stopCause === "node-down" ? outageAt(view, nodeId, stoppedAtMs) : [];
+  const { runs } = view.get("service", task.serviceId)?.schedule ?? {};
+  const run = runs?.find(({ iteration }) => iteration === task.jobIteration);
+  if (run?.state === "timed-out" && stopCause === "job-completed")
+    return info("stopped", `It ${verb} because ${run.message}.`, { atMs: stoppedAtMs });
   const text =
     stopCause === undefined
       ? `It ${verb}. The cause is not stored: not all managers had a release that stores it.`

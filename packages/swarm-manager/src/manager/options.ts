@@ -11,6 +11,7 @@ import type { EndReason } from "./follow-raft.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
 import type { RaftPort } from "../ports/raft.ts";
+import type { NextTime } from "../schedules/times.ts";
 import type { OpenVolumes } from "../volumes/attempt.ts";
 
 /** Options of {@link createManager}. */
@@ -57,6 +58,8 @@ export interface ManagerOptions {
   readonly onPlannerRun?: ((run: PlannerRun) => void) | undefined;
   /** Reaches the volumes of a node, for moves. Default: moves fail. */
   readonly openVolumes?: OpenVolumes | undefined;
+  /** Computes the times of scheduled jobs. Default: schedules are refused, and this manager starts no runs. */
+  readonly nextTime?: NextTime | undefined;
   /** Called when this node stops being a manager. Default: nothing. */
   readonly onEnded?: (reason: EndReason) => void;
 }

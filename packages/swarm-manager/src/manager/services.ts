@@ -15,6 +15,7 @@ import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";
 import { StateVersionReconciler } from "../membership/state-version-reconciler.ts";
 import { managerClient } from "../requests.ts";
+import { ScheduleReconciler } from "../schedules/reconciler.ts";
 import { StackReconciler } from "../stacks/reconciler.ts";
 import type { SteadyClock } from "../steady-clock.ts";
 import { MANAGER_CALLS } from "./calls.ts";
@@ -49,9 +50,9 @@ export function createServices(
   peers: PeerDirectory,
 ): Services {
   const { self, store, raft, gossip, channels, crypto, newId, logger = silentLogger } = options;
-  const { admitWrite, sharedSecret, issuer, clock: systemClock } = options;
+  const { admitWrite, sharedSecret, issuer, nextTime, clock: systemClock } = options;
   const barrier = (): Promise<void> => passBarrier(raft);
-  const shared = { store, newId, clock, systemClock, issuer, logger, barrier };
+  const shared = { store, newId, clock, systemClock, issuer, nextTime, logger, barrier };
   const stateVersion = (): number =>
     options.holdStateVersion === true ? stateVersionOf(store.view()) : STATE_VERSION;
   const membership = createRaftMembership(raft, peers);
@@ -92,7 +93,6 @@ export function createServices(
     hasOtherHolder: options.hasOtherHolder,
     stateVersion,
   });
-  const authority = crypto ? [new AuthorityReconciler({ ...shared, crypto, sharedSecret })] : [];
   const leadership = createLeadership({
     ...shared,
     self,
@@ -101,8 +101,9 @@ export function createServices(
       versions,
       createArtifactCollector(shared),
       new StackReconciler(shared),
+      new ScheduleReconciler(shared),
       new VolumeMover({ ...shared, open: options.openVolumes }),
-      ...authority,
+      ...(crypto ? [new AuthorityReconciler({ ...shared, crypto, sharedSecret })] : []),
       ...(issuer ? [createCertificateReconciler({ ...shared, issuer })] : []),
     ],
     membership,

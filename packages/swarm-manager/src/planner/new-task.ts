@@ -7,6 +7,7 @@ import type {
   TaskOrigin,
   View,
 } from "@waggle/swarm-state";
+import { taskSpecOf } from "../schedules/task-spec.ts";
 import { ifStorable } from "./causes.ts";
 import { hostPortsForTask } from "./host-ports.ts";
 import type { ReplicaName } from "./replicas.ts";
@@ -35,7 +36,7 @@ export function newTask(view: View, service: Service, options: NewTaskOptions): 
     service: annotationsOf(service.spec),
     slot: replica.slot,
     nodeId: replica.nodeId,
-    spec: like?.spec ?? service.spec.task,
+    spec: like?.spec ?? taskSpecOf(service),
     specVersion: like?.specVersion ?? service.specVersion,
     status: {
       state: "new",

@@ -1,4 +1,10 @@
-import { clusterOf, DEFAULT_TASK_HISTORY_LIMIT, hasEnded, replicaKey } from "@waggle/swarm-state";
+import {
+  clusterOf,
+  DEFAULT_TASK_HISTORY_LIMIT,
+  hasEnded,
+  KEPT_RUNS_MAX,
+  replicaKey,
+} from "@waggle/swarm-state";
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { NODE_FORGOTTEN_AFTER_MS } from "./limits.ts";
 import { createPlanBuilder } from "./plan-builder.ts";
@@ -13,6 +19,7 @@ import { isLive, mayStillRun, wasAssigned } from "./task-facts.ts";
  * oldest tasks of a replica. A replica keeps `taskHistoryLimit` tasks, including the live one, and more if restart
  * attempts are counted from them. The last task of a replica without a live one is always kept: it shows that the
  * replica is finished. So is the completed task of a job's current run, and for a while one that made a deployment fail.
+ * A scheduled job keeps the tasks of its kept runs: the limit applies to each run.
  *
  * A stopping task keeps its last observed state while its node may come back and report on it. It is marked as orphaned
  * when the node was removed or has been down for a day.
@@ -62,6 +69,7 @@ function* pastTasks(tasks: Iterable<Task>): Generator<Task> {
 /** Whether the last update of the service may have reduced the number of tasks to keep. */
 function mayKeepFewer(service: Service | undefined): boolean {
   if (service === undefined) return false;
+  if (service.schedule?.runs.length === KEPT_RUNS_MAX) return true;
   const { spec, previousSpec } = service;
   return (
     previousSpec !== undefined &&
@@ -75,18 +83,38 @@ function trim(
   { tasks, limit }: { readonly tasks: readonly Task[]; readonly limit: number },
 ): void {
   const counted: Task[] = [];
-  const isKept = ({ keptUntilMs = 0 }: Task): boolean => keptUntilMs > out.nowMs;
   for (const task of tasks) {
-    if (isKept(task)) out.wakeAt(task.keptUntilMs ?? 0, task);
+    if (isKept(task, out)) out.wakeAt(task.keptUntilMs ?? 0, task);
     if (task.desiredState !== "remove") {
       counted.push(task);
       if (!isLive(task) && wasAssigned(task) && !hasEnded(task)) orphan(view, out, task);
-    } else if (!mayStillRun(view, task) && !isKept(task)) out.delete(task.id, task);
+    } else if (!mayStillRun(view, task) && !isKept(task, out)) out.delete(task.id, task);
   }
   const [first] = counted;
   const service = first && view.get("service", first.serviceId);
-  if (service === undefined) return;
-  if (limit < 0 || counted.length <= limit) return;
+  if (service === undefined || limit < 0) return;
+  if (service.schedule === undefined) {
+    trimHistory(service, out, counted, limit);
+    return;
+  }
+  const kept = service.schedule.runs.map(({ iteration }) => iteration);
+  for (const iteration of kept) {
+    const ofRun = counted.filter(({ jobIteration }) => jobIteration === iteration);
+    trimHistory(service, out, ofRun, limit);
+  }
+  for (const task of counted) {
+    const isOver = !isLive(task) && (hasEnded(task) || !wasAssigned(task));
+    if (isOver && !kept.includes(task.jobIteration ?? 0) && !isKept(task, out))
+      out.delete(task.id, task);
+  }
+}
+
+function isKept({ keptUntilMs = 0 }: Task, { nowMs }: PlanBuilder): boolean {
+  return keptUntilMs > nowMs;
+}
+
+function trimHistory(service: Service, out: PlanBuilder, counted: Task[], limit: number): void {
+  if (counted.length <= limit) return;
   counted.sort(byAge);
   let excess = counted.length - Math.max(limit, attemptsToKeep(counted));
   if (excess <= 0) return;
@@ -97,7 +125,7 @@ function trim(
   deletable.sort((a, b) => usefulness(a) - usefulness(b));
   for (const task of deletable) {
     if (excess-- <= 0) return;
-    if (!isKept(task)) out.delete(replicaGroup(task.serviceId, replicaOf(task)), task);
+    if (!isKept(task, out)) out.delete(replicaGroup(task.serviceId, replicaOf(task)), task);
   }
 }
 

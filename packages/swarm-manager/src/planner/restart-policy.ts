@@ -1,5 +1,7 @@
 import { taskStateRank } from "@waggle/swarm-state";
 import type { Task, TaskState } from "@waggle/swarm-state";
+import { failsOnLoss, isScheduled } from "../schedules/labels.ts";
+import { wasAssigned } from "./task-facts.ts";
 
 /** States that a task reaches on its own, not because it was stopped or its node was lost. */
 const ownEnds: ReadonlySet<TaskState> = new Set<TaskState>(["complete", "failed", "rejected"]);
@@ -14,10 +16,13 @@ export function endedByItself(task: Task): boolean {
  * include the task itself. Attempts are counted from the stored tasks, so that a new leader gets the same result.
  *
  * A task that was stopped, or whose node was lost, is replaced under every policy, with one exception: with condition
- * `none` a task runs at most once, so it is replaced only if it never reached state `starting`.
+ * `none` a task runs at most once, so it is replaced only if it never reached state `starting`. A schedule has its own
+ * rule for this. It is stricter, because a node that is cut off may have started its task.
  */
 export function isFinished(task: Task, siblings: readonly Task[]): boolean {
   const policy = task.spec.restart;
+  if (!endedByItself(task) && task.jobIteration !== undefined && isScheduled(task.service))
+    return failsOnLoss(task.service.labels, policy) && wasAssigned(task);
   if (!endedByItself(task))
     return (
       policy.condition === "none" && taskStateRank(task.status.state) >= taskStateRank("starting")
@@ -36,7 +41,7 @@ export function restartsAfter(old: Task, siblings: readonly Task[]): number | un
 }
 
 /**
- * Counts earlier tasks of the replica and version that ended on their own within the window. Restart delays are not
+ * Counts earlier tasks of the replica, version and run that ended on their own within the window. Restart delays are not
  * part of the window, so a window shorter than the delay still holds several attempts.
  */
 function countRestarts(task: Task, siblings: readonly Task[]): number {
@@ -47,6 +52,7 @@ function countRestarts(task: Task, siblings: readonly Task[]): number {
       (sibling) =>
         sibling.id !== task.id &&
         sibling.specVersion === task.specVersion &&
+        sibling.jobIteration === task.jobIteration &&
         sibling.desiredState !== "remove" &&
         endedByItself(sibling),
     )

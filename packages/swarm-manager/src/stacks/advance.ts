@@ -160,6 +160,6 @@ function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End):
 /** A rollback leaves jobs alone. But the one that failed must not be tried again beside the restored version. */
 function stopJob(tx: Transaction, rollout: Rollout, failure: DeploymentFailure): void {
   const job = tx.get("service", rollout.progress.get(failure.service)?.serviceId ?? "");
-  if (job?.jobStatus === undefined) return;
+  if (job?.jobStatus === undefined || job.schedule !== undefined) return;
   if ([...tx.tasksOfService(job.id)].some(isLive)) tx.delete("service", job.id);
 }

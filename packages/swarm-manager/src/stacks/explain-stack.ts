@@ -5,8 +5,10 @@ import type { ExplainContext } from "../explain/context.ts";
 import { explainService } from "../explain/explain-service.ts";
 import type { Explanation, Finding } from "../explain/explanation.ts";
 import { FINDINGS_MAX } from "../explain/limits.ts";
+import { explainSchedule } from "../explain/schedule.ts";
 import { counted, namedTask } from "../explain/words.ts";
 import { explainRoutes } from "../routes/route-views.ts";
+import { isScheduledJob } from "../schedules/runs.ts";
 import { findStack, membersOf } from "./members.ts";
 import { Rollout } from "./rollout.ts";
 import { stackView, statusOf } from "./status.ts";
@@ -35,6 +37,9 @@ export async function explainStack(
     );
   }
   findings.push(...(await explainRoutes(context, membersOf(view, "service", name))));
+  for (const job of membersOf(view, "service", name).filter(isScheduledJob))
+    for (const finding of explainSchedule(view, job))
+      findings.push({ ...finding, text: `${job.spec.name}: ${finding.text}` });
   const ready = `${services.length - open.length} of ${counted(services.length, "service")}`;
   return {
     id,

@@ -6,7 +6,7 @@ import type {
   StackService,
   Task,
 } from "@waggle/swarm-state";
-import { isJob } from "../control/methods/service.ts";
+import { runsAtOnce } from "../control/methods/service.ts";
 import { durationText } from "../explain/words.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX } from "./limits.ts";
@@ -91,7 +91,7 @@ function stepsOfService(
   if (wanted === undefined) return WAIT;
   if (progress.state === "updating") return watch(rollout, times, progress, wanted);
   const { name, obstacle, retryAtMs = 0, sinceMs } = progress;
-  if (rollout.isRollback && isJob(wanted.spec)) return record(name, { state: "ready" });
+  if (rollout.isRollback && runsAtOnce(wanted.spec)) return record(name, { state: "ready" });
   if (rollout.awaitedBy(wanted) !== undefined) return WAIT;
   const inTheWay = handover.servicesToRemove(wanted.spec);
   if (inTheWay.length > 0) return remove(inTheWay);

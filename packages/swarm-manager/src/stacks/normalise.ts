@@ -3,6 +3,7 @@ import type { Annotations, StackDependency, StackService } from "@waggle/swarm-s
 import { NAME_LENGTH_MAX } from "../control/limits.ts";
 import { isJob } from "../control/methods/service.ts";
 import { invalid } from "../errors.ts";
+import { isScheduled } from "../schedules/labels.ts";
 import { STACK_OBJECTS_MAX, STACK_SERVICES_MAX } from "./limits.ts";
 import type { StackSpec } from "./stack-api.ts";
 
@@ -59,12 +60,16 @@ function awaited(
   const found = services.get(service);
   if (found === undefined)
     throw invalid(`${name} depends on ${service}, which the stack does not have`);
+  if (isScheduled(found.spec))
+    throw invalid(`${name} depends on ${service}, but a deployment starts no job with a schedule`);
   if (condition !== "completed" || isJob(found.spec)) return found;
   throw invalid(`${name} waits until ${service} has completed, but that is not a job`);
 }
 
 /** Each step before a service becomes a job that waits for the one before it. */
 function withJobs({ preStart, ...service }: StackSpec["services"][number]): StackService[] {
+  if (preStart.length > 0 && isScheduled(service.spec))
+    throw invalid(`${service.spec.name} has a schedule, so it cannot have steps before it`);
   const all: StackService[] = [];
   let { dependsOn } = service;
   const pins = service.spec.labels[PIN_VOLUMES_LABEL];

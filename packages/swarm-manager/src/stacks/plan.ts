@@ -9,6 +9,7 @@ import { explainMisfits, explainNoTask } from "../explain/preview-change.ts";
 import { Simulation } from "../explain/simulation.ts";
 import { wouldLeaveData } from "../explain/volumes.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
+import { isBetweenRuns, isScheduledJob, startRun } from "../schedules/runs.ts";
 import { pinAhead } from "../volumes/writes.ts";
 import { findStack } from "./members.ts";
 import { propose } from "./proposal.ts";
@@ -33,13 +34,16 @@ export async function planStack(
   const written = changes
     .filter(({ kind }) => kind === "service" || kind === "job")
     .flatMap(({ name }) => view.byName("service", name) ?? []);
+  // A trial run shows whether the tasks of a scheduled job would fit.
+  for (const job of written.filter(isScheduledJob).filter(isBetweenRuns))
+    fork.update((tx) => tx.update(startRun(job, { nowMs: tx.nowMs, systemMs: tx.nowMs })));
   await simulation.run();
   const warnings = new Set<string>();
   if (latest?.state === "deploying" && changes.length > 0)
     warnings.add(`Revision ${latest.number} is still being deployed, and would be replaced.`);
   if (proposal.restores !== undefined)
     warnings.add("A rollback runs no jobs and undoes none: data stay as they are.");
-  for (const service of written)
+  for (const service of written.flatMap(({ id }) => view.get("service", id) ?? []))
     if (warnings.size < FINDINGS_MAX)
       for (const text of await warningsOf({ view, nowMs: time.nowMs, pause }, service, simulation))
         warnings.add(text);

@@ -9,6 +9,7 @@ import { validateNetwork } from "../control/validate/network.ts";
 import { ControlError, controlErrorOf, invalid, isControlError, precondition } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { checkParameters, readParameters } from "../requests.ts";
+import { validateTimes } from "../schedules/times.ts";
 import { fileFinder } from "./files.ts";
 import type { StackFile } from "./files.ts";
 import { STACK_SERVICES_MAX } from "./limits.ts";
@@ -87,6 +88,7 @@ async function fromSpec(context: Context, stack: string, spec: StackSpec): Promi
   const services: StackService[] = [];
   for (const service of ordered) {
     await pause();
+    about(`service ${service.spec.name}`, () => validateTimes(service.spec, context.nextTime));
     const stored = (kind: FileKind): StackService["secrets"] =>
       service[`${kind}s`].map(({ name, file }) => ({ name: names[kind].get(name) ?? name, file }));
     const labels = renameRouteSecrets(

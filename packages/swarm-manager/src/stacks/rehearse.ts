@@ -2,7 +2,7 @@ import { routesOf } from "@waggle/swarm-state";
 import type { NetworkSpec, Service, StackService, View } from "@waggle/swarm-state";
 import { transactionOf } from "../access/guard.ts";
 import type { ForkWork } from "../control/methods/explain.ts";
-import { isJob } from "../control/methods/service.ts";
+import { isJob, runsAtOnce } from "../control/methods/service.ts";
 import { precondition } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
@@ -62,7 +62,7 @@ export async function rehearse(
   const handover = new Handover(rollout);
   for (const wanted of content.services) {
     await pause();
-    if (rollout.isRollback && isJob(wanted.spec)) continue;
+    if (rollout.isRollback && runsAtOnce(wanted.spec)) continue;
     const old = before.get(wanted.spec.name);
     const made = about(`service ${wanted.spec.name}`, () => {
       for (const service of handover.servicesToRemove(wanted.spec))
@@ -111,7 +111,7 @@ function rehearseService(
   write({ type: "write", wanted });
   const next = requireObject(view, "service", rollout.progress.get(name)?.serviceId ?? "");
   if (deepEqual(next.spec, old?.spec)) return undefined;
-  const runs = isJob(next.spec) && rollout.hasNewTasks(name);
+  const runs = runsAtOnce(next.spec) && rollout.hasNewTasks(name);
   const action = runs ? "run" : old === undefined ? "create" : "update";
   const made = change(isJob(next.spec) ? "job" : "service", name, action);
   if (old === undefined)
@@ -120,7 +120,8 @@ function rehearseService(
   const replaced = [...view.listBy("task", "running", old.id)].filter(
     (task) =>
       isLive(task) &&
-      (old.id !== next.id || isTaskDirty(next, task, view.get("node", task.nodeId))),
+      (old.id !== next.id ||
+        (next.schedule === undefined && isTaskDirty(next, task, view.get("node", task.nodeId)))),
   );
   // Tasks that a lower scale removes are not replaced.
   const { mode } = next.spec;

@@ -1,5 +1,5 @@
 import type { ServiceProgress, Stack, StackDependency, View } from "@waggle/swarm-state";
-import { isJob } from "../control/methods/service.ts";
+import { isJob, runsAtOnce } from "../control/methods/service.ts";
 import { deploymentsOf, lastGoodOf } from "./members.ts";
 import { Rollout } from "./rollout.ts";
 import type { StackServiceStatus, StackView } from "./stack-api.ts";
@@ -36,7 +36,7 @@ export function statusOf(
   const wanted = rollout.services.get(name);
   const isDeploying = deployment.state === "deploying";
   if (failure !== undefined) return status("failed", failure.message);
-  if (rollout.isRollback && wanted !== undefined && isJob(wanted.spec))
+  if (rollout.isRollback && wanted !== undefined && runsAtOnce(wanted.spec))
     return status("ready", "is not run by a rollback: data stay as they are");
   if (state === "waiting" && !isDeploying)
     return status(state, "was not reached by the deployment");

@@ -33,13 +33,15 @@ type Tally = {
   -readonly [K in keyof Survey]: Survey[K] extends readonly Task[] ? Task[] : Survey[K];
 };
 
+/** The runs of a scheduled job do not count: no deployment waits for them. */
 export function surveyService(view: View, service: Service): Survey {
-  const tasks = [...view.tasksOfService(service.id)].filter(
+  const isScheduled = service.schedule !== undefined;
+  const tasks = (isScheduled ? [] : [...view.tasksOfService(service.id)]).filter(
     ({ desiredState }) => desiredState !== "remove",
   );
   const replicas = groupReplicas(service, tasks);
   const tally: Tally = {
-    wanted: countWanted(view, service, replicas),
+    wanted: isScheduled ? 0 : countWanted(view, service, replicas),
     completed: 0,
     running: [],
     starting: [],
@@ -101,7 +103,9 @@ export function hasReached(survey: Survey, goal: "started" | "healthy" | "comple
 }
 
 /** Such as `2 of 3 tasks are running`. */
-export function progressText({ jobStatus }: Service, survey: Survey): string {
+export function progressText({ jobStatus, schedule }: Service, survey: Survey): string {
+  if (schedule !== undefined)
+    return `has the schedule ${schedule.spec.cron} (${schedule.spec.timeZone})`;
   const { wanted, completed, running, unplaced, failures, outdated } = survey;
   if (wanted === 0) return "has no tasks to run";
   const isEnding = jobStatus !== undefined || completed >= wanted;

@@ -10,6 +10,7 @@ import { withValidTemplates } from "../control/validate/templates.ts";
 import { ControlError } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { requireObject } from "../require.ts";
+import { isScheduled } from "../schedules/labels.ts";
 import type { MemberKind } from "./members.ts";
 import type { Rollout } from "./rollout.ts";
 
@@ -42,7 +43,11 @@ export function writeService(
   const rollback =
     rollout.isRollback && spec.rollback !== undefined && deepEqual(spec, live.previousSpec);
   if (!deepEqual(spec, live.spec)) update(writing, live, { spec, rollback });
-  const hasNewTasks = requireObject(tx, "service", live.id).specVersion !== live.specVersion;
+  const { specVersion, jobStatus } = requireObject(tx, "service", live.id);
+  const hasNewTasks =
+    jobStatus === undefined
+      ? specVersion !== live.specVersion
+      : jobStatus.iteration !== live.jobStatus?.iteration;
   return { serviceId: live.id, hasNewTasks };
 }
 
@@ -84,6 +89,7 @@ function specFor(rollout: Rollout, wanted: StackService, live: Service | undefin
 /** Why an existing service needs new tasks even if its spec is the same. */
 export function restartReason(rollout: Rollout, wanted: StackService): string | undefined {
   const { spec, precedes } = wanted;
+  if (isScheduled(spec)) return undefined;
   const survey = rollout.survey(spec.name);
   if ((survey?.lastAttempt ?? survey?.lost[0]) !== undefined) return "its last run failed";
   const cause = rollout.restartCauseOf(wanted);

@@ -23,6 +23,7 @@ import { createNodeMonitor } from "../../src/liveness/node-monitor.ts";
 import { createPlannerLoop } from "../../src/loop/planner-loop.ts";
 import { createPlanners } from "../../src/planner/create-planners.ts";
 import { isLive, mayStillRun } from "../../src/planner/task-facts.ts";
+import { everyMinutes } from "../support/every-minutes.ts";
 import { createFakeGossip } from "../support/fake-gossip.ts";
 import { createManualClock } from "../support/manual-clock.ts";
 import { create, openStore } from "../support/open-store.ts";
@@ -193,6 +194,7 @@ export class StagedSwarm {
       managers: () => new Map(),
       membership: { canRemoveManager: () => true },
       newId: createIds(),
+      nextTime: everyMinutes,
       gossip: {
         stateOf: (id) => this.#gossip.stateOf(id),
         suspicionOf: (id) => this.#gossip.suspicionOf?.(id),

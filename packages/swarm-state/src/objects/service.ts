@@ -11,6 +11,8 @@ import { networkAddressSchema } from "./network-address.ts";
 import type { NetworkAddress } from "./network-address.ts";
 import { routeSchema, ROUTES_SINCE } from "./route.ts";
 import type { Route } from "./route.ts";
+import { SCHEDULES_SINCE, scheduleSchema } from "./schedule.ts";
+import type { Schedule } from "./schedule.ts";
 import { taskSpecSchema } from "./task-spec.ts";
 import type { TaskSpec } from "./task-spec.ts";
 
@@ -110,7 +112,7 @@ export interface UpdateStatus {
 
 /** The current run of a job. */
 export interface JobStatus {
-  /** Number of the run, from 0. A changed task spec starts a new run. */
+  /** Number of the run, from 0. A changed task spec starts a new run, unless the job has a schedule. */
   readonly iteration: number;
   readonly startedAtMs: number;
 }
@@ -132,6 +134,8 @@ export interface Service extends ObjectMeta {
   readonly endpoint?: ServiceEndpoint | undefined;
   /** Only for jobs. */
   readonly jobStatus?: JobStatus | undefined;
+  /** Only for jobs with the label `waggle.schedule`. */
+  readonly schedule?: Schedule | undefined;
 }
 
 const updateConfig = record<UpdateConfig>({
@@ -223,4 +227,5 @@ export const serviceSchema: Schema<Service> = record<Service>({
     { since: 2 },
   ),
   jobStatus: optional(record<JobStatus>({ iteration: count, startedAtMs: number() }), { since: 3 }),
+  schedule: optional(scheduleSchema, { since: SCHEDULES_SINCE }),
 });

@@ -14,6 +14,7 @@ export { clusterSchema, clusterSpecSchema } from "../objects/cluster.ts";
 export { configSchema, fileContentSchema, secretSchema } from "../objects/file-content.ts";
 export { networkSchema, networkSpecSchema } from "../objects/network.ts";
 export { nodeDescriptionSchema, nodeSchema, nodeSpecSchema } from "../objects/node.ts";
+export { jobRunSchema } from "../objects/schedule.ts";
 export { serviceSchema, serviceSpecSchema } from "../objects/service.ts";
 export { stackServiceSchema } from "../objects/revision.ts";
 export { deploymentSchema } from "../objects/stack.ts";

@@ -9,6 +9,7 @@ import {
 } from "@waggle/swarm-state";
 import { byLabel, counter, type Family, gauge, type Sample } from "../../base/registry.ts";
 import { certificateMetrics } from "./certificate-metrics.ts";
+import { jobMetrics } from "./job-metrics.ts";
 import { countTasks, type ServiceCounts } from "./task-counts.ts";
 
 type Store = Pick<SwarmStore, "view" | "subscribe">;
@@ -40,12 +41,15 @@ export function swarmMetrics(
   isLeader: () => boolean,
   now: () => number = Date.now,
 ): Family[] {
-  return [...serviceMetrics(store), ...nodeMetrics(store), ...certificateMetrics(store, now)].map(
-    (family) => ({
-      ...family,
-      samples: () => (isLeader() ? family.samples() : []),
-    }),
-  );
+  return [
+    ...serviceMetrics(store),
+    ...jobMetrics(store),
+    ...nodeMetrics(store),
+    ...certificateMetrics(store, now),
+  ].map((family) => ({
+    ...family,
+    samples: () => (isLeader() ? family.samples() : []),
+  }));
 }
 
 function serviceMetrics(store: Store): Family[] {

@@ -28,6 +28,9 @@ import { withAnyKey } from "./read-list.ts";
 import { requireIngress } from "./network.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
 import { validateRoutes } from "../../routes/validate.ts";
+import { changedJobFields, newJobFields } from "../../schedules/job-fields.ts";
+import { isScheduled } from "../../schedules/labels.ts";
+import { validateTimes } from "../../schedules/times.ts";
 import { selectObjects } from "./select-objects.ts";
 import { stateVersionOf } from "../../internal/state-version-of.ts";
 import { allocateEndpoint, usesIngress } from "../allocate-endpoint.ts";
@@ -64,8 +67,9 @@ export const serviceWrites: WriteMethods<
   createService: {
     request: record<Parameters<ControlWrites["createService"]>[0]>({ spec: serviceSpecSchema }),
     answer: serviceSchema,
-    run: async ({ store, newId }, request) => {
+    run: async ({ store, newId, nextTime }, request) => {
       const spec = validSpec(request.spec);
+      validateTimes(spec, nextTime);
       const id = newId();
       await store.update((tx) => writeNewService(tx, { id, spec, newId }));
       return requireObject(store.view(), "service", id);
@@ -80,8 +84,9 @@ export const serviceWrites: WriteMethods<
       rollback: optional(flag),
     }),
     answer: serviceSchema,
-    run: async ({ store, newId }, request) => {
+    run: async ({ store, newId, nextTime }, request) => {
       const { id } = request;
+      if (request.rollback !== true) validateTimes(request.spec, nextTime);
       await store.update((tx) => writeServiceUpdate(tx, { ...request, newId }));
       return requireObject(store.view(), "service", id);
     },
@@ -133,7 +138,7 @@ export function writeNewService(
       before: undefined,
       ingress: () => requireIngress(tx, newId),
     }),
-    jobStatus: isJob(spec) ? { iteration: 0, startedAtMs: tx.nowMs } : undefined,
+    ...(isJob(spec) && newJobFields(tx, spec)),
   });
 }
 
@@ -148,6 +153,11 @@ function validateStopping(
 
 export function isJob({ mode }: ServiceSpec): boolean {
   return mode.type === "replicated-job" || mode.type === "global-job";
+}
+
+/** Whether writing the spec can start a run. A job with a schedule waits for its time. */
+export function runsAtOnce(spec: ServiceSpec): boolean {
+  return isJob(spec) && !isScheduled(spec);
 }
 
 /** Managers of earlier releases would not clear `isSpecRepeated`. */
@@ -202,10 +212,7 @@ export function writeServiceUpdate(
       before: service.endpoint,
       ingress: () => requireIngress(tx, newId),
     }),
-    jobStatus:
-      service.jobStatus === undefined || sameTasks
-        ? service.jobStatus
-        : { iteration: service.jobStatus.iteration + 1, startedAtMs: tx.nowMs },
+    ...changedJobFields(tx, service, spec, sameTasks),
   });
 }
 

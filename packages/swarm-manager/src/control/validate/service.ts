@@ -1,5 +1,6 @@
 import type { ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
+import { parseSchedule } from "../../schedules/labels.ts";
 import { REPLICAS_MAX, SERVICE_SPEC_BYTES_MAX } from "../limits.ts";
 import { validateRoutesFit } from "../routes.ts";
 import { validateClientAddress } from "./client-address.ts";
@@ -21,6 +22,7 @@ export function validateService(spec: ServiceSpec): void {
   validateClientAddress(spec);
   validateRoutesFit([spec]);
   validateMode(spec);
+  parseSchedule(spec);
   const bytes = new TextEncoder().encode(JSON.stringify(spec)).length;
   if (bytes > SERVICE_SPEC_BYTES_MAX) {
     throw invalid(`the service has ${bytes} bytes, more than ${SERVICE_SPEC_BYTES_MAX}`);

@@ -4,6 +4,7 @@ import { globalMode } from "./global.ts";
 import type { Mode } from "./mode.ts";
 import { replicatedJobMode } from "./replicated-job.ts";
 import { replicatedMode } from "./replicated.ts";
+import { scheduled } from "./scheduled.ts";
 
 const MODES: Readonly<Record<ServiceMode["type"], Mode>> = {
   replicated: replicatedMode,
@@ -13,6 +14,7 @@ const MODES: Readonly<Record<ServiceMode["type"], Mode>> = {
 };
 
 /** Returns the rules of the service's mode. */
-export function modeOf({ spec }: Service): Mode {
-  return MODES[spec.mode.type];
+export function modeOf({ spec, schedule }: Service): Mode {
+  const mode = MODES[spec.mode.type];
+  return schedule === undefined ? mode : scheduled(mode);
 }

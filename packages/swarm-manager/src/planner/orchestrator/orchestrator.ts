@@ -1,5 +1,6 @@
 import { hasEnded, replicaKey } from "@waggle/swarm-state";
 import type { Service, StopCause, Task, View } from "@waggle/swarm-state";
+import { isBetweenRuns } from "../../schedules/runs.ts";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Decision } from "../modes/mode.ts";
 import { createPlanBuilder } from "../plan-builder.ts";
@@ -242,12 +243,13 @@ function applyDecision(
 }
 
 function causeToStop(view: View, service: Service, { nodeId, tasks }: Replica): StopCause {
-  if (tasks.some((task) => isResult(service, task))) return "job-completed";
+  if (isBetweenRuns(service) || tasks.some((task) => isResult(service, task)))
+    return "job-completed";
   return causeToLeave(view, { nodeId, spec: service.spec.task }) ?? "node-unsuitable";
 }
 
 function reasonToStop(cause: StopCause): string {
   return cause === "job-completed"
-    ? "another task of its replica has completed"
+    ? "another task of its replica has completed, or its run is over"
     : "its node is down, drained, or no longer suitable for the service";
 }

@@ -1,0 +1,18 @@
+import type { NextTime } from "@waggle/swarm-manager";
+import { Cron } from "croner";
+
+/** The times of scheduled jobs. A `Cron` without a function to call sets no timer. */
+export const nextTime: NextTime = ({ cron, timeZone }, afterMs) => {
+  try {
+    const times = new Cron(cron, { timezone: timeZone, mode: "5-part" });
+    return times.nextRun(new Date(afterMs))?.getTime();
+  } catch (cause) {
+    const { message } = cause as Error;
+    throw new Error(
+      message.includes("timezone")
+        ? `the time zone ${timeZone} is unknown. Use a name such as Europe/Berlin`
+        : message.replace(/^\w+: /, ""),
+      { cause },
+    );
+  }
+};
