@@ -9,6 +9,7 @@ import { type Artifacts, createArtifacts } from "./artifacts.ts";
 import { type Certificates, createCertificates } from "./certificates.ts";
 import { Connection } from "./connection.ts";
 import { type Exec, exec, execDetached } from "./exec.ts";
+import { createJobs, type Jobs } from "./jobs.ts";
 import {
   createFiles,
   createNetworks,
@@ -34,6 +35,7 @@ export interface Client {
   readonly nodes: Nodes;
   readonly services: Services;
   readonly stacks: Stacks;
+  readonly jobs: Jobs;
   readonly tasks: Tasks;
   readonly secrets: Files;
   readonly configs: Files;
@@ -69,6 +71,7 @@ export function createClient(clientOptions: ClientOptions): Client {
     nodes: createNodes(http),
     services: createServices(http),
     stacks: createStacks(http),
+    jobs: createJobs(http),
     tasks: createTasks(http),
     secrets: createFiles(http, "/secrets"),
     configs: createFiles(http, "/configs"),

@@ -10,6 +10,7 @@ export type { Clock } from "./clock.ts";
 export type { ClientErrorCode } from "./errors.ts";
 export type { Exec } from "./exec.ts";
 export type { Output } from "./frames.ts";
+export type { JobRunOptions, Jobs, JobWaitOptions } from "./jobs.ts";
 export type { Collection, Files, Networks, Nodes, Tasks, UsageOptions } from "./objects.ts";
 export type {
   CallOptions,
@@ -46,6 +47,8 @@ export type {
   InvitationJson,
   InviteRequestJson,
   InitRequestJson,
+  JobJson,
+  JobRunJson,
   JoinRequestJson,
   LoadJson,
   ManagersJson,
@@ -66,6 +69,7 @@ export type {
   RevisionJson,
   RouteCertificateJson,
   RouteJson,
+  ScheduleJson,
   ServiceJson,
   ServiceModeJson,
   ServiceSpecJson,

@@ -108,6 +108,9 @@ async function observe(
       filters: { service: service.ID, ...filters },
     });
   const isJob = service.JobStatus !== undefined;
+  // Only a scheduled job has this state. It has no tasks to wait for.
+  if (isJob && service.UpdateStatus?.State === "completed")
+    return { service, line: service.UpdateStatus.Message, outcome: "converged", tasks: [] };
   const { line, done, isConverged, isBusy } = (isJob ? jobProgress : serviceProgress)(
     service,
     await tasksOf(),

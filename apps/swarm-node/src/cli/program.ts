@@ -15,6 +15,7 @@ import { addEventsCommand } from "./commands/events.ts";
 import { addExplainCommands } from "./commands/explain.ts";
 import { addExecCommand } from "./commands/exec.ts";
 import { addFileCommands } from "./commands/files.ts";
+import { addJobCommands } from "./commands/job.ts";
 import { addMachineCommands } from "./commands/machine.ts";
 import { addNetworkCommands } from "./commands/network.ts";
 import { addNodeCommands } from "./commands/node.ts";
@@ -65,6 +66,7 @@ export function createProgram(io: CliIo): Command {
   addDeployCommand(program, io);
   addStackCommands(program, io);
   addServiceCommands(program, io);
+  addJobCommands(program, io);
   addFileCommands(program, "secret", io);
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);

@@ -10,15 +10,22 @@ export function renderServices(services: readonly ServiceJson[]): string {
     modeName(found.Spec.Mode),
     replicasText(found),
     found.Spec.TaskTemplate.ContainerSpec.Image,
-    found.UpdateStatus?.State ?? "",
+    isScheduled(found) ? "" : (found.UpdateStatus?.State ?? ""),
     portsText(found.Endpoint.Ports ?? []),
   ]);
   return renderTable(["ID", "NAME", "MODE", "REPLICAS", "IMAGE", "UPDATE", "PORTS"], rows);
 }
 
+function isScheduled({ Spec, JobStatus }: ServiceJson): boolean {
+  return JobStatus !== undefined && "waggle.schedule" in Spec.Labels;
+}
+
 /** `running/desired`, and for jobs also how many tasks have completed. */
-export function replicasText({ Spec: { Mode: mode }, ServiceStatus: status }: ServiceJson): string {
+export function replicasText(service: ServiceJson): string {
+  const { Mode: mode } = service.Spec;
+  const { ServiceStatus: status } = service;
   const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = status ?? {};
+  if (isScheduled(service)) return `${running} running (scheduled)`;
   const completed = status?.CompletedTasks ?? 0;
   const total =
     mode.GlobalJob === undefined ? mode.ReplicatedJob?.TotalCompletions : completed + desired;

@@ -1,0 +1,63 @@
+import type { JobJson, JobRunJson } from "@waggle/engine-api";
+import { sleep } from "./clock.ts";
+import { type Connection, pathOf } from "./connection.ts";
+import { ClientError, isClientError } from "./errors.ts";
+import type { CallOptions } from "./options.ts";
+
+const POLL_MS = 200;
+
+/** How to start a run. */
+export interface JobRunOptions extends CallOptions {
+  /** Stops a run that is under way. Otherwise the call fails then. */
+  readonly replace?: boolean | undefined;
+}
+
+/** How to wait for a run. The deadline is that of each request, and of a manager that does not answer. */
+export interface JobWaitOptions extends CallOptions {
+  /** Called with the run after each request, also the last. The next request waits for it. */
+  readonly onProgress?: ((run: JobRunJson) => void | Promise<void>) | undefined;
+}
+
+/** Jobs with a schedule. `name` is the name or id of their service. */
+export interface Jobs {
+  list(options?: CallOptions): Promise<JobJson[]>;
+  /** The kept runs and skipped times, newest first. */
+  runs(name: string, options?: CallOptions): Promise<JobRunJson[]>;
+  /** Starts a run now. The schedule stays as it is. */
+  run(name: string, options?: JobRunOptions): Promise<JobRunJson>;
+  /** Waits for the end of a result of `run`, and resolves with it, also if it has failed. */
+  waitForRun(name: string, begun: JobRunJson, options?: JobWaitOptions): Promise<JobRunJson>;
+}
+
+export function createJobs(http: Connection): Jobs {
+  const runs: Jobs["runs"] = (name, options) =>
+    http.json("GET", `${pathOf("/jobs", name)}/runs`, options);
+  return {
+    list: (options) => http.json("GET", "/jobs", options),
+    runs,
+    run: (name, { replace, ...options } = {}) =>
+      http.json("POST", `${pathOf("/jobs", name)}/run`, { ...options, query: { replace } }),
+    async waitForRun(name, begun, { onProgress, ...options } = {}) {
+      const { clock } = http;
+      let run: JobRunJson | undefined = begun;
+      let answeredAtMs = clock.now();
+      while (run.State === "running") {
+        await sleep(clock, POLL_MS, options.signal);
+        try {
+          run = (await runs(name, options)).find((each) => each.Number === begun.Number);
+          answeredAtMs = clock.now();
+        } catch (error) {
+          // The run outlasts an election, and a restart of this manager.
+          const mayPass =
+            isClientError(error) && (error.code !== "refused" || error.status === 503);
+          const isLate = clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs);
+          if (!mayPass || isLate || options.signal?.aborted === true) throw error;
+        }
+        if (run === undefined)
+          throw new ClientError("refused", `run ${begun.Number} of ${name} is no longer kept`);
+        await onProgress?.(run);
+      }
+      return run;
+    },
+  };
+}
