@@ -5,6 +5,7 @@ import type { Service } from "../model/service.ts";
 import { parseDuration } from "../units.ts";
 import { choice } from "./choice.ts";
 import type { Context } from "./context.ts";
+import { hasSchedule } from "./schedule.ts";
 
 /** Microseconds: the kernel's default for `cpu_period`. */
 const CPU_PERIOD = 100_000;
@@ -29,7 +30,7 @@ export function modeOf({ service, report, jobs, key }: Context): ServiceModeJson
   const { deploy, scale = 1 } = service;
   const modes = ["replicated", "global", "replicated-job", "global-job"] as const;
   const mode = choice(deploy?.mode, modes, report.at("deploy", "mode")) ?? "replicated";
-  const isJob = mode.endsWith("-job") || jobs.has(key);
+  const isJob = mode.endsWith("-job") || jobs.has(key) || hasSchedule(service);
   const count = deploy?.replicas ?? scale;
   if (!mode.startsWith("global"))
     return isJob

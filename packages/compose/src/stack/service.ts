@@ -13,6 +13,7 @@ import { dirIn } from "./mounts.ts";
 import { attachmentsOf } from "./networks.ts";
 import { endpointOf } from "./ports.ts";
 import { routeLabelsOf } from "./routes.ts";
+import { scheduleLabelsOf } from "./schedule.ts";
 import { modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
 import { namedImage } from "./sources.ts";
 import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
@@ -59,6 +60,7 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
         }),
         ...(await routeLabelsOf(context)),
         ...service.deploy?.labels,
+        ...scheduleLabelsOf(context),
         ...(service.image !== undefined && { "com.docker.stack.image": service.image }),
         [STACK_LABEL]: project.model.name,
       },
