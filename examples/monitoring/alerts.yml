@@ -141,6 +141,13 @@ groups:
           summary: "{{ $labels.service }} lacks {{ $value }} of its replicas."
           action: Run `docker service ps --no-trunc {{ $labels.service }}`.
 
+      - alert: WaggleJobFails
+        expr: max by (job, service) (waggle_job_failing) == 1
+        labels: { severity: warning }
+        annotations:
+          summary: The last run of {{ $labels.service }} failed or was skipped.
+          action: Run `swarm-node job history {{ $labels.service }}`.
+
       - alert: WaggleUpdatePaused
         expr: max by (job, service) (waggle_service_update_paused) == 1
         for: 1m
