@@ -60,7 +60,7 @@ const page = await build({
 });
 await stop();
 mkdirSync(join(outdir, "counter"));
-for (const name of ["compose.yaml", "web.mjs", "counter.mjs"])
+for (const name of ["compose.yaml", "compose.route.yaml", "web.mjs", "counter.mjs"])
   copyFileSync(join(app, "../../examples/counter", name), join(outdir, "counter", name));
 const pageInputs = Object.keys(page.metafile.inputs).map((input) =>
   resolve(pageOptions.absWorkingDir, input),

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { formSwarm, LocalNode } from "@waggle/local-swarm";
 import { useCliTerms } from "../cli/cli-terms.ts";
@@ -11,7 +11,7 @@ import { type DemoAddresses, instructions } from "./instructions.ts";
 import { deploySample, SAMPLE_SERVICE } from "./deploy-sample.ts";
 import { swarmNodeProgram } from "../own-files.ts";
 import { defaultDirectory, killedRuns, openRun } from "./run.ts";
-import { answers, choosePort } from "./sample-port.ts";
+import { answers, chooseHttpsPort, choosePort, routeAnswers } from "./sample-port.ts";
 import { createScreen, type Screen } from "./screen.ts";
 import { readSnapshot, type SwarmSnapshot } from "./snapshot.ts";
 
@@ -47,13 +47,14 @@ interface Nodes {
 
 /**
  * Runs a swarm on this machine until `signal` is aborted: three managers and two workers as separate processes, with a
- * sample application on a published port. Then stops everything and deletes its files.
+ * sample application on a published port and a route. Then stops everything and deletes its files.
  * @throws NodeError `unavailable` if something could not be started or stopped. The message names it.
  */
 export async function runDemo(options: DemoOptions): Promise<void> {
   const { directory: given, port: wanted, overlay = true, ...io } = options;
   const directory = resolve(given ?? defaultDirectory());
   const port = await choosePort(wanted);
+  const httpsPort = await chooseHttpsPort(wanted);
   // Only containers need overlay networks, and these change the firewall of the machine.
   const flags = overlay && existsSync(USUAL_ENGINE_SOCKET) ? [] : ["--no-overlay"];
   const run = await openRun(directory);
@@ -64,7 +65,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
         new LocalNode({
           name: `${role}-${index + 1}`,
           directory: run.directory,
-          flags,
+          flags: [...flags, "--http-port=0", `--https-port=${httpsPort}`],
           program: swarmNodeProgram(),
         }),
     );
@@ -77,7 +78,13 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       await cleanUpRun(killed).catch((error: unknown) => step(messageOf(error)));
     }
     await startSwarm(nodes, port, io.signal, step);
-    await watch(nodes, { socketPath: run.socketPath, url: `http://127.0.0.1:${port}/` }, io);
+    const addresses = {
+      socketPath: run.socketPath,
+      url: `http://127.0.0.1:${port}/`,
+      routeUrl: `https://localhost:${httpsPort}/`,
+      rootFile: join(run.directory, "root.pem"),
+    };
+    await watch(nodes, addresses, io);
   } catch (error) {
     if (!io.signal.aborted) throw error;
   } finally {
@@ -125,7 +132,7 @@ async function watch(nodes: Nodes, addresses: DemoAddresses, io: DemoIo): Promis
       const allRun =
         snapshot.tasks.some(({ name }) => name.startsWith(SAMPLE_SERVICE)) &&
         snapshot.tasks.every(({ state }) => state === "running");
-      if (!announced && allRun && (await answers(addresses.url))) {
+      if (!announced && allRun && (await allAnswer(nodes, addresses))) {
         announced = true;
         const leader = snapshot.nodes.find(({ role }) => role === "manager leader");
         const link = await dashboardLink(nodes.managers);
@@ -134,6 +141,17 @@ async function watch(nodes: Nodes, addresses: DemoAddresses, io: DemoIo): Promis
     }
     await sleep(REFRESH_MS, undefined, { signal: io.signal }).catch(() => undefined);
   }
+}
+
+async function allAnswer(
+  { managers: [manager] }: Nodes,
+  { url, routeUrl, rootFile }: DemoAddresses,
+): Promise<boolean> {
+  return (
+    manager !== undefined &&
+    (await answers(url)) &&
+    routeAnswers(manager.client, routeUrl, rootFile)
+  );
 }
 
 /** Tries the managers one after the other, so that the table is updated even if one of them was killed. */

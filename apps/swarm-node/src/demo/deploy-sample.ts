@@ -19,7 +19,11 @@ export async function deploySample(
   const user = isRoot() && !isOpenToAll(process.execPath) ? "root" : "";
   const env = { WEB_PORT: String(port), RUN_AS: user };
   const io = { out: () => undefined, err: () => undefined, env, signal };
-  const project = await translate(await loadProject({ directory: sampleProject(), env }), io);
+  const files = ["compose.yaml", "compose.route.yaml"];
+  const project = await translate(
+    await loadProject({ directory: sampleProject(), files, env }),
+    io,
+  );
   await deployProject(client, project, {}, { yes: true, detach: true, io });
 }
 

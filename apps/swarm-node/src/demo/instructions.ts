@@ -8,11 +8,14 @@ export interface DemoAddresses {
   readonly socketPath: string;
   /** The published port of the sample service. */
   readonly url: string;
+  /** Its route, and the file with the root of that certificate. */
+  readonly routeUrl: string;
+  readonly rootFile: string;
 }
 
 /** Examples for the user. Each line can be pasted unchanged into any shell and folder. */
 export function instructions(
-  { socketPath, url }: DemoAddresses,
+  { socketPath, url, routeUrl, rootFile }: DemoAddresses,
   leaderPid: number | undefined,
   dashboardLink: string | undefined,
 ): string {
@@ -23,9 +26,10 @@ export function instructions(
     ? `DOCKER_HOST=${quoted(`unix://${socketPath}`)}`
     : `WAGGLE_SOCKET=${quoted(socketPath)}`;
   return [
-    `All replicas are running, and answer in turn at ${url}. Try this in another terminal:`,
+    `All replicas are running, and answer in turn at ${url} and ${routeUrl}. Try this in another terminal:`,
     "",
     `    curl ${url}`,
+    `    curl --cacert ${quoted(rootFile)} ${routeUrl}`,
     `    export ${socket}`,
     `    ${program} service scale ${SAMPLE_SERVICE}=5`,
     `    ${program} service ls`,

@@ -1,7 +1,13 @@
+import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
+import type { IncomingMessage } from "node:http";
+import { get } from "node:https";
+import type { Client } from "@waggle/client";
 import { NodeError } from "../errors.ts";
 import { isFreeForTcp, LOOPBACK, LockedPorts } from "@waggle/node/host";
 
 const DEFAULT_PORT = 8_080;
+const DEFAULT_HTTPS_PORT = 8_443;
 const ANSWER_TIMEOUT_MS = 2_000;
 
 /** The published port of the sample service. @throws NodeError `unavailable` if `wanted` is taken. */
@@ -14,6 +20,25 @@ export async function choosePort(wanted: number | undefined): Promise<number> {
     "unavailable",
     `port ${port} is taken or needs root. Choose another one with --port.`,
   );
+}
+
+/** The nodes' port for HTTPS. As the published port, one node has it, and another takes it over. */
+export function chooseHttpsPort(published: number | undefined): Promise<number> {
+  const isAny = published === 0 || published === DEFAULT_HTTPS_PORT;
+  return isAny ? choosePort(0) : choosePort(DEFAULT_HTTPS_PORT).catch(() => choosePort(0));
+}
+
+/** Stores the root of the swarm's own authority in `file`. Returns whether the route answers with a certificate of it. */
+export async function routeAnswers(client: Client, url: string, file: string): Promise<boolean> {
+  try {
+    const ca = await client.certificates.root();
+    await writeFile(file, ca);
+    const options = { ca, family: 4, agent: false, signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) };
+    const [response] = (await once(get(url, options), "response")) as [IncomingMessage];
+    return response.resume().statusCode === 200;
+  } catch {
+    return false;
+  }
 }
 
 /** Whether the sample service answers. */

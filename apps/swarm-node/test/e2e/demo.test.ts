@@ -1,7 +1,11 @@
+import { once } from "node:events";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { mkdtemp, readdir, rm, symlink } from "node:fs/promises";
+import type { IncomingMessage } from "node:http";
+import { get } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { createClient } from "@waggle/client";
 import {
   type RunningCommand,
@@ -109,7 +113,8 @@ function nodeWithPort(): Promise<string> {
     );
     const logs = (await readdir(run)).filter((name) => /^(manager|worker)-\d\.log$/.test(name));
     const quiet = logs.filter(
-      (log) => !readFileSync(join(run, log), "utf8").includes("cannot open port"),
+      (log) =>
+        !readFileSync(join(run, log), "utf8").includes(`cannot open port ${new URL(url()).port}/`),
     );
     return quiet.length === 1 ? quiet[0]!.replace(".log", "") : undefined;
   };
@@ -127,6 +132,14 @@ test("the demo survives the loss of its leader and a worker, and leaves no proce
   await untilRunning();
   expect(demo.output()).toMatch(/^Dashboard: http:\/\/127\.0\.0\.1:\d+\/#token=\w{32}$/m);
   await untilAllReplicasAnswer();
+  const [, root, route] = /^ {4}curl --cacert (\S+) (https:\/\/localhost:\S+)$/m.exec(
+    demo.output(),
+  )!;
+  const [response] = (await once(
+    get(route!, { ca: readFileSync(root!), family: 4, agent: false }),
+    "response",
+  )) as [IncomingMessage];
+  expect(await text(response)).toMatch(/^Visit \d+$/m);
   // At least five nodes, four tasks and the demo itself.
   expect(processesLeft().length).toBeGreaterThanOrEqual(10);
 
