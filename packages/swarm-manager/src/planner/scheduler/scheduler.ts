@@ -20,6 +20,7 @@ import { PlanRoom } from "./plan-room.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { RecentAddresses } from "../recent-addresses.ts";
 import { RecentFailures } from "./recent-failures.ts";
+import { countStaying, type TaskCount } from "./staying-tasks.ts";
 import { isLive, isUnassigned } from "../task-facts.ts";
 import { hasOverlay, isInNetwork, networksOf } from "../task-networks.ts";
 import { relayFieldsOf } from "../task-relay.ts";
@@ -36,7 +37,7 @@ import { WaitingTasks } from "./waiting-tasks.ts";
  * per node, free addresses. Then they are ranked: spread labels first, then nodes without repeated failures of this
  * service version, then the fewest tasks of the service, then the fewest tasks overall, then the lowest id. So the same
  * state always gives the same plan. Tasks of global services are created for a node; they are assigned first, and wait
- * until their node passes the filters.
+ * until their node passes the filters. A task does not count for its service when its replacement is placed.
  *
  * A task that fits on no node stays `pending`, with the reasons in `status.error`. It is tried again whenever a node,
  * its load or a service changes. The oldest services come first, unless so many wait that they take turns; see
@@ -176,7 +177,8 @@ function placeGroup(
   const service = context.view.get("service", sample.serviceId);
   const filters = createNodeFilters(sample, service, context.book, context.pins);
   const count = Math.min(group.size, room.left);
-  const chooser = createChooser(context, sample, { filters, count });
+  const tasksOn = countStaying(context.view, group, count);
+  const chooser = createChooser(context, sample, { filters, count, tasksOn });
   const placed = new Set<Task>();
   for (const task of group.oldestFirst()) {
     if (!room.isLeftFor(task)) break;
@@ -210,23 +212,23 @@ interface ChooserOptions {
   readonly filters: NodeFilters;
   /** Number of tasks to place. */
   readonly count: number;
+  readonly tasksOn: TaskCount;
 }
 
 /** Compares all nodes only if there are spread labels, or too few nodes without a task of the service. */
 function createChooser(
   context: PlacementContext,
   sample: Task,
-  { filters, count }: ChooserOptions,
+  { filters, count, tasksOn }: ChooserOptions,
 ): NodeChooser {
   const { spread } = sample.spec.placement;
-  const { isBetter, isUnused } = createRanking(sample, context);
+  const { isBetter, isUnused } = createRanking(sample, context, tasksOn);
   const fits = (usage: UsedNode) => filters.passes(usage);
   const compareAll = (): NodeChooser => {
     const nodes = context.usage.nodes();
     // For a single task, one pass over the nodes is cheaper than sorting them.
     if (count === 1 && spread.length === 0)
       return { next: () => bestNode(nodes, fits, isBetter), placed: () => undefined };
-    const tasksOn = (usage: UsedNode) => usage.liveByService.get(sample.serviceId) ?? 0;
     return createPlacementTree({ nodes: nodes.filter(fits), spread, tasksOn, isBetter, fits });
   };
   if (spread.length > 0) return compareAll();
@@ -264,6 +266,7 @@ interface Ranking {
 function createRanking(
   task: Task,
   { out: { nowMs }, failures: deleted }: PlacementContext,
+  tasksOn: TaskCount,
 ): Ranking {
   const version = versionKey(task);
   const older = deleted.of(version);
@@ -273,13 +276,11 @@ function createRanking(
       recentFailures(usage, version, nowMs) + countRecent(older?.get(usage.node.id), nowMs);
     return count < FAULTY_NODE_FAILURES_MIN ? 0 : count;
   };
-  const ofService = (usage: UsedNode) => usage.liveByService.get(task.serviceId) ?? 0;
   const isBetter = (a: UsedNode, b: UsedNode): boolean => {
-    const order =
-      failures(a) - failures(b) || ofService(a) - ofService(b) || a.liveTasks - b.liveTasks;
+    const order = failures(a) - failures(b) || tasksOn(a) - tasksOn(b) || a.liveTasks - b.liveTasks;
     return order === 0 ? a.node.id < b.node.id : order < 0;
   };
-  return { isBetter, isUnused: (usage) => ofService(usage) === 0 && failures(usage) === 0 };
+  return { isBetter, isUnused: (usage) => tasksOn(usage) === 0 && failures(usage) === 0 };
 }
 
 /**

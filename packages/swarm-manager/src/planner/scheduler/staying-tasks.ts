@@ -1,0 +1,26 @@
+import type { View } from "@waggle/swarm-state";
+import { addCount } from "../../internal/add-count.ts";
+import type { UsedNode } from "../node-usage.ts";
+import { isLive, wasAssigned } from "../task-facts.ts";
+import { phaseOf } from "../updater/update-progress.ts";
+import type { WaitingGroup } from "./waiting-group.ts";
+
+/** The number of a service's tasks on a node. */
+export type TaskCount = (usage: UsedNode) => number;
+
+/**
+ * Counts the live tasks of the group's service, without those that its oldest `count` tasks replace. With the order
+ * start-first, those still run. If they counted, an update could put all replicas on one node.
+ */
+export function countStaying(view: View, group: WaitingGroup, count: number): TaskCount {
+  const serviceId = group.oldest()?.serviceId ?? "";
+  const leaving = new Map<string, number>();
+  let left = phaseOf(view.get("service", serviceId)?.updateStatus) === "idle" ? 0 : count;
+  for (const task of group.oldestFirst()) {
+    if (left-- === 0) break;
+    for (const old of view.tasksOfReplica(task))
+      if (isLive(old) && wasAssigned(old)) addCount(leaving, old.nodeId, 1);
+  }
+  return ({ node, liveByService }) =>
+    (liveByService.get(serviceId) ?? 0) - (leaving.get(node.id) ?? 0);
+}
