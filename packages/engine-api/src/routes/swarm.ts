@@ -100,7 +100,7 @@ async function inspect({ ports }: Exchange): Promise<Reply> {
   } satisfies SwarmJson);
 }
 
-async function update({ ports, request, query }: Exchange): Promise<Reply> {
+async function update({ ports, request, query, caller }: Exchange): Promise<Reply> {
   const control = requireControl(ports);
   const version = versionParameter(query, "swarm");
   const tokens = {
@@ -110,6 +110,12 @@ async function update({ ports, request, query }: Exchange): Promise<Reply> {
   const rotatesUnlockKey = strictBooleanParameter(query, "rotateManagerUnlockKey");
   // Not part of Docker's API.
   const isCompromised = strictBooleanParameter(query, "rotateCompromisedRoot");
+  if (isCompromised && caller !== undefined) {
+    throw new EngineApiError(
+      409,
+      "this would end the access of all users, also yours. Nothing changed. Run the command on a manager, or over ssh",
+    );
+  }
   const body = await readJson(request);
   const own = readOwnRoot(body);
   const rotate = {

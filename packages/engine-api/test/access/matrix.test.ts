@@ -190,6 +190,13 @@ test("a command belongs to its user, and is not privileged", async () => {
   expect((await users.call("deploy", `GET /exec/${Id}/json`)).status).toBe(200);
 });
 
+test("a user cannot end the access of all users", async () => {
+  const request = "POST /swarm/update?version=1&rotateCompromisedRoot=true";
+  const { status, text } = await users.call("admin", request, {});
+  expect(text).toContain("Run the command on a manager");
+  expect(status).toBe(409);
+});
+
 // Last, because the administrator's requests change the swarm.
 test.each(ROLES)("the role %s is refused exactly the routes of higher roles", async (role) => {
   users.docker.heard.length = 0;

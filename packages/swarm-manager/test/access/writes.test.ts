@@ -187,6 +187,23 @@ test("objects of other stacks, and of none, can be neither used nor changed", as
     expect(await refused(call())).toMatch(new RegExp(`^permission-denied: .*${text}`));
 });
 
+test("a host name belongs to one stack, with all its paths", async () => {
+  const routed = (name: string, stack: string, path: string): ServiceSpec => {
+    const route = {
+      "waggle.route.host": "a.test",
+      "waggle.route.port": "80",
+      "waggle.route.path": path,
+    };
+    return spec({}, {}, { name, labels: { ...inStack(stack).labels, ...route } });
+  };
+  const { id } = await api.createService({ spec: routed("blog_web", "blog", "/") });
+  const wanted = routed("shop_api", "shop", "/api");
+  expect(await refused(create(wanted))).toContain("the host name a.test of stack blog");
+  await api.removeService({ id });
+  await create(routed("shop_web", "shop", "/"));
+  await expect(create(wanted)).resolves.toMatchObject({ spec: { name: "shop_api" } });
+});
+
 test("a network gets no subnet or options of its own, and is not the ingress network", async () => {
   const driver = {
     name: "overlay",
