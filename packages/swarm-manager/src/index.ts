@@ -55,6 +55,8 @@ export type {
 } from "./certificates/certificate-api.ts";
 export type { AcmeAccess, AcmePort, IssuerPort } from "./ports/issuer.ts";
 export type { RouteCertificate, RouteReads, RouteView } from "./routes/route-api.ts";
+export { ownCertificateOf } from "./routes/sites.ts";
+export type { OwnCertificate } from "./routes/sites.ts";
 export { createManager } from "./manager/manager.ts";
 export type { Manager } from "./manager/manager.ts";
 export type { ManagerOptions } from "./manager/options.ts";

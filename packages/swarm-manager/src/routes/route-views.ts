@@ -1,5 +1,5 @@
 import { readRouteLabels, routesOf } from "@waggle/swarm-state";
-import type { RouteSecret, Service, View } from "@waggle/swarm-state";
+import type { Service, View } from "@waggle/swarm-state";
 import { describeCertificate, timeText } from "../certificates/describe.ts";
 import { info, problem } from "../explain/context.ts";
 import type { ExplainContext } from "../explain/context.ts";
@@ -7,10 +7,9 @@ import type { Finding } from "../explain/explanation.ts";
 import { OWN_CERTIFICATE_WARNING_MS } from "../explain/limits.ts";
 import { counted } from "../explain/words.ts";
 import type { RouteCertificate, RouteView } from "./route-api.ts";
-import { ownCertificate } from "./secrets.ts";
 import { surveyServingNodes } from "./serving-nodes.ts";
 import type { ServingNodes } from "./serving-nodes.ts";
-import { certifiedRoute, routesOfHost } from "./sites.ts";
+import { type OwnCertificate, ownCertificateOf, routesOfHost } from "./sites.ts";
 
 const STANDARD_PORTS = { http: 80, https: 443 };
 
@@ -29,7 +28,7 @@ export async function routeViews(
     const held = routesOfHost(view, host).toSorted((a, b) =>
       a.route.path < b.route.path ? -1 : 1,
     );
-    const own = certifiedRoute(view, held)?.certificate;
+    const own = ownCertificateOf(view, host);
     const certificate = own ? describeOwn(context, host, own) : describeAutomatic(context, host);
     for (const { route, service } of held) {
       const readyTasks = ready.get(service.id);
@@ -72,10 +71,10 @@ function findingOf({ route, service, url, readyTasks, certificate }: RouteView):
     route.redirect === undefined
       ? `${url} leads to port ${route.port} of ${name}, which has ${counted(readyTasks, "ready task")}.`
       : `${url} redirects to ${route.redirect}.`;
-  return (certificate?.problem === undefined ? info : problem)("route", text, {
-    details: certificate ? [certificate.summary] : [],
-    related: [{ kind: "service", id: service.id, name }],
-  });
+  const related = [{ kind: "service", id: service.id, name }] as const;
+  return certificate?.problem === undefined
+    ? info("route", text, { details: certificate ? [certificate.summary] : [], related })
+    : problem("route", certificate.problem, { details: [text], related });
 }
 
 /** Managers of an earlier release stored such labels like any other. */
@@ -106,13 +105,11 @@ function describeAutomatic({ view, nowMs }: ExplainContext, host: string): Route
 }
 
 function describeOwn(
-  { view, nowMs }: ExplainContext,
+  { nowMs }: ExplainContext,
   host: string,
-  secret: RouteSecret,
+  { secretName, notBeforeMs, notAfterMs }: OwnCertificate,
 ): RouteCertificate {
-  const { validFrom = "", validTo = "" } = ownCertificate(view, secret) ?? {};
-  const [notBeforeMs, notAfterMs] = [Date.parse(validFrom) || 0, Date.parse(validTo) || 0];
-  const has = `${host} has the certificate in secret ${secret.name}`;
+  const has = `${host} has the certificate in secret ${secretName}`;
   const end = nowMs < notAfterMs ? "valid until" : "which expired at";
   const summary =
     nowMs < notBeforeMs

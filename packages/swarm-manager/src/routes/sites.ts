@@ -1,7 +1,7 @@
 import { certificateOf, issuersOf, routesOf } from "@waggle/swarm-state";
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { textOf } from "./secrets.ts";
+import { ownCertificate, textOf } from "./secrets.ts";
 
 /** A route with its service. */
 export interface HeldRoute {
@@ -47,13 +47,29 @@ export function routesOfHost(view: View, host: string): readonly HeldRoute[] {
 }
 
 /** The route whose own certificate the host name uses: the newest secret, so that any of its services can renew it. */
-export function certifiedRoute(view: View, held: readonly HeldRoute[]): Route | undefined {
+function certifiedRoute(view: View, held: readonly HeldRoute[]): Route | undefined {
   const ageOf = ({ certificate }: Route): number =>
     view.get("secret", certificate?.id ?? "")?.createdAtMs ?? 0;
   return held
     .map(({ route }) => route)
     .filter(({ certificate }) => certificate !== undefined)
     .sort((a, b) => ageOf(b) - ageOf(a))[0];
+}
+
+/** A user's own certificate. Its times are in Unix milliseconds. */
+export interface OwnCertificate {
+  readonly secretName: string;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
+/** The certificate from a secret that nodes present for a host name, if it has one. */
+export function ownCertificateOf(view: View, host: string): OwnCertificate | undefined {
+  const secret = certifiedRoute(view, routesOfHost(view, host))?.certificate;
+  if (secret === undefined) return undefined;
+  const { validFrom = "", validTo = "" } = ownCertificate(view, secret) ?? {};
+  const [notBeforeMs, notAfterMs] = [Date.parse(validFrom) || 0, Date.parse(validTo) || 0];
+  return { secretName: secret.name, notBeforeMs, notAfterMs };
 }
 
 /** What nodes get for a host name. Deeply frozen, so that it is encoded once. Undefined if the name has no route. */

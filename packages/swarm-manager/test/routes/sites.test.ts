@@ -3,6 +3,7 @@ import type { Certificate, Issuers, Site } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
 import { framesOf } from "../../src/dispatcher/frames.ts";
+import { ownCertificateOf } from "../../src/index.ts";
 import { follow, ModelAgent } from "../support/model-agent.ts";
 import { idOf } from "../support/samples.ts";
 import { createPair, createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";
@@ -94,4 +95,5 @@ test("a name has the newest of its own certificates", { tags: ["openssl"] }, asy
   const second = await createPair(swarm, "second", HOST);
   await swarm.deploy(routed("api", { ...second.keys, path: "/api" }));
   expect(sitesOf(a)[0]?.certificate).toEqual(second.pem);
+  expect(ownCertificateOf(swarm.store.view(), HOST)?.secretName).toBe("second.crt");
 });

@@ -1,6 +1,5 @@
-import { readHostCertificate } from "@waggle/swarm-identity";
-import { describeCertificate } from "@waggle/swarm-manager";
-import { routesOf, type Secret, type SwarmStore, type View } from "@waggle/swarm-state";
+import { describeCertificate, ownCertificateOf } from "@waggle/swarm-manager";
+import { routesOf, type SwarmStore, type View } from "@waggle/swarm-state";
 import { type Family, gauge, type Sample } from "../../base/registry.ts";
 
 interface Validity {
@@ -19,15 +18,9 @@ interface Served {
 
 /** Metrics of the certificates that routes use. */
 export function certificateMetrics(store: Pick<SwarmStore, "view">, now: () => number): Family[] {
-  const validities = new WeakMap<Secret, Validity | undefined>();
-  const validityOf = (secret: Secret | undefined): Validity | undefined => {
-    if (secret !== undefined && !validities.has(secret))
-      validities.set(secret, readValidity(secret));
-    return secret && validities.get(secret);
-  };
   const each = (read: (served: Served) => Sample | undefined) =>
     function* (): Generator<Sample> {
-      for (const served of allServed(store.view(), now(), validityOf)) {
+      for (const served of allServed(store.view(), now())) {
         const sample = read(served);
         if (sample !== undefined) yield sample;
       }
@@ -63,21 +56,11 @@ export function certificateMetrics(store: Pick<SwarmStore, "view">, now: () => n
   ];
 }
 
-function* allServed(
-  view: View,
-  nowMs: number,
-  validityOf: (secret: Secret | undefined) => Validity | undefined,
-): Generator<Served> {
-  const seen = new Set<string>();
-  for (const service of view.listBy("service", "host", "*")) {
-    for (const { host, tls, certificate } of routesOf(service)) {
-      const key = `${host} ${certificate !== undefined}`;
-      if (!tls || seen.has(key)) continue;
-      seen.add(key);
-      yield certificate === undefined
-        ? automatic(view, host, nowMs)
-        : { host, source: "secret", validity: validityOf(view.get("secret", certificate.id)) };
-    }
+function* allServed(view: View, nowMs: number): Generator<Served> {
+  const routes = [...view.listBy("service", "host", "*")].flatMap(routesOf);
+  for (const host of new Set(routes.filter(({ tls }) => tls).map((route) => route.host))) {
+    const validity = ownCertificateOf(view, host);
+    yield validity ? { host, source: "secret", validity } : automatic(view, host, nowMs);
   }
 }
 
@@ -91,12 +74,4 @@ function automatic(view: View, host: string, nowMs: number): Served {
     problem,
     failures,
   };
-}
-
-function readValidity({ spec }: Secret): Validity | undefined {
-  try {
-    return readHostCertificate(Buffer.from(spec.data, "base64").toString());
-  } catch {
-    return undefined;
-  }
 }
