@@ -1,4 +1,4 @@
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { formSwarm } from "@waggle/local-swarm";
 import { createTestNode, type LocalNode, processSpec } from "@waggle/local-swarm/testing";
@@ -136,10 +136,24 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
     );
   });
 
-  test("no answer has a key", async () => {
-    const answers = ["/swarm", "/info", "/acme", "/certificates", "/routes"].map((path) =>
-      follower.client.request("GET", path),
-    );
-    expect(JSON.stringify(await Promise.all(answers))).not.toContain("PRIVATE KEY");
+  test("no answer, event or log has a key", async () => {
+    const paths = "swarm info acme certificates routes services tasks secrets services/web/explain";
+    const answers = paths.split(" ").map((path) => follower.client.request("GET", `/${path}`));
+    const events = swarmNode(follower, "events", "--since=1h", "--until=0s", "--format=json");
+    const logs = [leader, follower].map((node) => readFile(node.logFile, "utf8"));
+    const text = JSON.stringify(await Promise.all([...answers, events, ...logs]));
+    expect(text).toContain("could not get a certificate");
+    // The start of a key's PEM, of its content, and of the PEM in base64.
+    expect(text).not.toMatch(/PRIVATE KEY|MIGHAgEA|LS0tLS1CRUdJTiBQUklW/);
+  });
+
+  test("the rotation of a compromised root replaces the keys of routes too", async () => {
+    const root = await follower.client.certificates.root();
+    expect(await swarmNode(leader, "ca", "rotate", "--compromised")).toContain("no ACME account");
+    await expect.poll(() => follower.client.certificates.root(), WAIT).not.toBe(root);
+    const rootFile = join(hosts.get("h3").directory, "root.pem");
+    await writeFile(rootFile, await follower.client.certificates.root());
+    await expect.poll(() => fetchFrom("h2", "shop.test", rootFile), WAIT).toMatch(/^hello /);
+    expect((await certificate(SHOP))?.Summary).toContain("No ACME authority is set");
   });
 });

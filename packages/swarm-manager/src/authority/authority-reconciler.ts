@@ -1,5 +1,6 @@
 import { clusterOf, signingRoot } from "@waggle/swarm-state";
 import type { ChangeEvent, Cluster, SwarmStore, View } from "@waggle/swarm-state";
+import { dropExposedIssuers } from "../certificates/writes.ts";
 import type { Clock } from "../clock.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { Logger } from "../logger.ts";
@@ -37,6 +38,8 @@ export interface AuthorityReconcilerOptions {
 interface Step {
   readonly dueMs: number;
   readonly take: (nowMs: number) => Cluster;
+  /** Whether it shuts out the thief of a manager. New keys are safe only from then on. */
+  readonly endsTheft?: boolean | undefined;
 }
 
 /**
@@ -116,7 +119,9 @@ export class AuthorityReconciler {
     try {
       await store.update((tx) => {
         const step = this.#steps(tx).find(({ dueMs }) => dueMs <= tx.nowMs);
-        if (step !== undefined) tx.update(step.take(tx.nowMs));
+        if (step === undefined) return;
+        tx.update(step.take(tx.nowMs));
+        if (step.endsTheft === true) dropExposedIssuers(tx);
       });
     } catch (error) {
       delayMs = AUTHORITY_RETRY_MS;
@@ -155,8 +160,9 @@ export class AuthorityReconciler {
     // They differ while another rotation is being committed.
     if (this.#awaited?.issuerKey !== signingRoot(authority).issuer.publicKey) return [];
     const dueMs = this.#awaited.endMs();
+    const endsTheft = authority.rotation?.isCompromised;
     return authority.upgrade?.stage === "issuing"
       ? [{ dueMs, take: (nowMs) => beginSwitch(cluster, nowMs) }]
-      : [{ dueMs, take: () => completeRotation(cluster, this.#options) }];
+      : [{ dueMs, endsTheft, take: () => completeRotation(cluster, this.#options) }];
   }
 }

@@ -37,16 +37,18 @@ export function nextStep(view: View, host: string, times: Times): Step | undefin
   }
   if (stored?.issued === undefined) return { action: "issue", atMs: 0 };
   const { issued } = stored;
-  const account = isPrivateName(host) ? undefined : issuersOf(view)?.acme;
+  const { acme, exposedUntilMs = 0 } = issuersOf(view) ?? {};
+  const account = isPrivateName(host) ? undefined : acme;
+  const renewalMs = issued.orderedAtMs < exposedUntilMs ? 0 : renewalTime(issued, times);
   const steps: Step[] = [];
   if (issued.directoryUrl === undefined) {
     const isRequested = stored.isRequested === true && isPrivateName(host);
     // A leader whose clock was ahead has issued one that is not valid yet.
     const isDue = isRequested || times.systemMs < issued.notBeforeMs;
-    steps.push({ action: "issue", atMs: isDue ? 0 : renewalTime(issued, times) });
+    steps.push({ action: "issue", atMs: isDue ? 0 : renewalMs });
   }
   if (account !== undefined) {
-    steps.push(orderStep(forAccount(stored, account), account, times));
+    steps.push(orderStep(forAccount(stored, account), account, renewalMs));
     if (issued.askAtMs !== undefined && issued.directoryUrl === account.directoryUrl)
       steps.push({ action: "ask", atMs: issued.askAtMs });
   }
@@ -55,13 +57,12 @@ export function nextStep(view: View, host: string, times: Times): Step | undefin
   );
 }
 
-function orderStep(certificate: Certificate, account: AcmeAccount, times: Times): Step {
+function orderStep(certificate: Certificate, account: AcmeAccount, renewalMs: number): Step {
   const { issued, order, problem, nextAttemptMs, isRequested } = certificate;
   const isFailing = problem !== undefined && isRequested !== true;
   if (order !== undefined) return { action: "advance", atMs: nextAttemptMs, isFailing };
-  const isPresent = issued !== undefined && issued.directoryUrl === account.directoryUrl;
-  const dueMs =
-    isPresent && isRequested !== true && problem === undefined ? renewalTime(issued, times) : 0;
+  const isPresent = issued?.directoryUrl === account.directoryUrl;
+  const dueMs = isPresent && isRequested !== true && problem === undefined ? renewalMs : 0;
   // A failing check is repeated during the back-off.
   const backoffMs = problem?.isCheckFailing === true ? 0 : nextAttemptMs;
   const allowedMs = orderAllowedAtMs(account, kindOfOrder(certificate));

@@ -1,4 +1,4 @@
-import { certificateOf, clusterOf, issuersOf } from "@waggle/swarm-state";
+import { certificateOf, issuersOf } from "@waggle/swarm-state";
 import type { Certificate, Issuers, Transaction } from "@waggle/swarm-state";
 import type { CertificateAndKey } from "../ports/crypto.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
@@ -14,6 +14,13 @@ export function writeIssuers(tx: Transaction, change: Pick<Issuers, "acme" | "ow
   else tx.update({ ...issuers, ...change });
 }
 
+/** After a theft, forgets the account and the own root, and makes all certificates due. */
+export function dropExposedIssuers(tx: Transaction): void {
+  const issuers = issuersOf(tx);
+  if (issuers !== undefined)
+    tx.update({ ...issuers, acme: undefined, own: undefined, exposedUntilMs: tx.nowMs });
+}
+
 /** Issues a certificate of the swarm's own authority. That of a public name serves until the ACME authority's is there. */
 export function issueOwn(
   tx: Transaction,
@@ -21,7 +28,7 @@ export function issueOwn(
   issuer: IssuerPort,
   newId: () => string,
 ): void {
-  const { certificate: chain, key } = issuer.issue(ownRoot(tx, issuer), host);
+  const { certificate: chain, key } = issuer.issue(ownRoot(tx, issuer, newId), host);
   const issued = withRenewalTime({ chain, key, ...issuer.read(chain), orderedAtMs: tx.nowMs });
   const stored = certificateOf(tx, host);
   if (stored === undefined) {
@@ -30,11 +37,11 @@ export function issueOwn(
   } else tx.update({ ...stored, issued, ...(isPrivateName(host) && { isRequested: undefined }) });
 }
 
-function ownRoot(tx: Transaction, issuer: IssuerPort): CertificateAndKey {
+function ownRoot(tx: Transaction, issuer: IssuerPort, newId: () => string): CertificateAndKey {
   const stored = issuersOf(tx)?.own;
   if (stored !== undefined) return stored;
   // Browsers confuse roots of the same name.
-  const own = issuer.createRoot(`Waggle routes ${clusterOf(tx)?.id ?? ""}`);
+  const own = issuer.createRoot(`Waggle routes ${newId()}`);
   writeIssuers(tx, { own });
   return own;
 }

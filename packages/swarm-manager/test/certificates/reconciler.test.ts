@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { isPrivateName } from "../../src/certificates/names.ts";
+import { dropExposedIssuers } from "../../src/certificates/writes.ts";
 import { refused } from "../support/control.ts";
 import { acmeError, DAY, HOUR, MINUTE, NODE_ADDRESS } from "./fake-issuer.ts";
 import { createWorld, DIRECTORY } from "./world.ts";
@@ -110,7 +111,9 @@ describe("the first certificate", () => {
     async (call) => {
       const { route, clock, served, issuer, newLeader } = await createWorld();
       let left = 3;
-      issuer.after = (name) => void (name === call && left-- > 0 && newLeader());
+      issuer.after = (name) => {
+        if (name === call && left-- > 0) newLeader();
+      };
       await route(SHOP);
       await clock.advance(MINUTE);
       expect(issuer.issued).toMatchObject([served(SHOP)!]);
@@ -236,7 +239,9 @@ describe("renewals", () => {
     async (calls) => {
       const { clock, describe: view, issuer, api, stopLeader, newLeader } = await withShop();
       let left = calls;
-      issuer.after = () => void (--left === 0 && stopLeader());
+      issuer.after = () => {
+        if (--left === 0) stopLeader();
+      };
       await api.renewCertificate({ host: SHOP });
       await clock.advance(200 * DAY);
       expect(view(SHOP).state).toBe("expired");
@@ -272,6 +277,26 @@ describe("renewals", () => {
     await setAuthority("https://other.test/dir");
     await clock.advance(MINUTE);
     expect(served(SHOP)?.issuerName).toBe("https://other.test/dir");
+  });
+
+  test("after a theft, the root, the account and all keys are replaced, each once", async () => {
+    const { route, clock, store, api, issuer, served, setAuthority } = await withShop();
+    await route("localhost");
+    await clock.advance(MINUTE);
+    const keys = async () => {
+      const { ownRoot, acme } = await api.getIssuers();
+      return [ownRoot, acme?.url, served("localhost")?.key, served(SHOP)?.key];
+    };
+    const before = await keys();
+    await store.update(dropExposedIssuers);
+    await clock.advance(MINUTE);
+    expect(served(SHOP)?.key).toBe(before[3]);
+    await setAuthority();
+    await clock.advance(MINUTE);
+    const after = await keys();
+    expect(after.filter((each) => each === undefined || before.includes(each))).toEqual([]);
+    await clock.advance(3 * DAY);
+    expect([await keys(), issuer.issued.length]).toEqual([after, 2]);
   });
 
   test("a certificate without a route is kept until it expires, and is used again", async () => {

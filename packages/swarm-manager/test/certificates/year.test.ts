@@ -17,7 +17,9 @@ test("names always have a valid certificate through a year of outages and new le
   const property = fc.asyncProperty(weeks, crashes, async (faults, dice) => {
     const { route, clock, issuer, served, stopLeader, newLeader, setOffset } = await createWorld();
     // A quarter of the answers reach a leader that is no longer one.
-    issuer.after = () => void (dice.next().value === 0 && newLeader());
+    issuer.after = () => {
+      if (dice.next().value === 0) newLeader();
+    };
     await route(...GOOD, "localhost");
     await clock.advance(HOUR);
     let wasDown = false;

@@ -31,6 +31,8 @@ export interface Issuers extends ObjectMeta {
   readonly acme?: AcmeAccount | undefined;
   /** The swarm's own authority, as PEM. It is not that of the nodes. Absent until a name needs it. */
   readonly own?: { readonly certificate: string; readonly key: string } | undefined;
+  /** When a compromised root of the nodes was replaced. Certificates that were ordered before are replaced too. */
+  readonly exposedUntilMs?: number | undefined;
 }
 
 /** Schema of {@link Issuers}. */
@@ -50,6 +52,7 @@ export const issuersSchema: Schema<Issuers> = record<Issuers>({
     }),
   ),
   own: optional(record({ certificate: longText, key: longText })),
+  exposedUntilMs: optional(number()),
 });
 
 /** The swarm's only object of the kind `issuers`, if it has one. */
