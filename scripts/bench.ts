@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,dashboard,deploy] [--rounds 5] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,routes,dashboard,deploy] [--rounds 5] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -10,11 +10,12 @@ import { measureNetworks, missingForNetworks } from "./bench/networks.ts";
 import { measureNodeLosses } from "./bench/node-losses.ts";
 import { measureOrchestration } from "./bench/orchestration.ts";
 import { measureRelay, missingForRelay } from "./bench/relay.ts";
+import { measureRoutes, missingForRoutes } from "./bench/routes.ts";
 import { measureStart } from "./bench/start.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
 
 const USAGE =
-  "usage: npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,dashboard,deploy] [--rounds COUNT] [--quick] [--json]";
+  "usage: npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,routes,dashboard,deploy] [--rounds COUNT] [--quick] [--json]";
 
 interface Part {
   readonly measure: (options: PartOptions) => Promise<Report>;
@@ -30,6 +31,7 @@ const parts = new Map<string, Part>([
   ["traffic", { measure: measureTraffic, missing: missingForTraffic }],
   ["networks", { measure: measureNetworks, missing: missingForNetworks }],
   ["relay", { measure: measureRelay, missing: missingForRelay }],
+  ["routes", { measure: measureRoutes, missing: missingForRoutes }],
   ["dashboard", { measure: measureDashboard, missing: missingForDashboard }],
   ["deploy", { measure: measureDeploy, missing: missingForDeploy }],
   ["containers", { measure: measureContainers, missing: missingForContainers }],

@@ -14,6 +14,7 @@ export interface Missing {
 const PROGRAMS: Readonly<Record<string, string>> = {
   bash: "bash",
   busybox: "busybox-static",
+  caddy: "caddy",
   cc: "gcc",
   chromium: "chromium",
   conntrack: "conntrack",
@@ -27,6 +28,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   etcd: "etcd-server",
   etcdctl: "etcd-client",
   fish: "fish",
+  h2load: "nghttp2-client",
   hostname: "hostname",
   htpasswd: "apache2-utils",
   ip: "iproute2",

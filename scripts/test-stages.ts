@@ -117,6 +117,15 @@ const LONG: readonly (readonly Stage[])[] = [
       "bench-raft.ts --quick --only=writes,catch-up --seconds=0.3 --clients=8 --mib=4",
       ["etcd", "etcdctl"],
     ),
+    script("bench:routes", "bench.ts --only=routes --quick", [
+      "caddy",
+      "traefik",
+      "h2load",
+      "openssl",
+      "nginx",
+      "nginx-stream",
+      "wrk",
+    ]),
   ],
 ];
 

@@ -22,14 +22,14 @@ export async function writeSiteFiles(directory: string): Promise<void> {
 }
 
 /** The block `http` of an nginx that serves all loads. */
-export function site(listen: string, directory: string): string {
+export function site(listen: string, directory: string, page = "hello"): string {
   const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
   return `http {
     ${folders.map((name) => `${name}_temp_path ${join(directory, name)};`).join(" ")}
     access_log off; sendfile on; keepalive_requests 1000000;
     server {
       ${listen}; root ${directory};
-      location = / { return 200 "hello"; }
+      location = / { return 200 "${page}"; }
       location = /close { keepalive_timeout 0; return 200 "hello"; }
     }
   }`;
