@@ -13,8 +13,8 @@ const optionalAgain = [
   "@waggle/swarm-state: SwarmStore.latestMs",
 ];
 
-/** State version 8 added these kinds of objects. */
-const kindsWithoutSpec = ["Volume", "Artifact", "Stack"];
+/** State versions 8 and 9 added these kinds of objects. */
+const kindsWithoutSpec = ["Volume", "Artifact", "Stack", "User", "Certificate", "Issuers"];
 
 const plannedVolume =
   '@waggle/swarm-manager: PlannedChange.object may now be `Omit<Volume, "version" | "specIndex" | "createdAtMs" | "updatedAtMs">`, which has no addresses, desiredState, genericResources, hostPorts, jobIteration, keptUntilMs, mayStay, movedFrom, mustMove, relayNetworkIds, requiredVolumes, restarts, runningSinceMs, service, serviceId, slot, spec, specVersion, startAfterMs, status, stopCause, targetPorts';
