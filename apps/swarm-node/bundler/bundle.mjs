@@ -129,11 +129,10 @@ function resolvePackages({ onResolve }) {
 
 /** An `import` of `node:http` reads all its exports. Since Node 22, that loads the whole client behind `fetch`. */
 function requireHttp({ onResolve, onLoad }) {
-  onResolve({ filter: /^node:http$/, namespace: "file" }, ({ path }) => ({
-    path,
-    namespace: "required",
-    sideEffects: false,
-  }));
+  onResolve({ filter: /^node:http$/, namespace: "file" }, ({ path, kind }) =>
+    // A dynamic import of the replacement would have only a default export.
+    kind === "dynamic-import" ? undefined : { path, namespace: "required", sideEffects: false },
+  );
   onLoad({ filter: /^/, namespace: "required" }, ({ path }) => ({
     contents: `module.exports = require("${path}");`,
   }));
