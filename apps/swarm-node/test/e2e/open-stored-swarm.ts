@@ -15,6 +15,8 @@ const FIXTURES = join(import.meta.dirname, "..", "fixtures");
 export interface StoredSwarm {
   readonly directory: string;
   readonly nodes: readonly LocalNode[];
+  /** The command that starts a process in the network of the nodes. */
+  readonly launcher: readonly string[];
   /** Returns a further node in the same network, or one of `nodes` with other flags. It is not started. */
   node(name: string, ...flags: string[]): LocalNode;
   /** Waits until this many tasks of the service were started again. The stored state may still show the old ones as running. */
@@ -47,6 +49,7 @@ export async function openStoredSwarm(
   return {
     directory,
     nodes,
+    launcher: network.launcher,
     node,
     runningAgain: async (service, replicas) => {
       const { client } = nodes[0]!;

@@ -1,0 +1,29 @@
+// @module-tag hosts
+// @module-tag curl
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { startCommand, swarmNodeProgram } from "@waggle/local-swarm/testing";
+import { expect, onTestFinished, test } from "vitest";
+import { openStoredSwarm } from "../open-stored-swarm.ts";
+import { swarmNode } from "../swarm-node-command.ts";
+
+test("a stored swarm keeps its routes, certificates, schedule and user", async () => {
+  const swarm = await openStoredSwarm("state-9", ["m1"]);
+  onTestFinished(() => swarm.close());
+  const node = swarm.nodes[0]!;
+  const run = async (line: readonly string[], env = {}): Promise<string> => {
+    const [program, ...args] = [...swarm.launcher, ...line];
+    const { stdout, stderr } = await startCommand(program!, args, { env }).result;
+    return stdout + stderr;
+  };
+  const root = join(swarm.directory, "root.pem");
+  const curl = ["curl", "-sS", "--noproxy", "*", "--connect-to", "::127.0.0.1:", "--cacert", root];
+  await expect.poll(() => run([...curl, "https://shop.test"])).toBe("hello");
+  expect(await swarmNode(node, "certificate", "ls")).toMatch(/^shop\.example\.com .* Pebble/m);
+  expect(await swarmNode(node, "job", "history", "shop_report", "1")).toContain("reported");
+
+  const env = { WAGGLE_CREDENTIALS: await readFile(join(swarm.directory, "credentials"), "utf8") };
+  await expect
+    .poll(() => run([...swarmNodeProgram(), "whoami"], env))
+    .toBe("ci (role deploy: shop)\n");
+});
