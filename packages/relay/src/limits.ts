@@ -81,6 +81,9 @@ export const HTTP_CONNECTIONS_MAX = 50_000;
  */
 export const HTTP_REQUESTS_MAX = 50_000;
 
+/** A process also has at most one HTTP connection, and one request, for each such part of the machine's memory. */
+export const MEMORY_BYTES_PER_CONNECTION: number = 256 * 1024;
+
 /** Bytes and fields in the head of a request or an answer. A larger request gets status 431, a larger answer becomes 502. */
 export const HEAD_BYTES_MAX: number = 32 * 1024;
 export const HEAD_FIELDS_MAX = 200;
@@ -98,7 +101,7 @@ export const BODY_TIMEOUT_MS = 20_000;
 /** An answer is aborted if its client takes nothing for this time. */
 export const READER_TIMEOUT_MS = 60_000;
 
-/** Answers of one process whose clients have taken nothing for two seconds. Further ones are aborted. */
+/** Answers of one process whose clients have taken nothing for two seconds. One client address gets half of what others leave. Further ones are aborted. */
 export const SLOW_READERS_MAX = 1_000;
 
 /** Time in which a client can finish sending a request that was answered already, or leave a connection that is closing. */
@@ -126,6 +129,9 @@ export const RECENT_CONNECTION_MS = 1_000;
 
 /** Times that an idempotent request without a body is sent again, if its connection closes before any answer. */
 export const REPEATS_MAX = 2;
+
+/** Such a request also goes to another target if its own has left the pool, and has not begun to answer this much later. Its host may be dead. */
+export const LEFT_TARGET_TIMEOUT_MS = 5_000;
 
 /** Passwords that wait for their check in one process. One route gets half, and one client address a fifth. Further ones get status 429. */
 export const PASSWORD_CHECKS_MAX = 64;

@@ -1,6 +1,7 @@
 import { constants, randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
+import { totalmem } from "node:os";
 import { createSecureContext, createServer, type SecureContext, type Server } from "node:tls";
 import type { RouteStats } from "../http-types.ts";
 import {
@@ -8,6 +9,7 @@ import {
   HTTP_CONNECTIONS_MAX,
   HTTP_REQUESTS_MAX,
   KEEP_ALIVE_MS,
+  MEMORY_BYTES_PER_CONNECTION,
   SLOW_READERS_MAX,
 } from "../limits.ts";
 import { changedIds, type Model } from "../model.ts";
@@ -37,11 +39,12 @@ export class HttpProxy {
   constructor(options: Omit<RouterOptions, "requestsMax">) {
     // A request needs a connection with its target. The rest of the files is left to TCP and UDP.
     const files = openFilesMax();
-    const requestsMax = Math.min(HTTP_REQUESTS_MAX, Math.floor(files / 4));
+    const inMemory = totalmem() / MEMORY_BYTES_PER_CONNECTION;
+    const requestsMax = Math.min(HTTP_REQUESTS_MAX, inMemory, files / 4);
     this.#model = options.model;
     this.#router = new Router({ ...options, requestsMax });
     this.#router.apply({ routes: { put: [...options.model.routes.values()] } });
-    this.#places = new Shares(Math.min(HTTP_CONNECTIONS_MAX, Math.floor(files * 0.6)));
+    this.#places = new Shares(Math.min(HTTP_CONNECTIONS_MAX, inMemory, files * 0.6));
     // This server does not listen. It has no certificate of its own, so a handshake for any other name fails.
     this.#tls = createServer({
       ALPNProtocols: ["h2", "http/1.1", "http/1.0"],
@@ -126,13 +129,14 @@ export class HttpProxy {
   }
 
   #tick(): void {
-    let slowReaders = 0;
+    const slowReaders = new Shares(SLOW_READERS_MAX);
     for (const client of this.#clients) {
       client.tick();
       for (const exchange of client.exchanges) {
         exchange.tick();
-        if ((exchange.blockedMs ?? 0) > 2 * TICK_MS && ++slowReaders > SLOW_READERS_MAX)
-          exchange.abort();
+        if ((exchange.blockedMs ?? 0) <= 2 * TICK_MS) continue;
+        if (slowReaders.hasRoom(client.network)) slowReaders.take(client.network);
+        else exchange.abort();
       }
     }
     this.#router.connections.tick();

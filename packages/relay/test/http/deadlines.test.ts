@@ -93,6 +93,23 @@ test.for(VERSIONS)("%s: answers 504 if the target does not", async (version) => 
   expect(await reply).toMatchObject({ status: 504 });
 });
 
+test("repeats only an idempotent request whose target has left its pool and stays silent", async () => {
+  const held = new Map<string | undefined, ServerResponse>();
+  const old = await serveHttp(({ method }, response) => held.set(method, response));
+  const proxy = await openProxy([PLAIN], old);
+  const [get, post] = [ask(proxy, "plain"), ask(proxy, "plain", { method: "POST" })];
+  await expect.poll(() => held.size).toBe(2);
+  exceed(limits.LEFT_TARGET_TIMEOUT_MS);
+  proxy.apply({ targets: { remove: ["t0"] } });
+  // Without another target, it waits.
+  exceed(limits.LEFT_TARGET_TIMEOUT_MS);
+  proxy.apply({ targets: { put: [target("new", await saying("new"))] } });
+  exceed(0);
+  expect(await get).toMatchObject({ body: "new" });
+  held.get("POST")!.end("old");
+  expect(await post).toMatchObject({ body: "old" });
+});
+
 test.for(VERSIONS)("%s: aborts an answer that the client does not take", async (version) => {
   const [started, start] = signal<ServerResponse>();
   const proxy = await openProxy([SHOP], await serveHttp((_request, response) => start(response)));
@@ -101,6 +118,27 @@ test.for(VERSIONS)("%s: aborts an answer that the client does not take", async (
   const response = await started;
   response.write(Buffer.alloc(50_000_000));
   await expect.poll(() => (exceed(limits.READER_TIMEOUT_MS), response.closed)).toBe(true);
+});
+
+test("one client gets only half of the places for slow readers", async () => {
+  const proxy = await openProxy([SHOP]);
+  const share = limits.SLOW_READERS_MAX / 2;
+  for (let opened = 0; opened <= share; opened += limits.STREAMS_MAX) {
+    const session = await openSession(proxy);
+    await new Promise((resolve) => session.settings({ initialWindowSize: 0 }, resolve));
+    const streams = Array.from({ length: limits.STREAMS_MAX }, () => session.request());
+    await Promise.all(
+      streams.map((each) =>
+        once(
+          each.on("error", () => undefined),
+          "response",
+        ),
+      ),
+    );
+  }
+  await expect
+    .poll(() => (vi.advanceTimersByTime(1_000), proxy.forwarder.stats.routes))
+    .toMatchObject([{ open: share }]);
 });
 
 test("stops an HTTP/2 client that keeps sending after its answer", async () => {

@@ -1,14 +1,16 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { Agent, get, type IncomingMessage } from "node:http";
+import { connect } from "node:http2";
 import { expect, onTestFinished, test } from "vitest";
 import type { Relay, RelayState } from "../../src/index.ts";
-import { HOST, openRelay, openRoute, say, target, temporaryDirectory } from "../support.ts";
+import { dial, HOST, openRelay, openRoute, say, target, temporaryDirectory } from "../support.ts";
 import {
   ask,
   askOn,
   certificateOf,
   LISTENERS,
+  openProxy,
   openSession,
   openWebSocket,
   PLAIN,
@@ -127,6 +129,17 @@ test("a relay that is replaced keeps its WebSockets, and sends other clients to 
   await next();
   expect(await next()).toBe("new");
   expect(await say(socket, "ping")).toBe("ping");
+});
+
+test("a relay that is replaced also sends away an HTTP/2 client that has only just connected", async () => {
+  const proxy = await openProxy([PLAIN], await saying("web"));
+  const socket = await dial(proxy.http);
+  await expect.poll(() => proxy.forwarder.stats.connectionsOpen).toBe(1);
+  proxy.forwarder.retire();
+  const session = connect("http://shop.test", { createConnection: () => socket });
+  const goaway = once(session, "goaway");
+  expect(await askOn(session)).toMatchObject({ body: "web" });
+  expect((await goaway)[0]).toBe(0);
 });
 
 test("refuses invalid routes and certificates", async () => {

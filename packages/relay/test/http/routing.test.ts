@@ -1,7 +1,9 @@
+import { once } from "node:events";
+import { connect } from "node:tls";
 import { describe, expect, test } from "vitest";
 import type { Route } from "../../src/index.ts";
 import { RouteTable } from "../../src/http/routing/route-table.ts";
-import { target } from "../support.ts";
+import { HOST, say, target } from "../support.ts";
 import {
   ask,
   askOn,
@@ -131,6 +133,17 @@ test("refuses unknown names, names without a certificate, and a host that is not
   expect(await askOn(await openSession(proxy), { host: "fresh.test" })).toMatchObject({
     status: 421,
   });
+});
+
+test.for(["TLSv1.2", "TLSv1.3"] as const)("serves a resumed session of %s", async (maxVersion) => {
+  const { https } = await openProxy([SHOP], await saying("web"));
+  const options = { maxVersion, servername: "shop.test", rejectUnauthorized: false };
+  const first = connect(https, HOST, options);
+  const [session] = (await once(first, "session")) as [Buffer];
+  const second = connect(https, HOST, { ...options, session });
+  const answer = await say(second, "GET / HTTP/1.1\r\nHost: shop.test\r\n\r\n");
+  expect([second.isSessionReused(), answer.split(" ")[1]]).toEqual([true, "200"]);
+  for (const socket of [first, second]) socket.destroy();
 });
 
 test("presents a new certificate at once, and keeps open connections", async () => {

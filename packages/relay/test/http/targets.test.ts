@@ -3,7 +3,18 @@ import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
 import { refusing, serve, target } from "../support.ts";
-import { ask, mirror, openProxy, PLAIN, saying, serveH2c, serveHttp, signal } from "./support.ts";
+import {
+  ask,
+  askOn,
+  mirror,
+  openProxy,
+  openSession,
+  PLAIN,
+  saying,
+  serveH2c,
+  serveHttp,
+  signal,
+} from "./support.ts";
 
 const OK = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
 
@@ -80,6 +91,18 @@ test("an h2c target that leaves its pool finishes its requests, and its connecti
   end();
   expect(await slow).toMatchObject({ body: "late" });
   await closed;
+});
+
+test("answers 502 if an h2c target resets its connections during requests", async () => {
+  const server = await serve((socket) => socket.once("data", () => socket.resetAndDestroy()));
+  const session = await openSession(await openProxy([{ ...PLAIN, protocol: "h2c" }], server));
+  const statuses = new Set<number>();
+  const post = async (): Promise<void> => {
+    for (let count = 0; count < 5; count++)
+      statuses.add((await askOn(session, { method: "POST", body: "x".repeat(30_000) })).status);
+  };
+  await Promise.all(Array.from({ length: 4 }, post));
+  expect(statuses).toEqual(new Set([502]));
 });
 
 test("does not use the connections of a target's former address", async () => {

@@ -16,7 +16,7 @@ export class Client {
   readonly address: string;
   /** See {@link networkOf}. */
   readonly network: string;
-  /** The name in the TLS handshake. `undefined` without TLS. */
+  /** The name in the TLS handshake. `undefined` without TLS. Empty for a resumed session of TLS 1.2, whose name Node does not tell. */
   readonly serverName: string | undefined;
   readonly exchanges: Set<Exchange> = new Set<Exchange>();
   /** For HTTP/2: tells the client to start no further request. */
@@ -45,6 +45,8 @@ export class Client {
     this.exchanges.delete(exchange);
     this.#leftMs = this.isClosing ? LINGER_MS : CLIENT_IDLE_MS;
     if (this.goAway === undefined) this.#bytesRead = this.socket.bytesRead;
+    // `close` may have come before the version was known.
+    else if (this.isClosing) this.goAway();
   }
 
   /** A cancelled request costs the client almost nothing, but it costs a target a connection. */

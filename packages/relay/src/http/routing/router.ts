@@ -70,7 +70,8 @@ export class Router {
   }
 
   #find({ serverName }: Client, { host, target }: Request): Route | Answer {
-    if (serverName !== undefined && serverName !== host) return REFUSALS.otherName;
+    if (serverName !== undefined && serverName !== "" && serverName !== host)
+      return REFUSALS.otherName;
     const { acmeThumbprint } = this.#options.model;
     const path = pathOf(target);
     const token = acmeThumbprint === "" ? undefined : CHALLENGE.exec(path)?.[1];

@@ -4,6 +4,7 @@ import {
   ATTEMPTS_MAX,
   BODY_BYTES_MIN,
   BODY_TIMEOUT_MS,
+  LEFT_TARGET_TIMEOUT_MS,
   LINGER_MS,
   RECENT_CONNECTION_MS,
   REPEATS_MAX,
@@ -40,6 +41,9 @@ export class Call implements Receiver, ExchangeObserver {
   readonly #tried: string[] = [];
   /** The target, if the request went over a new connection. */
   #dialed: Target | undefined;
+  #targetId = "";
+  /** Time since the target left its pool. */
+  #leftMs = 0;
   #sender: Sender | undefined;
   /** Increases when a sender is given up. */
   #turn = 0;
@@ -78,6 +82,8 @@ export class Call implements Receiver, ExchangeObserver {
       this.#refuse(tried.length + this.#repeats > 0 ? REFUSALS.unreachable : REFUSALS.noTarget);
       return;
     }
+    this.#targetId = target.id;
+    this.#leftMs = 0;
     const idleMsMax = this.#isRepeatable ? Infinity : RECENT_CONNECTION_MS;
     const kept = this.#repeats > 0 ? undefined : connections.take(target, this.#dialect, idleMsMax);
     if (kept === undefined) void this.#dial(target);
@@ -146,6 +152,7 @@ export class Call implements Receiver, ExchangeObserver {
     const { state, body, isComplete } = this.#exchange;
     const isStreamed = this.#options.request.isGrpc && this.#dialect === "h2c";
     if (state !== "waiting" || this.#sender === undefined || isStreamed) return;
+    if (this.#isRepeatable && this.#repeats < REPEATS_MAX) this.#watchTarget();
     if (this.#bodyBytes - this.#progressBytes >= BODY_BYTES_MIN) {
       this.#progressBytes = this.#bodyBytes;
       this.#waitedMs = 0;
@@ -154,6 +161,16 @@ export class Call implements Receiver, ExchangeObserver {
     if (isComplete || body.isPaused()) {
       if (this.#waitedMs > TARGET_TIMEOUT_MS) this.#refuse(REFUSALS.slowTarget);
     } else if (this.#waitedMs > BODY_TIMEOUT_MS) this.#refuse(REFUSALS.slowBody);
+  }
+
+  /** A kept connection with a dead host gives no error for many minutes. */
+  #watchTarget(): void {
+    const { pools } = this.#options.connections.balancer;
+    this.#leftMs = pools.has(this.#pool, this.#targetId) ? 0 : this.#leftMs + TICK_MS;
+    if (this.#leftMs <= LEFT_TARGET_TIMEOUT_MS || pools.sizeOf(this.#pool) === 0) return;
+    this.#release()?.cancel();
+    this.#repeats++;
+    this.start();
   }
 
   async #dial(target: Target): Promise<void> {

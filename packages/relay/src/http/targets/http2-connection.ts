@@ -26,6 +26,8 @@ export class Http2Connection implements Connection {
     const duplex = toDuplex(upstream);
     this.#keeper = keeper;
     this.#destroy = () => duplex.destroy();
+    // Before Node's own listener: early releases of Node 20 crash if the session writes after that.
+    duplex.on("close", () => this.#session.destroy(new Error("the connection has closed")));
     this.#session = connect("http://target", { ...HTTP2_OPTIONS, createConnection: () => duplex })
       .on("error", () => undefined)
       .on("remoteSettings", ({ maxConcurrentStreams = STREAMS_MAX }: Settings) => {
