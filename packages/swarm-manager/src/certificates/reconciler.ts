@@ -109,7 +109,7 @@ class Term {
     }
     let left = NAMES_PER_TURN_MAX;
     for (const host of this.#changed) {
-      if (left-- === 0) return this.#wakeIn(0);
+      if (left-- === 0) break;
       this.#changed.delete(host);
       const step = nextStep(view, host, times);
       const repeated = this.#repeated.get(host);
@@ -121,6 +121,7 @@ class Term {
           atMs: Math.max(step.atMs, this.#repeated.get(host)?.atMs ?? 0),
         });
     }
+    if (this.#changed.size > 0) this.#wakeIn(0);
   }
 
   #startSteps(): void {

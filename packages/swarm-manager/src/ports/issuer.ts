@@ -24,9 +24,7 @@ export interface AcmePort {
     readonly hosts: readonly string[];
     readonly key: string;
   }): Promise<{ readonly chain?: string | undefined; readonly retryAfterMs?: number | undefined }>;
-  renewalWindow(
-    chain: string,
-  ): Promise<
+  renewalWindow(chain: string): Promise<
     | {
         readonly startMs: number;
         readonly endMs: number;

@@ -64,7 +64,9 @@ export class FakeIssuer implements IssuerPort {
   issue(_root: unknown, host: string) {
     const key = this.createKey();
     return {
-      certificate: JSON.stringify(this.#sign(host, key, "own", this.#systemMs(), 90 * DAY)),
+      certificate: JSON.stringify(
+        this.#sign({ host, key, issuerName: "own" }, this.#systemMs(), 90 * DAY),
+      ),
       key,
     };
   }
@@ -123,7 +125,7 @@ export class FakeIssuer implements IssuerPort {
       return {};
     }
     this.#limit(`certificates of ${host}`, this.issued.filter(own), 7 * DAY, 5);
-    const certificate = this.#sign(host, key, issuerName, atMs, this.lifetimeMs);
+    const certificate = this.#sign({ host, key, issuerName }, atMs, this.lifetimeMs);
     this.issued.push({ ...certificate, atMs });
     Object.assign(order, { status: "valid", chain: JSON.stringify(certificate) });
     return {};
@@ -135,21 +137,12 @@ export class FakeIssuer implements IssuerPort {
   }
 
   #sign(
-    host: string,
-    key: string,
-    issuerName: string,
+    names: Pick<FakeCertificate, "host" | "key" | "issuerName">,
     atMs: number,
     lifetimeMs: number,
   ): FakeCertificate {
     const serial = (++this.#serial * 40_503).toString(16);
-    return {
-      host,
-      key,
-      issuerName,
-      serial,
-      notBeforeMs: atMs - HOUR,
-      notAfterMs: atMs - HOUR + lifetimeMs,
-    };
+    return { ...names, serial, notBeforeMs: atMs - HOUR, notAfterMs: atMs - HOUR + lifetimeMs };
   }
 
   #wait(delayMs: number, signal: AbortSignal): Promise<void> {
