@@ -67,7 +67,7 @@ describe("a swarm with and without overlay networks", { tags }, () => {
         flags,
       });
     nodes = [
-      await createRootlessNode(h2, { keepsTasks: true }),
+      await createRootlessNode(h2, { keepsTasks: true, flags: ["--http-port=8888"] }),
       asRoot(h1),
       asRoot(h3, "--no-overlay"),
     ];
@@ -139,6 +139,27 @@ describe("a swarm with and without overlay networks", { tags }, () => {
     for (const host of hosts) await untilAnswers(() => from(host, 8100), ["1", "2"]);
     const where = await docker.run("service", "ps", "box", "--format", "{{.Node}}");
     expect(lines(where).sort()).toEqual(["h1", "h3"]);
+  });
+
+  test("every node serves the routes of processes and containers on both kinds of nodes", async () => {
+    const route = (name: string, port: number): string[] =>
+      [`host=${name}.test`, `port=${port}`, "tls=false"].map(
+        (label) => `--label=waggle.route.${label}`,
+      );
+    const script = 'echo "$SLOT" > /www/index.html; exec httpd -f -p 81 -h /www';
+    await create("site", "--replicas=3", ...route("site", 3001), "process", ...NAME_SERVER);
+    await create(
+      ...["shelf", "--replicas=2", ...route("shelf", 81), "-e", "SLOT={{.Task.Slot}}"],
+      ...["--stop-signal=KILL", "waggle-test:1", "sh", "-c", script],
+    );
+    for (const host of hosts) {
+      const url = `http://${host.address}:${host === hosts[1] ? 8888 : 80}/`;
+      const ask = (name: string) => () =>
+        hosts[1].run(["curl", "-fsSm10", `-HHost: ${name}.test`, url]);
+      await untilAnswers(ask("site"), ["site.1", "site.2", "site.3"]);
+      await untilAnswers(ask("shelf"), ["1", "2"]);
+    }
+    await docker.run("service", "rm", "site", "shelf");
   });
 
   test("the kernel serves a port again when it reaches all tasks", async () => {
