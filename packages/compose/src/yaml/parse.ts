@@ -132,6 +132,8 @@ function explain({ code, message, pos: [offset] }: YAMLError, text: string): str
     return "this line is indented with a tab. YAML allows only spaces.";
   if (/(?:^ *|:)[^\S \t]/.test(line)) return SPECIAL_SPACE;
   if (line.startsWith("```")) return "this line is a code fence of Markdown. Remove it.";
+  // YAML reads `*` as the start of an alias.
+  if (/(?:cron|schedule): +[*@]/.test(line)) return 'put the cron text in quotes: "*/5 * * * *".';
   if (code === "BLOCK_AS_IMPLICIT_KEY" || code === "MULTILINE_IMPLICIT_KEY")
     return 'this is not valid YAML. Check the indentation and the ": " after each key, here and in the next line. Put a value that contains ": " in quotes.';
   return `this is not valid YAML: ${message.replace(/\.$/, "")}.`;

@@ -28,6 +28,11 @@ test("each key of the mapping becomes a label", async () => {
   });
 });
 
+test.each(["*/5 * * * *", "* * * * *", "@daily"])("%s without quotes gets advice", async (cron) => {
+  const text = `services:\n  a:\n    image: x\n    x-schedule: ${cron}\n`;
+  await expect(translate(text)).rejects.toThrow("4: put the cron text in quotes");
+});
+
 test("each mistake is refused with its line", async () => {
   const text = `services:
   a:
