@@ -5,6 +5,7 @@ import type { CliIo } from "../cli/context.ts";
 import { printNotices } from "../cli/project.ts";
 import { type ApplyOptions, applyToStack } from "./apply.ts";
 import { repeatWhileDown } from "./repeat.ts";
+import { requireSchedules } from "./schedules.ts";
 import { shipSources } from "./ship.ts";
 import type { ShipOptions } from "./shipment.ts";
 import { servicesOfStack } from "./stack-services.ts";
@@ -29,6 +30,7 @@ export async function deployProject(
   options: ApplyOptions & { readonly io: CliIo },
 ): Promise<void> {
   const spec = await shipProject(client, project, options);
+  await repeatWhileDown(() => requireSchedules(client, spec), options.io);
   await applyToStack(client, spec.Name, { ...request, Spec: spec }, options);
 }
 

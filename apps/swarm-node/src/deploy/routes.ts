@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, RouteJson } from "@waggle/client";
 import { renderRouteProblems } from "../cli/commands/route.ts";
 import type { CliIo } from "../cli/context.ts";
+import { isNotFound } from "../cli/objects.ts";
 import { CERTIFICATE_POLL_MS, CERTIFICATE_WAIT_MS } from "../limits.ts";
 import { repeatWhileDown } from "./repeat.ts";
 
@@ -9,7 +10,11 @@ import { repeatWhileDown } from "./repeat.ts";
 export async function printRoutes(client: Client, stack: string, io: CliIo): Promise<void> {
   const read = async (): Promise<RouteJson[]> =>
     (await repeatWhileDown(() => client.routes.list(), io)).filter(({ Stack }) => Stack === stack);
-  let routes = await read();
+  let routes = await read().catch((error: unknown) => {
+    // Managers of earlier releases have no routes.
+    if (isNotFound(error)) return [];
+    throw error;
+  });
   if (routes.some(isAwaited)) io.out("Waiting for certificates.\n");
   const endMs = performance.now() + CERTIFICATE_WAIT_MS;
   while (routes.some(isAwaited) && performance.now() < endMs && !io.signal.aborted) {

@@ -8,6 +8,10 @@ it.each([
     'Use "swarm-node leave" to leave this swarm and join another one.',
   ],
   ['"docker swarm join-token worker" prints it', '"swarm-node join-token worker" prints it'],
+  [
+    "page not found",
+    "this node has an earlier release, which lacks this command. Update it, or use another node.",
+  ],
   ["see docker service ps web", "see swarm-node service ps web"],
   ["docker service rollback web", "swarm-node service rollback web"],
   ["docker node demote a", "swarm-node node update --role worker a"],

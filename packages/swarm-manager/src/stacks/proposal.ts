@@ -58,7 +58,7 @@ export function about<T>(subject: string, run: () => T): T {
   } catch (thrown) {
     const cause = controlErrorOf(thrown);
     if (!isControlError(cause) || cause.code === "permission-denied") throw cause;
-    throw new ControlError(cause.code, `${subject}: ${cause.message}`, { cause });
+    throw new ControlError(cause.code, `${subject}: ${cause.message}`, { cause: thrown });
   }
 }
 
