@@ -68,7 +68,7 @@ function skippedFinding(
   const advice = {
     overlap: `Limit the time of a run with the label ${labelOf("timeout")}, or set ${labelOf("overlap")}=replace.`,
     missed: `Run it now: \`swarm-node job run ${name}\`.`,
-    paused: `Let it run again: \`docker service update --replicas 1 ${name}\`.`,
+    paused: `Let it run again: \`docker service scale ${name}=1\`.`,
   }[reason];
   const finding = reason === "paused" || (reason === "overlap" && hasRunEnded) ? info : problem;
   return finding("run-skipped", `${times} skipped: ${SKIP_REASONS[reason]}.`, { advice: [advice] });

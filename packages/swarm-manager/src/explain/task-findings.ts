@@ -151,7 +151,9 @@ function stopped(view: View, task: Task, history: readonly Task[]): Finding {
   const outage = stopCause === "node-down" ? outageAt(view, nodeId, stoppedAtMs) : [];
   const { runs } = view.get("service", task.serviceId)?.schedule ?? {};
   const run = runs?.find(({ iteration }) => iteration === task.jobIteration);
-  if (run?.state === "timed-out" && stopCause === "job-completed")
+  // All users see this finding, and the message of a failed run can quote the error of a task.
+  const quotesError = run?.state === "failed" && run.failedTaskId !== undefined;
+  if (run !== undefined && run.message !== "" && !quotesError && stopCause === "job-completed")
     return info("stopped", `It ${verb} because ${run.message}.`, { atMs: stoppedAtMs });
   const text =
     stopCause === undefined

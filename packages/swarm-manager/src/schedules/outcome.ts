@@ -1,4 +1,4 @@
-import { jobKey } from "@waggle/swarm-state";
+import { isScaledToZero, jobKey } from "@waggle/swarm-state";
 import type { Task, View } from "@waggle/swarm-state";
 import { durationText, errorText, namedNode, namedTask, stopText } from "../explain/words.ts";
 import { modeOf } from "../planner/modes/mode-of.ts";
@@ -9,6 +9,7 @@ import type { RunEnd, ScheduledJob } from "./runs.ts";
 
 /** How the job's run under way has ended. `undefined` if it goes on. */
 export function outcomeOf(view: View, job: ScheduledJob, nowMs: number): RunEnd | undefined {
+  if (isScaledToZero(job)) return { state: "failed", message: "the job was scaled to 0" };
   const end = endOfTasks(view, job);
   if (end !== undefined || nowMs < timeLimitOf(job)) return end;
   const limit = durationText(job.schedule.spec.timeoutMs ?? 0);

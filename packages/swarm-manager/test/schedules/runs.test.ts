@@ -145,7 +145,7 @@ describe("a change of a scheduled job", () => {
 
   test.each([
     ["new tasks", {}, { task: { forceUpdate: 1 } }],
-    ["a scale of 0", {}, completions(0)],
+    ["a lower scale", completions(2, 2), completions(1)],
     [
       "other nodes",
       { mode: { type: "global-job" } },
@@ -172,6 +172,16 @@ describe("a change of a scheduled job", () => {
     await run.swarm.deploy(job());
     await run.until(19);
     expect(await run.history()).toEqual(["17-18 paused", "19 succeeded"]);
+  });
+
+  test("to a scale of 0 stops the run under way, and keeps its tasks", async () => {
+    const run = await StagedJob.start(job({}, completions(3)), "hang");
+    await run.until(17);
+    await run.swarm.deploy(job({}, completions(0)));
+    await run.until(18);
+    expect(await run.history()).toEqual(["17 failed", "18-18 paused"]);
+    expect(run.swarm.tasks().map(({ status }) => status.state)).toEqual(["shutdown"]);
+    expect(await run.swarm.explain("task", run.swarm.tasks()[0]!.id)).toContain("scaled to 0");
   });
 
   test("to another cron text takes effect at once", async () => {
