@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server, type ServerOptions } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
-import type { MonitoringPort } from "@waggle/engine-api";
+import type { EventsPort, MonitoringPort } from "@waggle/engine-api";
 import type { SwarmStore } from "@waggle/swarm-state";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -18,7 +18,7 @@ import { tokenOf } from "./token.ts";
 /** What the dashboard reads from its manager. */
 export interface DashboardSource {
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
-  readonly monitor: MonitoringPort;
+  readonly monitor: MonitoringPort & { readonly events: Pick<EventsPort, "history"> };
   /** The node id of the leader. */
   leaderId(): string | undefined;
 }

@@ -12,7 +12,7 @@ export const USER_TOKEN_MS: number = 12 * 3_600_000;
 export const LIVE_STREAMS_MAX = 32;
 /** Time for which changes are collected before they are sent to a page. */
 export const LIVE_DELAY_MS = 30;
-/** How often a page gets the id of the leader. So it also notices a frozen manager. */
+/** How often a page gets new events, and the id of the leader. So it also notices a frozen manager. */
 export const LIVE_HEARTBEAT_MS = 1_000;
 /** How often a page gets the load of nodes, the reports of managers, and the suspicions of gossip. */
 export const MEASURE_INTERVAL_MS = 3_000;
@@ -24,6 +24,8 @@ export const LIVE_BACKLOG_MAX = 100_000;
 export const HISTORY_TASKS_MAX = 200;
 /** Versions of a service that the page offers to go back to. Older ones are left out. */
 export const HISTORY_VERSIONS_MAX = 20;
+/** Events that a page gets at once for its list of recent changes. Older ones are left out. */
+export const RECENT_CHANGES_MAX = 30;
 /** Characters of a command, message or error in lists. The rest is left out. */
 export const ROW_TEXT_LENGTH_MAX = 500;
 /** A task counts as a restart of those that ended by themselves within this time before it. */

@@ -12,6 +12,7 @@ import {
   MEASURE_INTERVAL_MS,
   ROWS_PER_TURN,
 } from "./limits.ts";
+import { RecentChanges } from "./recent-changes.ts";
 import { addRow, emptyRows, type Shown } from "./rows.ts";
 import { tokenOf } from "./token.ts";
 import { visibleRows } from "./visible-rows.ts";
@@ -61,6 +62,7 @@ class LiveStream {
       const { monitor } = manager;
       await Promise.all([
         this.#followChanges(),
+        this.#followEvents(),
         this.#repeat(async () => ({ type: "load", ...(await monitor.load()) })),
         this.#repeat(async () => ({ type: "managers", ...(await monitor.managers()) })),
         this.#repeat(() => ({ type: "gossip", ...monitor.gossip() })),
@@ -117,6 +119,15 @@ class LiveStream {
       if (this.#changed.size === 0) await once(this.#events, "change", { signal });
       await sleep(LIVE_DELAY_MS, undefined, { signal });
       while (this.#changed.size > 0) await this.#sendChanges();
+    }
+  }
+
+  async #followEvents(): Promise<never> {
+    const recent = new RecentChanges(this.#options.manager.monitor.events.history);
+    for (;;) {
+      const changes = recent.read();
+      if (changes.length > 0) await this.#send({ type: "changes", changes });
+      await sleep(LIVE_HEARTBEAT_MS, undefined, { signal: this.#ended.signal });
     }
   }
 

@@ -20,6 +20,8 @@ export interface NodeRow {
   readonly memoryBytes: number;
   /** The port of its dashboard, on its loopback. Only on managers. */
   readonly dashboardPort?: number | undefined;
+  /** `host:port` of its dashboard over HTTPS. Only on managers, while the swarm has users. */
+  readonly dashboardAddress?: string | undefined;
 }
 
 export interface ServiceRow {
@@ -33,6 +35,8 @@ export interface ServiceRow {
   readonly mode: string;
   /** Only in mode `replicated`. */
   readonly replicas?: number | undefined;
+  /** Only for a job with a schedule. */
+  readonly isScheduled?: boolean | undefined;
   /** Only for a job whose run is over. */
   readonly outcome?: "completed" | "failed" | undefined;
   /** Absent if it has none. */
@@ -95,6 +99,19 @@ export interface Rows {
   readonly deleted: string[];
 }
 
+/** An event of the swarm, in words. */
+export interface ChangeRow {
+  /** Unix microseconds. No two changes have the same time. */
+  readonly timeUs: number;
+  readonly text: string;
+  /** Absent if the managers made it, or an administrator without a user. */
+  readonly user?: string | undefined;
+  /** The object that changed. */
+  readonly kind: string;
+  readonly id: string;
+  readonly isProblem: boolean;
+}
+
 /** The manager that serves a dashboard. */
 export interface Server {
   readonly nodeId: string;
@@ -104,14 +121,15 @@ export interface Server {
 
 /**
  * The server-sent events of `GET /live`. First come `hello`, `rows` with all objects except ended tasks, and `complete`.
- * Then `rows` has the changes. `leader` comes every second; its id is empty while there is none. `load`, `managers` and
- * `gossip` come every few seconds. `expired` ends the stream when the token has changed. Without a `caller`, the user is an
- * administrator.
+ * Then `rows` has the changed objects, and `changes` the recent events. `leader` comes every second; its id is empty while
+ * there is none. `load`, `managers` and `gossip` come every few seconds. `expired` ends the stream when the token has
+ * changed. Without a `caller`, the user is an administrator.
  */
 export type LiveMessage =
   | ({ readonly type: "hello"; readonly caller?: Caller | undefined } & Server)
   | ({ readonly type: "rows" } & Rows)
   | { readonly type: "complete" }
+  | { readonly type: "changes"; readonly changes: readonly ChangeRow[] }
   | { readonly type: "leader"; readonly nodeId: string }
   | ({ readonly type: "load" } & LoadJson)
   | ({ readonly type: "managers" } & ManagersJson)
@@ -150,7 +168,7 @@ export interface Storage {
 
 /** The answer of `GET /proof?nonce=TEXT`. The page checks it before it sends its token to another process. */
 export interface Proof {
-  /** HMAC-SHA256 of `NONCE NODE_ID PORT` with the token as key, in base64. */
+  /** HMAC-SHA256 of `NONCE NODE_ID PORT` with the token as key, in base64. Empty over HTTPS. */
   readonly proof: string;
   readonly hasLeader: boolean;
 }

@@ -9,6 +9,7 @@ import {
   type Node,
   replicaNumber,
   replicaKey,
+  SCHEDULE_LABEL,
   type Service,
   type Stack,
   STACK_LABEL,
@@ -47,6 +48,7 @@ function nodeRow(node: Node): NodeRow {
     nanoCpus: description?.resources.nanoCpus ?? 0,
     memoryBytes: description?.resources.memoryBytes ?? 0,
     dashboardPort: manager && description?.dashboardPort,
+    dashboardAddress: manager && description?.userPorts?.dashboard,
   };
 }
 
@@ -64,6 +66,7 @@ function serviceRow(service: Service, view: View): ServiceRow {
     runs: shortened(executorFor(image) === "process" ? [...command, ...args].join(" ") : image),
     mode: spec.mode.type,
     replicas: spec.mode.type === "replicated" ? spec.mode.replicas : undefined,
+    isScheduled: SCHEDULE_LABEL in spec.labels || undefined,
     outcome: outcomeOf(service, view),
     ports: ports?.length === 0 ? undefined : ports,
     version,

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import type { LiveMessage } from "@waggle/node/dashboard";
-import type { MonitoringPort } from "@waggle/engine-api";
+import { createEventHistory, type MonitoringPort } from "@waggle/engine-api";
 import { type Cluster, defaultClusterSpec, type SwarmStore } from "@waggle/swarm-state";
 import { describe, expect, onTestFinished, test } from "vitest";
 import {
@@ -66,7 +66,11 @@ async function serve(monitor = MONITOR): Promise<Served> {
     loadPage: () => Promise.resolve(new Map([["index.html", Buffer.from("<!doctype html>")]])),
     socketPath,
     nodeId: nodeId(1),
-    manager: { store, monitor, leaderId: () => nodeId(1) },
+    manager: {
+      store,
+      monitor: { ...monitor, events: { history: createEventHistory(store) } },
+      leaderId: () => nodeId(1),
+    },
     logger: createSilentLogger(),
     onLink: (link) => links.push(link),
   };
