@@ -109,7 +109,7 @@ async function openPage(
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   const isComplete = `document.getElementsByClassName("running").length >= ${tasks}`;
   await page.addInitScript(`window.opened = ${whenDrawn(isComplete, "performance.now()")}`);
-  await page.goto(link);
+  await page.goto(`${link}/tasks`);
   const opened = await page.waitForFunction("opened", undefined, { timeout: TIMEOUT_MS });
   return { page, openedMs: Number(await opened.jsonValue()) };
 }

@@ -7,9 +7,11 @@ import { GossipPage } from "./pages/gossip.tsx";
 import { NodesPage, ServicesPage } from "./pages/lists.tsx";
 import { ManagersPage } from "./pages/managers.tsx";
 import { NodePage } from "./pages/node.tsx";
-import { Overview } from "./pages/overview.tsx";
 import { ServicePage } from "./pages/service.tsx";
+import { StackPage } from "./pages/stack.tsx";
+import { StacksPage } from "./pages/stacks.tsx";
 import { TaskPage } from "./pages/task.tsx";
+import { TasksPage } from "./pages/tasks.tsx";
 import { ErrorText, Gone, PageHead } from "./parts/basics.tsx";
 import { Header } from "./parts/header.tsx";
 import { route } from "./router.ts";
@@ -33,16 +35,16 @@ export function App() {
 }
 
 function Page() {
-  const [page = "", id, tab = ""] = route.value;
+  const [page = "stacks", id, tab = ""] = route.value;
   switch (page) {
-    case "":
-      return <Overview />;
+    case "stacks":
+      return id === undefined ? <StacksPage /> : <StackPage key={id} id={id} />;
     case "services":
       return id === undefined ? <ServicesPage /> : <ServicePage key={id} id={id} tab={tab} />;
     case "nodes":
       return id === undefined ? <NodesPage /> : <NodePage key={id} id={id} />;
     case "tasks":
-      return id === undefined ? <Gone kind="task" /> : <TaskPage key={id} id={id} tab={tab} />;
+      return id === undefined ? <TasksPage /> : <TaskPage key={id} id={id} tab={tab} />;
     case "managers":
       return <ManagersPage />;
     case "gossip":
@@ -77,7 +79,8 @@ function NeedsLink() {
       <img src="icon.svg" alt="" width="56" height="56" />
       <PageHead title="This page needs its link" />
       <p>
-        The token is missing or outdated. On a manager, this command prints a link with the token:
+        The token is missing or outdated. On a manager, or with your context, this command prints a
+        new link:
       </p>
       <pre>swarm-node dashboard</pre>
     </main>

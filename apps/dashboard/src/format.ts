@@ -7,6 +7,8 @@ const datesAndTimes = once(
   () => new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "medium" }),
 );
 
+const dates = once(() => new Intl.DateTimeFormat("en-GB", { dateStyle: "medium" }));
+
 function once<T>(create: () => T): () => T {
   let value: T | undefined;
   return () => (value ??= create());
@@ -24,9 +26,20 @@ export function count(value: number, noun: string): string {
   return `${formatNumber(value)} ${noun}${value === 1 ? "" : "s"}`;
 }
 
-/** Has the date only if the time is more than half a day ago. */
+/** Has the date only if the time is more than half a day away. */
 export function formatTime(ms: number): string {
-  return (Date.now() - ms < DAY_MS / 2 ? times() : datesAndTimes()).format(ms);
+  return (Math.abs(Date.now() - ms) < DAY_MS / 2 ? times() : datesAndTimes()).format(ms);
+}
+
+export function formatDate(ms: number): string {
+  return dates().format(ms);
+}
+
+/** In its largest unit, such as `3 min`. */
+export function formatDuration(ms: number): string {
+  if (ms < 60_000) return `${Math.round(ms / 1_000)} s`;
+  if (ms < 3_600_000) return `${Math.floor(ms / 60_000)} min`;
+  return ms < DAY_MS ? `${Math.floor(ms / 3_600_000)} h` : count(Math.floor(ms / DAY_MS), "day");
 }
 
 export function formatBytes(bytes: number): string {

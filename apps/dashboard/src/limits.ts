@@ -17,6 +17,15 @@ export const NAMED_TASKS_MAX = 240;
 export const TILES_PER_NODE_MAX = 2_000;
 /** Services that are listed beside the nodes. The rest is on the page of the services. */
 export const LEGEND_SERVICES_MAX = 24;
+/** Stacks that are shown at first. A button shows more. */
+export const STACK_CARDS = 24;
+/** Services and routes on the card of a stack. The rest is on its page. */
+export const CARD_SERVICES_MAX = 6;
+export const CARD_ROUTES_MAX = 3;
+/** Changes that are listed for a revision at first. The rest can be unfolded. */
+export const REVISION_CHANGES = 4;
+/** Time that a task must run after repeated restarts, until it counts as healthy. */
+export const STABLE_AFTER_MS = 30_000;
 /** Rows of a table, or lines of a preview, that are shown at first. A button shows more. */
 export const TABLE_ROWS = 50;
 /** Ended tasks that are kept per service. The oldest is dropped. */
@@ -24,12 +33,16 @@ export const ENDED_TASKS_MAX = 200;
 /** Entries in the list of recent changes. The oldest is dropped. */
 export const ACTIVITY_MAX = 12;
 /** Of these, entries about tasks. So the failure of a node stays visible while its tasks move. */
-export const TASK_ACTIVITY_MAX = 8;
+export const TASK_ACTIVITY_MAX = 6;
 /** Lines of a log that are kept and searched. The oldest is dropped. */
 export const LOG_LINES_MAX = 10_000;
 /** Lines of a log that are drawn, and that are read when it is opened. */
 export const LOG_LINES_SHOWN = 500;
+/** Lines of output that are shown with the failure of a task. */
+export const LAST_OUTPUT_LINES = 10;
 /** Characters of a line of a log. The rest is left out. */
 export const LOG_LINE_LENGTH_MAX = 4_000;
 /** Shortest time between two reads of the same details, such as an explanation. */
 export const RELOAD_DELAY_MS = 1_000;
+/** How often the page reads what changes without an event, such as the use of memory. */
+export const REFRESH_MS = 5_000;

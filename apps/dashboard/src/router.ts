@@ -15,11 +15,17 @@ export function linkAt(origin: string): string {
   return `${origin}/#token=${token()}/${route.value.join("/")}`;
 }
 
+/** The name of a stack is a label, so it can be any text. */
+export function pageOfStack(name: string): string {
+  const escape = (character: string): string => `%${character.charCodeAt(0).toString(16)}`;
+  return `#/stacks/${encodeURIComponent(name).replaceAll(/[.!~*'()]/g, escape)}`;
+}
+
 /** Returns whether the address had a token. It is taken out, so that screenshots and copied addresses do not have it. */
 function readAddress(): boolean {
   const [first = "", ...parts] = location.hash.slice(1).split("/");
   const given = /^token=(\w+)$/.exec(first)?.[1];
-  route.value = parts.filter((part) => /^\w+$/.test(part));
+  route.value = parts.filter((part) => /^[\w%-]+$/.test(part));
   if (given === undefined) return false;
   sessionStorage.setItem(TOKEN_KEY, given);
   history.replaceState(null, "", `#/${route.value.join("/")}`);

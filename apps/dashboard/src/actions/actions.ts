@@ -3,11 +3,12 @@ import type {
   PlanJson,
   ServiceJson,
   ServiceSpecJson,
+  StackPlanJson,
   TaskSpecJson,
 } from "@waggle/engine-api";
 import { getJson, post } from "../data/request.ts";
 import { count } from "../format.ts";
-import type { NodeRow, ServiceRow } from "@waggle/node/dashboard";
+import type { NodeRow, ServiceRow, StackRow } from "@waggle/node/dashboard";
 import { type Difference, differences } from "./differences.tsx";
 
 /** Something that a user can do. */
@@ -22,8 +23,10 @@ export interface Action {
 }
 
 export interface Preview {
-  readonly changes: readonly Difference[];
+  /** Absent if the action changes no spec. */
+  readonly changes?: readonly Difference[] | undefined;
   readonly plan?: PlanJson | undefined;
+  readonly stackPlan?: StackPlanJson | undefined;
   readonly note?: string | undefined;
   /** Refused if the spec has changed since the preview. */
   readonly apply: () => Promise<unknown>;
@@ -68,6 +71,38 @@ export function rollBack(service: ServiceRow): Action {
       };
     },
   };
+}
+
+/** Without a number, to the last good revision before the present one. */
+export function rollBackStack(stack: StackRow, revision?: number): Action {
+  const path = `/api/stacks/${stack.name}`;
+  const { number, state } = stack.revision;
+  const target = revision === undefined ? "" : ` to revision ${revision}`;
+  return {
+    title: `Roll back ${stack.name}${target}`,
+    verb: "Roll back",
+    preview: async () => {
+      const answer = await post(`${path}/plan`, { Revision: revision });
+      const stackPlan = (await answer.json()) as StackPlanJson;
+      const request = { Revision: revision, Version: stackPlan.Version, Author: "dashboard" };
+      const canUndo = state === "deployed" && number === stackPlan.Version;
+      return {
+        stackPlan,
+        apply: () => post(`${path}/deploy`, request),
+        done: `Rolling back ${stack.name}${target}.`,
+        undo: canUndo ? rollBackStack(stack, number) : undefined,
+      };
+    },
+  };
+}
+
+export function runNow({ id, name }: Pick<ServiceRow, "id" | "name">): Action {
+  const preview = {
+    note: "It starts a run outside its schedule. The next scheduled time stays.",
+    apply: () => post(`/api/jobs/${id}/run`),
+    done: `Running ${name}.`,
+  };
+  return { title: `Run ${name} now`, verb: "Run", preview: () => Promise.resolve(preview) };
 }
 
 /** Runs the tasks of an earlier version again. The number of replicas and the ports stay. */

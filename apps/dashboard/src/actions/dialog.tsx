@@ -1,14 +1,13 @@
-import type { PlanJson } from "@waggle/engine-api";
 import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { connection, RequestError } from "../data/request.ts";
+import { leaderId } from "../data/swarm.ts";
 import { messageOf } from "../format.ts";
 import { ErrorText } from "../parts/basics.tsx";
-import { Findings } from "../parts/explanation.tsx";
-import { Table } from "../parts/table.tsx";
 import type { Action, Preview } from "./actions.ts";
 import { Differences } from "./differences.tsx";
+import { Plan, StackPlan } from "./plans.tsx";
 
 /** A user who types a number gets one preview, not one per digit. */
 const TYPING_MS = 200;
@@ -22,7 +21,7 @@ export function ActionButton(props: {
 }) {
   return (
     <button
-      disabled={connection.value !== "live"}
+      disabled={connection.value !== "live" || leaderId.value === ""}
       onClick={() => (openAction.value = props.action)}
     >
       {props.children}
@@ -43,7 +42,7 @@ function Dialog({ action }: { readonly action: Action }) {
   const [isBusy, setBusy] = useState(false);
   const { preview, error } = usePreview(action, replicas, attempt);
   useLayoutEffect(() => dialog.current?.showModal(), []);
-  const canApply = preview !== undefined && preview.changes.length > 0 && !isBusy;
+  const canApply = preview !== undefined && !isEmpty(preview) && !isBusy;
   const apply = async (event: Event): Promise<void> => {
     event.preventDefault();
     if (!canApply) return;
@@ -81,6 +80,7 @@ function Dialog({ action }: { readonly action: Action }) {
           </p>
           <Differences changes={preview?.changes ?? []} />
           {preview?.plan !== undefined && <Plan plan={preview.plan} />}
+          {preview?.stackPlan !== undefined && <StackPlan plan={preview.stackPlan} />}
           {preview?.note !== undefined && <p class="muted">{preview.note}</p>}
         </div>
         <div class="buttons">
@@ -125,9 +125,13 @@ function usePreview(
   return state.key === key ? state : {};
 }
 
+function isEmpty({ changes, stackPlan }: Preview): boolean {
+  return (changes ?? stackPlan?.Changes)?.length === 0;
+}
+
 function summaryOf(preview: Preview | undefined): string {
   if (preview === undefined) return "Computing what would change…";
-  return preview.changes.length === 0 ? "Nothing would change." : (preview.plan?.Summary ?? "");
+  return isEmpty(preview) ? "Nothing would change." : (preview.plan?.Summary ?? "");
 }
 
 function describeFailure(cause: unknown): string {
@@ -135,44 +139,6 @@ function describeFailure(cause: unknown): string {
     return "The manager did not answer. The change may have been made.";
   if (!cause.message.includes("out of sequence")) return cause.message;
   return "The spec was changed after the preview. Nothing changed. This is the new preview.";
-}
-
-const STEPS = [
-  ["Pending", "would not fit", "bad"],
-  ["Stop", "stops", "warn"],
-  ["Start", "starts", "good"],
-] as const;
-
-function Plan({ plan }: { readonly plan: PlanJson }) {
-  const steps = STEPS.flatMap(([list, step, tone]) =>
-    plan[list].map(({ Name: name, Node }, index) => {
-      const node = list === "Pending" ? "–" : Node?.Hostname;
-      return { name, step, tone, node, key: `${list} ${index}` };
-    }),
-  );
-  return (
-    <>
-      <Findings findings={plan.Problems} />
-      {steps.length > 0 && (
-        <Table
-          label="Affected tasks"
-          rows={steps}
-          keyOf={({ key }) => key}
-          empty=""
-          columns={{
-            Task: ({ name }) => name,
-            Effect: ({ step, tone }) => <span class={`badge ${tone}`}>{step}</span>,
-            Node: ({ node }) => node,
-          }}
-        />
-      )}
-      {plan.Notes.map((note) => (
-        <p key={note} class="muted">
-          {note}
-        </p>
-      ))}
-    </>
-  );
 }
 
 /** Names the last action, and offers its undo. It stays until it is closed. */

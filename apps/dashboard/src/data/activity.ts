@@ -1,25 +1,25 @@
 import { signal } from "@preact/signals";
+import type { ChangeRow } from "@waggle/node/dashboard";
 import { ACTIVITY_MAX, TASK_ACTIVITY_MAX } from "../limits.ts";
 
-export interface Activity {
-  readonly id: number;
-  readonly atMs: number;
-  readonly text: string;
-  readonly href: string;
-  readonly isProblem: boolean;
-}
-
-/** Changes since the page was opened, newest first. */
-export const activity = signal<readonly Activity[]>([]);
+/** The manager's events, and what the page has seen of tasks and leaders. Newest first. */
+export const activity = signal<readonly ChangeRow[]>([]);
 /** The last change of a node or of the leader, for screen readers. Tasks change too often for that. */
 export const announcement = signal("");
 
-let lastId = 0;
-
-export function report(text: string, href: string, isProblem = false): void {
-  const entry = { id: ++lastId, atMs: Date.now(), text, href, isProblem };
+/** Of equal entries only the newest stays, so a crash loop has one line. */
+export function addChanges(changes: readonly ChangeRow[]): void {
+  const all = [...changes, ...activity.value].sort((a, b) => b.timeUs - a.timeUs);
   let ofTasks = 0;
-  activity.value = [entry, ...activity.value]
-    .filter((each) => !each.href.startsWith("#/tasks/") || ++ofTasks <= TASK_ACTIVITY_MAX)
+  activity.value = all
+    .filter(
+      (change, at) =>
+        all.findIndex(({ text, user }) => text === change.text && user === change.user) === at,
+    )
+    .filter(({ kind }) => kind !== "task" || ++ofTasks <= TASK_ACTIVITY_MAX)
     .slice(0, ACTIVITY_MAX);
+}
+
+export function report(text: string, kind: "task" | "node", id: string, isProblem = false): void {
+  addChanges([{ timeUs: Date.now() * 1_000, text, kind, id, isProblem }]);
 }

@@ -1,7 +1,7 @@
 // Applies the messages of the manager to the state in `swarm.ts`.
 import { FADE_MS } from "../limits.ts";
 import { animateMove } from "../parts/animate-move.ts";
-import type { NodeRow, Rows, ServiceRow, TaskRow } from "@waggle/node/dashboard";
+import type { NodeRow, Rows, TaskRow } from "@waggle/node/dashboard";
 import { announcement, report } from "./activity.ts";
 import { assignColour, forgetColour } from "./colours.ts";
 import {
@@ -14,6 +14,7 @@ import {
   nodes,
   phaseOf,
   services,
+  stacks,
   taskName,
   tasksByNode,
   tasksByService,
@@ -27,7 +28,9 @@ const placed = new Map<string, Map<number, TaskRow>>();
 let unconfirmed: Set<string> | undefined;
 
 export function beginState(): void {
-  unconfirmed = new Set([...nodes.value.keys(), ...services.value.keys(), ...tasks.keys()]);
+  unconfirmed = new Set(
+    [nodes.value, services.value, stacks.value, tasks].flatMap((all) => [...all.keys()]),
+  );
 }
 
 export function completeState(): void {
@@ -42,16 +45,19 @@ export function setLeader(id: string): void {
   leaderId.value = id;
   if (!isLoaded.value || id === "") return;
   announcement.value = `${nodeName(id)} is the leader`;
-  report(announcement.value, "#/managers");
+  report(announcement.value, "node", id);
 }
 
 export function applyRows(rows: Rows): void {
-  for (const { id } of [...rows.nodes, ...rows.services, ...rows.tasks]) unconfirmed?.delete(id);
+  for (const { id } of [...rows.nodes, ...rows.services, ...rows.stacks, ...rows.tasks])
+    unconfirmed?.delete(id);
   rows.nodes.forEach(noteNode);
   // Oldest first, so that services keep their colours when the page is loaded again.
-  rows.services.toSorted((a, b) => a.createdAtMs - b.createdAtMs).forEach(noteService);
+  for (const { id } of rows.services.toSorted((a, b) => a.createdAtMs - b.createdAtMs))
+    assignColour(id);
   nodes.value = updated(nodes.value, rows.nodes, rows.deleted);
   services.value = updated(services.value, rows.services, rows.deleted);
+  stacks.value = updated(stacks.value, rows.stacks, rows.deleted);
   rows.tasks.forEach(setTask);
   rows.deleted.forEach(forget);
 }
@@ -76,17 +82,8 @@ function noteNode(node: NodeRow): void {
   if (before !== undefined && conditionOf(before) === condition) return;
   const words: Readonly<Record<string, string>> = { drain: "drained", pause: "paused" };
   announcement.value = `${node.name} is ${words[condition] ?? condition}`;
-  report(announcement.value, `#/nodes/${node.id}`, node.state !== "ready");
-}
-
-function noteService({ id, name, update }: ServiceRow): void {
-  assignColour(id);
-  if (!isLoaded.value) return;
-  const before = services.value.get(id);
-  if (before === undefined) report(`${name} was created`, `#/services/${id}`);
-  else if (update !== undefined && update.state !== before.update?.state) {
-    report(`${name}: ${update.message}`, `#/services/${id}`, update.state.endsWith("paused"));
-  }
+  // The other conditions are events of the manager.
+  if (condition === "impaired") report(announcement.value, "node", node.id, true);
 }
 
 function setTask(task: TaskRow): void {
@@ -116,7 +113,12 @@ function end(task: TaskRow): void {
     tasksByNode.delete(task.nodeId, task.id);
   }, FADE_MS);
   if (phaseOf(task) !== "failed") return;
-  report(`${taskName(task)} failed: ${task.error ?? task.state}`, `#/tasks/${task.id}`, true);
+  report(
+    `${taskName(task)} failed: ${task.error?.replace(/^task: /, "") ?? task.state}`,
+    "task",
+    task.id,
+    true,
+  );
 }
 
 /** A replica moves when its next task gets another node. */
@@ -132,7 +134,7 @@ function notePlace(task: TaskRow, before: TaskRow | undefined): void {
   if (last === undefined || last.nodeId === nodeId || unconfirmed !== undefined) return;
   animateMove(last, task);
   const text = `${taskName(task)} moved from ${nodeName(last.nodeId)} to ${nodeName(nodeId)}`;
-  report(text, `#/tasks/${id}`);
+  if (task.restarts === undefined) report(text, "task", id);
 }
 
 /** The id can be that of a task, node or service. */

@@ -2,6 +2,8 @@ import { batch, signal } from "@preact/signals";
 import { LEADERLESS_MS_MAX, RECONNECT_DELAY_MS, SILENCE_MS_MAX } from "../limits.ts";
 import type { LiveMessage } from "@waggle/node/dashboard";
 import { token } from "../router.ts";
+import { caller } from "./access.ts";
+import { addChanges } from "./activity.ts";
 import { applyRows, beginState, completeState, setLeader } from "./apply.ts";
 import { askForProof, moveToAnotherManager } from "./failover.ts";
 import { gossip, loads, managerReports } from "./measurements.ts";
@@ -80,6 +82,7 @@ function receive(message: LiveMessage): void {
   switch (message.type) {
     case "hello":
       server.value = message;
+      caller.value = message.caller;
       refusal.value = "";
       leaderSeenAtMs = performance.now();
       beginState();
@@ -90,6 +93,9 @@ function receive(message: LiveMessage): void {
     case "complete":
       completeState();
       connection.value = "live";
+      break;
+    case "changes":
+      addChanges(message.changes);
       break;
     case "leader":
       setLeader(message.nodeId);

@@ -1,14 +1,15 @@
 import { PROOF_TIMEOUT_MS } from "../limits.ts";
 import type { Proof, Server } from "@waggle/node/dashboard";
 import { linkAt, token } from "../router.ts";
-import { otherManagers } from "./other-managers.ts";
+import { type OtherManager, otherManagers } from "./other-managers.ts";
 import { nodes, server } from "./swarm.ts";
 
+const isHttps = location.protocol === "https:";
 let isLeaving = false;
 
 /**
  * Checks that the program at `origin` is this manager, without sending the token. Any user of the machine can take the
- * port of a manager that has stopped. `undefined` if it is not, or does not answer.
+ * port of a manager that has stopped. Over HTTPS, the certificate is the proof. `undefined` if it is not, or does not answer.
  */
 export async function askForProof(origin: string, expected: Server): Promise<Proof | undefined> {
   const nonce = crypto.randomUUID();
@@ -18,7 +19,9 @@ export async function askForProof(origin: string, expected: Server): Promise<Pro
       credentials: "omit",
       signal: AbortSignal.timeout(PROOF_TIMEOUT_MS),
     });
+    if (!response.ok) return undefined;
     const answer = (await response.json()) as Proof;
+    if (isHttps) return answer;
     const algorithm = { name: "HMAC", hash: "SHA-256" };
     const key = await crypto.subtle.importKey("raw", bytes(token()), algorithm, false, ["verify"]);
     const mac = Uint8Array.from(atob(answer.proof), (character) => character.charCodeAt(0));
@@ -33,8 +36,8 @@ export async function askForProof(origin: string, expected: Server): Promise<Pro
 export async function moveToAnotherManager(options: {
   readonly needsLeader: boolean;
 }): Promise<void> {
-  const attempts = otherManagers(nodes.value.values(), server.value, Number(location.port)).map(
-    (manager) => originIfUsable(manager, options.needsLeader),
+  const attempts = otherManagers(nodes.value.values(), server.value, location).map((manager) =>
+    originIfUsable(manager, options.needsLeader),
   );
   const origin = await Promise.any(attempts).catch(() => undefined);
   if (origin === undefined || isLeaving) return;
@@ -42,9 +45,8 @@ export async function moveToAnotherManager(options: {
   location.replace(linkAt(origin));
 }
 
-async function originIfUsable(manager: Server, needsLeader: boolean): Promise<string> {
-  const origin = `http://127.0.0.1:${manager.port}`;
-  const answer = await askForProof(origin, manager);
+async function originIfUsable(manager: OtherManager, needsLeader: boolean): Promise<string> {
+  const answer = await askForProof(manager.origin, manager);
   if (answer === undefined || (needsLeader && !answer.hasLeader)) throw new Error("not usable");
-  return origin;
+  return manager.origin;
 }

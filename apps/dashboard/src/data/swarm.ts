@@ -1,8 +1,9 @@
 // The state of the swarm as the page knows it. `apply.ts` writes it.
 import { computed, signal } from "@preact/signals";
 import { compareNames } from "../format.ts";
-import { ENDED_TASKS_MAX } from "../limits.ts";
-import type { NodeRow, Server, ServiceRow, TaskRow } from "@waggle/node/dashboard";
+import { ENDED_TASKS_MAX, STABLE_AFTER_MS } from "../limits.ts";
+import type { NodeRow, Server, ServiceRow, StackRow, TaskRow } from "@waggle/node/dashboard";
+import { nowMs } from "./clock.ts";
 import { TaskGroups } from "./task-groups.ts";
 
 export const server = signal<Server | undefined>(undefined);
@@ -12,6 +13,7 @@ export const isLoaded = signal(false);
 export const leaderId = signal("");
 export const nodes = signal<ReadonlyMap<string, NodeRow>>(new Map());
 export const services = signal<ReadonlyMap<string, ServiceRow>>(new Map());
+export const stacks = signal<ReadonlyMap<string, StackRow>>(new Map());
 /** Includes ended tasks while they fade. Tasks without a node have the key "". */
 export const tasksByNode = new TaskGroups();
 /** Tasks that have not ended. */
@@ -51,6 +53,15 @@ export function serviceName(id: string): string {
   return services.peek().get(id)?.name ?? "removed";
 }
 
+/** Without the name of its stack: `api` for `shop_api`. */
+export function shortName(name: string, stack: string): string {
+  return stack !== "" && name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
+}
+
+export function isJob({ mode }: ServiceRow): boolean {
+  return mode.endsWith("-job");
+}
+
 export function taskName({ serviceId, replica }: Pick<TaskRow, "serviceId" | "replica">): string {
   const name = serviceName(serviceId);
   return replica === undefined ? name : `${name}.${replica}`;
@@ -69,18 +80,29 @@ export function isRunning(task: TaskRow): boolean {
   return task.state === "running" && isWanted(task);
 }
 
-export type Phase = "starting" | "running" | "stopping" | "ended" | "failed";
+/** Whether it waits to replace a task that ended by itself, or has run only briefly after several such tasks. */
+export function isCrashing(task: TaskRow): boolean {
+  const { restarts = 0, state, atMs } = task;
+  if (restarts === 0 || !isWanted(task)) return false;
+  return state !== "running" || (restarts > 1 && nowMs.value - atMs < STABLE_AFTER_MS);
+}
+
+export type Phase = "starting" | "crashing" | "running" | "stopping" | "ended" | "failed";
 
 export function phaseOf(task: TaskRow): Phase {
   if (task.state === "failed" || task.state === "rejected") return "failed";
   if (task.hasEnded) return "ended";
   if (!isWanted(task)) return "stopping";
+  if (isCrashing(task)) return "crashing";
   return task.state === "running" ? "running" : "starting";
 }
 
 /** The state for people. A node that is down cannot report that its tasks have stopped. */
 export function stateOf(task: TaskRow): string {
-  if (phaseOf(task) !== "stopping") return task.state;
+  const phase = phaseOf(task);
+  if (phase === "crashing") return task.state === "running" ? "unstable" : "restarting";
+  // A task that is `ready` does not run yet.
+  if (phase !== "stopping") return task.state === "ready" ? "waiting" : task.state;
   return nodes.value.get(task.nodeId)?.state === "down" ? "lost" : "stopping";
 }
 

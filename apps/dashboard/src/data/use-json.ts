@@ -2,9 +2,13 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../format.ts";
 import { RELOAD_DELAY_MS } from "../limits.ts";
 import { connection, getJson, RequestError } from "./request.ts";
+import { leaderId } from "./swarm.ts";
+
+/** The error while the Engine API cannot answer. */
+export const NEEDS_LEADER = "This is shown when the swarm has a leader.";
 
 export interface Loaded<T> {
-  /** The last answer. It stays while the next one is read. */
+  /** The last answer. It stays while the next one is read, and during an error that may pass. */
   readonly data?: T | undefined;
   readonly error?: string | undefined;
 }
@@ -14,15 +18,22 @@ export function useJson<T>(path: string, revision: number | string = 0): Loaded<
   const [state, setState] = useState<Loaded<T> & { readonly path?: string }>({});
   const wanted = useRef(revision);
   const wake = useRef<(() => void) | undefined>(undefined);
-  const isLive = connection.value === "live";
+  // Requests that wait for a leader would occupy the few connections of the browser.
+  const lacksLeader = path.startsWith("/api/") && leaderId.value === "";
+  const isLive = connection.value === "live" && !lacksLeader;
   useEffect(() => {
     wanted.current = revision;
     wake.current?.();
   }, [revision]);
   useEffect(() => {
     let isActive = isLive;
-    const keep = (loaded: Loaded<T>): void => {
-      if (isActive) setState({ ...loaded, path });
+    const keep = (loaded: Loaded<T> & { readonly mayPass: boolean }): void => {
+      if (!isActive) return;
+      setState((last) => ({
+        ...(last.path === path && loaded.mayPass && { data: last.data }),
+        ...loaded,
+        path,
+      }));
     };
     void (async () => {
       while (isActive) {
@@ -40,7 +51,8 @@ export function useJson<T>(path: string, revision: number | string = 0): Loaded<
       isActive = false;
     };
   }, [path, isLive]);
-  return state.path === path ? state : {};
+  if (state.path === path) return state;
+  return lacksLeader ? { error: NEEDS_LEADER } : {};
 }
 
 /** `mayPass`: the error may be gone at the next attempt, for example after an election. */
@@ -50,7 +62,7 @@ async function load<T>(path: string): Promise<Loaded<T> & { readonly mayPass: bo
   } catch (error) {
     return {
       error: messageOf(error),
-      mayPass: !(error instanceof RequestError && error.status === 404),
+      mayPass: !(error instanceof RequestError && error.status >= 400 && error.status < 500),
     };
   }
 }

@@ -2,7 +2,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { endedByService, nodeName, taskName, tasksByService } from "../data/swarm.ts";
 import { count, formatNumber, formatTime } from "../format.ts";
 import { LOG_LINES_SHOWN } from "../limits.ts";
-import { CopyButton } from "../parts/basics.tsx";
+import { CopyButton, Filter } from "../parts/basics.tsx";
 import type { LogLine } from "./log-reader.ts";
 import { useLog } from "./use-log.ts";
 
@@ -16,7 +16,7 @@ export function LogView({
   readonly path: string;
   readonly serviceId: string;
 }) {
-  const log = useLog(path);
+  const log = useLog(path, { tail: LOG_LINES_SHOWN, follow: true });
   const [search, setSearch] = useState("");
   const [paused, setPaused] = useState<readonly LogLine[] | undefined>(undefined);
   const box = useRef<HTMLDivElement>(null);
@@ -37,13 +37,7 @@ export function LogView({
   return (
     <div class="panel">
       <div class="toolbar">
-        <input
-          type="search"
-          value={search}
-          onInput={({ currentTarget }) => setSearch(currentTarget.value)}
-          placeholder="Search the log"
-          aria-label="Search the log"
-        />
+        <Filter label="Search the log" text={search} onChange={setSearch} />
         <span class="muted">
           {count(lines.length, "line")}
           {lines.length > LOG_LINES_SHOWN &&
@@ -73,7 +67,7 @@ export function LogView({
         ))}
       </div>
       <p class="muted" role="status">
-        {log.end}
+        {log.end === "" ? "The log has ended." : log.end}
       </p>
     </div>
   );

@@ -50,7 +50,10 @@ function Suspicions({ suspicions }: { readonly suspicions: GossipJson["Suspicion
           Time: ({ StartedAt }) => formatTime(StartedAt),
           Node: ({ Node }) => link(Node),
           "Suspected by": ({ SuspectedBy }) => SuspectedBy && link(SuspectedBy),
-          "Confirmed by": ({ ConfirmedBy }) => <span class="words">{ConfirmedBy.map(link)}</span>,
+          "Confirmed by": ({ ConfirmedBy }) =>
+            ConfirmedBy.length === 0 ? undefined : (
+              <span class="words">{ConfirmedBy.map(link)}</span>
+            ),
           Outcome: ({ Outcome, StartedAt, EndedAt }) => (
             <>
               <Badge word={Outcome} />

@@ -1,49 +1,45 @@
+import { useState } from "preact/hooks";
+import { healthOfService, worstFirst } from "../data/health.ts";
 import { loads } from "../data/measurements.ts";
 import {
   conditionOf,
   isRunning,
-  replicasOf,
   roleOf,
   sortedNodes,
   sortedServices,
   tasksByNode,
 } from "../data/swarm.ts";
-import { formatNumber } from "../format.ts";
-import { Badge, Bar, NodeLink, PageHead, ServiceLink } from "../parts/basics.tsx";
+import { Badge, Filter, NodeLink, PageHead } from "../parts/basics.tsx";
+import { useRoutes } from "../parts/routes.tsx";
+import { portsOf, ServiceTable } from "../parts/service-table.tsx";
 import { Table } from "../parts/table.tsx";
-import type { ServiceRow } from "@waggle/node/dashboard";
+import { useUsage } from "../parts/usage.tsx";
 import { LoadMeters } from "./node-column.tsx";
 
+/** Services with a problem come first. */
 export function ServicesPage() {
+  const [search, setSearch] = useState("");
+  const wanted = search.trim().toLowerCase();
+  const found = sortedServices.value.filter((service) =>
+    [service.name, service.stack, service.runs, portsOf(service)]
+      .join(" ")
+      .toLowerCase()
+      .includes(wanted),
+  );
   return (
     <>
-      <PageHead title="Services" />
+      <PageHead title="Services">
+        <Filter label="Filter by name, stack, image or port" text={search} onChange={setSearch} />
+      </PageHead>
       <div class="panel">
-        <Table
-          label="Services"
-          rows={sortedServices.value}
-          keyOf={({ id }) => id}
-          empty="The swarm has no services."
-          columns={{
-            Name: ({ id }) => <ServiceLink id={id} />,
-            Running: (service) => <Replicas service={service} />,
-            Mode: ({ mode }) => mode,
-            Update: ({ update }) => update && <Badge word={update.state} />,
-            Runs: ({ runs }) => <code class="long">{runs}</code>,
-          }}
+        <ServiceTable
+          services={worstFirst(found, healthOfService)}
+          usage={useUsage({}).data}
+          routes={useRoutes()}
+          empty={wanted === "" ? "The swarm has no services." : "No service matches the filter."}
         />
       </div>
     </>
-  );
-}
-
-function Replicas({ service }: { readonly service: ServiceRow }) {
-  const { running, wanted } = replicasOf(service);
-  return (
-    <span class="words">
-      <Bar share={wanted === 0 ? 0 : running / wanted} tone={running < wanted ? "warn" : "good"} />
-      {formatNumber(running)} of {formatNumber(wanted)}
-    </span>
   );
 }
 
@@ -63,11 +59,12 @@ export function NodesPage() {
           empty="The swarm has no nodes."
           columns={{
             Name: ({ id }) => <NodeLink id={id} />,
-            Role: (node) => <Badge word={roleOf(node)} />,
             State: (node) => <Badge word={conditionOf(node)} />,
+            Role: (node) => <Badge word={roleOf(node)} />,
             Tasks: ({ id }) => tasksByNode.list(id).filter(isRunning).length,
-            Load: ({ id }) => <LoadMeters load={loads.value.get(id)} />,
             Address: ({ address }) => <code>{address}</code>,
+            Load: ({ id }) =>
+              loads.value.has(id) ? <LoadMeters load={loads.value.get(id)} /> : undefined,
           }}
         />
       </div>

@@ -35,7 +35,7 @@ function Members({ managers }: { readonly managers: readonly ManagerJson[] }) {
   const figure =
     (read: (raft: RaftJson) => number) =>
     ({ Raft: raft }: ManagerJson) =>
-      raft && formatNumber(read(raft));
+      raft === null ? undefined : formatNumber(read(raft));
   return (
     <div class="panel">
       <Table
@@ -45,19 +45,18 @@ function Members({ managers }: { readonly managers: readonly ManagerJson[] }) {
         empty="No manager is known."
         columns={{
           Manager: ({ NodeID }) => <NodeLink id={NodeID} />,
-          Role: ({ Raft: raft, Error: error }) => (
-            <>
-              <Badge word={raft?.Learner === true ? "learner" : (raft?.Role ?? "unreachable")} />{" "}
-              <span class="long muted">{error}</span>
-            </>
+          Role: ({ Raft: raft }) => (
+            <Badge word={raft?.Learner === true ? "learner" : (raft?.Role ?? "unreachable")} />
           ),
           Term: figure((raft) => raft.Term),
           "Last index": figure((raft) => raft.LastIndex),
           Committed: figure((raft) => raft.CommitIndex),
           Applied: figure((raft) => raft.AppliedIndex),
-          Snapshot: ({ Raft: raft }) => raft && describeSnapshots(raft.Snapshots),
+          Snapshot: ({ Raft: raft }) =>
+            raft === null ? undefined : describeSnapshots(raft.Snapshots),
           Address: ({ Addr }) => <code>{Addr}</code>,
         }}
+        noteOf={({ Error: error }) => error}
       />
     </div>
   );

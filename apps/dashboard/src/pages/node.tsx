@@ -1,6 +1,7 @@
 import type { NodeJson } from "@waggle/engine-api";
 import { setAvailability } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
+import { isAdmin } from "../data/access.ts";
 import { loads } from "../data/measurements.ts";
 import { compareTasks, conditionOf, isWanted, nodes, roleOf, tasksByNode } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
@@ -8,11 +9,13 @@ import { formatBytes } from "../format.ts";
 import { Badge, Facts, Gone, PageHead, Panel } from "../parts/basics.tsx";
 import { Explanation } from "../parts/explanation.tsx";
 import { TaskTable } from "../parts/task-table.tsx";
+import { useUsage } from "../parts/usage.tsx";
 import type { NodeRow } from "@waggle/node/dashboard";
 import { LoadMeters } from "./node-column.tsx";
 
 export function NodePage({ id }: { readonly id: string }) {
   const node = nodes.value.get(id);
+  const usage = useUsage({ node: id, history: "1" });
   if (node === undefined) return <Gone kind="node" />;
   const tasks = tasksByNode.list(id).filter(({ hasEnded }) => !hasEnded);
   const revision = `${node.version} ${tasksByNode.revision(id)}`;
@@ -21,21 +24,23 @@ export function NodePage({ id }: { readonly id: string }) {
       <PageHead kind="Node" title={node.name}>
         <Badge word={roleOf(node)} />
         <Badge word={conditionOf(node)} />
-        <div class="buttons">
-          {node.availability !== "active" && (
-            <ActionButton action={setAvailability(node, "active")}>Activate</ActionButton>
-          )}
-          {node.availability !== "drain" && (
-            <ActionButton action={setAvailability(node, "drain")}>Drain</ActionButton>
-          )}
-        </div>
+        {isAdmin() && (
+          <div class="buttons">
+            {node.availability !== "active" && (
+              <ActionButton action={setAvailability(node, "active")}>Activate</ActionButton>
+            )}
+            {node.availability !== "drain" && (
+              <ActionButton action={setAvailability(node, "drain")}>Drain</ActionButton>
+            )}
+          </div>
+        )}
       </PageHead>
       <div class="halves">
         <Details node={node} />
-        <Explanation path={`nodes/${id}`} revision={revision} />
+        <Explanation path={`nodes/${id}`} revision={revision} showsOutput={isAdmin()} />
       </div>
       <Panel title="Tasks">
-        <TaskTable label="Tasks" tasks={tasks.sort(compareTasks)} />
+        <TaskTable label="Tasks" tasks={tasks.sort(compareTasks)} usage={usage.data} />
       </Panel>
     </>
   );

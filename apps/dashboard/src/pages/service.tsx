@@ -1,9 +1,12 @@
 import type { ServiceJson } from "@waggle/engine-api";
-import { restart, rollBack, scale } from "../actions/actions.ts";
+import { restart, rollBack, runNow, scale } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
+import { mayDeploy } from "../data/access.ts";
+import { healthOfService } from "../data/health.ts";
 import {
   compareTasks,
   endedByService,
+  isJob,
   isRunning,
   replicasOf,
   services,
@@ -20,52 +23,65 @@ import {
   ErrorText,
   Facts,
   Gone,
+  HealthBadge,
   PageHead,
   Panel,
+  StackLink,
   Tabs,
 } from "../parts/basics.tsx";
 import { Explanation } from "../parts/explanation.tsx";
+import { Routes, useRoutes } from "../parts/routes.tsx";
+import { Runs } from "../parts/schedules.tsx";
+import { portsOf } from "../parts/service-table.tsx";
 import { TaskTable } from "../parts/task-table.tsx";
+import { UsagePanel, useUsage } from "../parts/usage.tsx";
 import type { History, ServiceRow } from "@waggle/node/dashboard";
 import { Versions } from "./versions.tsx";
 
 const TABS = { "": "Tasks", logs: "Logs", spec: "Spec", versions: "Versions" };
+const READER_TABS = { "": "Tasks", spec: "Spec" };
 
 interface ServiceProps {
   readonly service: ServiceRow;
 }
 
-export function ServicePage({ id, tab }: { readonly id: string; readonly tab: string }) {
+export function ServicePage(props: { readonly id: string; readonly tab: string }) {
+  const { id } = props;
   const service = services.value.get(id);
   if (service === undefined) return <Gone kind="service" />;
+  const health = healthOfService(service);
+  const mayChange = mayDeploy(service.stack);
+  const tabs = mayChange ? TABS : READER_TABS;
+  const tab = props.tab in tabs ? props.tab : "";
   return (
     <>
       <PageHead kind="Service" title={service.name}>
-        <Replicas service={service} />
-        <div class="buttons">
-          {service.replicas !== undefined && (
-            <ActionButton action={scale(service)}>Scale</ActionButton>
-          )}
-          <ActionButton action={restart(service)}>Restart</ActionButton>
-          {service.canRollBack && <ActionButton action={rollBack(service)}>Roll back</ActionButton>}
-        </div>
+        <HealthBadge
+          health={isJob(service) ? health : { ...health, text: `${health.text} running` }}
+        />
+        {mayChange && (
+          <div class="buttons">
+            {service.replicas !== undefined && (
+              <ActionButton action={scale(service)}>Scale</ActionButton>
+            )}
+            {service.isScheduled === true ? (
+              <ActionButton action={runNow(service)}>Run now</ActionButton>
+            ) : (
+              <ActionButton action={restart(service)}>Restart</ActionButton>
+            )}
+            {service.canRollBack && (
+              <ActionButton action={rollBack(service)}>Roll back</ActionButton>
+            )}
+          </div>
+        )}
       </PageHead>
       <UpdateProgress service={service} />
-      <Tabs base={`#/services/${id}`} current={tab} tabs={TABS} />
+      <Tabs base={`#/services/${id}`} current={tab} tabs={tabs} />
       {tab === "" && <Tasks service={service} />}
       {tab === "logs" && <LogView path={`services/${id}`} serviceId={id} />}
       {tab === "spec" && <Spec service={service} />}
       {tab === "versions" && <Versions service={service} />}
     </>
-  );
-}
-
-function Replicas({ service }: ServiceProps) {
-  const { running, wanted } = replicasOf(service);
-  return (
-    <span class={`badge ${running < wanted ? "warn" : "good"}`}>
-      {formatNumber(running)} of {formatNumber(wanted)} running
-    </span>
   );
 }
 
@@ -98,6 +114,8 @@ function Tasks({ service }: ServiceProps) {
   const stored = useJson<History>(`/history/${id}`).data?.ended ?? [];
   const ended = new Map([...stored, ...endedByService.list(id)].map((task) => [task.id, task]));
   const history = [...ended.values()].sort((a, b) => b.atMs - a.atMs).slice(0, ENDED_TASKS_MAX);
+  const usage = useUsage({ service: id, history: "1" });
+  const routes = useRoutes().filter(({ ServiceID }) => ServiceID === id);
   return (
     <>
       <div class="halves">
@@ -105,10 +123,18 @@ function Tasks({ service }: ServiceProps) {
         <Explanation
           path={`services/${id}`}
           revision={`${version} ${tasksByService.revision(id)}`}
+          showsOutput={mayDeploy(service.stack)}
         />
       </div>
+      <Routes routes={routes} />
+      {service.isScheduled === true && <Runs service={service} />}
+      <UsagePanel usage={usage} measured={usage.data?.Services[0]} />
       <Panel title="Tasks">
-        <TaskTable label="Tasks" tasks={tasksByService.list(id).sort(compareTasks)} />
+        <TaskTable
+          label="Tasks"
+          tasks={tasksByService.list(id).sort(compareTasks)}
+          usage={usage.data}
+        />
       </Panel>
       <Panel title="History">
         <TaskTable label="Ended tasks" tasks={history} />
@@ -125,19 +151,17 @@ function Details({ service }: ServiceProps) {
     Networks: networks,
     Placement: placement,
   } = data?.Spec.TaskTemplate ?? {};
-  const ports = data?.Endpoint.Ports?.map(
-    (port) => `${port.PublishedPort ?? "any"} → ${port.TargetPort}/${port.Protocol}`,
-  );
   return (
     <Panel title="Details">
       <ErrorText error={error} />
       <Facts
         rows={{
+          Stack: service.stack && <StackLink name={service.stack} />,
           Runs: <code>{service.runs}</code>,
           Mode: service.mode,
           Version: service.specVersion,
           "Last update": update?.message,
-          Ports: ports?.join(", "),
+          Ports: portsOf(service),
           Constraints: placement?.Constraints?.join(", "),
           Networks: networks && (
             <span class="words">

@@ -1,6 +1,7 @@
 import type { TaskJson } from "@waggle/engine-api";
 import { useRef } from "preact/hooks";
-import { taskName, tasksByService } from "../data/swarm.ts";
+import { mayDeploy } from "../data/access.ts";
+import { services, stateOf, taskName, tasksByService } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
 import { LogView } from "../logs/log-view.tsx";
@@ -16,10 +17,12 @@ import {
 } from "../parts/basics.tsx";
 import { Explanation } from "../parts/explanation.tsx";
 import { OnDemand } from "../parts/on-demand.tsx";
+import { UsagePanel, useUsage } from "../parts/usage.tsx";
 
 const TABS = { "": "Details", logs: "Logs", terminal: "Terminal" };
 
-export function TaskPage({ id, tab }: { readonly id: string; readonly tab: string }) {
+export function TaskPage(props: { readonly id: string; readonly tab: string }) {
+  const { id } = props;
   const known = useRef<TaskJson | undefined>(undefined);
   const row =
     known.current && tasksByService.list(known.current.ServiceID).find((task) => task.id === id);
@@ -27,7 +30,9 @@ export function TaskPage({ id, tab }: { readonly id: string; readonly tab: strin
   const { data, error } = useJson<TaskJson>(`/api/tasks/${id}`, revision);
   const task = (known.current = data ?? known.current);
   // The first answer names the service. From then on, a change of the task draws this page again.
-  if (task !== undefined) tasksByService.revision(task.ServiceID);
+  const live = task && tasksByService.list(task.ServiceID).find((each) => each.id === id);
+  const mayRead = mayDeploy(services.value.get(task?.ServiceID ?? "")?.stack);
+  const tab = mayRead && props.tab in TABS ? props.tab : "";
   return (
     <>
       <PageHead
@@ -36,18 +41,21 @@ export function TaskPage({ id, tab }: { readonly id: string; readonly tab: strin
           task === undefined ? id : taskName({ serviceId: task.ServiceID, replica: task.Slot })
         }
       >
-        {task !== undefined && <Badge word={task.Status.State} />}
+        {task !== undefined && (
+          <Badge word={live === undefined ? task.Status.State : stateOf(live)} />
+        )}
       </PageHead>
       <ErrorText error={error} />
       {task !== undefined && (
         <>
-          <Tabs base={`#/tasks/${id}`} current={tab} tabs={TABS} />
+          {mayRead && <Tabs base={`#/tasks/${id}`} current={tab} tabs={TABS} />}
           {tab === "" && (
             <div class="halves">
               <Details task={task} />
-              <Explanation path={`tasks/${id}`} revision={revision} />
+              <Explanation path={`tasks/${id}`} revision={revision} showsOutput={mayRead} />
             </div>
           )}
+          {tab === "" && task.Status.State === "running" && <Usage task={task} />}
           {tab === "logs" && <LogView path={`tasks/${id}`} serviceId={task.ServiceID} />}
           {tab === "terminal" && (
             <OnDemand load={() => import("../terminal/terminal-view.tsx")}>
@@ -58,6 +66,13 @@ export function TaskPage({ id, tab }: { readonly id: string; readonly tab: strin
       )}
     </>
   );
+}
+
+function Usage({ task }: { readonly task: TaskJson }) {
+  const usage = useUsage({ service: task.ServiceID, node: task.NodeID ?? "", history: "1" });
+  const measured = usage.data?.Tasks.find(({ ID }) => ID === task.ID);
+  const limits = measured && { CPU: measured.CPULimit, MemoryBytes: measured.MemoryLimitBytes };
+  return <UsagePanel usage={usage} measured={measured} limits={limits} />;
 }
 
 function Details({ task }: { readonly task: TaskJson }) {

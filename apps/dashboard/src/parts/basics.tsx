@@ -1,8 +1,12 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { nowMs } from "../data/clock.ts";
 import { colourOf } from "../data/colours.ts";
-import { nodeName, serviceName } from "../data/swarm.ts";
-import { route } from "../router.ts";
+import type { Health } from "../data/health.ts";
+import { nodeName, serviceName, services, shortName } from "../data/swarm.ts";
+import { NEEDS_LEADER } from "../data/use-json.ts";
+import { formatDuration } from "../format.ts";
+import { pageOfStack, route } from "../router.ts";
 
 interface Parent {
   readonly children?: ComponentChildren;
@@ -46,11 +50,13 @@ export function Panel({ title, children }: Parent & { readonly title: string }) 
 }
 
 const TONES: Readonly<Record<string, readonly string[]>> = {
-  good: ["ready", "running", "complete", "completed", "refuted"],
+  good: ["ready", "running", "complete", "completed", "succeeded", "deployed", "refuted"],
   bad: [
     "down",
     "impaired",
     "failed",
+    "restarting",
+    "timed-out",
     "rejected",
     "orphaned",
     "lost",
@@ -58,7 +64,8 @@ const TONES: Readonly<Record<string, readonly string[]>> = {
     "rollback-paused",
     "unreachable",
   ],
-  warn: ["drain", "pause", "disconnected", "pending", "updating", "rollback-started", "open"],
+  warn: ["drain", "pause", "disconnected", "pending", "unstable", "skipped", "open"],
+  busy: ["updating", "rollback-started", "deploying"],
   accent: ["leader"],
 };
 
@@ -66,6 +73,37 @@ const TONES: Readonly<Record<string, readonly string[]>> = {
 export function Badge({ word }: { readonly word: string }) {
   const tone = Object.keys(TONES).find((each) => TONES[each]?.includes(word));
   return <span class={`badge ${tone ?? ""}`}>{word.replace("-", " ")}</span>;
+}
+
+export function HealthBadge({ health }: { readonly health: Health }) {
+  return <span class={`badge ${health.tone}`}>{health.text}</span>;
+}
+
+/** Such as `5 min ago` or `in 3 h`. The tooltip has the time. */
+export function Age({ ms }: { readonly ms: number }) {
+  const ageMs = Math.max(nowMs.value, Date.now()) - ms;
+  const duration = formatDuration(Math.abs(ageMs));
+  return (
+    <time title={new Date(ms).toString()}>
+      {ageMs < -1_000 ? `in ${duration}` : `${duration} ago`}
+    </time>
+  );
+}
+
+export function Filter(props: {
+  readonly label: string;
+  readonly text: string;
+  readonly onChange: (text: string) => void;
+}) {
+  return (
+    <input
+      type="search"
+      value={props.text}
+      onInput={({ currentTarget }) => props.onChange(currentTarget.value)}
+      placeholder={props.label}
+      aria-label={props.label}
+    />
+  );
 }
 
 /** Rows without a value are left out. */
@@ -108,12 +146,18 @@ export function Meter({
   );
 }
 
-export function ServiceLink({ id }: { readonly id: string }) {
+/** `isShort`: without the name of its stack. */
+export function ServiceLink({ id, isShort }: { readonly id: string; readonly isShort?: boolean }) {
+  const stack = isShort === true ? services.peek().get(id)?.stack : undefined;
   return (
     <a class={`service-link ${colourOf(id)}`} href={`#/services/${id}`}>
-      {serviceName(id)}
+      {shortName(serviceName(id), stack ?? "")}
     </a>
   );
+}
+
+export function StackLink({ name }: { readonly name: string }) {
+  return <a href={pageOfStack(name)}>{name}</a>;
 }
 
 export function NodeLink({ id }: { readonly id: string }) {
@@ -122,6 +166,7 @@ export function NodeLink({ id }: { readonly id: string }) {
 
 export function ErrorText({ error }: { readonly error: string | undefined }) {
   if (error === undefined) return null;
+  if (error === NEEDS_LEADER) return <p class="muted">{error}</p>;
   return (
     <p class="notice bad" role="alert">
       {error}
@@ -134,7 +179,7 @@ export function Gone({ kind }: { readonly kind: string }) {
     <>
       <PageHead title={`No such ${kind}`} />
       <p>
-        It was removed, or the address is wrong. <a href="#/">Go to the overview</a>.
+        It was removed, or the address is wrong. <a href="#/">Go to the stacks</a>.
       </p>
     </>
   );

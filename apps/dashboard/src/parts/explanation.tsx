@@ -1,47 +1,80 @@
 import type { ExplanationJson, FindingJson } from "@waggle/engine-api";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
+import { LastOutput } from "../logs/last-output.tsx";
 import { ErrorText, Panel } from "./basics.tsx";
 
+/** Advice that the page follows itself. */
+const READ_OUTPUT = /`docker service logs (\w{25})`/;
+
 /** What `swarm-node explain` says about an object. `path` is like `services/ID`. */
-export function Explanation(props: { readonly path: string; readonly revision: string }) {
+export function Explanation(props: {
+  readonly path: string;
+  readonly revision: string | number;
+  /** Whether the user may read the output of the object's tasks. */
+  readonly showsOutput: boolean;
+}) {
   const { data, error } = useJson<ExplanationJson>(`/api/${props.path}/explain`, props.revision);
+  // Routes that work have their own table.
+  const findings = data?.Findings.filter(
+    ({ Cause, Severity }) => Cause !== "route" || Severity === "problem",
+  );
   return (
     <Panel title="Why">
       <ErrorText error={error} />
       {data !== undefined && <p>{data.Summary}</p>}
-      <Findings findings={data?.Findings ?? []} />
+      <Findings findings={findings ?? []} showsOutput={props.showsOutput} />
     </Panel>
   );
 }
 
-export function Findings({ findings }: { readonly findings: readonly FindingJson[] }) {
+/** Only the first failure has its output, because each one is a request to a node. Others link to their tasks. */
+export function Findings(props: {
+  readonly findings: readonly FindingJson[];
+  readonly showsOutput?: boolean;
+}) {
+  const taskOf = ({ Advice }: FindingJson) => READ_OUTPUT.exec(Advice.join())?.[1];
+  const first =
+    props.showsOutput === true &&
+    props.findings.find((each) => each.Severity === "problem" && taskOf(each) !== undefined);
   return (
     <>
-      {findings.map(({ Severity, Text, Time, Details, Advice, Related }, index) => (
-        <div key={index} class={Severity === "problem" ? "finding bad" : "finding"}>
-          <p>
-            <strong>{Text}</strong> {Time !== null && <time>{formatTime(Date.parse(Time))}</time>}
-          </p>
-          {Details.map((line, at) => (
-            <p key={at}>{line}</p>
-          ))}
-          {Advice.map((line, at) => (
-            <p key={at} class="advice">
-              {line
-                .split("`")
-                .map((part, place) => (place % 2 === 0 ? part : <code key={place}>{part}</code>))}
-            </p>
-          ))}
-          <p class="words">
-            {Related.map(({ Kind, ID, Name }) => (
-              <a key={ID} href={`#/${Kind}s/${ID}`}>
-                {Name}
-              </a>
-            ))}
-          </p>
-        </div>
+      {props.findings.map((finding, index) => (
+        <Finding
+          key={index}
+          finding={finding}
+          outputOf={finding === first ? taskOf(finding) : undefined}
+        />
       ))}
     </>
+  );
+}
+
+function Finding(props: { readonly finding: FindingJson; readonly outputOf: string | undefined }) {
+  const { Severity, Text, Time, Details, Advice, Related } = props.finding;
+  return (
+    <div class={Severity === "problem" ? "finding bad" : "finding"}>
+      <p>
+        <strong>{Text}</strong> {Time !== null && <time>{formatTime(Date.parse(Time))}</time>}
+      </p>
+      {Details.map((line, at) => (
+        <p key={at}>{line}</p>
+      ))}
+      {props.outputOf !== undefined && <LastOutput taskId={props.outputOf} />}
+      {Advice.filter((line) => !READ_OUTPUT.test(line)).map((line, at) => (
+        <p key={at} class="advice">
+          {line
+            .split("`")
+            .map((part, place) => (place % 2 === 0 ? part : <code key={place}>{part}</code>))}
+        </p>
+      ))}
+      <p class="words">
+        {Related.map(({ Kind, ID, Name }) => (
+          <a key={ID} href={`#/${Kind}s/${ID}`}>
+            {Name}
+          </a>
+        ))}
+      </p>
+    </div>
   );
 }

@@ -1,13 +1,16 @@
 import { effect, signal } from "@preact/signals";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { caller } from "../data/access.ts";
+import { applications } from "../data/health.ts";
 import { connection } from "../data/request.ts";
 import { nodeName, server, sortedNodes, sortedServices } from "../data/swarm.ts";
 import { LEGEND_SERVICES_MAX } from "../limits.ts";
-import { route } from "../router.ts";
+import { pageOfStack, route } from "../router.ts";
 
 const PAGES = {
-  "": "Overview",
+  stacks: "Stacks",
   services: "Services",
+  tasks: "Tasks",
   nodes: "Nodes",
   managers: "Managers",
   gossip: "Gossip",
@@ -27,7 +30,7 @@ function switchTheme(): void {
 }
 
 export function Header() {
-  const [page = ""] = route.value;
+  const [page = "stacks"] = route.value;
   const state = connection.value;
   return (
     <header>
@@ -48,12 +51,17 @@ export function Header() {
       <span class={`connection ${state}`} role="status">
         {state === "live" ? `live from ${nodeName(server.value?.nodeId ?? "")}` : "not connected"}
       </span>
+      {caller.value !== undefined && (
+        <span class="badge" title="Your user and role">
+          {caller.value.name} · {caller.value.role}
+        </span>
+      )}
       <button class="theme" onClick={switchTheme} aria-label="Switch between dark and light" />
     </header>
   );
 }
 
-/** Opens a service or node by its name. The key `/` moves the focus here. */
+/** Opens a stack, service or node by its name. The key `/` moves the focus here. */
 function Jump() {
   const input = useRef<HTMLInputElement>(null);
   const [text, setText] = useState("");
@@ -80,7 +88,7 @@ function Jump() {
         value={text}
         onInput={({ currentTarget }) => setText(currentTarget.value)}
         placeholder="Go to…  ( / )"
-        aria-label="Go to a service or node"
+        aria-label="Go to a stack, service or node"
       />
       <datalist id="names">
         {found.slice(0, LEGEND_SERVICES_MAX).map(({ name, href }) => (
@@ -93,6 +101,7 @@ function Jump() {
 
 function search(text: string): { readonly name: string; readonly href: string }[] {
   return [
+    ...applications.value.map(({ name }) => ({ name, href: pageOfStack(name) })),
     ...sortedServices.value.map(({ id, name }) => ({ name, href: `#/services/${id}` })),
     ...sortedNodes.value.map(({ id, name }) => ({ name, href: `#/nodes/${id}` })),
   ].filter(({ name }) => name.toLowerCase().includes(text));

@@ -1,4 +1,4 @@
-import type { ComponentChildren } from "preact";
+import { type ComponentChildren, Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { formatNumber } from "../format.ts";
 import { TABLE_ROWS } from "../limits.ts";
@@ -7,21 +7,30 @@ interface TableProps<T> {
   readonly label: string;
   readonly rows: readonly T[];
   readonly keyOf: (row: T) => string;
-  /** By heading. */
+  /**
+   * By heading. A column is left out if all its cells are `undefined`. On a phone, the first two cells are the title of
+   * their row, and the others follow with their headings.
+   */
   readonly columns: Readonly<Record<string, (row: T) => ComponentChildren>>;
+  /** A problem, which gets a line below its row. */
+  readonly noteOf?: (row: T) => string | undefined;
   /** Shown instead of a table without rows. */
   readonly empty: string;
 }
 
-export function Table<T>({ label, rows, keyOf, columns, empty }: TableProps<T>) {
+export function Table<T>({ label, rows, keyOf, columns, noteOf, empty }: TableProps<T>) {
   const [limit, setLimit] = useState(TABLE_ROWS);
   if (rows.length === 0) return <p class="muted">{empty}</p>;
+  const shown = rows.slice(0, limit);
+  const filled = Object.entries(columns)
+    .map(([heading, cell]) => ({ heading, cells: shown.map(cell) }))
+    .filter(({ cells }) => cells.some((cell) => cell !== undefined));
   return (
     <div class="table" role="group" aria-label={label} tabIndex={0}>
       <table>
         <thead>
           <tr>
-            {Object.keys(columns).map((heading) => (
+            {filled.map(({ heading }) => (
               <th key={heading} scope="col">
                 {heading}
               </th>
@@ -29,13 +38,25 @@ export function Table<T>({ label, rows, keyOf, columns, empty }: TableProps<T>) 
           </tr>
         </thead>
         <tbody>
-          {rows.slice(0, limit).map((row) => (
-            <tr key={keyOf(row)}>
-              {Object.entries(columns).map(([heading, cell]) => (
-                <td key={heading}>{cell(row)}</td>
-              ))}
-            </tr>
-          ))}
+          {shown.map((row, at) => {
+            const note = noteOf?.(row) ?? "";
+            return (
+              <Fragment key={keyOf(row)}>
+                <tr>
+                  {filled.map(({ heading, cells }) => (
+                    <td key={heading} data-heading={heading}>
+                      {cells[at]}
+                    </td>
+                  ))}
+                </tr>
+                {note !== "" && (
+                  <tr class="note">
+                    <td colSpan={filled.length}>{note}</td>
+                  </tr>
+                )}
+              </Fragment>
+            );
+          })}
         </tbody>
       </table>
       {rows.length > limit && (

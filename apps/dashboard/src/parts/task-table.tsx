@@ -1,12 +1,17 @@
+import type { UsageJson } from "@waggle/engine-api";
+import type { TaskRow } from "@waggle/node/dashboard";
 import { colourOf } from "../data/colours.ts";
 import { stateOf, taskName } from "../data/swarm.ts";
 import { formatTime } from "../format.ts";
-import type { TaskRow } from "@waggle/node/dashboard";
 import { Badge, NodeLink } from "./basics.tsx";
 import { Table } from "./table.tsx";
+import { usageColumns } from "./usage.tsx";
 
-export function TaskTable(props: { readonly label: string; readonly tasks: readonly TaskRow[] }) {
-  const hasEnded = props.tasks.some((task) => task.hasEnded);
+export function TaskTable(props: {
+  readonly label: string;
+  readonly tasks: readonly TaskRow[];
+  readonly usage?: UsageJson | undefined;
+}) {
   return (
     <Table
       label={props.label}
@@ -20,11 +25,12 @@ export function TaskTable(props: { readonly label: string; readonly tasks: reado
           </a>
         ),
         State: (task) => <Badge word={stateOf(task)} />,
-        Node: ({ nodeId }) => <NodeLink id={nodeId} />,
+        Node: ({ nodeId }) => (nodeId === "" ? undefined : <NodeLink id={nodeId} />),
         Version: ({ specVersion }) => specVersion,
         Since: ({ atMs }) => formatTime(atMs),
-        ...(hasEnded ? { "Exit code": ({ exitCode }: TaskRow) => exitCode } : {}),
-        Error: ({ error }) => <span class="long">{error}</span>,
+        ...usageColumns(props.usage?.Tasks),
+        "Exit code": ({ hasEnded, exitCode }) => (hasEnded ? exitCode : undefined),
+        Error: ({ error }) => error && <span class="long">{error}</span>,
       }}
     />
   );

@@ -1,0 +1,77 @@
+import { computed } from "@preact/signals";
+import type { ServiceRow, StackRow } from "@waggle/node/dashboard";
+import { compareNames, formatNumber } from "../format.ts";
+import { isCrashing, isJob, replicasOf, sortedServices, stacks, tasksByService } from "./swarm.ts";
+
+export type Tone = "bad" | "warn" | "busy" | "good" | "";
+
+export interface Health {
+  readonly tone: Tone;
+  readonly text: string;
+}
+
+/** The services with the same stack label. The name is empty for those without one. */
+export interface Application {
+  readonly name: string;
+  readonly services: readonly ServiceRow[];
+  /** Absent if it has no revisions, as after `docker stack deploy`. */
+  readonly stack?: StackRow | undefined;
+}
+
+/** By name. */
+export const applications = computed<readonly Application[]>(() => {
+  const all = new Map<string, Application & { readonly services: ServiceRow[] }>();
+  for (const stack of stacks.value.values())
+    all.set(stack.name, { name: stack.name, services: [], stack });
+  for (const service of sortedServices.value) {
+    const application = all.get(service.stack) ?? { name: service.stack, services: [] };
+    application.services.push(service);
+    all.set(service.stack, application);
+  }
+  return [...all.values()].sort(
+    (a, b) => Number(a.name === "") - Number(b.name === "") || compareNames(a.name, b.name),
+  );
+});
+
+export function healthOfService(service: ServiceRow): Health {
+  const crashes = tasksByService.list(service.id).some(isCrashing);
+  const { running, wanted } = replicasOf(service);
+  if (isJob(service)) {
+    if (service.outcome !== undefined)
+      return { tone: service.outcome === "failed" ? "bad" : "", text: service.outcome };
+    if (crashes) return { tone: "bad", text: "restarting" };
+    return wanted === 0
+      ? { tone: "", text: "idle" }
+      : { tone: "busy", text: running > 0 ? "running" : "starting" };
+  }
+  const text = `${formatNumber(running)} of ${formatNumber(wanted)}`;
+  if (wanted === 0) return { tone: "", text };
+  if (running === 0) return { tone: "bad", text };
+  const isPaused = service.update?.state.endsWith("paused") === true;
+  return { tone: running < wanted || crashes || isPaused ? "warn" : "good", text };
+}
+
+export function healthOfApplication({ services, stack }: Application): Health {
+  const state = stack?.revision.state;
+  if (state === "deploying") return { tone: "busy", text: "deploying" };
+  if (state === "failed") return { tone: "bad", text: "deployment failed" };
+  // A failed job does not stop the application.
+  const tones = services.map((service) => {
+    const { tone } = healthOfService(service);
+    return tone === "bad" && isJob(service) ? "warn" : tone;
+  });
+  if (tones.includes("bad")) return { tone: "bad", text: "failing" };
+  if (tones.includes("warn")) return { tone: "warn", text: "degraded" };
+  return tones.some((tone) => tone !== "")
+    ? { tone: "good", text: "healthy" }
+    : { tone: "", text: "idle" };
+}
+
+/** Puts what needs attention first, and keeps the order of the rest. */
+export function worstFirst<T>(items: readonly T[], healthOf: (item: T) => Health): T[] {
+  const rankOf = (item: T): number => ["warn", "bad"].indexOf(healthOf(item).tone);
+  return items
+    .map((item) => ({ item, rank: rankOf(item) }))
+    .sort((a, b) => b.rank - a.rank)
+    .map(({ item }) => item);
+}

@@ -1,0 +1,47 @@
+import type { StackJson } from "@waggle/engine-api";
+import type { StackRow } from "@waggle/node/dashboard";
+import { shortName } from "../data/swarm.ts";
+import { useJson } from "../data/use-json.ts";
+import { count } from "../format.ts";
+import { Bar, ErrorText } from "../parts/basics.tsx";
+import { Origin } from "./stack-revisions.tsx";
+
+/** The deployment under way: a step for each service, in the order in which they depend on each other. */
+export function Deployment(props: { readonly stack: StackRow; readonly revision: string }) {
+  const { name, revision } = props.stack;
+  const { data, error } = useJson<StackJson>(`/api/stacks/${name}`, props.revision);
+  const steps = data?.Revision.Number === revision.number ? data.Services : [];
+  const done = steps.filter(({ State }) => State === "ready").length;
+  return (
+    <section class="panel update" aria-label="Deployment">
+      <div class="words">
+        <h2>Deploying revision {revision.number}</h2>
+        <span class="muted">
+          <Origin revision={revision} />
+        </span>
+        {steps.length > 0 && (
+          <span class="buttons muted">
+            {done} of {count(steps.length, "step")} done
+          </span>
+        )}
+      </div>
+      <Bar share={done / Math.max(1, steps.length)} tone="busy" />
+      <ErrorText error={error} />
+      <ol class="steps" tabIndex={0}>
+        {steps.map(({ Name: service, ID: id, State: state, Message: message }) => (
+          <li key={service} class={state}>
+            <span class="mark" role="img" aria-label={state} />
+            <strong>
+              {id === undefined ? (
+                shortName(service, name)
+              ) : (
+                <a href={`#/services/${id}`}>{shortName(service, name)}</a>
+              )}
+            </strong>
+            <span>{message}</span>
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}

@@ -1,0 +1,86 @@
+import { rollBackStack } from "../actions/actions.ts";
+import { ActionButton } from "../actions/dialog.tsx";
+import { mayDeploy } from "../data/access.ts";
+import {
+  type Application,
+  applications,
+  healthOfApplication,
+  healthOfService,
+  worstFirst,
+} from "../data/health.ts";
+import { tasksByService } from "../data/swarm.ts";
+import { Gone, HealthBadge, PageHead, Panel } from "../parts/basics.tsx";
+import { Explanation } from "../parts/explanation.tsx";
+import { Routes, useRoutes } from "../parts/routes.tsx";
+import { Schedules } from "../parts/schedules.tsx";
+import { ServiceTable } from "../parts/service-table.tsx";
+import { useUsage } from "../parts/usage.tsx";
+import { pageOfStack } from "../router.ts";
+import { Deployment } from "./stack-deployment.tsx";
+import { Revisions } from "./stack-revisions.tsx";
+import { StoragePanel } from "./stack-storage.tsx";
+
+/** `id` is the name as the address has it. */
+export function StackPage({ id }: { readonly id: string }) {
+  const application = applications.value.find(({ name }) => pageOfStack(name) === `#/stacks/${id}`);
+  return application === undefined ? <Gone kind="stack" /> : <Stack application={application} />;
+}
+
+function Stack({ application }: { readonly application: Application }) {
+  const { name, services, stack } = application;
+  const health = healthOfApplication(application);
+  const routes = useRoutes().filter((route) => route.Stack === name);
+  const usage = useUsage({ stack: name, history: "1" });
+  const scheduled = services.filter(({ isScheduled }) => isScheduled === true);
+  const [worst] = worstFirst(services, healthOfService);
+  const changes = services.reduce((sum, { id }) => sum + tasksByService.revision(id), 0);
+  const revision = `${stack?.version} ${changes}`;
+  return (
+    <>
+      <PageHead kind="Stack" title={name}>
+        <HealthBadge health={health} />
+        {stack !== undefined && stack.revision.number > 1 && mayDeploy(name) && (
+          <div class="buttons">
+            <ActionButton action={rollBackStack(stack)}>Roll back</ActionButton>
+          </div>
+        )}
+      </PageHead>
+      <div class="with-side">
+        <div>
+          {stack?.revision.state === "deploying" && (
+            <Deployment stack={stack} revision={revision} />
+          )}
+          {["bad", "warn"].includes(health.tone) && (
+            <Explanation
+              path={stack === undefined ? `services/${worst?.id}` : `stacks/${name}`}
+              revision={revision}
+              showsOutput={mayDeploy(name)}
+            />
+          )}
+          <Routes routes={routes} />
+          <Panel title="Services">
+            <ServiceTable
+              services={services}
+              usage={usage.data}
+              isOfOneStack
+              empty="None exists yet."
+            />
+          </Panel>
+          {scheduled.length > 0 && <Schedules services={scheduled} />}
+          {services[0] !== undefined && <StoragePanel serviceId={services[0].id} />}
+        </div>
+        <Panel title="Revisions">
+          {stack === undefined ? (
+            <p class="muted">
+              None. This stack is only a label of its services, as after{" "}
+              <code>docker stack deploy</code>. With <code>swarm-node deploy</code> it gets
+              revisions and rollbacks.
+            </p>
+          ) : (
+            <Revisions stack={stack} />
+          )}
+        </Panel>
+      </div>
+    </>
+  );
+}

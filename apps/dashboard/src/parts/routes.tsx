@@ -1,0 +1,76 @@
+import type { RouteCertificateJson, RouteJson } from "@waggle/engine-api";
+import { nowMs } from "../data/clock.ts";
+import { addressOf } from "../data/route-address.ts";
+import { useJson } from "../data/use-json.ts";
+import { formatDate } from "../format.ts";
+import { Panel, ServiceLink } from "./basics.tsx";
+import { Table } from "./table.tsx";
+
+const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority" };
+
+/** All routes of the swarm. Only the managers know the ports of their addresses, and their certificates. */
+export function useRoutes(): readonly RouteJson[] {
+  return useJson<RouteJson[]>("/api/routes", nowMs.value).data ?? [];
+}
+
+export function RouteLink({ route }: { readonly route: RouteJson }) {
+  const address = addressOf(route);
+  const text = route.Host + (route.Path === "/" ? "" : route.Path);
+  if (address === undefined) return <span>{text}</span>;
+  return (
+    <a class="route" href={address} target="_blank" rel="noreferrer">
+      {text}
+    </a>
+  );
+}
+
+export function Routes({ routes }: { readonly routes: readonly RouteJson[] }) {
+  if (routes.length === 0) return null;
+  return (
+    <Panel title="Routes">
+      <Table
+        label="Routes"
+        rows={routes}
+        keyOf={({ Host, Path }) => Host + Path}
+        empty=""
+        columns={{
+          Address: (route) => <RouteLink route={route} />,
+          Certificate: (route) => <Certificate certificate={route.Certificate} />,
+          Target: (route) => <Target route={route} />,
+        }}
+        noteOf={problemsOf}
+      />
+    </Panel>
+  );
+}
+
+function Certificate({ certificate }: { readonly certificate: RouteCertificateJson | undefined }) {
+  if (certificate === undefined) return <span class="badge">no TLS</span>;
+  const { Source: source, NotAfter: notAfter, Problem: problem } = certificate;
+  if (source === "none") return <span class="badge bad">none yet</span>;
+  const endMs = Date.parse(notAfter ?? "");
+  if (!(endMs > nowMs.value)) return <span class="badge bad">not valid</span>;
+  return (
+    <span class={`badge ${problem === undefined ? "good" : "warn"}`}>
+      {SOURCES[source]}, until {formatDate(endMs)}
+    </span>
+  );
+}
+
+function Target({ route }: { readonly route: RouteJson }) {
+  if (route.Redirect !== undefined) return <span class="muted">redirect to {route.Redirect}</span>;
+  return (
+    <>
+      <ServiceLink id={route.ServiceID} isShort />
+      <span class="muted">
+        {" "}
+        port {route.Port}
+        {route.HasPassword && ", with a password"}
+      </span>
+    </>
+  );
+}
+
+function problemsOf({ Problems: problems, Certificate: certificate }: RouteJson): string {
+  return [...problems, certificate?.Problem ?? ""].join("\n").trim();
+}

@@ -1,0 +1,127 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { StackSpecJson } from "@waggle/client";
+import { expect, test } from "vitest";
+import { type Cases, MARKUP, shellSpec } from "./stage.ts";
+
+const SLEEP = "exec sleep 1000";
+const FILE = { Name: "key", UID: "0", GID: "0", Mode: 0o400 };
+
+/** `api` waits until the job `migrate` has completed, and that waits until the file `gate` exists. */
+function shop(gate: string, replicas: number): StackSpecJson {
+  const job = (name: string, script: string) => ({
+    Name: name,
+    Mode: { ReplicatedJob: {} },
+    TaskTemplate: shellSpec(name, 1, script).TaskTemplate,
+  });
+  const api = shellSpec("shop_api", replicas, "", {
+    ContainerSpec: {
+      Image: "process",
+      Command: ["sh", "-c", SLEEP],
+      Secrets: [{ SecretID: "", SecretName: "shop_key", File: FILE }],
+    },
+  });
+  const route = { "waggle.route.host": "shop.localhost", "waggle.route.port": "3000" };
+  return {
+    Name: "shop",
+    Secrets: [{ Name: "shop_key", Data: btoa("the value") }],
+    Services: [
+      { Spec: job("shop_migrate", `until [ -e ${gate} ]; do sleep 0.1; done`) },
+      {
+        Spec: { ...api, Labels: route },
+        DependsOn: [{ Service: "shop_migrate", Condition: "completed" }],
+      },
+      {
+        Spec: {
+          ...job("shop_backup", "echo saved $((6 * 7))"),
+          Labels: { "waggle.schedule": "@yearly" },
+        },
+      },
+    ],
+  };
+}
+
+/** The first case deploys the stack `shop`, which stays. */
+export const stackCases: Cases = (stage) => {
+  const gate = (): string => join(stage().swarm.directory, "gate");
+
+  test("a deployment is shown step by step, and then the stack is healthy", async () => {
+    const { swarm, page, open, column } = stage();
+    await open("", "Stacks");
+    await (await swarm.api()).stacks.deploy("shop", { Spec: shop(gate(), 1), Author: MARKUP });
+    await column("shop").getByText("deploying").waitFor();
+    await column("shop").getByRole("link", { name: "shop", exact: true }).click();
+    const deployment = page.getByRole("region", { name: "Deployment" });
+    await deployment.getByText("waits until shop_migrate has completed").waitFor();
+    await writeFile(gate(), "");
+    await page.locator(".page-head .badge.good").getByText("healthy").waitFor();
+    expect(await deployment.count()).toBe(0);
+    await page.getByRole("row", { name: /^migrate completed/ }).waitFor();
+    await page.getByRole("listitem", { name: "Revision 1" }).getByText(`by ${MARKUP}`).waitFor();
+    expect(await page.locator("main img").count()).toBe(0);
+  });
+
+  test("a stack has its routes, the names of its secrets, and the memory of its services", async () => {
+    const { page, open, column } = stage();
+    await page.getByRole("row", { name: /^shop_key\S* secret api/ }).waitFor();
+    await page.getByRole("row", { name: /^api 1 of 1 .*% .*iB/ }).waitFor();
+    await page
+      .getByRole("row", { name: /^shop.localhost swarm's authority, until .* api port 3000/ })
+      .waitFor();
+    await open("", "Stacks");
+    const link = column("shop").getByRole("link", { name: "shop.localhost" });
+    expect(await link.getAttribute("href")).toMatch(/^https:\/\/shop\.localhost(:\d+)?\/$/);
+  });
+
+  test("a scheduled job runs on request, and its run links to its output", async () => {
+    const { page, open, button, confirm, see } = stage();
+    await open("stacks/shop", "shop");
+    await page.getByRole("row", { name: /^backup none yet @yearly UTC in \d/ }).waitFor();
+    await button("Run now").click();
+    await confirm("Run", "outside its schedule");
+    const row = page
+      .getByRole("group", { name: "Schedules" })
+      .getByRole("row", { name: /succeeded/ });
+    await row.getByRole("link", { name: "Logs" }).click();
+    await see("saved 42");
+  });
+
+  test("a revision lists its differences, and a rollback has a plan", async () => {
+    const { swarm, page, open, button, confirm } = stage();
+    await open("stacks/shop", "shop");
+    await (await swarm.api()).stacks.deploy("shop", { Spec: shop(gate(), 2), Author: "ana" });
+    const revision = (number: number) => page.getByRole("listitem", { name: `Revision ${number}` });
+    await revision(2).getByText("api replicas 1 → 2").waitFor();
+    await revision(2).getByText("deployed").waitFor();
+    await button("Roll back").click();
+    await confirm("Roll back", "replicas 2 → 1");
+    await revision(3).getByText("restores revision 1").waitFor();
+    await page.getByRole("row", { name: /^api 1 of 1/ }).waitFor();
+    await button("Close").click();
+  });
+
+  test("recent changes include those from before the page was opened", async () => {
+    const { page, open, see } = stage();
+    await open("", "Stacks");
+    await page.reload();
+    await see("shop: revision 2 is deployed");
+  });
+
+  test("a stack that is only a label has a page, whatever its name", async () => {
+    const { swarm, page, open, column, see } = stage();
+    const api = await swarm.api();
+    const name = `../100% ${MARKUP}`;
+    const spec = {
+      ...shellSpec("labelled", 0, SLEEP),
+      Labels: { "com.docker.stack.namespace": name },
+    };
+    await api.services.create(spec);
+    await open("", "Stacks");
+    await column("Without a stack").getByRole("link", { name: "web" }).waitFor();
+    await page.getByRole("link", { name }).click();
+    await see("This stack is only a label");
+    await page.getByRole("row", { name: /^labelled 0 of 0/ }).waitFor();
+    await api.services.remove("labelled");
+    await see("No such stack");
+  });
+};
