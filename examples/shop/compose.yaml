@@ -16,6 +16,8 @@ services:
   web:
     image: nginx:1-alpine
     ports: ["${WEB_PORT}:80"]
+    # Only a swarm reads this. Every node then answers for the name, with HTTPS.
+    x-routes: ["${SHOP_HOST}"]
     volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
     healthcheck:
       <<: *health
