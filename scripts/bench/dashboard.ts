@@ -1,5 +1,5 @@
-// How fast the dashboard opens and shows a change, in Chromium. With SCREENSHOTS=FOLDER it also takes the pictures of the
-// README.
+// How fast the dashboard opens and shows a change, in Chromium. With SCREENSHOTS=FOLDER it also takes the picture of the
+// large swarm.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
@@ -47,16 +47,13 @@ export function missingForDashboard(): string | undefined {
 export async function measureDashboard({ rounds, isQuick, say }: PartOptions): Promise<Report> {
   const large = isQuick ? { nodes: 50, tasks: 500 } : { nodes: 500, tasks: 10_000 };
   const swarm = await startDashboardSwarm(3, 2);
-  const { managers, workers } = swarm;
   let browser: Browser | undefined;
   let fleet: Fleet | undefined;
   try {
     browser = await startBrowser();
-    const stage = { swarm, browser, link: await managers[1]!.client.swarm.dashboardLink() };
+    const stage = { swarm, browser, link: await swarm.managers[1]!.client.swarm.dashboardLink() };
     await createServices(swarm);
     const all = [await measure(stage, SMALL, rounds)];
-    await takePicture(stage, SMALL, "light", () => swarm.kill(workers[1]!));
-    await workers[1]!.start();
     say(`dashboard: starting ${large.nodes} nodes with ${large.tasks} tasks`);
     fleet = await startFleet(swarm, large.nodes - SMALL.nodes);
     for (const [name, replicas] of Object.entries(SERVICES)) {
@@ -64,7 +61,8 @@ export async function measureDashboard({ rounds, isQuick, say }: PartOptions): P
       await swarm.updateService(name, (spec) => ({ ...spec, Mode: mode }));
     }
     all.push(await measure(stage, large, rounds));
-    await takePicture(stage, large, "dark", () => swarm.kill(workers[1]!));
+    const folder = process.env["SCREENSHOTS"];
+    if (folder !== undefined) await takePicture(stage, large, folder);
     return {
       rows: all.flatMap(({ nodes, tasks, bytes, openedMs, shownMs }) => [
         row(
@@ -144,23 +142,13 @@ async function measure(stage: Stage, size: Size, rounds: number): Promise<Figure
   return { ...size, bytes, openedMs, shownMs };
 }
 
-async function takePicture(
-  stage: Stage,
-  size: Size,
-  colorScheme: "light" | "dark",
-  kill: () => Promise<void>,
-): Promise<void> {
-  const folder = process.env["SCREENSHOTS"];
+async function takePicture(stage: Stage, size: Size, folder: string): Promise<void> {
   const { page } = await openPage(stage, size);
-  await kill();
-  await page.getByText("moved from").first().waitFor();
-  if (folder !== undefined) {
-    await page.emulateMedia({ colorScheme });
-    await page.setViewportSize(
-      size === SMALL ? { width: 1440, height: 720 } : { width: 1920, height: 1180 },
-    );
-    await sleep(SETTLE_MS);
-    await page.screenshot({ path: join(folder, `dashboard-${size.nodes}-nodes.png`) });
-  }
+  await stage.swarm.kill(stage.swarm.workers[1]!);
+  await page.getByText("moved from").first().waitFor({ timeout: TIMEOUT_MS });
+  await page.emulateMedia({ colorScheme: "dark" });
+  await page.setViewportSize({ width: 1920, height: 1180 });
+  await sleep(SETTLE_MS);
+  await page.screenshot({ path: join(folder, `dashboard-${size.nodes}-nodes.png`) });
   await page.close();
 }
