@@ -48,7 +48,9 @@ export function addCertificateRoutes(router: Router): void {
     return inspect(exchange);
   });
   router.on("DELETE", "/acme", "admin", async ({ ports }) => {
-    await requireControl(ports).unsetAcmeAuthority({});
+    const control = requireControl(ports);
+    const { acme } = await control.getIssuers();
+    await control.unsetAcmeAuthority({ accountUrl: acme?.url ?? "" });
     return empty();
   });
 }

@@ -33,8 +33,8 @@ export interface CertificateReads {
 export interface CertificateWrites {
   /** Creates an account at the authority, or updates the present one. Certificates of another authority are replaced. */
   setAcmeAuthority(request: AcmeRequest): Promise<void>;
-  /** Forgets the account. Certificates stay, and are not renewed. */
-  unsetAcmeAuthority(request: object): Promise<void>;
+  /** Forgets this account, unless another has replaced it. Certificates stay, and are not renewed. */
+  unsetAcmeAuthority(request: { readonly accountUrl: string }): Promise<void>;
   /** Begins a renewal. It has ended when `isRequested` is false, and has failed if there is a `problem` then. */
   renewCertificate(request: { readonly host: string }): Promise<void>;
 }

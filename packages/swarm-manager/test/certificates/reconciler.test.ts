@@ -271,7 +271,8 @@ describe("renewals", () => {
 
   test("another authority replaces the certificates at once; without one they stay", async () => {
     const { clock, served, api, setAuthority } = await withShop();
-    await api.unsetAcmeAuthority({});
+    await api.unsetAcmeAuthority({ accountUrl: (await api.getIssuers()).acme!.url });
+    expect((await api.getIssuers()).acme).toBeUndefined();
     await clock.advance(HOUR);
     expect(served(SHOP)?.issuerName).toBe(DIRECTORY);
     await setAuthority("https://other.test/dir");

@@ -49,10 +49,10 @@ export const certificateWrites: WriteMethods<CertificateWrites> = {
     run: setAuthority,
   },
   unsetAcmeAuthority: {
-    request: record({}),
-    run: ({ store }) =>
+    request: record({ accountUrl: anyText }),
+    run: ({ store }, { accountUrl }) =>
       store.update((tx) => {
-        if (issuersOf(tx)?.acme !== undefined) writeIssuers(tx, { acme: undefined });
+        if (issuersOf(tx)?.acme?.url === accountUrl) writeIssuers(tx, { acme: undefined });
       }),
   },
   renewCertificate: {
