@@ -12,10 +12,12 @@ export function taskSpecOf(service: Service): TaskSpec {
   const { task } = service.spec;
   const run = openRunOf(service);
   if (run === undefined) return task;
+  const known = specs.get(service);
+  if (known !== undefined) return known;
   const { container, restart } = task;
   const time = new Date(run.scheduledAtMs ?? run.startedAtMs).toISOString().replace(/\.\d+/, "");
   const env = container.env.filter((entry) => entry.split("=", 1)[0] !== TIME_VARIABLE);
-  const spec = specs.get(service) ?? {
+  const spec = {
     ...task,
     container: { ...container, env: [...env, `${TIME_VARIABLE}=${time}`] },
     restart: restart.maxAttempts > 0 ? restart : { ...restart, maxAttempts: RUN_RESTARTS_MAX },
