@@ -10,6 +10,7 @@ export interface Answer {
 export const REFUSALS = {
   badHost: { status: 400, text: "The request needs exactly one valid host name.\n" },
   badTarget: { status: 400, text: "The method or the path of the request is invalid.\n" },
+  badField: { status: 400, text: "The name of a header field is invalid.\n" },
   badLength: { status: 400, text: "The length of the request's body is unclear.\n" },
   unclearPath: {
     status: 400,

@@ -43,7 +43,8 @@ test("refuses malformed and contradictory requests before they reach a target", 
     "another coding": [`${GET}Transfer-Encoding: gzip, chunked\r\n`, 400],
     "chunks in HTTP/1.0": [`GET / HTTP/1.0\r\nHost: shop.test\r\n${CHUNKED}`, 400],
     "a space before the colon": [`${GET}Content-Length : 1\r\n`, 400],
-    "a folded field": [`${GET}A: b\r\n c\r\n`, 400],
+    "a space in a name": [`${GET}A b: c\r\n`, 400],
+    "a field without a name": [`${GET}: b\r\n`, 400],
     "a bare line feed": [`${GET}A: b\nC: d\r\n`, 400],
     "a large head": [`${GET}A: ${"a".repeat(HEAD_BYTES_MAX)}\r\n`, 431],
     "many fields": [GET + "A: b\r\n".repeat(HEAD_FIELDS_MAX), 431],
@@ -54,6 +55,15 @@ test("refuses malformed and contradictory requests before they reach a target", 
     expect([name, Number((await restOf(socket)).split(" ")[1])]).toEqual([name, status]);
   }
   expect(connections).toBe(0);
+});
+
+test("never passes on a folded field: Node refuses it, or joins its lines in early releases", async () => {
+  const echo = await serve((socket) =>
+    socket.once("data", (head) => socket.end(`HTTP/1.1 200 OK\r\n\r\n${String(head)}`)),
+  );
+  const socket = await dial((await openProxy([PLAIN], echo)).http);
+  socket.write(`${GET}A: b\r\n c\r\nConnection: close\r\n\r\n`);
+  expect(await restOf(socket)).toMatch(/^HTTP\/1.1 400 |\r\nA: b c\r\n/);
 });
 
 test("refuses an HTTP/2 request with two hosts", async () => {

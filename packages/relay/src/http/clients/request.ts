@@ -57,6 +57,8 @@ export function readRequest(raw: RawRequest): Request | Answer {
   const { method, rawHeaders } = raw;
   if (rawHeaders.length > 2 * HEAD_FIELDS_MAX) return REFUSALS.manyFields;
   const { fields, read } = sortFields(rawHeaders);
+  // Node 20.8 accepts names that are empty or have a space, and throws when they are sent with HTTP/2.
+  if (!fields.every(([name]) => isToken(name))) return REFUSALS.badField;
   const authority = (read.get(":authority") ?? read.get("host") ?? "").toLowerCase();
   const host = AUTHORITY.exec(authority)?.[1];
   if (host === undefined || (read.get("host")?.toLowerCase() ?? authority) !== authority)

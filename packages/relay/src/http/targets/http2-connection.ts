@@ -37,6 +37,8 @@ export class Http2Connection implements Connection {
         keeper.forget(this);
         duplex.destroy();
       });
+    // The same releases crash if the session writes during Node's own shutdown of the socket.
+    this.#session.socket._final = (done) => duplex.end(() => done());
     this.#session.setLocalWindowSize(HTTP2_WINDOW_BYTES);
   }
 
