@@ -13,7 +13,7 @@ const ROUTES = [
   /^POST \/swarm\/plan$/,
   /^GET \/stacks\/\w[\w.-]*(?:\/explain)?$/,
   /^POST \/stacks\/\w[\w.-]*\/(?:plan|deploy)$/,
-  /^GET \/(?:events|routes|usage|jobs|jobs\/\w+\/runs)$/,
+  /^GET \/(?:routes|usage|jobs|jobs\/\w+\/runs)$/,
   /^POST \/jobs\/\w+\/run$/,
   /^POST \/containers\/\w+\/exec$/,
   /^POST \/exec\/\w+\/resize$/,

@@ -101,7 +101,7 @@ export interface Rows {
 
 /** An event of the swarm, in words. */
 export interface ChangeRow {
-  /** Unix microseconds. No two changes have the same time. */
+  /** Unix microseconds. */
   readonly timeUs: number;
   readonly text: string;
   /** Absent if the managers made it, or an administrator without a user. */
