@@ -23,12 +23,11 @@ export const QUIET_CHECKS_MAX = 4;
 export const CHECK_DELAY_MS: number = 10 * MINUTE_MS;
 
 /** First and longest pause before a check or a poll is repeated. It doubles. */
-export const REPEAT_MS: { readonly first: number; readonly check: number; readonly poll: number } =
-  {
-    first: 250,
-    check: 5 * MINUTE_MS,
-    poll: 10_000,
-  };
+export const REPEAT_MS: Readonly<Record<"first" | "check" | "poll", number>> = {
+  first: 250,
+  check: 5 * MINUTE_MS,
+  poll: 10_000,
+};
 
 /** Polls of an order, about 5 minutes, before the attempt counts as failed. */
 export const POLLS_MAX = 35;
@@ -37,7 +36,7 @@ export const POLLS_MAX = 35;
 export const ORDER_AGE_MS_MAX: number = 24 * HOUR_MS;
 
 /** First and longest back-off while the authority is unavailable. It doubles. */
-export const UNAVAILABLE_BACKOFF_MS: { readonly first: number; readonly max: number } = {
+export const UNAVAILABLE_BACKOFF_MS: Readonly<Record<"first" | "max", number>> = {
   first: 10_000,
   max: HOUR_MS,
 };
@@ -54,7 +53,7 @@ export const FAILED_ORDERS_MAX = 4;
 export const FAILURE_WINDOW_MS: number = HOUR_MS;
 
 /** Shortest back-off after the authority reports a rate limit without a time, and longest one with a time. */
-export const RATE_LIMIT_MS: { readonly unknown: number; readonly max: number } = {
+export const RATE_LIMIT_MS: Readonly<Record<"unknown" | "max", number>> = {
   unknown: HOUR_MS,
   max: 7 * 24 * HOUR_MS,
 };
@@ -73,7 +72,7 @@ export const ORDER_BURSTS: Readonly<Record<"renewal" | "first" | "retry", number
 export const RENEWAL_PAUSE_MS: number = 36 * HOUR_MS;
 
 /** Time until the authority is asked for the time of renewal again: the default, and the bounds of its `Retry-After`. */
-export const ASK_MS: { readonly usual: number; readonly min: number; readonly max: number } = {
+export const ASK_MS: Readonly<Record<"usual" | "min" | "max", number>> = {
   usual: 6 * HOUR_MS,
   min: HOUR_MS,
   max: 24 * HOUR_MS,
