@@ -1,4 +1,3 @@
-import { isIP } from "node:net";
 import type { Agent, AgentStopOptions, ArtifactSource } from "@waggle/swarm-agent";
 import {
   CERTIFICATE_NOT_ACCEPTED,
@@ -6,7 +5,7 @@ import {
   IDENTITY_IN_USE,
   type ManagerPeer,
 } from "@waggle/swarm-state";
-import { type Address, formatAddress, parseAddress } from "@waggle/transport";
+import { parseAddress } from "@waggle/transport";
 import { timeoutSignal } from "../base/clock.ts";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { createArtifactSource } from "../protocols/blobs/fetch.ts";
@@ -26,7 +25,6 @@ import { IdentityStore } from "../base/identity/identity-store.ts";
 import { dialsWithSharedKeys, type Identity } from "../base/identity/identity.ts";
 import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
 import type { NewSwarm, RunningManager } from "../roles/manager.ts";
-import type { NodeAddresses } from "../peer/network/dial-moved.ts";
 import { agentMetrics } from "../roles/monitoring/agent-metrics.ts";
 import type { Family } from "../base/registry.ts";
 import { relayMetrics } from "../task-networks/relay-metrics.ts";
@@ -36,6 +34,7 @@ import { withResolvers } from "../base/with-resolvers.ts";
 import { startAgent } from "../roles/worker.ts";
 import type { NodeContext } from "../base/context.ts";
 import { ManagerRole } from "./manager-role.ts";
+import { PeerAddresses } from "./peer-addresses.ts";
 
 const LEAVE_TIMEOUT_MS = 3_000;
 
@@ -69,6 +68,7 @@ export class Member {
   readonly #options: StartMemberOptions;
   readonly #identity: IdentityStore;
   readonly #keeper: CertificateKeeper;
+  readonly #peers: PeerAddresses;
   readonly #stopped = new AbortController();
   #keeping: Promise<void> | undefined;
   #role: ManagerRole | undefined;
@@ -92,6 +92,13 @@ export class Member {
       logger,
       platform.clock,
     );
+    this.#peers = new PeerAddresses({
+      nodeId: options.identity.nodeId,
+      given: context.peerAddresses ?? [],
+      managers: () => this.knownManagers(),
+      nodes: () => this.manager?.knownNodes() ?? [],
+      announcedBy: (nodeId) => this.#gossip?.addressOf(nodeId),
+    });
     this.#keeper = new CertificateKeeper({
       identity: this.#identity,
       local: () => this.#ownManager(),
@@ -152,7 +159,7 @@ export class Member {
       nodeId,
       advertise,
       network,
-      seeds: () => this.#seeds(),
+      seeds: () => this.#peers.seeds(),
       platform,
       logger,
     });
@@ -175,7 +182,7 @@ export class Member {
       nodeId,
       network,
       control: () => (this.isDemoted() ? undefined : this.manager?.control),
-      managers: () => this.#otherManagerAddresses(),
+      managers: () => this.#peers.managers(),
       networks: this.#containerNetworks,
       logger,
       signal: this.#stopped.signal,
@@ -304,7 +311,7 @@ export class Member {
   #followGossip(gossip: GossipNetwork, agent: Agent): void {
     gossip.subscribe((nodeId) => {
       if (gossip.stateOf(nodeId) === "dead") agent.leaveManager(nodeId);
-      if (this.#hasMoved(nodeId, gossip)) agent.retrySession();
+      if (this.#peers.hasMoved(nodeId)) agent.retrySession();
     });
   }
 
@@ -366,39 +373,6 @@ export class Member {
   }
 
   #otherManagers(): AuthorityClient[] {
-    return remoteManagers(this.network, this.#otherManagerAddresses(), this.#stopped.signal);
-  }
-
-  #otherManagerAddresses(): NodeAddresses[] {
-    const others = this.knownManagers().filter(({ nodeId }) => nodeId !== this.identity.nodeId);
-    const given = (this.#context.peerAddresses ?? []).map((address) => ({ nodeId: "", address }));
-    return [...others, ...given].map(({ nodeId, address }) => ({
-      stored: parseAddress(address),
-      announced: this.#gossip?.addressOf(nodeId),
-    }));
-  }
-
-  /** Whether the node is a manager that announces another IP address than the known one. */
-  #hasMoved(nodeId: string, gossip: GossipNetwork): boolean {
-    const announced = gossip.addressOf(nodeId);
-    const known = this.knownManagers().find((manager) => manager.nodeId === nodeId);
-    if (announced === undefined || known === undefined) return false;
-    // A host name is resolved at each connection.
-    const isName = isIP(parseAddress(known.address).host) === 0;
-    return !isName && known.address !== formatAddress(announced);
-  }
-
-  /**
-   * Where to look for the gossip network. If all managers have new addresses, they find each other through a worker, or
-   * through the addresses that the user gave.
-   */
-  #seeds(): readonly Address[] {
-    const others = [
-      ...this.knownManagers().map(({ nodeId, address }) => ({ id: nodeId, address })),
-      ...(this.manager?.knownNodes() ?? []),
-    ].filter(({ id }) => id !== this.identity.nodeId);
-    const given = this.#context.peerAddresses ?? [];
-    const addresses = new Set([...given, ...others.map(({ address }) => address)]);
-    return Array.from(addresses, parseAddress);
+    return remoteManagers(this.network, this.#peers.managers(), this.#stopped.signal);
   }
 }

@@ -1,0 +1,57 @@
+import { isIP } from "node:net";
+import type { ManagerPeer } from "@waggle/swarm-state";
+import { type Address, formatAddress, parseAddress } from "@waggle/transport";
+import type { NodeAddresses } from "../peer/network/dial-moved.ts";
+
+interface Sources {
+  readonly nodeId: string;
+  /** From the user. */
+  readonly given: readonly string[];
+  readonly managers: () => readonly ManagerPeer[];
+  /** Only managers know them. */
+  readonly nodes: () => readonly { readonly id: string; readonly address: string }[];
+  /** By gossip. */
+  readonly announcedBy: (nodeId: string) => Address | undefined;
+}
+
+/** Where a member looks for other nodes. */
+export class PeerAddresses {
+  readonly #sources: Sources;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  /** The other managers. */
+  managers(): NodeAddresses[] {
+    const { nodeId: ownId, given, managers, announcedBy } = this.#sources;
+    const others = managers().filter(({ nodeId }) => nodeId !== ownId);
+    return [...others, ...given.map((address) => ({ nodeId: "", address }))].map(
+      ({ nodeId, address }) => ({ stored: parseAddress(address), announced: announcedBy(nodeId) }),
+    );
+  }
+
+  /** Whether the node is a manager that announces another IP address than the known one. */
+  hasMoved(nodeId: string): boolean {
+    const announced = this.#sources.announcedBy(nodeId);
+    const known = this.#sources.managers().find((manager) => manager.nodeId === nodeId);
+    if (announced === undefined || known === undefined) return false;
+    // A host name is resolved at each connection.
+    const isName = isIP(parseAddress(known.address).host) === 0;
+    return !isName && known.address !== formatAddress(announced);
+  }
+
+  /**
+   * Where to look for the gossip network. If all managers have new addresses, they find each other through a worker, or
+   * through the addresses that the user gave.
+   */
+  seeds(): readonly Address[] {
+    const { nodeId: ownId, given, managers, nodes } = this.#sources;
+    const others = [
+      ...managers().map(({ nodeId, address }) => ({ id: nodeId, address })),
+      ...nodes(),
+    ].filter(({ id }) => id !== ownId);
+    const addresses = new Set([...given, ...others.map(({ address }) => address)]);
+    return Array.from(addresses, parseAddress);
+  }
+}
