@@ -110,7 +110,9 @@ function oldFindings(view: View, ids: readonly string[]): Finding[] {
   const text = `Routes are not served on ${counted(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
   return [
     problem("route-not-served", text, {
-      details: ["Nodes without overlay networks cannot pass requests to the tasks there."],
+      details: [
+        "Nodes without overlay networks reach the tasks there only at ports that their services publish.",
+      ],
       advice: ["Update these nodes. Until then, leave them out of the DNS records."],
       related: ids.map((id) => namedNode(view, id)),
     }),
