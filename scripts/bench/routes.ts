@@ -95,7 +95,8 @@ async function compare(
   for (const [version, args] of Object.entries(LOADS)) {
     say(`measuring ${version}`);
     const runs = new Map(proxies.map((proxy) => [proxy, [] as Figures[]]));
-    if (!isQuick) for (const proxy of proxies) await runLoad(proxy, [...args, "--duration=3"]);
+    // V8 needs about six seconds of load to compile the relay.
+    if (!isQuick) for (const proxy of proxies) await runLoad(proxy, [...args, "--duration=8"]);
     for (let round = 0; round < (isQuick ? 1 : rounds); round++)
       for (const [proxy, all] of runs) all.push(await runLoad(proxy, [...args, size]));
     for (const [{ name, folder }, all] of runs) {
