@@ -202,6 +202,7 @@ class NodeAgent implements Agent {
       report: (taskId, status) => this.#reporter.report(taskId, status),
       forget: (taskId) => this.#reporter.forget(taskId),
       tasksMax: this.#options.tasksMax ?? TASKS_MAX,
+      whyNotReady: this.#options.whyNotReady,
     });
     this.#worker = worker;
     worker.restore(tasks);

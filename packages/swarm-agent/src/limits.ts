@@ -86,6 +86,12 @@ export const STEP_FAILING_MS_MAX = 60_000;
  */
 export const STEP_SILENCE_MS_MAX = 360_000;
 
+/** Time after its start and its first passed health check in which a task must become ready. Otherwise it fails. */
+export const READY_WAIT_MS_MAX = 300_000;
+
+/** Interval at which `whyNotReady` is asked in that time. */
+export const READY_CHECK_MS = 100;
+
 /** Replaces both of these times while the node has a condition that concerns the task. */
 export const STEP_WITH_CONDITION_MS_MAX = 15_000;
 

@@ -1,4 +1,4 @@
-import type { ManagerPeer, NodeDescription, Trust } from "@waggle/swarm-state";
+import type { ManagerPeer, NodeDescription, Task, Trust } from "@waggle/swarm-state";
 import type { AgentClock } from "./clock.ts";
 import type { AgentLogger } from "./events.ts";
 import { AgentError } from "./errors.ts";
@@ -50,6 +50,8 @@ export interface AgentOptions {
   readonly logger?: AgentLogger;
   /** Maximum number of tasks on the node. More are rejected. Default and upper limit: 10 000. */
   readonly tasksMax?: number;
+  /** Asked after the start of a task. The task stays `starting` while this gives a reason, which becomes its message. */
+  readonly whyNotReady?: ((task: Task) => Promise<string | undefined>) | undefined;
   /**
    * What happens to the tasks when the managers no longer know this node, because it was removed from the swarm.
    * Default: `stop`, because other nodes run their replacements.

@@ -101,6 +101,8 @@ export interface HostNetworkPort {
   startNameStandIn(options: NameStandInOptions): void;
   openRelay(options: RelayOptions): Promise<Relay>;
   claimPorts(): PortClaims;
+  /** Opens a TCP connection to a task of this node, and closes it. Default: all tasks listen. */
+  readonly probeTask?: NetworkPort["probe"];
 }
 
 /** Local ports on which other processes will listen later. */

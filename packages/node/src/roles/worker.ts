@@ -82,6 +82,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       options.reachability.update(update);
     },
     tasksWhenRemoved: options.tasksWhenRemoved,
+    whyNotReady: (task) => options.relay.routing.whyNotReady(task),
   });
   options.relay.relay.subscribe(() => agent.refreshDescription());
   options.conditions.reportWith(() => agent.refreshDescription());

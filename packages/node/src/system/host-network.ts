@@ -5,6 +5,7 @@ import type { HostNetworkPort } from "../base/platform.ts";
 import { removeOverlayNetworks } from "../task-networks/overlay/node-networks.ts";
 import { readHostRoutes, readIpv6HostRoutes } from "./host-routes.ts";
 import { LockedPorts } from "./port-claims.ts";
+import { systemNetwork } from "./network.ts";
 
 export const systemHostNetwork: HostNetworkPort = {
   open: createHostNetwork,
@@ -12,6 +13,7 @@ export const systemHostNetwork: HostNetworkPort = {
   startNameStandIn,
   openRelay: createRelay,
   claimPorts: () => new LockedPorts(),
+  probeTask: (address) => systemNetwork.probe(address),
 };
 
 /** Removes the devices and rules that an ended node left on this machine. Resolves to false, and logs why, if it failed. */

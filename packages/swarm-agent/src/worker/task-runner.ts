@@ -2,7 +2,7 @@ import { hasEnded, taskStateRank } from "@waggle/swarm-state";
 import type { DesiredState, NodeCondition, Task, TaskState, TaskStatus } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import { isExecutorError } from "../errors.ts";
-import type { Controller, StepOptions } from "../executor.ts";
+import type { Controller, StepOptions, TaskExit } from "../executor.ts";
 import { assert } from "../internal/assert.ts";
 import { delay } from "../internal/delay.ts";
 import { textOfExit } from "../internal/failures.ts";
@@ -19,6 +19,7 @@ import {
 import { StepDeadline } from "./step-deadline.ts";
 import { laterDesired, nextStep } from "./step.ts";
 import type { Step } from "./step.ts";
+import { untilReady } from "./until-ready.ts";
 
 export interface TaskRunnerOptions {
   readonly task: Task;
@@ -32,6 +33,7 @@ export interface TaskRunnerOptions {
   readonly onStatus: (status: TaskStatus) => void;
   /** The present conditions of the node. They shorten the deadlines of steps. */
   readonly conditions: () => readonly NodeCondition[];
+  readonly whyNotReady?: ((task: Task) => Promise<string | undefined>) | undefined;
 }
 
 const messages: Partial<Record<TaskState, string>> = {
@@ -214,19 +216,28 @@ export class TaskRunner {
       case "begin-start":
         return this.#reached("starting", "");
       case "start":
-        await (await this.controller()).start(options);
-        return this.#reached("running", "");
-      case "wait": {
-        const exit = await (await this.controller()).wait({ signal });
-        if (exit.exitCode === 0) return this.#reached("complete", "");
-        return this.#reached("failed", textOfExit(exit));
-      }
+        return this.#start(await this.controller(), options);
+      case "wait":
+        return this.#exited(await (await this.controller()).wait({ signal }));
       case "shutdown":
         await (await this.controller()).shutdown({ signal });
         return this.#reached("shutdown", "");
       case "none":
         return this.#status;
     }
+  }
+
+  async #start(controller: Controller, options: StepOptions): Promise<TaskStatus> {
+    await controller.start(options);
+    const { clock, whyNotReady: why } = this.#options;
+    const exit =
+      why && (await untilReady({ controller, clock, whyNotReady: () => why(this.#task) }, options));
+    return exit === undefined ? this.#reached("running", "") : this.#exited(exit);
+  }
+
+  #exited(exit: TaskExit): Promise<TaskStatus> {
+    if (exit.exitCode === 0) return this.#reached("complete", "");
+    return this.#reached("failed", textOfExit(exit));
   }
 
   async #reached(state: TaskState, error: string): Promise<TaskStatus> {

@@ -16,10 +16,10 @@ import { TASKS_MAX } from "../limits.ts";
 import { controllerFor } from "./choose-executor.ts";
 import type { RecordWriter } from "./record-writer.ts";
 import { isTaskId } from "./task-id.ts";
-import { TaskRunner } from "./task-runner.ts";
+import { TaskRunner, type TaskRunnerOptions } from "./task-runner.ts";
 import type { StoredTask } from "./task-store.ts";
 
-export interface WorkerOptions {
+export interface WorkerOptions extends Pick<TaskRunnerOptions, "whyNotReady"> {
   readonly executors: readonly Executor[];
   /** The contents of secrets and configs. */
   readonly files: FileContents;
@@ -208,6 +208,7 @@ export class Worker {
       clock,
       resolve: (current) => controllerFor(executors, current, { files }),
       conditions,
+      whyNotReady: this.#options.whyNotReady,
       persist: (next) => records.putStatus(task.id, next),
       onStatus: (next) => {
         emit({ type: "task:status", taskId: task.id, status: next });

@@ -112,7 +112,7 @@ function notStarted(
   }
   const { test = ["NONE"] } = task.spec.container.healthCheck ?? {};
   const text =
-    state === "starting" && test[0] !== "NONE"
+    state === "starting" && test[0] !== "NONE" && ["", state].includes(message)
       ? `It has started on ${node.name}, and its health check has not passed yet.`
       : `Node ${node.name} is ${state === "starting" ? "starting" : "preparing"} it.`;
   const details = [message, error]

@@ -115,5 +115,7 @@ export function progressText({ jobStatus, schedule }: Service, survey: Survey): 
   if (hasReached(survey, isEnding ? "completed" : "healthy")) return text;
   if (survey.lost.length > 0) return `${text}, ${survey.lost.length} lost with a node`;
   if (unplaced[0] !== undefined) return `${text}: ${unplaced[0].status.error}`;
-  return failures.length === 0 ? text : `${text}, ${failures.length} failed`;
+  if (failures.length > 0) return `${text}, ${failures.length} failed`;
+  const news = survey.starting.find(({ status }) => !["", "starting"].includes(status.message));
+  return news === undefined ? text : `${text}: ${news.status.message}`;
 }

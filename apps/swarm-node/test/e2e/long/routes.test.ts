@@ -18,10 +18,11 @@ const PORTS = ["--http-port=8080", "--https-port=8443"];
 /** For the password `secret`. */
 const HTPASSWD = "ann:$2b$04$SCrqykRFHtcPmHXhTT9IvOvMM.0JNiCym.ektCGXjtnn2y2JNpLny";
 
-/** Answers with its version and replica, and echoes after an upgrade. */
+/** Answers with its version and replica, and echoes after an upgrade. The second version is slow to start. */
 const SERVER = `const { env } = process;
   const server = require("node:http").createServer((request, response) =>
-    request.resume().on("end", () => response.end(env.VERSION + "." + env.WAGGLE_TASK_SLOT))).listen(env.PORT);
+    request.resume().on("end", () => response.end(env.VERSION + "." + env.WAGGLE_TASK_SLOT)));
+  setTimeout(() => server.listen(env.PORT), env.VERSION === "two" ? 4000 : 0);
   server.on("upgrade", (_, socket) => {
     socket.on("error", () => {}).write("HTTP/1.1 101 OK\\r\\nConnection: upgrade\\r\\nUpgrade: websocket\\r\\n\\r\\n");
     socket.pipe(socket);

@@ -13,6 +13,7 @@ import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
 import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
+import type { HostNetworkPort } from "../../base/platform.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
 import { LOOPBACK } from "../../base/ip-address.ts";
 import { PortConditions } from "./port-conditions.ts";
@@ -29,6 +30,7 @@ export interface NodeRelayOptions extends Pick<
   readonly conditions: Pick<Conditions, "set">;
   readonly ports: LocalPorts;
   readonly overlay: Overlay;
+  readonly probeTask?: HostNetworkPort["probeTask"];
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -181,6 +183,18 @@ export class NodeRelay implements TaskRelay {
       })),
       ...portVariables(task, (port) => ownPorts.get(port) ?? port),
     ];
+  }
+
+  /** Without this, an update would stop the old task before the new one accepts requests. */
+  async whyNotReady({ id }: Task): Promise<string | undefined> {
+    for (const { port, address } of this.#routes?.routedAddressesOf(id) ?? []) {
+      try {
+        await this.#options.probeTask?.(address);
+      } catch {
+        return `the task accepts no connection on port ${port}, which a route needs`;
+      }
+    }
+    return undefined;
   }
 
   /** The managers remove the task from load balancing on all nodes when they stop it. Waits until that has taken effect. */

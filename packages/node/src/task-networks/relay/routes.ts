@@ -108,6 +108,16 @@ export class Routes {
     for (const { id } of this.index.membersOfNode.get(nodeId)) this.#staleMembers.add(id);
   }
 
+  /** Where this node reaches one of its tasks, for each port that routes lead to. */
+  routedAddressesOf(taskId: string): { readonly port: number; readonly address: Address }[] {
+    const member = this.index.members.get(taskId);
+    if (member === undefined) return [];
+    return (this.index.services.get(member.serviceId)?.routedPorts ?? []).flatMap((port) => {
+      const address = this.#addressOf(member, { protocol: "tcp", port });
+      return address === undefined ? [] : [{ port, address }];
+    });
+  }
+
   /** The changes since the last call. The first call returns the complete state. */
   take(): RouteChanges {
     if (this.#areLinksStale) this.#resolveLinks();
@@ -220,7 +230,7 @@ export class Routes {
     // Another program may have its port by now.
     if (hasEnded) return [];
     return (isOwn ? plan.offered : plan.used).flatMap((port): Target[] => {
-      const address = this.#addressOf(member, port, plan);
+      const address = this.#addressOf(member, port, plan.ingressId);
       if (!listensOn(member, port) || (isOwn && address === undefined)) return [];
       const target = {
         id: idOf(member.id, port),
@@ -234,11 +244,7 @@ export class Routes {
   }
 
   /** `undefined` if only the relay of the task's node reaches it. */
-  #addressOf(
-    member: NetworkMember,
-    { port }: TargetPort,
-    { ingressId }: ServicePlan,
-  ): Address | undefined {
+  #addressOf(member: NetworkMember, { port }: TargetPort, ingressId = ""): Address | undefined {
     const { nodeId, hasOverlay, localPortOf } = this.#options;
     if (member.relayNetworkIds !== undefined) {
       const localPort = member.nodeId === nodeId ? localPortOf(member.id, port) : undefined;

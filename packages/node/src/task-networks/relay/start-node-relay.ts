@@ -61,6 +61,7 @@ export async function startNodeRelay(
     relay,
     ports,
     overlay: networks,
+    probeTask: platform.hostNetwork.probeTask,
     conditions,
     clock: platform.clock,
     logger,

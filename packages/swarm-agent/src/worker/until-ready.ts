@@ -1,0 +1,52 @@
+import { type AgentClock, monotonicMs } from "../clock.ts";
+import { ExecutorError } from "../errors.ts";
+import type { Controller, StepOptions, TaskExit } from "../executor.ts";
+import { delay } from "../internal/delay.ts";
+import { forwardAbort } from "../internal/forward-abort.ts";
+import { orAborted } from "../internal/or-aborted.ts";
+import { READY_CHECK_MS, READY_WAIT_MS_MAX } from "../limits.ts";
+
+interface Started {
+  readonly controller: Controller;
+  readonly clock: AgentClock;
+  readonly whyNotReady: () => Promise<string | undefined>;
+}
+
+/** Waits until a started task is ready. Resolves to its exit if it ends first. */
+export async function untilReady(
+  started: Started,
+  options: StepOptions,
+): Promise<TaskExit | undefined> {
+  if ((await orAborted(started.whyNotReady(), options.signal)) === undefined) return undefined;
+  const over = new AbortController();
+  const forget = forwardAbort(options.signal, over);
+  const { signal } = over;
+  const ended = started.controller.wait({ signal });
+  try {
+    return await Promise.race([ended, poll(started, { ...options, signal })]);
+  } finally {
+    over.abort();
+    forget();
+    // The next step calls `wait` again.
+    await ended.catch(() => undefined);
+  }
+}
+
+async function poll(
+  { clock, whyNotReady }: Started,
+  { signal, onProgress }: StepOptions,
+): Promise<undefined> {
+  const startMs = monotonicMs(clock);
+  for (;;) {
+    await delay(clock, READY_CHECK_MS, signal);
+    signal.throwIfAborted();
+    const why = await orAborted(whyNotReady(), signal);
+    if (why === undefined) return undefined;
+    if (monotonicMs(clock) - startMs >= READY_WAIT_MS_MAX)
+      throw new ExecutorError(
+        "start-failed",
+        `not ready within ${READY_WAIT_MS_MAX / 1000} s: ${why}`,
+      );
+    onProgress?.(why);
+  }
+}
