@@ -32,12 +32,17 @@ export function isBetweenRuns(service: Service): boolean {
   return service.schedule !== undefined && openRunOf(service) === undefined;
 }
 
+/** The run that {@link startRun} starts. */
+export function nextRun(job: ScheduledJob, at: Moment, scheduledAtMs?: number): JobRun {
+  const iteration = (job.jobStatus?.iteration ?? 0) + 1;
+  return { iteration, state: "running", scheduledAtMs, startedAtMs: at.systemMs, message: "" };
+}
+
 /** Starts a run, which replaces the one under way. The orchestrator then stops and creates the tasks. */
 export function startRun(job: ScheduledJob, at: Moment, scheduledAtMs?: number): ScheduledJob {
-  const iteration = (job.jobStatus?.iteration ?? 0) + 1;
+  const run = nextRun(job, at, scheduledAtMs);
+  const { iteration } = run;
   const ended = endRun(job, at, { state: "replaced", message: `run ${iteration} replaced it` });
-  const startedAtMs = at.systemMs;
-  const run: JobRun = { iteration, state: "running", scheduledAtMs, startedAtMs, message: "" };
   return {
     ...withSchedule(job, { runs: [...ended.schedule.runs, run].slice(-KEPT_RUNS_MAX) }),
     jobStatus: { iteration, startedAtMs: at.nowMs },

@@ -30,8 +30,8 @@ class End extends Duplex {
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
     const other = this.#other();
-    // As on a socket, the reader runs in a later turn.
-    setImmediate(() => {
+    // As on a socket, the reader does not run during the write.
+    process.nextTick(() => {
       if (chunk.length === 0 || other.push(chunk)) done();
       else other.#onRead = done;
     });

@@ -36,11 +36,7 @@ export function storeMetrics(store: Store): Family[] {
 }
 
 /** Metrics of the whole swarm. They have values only on the leader, so that each is scraped once. */
-export function swarmMetrics(
-  store: Store,
-  isLeader: () => boolean,
-  now: () => number = Date.now,
-): Family[] {
+export function swarmMetrics(store: Store, isLeader: () => boolean, now: () => number): Family[] {
   return [
     ...serviceMetrics(store),
     ...jobMetrics(store),

@@ -105,7 +105,7 @@ test("the counts are always those of the state", async () => {
 test("a failure counts once; removed services and followers have no values", async () => {
   const store = await withServices();
   let isLeader = true;
-  const failures = swarmMetrics(store, () => isLeader).find(({ name }) =>
+  const failures = swarmMetrics(store, () => isLeader, Date.now).find(({ name }) =>
     name.includes("failures"),
   )!;
   await write(store, 0, { state: "running", desiredState: "running" });

@@ -10,7 +10,7 @@ import { requireObject } from "../../require.ts";
 import { settleRun } from "../../schedules/advance.ts";
 import type { JobReads, JobView, JobWrites, RunView } from "../../schedules/job-api.ts";
 import { LISTED_RUN_TASKS_MAX } from "../../schedules/limits.ts";
-import { isScheduledJob, SKIP_REASONS, startRun } from "../../schedules/runs.ts";
+import { isScheduledJob, SKIP_REASONS, nextRun, startRun } from "../../schedules/runs.ts";
 import type { ScheduledJob } from "../../schedules/runs.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 
@@ -55,9 +55,8 @@ export const jobWrites: WriteMethods<JobWrites> = {
           );
         if (isScaledToZero(job))
           throw precondition(`${name} is scaled to 0. Nothing was started. Scale it up first.`);
-        const started = startRun(job, at);
-        tx.update(started);
-        return openRunOf(started)!;
+        tx.update(startRun(job, at));
+        return nextRun(job, at);
       }),
   },
 };
