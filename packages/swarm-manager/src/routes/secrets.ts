@@ -11,7 +11,8 @@ const keysChecked = new WeakMap<X509Certificate, string>();
 
 /** The content of a route's secret. It exists, because it cannot be removed while a route uses it. */
 export function textOf(view: View, { id }: RouteSecret): string {
-  return Buffer.from(view.get("secret", id)?.spec.data ?? "", "base64").toString();
+  // This drops a byte order mark, which some editors write.
+  return new TextDecoder().decode(Buffer.from(view.get("secret", id)?.spec.data ?? "", "base64"));
 }
 
 /** The first certificate in the secret. Undefined if it has none. */

@@ -89,7 +89,7 @@ test("a password must be a file of htpasswd, and stays while it is used", async 
   await expect(withPassword("plain")).rejects.toThrow(
     /secret plain: line 2 is not NAME:HASH(?!.*s3cret)/,
   );
-  const id = await createSecret(swarm, "users", `# Staff\r\n${HTPASSWD}`);
+  const id = await createSecret(swarm, "users", `\uFEFF# Staff\r\n${HTPASSWD}`);
   await withPassword("users");
   await expect(swarm.api.removeSecret({ id })).rejects.toThrow(
     "in use by the following service: web",
