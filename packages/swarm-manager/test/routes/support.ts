@@ -42,7 +42,8 @@ export async function createSecret(
   name: string,
   text: string,
 ): Promise<string> {
-  return (await swarm.api.createSecret({ spec: { name, labels: {}, data: btoa(text) } })).id;
+  const data = Buffer.from(text).toString("base64");
+  return (await swarm.api.createSecret({ spec: { name, labels: {}, data } })).id;
 }
 
 /** Creates the secrets `NAME.crt` and `NAME.key`, valid for 90 days. Needs openssl. */
