@@ -17,7 +17,7 @@ function shop(gate: string, replicas: number): StackSpecJson {
   const api = shellSpec("shop_api", replicas, "", {
     ContainerSpec: {
       Image: "process",
-      Command: ["sh", "-c", SLEEP],
+      Command: [process.execPath, "-e", "net.createServer().listen(process.env.PORT)"],
       Secrets: [{ SecretID: "", SecretName: "shop_key", File: FILE }],
     },
   });
