@@ -1,11 +1,12 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,routes,dashboard,deploy] [--rounds 5] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,networks,relay,routes,dashboard,deploy] [--rounds 5] [--agents COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
 import { measureDeploy, missingForDeploy } from "./bench/deploy.ts";
 import { measureDials } from "./bench/dials.ts";
 import type { PartOptions, Report } from "./bench/figures.ts";
+import { measureFleet, missingForFleet } from "./bench/fleet.ts";
 import { measureNetworks, missingForNetworks } from "./bench/networks.ts";
 import { measureNodeLosses } from "./bench/node-losses.ts";
 import { measureOrchestration } from "./bench/orchestration.ts";
@@ -15,7 +16,7 @@ import { measureStart } from "./bench/start.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
 
 const USAGE =
-  "usage: npm run bench [-- --only start,nodes,containers,orchestration,dials,traffic,networks,relay,routes,dashboard,deploy] [--rounds COUNT] [--quick] [--json]";
+  "usage: npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,networks,relay,routes,dashboard,deploy] [--rounds COUNT] [--agents COUNT] [--quick] [--json]";
 
 interface Part {
   readonly measure: (options: PartOptions) => Promise<Report>;
@@ -27,6 +28,7 @@ const parts = new Map<string, Part>([
   ["start", { measure: measureStart }],
   ["nodes", { measure: measureNodeLosses }],
   ["orchestration", { measure: measureOrchestration }],
+  ["fleet", { measure: measureFleet, missing: missingForFleet }],
   ["dials", { measure: measureDials }],
   ["traffic", { measure: measureTraffic, missing: missingForTraffic }],
   ["networks", { measure: measureNetworks, missing: missingForNetworks }],
@@ -40,6 +42,7 @@ const parts = new Map<string, Part>([
 interface Arguments {
   readonly only: readonly string[];
   readonly rounds: number;
+  readonly agents: number | undefined;
   readonly quick: boolean;
   readonly json: boolean;
 }
@@ -50,6 +53,7 @@ function parse(): Arguments {
       options: {
         only: { type: "string", default: [...parts.keys()].join(",") },
         rounds: { type: "string", default: "5" },
+        agents: { type: "string" },
         quick: { type: "boolean", default: false },
         json: { type: "boolean", default: false },
       },
@@ -57,18 +61,22 @@ function parse(): Arguments {
     const only = values.only.split(",");
     const unknown = only.find((name) => !parts.has(name));
     if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
-    const rounds = Number(values.rounds);
-    if (!Number.isSafeInteger(rounds) || rounds < 1) {
-      throw new RangeError("--rounds takes a whole number above 0");
-    }
-    return { only, rounds, quick: values.quick, json: values.json };
+    const rounds = countOf("--rounds", values.rounds);
+    const agents = values.agents === undefined ? undefined : countOf("--agents", values.agents);
+    return { only, rounds, agents, quick: values.quick, json: values.json };
   } catch (error) {
     console.error(`${error instanceof Error ? error.message : String(error)}\n${USAGE}`);
     return process.exit(2);
   }
 }
 
-const { json, only, quick, rounds } = parse();
+function countOf(option: string, text: string): number {
+  const count = Number(text);
+  if (Number.isSafeInteger(count) && count > 0) return count;
+  throw new RangeError(`${option} takes a whole number above 0`);
+}
+
+const { agents, json, only, quick, rounds } = parse();
 const say = (text: string): void => {
   if (!json) console.log(text);
 };
@@ -76,7 +84,7 @@ const reports: Report[] = [];
 for (const [name, { measure, missing }] of parts) {
   if (!only.includes(name)) continue;
   const reason = missing?.();
-  if (reason === undefined) reports.push(await measure({ rounds, isQuick: quick, say }));
+  if (reason === undefined) reports.push(await measure({ rounds, agents, isQuick: quick, say }));
   else console.error(`skipped ${name}: ${reason}`);
 }
 if (json) {

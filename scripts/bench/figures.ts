@@ -36,7 +36,9 @@ export interface Report {
 
 export interface PartOptions {
   readonly rounds: number;
-  /** Only checks that the benchmark works: `orchestration` and `dials` then use small swarms. */
+  /** The size of the swarm in `fleet`. Default: 5,000. */
+  readonly agents?: number | undefined;
+  /** Only checks that the benchmark works: `orchestration`, `fleet` and `dials` then use small swarms. */
   readonly isQuick: boolean;
   /** Reports progress. */
   readonly say: (text: string) => void;

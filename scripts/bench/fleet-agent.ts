@@ -1,7 +1,11 @@
 import { SimulatedDisk } from "../../packages/node/src/testing/disk.ts";
 import { SimulatedTasks } from "../../packages/node/src/testing/tasks.ts";
 import { createRandom } from "../../packages/simkit/src/index.ts";
-import { type AgentOptions, createAgent } from "../../packages/swarm-agent/src/index.ts";
+import {
+  type Agent,
+  type AgentOptions,
+  createAgent,
+} from "../../packages/swarm-agent/src/index.ts";
 import { parseAddress } from "../../packages/transport/src/index.ts";
 import { type FleetNode, joinFleetNode } from "./fleet-node.ts";
 
@@ -13,19 +17,34 @@ type Overrides = (node: FleetNode) => Partial<AgentOptions>;
 
 /**
  * Joins a swarm with many agents in this process. Their connections and sessions are real; their tasks are simulated.
+ * Resolves when all have a session.
  * @param args The join token, a manager's address and the number of agents.
  */
 export async function startAgents(args: readonly string[], overrides: Overrides): Promise<void> {
   const [token = "", manager = "", count = "1"] = args;
+  const sessions: Promise<void>[] = [];
   let joined = 0;
   const joinInTurn = async (): Promise<void> => {
     while (joined < Number(count)) {
       const number = (joined += 1);
       const node = await joinFleetNode(token, parseAddress(manager), `agent-${number}`);
-      await createAgent({ ...optionsOf(node, number), ...overrides(node) }).start();
+      const agent = createAgent({ ...optionsOf(node, number), ...overrides(node) });
+      sessions.push(untilSession(agent));
+      await agent.start();
     }
   };
   await Promise.all(Array.from({ length: JOINING }, joinInTurn));
+  await Promise.all(sessions);
+}
+
+function untilSession(agent: Agent): Promise<void> {
+  return new Promise((resolve) => {
+    const unsubscribe = agent.subscribe(({ type }) => {
+      if (type !== "session:opened") return;
+      unsubscribe();
+      resolve();
+    });
+  });
 }
 
 function optionsOf({ nodeId, managers, description, dial }: FleetNode, seed: number): AgentOptions {

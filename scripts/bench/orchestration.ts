@@ -2,15 +2,12 @@ import { measurePlanning } from "../../packages/swarm-manager/benchmarks/measure
 import type { PlanningFigures } from "../../packages/swarm-manager/benchmarks/measure-planning.ts";
 import type { PartOptions, Report } from "./figures.ts";
 import { type ApiFigures, CROWD, measureApi } from "./orchestration/api-figures.ts";
-import { type FleetFigures, measureFleet } from "./orchestration/fleet-figures.ts";
 
 const TASK_COUNTS = [1_000, 10_000, 100_000];
 const TASKS_PER_SERVICE = 100;
 const CLIENTS = 16;
 const SERVICE_COUNTS = [CLIENTS, 10_000];
 const REQUESTS_FOR_MS = 3_000;
-const FLEET = { agents: 5_000, tasks: 100_000, writes: 12_000, watchMs: 60_000 };
-const SMALL_FLEET = { agents: 20, tasks: 200, writes: 20, watchMs: 1_000 };
 
 /** Measures how the cost of a change depends on the size of the swarm. Ignores `rounds`: each figure is a mean already. */
 export async function measureOrchestration({ say, isQuick }: PartOptions): Promise<Report> {
@@ -26,13 +23,7 @@ export async function measureOrchestration({ say, isQuick }: PartOptions): Promi
   planning.push(await measurePlanning(most, { tasksPerService: most }));
   const load = { clients: CLIENTS, forMs: isQuick ? 100 : REQUESTS_FOR_MS, say };
   const api = await measureApi(services, load);
-  const { agents, ...work } = isQuick ? SMALL_FLEET : FLEET;
-  say(`three managers, ${agents} agents, ${work.tasks} tasks`);
-  const fleet = await measureFleet(agents, { ...work, say });
-  return {
-    rows: [...planningRows(planning), "", ...apiRows(api), "", ...fleetRows(fleet)],
-    json: { planning, api, fleet },
-  };
+  return { rows: [...planningRows(planning), "", ...apiRows(api)], json: { planning, api } };
 }
 
 function planningRows(all: readonly PlanningFigures[]): readonly string[] {
@@ -78,27 +69,6 @@ function apiRows(all: readonly ApiFigures[]): readonly string[] {
     line(`new configs with ${CROWD} clients, per second`, (one) => one.crowd),
     line("longest pause of the leader, ms", (one) => one.longestPauseMs),
     line("elections", (one) => one.elections),
-  ];
-}
-
-function fleetRows(fleet: FleetFigures): readonly string[] {
-  const { agents, tasks, pausesMs } = fleet;
-  const seconds = (value: number): string => `${(value / 1000).toFixed(1)} s`;
-  return [
-    columns("agents, tasks", [agents.toLocaleString("en"), tasks.toLocaleString("en")]),
-    columns("all agents joined; longest pause", [seconds(fleet.joinedMs), ms(pausesMs.joining)]),
-    columns("all tasks run; longest pause", [seconds(fleet.runningMs), ms(pausesMs.starting)]),
-    columns("slowest write with a snapshot; longest pause", [
-      ms(fleet.slowestWriteMs),
-      ms(pausesMs.writing),
-    ]),
-    columns("elections until then", [String(fleet.elections)]),
-    columns("leader killed → next write; longest pause", [
-      seconds(fleet.nextWriteMs),
-      ms(pausesMs.takingOver),
-    ]),
-    columns("tasks replaced after that", [String(fleet.newTasks)]),
-    columns("sessions opened after that", [String(fleet.newSessions)]),
   ];
 }
 

@@ -2,40 +2,47 @@ import { spawn } from "node:child_process";
 import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { processSpec, type TestSwarm } from "../../../packages/local-swarm/src/testing/index.ts";
+import {
+  type LocalNode,
+  processSpec,
+  type TestSwarm,
+} from "../../../packages/local-swarm/src/testing/index.ts";
 import { seconds } from "../figures.ts";
-import { longestPause, startManagers, termOf } from "./managers.ts";
+import { startManagers, termOf } from "./managers.ts";
 import { openConnection } from "./requests.ts";
+import { costOf, type StepCost } from "./steps.ts";
 
 /** Times in milliseconds. */
 export interface FleetFigures {
   readonly agents: number;
   readonly tasks: number;
-  readonly joinedMs: number;
-  readonly runningMs: number;
+  readonly steps: Readonly<Record<"joining" | "starting" | "writing" | "takingOver", StepCost>>;
   /** The slowest of many writes while nothing else happens, except snapshots. */
   readonly slowestWriteMs: number;
   /** From `kill -9` of the leader until another manager accepts a write. */
   readonly nextWriteMs: number;
-  /** Tasks that were created in the minute after the leader was killed. */
+  /** Tasks that were created after the leader was killed. */
   readonly newTasks: number;
-  /** Sessions that agents opened in that minute. About a third of the agents lost theirs with the leader. */
+  /** Sessions that agents opened in that time. About a third of the agents lost theirs with the leader. */
   readonly newSessions: number;
   /** Elections before the leader was killed. */
   readonly elections: number;
-  /** Longest pauses of the leader's event loop, in CPU time. */
-  readonly pausesMs: Readonly<Record<"joining" | "starting" | "writing" | "takingOver", number>>;
 }
 
 export interface FleetLoad {
   readonly tasks: number;
   /** Writes before the leader is killed. Managers make a snapshot after every 10,000. */
   readonly writes: number;
+  /** How long the swarm is watched after that. */
   readonly watchMs: number;
   readonly say: (text: string) => void;
 }
 
+/** The process of the agents. */
 export interface Fleet {
+  readonly pid: number;
+  /** Resolves when all agents have joined and have a session. */
+  join(): Promise<unknown>;
   sessions(): Promise<number>;
   stop(): void;
 }
@@ -49,58 +56,61 @@ interface ListedService {
 }
 
 /** Kills the leader of three managers that have many agents and tasks. */
-export async function measureFleet(
+export async function measureFleetOf(
   agents: number,
   { tasks, writes, watchMs, say }: FleetLoad,
 ): Promise<FleetFigures> {
   const swarm = await startManagers();
-  let fleet: Fleet | undefined = undefined;
+  let started: Fleet | undefined = undefined;
   try {
     const leader = await swarm.leader();
     const term = await termOf(leader);
-    await longestPause(leader);
-    const startedAtMs = performance.now();
-    fleet = await startFleet(swarm, agents);
-    const joinedMs = performance.now() - startedAtMs;
-    const joining = await longestPause(leader);
-    say(`all agents joined after ${seconds(joinedMs)}`);
-    const createdAtMs = performance.now();
-    await createTasks(leader.socketPath, tasks);
-    await untilRunning(leader.socketPath, tasks);
-    const runningMs = performance.now() - createdAtMs;
-    const starting = await longestPause(leader);
-    say(`all tasks run after ${seconds(runningMs)}`);
-    const slowestWriteMs = await slowestWrite(leader.socketPath, writes);
-    const writing = await longestPause(leader);
-    const before = await taskIds(leader.socketPath);
+    const fleet = (started = await prepareFleet(swarm, agents));
+    const others = (than: LocalNode) => swarm.managers.filter((manager) => manager !== than);
+    const all = { managers: [leader, ...others(leader)], agentsPid: fleet.pid };
+    const joining = await costOf(all, () => fleet.join());
+    say(`all agents joined after ${seconds(joining.elapsedMs)}`);
+    const starting = await costOf(all, async () => {
+      await createTasks(leader.socketPath, tasks);
+      await untilRunning(leader.socketPath, tasks);
+    });
+    say(`all tasks run after ${seconds(starting.elapsedMs)}`);
+    let slowestWriteMs = 0;
+    const writing = await costOf(all, async () => {
+      slowestWriteMs = await slowestWrite(leader.socketPath, writes);
+    });
+    const known = new Set(await taskIds(leader.socketPath));
     const elections = (await termOf(leader)) - term;
     const sessions = await fleet.sessions();
     const victim = await swarm.leader();
-    const others = swarm.managers.filter((manager) => manager !== victim);
-    const other = others[0]!;
-    await Promise.all(others.map(longestPause));
-    victim.signal("SIGKILL");
-    const nextWriteMs = await untilWritten(other.socketPath);
-    say(`leader killed, next write after ${seconds(nextWriteMs)}`);
-    await sleep(watchMs);
-    const takingOver = Math.max(...(await Promise.all(others.map(longestPause))));
+    const managers = others(victim);
+    const { socketPath } = managers[0]!;
+    let nextWriteMs = 0;
+    const takingOver = await costOf({ ...all, managers }, async () => {
+      victim.signal("SIGKILL");
+      nextWriteMs = await untilWritten(socketPath);
+      say(`leader killed, next write after ${seconds(nextWriteMs)}`);
+      await sleep(watchMs);
+    });
     const newSessions = (await fleet.sessions()) - sessions;
-    const after = await taskIds(other.socketPath);
-    const known = new Set(before);
-    const newTasks = after.filter((id) => !known.has(id)).length;
-    return {
-      ...{ agents, tasks, joinedMs, runningMs, slowestWriteMs, nextWriteMs },
-      ...{ newTasks, newSessions, elections },
-      pausesMs: { joining, starting, writing, takingOver },
-    };
+    const newTasks = (await taskIds(socketPath)).filter((id) => !known.has(id)).length;
+    const steps = { joining, starting, writing, takingOver };
+    return { agents, tasks, steps, slowestWriteMs, nextWriteMs, newTasks, newSessions, elections };
   } finally {
-    fleet?.stop();
+    started?.stop();
     await swarm.stop();
   }
 }
 
 /** Resolves when all agents have joined. */
 export async function startFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
+  const fleet = await prepareFleet(swarm, agents);
+  await fleet.join();
+  return fleet;
+}
+
+/** Resolves when the process of the agents has loaded its code. */
+async function prepareFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
   const leader = await swarm.leader();
   const connection = openConnection(leader.socketPath);
   const { JoinTokens: tokens } = await connection.send<{
@@ -120,12 +130,15 @@ export async function startFleet(swarm: TestSwarm, agents: number): Promise<Flee
     if (line.done === true) throw new Error("the process of the agents has ended");
     return line.value;
   };
+  const ask = (): Promise<string> => {
+    fleet.stdin.write("\n");
+    return nextLine();
+  };
   await nextLine();
   return {
-    sessions: async () => {
-      fleet.stdin.write("\n");
-      return Number(await nextLine());
-    },
+    pid: fleet.pid!,
+    join: ask,
+    sessions: async () => Number(await ask()),
     stop: () => fleet.kill("SIGKILL"),
   };
 }

@@ -5,16 +5,18 @@ import {
   type TestSwarm,
   waitUntil,
 } from "../../../packages/local-swarm/src/testing/index.ts";
+import { buildNode } from "../built-node.ts";
 import { openConnection } from "./requests.ts";
 
-/** Starts three managers that measure the pauses of their event loops. */
+/** Starts three managers of the built program, on the Node that runs npm. They measure the pauses of their event loops. */
 export async function startManagers(): Promise<TestSwarm> {
-  const watcher = new URL("watch-event-loop.ts", import.meta.url);
+  const watcher = new URL("watch-event-loop.mjs", import.meta.url);
   const launcher = [
     "env",
     `NODE_OPTIONS=--import=${watcher.href} ${process.env["NODE_OPTIONS"] ?? ""}`,
   ];
-  return startSwarm({ managers: 3, workers: 0, logLevel: "warn", launcher });
+  const program = [process.env["npm_node_execpath"] ?? process.execPath, buildNode()[1]!];
+  return startSwarm({ managers: 3, workers: 0, logLevel: "warn", launcher, program });
 }
 
 /** Returns the longest pause of the manager's event loop since the previous call, in milliseconds of CPU time. */

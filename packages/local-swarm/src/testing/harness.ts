@@ -26,6 +26,8 @@ export interface TestSwarmOptions {
   readonly logLevel?: string;
   /** A command that starts the managers and workers. Not with `lab`. */
   readonly launcher?: readonly string[];
+  /** The command of `swarm-node` for the managers and workers. Default: the program of this repository. */
+  readonly program?: readonly string[];
   /** Further options of `swarm-node run` for the managers and workers. */
   readonly flags?: readonly string[];
 }
@@ -98,6 +100,7 @@ export class TestSwarm {
         this.#createNode(`${role}-${number + 1}`, {
           launcher: options.launcher ?? [],
           flags: options.flags ?? [],
+          ...(options.program && { program: options.program }),
           ...(this.#lab && labHost(index++)),
         }),
       );
