@@ -4,11 +4,14 @@ import type {
   ManagerPeer,
   NodeCondition,
   NodeDescription,
+  Task,
   TaskAccess,
   TaskStatus,
   TaskUsage,
   VolumeAccess,
 } from "@waggle/swarm-state";
+import type { Agent, AgentStopOptions } from "./agent-interface.ts";
+import { Contact } from "./alone/contact.ts";
 import { createSystemClock } from "./clock.ts";
 import type { AgentClock } from "./clock.ts";
 import { createDependencies } from "./dependencies/dependencies.ts";
@@ -26,6 +29,7 @@ import type {
 } from "./executor.ts";
 import { delay } from "./internal/delay.ts";
 import { repeat } from "./internal/repeat.ts";
+import { readBootId } from "./internal/system.ts";
 import { textOf } from "./internal/text.ts";
 import { LEFTOVERS_INTERVAL_MS, TASKS_MAX } from "./limits.ts";
 import { validateAgentOptions } from "./options.ts";
@@ -40,60 +44,6 @@ import { RecordWriter } from "./worker/record-writer.ts";
 import { openTaskStore } from "./worker/task-store.ts";
 import { UsageMeter } from "./worker/usage-meter.ts";
 import { Worker } from "./worker/worker.ts";
-
-/** What happens to the tasks when the agent stops. */
-export interface AgentStopOptions {
-  /**
-   * - `leave-running`: the tasks continue, and the next agent with the same directory takes them over.
-   * - `stop`: the agent reports its shutdown, so that the managers replace the tasks at once, and then stops them.
-   */
-  readonly tasks: "leave-running" | "stop";
-  /**
-   * With `leave-running`: first tells the managers that the node restarts, so that they wait for it. Takes up to 3 s. The
-   * event `restart:recorded` shows that it succeeded. Default: they are not notified.
-   */
-  readonly announcesRestart?: boolean | undefined;
-}
-
-/** The agent of a node: keeps a session with a manager and runs the tasks that it assigns. */
-export interface Agent {
-  /**
-   * Continues recorded tasks and starts to connect to the managers. Resolves without waiting for a connection.
-   * @throws AgentError `directory-unusable`; `not-running` if it was started before.
-   */
-  start(): Promise<void>;
-  /** Ends the session. Further calls do nothing. */
-  stop(options: AgentStopOptions): Promise<void>;
-  /** Calls `listener` for every event from now on. Returns an unsubscribe function. */
-  subscribe(listener: AgentListener): () => void;
-  /** The managers that the agent knows. */
-  managers(): readonly ManagerPeer[];
-  /** The node's tasks with their last observed status. */
-  taskStatuses(): readonly { readonly taskId: string; readonly status: TaskStatus }[];
-  /** The output of a task. Iterating throws AgentError `task-unknown` if the node does not have the task. */
-  taskLogs(taskId: string, options: LogOptions): AsyncIterable<LogLine>;
-  /**
-   * Runs commands in a task and copies its files. Aborting `signal` ends all copies and closes the streams of commands.
-   * @throws TaskAccessError `not-running`, `unimplemented`.
-   */
-  taskAccess(taskId: string, options: StepOptions): Promise<TaskAccess>;
-  /** Measures the CPU and memory of these tasks, and adds their last ten minutes. Leaves out unknown tasks. */
-  taskUsage(taskIds: readonly string[]): Promise<TaskUsage[]>;
-  /** Reads and writes the node's volumes. Aborting `signal` ends all calls. @throws TaskAccessError `unavailable`. */
-  volumeAccess(options: StepOptions): Promise<VolumeAccess>;
-  /** Sends the node's description now if it changed. The agent also does this every 20 seconds. */
-  refreshDescription(): void;
-  /**
-   * Closes a session with this manager at once and connects to another one. Use it if the manager is known to be dead
-   * although its connection has not failed yet.
-   */
-  leaveManager(nodeId: string): void;
-  /**
-   * Connects now if the agent has no session and waits before its next attempt. Use it if a manager is known to be
-   * reachable again.
-   */
-  retrySession(): void;
-}
 
 /** Creates an agent. Does nothing until `start`. @throws AgentError `options-invalid`. */
 export function createAgent(options: AgentOptions): Agent {
@@ -114,6 +64,7 @@ class NodeAgent implements Agent {
   readonly #managers: ManagerList;
   readonly #reporter: StatusReporter;
   readonly #session: SessionLoop;
+  readonly #contact: Contact;
   readonly #dependencies: Dependencies;
   readonly #stopped = new AbortController();
   readonly #lastDescriptions = new Map<string, ExecutorDescription>();
@@ -140,6 +91,15 @@ class NodeAgent implements Agent {
       isInUse: (networkId) => this.#worker?.usesNetwork(networkId) === true,
       onUpdate: (update) => this.#networksChanged(update),
     });
+    this.#contact = new Contact({
+      directory: options.directory,
+      files: options.recordFiles ?? nodeRecordFiles,
+      bootId: options.bootId ?? readBootId,
+      expectsNothing: () => this.#session.expectsNothing(),
+      clock,
+      logger: this.#logger,
+      emit: (event) => this.#emit(event),
+    });
     this.#session = new SessionLoop({
       nodeId: options.nodeId,
       dial: options.dial,
@@ -153,6 +113,7 @@ class NodeAgent implements Agent {
       logger: this.#logger,
       random: options.random ?? Math.random,
       emit: (event) => this.#emit(event),
+      onContact: () => this.#contact.heard(),
       onTrust: options.onTrust,
       swarmSize: options.swarmSize,
       onAssignments: (assignments) => {
@@ -170,9 +131,10 @@ class NodeAgent implements Agent {
     const clock = this.#clock;
     const store = await openTaskStore(directory, recordFiles);
     const { tasks, damaged } = await store.load();
+    const { signal } = this.#stopped;
+    await this.#contact.open(signal);
     if (this.#isStopping()) return;
     for (const record of damaged) this.#logger.warn("ignored a damaged task record", record);
-    const { signal } = this.#stopped;
     const records = new RecordWriter({
       store,
       clock,
@@ -301,6 +263,14 @@ class NodeAgent implements Agent {
 
   taskStatuses(): readonly { readonly taskId: string; readonly status: TaskStatus }[] {
     return this.#worker?.statuses() ?? [];
+  }
+
+  tasks(): readonly Task[] {
+    return this.#worker?.tasks() ?? [];
+  }
+
+  aloneSinceMs(): number | undefined {
+    return this.#contact.aloneSinceMs;
   }
 
   taskLogs(taskId: string, options: LogOptions): AsyncIterable<LogLine> {

@@ -38,6 +38,20 @@ export interface ManagersChangedEvent {
   readonly managers: readonly ManagerPeer[];
 }
 
+/** The agent is alone: it has not heard from a manager with a quorum for ten seconds. */
+export interface ManagersLostEvent {
+  readonly type: "managers:lost";
+  /** The time of the last contact, in Unix milliseconds. */
+  readonly sinceMs: number;
+}
+
+/** The agent is no longer alone. */
+export interface ManagersReturnedEvent {
+  readonly type: "managers:returned";
+  /** That of `managers:lost`. */
+  readonly sinceMs: number;
+}
+
 /** The state, message or error of a task changed. */
 export interface TaskStatusEvent {
   readonly type: "task:status";
@@ -58,6 +72,8 @@ export type AgentEvent =
   | SessionRefusedEvent
   | RestartRecordedEvent
   | ManagersChangedEvent
+  | ManagersLostEvent
+  | ManagersReturnedEvent
   | TaskStatusEvent
   | TaskRemovedEvent;
 

@@ -2,7 +2,7 @@ export { createAgent } from "./agent.ts";
 export { createSystemClock } from "./clock.ts";
 export { AgentError, ExecutorError, isAgentError, isExecutorError } from "./errors.ts";
 
-export type { Agent, AgentStopOptions } from "./agent.ts";
+export type { Agent, AgentStopOptions } from "./agent-interface.ts";
 export type { ArtifactSource } from "./artifacts.ts";
 export type { AgentClock, AgentTimer } from "./clock.ts";
 export type { NetworkUpdate } from "./dependencies/network-tracker.ts";
@@ -12,6 +12,8 @@ export type {
   AgentListener,
   AgentLogger,
   ManagersChangedEvent,
+  ManagersLostEvent,
+  ManagersReturnedEvent,
   SessionLostEvent,
   SessionOpenedEvent,
   SessionRefusedEvent,

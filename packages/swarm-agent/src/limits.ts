@@ -64,6 +64,12 @@ export const SESSION_STABLE_MS = 1_000;
  */
 export const MANAGER_SILENCE_MS = 15_000;
 
+/** Time without a manager that has a quorum after which the agent is alone, and restarts its tasks itself. */
+export const ALONE_AFTER_MS = 10_000;
+
+/** How often the agent checks whether it is alone. */
+export const CONTACT_CHECK_MS = 2_000;
+
 /** Additional time of silence per node of the swarm, in milliseconds. Without a quorum, all agents ask other managers. */
 export const MANAGER_SILENCE_MS_PER_NODE = 10;
 

@@ -40,6 +40,8 @@ export interface AgentOptions {
    * once, and wait longer for a connection. Default: 0.
    */
   readonly swarmSize?: () => number;
+  /** Returns an id that changes with each boot of the machine. Default: that of Linux. */
+  readonly bootId?: (() => Promise<string>) | undefined;
   /** Where the records are stored. Default: the file system of this machine. */
   readonly recordFiles?: RecordFiles;
   /** Default: the system clock. */

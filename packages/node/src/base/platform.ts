@@ -121,6 +121,8 @@ export interface Machine {
   load(): Promise<MachineLoad>;
   /** Whether the machine shuts down, so that no task will survive. Never rejects. */
   isStopping(): Promise<boolean>;
+  /** An id that changes with each boot. Default: that of the system. */
+  readonly bootId?: () => Promise<string>;
   /** Absent: nothing of earlier nodes is removed. */
   openTenancy?(
     context: Pick<NodeContext, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">,

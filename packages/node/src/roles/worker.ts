@@ -158,6 +158,7 @@ function localOptions(
       setTimer: (delayMs, run) => ({ cancel: clock.setTimer(delayMs, run, { ref: false }) }),
     },
     random: random.next,
+    bootId: context.platform.machine.bootId,
     ...(disk.records && { recordFiles: disk.records }),
     logger: context.logger,
   };

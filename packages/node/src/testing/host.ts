@@ -59,6 +59,7 @@ export class SimulatedHost {
   readonly #parts: HostParts;
   readonly #random: Random;
   #starts = 0;
+  #boots = 0;
   #process: SimulatedProcess | undefined;
   #node: LaunchedNode<MemoryApi> | undefined;
   #lastNodeId: string | undefined;
@@ -153,6 +154,7 @@ export class SimulatedHost {
     if (kind === "power") this.#parts.network.setSilent(this, true);
     this.#end();
     if (kind === "process") return;
+    this.#boots += 1;
     this.disk.powerLoss();
     this.tasks.powerLoss();
     this.tables.clear();
@@ -207,6 +209,7 @@ export class SimulatedHost {
         facts: () => FACTS,
         load: () => Promise.resolve(load),
         isStopping: () => Promise.resolve(false),
+        bootId: () => Promise.resolve(`boot-${this.#boots}`),
       },
       load: (code) => time.waitFor(code),
     };

@@ -55,3 +55,8 @@ export function runProgram(
     child.stdin?.on("error", () => undefined).end(input);
   });
 }
+
+/** An id that changes with each boot. Empty on other systems than Linux. */
+export async function readBootId(): Promise<string> {
+  return (await readFile("/proc/sys/kernel/random/boot_id", "utf8").catch(() => "")).trim();
+}

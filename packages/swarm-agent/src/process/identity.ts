@@ -1,9 +1,8 @@
 import { execFile } from "node:child_process";
 import type { ExecFileException } from "node:child_process";
 import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { promisify } from "node:util";
-import { readProc } from "../internal/system.ts";
+import { readBootId, readProc } from "../internal/system.ts";
 
 /** Identifies a process by pid and start time. The system reuses pids, but not this pair, until the next boot. */
 export interface ProcessIdentity {
@@ -50,8 +49,7 @@ const procTable: ProcessTable = {
     if (parsed === undefined || stat === undefined) return undefined;
     return { pid: parsed.pid, startedAt: stat.startedAt };
   },
-  bootId: async () =>
-    (await readFile("/proc/sys/kernel/random/boot_id", "utf8").catch(() => "")).trim(),
+  bootId: readBootId,
 };
 
 const psTable: ProcessTable = {

@@ -45,6 +45,8 @@ export interface SessionLoopOptions {
   readonly logger: AgentLogger;
   readonly emit: (event: AgentEvent) => void;
   readonly onAssignments: (assignments: Assignments) => void;
+  /** Called with each message that only a manager with a quorum sends. */
+  readonly onContact?: () => void;
   readonly onTrust?: AgentOptions["onTrust"];
   readonly swarmSize?: AgentOptions["swarmSize"];
 }
@@ -77,6 +79,7 @@ export class SessionLoop {
   #pause = new AbortController();
   #complete = false;
   #hasTrust = false;
+  #hasHeartbeats = false;
   /** The received part of a complete set, while more messages follow. */
   #partial: PartialSet | undefined;
   #describedAs = "";
@@ -106,6 +109,11 @@ export class SessionLoop {
   /** Closes a session with this manager, which is known to be dead, and connects to another one. */
   leaveManager(nodeId: string): void {
     if (this.#current?.manager.nodeId === nodeId) this.#current.abandon.abort();
+  }
+
+  /** Managers of earlier releases send no heartbeats. They only acknowledge reports. */
+  expectsNothing(): boolean {
+    return this.#complete && !this.#hasHeartbeats && this.#options.reporter.pending() === 0;
   }
 
   /** Ends the pause before the next attempt to connect, because a manager can be reached again. */
@@ -238,8 +246,11 @@ export class SessionLoop {
     }
     this.#session = session;
     this.#describedAs = attempt.describedAs;
+    // Both came with the same release.
+    this.#hasHeartbeats = accepted.index !== undefined;
     managers.succeeded();
     emit({ type: "session:opened", manager, sessionId: accepted.sessionId });
+    this.#options.onContact?.();
     this.#learn(accepted.managers);
     this.#scheduleDescription();
     this.#watchSilence();
@@ -284,6 +295,7 @@ export class SessionLoop {
         return;
       case "status-acknowledged":
         this.#options.reporter.acknowledged(message.sequence);
+        this.#options.onContact?.();
         if (message.heartbeat === true) this.#watchSilence();
         return;
       case "trust":

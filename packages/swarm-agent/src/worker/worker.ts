@@ -101,6 +101,11 @@ export class Worker {
     return [...this.#runners].map(([taskId, runner]) => ({ taskId, status: runner.status() }));
   }
 
+  /** The same tasks as those of `statuses`. */
+  tasks(): readonly Task[] {
+    return [...this.#runners.values()].map((each) => ({ ...each.task(), status: each.status() }));
+  }
+
   /** @throws AgentError `task-unknown`. */
   async *logs(taskId: string, options: LogOptions): AsyncGenerator<LogLine> {
     const runner = this.#runners.get(taskId);

@@ -50,6 +50,7 @@ export async function setup(options: Partial<AgentOptions> = {}): Promise<Setup>
     // By a manual clock, a check of the real disk can take any time.
     recordFiles: { ...nodeRecordFiles, problemOf: () => Promise.resolve(undefined) },
     random: () => 0,
+    bootId: () => Promise.resolve("first boot"),
     ...options,
   });
   const events: AgentEvent[] = [];

@@ -1,0 +1,118 @@
+import { join } from "node:path";
+import { number, optional, record, text } from "@waggle/swarm-state/schema";
+import type { AgentClock } from "../clock.ts";
+import type { AgentEvent, AgentLogger } from "../events.ts";
+import { repeat } from "../internal/repeat.ts";
+import { ignoreMissing } from "../internal/system.ts";
+import { textOf } from "../internal/text.ts";
+import { ALONE_AFTER_MS, CONTACT_CHECK_MS } from "../limits.ts";
+import type { RecordFiles } from "../worker/record-files.ts";
+
+const FORMAT = { format: "waggle-contact", version: 1 };
+
+/** What the next agent must know of the last contact. */
+interface LastContact {
+  readonly bootId: string;
+  /** Only while the agent is alone. */
+  readonly aloneSinceMs?: number | undefined;
+}
+
+const lastContactSchema = record<LastContact>({
+  bootId: text(1_024),
+  aloneSinceMs: optional(number()),
+});
+
+export interface ContactOptions {
+  readonly directory: string;
+  readonly files: RecordFiles;
+  /** Empty if the system has none. */
+  readonly bootId: () => Promise<string>;
+  /** Whether the agent has a session in which silence is normal. */
+  readonly expectsNothing: () => boolean;
+  readonly clock: AgentClock;
+  readonly logger: AgentLogger;
+  readonly emit: (event: AgentEvent) => void;
+}
+
+/** Decides whether the agent is alone: whether it has not heard from a manager with a quorum for a while. */
+export class Contact {
+  readonly #options: ContactOptions;
+  readonly #path: string;
+  #bootId = "";
+  #last: LastContact = { bootId: "" };
+  /** `undefined` until this agent has had contact. */
+  #heardAtMs: number | undefined;
+  /** Counted in checks, so that time in which this process was frozen does not count. */
+  #silentMs = 0;
+  #aloneSinceMs: number | undefined;
+  #saved = Promise.resolve();
+
+  constructor(options: ContactOptions) {
+    this.#options = options;
+    this.#path = join(options.directory, "contact.json");
+  }
+
+  get aloneSinceMs(): number | undefined {
+    return this.#aloneSinceMs;
+  }
+
+  /** What has happened since the last contact. Without a boot id or a record, every start counts as a reboot. */
+  get interruption(): "none" | "restart" | "reboot" {
+    if (this.#heardAtMs !== undefined) return "none";
+    return this.#bootId !== "" && this.#bootId === this.#last.bootId ? "restart" : "reboot";
+  }
+
+  /** Reads the record of the last contact, and watches until `signal` is aborted. */
+  async open(signal: AbortSignal): Promise<void> {
+    const { clock, bootId } = this.#options;
+    const startedAtMs = clock.now();
+    this.#bootId = await bootId();
+    await this.#load();
+    void repeat({ clock, intervalMs: CONTACT_CHECK_MS, signal }, () => this.#check(startedAtMs));
+  }
+
+  /** Call it with each message that only a manager with a quorum sends. */
+  heard(): void {
+    const sinceMs = this.#aloneSinceMs;
+    this.#heardAtMs = this.#options.clock.now();
+    this.#silentMs = 0;
+    this.#aloneSinceMs = undefined;
+    this.#save({ bootId: this.#bootId });
+    if (sinceMs === undefined) return;
+    this.#options.logger.info("the managers are back", { aloneMs: this.#heardAtMs - sinceMs });
+    this.#options.emit({ type: "managers:returned", sinceMs });
+  }
+
+  #check(startedAtMs: number): void {
+    if (this.#aloneSinceMs !== undefined) return;
+    if (this.#options.expectsNothing()) this.heard();
+    else this.#silentMs += CONTACT_CHECK_MS;
+    if (this.#silentMs <= ALONE_AFTER_MS) return;
+    const sinceMs = this.#heardAtMs ?? this.#last.aloneSinceMs ?? startedAtMs;
+    this.#aloneSinceMs = sinceMs;
+    this.#save({ ...this.#last, aloneSinceMs: sinceMs });
+    this.#options.logger.warn("no manager with a quorum can be reached; this node runs alone");
+    this.#options.emit({ type: "managers:lost", sinceMs });
+  }
+
+  async #load(): Promise<void> {
+    try {
+      const content = await this.#options.files.read(this.#path).catch(ignoreMissing);
+      if (content !== undefined) this.#last = lastContactSchema.read(JSON.parse(content), "");
+    } catch (error) {
+      const fields = { path: this.#path, error: textOf(error) };
+      this.#options.logger.warn("ignored a damaged record", fields);
+    }
+  }
+
+  #save(last: LastContact): void {
+    if (last.bootId === this.#last.bootId && last.aloneSinceMs === this.#last.aloneSinceMs) return;
+    this.#last = last;
+    const { files, logger } = this.#options;
+    this.#saved = this.#saved
+      .then(() => files.replace(this.#path, `${JSON.stringify({ ...FORMAT, ...last })}\n`))
+      .catch((error: unknown) => {
+        logger.warn("could not record the contact with the managers", { error: textOf(error) });
+      });
+  }
+}
