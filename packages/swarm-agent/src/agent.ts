@@ -14,8 +14,7 @@ import type { Agent, AgentStopOptions } from "./agent-interface.ts";
 import { Contact } from "./alone/contact.ts";
 import { createSystemClock } from "./clock.ts";
 import type { AgentClock } from "./clock.ts";
-import { createDependencies } from "./dependencies/dependencies.ts";
-import type { Dependencies } from "./dependencies/dependencies.ts";
+import { Dependencies } from "./dependencies/dependencies.ts";
 import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 import { describeNode } from "./describe-node.ts";
 import { AgentError } from "./errors.ts";
@@ -86,8 +85,10 @@ class NodeAgent implements Agent {
     this.#logger = options.logger ?? silent;
     this.#managers = createManagerList(options.initialManagers);
     this.#reporter = new StatusReporter(clock);
-    this.#dependencies = createDependencies({
+    this.#dependencies = new Dependencies({
+      ...options,
       clock,
+      logger: this.#logger,
       isInUse: (networkId) => this.#worker?.usesNetwork(networkId) === true,
       onUpdate: (update) => this.#networksChanged(update),
     });
@@ -147,7 +148,10 @@ class NodeAgent implements Agent {
       clock,
       logger: this.#logger,
       onChange: () => this.refreshDescription(),
-      onWritable: () => records.retry(),
+      onWritable: () => {
+        records.retry();
+        this.#dependencies.checkSecretsOnDisk();
+      },
     });
     void this.#disk.watch(signal);
     void repeat({ clock, intervalMs: LEFTOVERS_INTERVAL_MS, signal }, () =>
@@ -176,6 +180,7 @@ class NodeAgent implements Agent {
     });
     await this.#openExecutors();
     if (this.#isStopping()) return;
+    void this.#dependencies.restore("memory");
     this.#session.run().catch((error: unknown) => {
       this.#logger.warn("the session loop failed", { error: textOf(error) });
     });
@@ -228,6 +233,7 @@ class NodeAgent implements Agent {
     await this.#session.stop({ bye: tasks === "stop" });
     if (tasks === "stop") await this.#worker?.stopAll();
     await this.#worker?.release();
+    await this.#dependencies.close({ keepsMemory: tasks === "leave-running" });
     await this.#forExecutors((executor) => executor.close?.());
   }
 
@@ -320,6 +326,7 @@ class NodeAgent implements Agent {
    * removes the swarm's networks and secrets from this node, since it learns of no more changes.
    */
   async #leaveRemovedSwarm(reason: string): Promise<void> {
+    this.#dependencies.deleteStored();
     if (this.#options.tasksWhenRemoved === "keep") return;
     const running = this.taskStatuses().filter((task) => !hasEnded(task));
     this.#logger.warn("stopping all tasks, because this node is not part of the swarm any more", {
@@ -344,6 +351,7 @@ class NodeAgent implements Agent {
       this.#isRemoved = true;
       void this.#leaveRemovedSwarm(event.reason);
     }
+    if (event.type === "managers:lost") void this.#dependencies.restore("disk");
     if (event.type === "task:removed") this.#dependencies.taskRemoved();
     for (const listener of this.#listeners) {
       try {

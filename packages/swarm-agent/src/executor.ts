@@ -60,7 +60,7 @@ export interface UsageReading {
   readonly memoryBytes: number;
 }
 
-/** The contents of secrets and configs, kept only in memory. */
+/** The contents of secrets and configs. */
 export interface FileContents {
   /**
    * Waits a few seconds if the content has not arrived yet: after a restart, tasks are available before their secrets.

@@ -128,6 +128,27 @@ export const HEALTH_OUTPUT_CHARS_MAX = 200;
 /** Size of a task's record on disk. Larger files count as damaged. */
 export const TASK_RECORD_BYTES_MAX: number = 4 * 1024 * 1024;
 
+/** Changes of networks and secrets during this time are written to memory together. `kill -9` loses them. */
+export const STORE_IN_MEMORY_DELAY_MS = 20;
+
+/** The same for the disk, and for a power loss. */
+export const STORE_ON_DISK_DELAY_MS = 1_000;
+
+/** Pause after networks and secrets could not be stored. Each attempt may fill a nearly full disk for a moment. */
+export const STORE_RETRY_MS = 30_000;
+
+/** How long a stop waits until networks and secrets are on the disk. */
+export const STORE_CLOSE_MS_MAX = 2_000;
+
+/** Stored networks and secrets are split into files of about this size, so that encoding one is a short pause. */
+export const JOURNAL_FILE_CHARS: number = 256 * 1024;
+
+/** They are written anew when the changes are larger than they are, and than this. */
+export const JOURNAL_CHANGES_CHARS_MIN: number = 1024 * 1024;
+
+/** A smaller change counts as this size, which limits the number of files. */
+export const JOURNAL_FILE_COST: number = 16 * 1024;
+
 /**
  * Task records that are written at the same time. Thousands of tasks can arrive in one message, but a process may have
  * a thousand open files.

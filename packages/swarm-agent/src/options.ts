@@ -4,6 +4,7 @@ import type { AgentLogger } from "./events.ts";
 import { AgentError } from "./errors.ts";
 import type { Executor } from "./executor.ts";
 import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
+import type { SecretsOnDisk } from "./dependencies/secrets-on-disk.ts";
 import { TASKS_MAX } from "./limits.ts";
 import type { DialManager } from "./session/connection.ts";
 import type { RecordFiles } from "./worker/record-files.ts";
@@ -12,7 +13,7 @@ import type { RecordFiles } from "./worker/record-files.ts";
 export interface AgentOptions {
   /** The node's id in the swarm. */
   readonly nodeId: string;
-  /** Folder for the agent's records of tasks. Created if it does not exist. Only one agent may use it at a time. */
+  /** Folder for the agent's records of tasks and networks. Created if it does not exist. Only one agent may use it at a time. */
   readonly directory: string;
   /** The executors of the node. The first one that supports a task runs it. */
   readonly executors: readonly Executor[];
@@ -27,7 +28,7 @@ export interface AgentOptions {
   readonly describe: () => NodeDescription;
   /**
    * Called when the node's networks change, before the tasks of the same message start. After each complete set of
-   * assignments it gets all networks. Errors are logged.
+   * assignments it gets all networks, and after a restart the stored ones. Errors are logged.
    */
   readonly onNetworks?: (update: NetworkUpdate) => void;
   /**
@@ -44,6 +45,13 @@ export interface AgentOptions {
   readonly bootId?: (() => Promise<string>) | undefined;
   /** Where the records are stored. Default: the file system of this machine. */
   readonly recordFiles?: RecordFiles;
+  /**
+   * A file system of this agent alone that outlives its process, but not a reboot. It has the last networks and secrets.
+   * Default: on Linux and without `recordFiles`, a folder in `/run` or `/dev/shm`.
+   */
+  readonly memoryFiles?: RecordFiles;
+  /** Returns which secrets are kept over a reboot. Called every few seconds. Default: `issued-keys`. */
+  readonly secretsOnDisk?: () => SecretsOnDisk;
   /** Default: the system clock. */
   readonly clock?: AgentClock;
   /** Returns a number from 0 (inclusive) to 1 (exclusive). Default: `Math.random`. */

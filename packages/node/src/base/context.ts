@@ -39,6 +39,8 @@ export interface NodeContext {
     | undefined;
   /** What happens to this node's tasks when it was removed from the swarm. Default: `stop`. */
   readonly tasksWhenRemoved?: "stop" | "keep" | undefined;
+  /** Whether secrets are kept on the disk, for a reboot without managers. Not on a manager with autolock. Default: no. */
+  readonly storesSecrets?: boolean | undefined;
   /** Whether to postpone all steps after which the earlier release could not run this node again. Default: no. */
   readonly holdsUpgrade?: boolean | undefined;
   /** Time without the leader after which a manager may start an election. Default: 500. */

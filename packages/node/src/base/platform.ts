@@ -50,6 +50,8 @@ export interface Disk {
   readonly log?: Pick<FileStoreOptions, "vfs" | "segmentBytes" | "idleMarkMs" | "nowMs">;
   /** The same for the agent's records. */
   readonly records?: RecordFiles;
+  /** With `records`: a file system that a reboot empties. Default: none. */
+  readonly memory?: RecordFiles;
   /** The same for a manager's images and bundles. */
   readonly blobs?: Vfs;
 }

@@ -82,6 +82,10 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       options.reachability.update(update);
     },
     tasksWhenRemoved: options.tasksWhenRemoved,
+    secretsOnDisk: () => {
+      if (identity.current.manager?.unlockKey !== undefined) return "none";
+      return options.storesSecrets === true ? "all" : "issued-keys";
+    },
     whyNotReady: (task) => options.relay.routing.whyNotReady(task),
   });
   options.relay.relay.subscribe(() => agent.refreshDescription());
@@ -114,6 +118,7 @@ export async function stopLockedTasks(context: NodeContext, node: NodeName): Pro
     ...localOptions(context, node, networks),
     dial: () => Promise.reject(new NodeError("locked", LOCKED)),
     initialManagers: () => [],
+    secretsOnDisk: () => "none",
   });
   try {
     await agent.start();
@@ -160,6 +165,7 @@ function localOptions(
     random: random.next,
     bootId: context.platform.machine.bootId,
     ...(disk.records && { recordFiles: disk.records }),
+    ...(disk.memory && { memoryFiles: disk.memory }),
     logger: context.logger,
   };
 }

@@ -1,7 +1,8 @@
-import { dirname } from "node:path/posix";
+import { dirname, join, relative } from "node:path/posix";
 import type { Vfs } from "@waggle/raft-storage/file";
 import { createFaultVfs, type FaultVfs, type FaultVfsOptions } from "@waggle/raft-storage/testing";
 import type { Random } from "@waggle/simkit";
+import type { RecordFiles } from "@waggle/swarm-agent";
 import { type Clock, sleep } from "../base/clock.ts";
 import type { Disk } from "../base/platform.ts";
 
@@ -15,6 +16,7 @@ export class SimulatedDisk {
   /** While it is set, only reading works. */
   isReadOnly = false;
   readonly #random: Random;
+  readonly #memory = new Map<string, string>();
   #files: FaultVfs;
 
   constructor(random: Random) {
@@ -36,10 +38,12 @@ export class SimulatedDisk {
       log: { vfs: logFilesOn(files), segmentBytes: SEGMENT_BYTES, idleMarkMs: 0, nowMs: clock.now },
       blobs: logFilesOn(files),
       records: { ...disk, makeFolder: () => Promise.resolve(), removeFolder: disk.remove },
+      memory: memoryFiles(this.#memory, call),
     };
   }
 
   powerLoss(): void {
+    this.#memory.clear();
     this.#files = this.#files.reboot(this.#optionsFor());
   }
 
@@ -109,6 +113,27 @@ function filesOn(files: Vfs): Files {
       ...new Set((await files.list(folder)).map((name) => name.replace(/\/.*/, ""))),
     ],
     sync: (folder) => files.syncDirectory(folder),
+  };
+}
+
+function memoryFiles(
+  texts: Map<string, string>,
+  call: (work: () => void) => Promise<void>,
+): RecordFiles {
+  const namesIn = async (folder: string): Promise<string[]> => {
+    await call(() => undefined);
+    return [...texts.keys()].filter((path) => path.startsWith(join(folder, "/")));
+  };
+  return {
+    makeFolder: () => Promise.resolve(),
+    list: async (folder) => [
+      ...new Set((await namesIn(folder)).map((path) => relative(folder, path).replace(/\/.*/, ""))),
+    ],
+    read: (path) => Promise.resolve(texts.get(path) ?? ""),
+    replace: (path, text) => call(() => void texts.set(path, text)),
+    removeFolder: async (folder) => {
+      for (const path of await namesIn(folder)) texts.delete(path);
+    },
   };
 }
 

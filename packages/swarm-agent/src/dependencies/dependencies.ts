@@ -1,47 +1,97 @@
 import type { Assignments, Dependency } from "@waggle/swarm-state";
-import type { AgentClock } from "../clock.ts";
 import type { FileContents } from "../executor.ts";
+import { DependencyStore, type DependencyStoreOptions } from "./dependency-store.ts";
 import { FileContentStore } from "./file-contents.ts";
 import { createNetworkTracker } from "./network-tracker.ts";
-import type { NetworkTrackerOptions } from "./network-tracker.ts";
+import type { NetworkTracker, NetworkTrackerOptions } from "./network-tracker.ts";
 
 /** What the node's tasks need besides their specs. Managers send it together with the tasks. */
-export interface Dependencies {
-  readonly files: FileContents;
+export class Dependencies {
+  readonly #options: DependencyStoreOptions;
+  readonly #files: FileContentStore;
+  readonly #networks: NetworkTracker;
+  readonly #store: DependencyStore;
+  #mayRestore = true;
+  #restored: Promise<void> = Promise.resolve();
+
+  constructor(options: NetworkTrackerOptions & DependencyStoreOptions) {
+    this.#options = options;
+    this.#files = new FileContentStore(options.clock);
+    this.#networks = createNetworkTracker(options);
+    this.#store = new DependencyStore(options);
+  }
+
+  get files(): FileContents {
+    return this.#files;
+  }
+
   /** Call it before the tasks of the same message are started. */
-  apply(assignments: Assignments): void;
+  apply(assignments: Assignments): void {
+    this.#mayRestore = false;
+    this.#store.apply(assignments, "managers");
+    this.#use(assignments);
+  }
+
+  /**
+   * Continues with what the last process stored, unless managers are faster. The copy in memory is what the kernel and the
+   * relay have, so it can be used at once. The one on disk may be old and lacks secrets, so it is only for a node that is
+   * alone. Never rejects.
+   */
+  restore(place: "memory" | "disk"): Promise<void> {
+    this.#restored = this.#restored.then(async () => {
+      const dependencies = this.#mayRestore ? await this.#store.load(place) : undefined;
+      if (dependencies === undefined || !this.#mayRestore) return;
+      this.#mayRestore = false;
+      const fields = { place, items: dependencies.length };
+      this.#options.logger.info("continuing with the stored networks and secrets", fields);
+      this.#store.apply({ ...NOTHING, dependencies }, "restored");
+      this.#use({ ...NOTHING, dependencies });
+    });
+    return this.#restored;
+  }
+
+  /** Deletes what is stored. What is in effect stays. */
+  deleteStored(): void {
+    this.#mayRestore = false;
+    this.#store.apply(NOTHING, "managers");
+  }
+
+  /** Call it from time to time. */
+  checkSecretsOnDisk(): void {
+    this.#store.checkSecretsOnDisk();
+  }
+
   /** Call it after a task was removed from the node. */
-  taskRemoved(): void;
+  taskRemoved(): void {
+    this.#networks.taskRemoved();
+  }
+
+  close(options: { readonly keepsMemory: boolean }): Promise<void> {
+    this.#mayRestore = false;
+    return this.#store.close(options);
+  }
+
+  #use(assignments: Assignments): void {
+    const complete = assignments.mode === "complete";
+    const removed = complete ? [] : (assignments.removedDependencies ?? []);
+    const dependencies = assignments.dependencies ?? [];
+    if (complete) this.#files.clear();
+    for (const key of removed) {
+      const [kind, id = ""] = key.split("/");
+      if (kind === "secret" || kind === "config") this.#files.remove(kind, id);
+    }
+    for (const item of dependencies) if (isFile(item)) this.#files.put(item);
+    const sites = dependencies.filter((item) => item.kind === "site");
+    this.#networks.apply({
+      complete,
+      changed: dependencies.filter((item) => !isFile(item) && item.kind !== "site"),
+      ...(sites.length > 0 && { sites }),
+      removed: removed.filter((key) => !/^(?:secret|config)\//.test(key)),
+    });
+  }
 }
 
-export function createDependencies(
-  options: NetworkTrackerOptions & { readonly clock: AgentClock },
-): Dependencies {
-  const files = new FileContentStore(options.clock);
-  const networks = createNetworkTracker(options);
-  return {
-    files,
-    apply: (assignments) => {
-      const complete = assignments.mode === "complete";
-      const removed = complete ? [] : (assignments.removedDependencies ?? []);
-      const dependencies = assignments.dependencies ?? [];
-      if (complete) files.clear();
-      for (const key of removed) {
-        const [kind, id = ""] = key.split("/");
-        if (kind === "secret" || kind === "config") files.remove(kind, id);
-      }
-      for (const item of dependencies) if (isFile(item)) files.put(item);
-      const sites = dependencies.filter((item) => item.kind === "site");
-      networks.apply({
-        complete,
-        changed: dependencies.filter((item) => !isFile(item) && item.kind !== "site"),
-        ...(sites.length > 0 && { sites }),
-        removed: removed.filter((key) => !/^(?:secret|config)\//.test(key)),
-      });
-    },
-    taskRemoved: () => networks.taskRemoved(),
-  };
-}
+const NOTHING = { type: "assignments", mode: "complete", tasks: [] } as const;
 
 function isFile(item: Dependency): item is Extract<Dependency, { kind: "secret" | "config" }> {
   return item.kind === "secret" || item.kind === "config";

@@ -6,7 +6,7 @@ import { delay } from "../internal/delay.ts";
 import { forwardAbort } from "../internal/forward-abort.ts";
 import { FILE_CONTENT_WAIT_MS } from "../limits.ts";
 
-/** The secrets and configs of the node's tasks. Kept only in memory, since secrets must not be written to a disk. */
+/** The secrets and configs of the node's tasks. */
 export class FileContentStore implements FileContents {
   readonly #clock: AgentClock;
   readonly #files = new Map<string, FileContent>();

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expandFileTemplate, TemplateError } from "@waggle/swarm-state";
-import type { FileReference, FileTemplateOptions, Task } from "@waggle/swarm-state";
+import type { FileContent, FileReference, FileTemplateOptions, Task } from "@waggle/swarm-state";
+import { ExecutorError, isExecutorError } from "../errors.ts";
 import type { FileContents, StepOptions } from "../executor.ts";
 import { unsupported } from "../internal/failures.ts";
 import type { TemplateNode } from "../internal/templates.ts";
@@ -25,7 +26,7 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
   if (contents === undefined) {
     throw unsupported("this agent does not support secrets and configs");
   }
-  const spec = await contents.get(kind, reference.id, options);
+  const spec = await specOf(file, contents, options);
   const data = Buffer.from(spec.data, "base64");
   if (spec.templating === undefined) return data;
   const template = { task, node, contentOf: await readAll(task, contents, options) };
@@ -41,6 +42,22 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
   }
 }
 
+async function specOf(
+  { kind, reference }: Pick<TaskFile, "kind" | "reference">,
+  contents: FileContents,
+  options: StepOptions,
+): Promise<FileContent> {
+  try {
+    return await contents.get(kind, reference.id, options);
+  } catch (cause) {
+    if (!isExecutorError(cause) || cause.code !== "temporary") throw cause;
+    const advice =
+      kind === "secret" ? ". To keep secrets over a reboot, run the node with --store-secrets" : "";
+    const message = `waiting for the ${kind} ${reference.name}, which only a manager can send: start the managers${advice}`;
+    throw new ExecutorError("temporary", message, { cause });
+  }
+}
+
 /** A template may compute the name of the file that it reads, so it needs all files of the task. */
 async function readAll(
   task: Task,
@@ -49,7 +66,7 @@ async function readAll(
 ): Promise<FileTemplateOptions["contentOf"]> {
   const encoded = new Map<string, string>();
   for (const { kind, reference } of referencedFiles(task.spec.container)) {
-    const { data } = await contents.get(kind, reference.id, options);
+    const { data } = await specOf({ kind, reference }, contents, options);
     encoded.set(`${kind} ${reference.file.name}`, data);
   }
   return (kind, target) => {

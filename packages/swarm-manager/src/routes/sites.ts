@@ -94,6 +94,7 @@ export function describeSite(view: View, host: string): Site | undefined {
       pair && routes.some(({ tls }) => tls)
         ? Object.freeze({ chain: pair.chain, key: pair.key })
         : undefined,
+    isIssued: (pair !== undefined && own === undefined) || undefined,
     thumbprint: issuersOf(view)?.acme?.thumbprint,
   });
 }

@@ -50,6 +50,7 @@ const storedTask: Schema<Task> = {
   },
 };
 
+/** Schema of {@link Dependency}. */
 export const dependencySchema: Schema<Dependency> = variants<Dependency, "kind">("kind", {
   secret: { schema: dependencySchemas.secret },
   config: { schema: dependencySchemas.config },

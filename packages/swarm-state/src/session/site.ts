@@ -1,5 +1,5 @@
 import { list, optional, record } from "../schema/composites.ts";
-import { oneOf } from "../schema/scalars.ts";
+import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { longText, objectId, shortText } from "../objects/fields.ts";
@@ -22,6 +22,8 @@ export interface Site {
   readonly routes: readonly SiteRoute[];
   /** As PEM. */
   readonly certificate?: { readonly chain: string; readonly key: string } | undefined;
+  /** Whether the swarm has obtained the certificate. Otherwise it may come from a user's secrets. */
+  readonly isIssued?: boolean | undefined;
   /** Of the swarm's ACME account, so the same in all sites. Answers the challenge `http-01`. */
   readonly thumbprint?: string | undefined;
 }
@@ -34,5 +36,6 @@ export const siteSchema: Schema<Site> = record<Site>({
     LIST_ITEMS_MAX,
   ),
   certificate: optional(record({ chain: longText, key: longText })),
+  isIssued: optional(flag),
   thumbprint: optional(shortText),
 });

@@ -47,6 +47,7 @@ interface RunOptions extends UserPortOptions, GlobalOptions {
   readonly overlay: boolean;
   readonly stopTasks: boolean;
   readonly keepTasksWhenRemoved: boolean;
+  readonly storeSecrets: boolean;
   readonly holdUpgrade: boolean;
   readonly electionTimeout?: string;
   readonly exitWithStdin: boolean;
@@ -54,7 +55,7 @@ interface RunOptions extends UserPortOptions, GlobalOptions {
 
 /** `run`: runs the node until SIGTERM or SIGINT. */
 export function addRunCommand(program: Command, io: CliIo): void {
-  withSocketOptions(withUserOptions(withAddressOptions(program.command("run"))))
+  withTaskOptions(withSocketOptions(withUserOptions(withAddressOptions(program.command("run")))))
     .description("run the node in the foreground, until SIGINT or SIGTERM")
     .option("--hostname <name>", "name of the node in lists", readHostname, hostname())
     .option(
@@ -81,17 +82,6 @@ export function addRunCommand(program: Command, io: CliIo): void {
       )
         .choices(["debug", "info", "warn", "error", "silent"])
         .default("info"),
-    )
-    .option(
-      "--stop-tasks",
-      "stop the tasks when the node stops (default: they continue, and the next run finds them)",
-      false,
-    )
-    .option(
-      "--keep-tasks-when-removed",
-      "let the tasks run on after this node was removed from the swarm (default: they stop, because other nodes run their" +
-        " replacements)",
-      false,
     )
     .option("--hold-upgrade", "after an update, postpone the steps that prevent going back", false)
     .addOption(electionTimeoutOption())
@@ -134,6 +124,27 @@ function electionTimeoutOption(): Option {
   )
     .env("WAGGLE_ELECTION_TIMEOUT")
     .argParser(check);
+}
+
+function withTaskOptions(command: Command): Command {
+  return command
+    .option(
+      "--stop-tasks",
+      "stop the tasks when the node stops (default: they continue, and the next run finds them)",
+      false,
+    )
+    .option(
+      "--keep-tasks-when-removed",
+      "let the tasks run on after this node was removed from the swarm (default: they stop, because other nodes run their" +
+        " replacements)",
+      false,
+    )
+    .option(
+      "--store-secrets",
+      "keep secrets on the disk, unencrypted, so that tasks and routes have them after a reboot without managers (default:" +
+        " only in memory)",
+      false,
+    );
 }
 
 function withSocketOptions(command: Command): Command {
@@ -236,6 +247,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       tasksWhenRemoved: options.keepTasksWhenRemoved ? "keep" : "stop",
       usesOverlay: options.overlay,
       stopsTasks: options.stopTasks,
+      storesSecrets: options.storeSecrets,
       holdsUpgrade: options.holdUpgrade,
       electionTimeoutMs: readDurationMs(options.electionTimeout ?? ""),
       logger,

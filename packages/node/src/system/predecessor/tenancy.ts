@@ -1,6 +1,7 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { removeAgentMemory } from "@waggle/swarm-agent";
 import { endAbandonedContainers } from "@waggle/swarm-agent/docker";
 import {
   createProcessExecutor,
@@ -182,6 +183,7 @@ async function removeLeftovers(
   const directory = join(dataDirectory, "processes");
   const results = await Promise.allSettled([
     endAbandonedProcesses({ nodeId, directory, taskIds }),
+    removeAgentMemory({ nodeId, directory: join(dataDirectory, "agent") }),
     socketPath !== undefined && endAbandonedContainers({ nodeId, socketPath }),
     releaseOverlay(nodeId, () => removeLeftNetworks(logger)).then((isRemoved) => {
       if (!isRemoved) throw new Error("its overlay networks are still there");

@@ -1,0 +1,122 @@
+import { join } from "node:path";
+import { type Assignments, type Dependency, dependencyKey } from "@waggle/swarm-state";
+import type { AgentClock } from "../clock.ts";
+import type { AgentLogger } from "../events.ts";
+import { orTimeout } from "../internal/or-timeout.ts";
+import { STORE_CLOSE_MS_MAX, STORE_ON_DISK_DELAY_MS, STORE_IN_MEMORY_DELAY_MS } from "../limits.ts";
+import type { AgentOptions } from "../options.ts";
+import { nodeRecordFiles } from "../worker/record-files.ts";
+import { memoryFilesOf } from "./memory-files.ts";
+import { forDisk, type SecretsOnDisk } from "./secrets-on-disk.ts";
+import { type Group, GROUPS, StoredCopy } from "./stored-copy.ts";
+
+export interface DependencyStoreOptions extends Pick<
+  AgentOptions,
+  "nodeId" | "directory" | "recordFiles" | "memoryFiles" | "secretsOnDisk"
+> {
+  readonly clock: AgentClock;
+  readonly logger: AgentLogger;
+}
+
+/**
+ * Keeps the last dependencies for the next process. The copy in memory has all of them, and does not depend on the disk.
+ * The copy on disk is for a reboot, and has only the secrets that it may have.
+ */
+export class DependencyStore {
+  readonly #options: DependencyStoreOptions;
+  readonly #items = {
+    networks: new Map<string, Dependency>(),
+    secrets: new Map<string, Dependency>(),
+  };
+  readonly #memory: StoredCopy | undefined;
+  readonly #disk: StoredCopy;
+  #allowed: SecretsOnDisk = "none";
+  #hasItems = false;
+  #hasChanged = false;
+
+  constructor(options: DependencyStoreOptions) {
+    const { directory, recordFiles, clock, logger } = options;
+    const isLinux = recordFiles === undefined && process.platform === "linux";
+    const memoryFiles = options.memoryFiles ?? (isLinux ? memoryFilesOf(options) : undefined);
+    const common = { items: this.#items, hasChanged: () => this.#hasChanged, clock, logger };
+    this.#options = options;
+    this.#memory =
+      memoryFiles &&
+      new StoredCopy({
+        ...common,
+        place: "memory",
+        files: memoryFiles,
+        folder: "/",
+        delayMs: STORE_IN_MEMORY_DELAY_MS,
+        storable: (item) => item,
+      });
+    this.#disk = new StoredCopy({
+      ...common,
+      place: "disk",
+      files: recordFiles ?? nodeRecordFiles,
+      folder: join(directory, "dependencies"),
+      delayMs: STORE_ON_DISK_DELAY_MS,
+      storable: (item) => forDisk(item, this.#allowed),
+    });
+  }
+
+  /** `undefined` if that copy does not exist or is damaged. Never rejects. */
+  async load(place: "memory" | "disk"): Promise<readonly Dependency[] | undefined> {
+    const copy = place === "memory" ? this.#memory : this.#disk;
+    const networks = await copy?.load("networks");
+    const secrets = networks && (await copy?.load("secrets"));
+    // Without the sites, ports and names still work. But the disk may have them.
+    if (secrets === undefined && place === "memory") return undefined;
+    return networks?.concat(secrets ?? []);
+  }
+
+  /** Items from `load` are `restored`. */
+  apply(assignments: Assignments, source: "managers" | "restored"): void {
+    const { dependencies = [] } = assignments;
+    this.#hasChanged ||= source === "managers";
+    if (assignments.mode === "complete") {
+      for (const group of GROUPS) this.#items[group].clear();
+      for (const item of dependencies)
+        this.#items[groupOf(item.kind)].set(dependencyKey(item), item);
+      for (const group of GROUPS) this.#note(group);
+      this.#hasItems = true;
+      this.checkSecretsOnDisk();
+      return;
+    }
+    for (const key of assignments.removedDependencies ?? []) this.#set(key, undefined);
+    for (const item of dependencies) this.#set(dependencyKey(item), item);
+  }
+
+  /** Call it from time to time. */
+  checkSecretsOnDisk(): void {
+    const allowed = this.#options.secretsOnDisk?.() ?? "issued-keys";
+    if (!this.#hasItems || allowed === this.#allowed) return;
+    this.#allowed = allowed;
+    this.#disk.note("secrets");
+  }
+
+  /** Writes what is left, but waits only shortly for the disk. */
+  async close({ keepsMemory }: { readonly keepsMemory: boolean }): Promise<void> {
+    const disk = orTimeout(this.#options.clock, STORE_CLOSE_MS_MAX, this.#disk.close());
+    await this.#memory?.close();
+    if (!keepsMemory) await this.#memory?.remove();
+    await disk;
+  }
+
+  #set(key: string, item: Dependency | undefined): void {
+    const group = groupOf(key.slice(0, key.indexOf("/")));
+    if (item === undefined) this.#items[group].delete(key);
+    else this.#items[group].set(key, item);
+    // A removed secret must not stay in an earlier file of the journal.
+    this.#note(group, item === undefined && group === "secrets" ? undefined : key);
+  }
+
+  #note(group: Group, key?: string): void {
+    this.#memory?.note(group, key);
+    this.#disk.note(group, key);
+  }
+}
+
+function groupOf(kind: string): Group {
+  return kind === "secret" || kind === "site" ? "secrets" : "networks";
+}

@@ -1,0 +1,136 @@
+import { join } from "node:path";
+import { type Dependency, dependencyKey } from "@waggle/swarm-state";
+import { dependencySchema } from "@waggle/swarm-state/schema";
+import { AgentError } from "../errors.ts";
+import { ignoreMissing } from "../internal/system.ts";
+import { JOURNAL_CHANGES_CHARS_MIN, JOURNAL_FILE_CHARS, JOURNAL_FILE_COST } from "../limits.ts";
+import type { RecordFiles } from "../worker/record-files.ts";
+
+const FORMAT = "waggle-dependencies";
+const VERSION = 1;
+
+/** A new or changed item, or the key of a removed one. */
+export type JournalEntry = Dependency | string;
+
+/**
+ * A set of dependencies in the files `GENERATION/NUMBER.json` of a folder. A generation begins with a batch of all items,
+ * and further batches have changes. A batch counts only if its last file exists, so a crash leaves a set that the node once
+ * had. Calls must not overlap.
+ */
+export class Journal {
+  readonly #files: RecordFiles;
+  readonly #folder: string;
+  #generation = "";
+  #fileCount = 0;
+  /** Characters of changes that still fit into the generation. */
+  #room = 0;
+
+  constructor(files: RecordFiles, folder: string) {
+    this.#files = files;
+    this.#folder = folder;
+  }
+
+  /** If not, only `replace` may be called. */
+  get canAppend(): boolean {
+    return this.#room > 0;
+  }
+
+  /** Call it when the folder is removed. */
+  forget(): void {
+    this.#room = 0;
+  }
+
+  /** `undefined` if nothing is stored. @throws if a file is damaged or missing. */
+  async load(): Promise<Dependency[] | undefined> {
+    for (const generation of await this.#generations()) {
+      const items = await this.#read(join(this.#folder, String(generation)));
+      if (items !== undefined) return items;
+    }
+    return undefined;
+  }
+
+  /** Begins a new generation, and then removes the earlier ones. */
+  async replace(items: Iterable<Dependency>): Promise<void> {
+    this.#room = 0;
+    const earlier = await this.#generations();
+    this.#generation = join(this.#folder, String((earlier[0] ?? 0) + 1));
+    this.#fileCount = 0;
+    await this.#files.makeFolder(this.#generation);
+    const size = await this.#write(items).catch(async (error: unknown) => {
+      await this.#files.removeFolder(this.#generation);
+      throw error;
+    });
+    for (const generation of earlier)
+      await this.#files.removeFolder(join(this.#folder, String(generation)));
+    this.#room = Math.max(size, JOURNAL_CHANGES_CHARS_MIN);
+  }
+
+  async append(entries: Iterable<JournalEntry>): Promise<void> {
+    const room = this.#room;
+    this.#room = 0;
+    this.#room = room - Math.max(await this.#write(entries), JOURNAL_FILE_COST);
+  }
+
+  /** Newest first. */
+  async #generations(): Promise<number[]> {
+    const names = (await this.#files.list(this.#folder).catch(ignoreMissing)) ?? [];
+    const numbers = names.filter((name) => /^[1-9]\d{0,14}$/.test(name)).map(Number);
+    return numbers.sort((a, b) => b - a);
+  }
+
+  /** Returns the number of characters. */
+  async #write(entries: Iterable<JournalEntry>): Promise<number> {
+    let texts: string[] = [];
+    let size = 0;
+    let written = 0;
+    const writeFile = async (more: boolean): Promise<void> => {
+      const head = `"format":"${FORMAT}","version":${VERSION},"more":${more}`;
+      const path = join(this.#generation, `${this.#fileCount++}.json`);
+      await this.#files.replace(path, `{${head},"entries":[${texts.join(",")}]}\n`);
+      texts = [];
+      written = size;
+    };
+    for (const entry of entries) {
+      if (size - written >= JOURNAL_FILE_CHARS) await writeFile(true);
+      const text = JSON.stringify(entry);
+      texts.push(text);
+      size += text.length;
+    }
+    await writeFile(false);
+    return size;
+  }
+
+  /** `undefined` if the first batch is incomplete. */
+  async #read(generation: string): Promise<Dependency[] | undefined> {
+    const names = (await this.#files.list(generation)).filter((name) => /^\d+\.json$/.test(name));
+    const batch: (readonly [string, Dependency | undefined])[] = [];
+    let items: Map<string, Dependency> | undefined;
+    for (let number = 0; number < names.length; number++) {
+      const path = join(generation, `${number}.json`);
+      const { more, entries } = parseFile(await this.#files.read(path), path);
+      for (const entry of entries)
+        batch.push(typeof entry === "string" ? [entry, undefined] : [dependencyKey(entry), entry]);
+      if (more) continue;
+      items ??= new Map();
+      for (const [key, item] of batch.splice(0)) {
+        if (item === undefined) items.delete(key);
+        else items.set(key, item);
+      }
+    }
+    return items && [...items.values()];
+  }
+}
+
+/** The error has no part of the text, which may be a secret. */
+function parseFile(text: string, path: string): { more: boolean; entries: JournalEntry[] } {
+  try {
+    const { format, version, more, entries } = JSON.parse(text) as Record<string, unknown>;
+    if (format === FORMAT && version === VERSION && Array.isArray(entries)) {
+      for (const entry of entries) if (typeof entry !== "string") dependencySchema.check(entry, "");
+      return { more: more === true, entries: entries as JournalEntry[] };
+    }
+  } catch {
+    // Reported below.
+  }
+  throw new AgentError("directory-unusable", `${path} is damaged, or of a later release`);
+}
