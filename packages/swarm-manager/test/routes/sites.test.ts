@@ -52,6 +52,7 @@ test("only serving nodes get a site, with its password, key and thumbprint", asy
     id: HOST,
     routes: [{ serviceId, path: "/", port: 3000, tls: true, htpasswd: HTPASSWD }],
     certificate: { chain: "chain", key: "key" },
+    isIssued: true,
     thumbprint: "print",
   };
   expect([a, b, old].map(sitesOf)).toEqual([[site], [site], []]);
