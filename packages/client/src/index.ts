@@ -51,6 +51,7 @@ export type {
   JobRunJson,
   JoinRequestJson,
   LoadJson,
+  LocalTaskJson,
   ManagersJson,
   MountJson,
   MeasuredJson,

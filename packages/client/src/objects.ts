@@ -3,6 +3,7 @@ import type {
   ExplanationJson,
   FileJson,
   FileSpecJson,
+  LocalTaskJson,
   NetworkJson,
   NetworkSpecJson,
   NodeJson,
@@ -43,6 +44,12 @@ export interface Tasks extends Collection<TaskJson> {
   explain(name: string, options?: CallOptions): Promise<ExplanationJson>;
   /** Measures the CPU and memory of running tasks, and adds them up by service. */
   usage(options?: UsageOptions): Promise<UsageJson>;
+  /** The node's own tasks, or those of one service or task id. Needs no manager. */
+  listLocal(
+    options?: CallOptions & { readonly name?: string | undefined },
+  ): Promise<LocalTaskJson[]>;
+  /** The output of the tasks that `listLocal` returns for this name. */
+  localLogs(name: string, options?: LogOptions): AsyncIterable<LogLine>;
 }
 
 /** Which tasks to measure. Default: all. */
@@ -118,6 +125,9 @@ export function createTasks(http: Connection): Tasks {
     inspect,
     explain,
     logs: (name, options) => readLogs(http, pathOf("/tasks", name), options),
+    listLocal: ({ name, ...options } = {}) =>
+      http.json("GET", "/swarm/local-tasks", { ...options, query: { name } }),
+    localLogs: (name, options) => readLogs(http, pathOf("/swarm/local-tasks", name), options),
     usage: ({ signal, timeoutMs, ...query } = {}) =>
       http.json("GET", "/usage", { signal, timeoutMs, query }),
   };

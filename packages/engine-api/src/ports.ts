@@ -40,6 +40,8 @@ export interface LocalSwarmStatus {
   readonly controlAvailable: boolean;
   /** What is wrong, for users. Empty if nothing is. While locked, it is the answer to all requests for the swarm. */
   readonly error: string;
+  /** Present while no manager with a quorum can be reached: the last contact, in Unix milliseconds. */
+  readonly aloneSinceMs?: number | undefined;
   /** Only on managers. */
   readonly raft?: LocalRaftStatus | undefined;
   /** All managers that this node knows, as `host:port`. A manager includes itself. */
@@ -207,6 +209,11 @@ export interface LogsPort {
   taskLogs(task: Task, options: LogOptions): AsyncIterable<LogLine | readonly LogLine[]>;
 }
 
+/** The tasks of this node, as the node itself sees them. */
+export interface LocalTasksPort extends LogsPort {
+  tasks(): readonly Task[];
+}
+
 /** Runs commands in tasks on any node, and copies their files. */
 export interface TasksPort {
   /** Aborting `signal` ends all copies and closes the streams of commands. @throws TaskAccessError */
@@ -320,6 +327,8 @@ export interface EnginePorts {
   readonly logs: LogsPort;
   /** Default: `docker exec` and `docker cp` reach only the containers of the node's Docker Engine. */
   readonly tasks?: TasksPort | undefined;
+  /** `undefined` outside of a swarm. Default: only managers show tasks. */
+  localTasks?(): LocalTasksPort | undefined;
   /** Reaches the volumes of a node, until `signal` is aborted. Default: volumes cannot be exported or imported. */
   volumes?(node: Node, signal: AbortSignal): Promise<VolumeAccess>;
   /** Asks a node for the CPU and memory of its tasks. Rejects with the reason. Default: its route answers with status 501. */

@@ -53,6 +53,7 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
     engine: undefined,
     attachments: undefined,
     volumes: undefined,
+    localTasks: undefined,
     checkPath: undefined,
     logRequest: undefined,
   };

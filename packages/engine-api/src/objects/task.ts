@@ -2,7 +2,7 @@ import type { Network, NetworkAddress, Task, TaskSpec, TaskStatus } from "@waggl
 import { replicaNumber, shownDesiredState } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type { TaskJson } from "../types/objects.ts";
+import type { LocalTaskJson, TaskJson } from "../types/objects.ts";
 import type { TaskSpecJson } from "../types/service-spec.ts";
 import { portConfig } from "./endpoint-spec.ts";
 import { writeGenericResources } from "./resources.ts";
@@ -25,6 +25,19 @@ export function writeTask(task: Task, networks: NetworksById): TaskJson {
     NetworksAttachments: writeAttachments(task, networks),
     GenericResources: writeGenericResources(task.genericResources),
     Volumes: null,
+  };
+}
+
+export function writeLocalTask(task: Task): LocalTaskJson {
+  const number = replicaNumber(task);
+  return {
+    ID: task.id,
+    ServiceID: task.serviceId,
+    ServiceName: task.service.name,
+    Slot: number === 0 ? undefined : number,
+    Image: task.spec.container.image,
+    DesiredState: shownDesiredState(task),
+    Status: writeTaskStatus(task.status),
   };
 }
 

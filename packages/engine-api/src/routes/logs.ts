@@ -5,6 +5,7 @@ import type { Exchange, Reply } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
 import { streamType } from "../logs/encode-lines.ts";
 import { type LogSource, type LogStreamOptions, streamLogs } from "../logs/stream-logs.ts";
+import type { LogsPort } from "../ports.ts";
 import { findById, requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 import { findService } from "./services.ts";
@@ -35,7 +36,7 @@ export function addLogRoutes(router: Router): void {
   });
 }
 
-function logParameters(query: URLSearchParams): Omit<LogStreamOptions, "tty"> {
+export function logParameters(query: URLSearchParams): Omit<LogStreamOptions, "tty"> {
   const stdout = booleanParameter(query, "stdout");
   const stderr = booleanParameter(query, "stderr");
   if (!stdout && !stderr) {
@@ -62,12 +63,13 @@ function tailParameter(query: URLSearchParams): number | undefined {
   return Number(text);
 }
 
-async function stream(
+export async function stream(
   { ports, response, version }: Exchange,
   options: LogStreamOptions,
   source: LogSource,
+  logs: LogsPort = ports.logs,
 ): Promise<Reply> {
   response.writeHead(200, { "Content-Type": streamType(version, options.tty) }).flushHeaders();
-  await streamLogs(response, ports.logs, options, source);
+  await streamLogs(response, logs, options, source);
   return { type: "handled" };
 }

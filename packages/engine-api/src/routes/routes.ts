@@ -13,6 +13,7 @@ import { addExecRoutes } from "./exec.ts";
 import { addFileRoutes } from "./files.ts";
 import { addHostRoutes } from "./host-routes.ts";
 import { addJobRoutes } from "./jobs.ts";
+import { addLocalTaskRoutes } from "./local-tasks.ts";
 import { addLogRoutes } from "./logs.ts";
 import { addNetworkRoutes } from "./networks.ts";
 import { addNodeRoutes } from "./nodes.ts";
@@ -60,6 +61,7 @@ export function createSwarmRouter(): Router {
   addTaskRoutes(router);
   addUsageRoute(router);
   addLogRoutes(router);
+  addLocalTaskRoutes(router);
   addFileRoutes(router);
   addNetworkRoutes(router);
   addContainerRoutes(router);

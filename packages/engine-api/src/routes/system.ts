@@ -3,6 +3,7 @@ import { askEngine, askForJson } from "../engine/ask-engine.ts";
 import { messageOf } from "../errors.ts";
 import { API_VERSION, commonApiVersion } from "../http/api-version.ts";
 import { type Exchange, json, type Reply, type Route } from "../http/exchange.ts";
+import { toTime } from "../json/times.ts";
 import { rootWarnings, writeCluster } from "../objects/cluster.ts";
 import { ENGINE_PING_TIMEOUT_MS } from "../limits.ts";
 import {
@@ -63,7 +64,9 @@ async function info({ ports }: Exchange): Promise<Reply> {
     askForJson<EngineInfo>(ports, "/info"),
   ]);
   const isSilent = engine === undefined && ports.engine?.() !== undefined;
+  const aloneSince = swarm.aloneSinceMs === undefined ? undefined : toTime(swarm.aloneSinceMs);
   const warnings = [
+    ...(aloneSince === undefined ? [] : [aloneWarning(aloneSince)]),
     ...(isSilent ? ["WARNING: the container engine of this node does not answer"] : []),
     ...(engine?.Warnings ?? []),
     ...(facts.Warnings ?? []),
@@ -84,6 +87,7 @@ async function info({ ports }: Exchange): Promise<Reply> {
           : swarm.managers.map(({ nodeId, address }) => ({ NodeID: nodeId, Addr: address })),
       ...(swarm.raft === undefined ? {} : { Raft: writeRaftStatus(swarm.raft) }),
       // Not part of Docker's API.
+      ...(aloneSince === undefined ? {} : { AloneSince: aloneSince }),
       LocalTasks: { Running: system.tasks.running, Stopped: system.tasks.stopped },
       ...facts,
     },
@@ -103,6 +107,14 @@ function writeRaftStatus(raft: LocalRaftStatus): NonNullable<SwarmInfoJson["Raft
     ElectionTimeoutMs: raft.electionTimeoutMs,
     HeartbeatMs: raft.heartbeatMs,
   };
+}
+
+/** The docker command prints no unknown fields. */
+function aloneWarning(since: string): string {
+  return (
+    `WARNING: This node is alone: it has reached no manager with a quorum since ${since.replace(/\.\d+/, "")}.\n` +
+    "         Its tasks continue. To list them, run `swarm-node node ps`."
+  );
 }
 
 const TWO_MANAGERS_WARNING =

@@ -77,6 +77,15 @@ export interface TaskJson extends MetaJson {
   readonly Volumes: null;
 }
 
+/** A task as its own node sees it. It has no spec, whose variables may be confidential. Not part of Docker's API. */
+export interface LocalTaskJson extends Pick<
+  TaskJson,
+  "ID" | "ServiceID" | "Slot" | "DesiredState" | "Status"
+> {
+  readonly ServiceName: string;
+  readonly Image: string;
+}
+
 /** What users decide about a node. */
 export type NodeSpecJson = Readonly<{ Role: "worker" | "manager"; Availability: Availability }> &
   Optional<{ Name: string; Labels: TextMap }>;

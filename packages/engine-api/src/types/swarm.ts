@@ -117,6 +117,8 @@ export interface SwarmInfoJson {
       number
     >
   >;
+  /** Present while no manager with a quorum can be reached: the time of the last contact. Not part of Docker's API. */
+  readonly AloneSince?: string;
   readonly LocalTasks: Readonly<{ Running: number; Stopped: number }>;
   readonly Nodes?: number;
   readonly Managers?: number;

@@ -32,6 +32,15 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
       access: async (task, { signal }) =>
         (await import("./connect-task.ts")).connectTask(state, task, signal),
     },
+    localTasks: () => {
+      const agent = state.member?.agent;
+      return (
+        agent && {
+          tasks: () => agent.tasks(),
+          taskLogs: ({ id }, options) => agent.taskLogs(id, options),
+        }
+      );
+    },
     volumes: async (node, signal) => {
       const { connectVolumes } = await import("../protocols/volumes/client.ts");
       return connectVolumes(networkOf(state), node, signal);

@@ -4,6 +4,7 @@ import type { CliCommand, CliIo } from "../context.ts";
 import { addObjectCommands, findNode, type Kind, NODE_NAME, resolveSelf } from "../objects.ts";
 import { collect, type FormatOptions, formatOption, renderTable } from "../output.ts";
 import { pairs } from "../service-options/values.ts";
+import { localTasksInstead, renderLocalTasks } from "./local-tasks.ts";
 import { availabilityOption } from "./swarm.ts";
 import { printTasks } from "./task-table.ts";
 
@@ -21,7 +22,7 @@ interface NodeUpdateOptions {
 export function addNodeCommands(program: CliCommand, io: CliIo): void {
   const node = program
     .command("node")
-    .description("manage the nodes of the swarm (only on managers)");
+    .description("manage the nodes of the swarm (only on managers, except `ps`)");
   const kind: Kind<NodeJson, { readonly force: boolean }> = {
     naming: NODE_NAME,
     filters: "id, name, role, label or node.label",
@@ -37,12 +38,17 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
   rm.option("-f, --force", "also remove nodes that are not down, or have pinned volumes", false);
   node
     .command("ps")
-    .description("list the tasks of a node")
+    .description("list the tasks of a node; without a name, also on workers")
     .argument("[node]", NODE_NAME, "self")
     .addOption(formatOption())
-    .clientAction(async (client, name: string, options: FormatOptions) =>
-      printTasks(client, { node: (await findNode(client, name)).ID }, options, io),
-    );
+    .clientAction(async (client, name: string, options: FormatOptions) => {
+      try {
+        await printTasks(client, { node: (await findNode(client, name)).ID }, options, io);
+      } catch (error) {
+        if (name !== "self") throw error;
+        io.out(renderLocalTasks(await localTasksInstead(client, error, undefined, io), options));
+      }
+    });
   node
     .command("update")
     .description("change a node's availability, role or labels")

@@ -1,9 +1,10 @@
-import type { Client, ServiceJson } from "@waggle/client";
+import type { Client, LogLine, LogOptions as ReadOptions, ServiceJson } from "@waggle/client";
 import { InvalidArgumentError } from "commander";
 import { readTime } from "../arguments.ts";
 import type { CliCommand, CliIo } from "../context.ts";
 import { isNotFound, OBJECT_NAME } from "../objects.ts";
 import { type FormatOptions, formatOption, oneLine, shortId } from "../output.ts";
+import { type LocalTasks, localTasksInstead } from "./local-tasks.ts";
 
 export interface LogOptions extends FormatOptions {
   readonly follow: boolean;
@@ -19,6 +20,11 @@ interface Writer {
   /** Tasks of global services have none. */
   readonly replica: number | undefined;
   readonly node: string;
+}
+
+interface Source {
+  logs(options: ReadOptions): AsyncIterable<LogLine>;
+  writerOf(line: LogLine): Promise<Writer>;
 }
 
 /** `service logs` */
@@ -60,11 +66,13 @@ export async function printLogs(
   io: CliIo,
 ): Promise<void> {
   const { follow, since, tail, timestamps, raw, format } = options;
-  const { service, id, objects } = await findSource(client, name);
+  const source = await findSource(client, name).catch(async (error: unknown) =>
+    localSource(client, name, await localTasksInstead(client, error, [name], io)),
+  );
   const writers = new Map<string, Writer>();
   const wanted = { follow, since, tail: tail === "all" ? undefined : tail, signal: io.signal };
-  for await (const line of objects.logs(id, wanted)) {
-    const writer = writers.get(line.taskId) ?? (await findWriter(client, service, line));
+  for await (const line of source.logs(wanted)) {
+    const writer = writers.get(line.taskId) ?? (await source.writerOf(line));
     writers.set(line.taskId, writer);
     if (format === "json") {
       io.out(`${JSON.stringify({ ...writer, ...line })}\n`);
@@ -78,18 +86,34 @@ export async function printLogs(
 }
 
 /** As with docker, a name is a service if there is one, and otherwise a task. */
-async function findSource(client: Client, name: string) {
+async function findSource(client: Client, name: string): Promise<Source> {
   try {
     const service = await client.services.inspect(name);
-    return { service, id: service.ID, objects: client.services };
+    return {
+      logs: (options) => client.services.logs(service.ID, options),
+      writerOf: (line) => findWriter(client, service, line),
+    };
   } catch (error) {
     const task = isNotFound(error)
       ? await client.tasks.inspect(name).catch(() => undefined)
       : undefined;
     if (task === undefined) throw error;
     const service = await client.services.inspect(task.ServiceID);
-    return { service, id: task.ID, objects: client.tasks };
+    return {
+      logs: (options) => client.tasks.logs(task.ID, options),
+      writerOf: (line) => findWriter(client, service, line),
+    };
   }
+}
+
+function localSource({ tasks }: Client, name: string, { hostname }: LocalTasks): Source {
+  return {
+    logs: (options) => tasks.localLogs(name, options),
+    writerOf: async ({ taskId }) => {
+      const [task] = await tasks.listLocal({ name: taskId });
+      return { service: task?.ServiceName ?? name, replica: task?.Slot, node: hostname };
+    },
+  };
 }
 
 /** The task or its node may be gone. The line is printed anyway. */

@@ -21,6 +21,7 @@ import { addLogsCommand } from "./service-logs.ts";
 import { isGlobal } from "./service-mode.ts";
 import { awaitConvergence } from "./service-progress.ts";
 import { renderServices } from "./service-table.ts";
+import { localTasksInstead, renderLocalTasks } from "./local-tasks.ts";
 import { printTasks } from "./task-table.ts";
 
 /** `service create | update | rollback | scale | ls | inspect | rm | ps | rebalance | logs` */
@@ -48,7 +49,9 @@ export function addServiceCommands(program: CliCommand, io: CliIo): void {
     .argument("<service...>", OBJECT_NAME)
     .addOption(formatOption())
     .clientAction((client, names: string[], options: FormatOptions) =>
-      printTasks(client, { service: names }, options, io),
+      printTasks(client, { service: names }, options, io).catch(async (error: unknown) =>
+        io.out(renderLocalTasks(await localTasksInstead(client, error, names, io), options)),
+      ),
     );
   addRebalanceCommand(service, io);
   addLogsCommand(service, io);

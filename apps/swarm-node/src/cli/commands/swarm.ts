@@ -2,7 +2,7 @@ import type { InfoJson, InitRequestJson, NodeSpecJson } from "@waggle/client";
 import { Argument, type Command, Option } from "commander";
 import { isLoopback } from "@waggle/node/host";
 import { type CliCommand, type CliIo, withClient } from "../context.ts";
-import { counted, type FormatOptions, formatOption, print } from "../output.ts";
+import { ago, counted, type FormatOptions, formatOption, print } from "../output.ts";
 import { useCliTerms } from "../cli-terms.ts";
 import {
   addUpdateCommand,
@@ -205,6 +205,10 @@ function renderInfo({ Swarm: swarm }: InfoJson): string {
   if (swarm.Nodes !== undefined)
     lines.push(`Nodes:     ${swarm.Nodes} (${counted(swarm.Managers ?? 0, "manager")})`);
   if (swarm.Raft !== undefined) lines.push(`Raft:      ${raftLine(swarm.Raft)}`);
+  if (swarm.AloneSince !== undefined) {
+    const since = `${swarm.AloneSince.replace(/\.\d+/, "")} (${ago(swarm.AloneSince)})`;
+    lines.push(`Alone:     since ${since}. For the tasks here, run \`swarm-node node ps\`.`);
+  }
   if (swarm.Error !== "") lines.push(`Error:     ${useCliTerms(swarm.Error)}`);
   return `${lines.join("\n")}\n`;
 }

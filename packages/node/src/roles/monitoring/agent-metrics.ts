@@ -2,7 +2,9 @@ import type { Agent } from "@waggle/swarm-agent";
 import { byLabel, counter, type Family, gauge } from "../../base/registry.ts";
 
 /** Subscribes to the agent. Call it as soon as the agent has started, before it has a session. */
-export function agentMetrics(agent: Pick<Agent, "subscribe" | "taskStatuses">): Family[] {
+export function agentMetrics(
+  agent: Pick<Agent, "subscribe" | "taskStatuses" | "aloneSinceMs">,
+): Family[] {
   let isConnected = false;
   let sessions = 0;
   let refusals = 0;
@@ -14,6 +16,9 @@ export function agentMetrics(agent: Pick<Agent, "subscribe" | "taskStatuses">): 
   return [
     gauge("agent_connected", "1 if the agent has a session with a manager, else 0", () =>
       Number(isConnected),
+    ),
+    gauge("agent_alone", "1 if no manager with a quorum can be reached, else 0", () =>
+      Number(agent.aloneSinceMs() !== undefined),
     ),
     counter("agent_sessions_total", "Sessions that the agent has opened", () => sessions),
     counter("agent_session_refusals_total", "Sessions that a manager refused", () => refusals),
