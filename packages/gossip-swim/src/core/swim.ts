@@ -183,6 +183,8 @@ class Swim implements SwimCore {
     this.#enter(nowMs);
     if (this.#ctx.hasLeft) return;
     this.#self.update(changes);
+    // The next round would start half an interval later, on average.
+    if (this.#isStarted) this.#gossip.sendRound();
   }
 
   probeNow(name: string, nowMs: number): boolean {

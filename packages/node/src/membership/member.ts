@@ -18,7 +18,9 @@ import type { UserAccess } from "../roles/users/user-access.ts";
 import type { Dashboard } from "../roles/dashboard/dashboard.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { type GossipNetwork, startGossip } from "../peer/gossip/gossip-network.ts";
-import { Reachability } from "../peer/gossip/reachability.ts";
+import { type KnownPeers, openKnownPeers } from "../peer/gossip/known-peers.ts";
+import { STARTING_NOTICE } from "../peer/gossip/readiness/notice.ts";
+import { Readiness } from "../peer/gossip/readiness/readiness.ts";
 import { serveHolder } from "../protocols/holder/server.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { IdentityStore } from "../base/identity/identity-store.ts";
@@ -42,6 +44,8 @@ export interface StartMemberOptions extends NewSwarm {
   /** Open. The member closes it. */
   readonly network: NodeNetwork;
   readonly identity: Identity;
+  /** Whether it was a member before this process started. */
+  readonly isResumed?: boolean;
 }
 
 /** Starts all parts of a member. If one fails, stops the others and closes the network. */
@@ -74,6 +78,8 @@ export class Member {
   #role: ManagerRole | undefined;
   #agent: Agent | undefined;
   #gossip: GossipNetwork | undefined;
+  #knownPeers: KnownPeers | undefined;
+  #readiness: Readiness | undefined;
   #containerNetworks: NodeNetworks | undefined;
   #relay: RunningRelay | undefined;
   #agentMetrics: readonly Family[] = [];
@@ -155,15 +161,19 @@ export class Member {
     const advertise = parseAddress(advertiseAddress);
     network.setIdentity(this.identity);
     this.#identity.subscribe((identity, before) => this.#identityChanged(identity, before));
+    const knownPeers = (this.#knownPeers = await openKnownPeers(context));
     const gossip = await startGossip({
       nodeId,
       advertise,
       network,
-      seeds: () => this.#peers.seeds(),
+      seeds: () => this.#peers.seeds(knownPeers.addresses()),
+      meta: this.#options.isResumed === true ? STARTING_NOTICE : undefined,
       platform,
       logger,
     });
     this.#gossip = gossip;
+    const rejoined = knownPeers.follow(gossip);
+    const readiness = (this.#readiness = this.#readinessOf(gossip));
     const runId = this.#serveHolder(gossip);
     await this.#startRole(gossip);
     const isHeld =
@@ -187,6 +197,7 @@ export class Member {
       logger,
       signal: this.#stopped.signal,
     });
+    await rejoined;
     this.#agent = await startAgent({
       ...context,
       attachments: this.attachments,
@@ -202,9 +213,10 @@ export class Member {
       }),
       containerNetworks: this.#containerNetworks,
       relay: this.#relay,
-      reachability: this.#followReachability(gossip),
+      readiness,
       artifacts: this.#artifactSource(gossip),
     });
+    readiness.follow(this.#agent);
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);
     this.#followAgent(this.#agent);
@@ -236,6 +248,7 @@ export class Member {
     this.#stopped.abort();
     await this.attachments?.close();
     await this.#agent?.stop(options);
+    this.#readiness?.stop();
     await this.#relay?.close({ keep: tasks === "leave-running" });
     await this.#containerNetworks?.close({ keep: tasks === "leave-running" });
     // Other nodes take the tasks of a dead node out of load balancing, but not those of one that has left.
@@ -250,6 +263,7 @@ export class Member {
     }
     await this.#role?.stop();
     this.#gossip?.stop();
+    await this.#knownPeers?.close();
     await this.#keeping;
     await this.#identity.flush();
     await this.network.close();
@@ -315,14 +329,18 @@ export class Member {
     });
   }
 
-  #followReachability(gossip: GossipNetwork): Reachability {
-    const reachability = new Reachability({
-      isDead: (nodeId) => gossip.stateOf(nodeId) === "dead",
+  #readinessOf(gossip: GossipNetwork): Readiness {
+    return new Readiness({
+      nodeId: this.identity.nodeId,
+      isResumed: this.#options.isResumed === true,
+      gossip,
+      // The relay passes on what concerns the overlay networks.
+      onUpdate: (update) => this.#relay?.routing.update(update),
       onNode: (nodeId, isLost) => this.#relay?.routing.nodeChanged(nodeId, isLost),
       onHost: (host, isLost) => this.#containerNetworks?.hostChanged(host, isLost),
+      clock: this.network.clock,
+      random: this.#context.platform.random.next,
     });
-    gossip.subscribe((nodeId) => reachability.nodeChanged(nodeId));
-    return reachability;
   }
 
   #followAgent(agent: Agent): void {

@@ -43,15 +43,19 @@ export class PeerAddresses {
 
   /**
    * Where to look for the gossip network. If all managers have new addresses, they find each other through a worker, or
-   * through the addresses that the user gave.
+   * through the addresses that the user gave. Without managers, a worker needs the `stored` ones.
    */
-  seeds(): readonly Address[] {
+  seeds(stored: readonly Address[] = []): readonly Address[] {
     const { nodeId: ownId, given, managers, nodes } = this.#sources;
     const others = [
       ...managers().map(({ nodeId, address }) => ({ id: nodeId, address })),
       ...nodes(),
     ].filter(({ id }) => id !== ownId);
-    const addresses = new Set([...given, ...others.map(({ address }) => address)]);
+    const addresses = new Set([
+      ...given,
+      ...others.map(({ address }) => address),
+      ...stored.map(formatAddress),
+    ]);
     return Array.from(addresses, parseAddress);
   }
 }

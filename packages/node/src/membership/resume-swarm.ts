@@ -19,7 +19,8 @@ export async function resumeSwarm(context: NodeContext, stored: Identity): Promi
   const network = await openNodeNetwork(context, parseAddress(identity.listenAddress));
   if (identity !== stored) await writeIdentity(disk, context.dataDirectory, identity);
   else await addChecksum(disk, context.dataDirectory, identity);
-  return startMember(context, { network, identity, isFirst: false, availability: "active" });
+  const role = { isFirst: false, isResumed: true, availability: "active" } as const;
+  return startMember(context, { network, identity, ...role });
 }
 
 /**

@@ -4,6 +4,7 @@ import { codeOf } from "../base/errors.ts";
 import { removeIdentity } from "../base/identity/identity-file.ts";
 import type { Identity, ManagerKeys } from "../base/identity/identity.ts";
 import type { Disk } from "../base/platform.ts";
+import { KNOWN_PEERS_FILE } from "../peer/gossip/known-peers.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { endRelay } from "../task-networks/relay/start-node-relay.ts";
 
@@ -18,7 +19,14 @@ const WITNESS = /^witness-(raft(?:-[0-9]+)?)\.[0-9]+$/;
 export const BLOB_FOLDER = "blobs";
 
 /** What belongs to a membership in the data directory, in addition to its identity and Raft logs. */
-const MEMBER_FILES = ["agent", "processes", "last-path", "names.json", BLOB_FOLDER] as const;
+const MEMBER_FILES = [
+  "agent",
+  "processes",
+  "last-path",
+  "names.json",
+  KNOWN_PEERS_FILE,
+  BLOB_FOLDER,
+] as const;
 
 /** The folder of a manager's Raft log and snapshots, in the data directory. */
 export function logFolderOf({ logFolder }: ManagerKeys): string {

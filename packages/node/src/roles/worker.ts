@@ -12,7 +12,7 @@ import { describeTls } from "../protocols/certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
 import { describeNode } from "./describe-node.ts";
 import { NodeError } from "../base/errors.ts";
-import type { Reachability } from "../peer/gossip/reachability.ts";
+import type { Readiness } from "../peer/gossip/readiness/readiness.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { LOCKED } from "../base/identity/lock.ts";
@@ -41,7 +41,7 @@ export interface StartAgentOptions extends NodeContext {
   readonly containerNetworks: NodeNetworks;
   readonly relay: RunningRelay;
   readonly attachments: NodeAttachments;
-  readonly reachability: Reachability;
+  readonly readiness: Pick<Readiness, "update">;
   readonly artifacts: ArtifactSource;
 }
 
@@ -76,10 +76,8 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
     },
     swarmSize: () => identity.current.trust?.swarmSize ?? 0,
     onNetworks: (update) => {
-      // It passes on what concerns the overlay networks.
-      options.relay.routing.update(update);
+      options.readiness.update(update);
       options.attachments.update(update);
-      options.reachability.update(update);
     },
     tasksWhenRemoved: options.tasksWhenRemoved,
     secretsOnDisk: () => {

@@ -92,6 +92,12 @@ export class SimulatedTasks {
     return Buffer.concat(parts);
   }
 
+  /** Ends a task as SIGKILL does. */
+  kill(taskId: string): void {
+    const process = this.#processes.get(taskId);
+    if (process !== undefined) finish(process, { exitCode: 137 });
+  }
+
   powerLoss(): void {
     for (const process of this.#processes.values()) finish(process, "interrupted");
   }

@@ -55,6 +55,9 @@ function memberOfTask(view: View, task: Task): NetworkMember[] {
       serviceId: task.serviceId,
       names: [`${task.service.name}.${task.slot}.${task.id}`],
       ready: isRunning && node.status.state !== "down",
+      ...(!isRunning &&
+        task.desiredState === "running" &&
+        node.status.state !== "down" && { isStarting: true }),
     },
   ];
 }

@@ -44,6 +44,8 @@ export interface NetworkMember {
   readonly resolvers?: readonly string[] | undefined;
   /** Whether it gets traffic: it runs, is healthy, and will not be stopped. */
   readonly ready: boolean;
+  /** Only for a task that is not ready: it will be as soon as it runs. Its node may report that by gossip. */
+  readonly isStarting?: boolean | undefined;
   /** Only for a node: `NodeDescription.overlayMtu`. */
   readonly overlayMtu?: number | undefined;
   /** Only for a task: the network in which it gets connections with the client's address; see `directNetworkOf`. */
@@ -98,6 +100,7 @@ const memberSchema = record<NetworkMember>({
   aliases: optional(longTexts),
   resolvers: optional(longTexts),
   ready: flag,
+  isStarting: optional(flag),
   overlayMtu: optional(count),
   directNetworkId: optional(objectId),
   containerId: optional(shortText),

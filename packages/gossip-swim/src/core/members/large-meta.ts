@@ -52,7 +52,12 @@ export class LargeMeta {
     return marker;
   }
 
-  /** Returns a member's meta. While new large meta is being fetched: the previous large one, or empty. */
+  /** Call it before a member's announcement is replaced. Its meta stays visible until large meta is fetched. */
+  keepPrevious(slot: Slot, { meta }: Announcement, next: Announcement): void {
+    if (isMarker(next.meta) && !isMarker(meta)) this.#bodies.set(slot, { marker: noBytes, meta });
+  }
+
+  /** Returns a member's meta. While new large meta is being fetched: the previous one, or empty. */
   metaOf(slot: Slot, { meta }: Announcement): Uint8Array {
     return isMarker(meta) ? (this.#bodies.get(slot)?.meta ?? noBytes) : meta;
   }

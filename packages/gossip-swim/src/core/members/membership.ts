@@ -247,6 +247,7 @@ export class Membership {
     const known = roster.announcementOf(slot);
     const isBack = previous === "dead" || previous === "left";
     if (isBack && hooks.mayJoin?.(toMember(received)) === false) return;
+    this.#ctx.largeMeta.keepPrevious(slot, known, received);
     roster.setAnnouncement(slot, received);
     const suspectedMs = this.#endSuspicion(slot, {
       type: "refuted",

@@ -81,6 +81,13 @@ test("large meta of a member that has left meanwhile is stored without an event"
   expect(node.core.member("b")!.meta).toEqual(large);
 });
 
+test("a member keeps its small meta until its large meta has arrived", () => {
+  const node = setup();
+  node.receive("b", alive("b", 1, { meta: Uint8Array.of(1) }));
+  node.receive("b", alive("b", 2, { meta: announcedMeta(large) }));
+  expect(node.core.member("b")!.meta).toEqual(Uint8Array.of(1));
+});
+
 test("meta of up to 512 bytes is announced directly", () => {
   const node = setup();
   const announced = (bytes: number): number => {

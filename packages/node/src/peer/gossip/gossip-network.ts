@@ -1,6 +1,6 @@
 import type { LoadJson } from "@waggle/engine-api";
-import type { MemberState } from "@waggle/gossip-swim";
-import { createSwimDriver } from "@waggle/gossip-swim/driver";
+import type { Member, MemberEvent, MemberState } from "@waggle/gossip-swim";
+import { createSwimDriver, type SwimDriver } from "@waggle/gossip-swim/driver";
 import type { GossipPort, Suspicion } from "@waggle/swarm-manager";
 import type { Address } from "@waggle/transport";
 import { messageOf } from "../../base/errors.ts";
@@ -30,6 +30,8 @@ export interface GossipNetworkOptions {
   readonly network: NodeNetwork;
   /** Addresses of other nodes. */
   readonly seeds: () => readonly Address[];
+  /** What this node announces at first. Default: nothing. */
+  readonly meta?: Uint8Array | undefined;
   readonly platform: Platform;
   readonly logger: Logger;
 }
@@ -38,6 +40,11 @@ export interface GossipNetworkOptions {
 export interface GossipNetwork extends GossipPort {
   /** The address that a living node announces. `undefined` for others. */
   addressOf(nodeId: string): Address | undefined;
+  member(nodeId: string): Member | undefined;
+  /** Calls `listener` for each change of another node. Returns an unsubscribe function. */
+  subscribeMembers(listener: (event: MemberEvent) => void): () => void;
+  /** Announces new meta, unless this node has left the gossip. */
+  setMeta(meta: Uint8Array): void;
   readonly metrics: readonly Family[];
   /** This node's health score, and the number of members in each state. */
   summary(): { readonly health: number; readonly members: Readonly<Record<MemberState, number>> };
@@ -65,6 +72,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
   const driver = createSwimDriver({
     name: nodeId,
     address: first,
+    meta: options.meta,
     incarnation: incarnationAt(clock.now()),
     config: SWARM_GOSSIP,
     metrics,
@@ -103,8 +111,10 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
     if (driver.status() === "running") driver.update({ address });
   });
   return {
-    stateOf: (id) => driver.member(id)?.state ?? "unknown",
-    subscribe: (listener) => driver.subscribe(({ member }) => listener(member.name)),
+    ...membersOf(driver),
+    setMeta: (meta) => {
+      if (driver.status() === "running") driver.update({ meta });
+    },
     probeNow: (id) => void driver.probeNow(id),
     ...suspicions,
     silence,
@@ -115,14 +125,25 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
       return { health: driver.counts().health, members };
     },
     loads: () => exchange.loads(),
-    addressOf: (name) => {
-      const member = driver.member(name);
-      return member?.state === "alive" ? member.address : undefined;
-    },
     leave: (signal) => driver.leave({ signal }),
     stop: () => {
       stopped.abort();
       driver.stop();
     },
+  };
+}
+
+function membersOf(
+  driver: SwimDriver,
+): Pick<GossipNetwork, "member" | "stateOf" | "addressOf" | "subscribe" | "subscribeMembers"> {
+  return {
+    member: (id) => driver.member(id),
+    stateOf: (id) => driver.member(id)?.state ?? "unknown",
+    addressOf: (id) => {
+      const member = driver.member(id);
+      return member?.state === "alive" ? member.address : undefined;
+    },
+    subscribe: (listener) => driver.subscribe(({ member }) => listener(member.name)),
+    subscribeMembers: (listener) => driver.subscribe(listener),
   };
 }

@@ -3,8 +3,8 @@ import type { NetworkMember } from "@waggle/swarm-state";
 import { Groups } from "../../base/groups.ts";
 
 export interface ReachabilityOptions {
-  /** Whether gossip considers the node dead now. */
-  readonly isDead: (nodeId: string) => boolean;
+  /** Whether the node is lost now. `wasLost`: the last result. */
+  readonly isLost: (nodeId: string, wasLost: boolean) => boolean;
   readonly onNode: (nodeId: string, isLost: boolean) => void;
   readonly onHost: (host: string, isLost: boolean) => void;
 }
@@ -12,8 +12,8 @@ export interface ReachabilityOptions {
 type Place = Pick<NetworkMember, "nodeId" | "host">;
 
 /**
- * Decides which nodes and hosts get no traffic. A node is lost while gossip considers it dead. A host is lost while all
- * nodes with members on it are. The result depends only on the present members and gossip, not on the order of changes.
+ * Reports which nodes and hosts get no traffic. A host is lost while all nodes with members on it are. The result depends
+ * only on the present members and lost nodes, not on the order of changes.
  */
 export class Reachability {
   readonly #options: ReachabilityOptions;
@@ -56,8 +56,12 @@ export class Reachability {
     this.#decide([nodeId]);
   }
 
+  allChanged(): void {
+    this.#decide(new Set(Array.from(this.#places.values(), ({ nodeId }) => nodeId)));
+  }
+
   #decide(nodeIds: Iterable<string>): void {
-    const { isDead, onNode, onHost } = this.#options;
+    const { onNode, onHost } = this.#options;
     const concerned = new Set<string>();
     for (const nodeId of nodeIds) {
       const hosts = new Set(Array.from(this.#placesOfNode.get(nodeId), ({ host }) => host));
@@ -66,7 +70,7 @@ export class Reachability {
         this.#nodesOfHost.set(host, nodeId, hosts.has(host));
         concerned.add(host);
       }
-      const isLost = hosts.size > 0 && isDead(nodeId);
+      const isLost = hosts.size > 0 && this.#options.isLost(nodeId, this.#lostNodes.has(nodeId));
       if (toggle(this.#lostNodes, nodeId, isLost)) onNode(nodeId, isLost);
     }
     for (const host of concerned) {

@@ -14,7 +14,7 @@ function setup() {
     else lost.delete(key);
   };
   const reachability = new Reachability({
-    isDead: (id) => dead.has(id),
+    isLost: (id) => dead.has(id),
     onNode: mark,
     onHost: mark,
   });

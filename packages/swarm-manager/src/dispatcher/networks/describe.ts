@@ -60,6 +60,8 @@ export function describeTask(view: View, task: Task): NetworkMember | undefined 
     return undefined;
   const node = view.get("node", task.nodeId);
   if (node?.description === undefined) return undefined;
+  const isWanted = task.desiredState === "running" && node.status.state !== "down";
+  const isRunning = task.status.state === "running";
   return Object.freeze({
     kind: "member",
     id: task.id,
@@ -70,10 +72,8 @@ export function describeTask(view: View, task: Task): NetworkMember | undefined 
     serviceId: task.serviceId,
     names: Object.freeze([taskName(task)]),
     ...(addresses.length > 0 && dnsOf(task, node)),
-    ready:
-      task.status.state === "running" &&
-      task.desiredState === "running" &&
-      node.status.state !== "down",
+    ready: isWanted && isRunning,
+    ...(isWanted && !isRunning && { isStarting: true }),
     ...(relayNetworkIds && { relayNetworkIds, ...(targetPorts && { targetPorts }) }),
     ...relayPortOf(node.description),
     directNetworkId:

@@ -1,0 +1,97 @@
+import { join } from "node:path";
+import type { Member } from "@waggle/gossip-swim";
+import type { Address } from "@waggle/transport";
+import * as z from "zod";
+import type { NodeContext } from "../../base/context.ts";
+import { codeOf, messageOf } from "../../base/errors.ts";
+import { GOSSIP_JOIN_WAIT_MS, KNOWN_PEERS_MAX, KNOWN_PEERS_WRITE_MS } from "../limits.ts";
+import type { GossipNetwork } from "./gossip-network.ts";
+
+type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger">;
+
+export const KNOWN_PEERS_FILE = "peers.json";
+
+const HEAD = { format: "waggle-peers", version: 1 } as const;
+const fileSchema = z.object({
+  format: z.literal(HEAD.format),
+  version: z.literal(HEAD.version),
+  peers: z
+    .array(z.tuple([z.string(), z.object({ host: z.string(), port: z.int().min(1).max(65_535) })]))
+    .max(KNOWN_PEERS_MAX),
+});
+
+/** A damaged file counts as empty. */
+export async function openKnownPeers(context: Context): Promise<KnownPeers> {
+  const file = join(context.dataDirectory, KNOWN_PEERS_FILE);
+  try {
+    const { peers } = fileSchema.parse(JSON.parse(await context.platform.disk.read(file)));
+    return new KnownPeers(context, new Map(peers));
+  } catch (error) {
+    if (codeOf(error) !== "ENOENT")
+      context.logger.warn("ignored a damaged list of nodes", { file, error: messageOf(error) });
+    return new KnownPeers(context, new Map());
+  }
+}
+
+/** The stored addresses of a few other nodes. Through them, a node that starts without managers finds the gossip. */
+export class KnownPeers {
+  readonly #context: Context;
+  /** By node id. */
+  readonly #peers: Map<string, Address>;
+  #cancelWrite: (() => void) | undefined;
+  #writing: Promise<void> = Promise.resolve();
+
+  constructor(context: Context, peers: Map<string, Address>) {
+    this.#context = context;
+    this.#peers = peers;
+  }
+
+  addresses(): readonly Address[] {
+    return [...this.#peers.values()];
+  }
+
+  /** Resolves when gossip has found other nodes again, or after a short time. */
+  follow(gossip: Pick<GossipNetwork, "subscribeMembers" | "stateOf">): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.#peers.size === 0) resolve();
+      else this.#context.platform.clock.setTimer(GOSSIP_JOIN_WAIT_MS, resolve);
+      gossip.subscribeMembers(({ member }) => {
+        this.#note(member, (nodeId) => gossip.stateOf(nodeId) === "alive");
+        resolve();
+      });
+    });
+  }
+
+  /** Writes what has changed. Call it after gossip has stopped. */
+  close(): Promise<void> {
+    if (this.#cancelWrite !== undefined) this.#write();
+    return this.#writing;
+  }
+
+  /** A node is replaced only by a living one, so the list outlasts a partition. */
+  #note({ name, state, address }: Member, isAlive: (nodeId: string) => boolean): void {
+    const known = this.#peers.get(name);
+    if (state !== "alive" || (known?.host === address.host && known.port === address.port)) return;
+    if (known === undefined && this.#peers.size >= KNOWN_PEERS_MAX) {
+      const gone = [...this.#peers.keys()].find((nodeId) => !isAlive(nodeId));
+      if (gone === undefined) return;
+      this.#peers.delete(gone);
+    }
+    this.#peers.set(name, { host: address.host, port: address.port });
+    this.#cancelWrite ??= this.#context.platform.clock.setTimer(KNOWN_PEERS_WRITE_MS, () =>
+      this.#write(),
+    );
+  }
+
+  #write(): void {
+    const { dataDirectory, platform, logger } = this.#context;
+    const text = JSON.stringify({ ...HEAD, peers: [...this.#peers] });
+    this.#cancelWrite?.();
+    this.#cancelWrite = undefined;
+    this.#writing = this.#writing
+      .then(() => platform.disk.replace(join(dataDirectory, KNOWN_PEERS_FILE), text))
+      .catch((error: unknown) => {
+        logger.warn("could not store the addresses of other nodes", { error: messageOf(error) });
+      });
+  }
+}
