@@ -9,7 +9,7 @@ import { missingForHosts } from "./requirements.ts";
 import { claimSetDirectories, createSetDirectory, type SetDirectory } from "./set-directory.ts";
 
 export interface HostsOptions {
-  /** How many hosts, from 1 to 200. */
+  /** How many hosts, from 1 to 250. */
   readonly count: number;
   /** Whether each host gets a Docker Engine at once. Without, `startEngine()` gives one to a host later. */
   readonly engines: boolean;

@@ -1,5 +1,11 @@
 /** Hosts of one set: each has an address in one /24. More are refused before anything is made. */
-export const HOSTS_MAX = 200;
+export const HOSTS_MAX = 250;
+
+/**
+ * Hosts of one set that find each other by ARP. More get permanent neighbour entries: all namespaces share one limit of
+ * learned entries, which is 1,024 by default.
+ */
+export const HOSTS_WITH_ARP_MAX = 16;
 
 /** Time for a command on a host, unless told otherwise. Then it is killed, and its promise rejects. */
 export const COMMAND_TIMEOUT_MS = 30_000;

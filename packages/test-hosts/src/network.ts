@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { runCommand } from "./command.ts";
+import { HOSTS_WITH_ARP_MAX } from "./limits.ts";
 
 /** First three numbers of every address. Sets of hosts do not see each other or the machine, so all use the same. */
 export const SUBNET = "10.88.0";
@@ -53,6 +54,11 @@ export async function createNetwork(
     ...hosts.flatMap((host) => [...cable(host), `link set ${host.port} up`]),
   ]);
   await Promise.all(hosts.map(setUp));
+  if (hosts.length <= HOSTS_WITH_ARP_MAX) return;
+  const neighbours = hosts.map(
+    ({ address }) => `neigh add ${address} lladdr ${macOf(address)} dev eth0 nud permanent`,
+  );
+  for (const { net } of hosts) await configure(net, neighbours);
 }
 
 /**
@@ -69,12 +75,16 @@ export async function resetNetwork(switchFile: string, host: HostNamespaces): Pr
 
 /** Puts a cable between the switch and a host. The host's end has an address of its own, which outlives the cable. */
 function cable({ port, net, address }: HostNamespaces): string[] {
-  const bytes = address.split(".").map((byte) => Number(byte).toString(16).padStart(2, "0"));
-  const card = `name eth0 address 02:00:${bytes.join(":")}`;
+  const card = `name eth0 address ${macOf(address)}`;
   return [
     `link add ${port} type veth peer ${card} netns "${net}"`,
     `link set ${port} master bridge`,
   ];
+}
+
+function macOf(address: string): string {
+  const bytes = address.split(".").map((byte) => Number(byte).toString(16).padStart(2, "0"));
+  return `02:00:${bytes.join(":")}`;
 }
 
 async function setUp({ net, address }: HostNamespaces): Promise<void> {

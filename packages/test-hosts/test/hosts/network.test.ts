@@ -92,7 +92,7 @@ describe("close", () => {
 });
 
 test.each([
-  [{ count: 0 }, "from 1 to 200"],
+  [{ count: 0 }, "from 1 to 250"],
   [{ count: 2, names: ["a"] }, "2 different names"],
   [{ count: 2, names: ["a", "a"] }, "2 different names"],
   [{ count: 1, names: ["../a"] }, "cannot name a host"],
