@@ -41,11 +41,11 @@ function lacksNetwork(service: Service, task: Task): boolean {
 /** `placement`: nothing else differs. */
 type Difference = "none" | "placement" | "other";
 
-/** Caches the last comparison for each task spec. Specs are frozen, so the result cannot change. */
-const compared = new WeakMap<
-  TaskSpec,
-  { readonly to: TaskSpec; readonly difference: Difference }
->();
+/**
+ * Caches comparisons by the wanted spec, then by the other. Specs are frozen, so the result cannot change. Both keys are
+ * weak: otherwise each spec would keep its successor, and one old task all later specs of its service.
+ */
+const compared = new WeakMap<TaskSpec, WeakMap<TaskSpec, Difference>>();
 
 /** Whether both specs mean the same. */
 export function hasSameSpec(spec: TaskSpec, wanted: TaskSpec): boolean {
@@ -54,10 +54,9 @@ export function hasSameSpec(spec: TaskSpec, wanted: TaskSpec): boolean {
 
 function differenceOf(spec: TaskSpec, wanted: TaskSpec): Difference {
   if (spec === wanted) return "none";
-  const known = compared.get(spec);
-  if (known?.to === wanted) return known.difference;
-  const difference = compare(comparable(spec), comparable(wanted));
-  compared.set(spec, { to: wanted, difference });
+  const known = compared.get(wanted) ?? new WeakMap<TaskSpec, Difference>();
+  const difference = known.get(spec) ?? compare(comparable(spec), comparable(wanted));
+  compared.set(wanted, known.set(spec, difference));
   return difference;
 }
 
