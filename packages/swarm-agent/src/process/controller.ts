@@ -34,7 +34,14 @@ import { keepNameFiles } from "./mounts/keep-name-files.ts";
 import type { ProcessMounts } from "./mounts/process-mounts.ts";
 import type { ProcessNetwork } from "./network/process-network.ts";
 import { OutputWatch } from "./output-watch.ts";
-import { isLaunched, isOver, observeProcess, signalGroup, signalMain } from "./process-state.ts";
+import {
+  isLaunched,
+  isOver,
+  livingMain,
+  observeProcess,
+  signalGroup,
+  signalMain,
+} from "./process-state.ts";
 import type { ProcessState } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
 import { usageOfSession } from "./usage.ts";
@@ -367,8 +374,9 @@ class ProcessController implements Controller {
   /** Starts to copy the process's output into the log. */
   #follow(): void {
     if (this.#watch !== undefined || this.#released) return;
-    const { clock } = this.#options;
-    this.#watch = watchFolder(this.#files.directory, { clock, pollMs: LIVENESS_POLL_MS });
+    const { clock, files, table } = this.#options;
+    const isUnchanged = async () => (await livingMain(files, table)) !== undefined;
+    this.#watch = watchFolder(files.directory, { clock, pollMs: LIVENESS_POLL_MS, isUnchanged });
     this.#output = new OutputWatch({
       directory: this.#files.output,
       clock,

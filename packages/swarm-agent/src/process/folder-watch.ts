@@ -11,10 +11,14 @@ export interface FolderWatch {
   close(): void;
 }
 
-export function watchFolder(
-  directory: string,
-  options: { readonly clock: AgentClock; readonly pollMs: number },
-): FolderWatch {
+export interface FolderWatchOptions {
+  readonly clock: AgentClock;
+  readonly pollMs: number;
+  /** A cheap check that lets a poll skip the listeners. */
+  readonly isUnchanged: () => Promise<boolean>;
+}
+
+export function watchFolder(directory: string, options: FolderWatchOptions): FolderWatch {
   const listeners = new Set<() => void>();
   const poke = (): void => {
     for (const listener of [...listeners]) listener();
@@ -23,7 +27,7 @@ export function watchFolder(
   let timer: AgentTimer | undefined;
   const schedule = (): void => {
     timer = options.clock.setTimer(options.pollMs, () => {
-      poke();
+      options.isUnchanged().then((isUnchanged) => isUnchanged || poke(), poke);
       schedule();
     });
   };

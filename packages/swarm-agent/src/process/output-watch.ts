@@ -1,7 +1,7 @@
 import { watch } from "node:fs";
 import type { FSWatcher } from "node:fs";
 import type { AgentClock, AgentTimer } from "../clock.ts";
-import { LIVENESS_POLL_MS, LOG_COLLECT_INTERVAL_MS } from "./limits.ts";
+import { LIVENESS_POLL_MS, LOG_COLLECT_INTERVAL_MS, OUTPUT_POLL_MS } from "./limits.ts";
 
 export interface OutputWatchOptions {
   readonly directory: string;
@@ -47,7 +47,8 @@ export class OutputWatch {
       return;
     }
     this.#listen();
-    this.#timer = this.#options.clock.setTimer(LIVENESS_POLL_MS, () => this.#look());
+    const pollMs = this.#listening() ? OUTPUT_POLL_MS : LIVENESS_POLL_MS;
+    this.#timer = this.#options.clock.setTimer(pollMs, () => this.#look());
     // Check once more for output that was written before events were enabled again.
     if ((await this.#attempt()) && this.#listening()) this.#look();
   }

@@ -42,14 +42,23 @@ async function endOf(files: TaskFiles): Promise<ProcessState | undefined> {
   return exitCode === undefined ? undefined : { kind: "ended", exitCode };
 }
 
+/** The pid of the task's command, while that runs. */
+export async function livingMain(
+  files: TaskFiles,
+  table: ProcessTable,
+): Promise<number | undefined> {
+  const main = await files.main();
+  return main !== undefined && (await table.isAlive(main)) ? main.pid : undefined;
+}
+
 /** Sends a signal to the command of a running task, but not to the processes that it started. */
 export async function signalMain(
   files: TaskFiles,
   table: ProcessTable,
   signal: number,
 ): Promise<void> {
-  const main = await files.main();
-  if (main !== undefined && (await table.isAlive(main))) kill(main.pid, signal);
+  const pid = await livingMain(files, table);
+  if (pid !== undefined) kill(pid, signal);
 }
 
 /**

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { OUTPUT_POLL_MS } from "../../src/process/limits.ts";
 import { OutputWatch } from "../../src/process/output-watch.ts";
 import { createManualClock, settle } from "../support/clock.ts";
 import type { ManualClock } from "../support/clock.ts";
@@ -48,7 +49,9 @@ test("without a notification, output is polled slowly", async () => {
   const { clock, looks } = await setup();
   await clock.advance(50);
   const before = looks();
-  await clock.advance(2_050);
+  await clock.advance(OUTPUT_POLL_MS);
+  expect(looks()).toBe(before);
+  await clock.advance(50);
   expect(looks()).toBe(before + 2);
 });
 
