@@ -103,6 +103,9 @@ export const DNS_PORT_PREFERRED = 25_353;
 /** How often the kernel is compared with the wanted state, to revert changes of other programs. */
 export const COMPARISON_INTERVAL_MS = 60_000;
 
+/** A comparison reads the entries of all members. So with more than 1,000 of them, the interval grows. */
+export const COMPARISON_INTERVAL_MS_PER_MEMBER = 60;
+
 /** How often ports that other programs use, and changes that failed, are tried again. */
 export const RETRY_INTERVAL_MS = 5_000;
 

@@ -20,7 +20,12 @@ import { NameServer } from "../dns/server.ts";
 import { StandIn } from "../dns/stand-in.ts";
 import { HostNetworkError, isHostNetworkError } from "../errors.ts";
 import type { HostNetwork, HostNetworkProblem, NetworkBridge } from "../host-network.ts";
-import { COMPARISON_INTERVAL_MS, DNS_PORT_PREFERRED, RETRY_INTERVAL_MS } from "../limits.ts";
+import {
+  COMPARISON_INTERVAL_MS,
+  COMPARISON_INTERVAL_MS_PER_MEMBER,
+  DNS_PORT_PREFERRED,
+  RETRY_INTERVAL_MS,
+} from "../limits.ts";
 import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
 import type { HostSystem } from "../system.ts";
 import type { HostNetworkObstacle, Member, NetworkChange, NetworkState } from "../types.ts";
@@ -300,7 +305,9 @@ export class HostNetworkDriver implements HostNetwork {
   }
 
   #setTimer(): void {
-    this.#cancelTimer = this.#parts.clock.setTimer(COMPARISON_INTERVAL_MS, () => {
+    const ofSizeMs = this.#model.members.size * COMPARISON_INTERVAL_MS_PER_MEMBER;
+    const delayMs = Math.max(COMPARISON_INTERVAL_MS, ofSizeMs);
+    this.#cancelTimer = this.#parts.clock.setTimer(delayMs, () => {
       void this.#mend("all").finally(() => {
         if (this.#closing === undefined) this.#setTimer();
       });

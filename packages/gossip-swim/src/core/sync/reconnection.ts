@@ -28,10 +28,14 @@ export class Reconnection {
   /** Returns the seed to try now, if any. The larger the cluster, the less often each node tries. */
   choose(): Seed | undefined {
     const { roster, random } = this.#ctx;
+    const wantedMax = roster.deadCount + this.#seeds.length;
+    if (wantedMax === 0) return undefined;
+    const drawn = (random.next() * roster.activeCount) / ATTEMPTS_PER_DEAD;
+    // Finding the stranded seeds reads all members. In a large cluster, the draw mostly decides without them.
+    if (drawn >= wantedMax) return undefined;
     const seeds = this.#strandedSeeds();
     const wanted = roster.deadCount + seeds.length;
-    if (wanted === 0) return undefined;
-    if (random.next() >= (ATTEMPTS_PER_DEAD * wanted) / roster.activeCount) return undefined;
+    if (drawn >= wanted) return undefined;
     if (random.next() * wanted < seeds.length) return this.#any(seeds);
     const dead = this.#any(roster.dead());
     return dead === undefined ? undefined : roster.addressOf(dead);

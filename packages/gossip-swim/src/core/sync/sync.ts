@@ -115,9 +115,23 @@ export class Sync {
   /** Exchanges the whole state with an address. */
   #request(to: Address, isJoin: boolean): StreamId | undefined {
     const request = stateMessage(this.#ctx, { isJoin });
-    const onAnswer = (answer: StreamMessage | undefined): boolean =>
-      answer?.type === "push-pull" && mergeState(this.#ctx, this.#membership, answer);
+    const isNewcomer = request.entries.length === 1;
+    const onAnswer = (answer: StreamMessage | undefined): boolean => {
+      if (answer?.type !== "push-pull") return false;
+      const isMerged = mergeState(this.#ctx, this.#membership, answer);
+      if (isNewcomer && answer.entries.length > UNSCALED_MEMBERS) this.#dropRumours(answer);
+      return isMerged;
+    };
     return this.#streams.open(to, request, { onAnswer });
+  }
+
+  /**
+   * The members of a large cluster are news only to a newcomer. To pass them on would take minutes, and delay real news.
+   */
+  #dropRumours({ entries }: PushPullMessage): void {
+    const { rumours, localName } = this.#ctx;
+    for (const { announcement, state } of entries)
+      if (state === "alive" && announcement.name !== localName) rumours.remove(announcement.name);
   }
 
   #compare(to: Address): void {

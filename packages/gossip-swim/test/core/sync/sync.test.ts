@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Effect, StreamMessage } from "../../../src/index.ts";
 import { encodeStream } from "../../../src/codec/stream/encode-stream.ts";
-import { alive, held, nameAt, pushPull, says, setup } from "../one-core.ts";
+import { addressOf, alive, held, nameAt, pushPull, says, setup } from "../one-core.ts";
 
 type Node = ReturnType<typeof setup>;
 
@@ -118,4 +118,18 @@ test("the application's state is also exchanged between nodes of this package", 
   const node = setup(quiet, { known, hooks: { userState: () => Uint8Array.of(7) } });
   const [exchange] = streams(node.pass(1200));
   expect(exchange!.request).toMatchObject({ type: "push-pull", userState: Uint8Array.of(7) });
+});
+
+test.each([
+  { members: 5, knows: [], passedOn: 5 },
+  { members: 100, knows: [], passedOn: 0 },
+  { members: 100, knows: [says("b")], passedOn: 100 },
+])("a node that knows $knows.length and joins $members members passes on $passedOn", (given) => {
+  const node = setup(quiet, { known: given.knows });
+  const entries = Array.from({ length: given.members }, (_, n) => held("alive", `m${n}`));
+  const [join] = streams(node.run((core, now) => core.join([addressOf("m0")], now)));
+  node.run((core, now) => core.handleStreamAnswer(join!.streamId, pushPull(...entries), now));
+  expect(node.core.members()).toHaveLength(1 + given.knows.length + given.members);
+  // Its own announcement is the one more.
+  expect(node.core.counts().queued).toBe(given.passedOn + 1);
 });

@@ -22,8 +22,14 @@ export async function keepJoined(
   seeds: () => readonly Address[],
   { logger, clock, signal }: KeepJoinedOptions,
 ): Promise<void> {
-  const isAlone = (): boolean =>
-    !driver.members().some(({ name, state }) => name !== driver.name && state === "alive");
+  let companion: string | undefined;
+  const isAlone = (): boolean => {
+    // Saves a pass through all members.
+    if (companion !== undefined && driver.member(companion)?.state === "alive") return false;
+    const members = driver.members();
+    companion = members.find(({ name, state }) => name !== driver.name && state === "alive")?.name;
+    return companion === undefined;
+  };
   while (!signal.aborted) {
     try {
       const known = isAlone() ? seeds() : [];
