@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,networks,relay,routes,dashboard,deploy] [--rounds 5] [--agents COUNT] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds 5] [--agents COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -7,6 +7,8 @@ import { measureDeploy, missingForDeploy } from "./bench/deploy.ts";
 import { measureDials } from "./bench/dials.ts";
 import type { PartOptions, Report } from "./bench/figures.ts";
 import { measureFleet, missingForFleet } from "./bench/fleet.ts";
+import { measureIdle, missingForIdle } from "./bench/idle.ts";
+import { measureMemory, missingForMemory } from "./bench/memory.ts";
 import { measureNetworks, missingForNetworks } from "./bench/networks.ts";
 import { measureNodeLosses } from "./bench/node-losses.ts";
 import { measureOrchestration } from "./bench/orchestration.ts";
@@ -14,14 +16,17 @@ import { measureRelay, missingForRelay } from "./bench/relay.ts";
 import { measureRoutes, missingForRoutes } from "./bench/routes.ts";
 import { measureStart } from "./bench/start.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
+import { measureWorkers, missingForWorkers } from "./bench/workers.ts";
 
 const USAGE =
-  "usage: npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,networks,relay,routes,dashboard,deploy] [--rounds COUNT] [--agents COUNT] [--quick] [--json]";
+  "usage: npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds COUNT] [--agents COUNT] [--quick] [--json]";
 
 interface Part {
   readonly measure: (options: PartOptions) => Promise<Report>;
   /** Returns why this machine cannot run the part, or undefined if it can. */
   readonly missing?: () => string | undefined;
+  /** It takes more than 20 minutes, and runs only if `--only` names it. */
+  readonly isLong?: boolean;
 }
 
 const parts = new Map<string, Part>([
@@ -37,7 +42,11 @@ const parts = new Map<string, Part>([
   ["dashboard", { measure: measureDashboard, missing: missingForDashboard }],
   ["deploy", { measure: measureDeploy, missing: missingForDeploy }],
   ["containers", { measure: measureContainers, missing: missingForContainers }],
+  ["idle", { measure: measureIdle, missing: missingForIdle, isLong: true }],
+  ["workers", { measure: measureWorkers, missing: missingForWorkers, isLong: true }],
+  ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
+const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
 interface Arguments {
   readonly only: readonly string[];
@@ -51,7 +60,7 @@ function parse(): Arguments {
   try {
     const { values } = parseArgs({
       options: {
-        only: { type: "string", default: [...parts.keys()].join(",") },
+        only: { type: "string", default: usualParts.join(",") },
         rounds: { type: "string", default: "5" },
         agents: { type: "string" },
         quick: { type: "boolean", default: false },

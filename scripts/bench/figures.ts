@@ -36,7 +36,7 @@ export interface Report {
 
 export interface PartOptions {
   readonly rounds: number;
-  /** The size of the swarm in `fleet`. Default: 5,000. */
+  /** The size of the swarm in `fleet` and `idle` (default: 5,000), and in `workers` (default: 200). */
   readonly agents?: number | undefined;
   /** Only checks that the benchmark works: `orchestration`, `fleet` and `dials` then use small swarms. */
   readonly isQuick: boolean;

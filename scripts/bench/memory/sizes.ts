@@ -1,0 +1,68 @@
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
+import type { Machine } from "../installed-node.ts";
+import { residentMb } from "../process-usage.ts";
+
+/** Megabytes by the name of the process. */
+export type Sizes = Record<string, number>;
+
+interface NamedProcess {
+  readonly pid: number;
+  readonly name: string;
+  /** A shell or another program that the node keeps open. */
+  readonly isHelper: boolean;
+}
+
+/** Returns a command whose processes can report their live heap in the folder. */
+export function withLiveHeap(program: readonly string[], folder: string): readonly string[] {
+  const script = new URL("live-heap.mjs", import.meta.url).href;
+  const options = `--expose-gc --import=${script} ${process.env["NODE_OPTIONS"] ?? ""}`;
+  return ["env", `NODE_OPTIONS=${options}`, `LIVE_HEAP_FOLDER=${folder}`, ...program];
+}
+
+export async function residentSizes(machines: readonly Machine[]): Promise<Sizes> {
+  const sizes: Sizes = {};
+  for (const { pid, name } of await processesOf(machines))
+    sizes[name] = (unlessEnded(() => residentMb(pid)) ?? 0) + (sizes[name] ?? 0);
+  return sizes;
+}
+
+/** The heap and the buffers that remain after a full garbage collection. */
+export async function liveSizes(machines: readonly Machine[], folder: string): Promise<Sizes> {
+  const sizes: Sizes = {};
+  for (const { pid, name, isHelper } of await processesOf(machines)) {
+    if (isHelper) continue;
+    const file = join(folder, String(pid));
+    process.kill(pid, "SIGUSR2");
+    const read = (): number | undefined => Number(readFileSync(file, "utf8")) || undefined;
+    sizes[name] = (await waitUntil(`the heap of the ${name}`, read)) / 1e6 + (sizes[name] ?? 0);
+    rmSync(file);
+  }
+  return sizes;
+}
+
+/** All processes on the hosts, except for tasks. */
+async function processesOf(machines: readonly Machine[]): Promise<NamedProcess[]> {
+  const found: NamedProcess[] = [];
+  for (const { host, node } of machines) {
+    if (node.pid === undefined) throw new Error(`the ${host.name} has ended`);
+    found.push({ pid: node.pid, name: host.name, isHelper: false });
+    for (const pid of await host.processes()) {
+      const read = (name: string): string =>
+        unlessEnded(() => readFileSync(`/proc/${pid}/${name}`, "utf8")) ?? "";
+      if (pid === node.pid || read("environ").includes("WAGGLE_TASK_")) continue;
+      const isHelper = !read("cmdline").includes("relay.js");
+      found.push({ pid, name: `${host.name}'s ${isHelper ? "helpers" : "relay"}`, isHelper });
+    }
+  }
+  return found;
+}
+
+function unlessEnded<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

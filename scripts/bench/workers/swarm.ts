@@ -1,0 +1,136 @@
+import { join } from "node:path";
+import type { Client } from "../../../packages/client/src/index.ts";
+import { formSwarm, waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
+import type { Hosts } from "../../../packages/test-hosts/src/index.ts";
+import { installNode, type Machine, nodeOn } from "../installed-node.ts";
+
+export const MANAGERS = 3;
+const PORT = 8080;
+/** Nodes whose processes start at the same time. */
+const STARTING = 4;
+const WAIT = { timeoutMs: 600_000, pollMs: 500 };
+
+/** Three managers and many workers, each on its own host. */
+export class LargeSwarm {
+  readonly managers: readonly Machine[];
+  /** Those that were not killed. */
+  workers: readonly Machine[];
+  readonly api: Client;
+
+  constructor(hosts: Hosts) {
+    const program = installNode(join(hosts.all[0]!.directory, "program"));
+    const machines = hosts.all.map((host) => ({
+      host,
+      node: nodeOn(host, program, [`--metrics-addr=${host.address}`]),
+    }));
+    this.managers = machines.slice(0, MANAGERS);
+    this.workers = machines.slice(MANAGERS);
+    this.api = machines[0]!.node.client;
+  }
+
+  get machines(): readonly Machine[] {
+    return [...this.managers, ...this.workers];
+  }
+
+  /** Starts all nodes. Only the managers are in the swarm afterwards. */
+  async start(): Promise<void> {
+    const { machines } = this;
+    for (let at = 0; at < machines.length; at += STARTING)
+      await Promise.all(machines.slice(at, at + STARTING).map(({ node }) => node.start()));
+    await formSwarm(
+      this.managers.map(({ node }) => node),
+      [],
+    );
+  }
+
+  /** All workers join at once. */
+  async join(): Promise<void> {
+    const { JoinTokens: tokens } = await this.api.swarm.inspect();
+    const RemoteAddrs = this.managers.map(({ host }) => host.address);
+    const request = { ListenAddr: "0.0.0.0:2377", RemoteAddrs, JoinToken: tokens.Worker };
+    await Promise.all(this.workers.map(({ node }) => node.client.swarm.join(request, WAIT)));
+    await this.untilReady();
+  }
+
+  /** Creates a web server with a published port, and one replica for each worker. */
+  async createService(): Promise<void> {
+    // The default subnet has too few addresses for the nodes and the tasks.
+    const IPAM = { Config: [{ Subnet: "10.99.0.0/20" }] };
+    await this.api.networks.create({ Name: "ingress", Driver: "overlay", Ingress: true, IPAM });
+    await this.api.services.create({
+      Name: "web",
+      TaskTemplate: {
+        ContainerSpec: { Image: "process", Args: ["busybox", "httpd", "-f", "-h", "/etc"] },
+        Placement: { Constraints: ["node.role==worker"] },
+      },
+      Mode: { Replicated: { Replicas: this.workers.length } },
+      EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: PORT }] },
+    });
+  }
+
+  /** Cuts the last workers off, and kills their nodes. */
+  async kill(count: number): Promise<void> {
+    const killed = this.workers.slice(-count);
+    this.workers = this.workers.slice(0, -count);
+    await Promise.all(killed.map(({ host }) => host.cutOff()));
+    for (const { node } of killed) node.signal("SIGKILL");
+  }
+
+  /** Waits until the leader has exactly the living nodes as ready. */
+  untilReady(): Promise<true> {
+    const count = this.machines.length;
+    const look = async (): Promise<true | undefined> => {
+      const ready = (await this.api.nodes.list()).filter(({ Status }) => Status.State === "ready");
+      return ready.length === count || undefined;
+    };
+    return waitUntil(`${count} nodes to be ready`, look, WAIT);
+  }
+
+  /** Waits until each node has at least so many members in this state in its gossip. */
+  untilKnown(state: "alive" | "dead", count: number): Promise<true> {
+    const name = `swim_members_${state}`;
+    let behind = this.machines;
+    const look = async (): Promise<true | undefined> => {
+      // One node is enough to wait for, and asking all of them would delay them.
+      if ((await this.metric(name, behind.slice(0, 1)))[0]! < count) return;
+      const known = await this.metric(name, behind);
+      behind = behind.filter((_, at) => known[at]! < count);
+      return behind.length === 0 || undefined;
+    };
+    return waitUntil(`all nodes to know ${count} ${state} members`, look, WAIT);
+  }
+
+  /** Waits until so many replicas run on living workers. */
+  untilRunning(replicas: number): Promise<true> {
+    const look = async (): Promise<true | undefined> => {
+      const names = new Set(this.workers.map(({ host }) => host.name));
+      const nodes = await this.api.nodes.list();
+      const living = new Set(
+        nodes.filter((node) => names.has(node.Description.Hostname ?? "")).map(({ ID }) => ID),
+      );
+      const running = (await this.api.tasks.list()).filter(
+        ({ Status, NodeID }) => Status.State === "running" && living.has(NodeID ?? ""),
+      );
+      return running.length === replicas || undefined;
+    };
+    return waitUntil(`${replicas} replicas to run`, look, WAIT);
+  }
+
+  /** Sends three requests to the published port of each worker. Resolves to the number that failed. */
+  async failedRequests(): Promise<number> {
+    const urls = this.workers.map(({ host }) => `http://${host.address}:${PORT}/passwd?[1-3]`);
+    const script = 'curl --silent --max-time 5 --write-out "\\n=%{http_code}\\n" "$@" || true';
+    const output = await this.managers[0]!.host.run(["sh", "-c", script, "sh", ...urls], WAIT);
+    return 3 * urls.length - output.split("\n").filter((line) => line === "=200").length;
+  }
+
+  /** The value of a metric on each machine. */
+  async metric(name: string, machines = this.machines): Promise<number[]> {
+    const urls = machines.map(({ host }) => `http://${host.address}:9377/metrics`);
+    const text = await this.managers[0]!.host.run(["curl", "-sS", "--fail-early", ...urls], WAIT);
+    const lines = text.matchAll(new RegExp(`^waggle_${name} (.*)$`, "gm"));
+    const values = Array.from(lines, ([, value]) => Number(value));
+    if (values.length === machines.length) return values;
+    throw new Error(`${values.length} of ${machines.length} nodes have the metric ${name}`);
+  }
+}
