@@ -189,3 +189,6 @@ export const UNANSWERED_ENTRIES_MAX = 65_536;
 
 /** Members in an address book. A further one replaces the address that was set longest ago. */
 export const ADDRESSES_MAX = 1_024;
+
+/** Milliseconds for which a leader waits for further entries, before it sends a new commit index without any. */
+export const COMMIT_NOTICE_DELAY_MS = 1;

@@ -1,5 +1,6 @@
 import type { LinkPorts } from "./peer-link.ts";
 import type { Message, NodeId } from "@waggle/raft-core";
+import { CommitNotices } from "./commit-notices.ts";
 import { type Lane, laneOf } from "./lanes.ts";
 import { PeerLink } from "./peer-link.ts";
 
@@ -7,6 +8,7 @@ type PeerLanes = Readonly<Record<Lane, PeerLink>>;
 
 /** Outgoing connections: one link per peer and lane. A link connects when it has a message to send. */
 export class PeerLinks {
+  readonly notices: CommitNotices;
   readonly #ports: LinkPorts;
   readonly #links = new Map<NodeId, PeerLanes>();
   /** Links to former members that still send queued messages. */
@@ -14,6 +16,9 @@ export class PeerLinks {
 
   constructor(ports: LinkPorts) {
     this.#ports = ports;
+    this.notices = new CommitNotices(ports.options.clock, (message) => {
+      this.#linksTo(message.to)[laneOf(message)].send(message);
+    });
   }
 
   get queuedBytes(): number {
@@ -26,7 +31,7 @@ export class PeerLinks {
   }
 
   send(message: Message): void {
-    this.#linksTo(message.to)[laneOf(message)].send(message);
+    this.notices.send(message);
   }
 
   /** Asks a peer whether this node is a member. The peer answers only if it is not. */
@@ -42,6 +47,7 @@ export class PeerLinks {
 
   /** Closes the links to all other nodes. */
   retainMembers(members: ReadonlySet<NodeId>): void {
+    this.notices.flush();
     for (const [peer, links] of this.#links) {
       if (members.has(peer)) continue;
       this.#links.delete(peer);
@@ -53,10 +59,12 @@ export class PeerLinks {
   }
 
   async close(): Promise<void> {
+    this.notices.flush();
     await Promise.all(this.#all().map((link) => link.close()));
   }
 
   destroy(): void {
+    this.notices.clear();
     for (const link of this.#all()) link.destroy();
     this.#links.clear();
   }

@@ -34,6 +34,7 @@ export function createOffer(replica: Replica): Offer {
     let isPlaced = false;
     const onPlaced = ({ index }: Place): void => {
       isPlaced = true;
+      replica.links.notices.awaited(index);
       onAnswer(index);
     };
     const run = async (): Promise<void> => {
