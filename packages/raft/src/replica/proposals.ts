@@ -63,6 +63,10 @@ export class Proposals {
     return this.#waiting.length > 0;
   }
 
+  get hasInFlight(): boolean {
+    return this.#inFlight.size > 0;
+  }
+
   /** Refuses new proposals (`transfer-in-progress`) until `release`. Resolves when those in flight are complete. */
   hold(): Promise<undefined> {
     if (!this.#isHeld) this.#idle = withResolvers();

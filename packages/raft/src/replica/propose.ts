@@ -26,8 +26,7 @@ export function propose(
 }
 
 /**
- * Takes the proposals of `submit`. Each gets its place in this turn, or is refused. A node cannot become the leader of a
- * later term in between.
+ * Takes the proposals of `submit`. Each gets its place in the given term, or is refused.
  */
 export function createOffer(replica: Replica): Offer {
   return (data, term, onAnswer) => {

@@ -51,6 +51,10 @@ export class Reads {
     return this.#waiting.length > 0;
   }
 
+  get hasInFlight(): boolean {
+    return this.#rounds.size > 0;
+  }
+
   add(request: ReadRequest): Promise<number> {
     if (this.#count >= PENDING_READS_MAX) {
       return Promise.reject(

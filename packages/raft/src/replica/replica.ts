@@ -17,6 +17,7 @@ import { Inbound } from "../network/inbound.ts";
 import { PeerLinks } from "../network/links.ts";
 import { SnapshotSender } from "../network/snapshot-sender.ts";
 import { type AppliedBatch, Applier } from "./applier.ts";
+import { BatchDelay } from "./batch-delay.ts";
 import { Commits } from "./commits.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { Inbox } from "./inbox.ts";
@@ -67,6 +68,8 @@ export class Replica {
   readonly commits: Commits;
   readonly #snapshotter: Snapshotter;
   readonly #received: ReceivedSnapshots;
+  readonly #proposalDelay = new BatchDelay(this);
+  readonly #readDelay = new BatchDelay(this);
   #turnEnd = withResolvers<undefined>();
   #scheduled = false;
   #state: ReplicaState = "running";
@@ -172,6 +175,8 @@ export class Replica {
     if (this.#state !== "running") return;
     this.#state = state;
     this.#cancelTick();
+    this.#proposalDelay.reset();
+    this.#readDelay.reset();
     this.writer.stop();
     this.inbound.destroy();
     this.#received.destroy();
@@ -218,10 +223,12 @@ export class Replica {
   #flush(): void {
     if (this.#state !== "running") return;
     this.submissions.flush();
-    if (this.proposals.hasWaiting) {
+    // After a loss of leadership, proposals are refused at once. So none waits into a later term.
+    const isProposing = this.proposals.hasInFlight && this.leadership.term !== undefined;
+    if (this.proposals.hasWaiting && this.#proposalDelay.maySend(isProposing)) {
       this.proposals.flush((data) => placeOf(this.core, () => this.core.propose(data)));
     }
-    if (this.reads.hasWaiting) {
+    if (this.reads.hasWaiting && this.#readDelay.maySend(this.reads.hasInFlight)) {
       this.reads.flush((context) => {
         try {
           this.core.readIndex(context);
@@ -286,6 +293,7 @@ export class Replica {
   #onApplied(batch: AppliedBatch): void {
     const { results, position } = batch;
     for (const applied of results) this.proposals.applied(applied, applied.result);
+    if (this.proposals.hasWaiting) this.schedule();
     this.submissions.applied(batch);
     this.reads.applied(position.index);
     this.leadership.applied(position.term);
@@ -314,6 +322,7 @@ export class Replica {
     this.#cancelTick = clock.setTimer(tickMs, () => {
       this.#feed(() => {
         this.core.tick();
+        this.writer.flush();
         this.disk.tick();
         this.commits.removalDetector.tick();
         this.leadership.campaignAlone(this.confState);

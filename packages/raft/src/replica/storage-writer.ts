@@ -46,6 +46,8 @@ export class StorageWriter {
   #isRetryDue = false;
   #cancelRetry: () => void = () => undefined;
   #pendingBytes = 0;
+  /** A request for a new commit index that waits for the next write. */
+  #postponed: StorageAppend | undefined;
 
   constructor(ports: StorageWriterPorts) {
     this.#ports = ports;
@@ -69,9 +71,35 @@ export class StorageWriter {
 
   /**
    * Requests a write. `sync` is false if the data may be lost in a crash. Its responses then depend only on earlier
-   * requests, which complete first.
+   * requests, which complete first. A commit index alone is written with the next request, or by {@link flush}.
    */
   write(request: StorageAppend, sync: boolean): void {
+    const { from, hardState, entries, snapshot, responses } = request;
+    if (!sync && entries.length === 0 && snapshot === undefined) {
+      if (hardState !== undefined) this.#postponed = hardStateWrite(from, hardState);
+      if (responses.length > 0) this.#add({ ...request, hardState: undefined }, false);
+      return;
+    }
+    const postponed = hardState === undefined ? this.#postponed?.hardState : undefined;
+    this.#postponed = undefined;
+    this.#add(postponed === undefined ? request : { ...request, hardState: postponed }, sync);
+  }
+
+  /** Passes a postponed commit index to the store. */
+  flush(): void {
+    const postponed = this.#postponed;
+    this.#postponed = undefined;
+    if (postponed !== undefined) this.#add(postponed, false);
+  }
+
+  /** Flushes, and stops retrying. */
+  stop(): void {
+    this.flush();
+    this.#isStopped = true;
+    this.#cancelRetry();
+  }
+
+  #add(request: StorageAppend, sync: boolean): void {
     const bytes = request.entries.reduce((sum, { data }) => sum + data.byteLength, 0);
     const askedMs = this.#ports.options.clock.now();
     const job = { request, sync, bytes, askedMs, isInstalled: false, isDone: false };
@@ -79,12 +107,6 @@ export class StorageWriter {
     this.#jobs.push(job);
     this.#unstarted.push(job);
     this.#startNext();
-  }
-
-  /** Stops retrying. */
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancelRetry();
   }
 
   #startNext(): void {

@@ -32,6 +32,14 @@ const snapshot = {
 };
 const hardState = { term: term(2), vote: nodeId(1), commit: logIndex(9) };
 
+const response = {
+  type: "heartbeat-response",
+  from: nodeId(1),
+  to: nodeId(2),
+  term: term(2),
+  context: new Uint8Array(0),
+} as const;
+
 /** A writer over a store whose appends end when they are told to. */
 function createBench() {
   const clock = new VirtualClock();
@@ -88,7 +96,7 @@ describe("the storage writer", () => {
   it("holds responses that need no write until the earlier writes are complete", async () => {
     const { writer, appends, done } = createBench();
     const first = request({ entries: [entry(1)] });
-    const answersOnly = request({});
+    const answersOnly = request({ responses: [response] });
     writer.write(first, true);
     writer.write(answersOnly, false);
     await turn();
@@ -96,6 +104,34 @@ describe("the storage writer", () => {
     appends[0]!.end.resolve(undefined);
     await turn();
     expect(done).toEqual([first, answersOnly]);
+  });
+
+  it("writes a commit index with the next entries, and does not delay its responses", async () => {
+    const { writer, appends, done } = createBench();
+    writer.write(request({ hardState, responses: [response] }), false);
+    await turn();
+    expect(done.map(({ responses }) => responses)).toEqual([[response]]);
+    writer.write(request({ entries: [entry(10)] }), true);
+    writer.flush();
+    expect(appends.map(({ batch }) => batch)).toEqual([
+      { hardState, entries: [entry(10)], sync: true },
+    ]);
+  });
+
+  it.each(["flush", "stop"] as const)("writes a commit index alone at %s", (method) => {
+    const { writer, appends } = createBench();
+    writer.write(request({ hardState }), false);
+    writer[method]();
+    expect(appends.map(({ batch }) => batch)).toEqual([{ hardState, entries: [], sync: false }]);
+  });
+
+  it("does not write a postponed commit index after a newer vote", () => {
+    const { writer, appends } = createBench();
+    const voted = { ...hardState, term: term(3) };
+    writer.write(request({ hardState }), false);
+    writer.write(request({ hardState: voted }), true);
+    writer.flush();
+    expect(appends.map(({ batch }) => batch.hardState)).toEqual([voted]);
   });
 
   it("installs a snapshot after all earlier writes and before all later ones", async () => {

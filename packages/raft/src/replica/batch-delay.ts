@@ -1,0 +1,42 @@
+import type { ResolvedOptions } from "../options.ts";
+import { BATCH_DELAY_MS } from "../limits.ts";
+
+/** What {@link BatchDelay} needs from the node. */
+export interface BatchDelayPorts {
+  readonly options: Pick<ResolvedOptions, "clock">;
+  /** Called when the calls have waited long enough. */
+  schedule(): void;
+}
+
+/**
+ * Lets calls wait for the previous batch, as in Nagle's algorithm. A batch costs the same messages and syncs for any
+ * number of calls, so a busy member needs less CPU with few large ones. A slow batch delays the next one only briefly.
+ */
+export class BatchDelay {
+  readonly #ports: BatchDelayPorts;
+  #isDue = false;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(ports: BatchDelayPorts) {
+    this.#ports = ports;
+  }
+
+  /** Call it when calls wait. If it returns true, send them. */
+  maySend(isBatchInFlight: boolean): boolean {
+    if (isBatchInFlight && !this.#isDue) {
+      this.#cancelTimer ??= this.#ports.options.clock.setTimer(BATCH_DELAY_MS, () => {
+        this.#isDue = true;
+        this.#ports.schedule();
+      });
+      return false;
+    }
+    this.reset();
+    return true;
+  }
+
+  reset(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+    this.#isDue = false;
+  }
+}
