@@ -19,7 +19,7 @@ import {
   REQUESTS_TURN_MS,
   URL_LENGTH_MAX,
 } from "../limits.ts";
-import type { EnginePorts } from "../ports.ts";
+import type { EnginePorts, SystemInfo } from "../ports.ts";
 import type { Routes } from "../routes/routes.ts";
 import { API_VERSION, refuseOldVersion, splitVersion } from "./api-version.ts";
 import { limitConnections } from "./connections.ts";
@@ -49,6 +49,7 @@ export function createListeners(
   const shared = {
     ports,
     routes,
+    setCommonHeaders: createHeaderSetter(ports),
     turns: createTurns(REQUESTS_TURN_MS),
     log: new RequestLog(ports),
   };
@@ -86,17 +87,18 @@ export function createBoundedServer({ request, upgrade }: HttpListeners): Server
 
 interface Serving extends Pick<Exchange, "ports" | "request" | "response" | "upgrade"> {
   readonly routes: Routes;
+  readonly setCommonHeaders: (response: ServerResponse) => void;
   readonly turns: Turns;
   readonly callerOf: CallerOf;
   readonly log: RequestLog;
 }
 
 async function serve(serving: Serving): Promise<void> {
-  const { response, ports, turns } = serving;
+  const { response, setCommonHeaders, turns } = serving;
   try {
     // Many requests can arrive together.
     await turns.pause();
-    setCommonHeaders(response, ports);
+    setCommonHeaders(response);
     const reply = await answer(serving);
     // So can many results: Raft commits the writes of all clients together. Without a pause, the reply is sent at once, so
     // that its time counts for the next one.
@@ -129,10 +131,14 @@ async function answer({ routes, callerOf, log, ...serving }: Serving): Promise<R
   return runRoute(found, { ...serving, caller, params: found.params, query, version }, log);
 }
 
-function setCommonHeaders(response: ServerResponse, ports: EnginePorts): void {
-  const { version, osType } = ports.system.info();
-  response.setHeader("Api-Version", API_VERSION);
-  response.setHeader("Docker-Experimental", "false");
-  response.setHeader("Ostype", osType);
-  response.setHeader("Server", `Waggle/${version} (${osType})`);
+/** Reads the system's facts only once, because that also counts the node's tasks. */
+function createHeaderSetter(ports: EnginePorts): Serving["setCommonHeaders"] {
+  let info: SystemInfo | undefined;
+  return (response) => {
+    const { version, osType } = (info ??= ports.system.info());
+    response.setHeader("Api-Version", API_VERSION);
+    response.setHeader("Docker-Experimental", "false");
+    response.setHeader("Ostype", osType);
+    response.setHeader("Server", `Waggle/${version} (${osType})`);
+  };
 }

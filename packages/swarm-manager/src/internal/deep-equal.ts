@@ -10,8 +10,8 @@ export function deepEqual(a: unknown, b: unknown): boolean {
       a.every((item, at) => deepEqual(item, b[at]))
     );
   }
-  const left: Readonly<Record<string, unknown>> = { ...a };
-  const right: Readonly<Record<string, unknown>> = { ...b };
+  const left = a as Readonly<Record<string, unknown>>;
+  const right = b as Readonly<Record<string, unknown>>;
   for (const key in left) if (!deepEqual(left[key], right[key])) return false;
   // Check own keys only: a label may be named `constructor`.
   for (const key in right) if (right[key] !== undefined && !Object.hasOwn(left, key)) return false;

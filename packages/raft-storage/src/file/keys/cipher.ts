@@ -1,4 +1,10 @@
-import { createCipheriv, createDecipheriv, hkdfSync } from "node:crypto";
+import {
+  createCipheriv,
+  createDecipheriv,
+  createSecretKey,
+  hkdfSync,
+  type KeyObject,
+} from "node:crypto";
 
 /** Bytes that encryption adds to a piece. */
 export const SEAL_BYTES = 16;
@@ -21,10 +27,11 @@ export interface PieceNumber {
  * the counter increases even if a write fails.
  */
 export class FileCipher {
-  readonly #key: Uint8Array;
+  readonly #key: KeyObject;
 
   constructor(dataKey: Uint8Array, salt: Uint8Array, header: Uint8Array) {
-    this.#key = new Uint8Array(hkdfSync("sha256", dataKey, salt, header, 32));
+    // With a key as bytes, Node 24 takes ten times longer to create a cipher.
+    this.#key = createSecretKey(new Uint8Array(hkdfSync("sha256", dataKey, salt, header, 32)));
   }
 
   /**
