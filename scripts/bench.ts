@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds 5] [--agents COUNT] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,deaths,endpoints,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds 5] [--agents COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -9,17 +9,23 @@ import type { PartOptions, Report } from "./bench/figures.ts";
 import { measureFleet, missingForFleet } from "./bench/fleet.ts";
 import { measureIdle, missingForIdle } from "./bench/idle.ts";
 import { measureMemory, missingForMemory } from "./bench/memory.ts";
-import { measureNetworks, missingForNetworks } from "./bench/networks.ts";
+import {
+  measureEndpoints,
+  measureNetworks,
+  missingForEndpoints,
+  missingForNetworks,
+} from "./bench/networks.ts";
 import { measureNodeLosses } from "./bench/node-losses.ts";
 import { measureOrchestration } from "./bench/orchestration.ts";
 import { measureRelay, missingForRelay } from "./bench/relay.ts";
 import { measureRoutes, missingForRoutes } from "./bench/routes.ts";
 import { measureStart } from "./bench/start.ts";
+import { measureTaskDeaths, missingForTaskDeaths } from "./bench/task-deaths.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
 import { measureWorkers, missingForWorkers } from "./bench/workers.ts";
 
 const USAGE =
-  "usage: npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds COUNT] [--agents COUNT] [--quick] [--json]";
+  "usage: npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,deaths,endpoints,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds COUNT] [--agents COUNT] [--quick] [--json]";
 
 interface Part {
   readonly measure: (options: PartOptions) => Promise<Report>;
@@ -36,6 +42,8 @@ const parts = new Map<string, Part>([
   ["fleet", { measure: measureFleet, missing: missingForFleet }],
   ["dials", { measure: measureDials }],
   ["traffic", { measure: measureTraffic, missing: missingForTraffic }],
+  ["deaths", { measure: measureTaskDeaths, missing: missingForTaskDeaths }],
+  ["endpoints", { measure: measureEndpoints, missing: missingForEndpoints }],
   ["networks", { measure: measureNetworks, missing: missingForNetworks }],
   ["relay", { measure: measureRelay, missing: missingForRelay }],
   ["routes", { measure: measureRoutes, missing: missingForRoutes }],

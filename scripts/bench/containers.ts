@@ -2,7 +2,6 @@ import { missingForHosts } from "../../packages/test-hosts/src/index.ts";
 import type { PartOptions, Report } from "./figures.ts";
 import { measureScale } from "./scale.ts";
 import { startDockerSwarm, startWaggle } from "./swarms.ts";
-import { measureTaskDeaths } from "./task-deaths.ts";
 import { measureTraffic } from "./throughput.ts";
 
 export function missingForContainers(): string | undefined {
@@ -19,8 +18,7 @@ export async function measureContainers(options: PartOptions): Promise<Report> {
       dockerSwarm.stop(),
     );
     const traffic = await measureTraffic(waggle, options);
-    const deaths = await measureTaskDeaths(waggle, options);
-    const reports = [scale, traffic, deaths];
+    const reports = [scale, traffic];
     return {
       rows: reports.flatMap(({ rows }) => rows),
       json: Object.assign({}, ...reports.map(({ json }) => json)) as Report["json"],

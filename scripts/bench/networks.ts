@@ -23,7 +23,7 @@ export function missingForNetworks(): string | undefined {
 export async function measureNetworks(options: PartOptions): Promise<Report> {
   const program = buildNode();
   options.say("starting five nodes with overlay networks");
-  const real = await withSwarm({ program, nodes: 5, hosts: 6 }, async (swarm) => {
+  const reports = await withSwarm({ program, nodes: 5, hosts: 6 }, async (swarm) => {
     const server = await startWebServer(swarm);
     return [
       await measurePublishedPort(swarm, server, options),
@@ -31,10 +31,16 @@ export async function measureNetworks(options: PartOptions): Promise<Report> {
       await measureRealChanges(swarm, options),
     ];
   });
-  const fleet = await withSwarm({ program, nodes: 3, hosts: 1 }, (swarm) =>
-    measureFleetChanges(swarm, options),
-  );
-  const reports = [...real, fleet];
   const networks = Object.assign({}, ...reports.map(({ json }) => json)) as unknown;
   return { rows: reports.flatMap(({ rows }) => rows), json: { networks } };
+}
+
+export function missingForEndpoints(): string | undefined {
+  return missingForHosts({ engines: false, programs: { docker: "docker-cli" } });
+}
+
+/** Measures how fast three managers bring a change of endpoints to thousands of agents. */
+export function measureEndpoints(options: PartOptions): Promise<Report> {
+  const program = [process.env["npm_node_execpath"] ?? process.execPath, buildNode()[1]!];
+  return withSwarm({ program, nodes: 3, hosts: 1 }, (swarm) => measureFleetChanges(swarm, options));
 }

@@ -1,21 +1,32 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
-import { type Host, loadTestImage } from "../../packages/test-hosts/src/index.ts";
-import { type PartOptions, type Report, row, summary } from "./figures.ts";
-import { type ContainerSwarm, containersOf, removeService, waitForRunning } from "./swarms.ts";
+import {
+  createDocker,
+  createTestNode,
+  formSwarm,
+  type LocalNode,
+  waitUntil,
+} from "../../packages/local-swarm/src/testing/index.ts";
+import {
+  createHosts,
+  type Host,
+  loadTestImage,
+  missingForHosts,
+} from "../../packages/test-hosts/src/index.ts";
+import { buildNode } from "./built-node.ts";
+import { type PartOptions, type Report, row } from "./figures.ts";
 
 const SERVICE = "web";
 const PORT = 8080;
 const REPLICAS = 2;
 /** Only connections that start within this time after the kill count. */
-const WATCHED_MS = 3000;
+const WATCHED_MS = 2000;
 /** After this time each connection has succeeded or failed. */
 const ANSWERS_MS = 1500;
-/** Longer than both times above, so that the task is replaced only after the measurement. */
-const RESTART_DELAY = "8s";
+/** Longer than that first time, so that the task is replaced only after the measurement. */
+const RESTART_DELAY = "3s";
 /** Accepts connections at once. A slow server with a short queue would drop some itself. */
 const SERVER = "require('net').createServer((socket) => socket.on('error', () => 0)).listen(80)";
 const TIMEOUT_MS = 60_000;
@@ -24,37 +35,66 @@ const TIMEOUT_MS = 60_000;
 interface Connections {
   readonly failed: number[];
   readonly made: number[];
-  readonly process: ChildProcess;
+}
+
+export function missingForTaskDeaths(): string | undefined {
+  return missingForHosts({ engines: true, programs: { nft: "nftables" } });
 }
 
 /**
- * Kills the first process of a task while a client connects to the published port of another host. Returns the time
- * from the kill to the start of the last failed connection.
+ * Kills the first process of a container while a client connects to the published port of another worker. Measures the
+ * time from the kill to the start of the last failed connection: with the only manager, and after it was killed.
  */
-export async function measureTaskDeaths(
-  swarm: ContainerSwarm,
+export async function measureTaskDeaths(options: PartOptions): Promise<Report> {
+  const program = [process.env["npm_node_execpath"] ?? process.execPath, buildNode()[1]!];
+  const hosts = await createHosts({ count: 4, engines: false });
+  try {
+    const [manager, worker, entry, client] = hosts.all as [Host, Host, Host, Host];
+    await worker.startEngine();
+    const image = await loadTestImage([worker], { programs: [process.execPath] });
+    const nodes = [manager, worker, entry].map((host) =>
+      createTestNode({
+        name: host.name,
+        directory: host.directory,
+        program,
+        launcher: host.command([]),
+        listenAddress: host.address,
+        engine: host === worker ? host.engineSocket : "none",
+      }),
+    ) as [LocalNode, ...LocalNode[]];
+    await Promise.all(nodes.map((node) => node.start()));
+    await formSwarm(nodes.slice(0, 1), nodes.slice(1));
+    await createDocker({ directory: manager.directory, socketPath: nodes[0].socketPath }).run(
+      ...["service", "create", "--detach", "--no-resolve-image", "--name", SERVICE],
+      ...["--replicas", String(REPLICAS), "--restart-delay", RESTART_DELAY],
+      ...["--constraint", `node.hostname==${worker.name}`, "--publish", `${PORT}:80`],
+      ...[image, "node", "-e", SERVER],
+    );
+    const connections = connectSteadily(client, entry.address);
+    const withManagers = await killTasks(worker, connections, options);
+    await untilServing(worker, connections);
+    nodes[0].signal("SIGKILL");
+    const without = await killTasks(worker, connections, options);
+    return {
+      rows: [
+        row("task killed → last connection to it", withManagers),
+        row("the same without managers", without),
+      ],
+      json: { taskKilledToLastFailedConnectionMs: { withManagers, without } },
+    };
+  } finally {
+    await hosts.close();
+  }
+}
+
+async function killTasks(
+  worker: Host,
+  connections: Connections,
   { rounds, say }: PartOptions,
-): Promise<Report> {
-  const { client, manager, worker } = swarm;
-  const image = await loadTestImage([manager, worker], {
-    reference: "server:1",
-    programs: [process.execPath],
-  });
-  await swarm.docker(
-    ...["service", "create", "--detach", "--no-resolve-image", "--name", SERVICE],
-    ...["--replicas", String(REPLICAS), "--restart-delay", RESTART_DELAY],
-    ...["--constraint", `node.hostname==${worker.name}`, "--publish", `${PORT}:80`],
-    ...[image, "node", "-e", SERVER],
-  );
-  await waitForRunning(swarm, SERVICE, REPLICAS);
-  const connections = connectSteadily(client, manager.address);
+): Promise<number[]> {
   const times: number[] = [];
-  for (let kill = 1; kill <= rounds * REPLICAS; kill += 1) {
-    await waitForRunning(swarm, SERVICE, REPLICAS);
-    await waitUntil("all connections to succeed", () => allSucceed(connections), {
-      timeoutMs: TIMEOUT_MS,
-    });
-    const pid = await firstProcess(worker);
+  for (let kill = 1; kill <= rounds; kill += 1) {
+    const pid = await untilServing(worker, connections);
     const killedAt = Date.now();
     process.kill(pid, "SIGKILL");
     await sleep(WATCHED_MS + ANSWERS_MS);
@@ -65,19 +105,25 @@ export async function measureTaskDeaths(
     times.push(tookMs);
     say(`task killed, ${kill}: ${failed.length} connections failed, the last after ${tookMs} ms`);
   }
-  connections.process.kill();
-  await removeService(swarm, SERVICE);
-  return {
-    rows: [row("task killed → last connection to it", times)],
-    json: { taskKilledToLastFailedConnectionMs: { ...summary(times), all: times } },
-  };
+  return times;
 }
 
+/** Waits until all replicas get connections. Returns the first process of one of them. */
+async function untilServing(worker: Host, connections: Connections): Promise<number> {
+  const options = { timeoutMs: TIMEOUT_MS };
+  const pids = await waitUntil("all replicas to run", () => firstProcesses(worker), options);
+  // The new one gets traffic before its server listens.
+  await sleep(ANSWERS_MS);
+  await waitUntil("all connections to succeed", () => allSucceed(connections), options);
+  return pids[0]!;
+}
+
+/** The client ends with its host. */
 function connectSteadily(client: Host, address: string): Connections {
   const program = join(import.meta.dirname, "connect.ts");
   const [file, ...args] = client.command([process.execPath, program, address, String(PORT)]);
   const child = spawn(file, args, { stdio: ["ignore", "pipe", "inherit"] });
-  const connections: Connections = { failed: [], made: [], process: child };
+  const connections: Connections = { failed: [], made: [] };
   createInterface({ input: child.stdout }).on("line", (line) => {
     const [begunAt, result] = line.split(" ");
     (result === "failed" ? connections.failed : connections.made).push(Number(begunAt));
@@ -91,14 +137,11 @@ function allSucceed({ failed, made }: Connections): true | undefined {
   return (made.at(-1) ?? 0) > since && (failed.at(-1) ?? 0) < since ? true : undefined;
 }
 
-/** Returns the first process of one of the service's running containers. */
-async function firstProcess(host: Host): Promise<number> {
-  const ids = await containersOf(host, SERVICE);
+/** The first process of each container, if all replicas run. */
+async function firstProcesses(host: Host): Promise<number[] | undefined> {
+  const ids = (await host.docker(["ps", "--quiet"])).split("\n").filter((id) => id !== "");
+  if (ids.length !== REPLICAS) return undefined;
   const pids = await host.docker(["inspect", "--format", "{{.State.Pid}}", ...ids]);
-  const pid = pids
-    .split("\n")
-    .map(Number)
-    .find((number) => number > 0);
-  if (pid === undefined) throw new Error(`no container of ${SERVICE} runs on ${host.name}`);
-  return pid;
+  const numbers = pids.trim().split("\n").map(Number);
+  return numbers.every((pid) => pid > 0) ? numbers : undefined;
 }

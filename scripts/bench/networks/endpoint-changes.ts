@@ -26,15 +26,14 @@ export async function measureRealChanges(swarm: Swarm, options: PartOptions): Pr
     const rule = new RegExp(`^add rule ip waggle tcp-${PORT} .* mod ${tasks}( |$)`);
     return Promise.all(monitors.map((monitor) => untilLine(monitor, rule)));
   };
+  await createService(swarm);
   return measureChanges(swarm, { nodes: `${swarm.nodes.length} nodes`, inForce }, options);
 }
 
 /** A change is in force on a simulated node when its agent has passed it on. */
 export async function measureFleetChanges(swarm: Swarm, options: PartOptions): Promise<Report> {
-  const agents = options.isQuick ? 20 : 500;
+  const agents = options.agents ?? (options.isQuick ? 20 : 5_000);
   options.say(`starting ${agents} simulated nodes`);
-  // The default subnet has too few addresses.
-  await swarm.docker("network create --driver overlay --ingress --subnet 10.99.0.0/20 ingress");
   const { client } = swarm.nodes[0];
   const { JoinTokens: tokens } = await client.swarm.inspect();
   const { Swarm: info } = await client.info();
@@ -44,11 +43,23 @@ export async function measureFleetChanges(swarm: Swarm, options: PartOptions): P
     ...[info.RemoteManagers![0]!.Addr, String(agents)],
   ]);
   await untilLine(fleet, /^joined$/);
+  options.say("giving each node an address");
+  const quiet = untilLine(fleet, /^quiet$/);
+  // The default subnet has too few addresses.
+  await swarm.docker("network create --driver overlay --ingress --subnet 10.99.0.0/16 ingress");
+  await createService(swarm);
+  await quiet;
   const inForce: InForce = (tasks) => untilLine(fleet, new RegExp(`^${tasks}$`));
   return measureChanges(swarm, { nodes: `${agents} simulated nodes`, inForce }, options);
 }
 
-/** Scales a service down, one task at a time. Measures from before the request until the last node follows it. */
+function createService(swarm: Swarm): Promise<string> {
+  return swarm.docker(
+    `service create -d --name many --replicas 0 -p ${PORT}:80 --constraint node.role==worker process sleep 3600`,
+  );
+}
+
+/** Scales the service down, one task at a time. Measures from before the request until the last node follows it. */
 async function measureChanges(
   swarm: Swarm,
   { nodes, inForce }: { readonly nodes: string; readonly inForce: InForce },
@@ -56,9 +67,6 @@ async function measureChanges(
 ): Promise<Report> {
   say(`measuring changes of endpoints on ${nodes}`);
   const { client } = swarm.nodes[0];
-  await swarm.docker(
-    `service create -d --name many --replicas 0 -p ${PORT}:80 --constraint node.role==worker process sleep 3600`,
-  );
   const scale = async (tasks: number): Promise<number> => {
     const { Spec: spec, Version: version } = await client.services.inspect("many");
     const body = { ...spec, Mode: { Replicated: { Replicas: tasks } } };
