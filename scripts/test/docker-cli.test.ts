@@ -2,20 +2,29 @@ import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parsePage, renderPage } from "../docker-cli/page.ts";
-import { optionsIn, readCommands, subcommandsIn } from "../docker-cli/read-help.ts";
+import { optionsIn, readCommands, readVersion, subcommandsIn } from "../docker-cli/read-help.ts";
 
 const page = join(resolve(import.meta.dirname, "..", ".."), "docs", "reference", "DOCKER-CLI.md");
 
 describe("docs/reference/DOCKER-CLI.md", () => {
-  test("lists every command and option of the installed command line", { tags: ["docker"] }, () => {
-    const listed = parsePage(readFileSync(page, "utf8"));
-    const missing = [...readCommands("docker")].flatMap(([command, options]) =>
-      [command, ...options.map((option) => `${command} ${option}`)].filter(
-        (name) => !listed.has(name),
-      ),
-    );
-    expect(missing, "run npm run docker-cli").toEqual([]);
-  });
+  test(
+    "lists all commands and options of the installed docker",
+    { tags: ["docker"] },
+    ({ skip }) => {
+      const text = readFileSync(page, "utf8");
+      const version = readVersion("docker");
+      // Other releases have other options. CI checks its own in any case.
+      const isOther = process.env["CI"] === undefined && !text.includes(` ${version}`);
+      skip(isOther, `the page does not describe Docker ${version}`);
+      const listed = parsePage(text);
+      const missing = [...readCommands("docker")].flatMap(([command, options]) =>
+        [command, ...options.map((option) => `${command} ${option}`)].filter(
+          (name) => !listed.has(name),
+        ),
+      );
+      expect(missing, "run npm run docker-cli").toEqual([]);
+    },
+  );
 
   test("can be read again", () => {
     const works = { refusal: undefined, fault: undefined };
