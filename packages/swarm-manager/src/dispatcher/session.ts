@@ -64,6 +64,7 @@ export class Session {
   #assignmentsSentMs = -Infinity;
   #batchTimer: { readonly dueMs: number; readonly cancel: () => void } | undefined;
   #state: "new" | "admitting" | "open" | "ended" = "new";
+  #isLost = false;
   #sending = false;
 
   constructor(channel: SessionChannel, hooks: SessionHooks, peer?: SessionPeer) {
@@ -162,6 +163,7 @@ export class Session {
       await this.#hooks.report({
         statuses: statuses.map((status) => ({ nodeId: this.#nodeId, ...status })),
         written: () => this.#acknowledge(sequence),
+        isOutdated: () => this.#isLost,
       });
     }
   }
@@ -309,6 +311,7 @@ export class Session {
     if (this.#state === "ended") return;
     const wasOpen = this.#state === "open";
     this.#state = "ended";
+    this.#isLost = reason === "lost";
     this.#cancelHelloTimer();
     this.#batchTimer?.cancel();
     this.#assignments?.close();

@@ -13,10 +13,16 @@ export interface PendingReport {
   readonly statuses: readonly ReportedStatus[];
   /** Called when these statuses and all earlier ones are stored in the replicated state. */
   readonly written: () => void;
+  /** Whether its session was lost. Its agent then reports again, and may have restarted a failed task meanwhile. */
+  readonly isOutdated: () => boolean;
 }
 
+type Part = Pick<PendingReport, "statuses" | "isOutdated">;
+
 interface Batch {
-  readonly statuses: readonly ReportedStatus[];
+  readonly parts: readonly Part[];
+  /** Number of statuses. */
+  readonly size: number;
   readonly finished: readonly PendingReport[];
 }
 
@@ -80,8 +86,8 @@ export class StatusBatcher {
     while (!this.#stopped && this.#queue.length > 0) {
       const batch = this.#take();
       this.#sentMs = this.#clock.now();
-      if (await this.#deliver(batch.statuses)) for (const { written } of batch.finished) written();
-      this.#pendingItems -= batch.statuses.length;
+      if (await this.#deliver(batch.parts)) for (const { written } of batch.finished) written();
+      this.#pendingItems -= batch.size;
       if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX)
         for (const resolve of this.#waitingForRoom.splice(0)) resolve();
     }
@@ -89,26 +95,30 @@ export class StatusBatcher {
   }
 
   #take(): Batch {
-    const statuses: ReportedStatus[] = [];
+    const parts: Part[] = [];
+    let size = 0;
     let finished = 0;
     for (const report of this.#queue) {
-      const room = STATUS_BATCH_ITEMS_MAX - statuses.length;
-      const part = report.statuses.slice(this.#taken, this.#taken + room);
-      statuses.push(...part);
-      this.#taken += part.length;
+      const room = STATUS_BATCH_ITEMS_MAX - size;
+      const statuses = report.statuses.slice(this.#taken, this.#taken + room);
+      parts.push({ statuses, isOutdated: report.isOutdated });
+      size += statuses.length;
+      this.#taken += statuses.length;
       if (this.#taken < report.statuses.length) break;
       this.#taken = 0;
       finished += 1;
     }
-    return { statuses, finished: this.#queue.splice(0, finished) };
+    return { parts, size, finished: this.#queue.splice(0, finished) };
   }
 
   /** Returns false if the leader refuses these statuses for good, or if the dispatcher stops. */
-  async #deliver(statuses: readonly ReportedStatus[]): Promise<boolean> {
-    if (statuses.length === 0) return true;
+  async #deliver(parts: readonly Part[]): Promise<boolean> {
+    const send = async (): Promise<void> => {
+      const statuses = parts.flatMap((part) => (part.isOutdated() ? [] : part.statuses));
+      if (statuses.length > 0) await this.#leader.reportStatuses({ statuses });
+    };
     try {
       // Reports are idempotent, so everything is retried except a refusal of the content.
-      const send = (): Promise<void> => this.#leader.reportStatuses({ statuses });
       return await this.#retries.untilSent(send, ["invalid-argument", "unimplemented"]);
     } catch (error) {
       this.#logger.warn({ error }, "the leader refused a batch of statuses");

@@ -383,6 +383,20 @@ describe("statuses", () => {
     expect(["a", "b"].map(stateOf)).toEqual(["running", "running"]);
   });
 
+  test("that waited for a leader are dropped with their session, unless it said goodbye", async () => {
+    const [lost, left] = [await connected(), await connected(idOf("n2"))];
+    gate = () => Promise.reject(new ControlError("no-leader", "x"));
+    report(lost, 1, ["a", "failed"]);
+    report(left, 1, ["x", "shutdown"]);
+    left.say({ type: "bye" });
+    await clock.advance(3_000);
+    lost.cut();
+    await settle();
+    gate = () => Promise.resolve();
+    await clock.advance(5_000);
+    expect(["a", "x"].map(stateOf)).toEqual(["assigned", "shutdown"]);
+  });
+
   test("go in bounded batches, a full one at once", async () => {
     const channel = await connected();
     calls = [];
