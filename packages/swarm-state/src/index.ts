@@ -110,7 +110,14 @@ export {
   taskName,
   taskStateRank,
 } from "./objects/task.ts";
-export type { ContainerStatus, DesiredState, Task, TaskState, TaskStatus } from "./objects/task.ts";
+export type {
+  ContainerStatus,
+  DesiredState,
+  LocalRestarts,
+  Task,
+  TaskState,
+  TaskStatus,
+} from "./objects/task.ts";
 export type { ObjectDraft, ObjectKind, ObjectOf, SwarmObject } from "./objects/object.ts";
 export type {
   Change,

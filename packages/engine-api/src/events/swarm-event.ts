@@ -166,7 +166,10 @@ function roleOf({ manager }: Node): string {
 
 function ofTask(task: Task, before: Task | undefined): Attributes | undefined {
   const { status, desiredState, nodeId } = task;
+  const { localRestarts } = status;
+  const isRestarted = localRestarts?.count !== before?.status.localRestarts?.count;
   const isSame =
+    !isRestarted &&
     before?.status.state === status.state &&
     before.status.error === status.error &&
     before.desiredState === desiredState &&
@@ -189,6 +192,10 @@ function ofTask(task: Task, before: Task | undefined): Attributes | undefined {
     attributes["state.new"] = status.state;
     const exitCode = status.container?.exitCode;
     if (exitCode !== undefined) attributes["exitcode"] = String(exitCode);
+  }
+  if (isRestarted && localRestarts !== undefined) {
+    attributes["restarts"] = String(localRestarts.count);
+    attributes["restarts.error"] = shortened(localRestarts.error);
   }
   if (status.error !== "") attributes["error"] = shortened(status.error);
   return attributes;

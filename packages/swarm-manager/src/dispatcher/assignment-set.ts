@@ -48,7 +48,7 @@ export interface AssignmentSetOptions {
 /** An {@link AssignmentSet} that is kept up to date from store events. */
 export class TrackedAssignmentSet implements AssignmentSet {
   readonly #options: AssignmentSetOptions;
-  readonly #tasks = new NodeTasks();
+  readonly #tasks = new NodeTasks(() => this.#view());
   readonly #files: NodeFiles;
   readonly #relayNetworks = new RelayNetworks();
   readonly #networks: NodeNetworks;

@@ -5,6 +5,7 @@ import { TrackedAssignmentSet } from "./assignment-set.ts";
 import type { AssignmentSet } from "./assignment-set.ts";
 import { hasRoutes } from "../routes/sites.ts";
 import { NetworkDirectory } from "./networks/network-directory.ts";
+import { hasManyReplicas } from "./node-tasks.ts";
 
 /** Computes the assignments of all agents that are connected to this manager. */
 export class AssignmentSource {
@@ -66,7 +67,8 @@ export class AssignmentSource {
     for (const onChange of changed) onChange();
   }
 
-  #note({ type, object }: Change): void {
+  #note(change: Change): void {
+    const { type, object } = change;
     switch (object.kind) {
       case "task": {
         const set = this.#byNode.get(object.nodeId);
@@ -74,6 +76,12 @@ export class AssignmentSource {
         else set?.noteTask(object);
         return;
       }
+      case "service":
+        if (change.type !== "update" || change.previous?.kind !== "service") return;
+        if (hasManyReplicas(change.previous) === hasManyReplicas(object)) return;
+        for (const task of this.#view().tasksOfService(object.id))
+          this.#byNode.get(task.nodeId)?.noteTask(task);
+        return;
       case "node":
         this.#byNode.get(object.id)?.noteNode();
         return;

@@ -1,4 +1,4 @@
-import type { Task } from "@waggle/swarm-state";
+import type { Service, Task, View } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { ASSIGNMENTS_PER_MESSAGE_MAX } from "./limits.ts";
@@ -8,11 +8,16 @@ import { ASSIGNMENTS_PER_MESSAGE_MAX } from "./limits.ts";
  * when the node is connected to the task's networks.
  */
 export class NodeTasks {
+  readonly #view: () => View;
   readonly #sent = new Map<string, Task>();
   /** Changes to send, by task id. `undefined` removes the task. */
   readonly #waiting = new Map<string, Task | undefined>();
   /** Ids of the node's networks. */
   #networkIds: ReadonlySet<string> = new Set();
+
+  constructor(view: () => View) {
+    this.#view = view;
+  }
 
   get isWaiting(): boolean {
     return this.#waiting.size > 0;
@@ -25,7 +30,8 @@ export class NodeTasks {
     const before = new Set(this.#sent.keys());
     this.#sent.clear();
     for (const task of tasks)
-      if (before.has(task.id) || this.#canBeSent(task)) this.#sent.set(task.id, asAssigned(task));
+      if (before.has(task.id) || this.#canBeSent(task))
+        this.#sent.set(task.id, asAssigned(this.#view(), task));
     return [...this.#sent.values()];
   }
 
@@ -37,7 +43,7 @@ export class NodeTasks {
 
   /** Processes a new or changed task. Returns false if there is nothing to send, e.g. if only its status changed. */
   note(stored: Task): boolean {
-    const task = asAssigned(stored);
+    const task = asAssigned(this.#view(), stored);
     if (!this.#sent.has(task.id) && !this.#canBeSent(task)) {
       this.#waiting.delete(task.id);
       return false;
@@ -84,8 +90,14 @@ export class NodeTasks {
   }
 }
 
-/** The agent of a node that returns must not stop a task before the leader has decided whether it stays. */
-function asAssigned(task: Task): Task {
+export function hasManyReplicas({ spec: { mode } }: Service): boolean {
+  return mode.type === "replicated" && mode.replicas > 1;
+}
+
+function asAssigned(view: View, stored: Task): Task {
+  const service = view.get("service", stored.serviceId);
+  const task = service && hasManyReplicas(service) ? { ...stored, isOneOfMany: true } : stored;
+  // The agent of a node that returns must not stop a task before the leader has decided whether it stays.
   return task.mayStay === true ? { ...task, desiredState: "running" } : task;
 }
 
@@ -95,6 +107,7 @@ function isSameAssignment(a: Task, b: Task): boolean {
     a.desiredState === b.desiredState &&
     a.specVersion === b.specVersion &&
     a.slot === b.slot &&
+    a.isOneOfMany === b.isOneOfMany &&
     deepEqual(a.spec, b.spec) &&
     deepEqual(a.service, b.service) &&
     deepEqual(a.addresses, b.addresses) &&

@@ -15,6 +15,7 @@ export type FindingCause =
   | "waits-for-old-task"
   | "waits-for-node"
   | "restart-delay"
+  | "restarted-by-node"
   | "starting"
   | "failed"
   | "rejected"

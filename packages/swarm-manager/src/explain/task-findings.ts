@@ -1,4 +1,4 @@
-import { hasEnded, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, type LocalRestarts, type Task, type View } from "@waggle/swarm-state";
 import { impairmentOf } from "../planner/hindrance.ts";
 import { isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
@@ -54,6 +54,9 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
   const before = history[history.indexOf(task) - 1];
   if (isLive(task) && before !== undefined && endedByItself(before) && !isOfOtherRun(task, before))
     add(`restarted/${before.status.error}`, () => restarted(context, before, history));
+  const { localRestarts } = task.status;
+  if (localRestarts !== undefined)
+    add(`restarted-by-node/${task.id}`, () => restartedByNode(view, task, localRestarts));
   const { movedFrom } = task;
   if (movedFrom !== undefined) {
     const { cause, nodeId } = movedFrom;
@@ -214,5 +217,17 @@ function restarted(
     advice: state === "rejected" ? [] : [`Read the output: \`docker service logs ${before.id}\`.`],
     atMs,
     related: [namedTask(view, before), node],
+  });
+}
+
+function restartedByNode(view: View, task: Task, restarts: LocalRestarts): Finding {
+  const node = namedNode(view, task.nodeId);
+  const text = `Node ${node.name} restarted it ${counted(restarts.count, "time")}, while it could reach no manager.`;
+  const outcome = restarts.error.slice(0, SHOWN_ERROR_CHARS_MAX) || "exit code 0";
+  return info("restarted-by-node", text, {
+    details: [`before the last restart: ${outcome}`],
+    advice: [`Read its output: \`docker service logs ${task.id}\`.`],
+    atMs: restarts.endedAtMs,
+    related: [node],
   });
 }

@@ -42,11 +42,13 @@ export function restartsAfter(old: Task, siblings: readonly Task[]): number | un
 
 /**
  * Counts earlier tasks of the replica, version and run that ended on their own within the window. Restart delays are not
- * part of the window, so a window shorter than the delay still holds several attempts.
+ * part of the window, so a window shorter than the delay still holds several attempts. Restarts by the task's node count only
+ * without a window.
  */
 function countRestarts(task: Task, siblings: readonly Task[]): number {
   const { windowMs, delayMs } = task.spec.restart;
-  if (windowMs === 0 && task.restarts !== undefined) return task.restarts;
+  const local = task.status.localRestarts?.count ?? 0;
+  if (windowMs === 0 && task.restarts !== undefined) return task.restarts + local;
   const earlier = siblings
     .filter(
       (sibling) =>
@@ -57,7 +59,7 @@ function countRestarts(task: Task, siblings: readonly Task[]): number {
         endedByItself(sibling),
     )
     .sort((a, b) => b.status.appliedAtMs - a.status.appliedAtMs);
-  if (windowMs === 0) return earlier.length;
+  if (windowMs === 0) return earlier.length + local;
   let leftMs = windowMs;
   let endedAtMs = task.status.appliedAtMs;
   let count = 0;

@@ -3,6 +3,7 @@ import { beforeEach, expect, test } from "vitest";
 import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
 import { ASSIGNMENTS_PER_MESSAGE_MAX } from "../../src/dispatcher/limits.ts";
 import { follow, ModelAgent } from "../support/model-agent.ts";
+import { service } from "../support/network-samples.ts";
 import { change, create, openStore } from "../support/open-store.ts";
 import { idOf, task, taskStatus } from "../support/samples.ts";
 
@@ -44,6 +45,24 @@ test("an agent gets changes of the desired state, not its own statuses", async (
   expect(agent.read()).toEqual([
     { type: "assignments", mode: "incremental", tasks: [], removedTaskIds: [idOf("a")] },
   ]);
+});
+
+test("an agent learns whether a task is the only replica, also after scaling", async () => {
+  const web = service("web", { last: 1 });
+  const scale = (replicas: number) =>
+    change(store, ["service", web.id], (stored) => ({
+      ...stored,
+      spec: { ...stored.spec, mode: { type: "replicated", replicas } },
+    }));
+  await create(store, web, { ...task("a", "n1"), serviceId: web.id });
+  await scale(3);
+  const agent = new ModelAgent(source, idOf("n1"));
+  const told = () => agent.read().flatMap(({ tasks }) => tasks.map((each) => each.isOneOfMany));
+  expect(told()).toEqual([true]);
+  await scale(2);
+  expect(told()).toEqual([]);
+  await scale(1);
+  expect(told()).toEqual([undefined]);
 });
 
 test("a task that is added and removed between two messages is not sent", async () => {

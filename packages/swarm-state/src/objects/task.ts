@@ -60,6 +60,15 @@ export interface ContainerStatus {
   readonly exitCode: number | undefined;
 }
 
+/** How often a node has started a task again while it could reach no manager. */
+export interface LocalRestarts {
+  readonly count: number;
+  /** When the task ended before the last restart, by the node's clock. */
+  readonly endedAtMs: number;
+  /** Why it ended then. Empty if it completed. */
+  readonly error: string;
+}
+
 /** The last observed state. Agents write it; before a node is assigned, managers do. */
 export interface TaskStatus {
   readonly state: TaskState;
@@ -72,12 +81,13 @@ export interface TaskStatus {
   readonly container: ContainerStatus | undefined;
   /** Ports in mode `host`, with the port numbers that the node chose. */
   readonly ports?: readonly PortConfig[] | undefined;
+  readonly localRestarts?: LocalRestarts | undefined;
 }
 
 /** The state that a task should reach. */
 export type DesiredState = "ready" | "running" | "shutdown" | "remove";
 
-/** One run of a service's container or process. A failed task is replaced by a new one, not restarted. */
+/** One run of a service's container or process. Managers replace a failed task by a new one. Only a node without managers restarts it. */
 export interface Task extends ObjectMeta {
   readonly kind: "task";
   readonly serviceId: string;
@@ -130,6 +140,8 @@ export interface Task extends ObjectMeta {
   readonly keptUntilMs?: number | undefined;
   /** Pinned volumes that its node has had. If one is missing, the agent rejects the task. */
   readonly requiredVolumes?: readonly string[] | undefined;
+  /** Only in assignments, never in the state: the service has more than one replica. */
+  readonly isOneOfMany?: boolean | undefined;
 }
 
 /**
@@ -180,8 +192,9 @@ export const taskStatusSchema: Schema<TaskStatus> = record<TaskStatus>({
       exitCode: optional(integer()),
     }),
   ),
-  // This field needs no new state version: managers that do not know it keep it unchanged.
+  // These fields need no new state version: managers that do not know them keep them unchanged.
   ports: optional(list(portSchema, LIST_ITEMS_MAX)),
+  localRestarts: optional(record<LocalRestarts>({ count, endedAtMs: number(), error: longText })),
 });
 
 /** Schema of {@link Task}. */
@@ -212,6 +225,7 @@ export const taskSchema: Schema<Task> = record<Task>({
   movedFrom: cause(taskOriginSchema),
   keptUntilMs: optional(number(), { since: 8 }),
   requiredVolumes: optional(list(shortText, LIST_ITEMS_MAX), { since: 8 }),
+  isOneOfMany: optional(flag),
 });
 
 const annotationsBySpec = new WeakMap<Annotations, Annotations>();
