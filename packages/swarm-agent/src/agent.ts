@@ -96,7 +96,7 @@ class NodeAgent implements Agent {
       directory: options.directory,
       files: options.recordFiles ?? nodeRecordFiles,
       bootId: options.bootId ?? readBootId,
-      expectsNothing: () => this.#session.expectsNothing(),
+      expectsNothing: () => this.#isRemoved || this.#session.expectsNothing(),
       clock,
       logger: this.#logger,
       emit: (event) => this.#emit(event),
@@ -340,6 +340,12 @@ class NodeAgent implements Agent {
       this.#dependencies.apply({ type: "assignments", mode: "complete", tasks: [] });
   }
 
+  #runAlone(): void {
+    const { resumeTasks = "none", isCutOff = () => false } = this.#options;
+    this.#reporter.pause();
+    this.#worker?.beginRestarts({ resumeTasks, isCutOff, contact: this.#contact });
+  }
+
   #emit(event: AgentEvent): void {
     if (event.type === "session:refused" && event.reason === RESTART_RECORDED) {
       this.#emit({ type: "restart:recorded" });
@@ -352,6 +358,11 @@ class NodeAgent implements Agent {
       void this.#leaveRemovedSwarm(event.reason);
     }
     if (event.type === "managers:lost") void this.#dependencies.restore("disk");
+    if (event.type === "managers:lost") this.#runAlone();
+    if (event.type === "managers:returned") {
+      this.#worker?.endRestarts();
+      this.#reporter.resume();
+    }
     if (event.type === "task:removed") this.#dependencies.taskRemoved();
     for (const listener of this.#listeners) {
       try {

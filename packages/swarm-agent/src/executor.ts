@@ -136,6 +136,11 @@ export interface Executor {
    * are not assigned any more, even if its own record of them was lost.
    */
   heldTaskIds?(): Promise<readonly string[]>;
+  /**
+   * Makes a task that has ended startable again: the next controller finds it as if it had never run, except for its output.
+   * Idempotent. Optional. Without it, the agent restarts no task of this executor while it is alone.
+   */
+  reset?(task: Task): Promise<void>;
   /** Stops and removes a task by its id. */
   discard?(taskId: string): Promise<void>;
   /**

@@ -4,6 +4,7 @@ export { removeAgentMemory } from "./dependencies/memory-files.ts";
 export { AgentError, ExecutorError, isAgentError, isExecutorError } from "./errors.ts";
 
 export type { Agent, AgentStopOptions } from "./agent-interface.ts";
+export type { ResumeTasks } from "./alone/restart-rules.ts";
 export type { ArtifactSource } from "./artifacts.ts";
 export type { AgentClock, AgentTimer } from "./clock.ts";
 export type { NetworkUpdate } from "./dependencies/network-tracker.ts";

@@ -67,6 +67,15 @@ export const MANAGER_SILENCE_MS = 15_000;
 /** Time without a manager that has a quorum after which the agent is alone, and restarts its tasks itself. */
 export const ALONE_AFTER_MS = 10_000;
 
+/** Shortest delay before an agent that is alone restarts a task, whatever its policy says. */
+export const RESTART_DELAY_MS_MIN = 1_000;
+
+/** Longest such delay: that of a timer. */
+export const RESTART_DELAY_MS_MAX = 2_147_483_647;
+
+/** Time until the next try, if a task could not be prepared for its restart. */
+export const RESTART_RETRY_MS = 5_000;
+
 /** How often the agent checks whether it is alone. */
 export const CONTACT_CHECK_MS = 2_000;
 

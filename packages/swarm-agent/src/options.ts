@@ -1,4 +1,5 @@
 import type { ManagerPeer, NodeDescription, Task, Trust } from "@waggle/swarm-state";
+import { RESUME_TASKS, type ResumeTasks } from "./alone/restart-rules.ts";
 import type { AgentClock } from "./clock.ts";
 import type { AgentLogger } from "./events.ts";
 import { AgentError } from "./errors.ts";
@@ -41,6 +42,10 @@ export interface AgentOptions {
    * once, and wait longer for a connection. Default: 0.
    */
   readonly swarmSize?: () => number;
+  /** Which tasks start again after a reboot, while no manager can be reached. Default: `none`. */
+  readonly resumeTasks?: ResumeTasks | undefined;
+  /** Whether the node reaches no other node. It then restarts no task that must not run twice. Default: never. */
+  readonly isCutOff?: (() => boolean) | undefined;
   /** Returns an id that changes with each boot of the machine. Default: that of Linux. */
   readonly bootId?: (() => Promise<string>) | undefined;
   /** Where the records are stored. Default: the file system of this machine. */
@@ -75,7 +80,8 @@ export function validateAgentOptions(options: AgentOptions): void {
   if (options.directory === "") throw invalid("directory is empty");
   const names = options.executors.map((executor) => executor.name);
   if (new Set(names).size !== names.length) throw invalid("two executors have the same name");
-  const { tasksMax = TASKS_MAX } = options;
+  const { tasksMax = TASKS_MAX, resumeTasks = "none" } = options;
+  if (!RESUME_TASKS.includes(resumeTasks)) throw invalid("resumeTasks must be none, safe or all");
   if (!Number.isSafeInteger(tasksMax) || tasksMax < 1 || tasksMax > TASKS_MAX) {
     throw invalid(`tasksMax must be a whole number from 1 to ${TASKS_MAX}`);
   }

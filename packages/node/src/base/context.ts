@@ -1,4 +1,5 @@
 import type { EnginePorts } from "@waggle/engine-api";
+import type { ResumeTasks } from "@waggle/swarm-agent";
 import type { Availability, GenericResource, Labels, SwarmStore } from "@waggle/swarm-state";
 import type { Conditions } from "./conditions.ts";
 import type { DashboardSettings } from "./dashboard-settings.ts";
@@ -39,6 +40,8 @@ export interface NodeContext {
     | undefined;
   /** What happens to this node's tasks when it was removed from the swarm. Default: `stop`. */
   readonly tasksWhenRemoved?: "stop" | "keep" | undefined;
+  /** Which tasks start again after a reboot, while no manager can be reached. Default: `none`. */
+  readonly resumeTasks?: ResumeTasks | undefined;
   /** Whether secrets are kept on the disk, for a reboot without managers. Not on a manager with autolock. Default: no. */
   readonly storesSecrets?: boolean | undefined;
   /** Whether to postpone all steps after which the earlier release could not run this node again. Default: no. */

@@ -207,6 +207,7 @@ export class Member {
       network,
       initialManagers: () => this.knownManagers(),
       announcedAddressOf: (id) => gossip.addressOf(id),
+      reachesOthers: () => gossip.summary().members.alive > 1,
       managerPorts: () => ({
         dashboardPort: this.dashboard?.port,
         userPorts: this.users?.report(),

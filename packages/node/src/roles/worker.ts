@@ -37,6 +37,8 @@ export interface StartAgentOptions extends NodeContext {
   readonly initialManagers: () => readonly ManagerPeer[];
   /** The address that a living node announces by gossip. */
   readonly announcedAddressOf: (nodeId: string) => Address | undefined;
+  /** Whether another node is alive in gossip. */
+  readonly reachesOthers: () => boolean;
   readonly managerPorts: () => Pick<NodeDescription, "dashboardPort" | "userPorts">;
   readonly containerNetworks: NodeNetworks;
   readonly relay: RunningRelay;
@@ -80,6 +82,8 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       options.attachments.update(update);
     },
     tasksWhenRemoved: options.tasksWhenRemoved,
+    resumeTasks: options.resumeTasks,
+    isCutOff: () => hasOtherWorkers(identity.current) && !options.reachesOthers(),
     secretsOnDisk: () => {
       if (identity.current.manager?.unlockKey !== undefined) return "none";
       return options.storesSecrets === true ? "all" : "issued-keys";
@@ -106,6 +110,12 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   await agent.start();
   options.relay.routing.follow(agent);
   return agent;
+}
+
+/** False if in doubt: the size of the swarm is rounded up to a power of two. */
+function hasOtherWorkers({ trust, managers, manager }: Identity): boolean {
+  const nodesAtLeast = Math.floor((trust?.swarmSize ?? 0) / 2) + 1;
+  return nodesAtLeast > managers.length + (manager === undefined ? 1 : 0);
 }
 
 /** Stops the tasks that still run on a locked manager, and removes their networks. */

@@ -1,6 +1,7 @@
 import { type Client, createClient } from "@waggle/client";
 import type { SwarmPort } from "@waggle/engine-api";
 import type { Random } from "@waggle/simkit";
+import type { ResumeTasks } from "@waggle/swarm-agent";
 import type { ChangeEvent, View } from "@waggle/swarm-state";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
@@ -56,6 +57,8 @@ export class SimulatedHost {
   readonly client: Client;
   /** How far the system clock is ahead of the others. */
   clockAheadMs = 0;
+  /** `--resume-tasks` for the next start. */
+  resumeTasks: ResumeTasks = "none";
   readonly #parts: HostParts;
   readonly #random: Random;
   #starts = 0;
@@ -124,6 +127,7 @@ export class SimulatedHost {
         dataDirectory: DATA_DIRECTORY,
         listenAddress: this.ip,
         engineSocket: undefined,
+        resumeTasks: this.resumeTasks,
         program: { version: "0.0.0", nameStandIn: [""] },
         platform: this.#platformOf(process),
         logger: this.#loggerOf(process),

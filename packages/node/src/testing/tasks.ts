@@ -131,6 +131,7 @@ export class SimulatedTasks {
         supports,
         describe: () => ({ features: [VOLUMES_FEATURE, "process-files", BUNDLES_FEATURE] }),
         controller: (task, context) => agent.call(() => this.#controllerOf(task, agent, context)),
+        reset: ({ id }) => agent.call(() => void this.#processes.delete(id)),
         volumes: () => {
           const pause = (ms: number) => this.#sleep(ms).then(() => agent.call(() => undefined));
           return Promise.resolve(this.volumes.access(pause));

@@ -27,7 +27,7 @@ export interface ContactOptions {
   readonly files: RecordFiles;
   /** Empty if the system has none. */
   readonly bootId: () => Promise<string>;
-  /** Whether the agent has a session in which silence is normal. */
+  /** Whether silence is normal: the manager is of an earlier release, or has refused this node for good. */
   readonly expectsNothing: () => boolean;
   readonly clock: AgentClock;
   readonly logger: AgentLogger;

@@ -9,6 +9,7 @@ import { repeat } from "../internal/repeat.ts";
 import type { AttachmentOptions, ContainerAttachments } from "./attachments/types.ts";
 import { ContainerController } from "./container/controller.ts";
 import { createEndedStopper } from "./container/ended-containers.ts";
+import { setContainerAside } from "./container/previous-container.ts";
 import { createLocalProcesses } from "./container/local-processes.ts";
 import { EngineClient } from "./engine/client.ts";
 import { EngineConditions } from "./engine/conditions.ts";
@@ -55,6 +56,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     supports: (task) => executorFor(task.spec.container.image) === "docker",
     controller: (task, context) =>
       Promise.resolve(new ContainerController({ task, context, parts })),
+    reset: (task) => setContainerAside(engine, task),
     heldTaskIds: async () => {
       const containers = await listContainers(engine, { label: [ownLabel] });
       const ids = containers.flatMap(({ labels }) => labels.get(TASK_LABEL) ?? []);

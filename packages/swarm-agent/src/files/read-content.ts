@@ -42,7 +42,8 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
   }
 }
 
-async function specOf(
+/** @throws ExecutorError `temporary`, with advice for users, if the node does not have the content. */
+export async function specOf(
   { kind, reference }: Pick<TaskFile, "kind" | "reference">,
   contents: FileContents,
   options: StepOptions,

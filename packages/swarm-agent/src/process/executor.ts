@@ -79,6 +79,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       const parts = { taskFiles: files(assigned.id), offered, store, table, groups, clock, path };
       return openController(assigned, context, parts, options);
     },
+    reset: ({ id }) => files(id).reset(),
     open: async () => {
       store.open();
       processLimits = await groups.resources();

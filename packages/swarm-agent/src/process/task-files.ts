@@ -55,6 +55,8 @@ export interface TaskFiles {
   putGroups(groups: readonly string[]): Promise<void>;
   exitReason(): Promise<string | undefined>;
   putExitReason(reason: string): Promise<void>;
+  /** Deletes the traces of a process that has ended, except its output. Other objects for this folder are outdated then. */
+  reset(): Promise<void>;
   remove(): Promise<void>;
 }
 
@@ -124,8 +126,14 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
       writeFile(at("groups"), groups.map((group) => `${group}\n`).join(""), { mode: 0o600 }),
     exitReason: () => noted("reason"),
     putExitReason: (reason) => note("reason", reason),
+    reset: () => removeRunFiles(directory),
     remove: () => rm(directory, { recursive: true, force: true, maxRetries: 5 }),
   };
+}
+
+async function removeRunFiles(directory: string): Promise<void> {
+  for (const name of ["killed", "reason", "pid", "shim", "launch", "exit"])
+    await rm(join(directory, name), { force: true });
 }
 
 /** Reads a small file without its last line feed. `undefined` if it does not exist or is incomplete. */

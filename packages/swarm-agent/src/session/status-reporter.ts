@@ -28,6 +28,7 @@ export class StatusReporter {
   readonly #unsent = new Set<string>();
   #inFlight: { sequence: number; sent: ReadonlyMap<string, TaskStatus> }[] = [];
   #sequence = 0;
+  #isPaused = false;
   #sink: ReportSink | undefined;
   #timer: AgentTimer | undefined;
   #dueMs = 0;
@@ -83,12 +84,27 @@ export class StatusReporter {
     if (this.#timer === undefined) this.flush();
   }
 
+  /**
+   * Sends nothing until `resume`. A manager without a quorum would store a task's end later, although the task then runs
+   * again. It forgets the reports of a lost session, so one with an unacknowledged end is given up.
+   */
+  pause(): void {
+    this.#isPaused = true;
+    const statuses = this.#inFlight.flatMap(({ sent }) => [...sent.values()]);
+    if (statuses.some((status) => hasEnded({ status }))) this.#sink?.stalled();
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.flush();
+  }
+
   /** Sends waiting statuses at once. */
   flush(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
     while (this.#unsent.size > 0 && this.#inFlight.length < REPORTS_IN_FLIGHT_MAX) {
-      if (this.#sink === undefined) return;
+      if (this.#sink === undefined || this.#isPaused) return;
       this.#sendOne(this.#sink);
     }
   }

@@ -25,6 +25,8 @@ export interface TaskRunnerOptions {
   readonly task: Task;
   /** The initial status: the recorded one, or that of the assignment. */
   readonly status: TaskStatus;
+  /** Whether to prepare the task, but not to start it before the next `assign`. */
+  readonly isHeld?: boolean | undefined;
   readonly clock: AgentClock;
   /** Creates the controller. Rejects if no executor supports the task. */
   readonly resolve: (task: Task) => Promise<Controller>;
@@ -67,12 +69,17 @@ export class TaskRunner {
     this.#options = options;
     this.#task = options.task;
     this.#status = options.status;
-    this.#desired = options.task.desiredState;
+    const { desiredState } = options.task;
+    this.#desired = options.isHeld === true && desiredState === "running" ? "ready" : desiredState;
     this.#loop = this.#run();
   }
 
   task = (): Task => this.#task;
   status = (): TaskStatus => this.#status;
+
+  /** Whether the task is assigned to run, and was not stopped. */
+  isWanted = (): boolean => this.#task.desiredState === "running" && !isStopDesired(this.#desired);
+  isHeld = (): boolean => this.isWanted() && this.#desired === "ready";
 
   /** Returns the controller, and creates it if necessary. */
   controller = (): Promise<Controller> => {
@@ -88,7 +95,17 @@ export class TaskRunner {
   /** Updates the task. Its desired state never goes back. */
   assign(task: Task): void {
     this.#task = task;
+    // The managers have learned of an end after which this node restarted the task.
+    if (hasEnded(task) && this.#status.localRestarts !== undefined) this.#desire("shutdown");
     this.#desire(task.desiredState);
+  }
+
+  /** Shows why the task does not run. */
+  explain(text: string): void {
+    const message = text.slice(0, ERROR_TEXT_CHARS_MAX);
+    if (message === this.#status.message) return;
+    this.#status = { ...this.#status, message };
+    if (!this.#silent) this.#options.onStatus(this.#status);
   }
 
   /** Stops the task. Resolves when it has reached a final state. */
@@ -246,6 +263,7 @@ export class TaskRunner {
 
   #statusOf(state: TaskState, error: string, controller: Controller | undefined): TaskStatus {
     const ports = controller?.ports?.() ?? this.#status.ports;
+    const { localRestarts } = this.#status;
     return {
       state,
       timestampMs: this.#options.clock.now(),
@@ -255,6 +273,7 @@ export class TaskRunner {
       error: error.slice(0, ERROR_TEXT_CHARS_MAX),
       container: controller?.status() ?? this.#status.container,
       ...(ports === undefined ? {} : { ports }),
+      ...(localRestarts && { localRestarts }),
     };
   }
 

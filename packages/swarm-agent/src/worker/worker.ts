@@ -1,5 +1,6 @@
 import { hasEnded, TaskAccessError, taskStateRank } from "@waggle/swarm-state";
 import type { Assignments, NodeCondition, Task, TaskAccess, TaskStatus } from "@waggle/swarm-state";
+import { Restarter, type RestarterOptions } from "../alone/restarter.ts";
 import type { AgentClock } from "../clock.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import { AgentError, isExecutorError } from "../errors.ts";
@@ -42,6 +43,8 @@ export class Worker {
   readonly #runners = new Map<string, TaskRunner>();
   readonly #removing = new Map<string, { runner: TaskRunner; next: Task | undefined }>();
   readonly #discarding = new Set<string>();
+  /** Only while the agent is alone. */
+  #restarter: Restarter | undefined;
   #closed = false;
   #isComplete = false;
 
@@ -49,9 +52,26 @@ export class Worker {
     this.#options = options;
   }
 
-  /** Continues the tasks that an earlier agent recorded. */
+  /** Continues the tasks that an earlier agent recorded. Those that have not started wait: they may have been replaced. */
   restore(stored: readonly StoredTask[]): void {
-    for (const { task, status } of stored) this.#run(task, status);
+    for (const { task, status } of stored)
+      this.#run(task, status, { isHeld: taskStateRank(status.state) < taskStateRank("starting") });
+  }
+
+  /** From now on, starts tasks again that have ended. */
+  beginRestarts(options: Pick<RestarterOptions, "resumeTasks" | "contact" | "isCutOff">): void {
+    if (this.#closed) return;
+    const runAgain = (runner: TaskRunner, status: TaskStatus): void => {
+      runner.release().catch(() => undefined);
+      this.#run(runner.task(), status);
+    };
+    const runners = this.#runners.values();
+    this.#restarter = new Restarter({ ...this.#options, ...options, runAgain }, runners);
+  }
+
+  endRestarts(): void {
+    this.#restarter?.close();
+    this.#restarter = undefined;
   }
 
   /** Applies assignments. A complete set stops and removes all tasks that it does not contain. */
@@ -154,7 +174,7 @@ export class Worker {
   /** Closes all controllers. The tasks continue. */
   async release(): Promise<void> {
     this.#closed = true;
-
+    this.endRestarts();
     await Promise.all(this.#allRunners().map((runner) => runner.release()));
   }
 
@@ -174,7 +194,8 @@ export class Worker {
     }
     const runner = this.#runners.get(task.id);
     if (runner !== undefined) {
-      const changed = runner.task().version !== task.version;
+      const before = runner.task();
+      const changed = before.version !== task.version || before.isOneOfMany !== task.isOneOfMany;
       runner.assign(task);
       if (changed) void this.#options.records.putTask(task);
       this.#repeatIfBehind(task, runner.status());
@@ -194,9 +215,10 @@ export class Worker {
 
   // If the managers have an earlier state than this node, an acknowledged report was lost: send the status again.
   #repeatIfBehind(task: Task, own: TaskStatus): void {
-    if (taskStateRank(own.state) > taskStateRank(task.status.state)) {
-      this.#options.report(task.id, own);
-    }
+    const isAhead =
+      taskStateRank(own.state) > taskStateRank(task.status.state) ||
+      own.localRestarts?.count !== task.status.localRestarts?.count;
+    if (isAhead) this.#options.report(task.id, own);
   }
 
   #reject(task: Task, error: string): void {
@@ -205,11 +227,12 @@ export class Worker {
     this.#options.report(task.id, { ...task.status, state: "rejected", timestampMs, error });
   }
 
-  #run(task: Task, status: TaskStatus): void {
+  #run(task: Task, status: TaskStatus, { isHeld = false } = {}): void {
     const { clock, conditions, executors, files, records, emit, report } = this.#options;
     const runner = new TaskRunner({
       task,
       status,
+      isHeld,
       clock,
       resolve: (current) => controllerFor(executors, current, { files }),
       conditions,
@@ -218,6 +241,7 @@ export class Worker {
       onStatus: (next) => {
         emit({ type: "task:status", taskId: task.id, status: next });
         report(task.id, next);
+        this.#restarter?.consider(runner);
       },
     });
     this.#runners.set(task.id, runner);

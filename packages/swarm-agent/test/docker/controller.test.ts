@@ -37,6 +37,7 @@ test("a container from its creation to its removal", async () => {
     "POST /containers/create",
     `POST /containers/web.3.${id("task1")}/start`,
     `DELETE /containers/web.3.${id("task1")}`,
+    `DELETE /containers/web.3.${id("task1")}.previous`,
   ]);
   expect(engine.calls.at(-1)!.query.toString()).toBe("force=1&v=1");
   await expect(task.prepare(step)).rejects.toMatchObject({ code: "removed" });

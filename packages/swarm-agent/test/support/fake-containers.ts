@@ -18,7 +18,7 @@ export interface CreateBody {
 
 export interface FakeContainer {
   readonly id: string;
-  readonly name: string;
+  name: string;
   readonly body: CreateBody;
   networks: string[];
   status: "created" | "running" | "exited";
@@ -51,6 +51,7 @@ class Containers implements FakeContainers {
   readonly all: FakeContainer[] = [];
   readonly networks = new Map<string, unknown>();
   readonly #listeners = new Set<ServerResponse>();
+  #created = 0;
 
   onStop: FakeContainers["onStop"] = (container) => {
     this.tell(container, "kill", { signal: "15" });
@@ -71,7 +72,10 @@ class Containers implements FakeContainers {
       if (container === undefined) refuse(response, 404, `No such container: ${name}`);
       else if (method === "DELETE") this.#remove(container, response);
       else if (action === "json") reply(response, 200, describe(container));
-      else this.#change(container, action, response);
+      else if (action === "rename") {
+        container.name = call.query.get("name")!;
+        reply(response, 204);
+      } else this.#change(container, action, response);
     }
   }
 
@@ -122,7 +126,7 @@ class Containers implements FakeContainers {
       return;
     }
     const created = body as CreateBody;
-    const id = `${this.all.length + 1}`.padStart(64, "c");
+    const id = `${(this.#created += 1)}`.padStart(64, "c");
     const networks = [created.HostConfig.NetworkMode];
     const rest = { pid: 4242, exitCode: 0, error: "", oomKilled: false, health: undefined };
     const finishedAt = "0001-01-01T00:00:00Z";

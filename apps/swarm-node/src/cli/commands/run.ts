@@ -47,6 +47,7 @@ interface RunOptions extends UserPortOptions, GlobalOptions {
   readonly overlay: boolean;
   readonly stopTasks: boolean;
   readonly keepTasksWhenRemoved: boolean;
+  readonly resumeTasks: "none" | "safe" | "all";
   readonly storeSecrets: boolean;
   readonly holdUpgrade: boolean;
   readonly electionTimeout?: string;
@@ -138,6 +139,15 @@ function withTaskOptions(command: Command): Command {
       "let the tasks run on after this node was removed from the swarm (default: they stop, because other nodes run their" +
         " replacements)",
       false,
+    )
+    .addOption(
+      new Option(
+        "--resume-tasks <which>",
+        "tasks that start after a reboot without managers; safe leaves out single replicas and tasks with local volumes," +
+          " whose replacement may run elsewhere",
+      )
+        .choices(["none", "safe", "all"])
+        .default("none"),
     )
     .option(
       "--store-secrets",
@@ -247,6 +257,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       tasksWhenRemoved: options.keepTasksWhenRemoved ? "keep" : "stop",
       usesOverlay: options.overlay,
       stopsTasks: options.stopTasks,
+      resumeTasks: options.resumeTasks,
       storesSecrets: options.storeSecrets,
       holdsUpgrade: options.holdUpgrade,
       electionTimeoutMs: readDurationMs(options.electionTimeout ?? ""),

@@ -42,6 +42,7 @@ import { provideWithHostsFile } from "./hosts-file.ts";
 import { publishedPorts } from "./ports.ts";
 import { planContainer, writeFiles } from "./prepare.ts";
 import type { Preparation } from "./prepare.ts";
+import { previousNameOf } from "./previous-container.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */
 export class ContainerController implements Controller {
@@ -156,6 +157,7 @@ export class ContainerController implements Controller {
       if (container?.labels.get(TASK_LABEL) === task.id) {
         await removeContainer(parts.engine, this.#name);
       }
+      await removeContainer(parts.engine, previousNameOf(task));
       // A user or an earlier agent may have removed the container.
       await parts.engineNetworks.release(task.id, container?.networks ?? networkNamesOf(task));
     } catch (error) {
@@ -188,8 +190,9 @@ export class ContainerController implements Controller {
 
   logs(options: LogOptions): AsyncIterable<LogLine> {
     this.#assertUsable();
-    const { engine } = this.#preparation.parts;
-    return readContainerLog({ engine, name: this.#name, watch: this.#openWatch(), options });
+    const { task, parts } = this.#preparation;
+    const names = { name: this.#name, previousName: previousNameOf(task) };
+    return readContainerLog({ ...names, engine: parts.engine, watch: this.#openWatch(), options });
   }
 
   async access({ signal }: StepOptions): Promise<TaskAccess> {

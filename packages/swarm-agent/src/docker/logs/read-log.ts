@@ -7,7 +7,7 @@ import type { ContainerWatch } from "../container/container-watch.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { cutOff } from "../engine/connection.ts";
 import type { Container } from "../engine/container.ts";
-import { pathOf } from "../engine/containers.ts";
+import { inspectContainer, pathOf } from "../engine/containers.ts";
 import { isEngineAway, isRefusal, toStepError } from "../engine/errors.ts";
 import { joinLines } from "./lines.ts";
 import type { StampedLine } from "./lines.ts";
@@ -16,6 +16,8 @@ import { framedPayloads, terminalPayloads } from "./payloads.ts";
 export interface ReadLogOptions {
   readonly engine: EngineClient;
   readonly name: string;
+  /** A container whose output comes first, unless only the last lines are wanted. */
+  readonly previousName: string;
   readonly watch: ContainerWatch;
   readonly options: LogOptions;
 }
@@ -40,6 +42,7 @@ export async function* readContainerLog(read: ReadLogOptions): AsyncGenerator<Lo
     throw new ExecutorError("logs-invalid", "tail must be an integer from 0");
   }
   try {
+    if (tail === undefined) yield* readPrevious(read);
     const container = await read.watch.until(
       (found) => !follow || (found !== undefined && found.status !== "created"),
       signal,
@@ -74,6 +77,15 @@ export async function* readContainerLog(read: ReadLogOptions): AsyncGenerator<Lo
     if (isRefusal(error, 404, /no such container/i)) return;
     throw toStepError(error, "spec-unsupported", "reading the log failed: ");
   }
+}
+
+async function* readPrevious(read: ReadLogOptions): AsyncGenerator<LogLine> {
+  const { engine, previousName: name, options } = read;
+  // An Engine that does not answer is dealt with for the present container.
+  const container = await inspectContainer(engine, name, options).catch(() => undefined);
+  if (container === undefined) return;
+  const previous = { ...read, name, options: { ...options, follow: false } };
+  for await (const line of linesFrom(previous, container, undefined)) yield withoutStamp(line);
 }
 
 /** The lines that exist now. */

@@ -1,0 +1,145 @@
+import { hasEnded } from "@waggle/swarm-state";
+import type { Task, TaskStatus } from "@waggle/swarm-state";
+import type { AgentClock } from "../clock.ts";
+import type { AgentLogger } from "../events.ts";
+import type { Executor, FileContents, StepOptions } from "../executor.ts";
+import { referencedFiles } from "../files/file-references.ts";
+import { specOf } from "../files/read-content.ts";
+import { delay } from "../internal/delay.ts";
+import { textOf } from "../internal/text.ts";
+import { RESTART_DELAY_MS_MAX, RESTART_DELAY_MS_MIN, RESTART_RETRY_MS } from "../limits.ts";
+import type { TaskRunner } from "../worker/task-runner.ts";
+import type { Contact } from "./contact.ts";
+import { allowsRestart, type ResumeTasks, whyWaiting } from "./restart-rules.ts";
+
+export interface RestarterOptions {
+  readonly executors: readonly Executor[];
+  readonly files: FileContents;
+  readonly resumeTasks: ResumeTasks;
+  readonly contact: Pick<Contact, "interruption">;
+  readonly isCutOff: () => boolean;
+  /** Replaces the runner by one that begins with this status. */
+  readonly runAgain: (runner: TaskRunner, status: TaskStatus) => void;
+  readonly clock: AgentClock;
+  readonly logger: AgentLogger;
+}
+
+/**
+ * Restarts the node's tasks during one outage of the managers. A task keeps its final state until only the start itself is
+ * left. So if the managers return earlier, they learn of its end and decide as usual.
+ */
+export class Restarter {
+  readonly #options: RestarterOptions;
+  readonly #foundStopped = new Set<string>();
+  readonly #endsMs = new Map<string, readonly number[]>();
+  /** Has the runners that were dealt with, too. Each restart makes a new runner. */
+  readonly #attempts = new Map<string, { runner: TaskRunner; over: AbortController }>();
+
+  constructor(options: RestarterOptions, runners: Iterable<TaskRunner>) {
+    this.#options = options;
+    for (const runner of runners) {
+      const isStopped = runner.isHeld() || hasEnded({ status: runner.status() });
+      if (isStopped && options.contact.interruption !== "none")
+        this.#foundStopped.add(runner.task().id);
+      this.consider(runner);
+    }
+  }
+
+  /** Call it when the status of a task has changed. */
+  consider(runner: TaskRunner): void {
+    const task = runner.task();
+    const isEnded = hasEnded({ status: runner.status() });
+    if (!runner.isWanted() || !(isEnded || runner.isHeld())) return;
+    if (this.#attempts.get(task.id)?.runner === runner) return;
+    // The result of a job counts only when the managers have it.
+    if (task.jobIteration !== undefined) return;
+    const over = new AbortController();
+    this.#attempts.set(task.id, { runner, over });
+    void this.#startWhenPossible(runner, over.signal);
+  }
+
+  /** Gives up the restarts that wait. */
+  close(): void {
+    for (const { over } of this.#attempts.values()) over.abort();
+  }
+
+  async #startWhenPossible(runner: TaskRunner, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    const isDue = (): boolean => !signal.aborted && runner.isWanted();
+    await delay(clock, runner.isHeld() ? 0 : this.#delayMs(runner), signal);
+    while (isDue()) {
+      const why = await this.#try(runner, signal).catch(textOf);
+      if (why === undefined || !isDue()) return;
+      runner.explain(why);
+      await delay(clock, RESTART_RETRY_MS, signal);
+    }
+  }
+
+  #delayMs(runner: TaskRunner): number {
+    const { delayMs } = runner.task().spec.restart;
+    const wholeMs = Math.min(Math.max(delayMs, RESTART_DELAY_MS_MIN), RESTART_DELAY_MS_MAX);
+    const passedMs = Math.max(0, this.#options.clock.now() - runner.status().timestampMs);
+    return Math.max(0, wholeMs - passedMs);
+  }
+
+  /** Returns why the task has to wait, or `undefined` if there is nothing more to do. */
+  async #try(runner: TaskRunner, signal: AbortSignal): Promise<string | undefined> {
+    const { resumeTasks, contact, isCutOff } = this.#options;
+    const task = runner.task();
+    const status = runner.status();
+    const isEnded = hasEnded({ status });
+    if (isEnded && !allowsRestart(task, status, this.#endsMs.get(task.id) ?? [])) return undefined;
+    const why = whyWaiting(task, {
+      resumeTasks,
+      isRebooted: contact.interruption === "reboot",
+      wasFoundStopped: this.#foundStopped.has(task.id),
+      isCutOff: isCutOff(),
+    });
+    if (why !== undefined) return why;
+    if (isEnded) await this.#restart(runner, signal);
+    else {
+      this.#attempts.delete(task.id);
+      runner.assign(task);
+    }
+    return undefined;
+  }
+
+  async #restart(runner: TaskRunner, signal: AbortSignal): Promise<void> {
+    const { executors, files, clock, logger, runAgain } = this.#options;
+    const { timestampMs: endedAtMs, appliedAtMs, error, localRestarts } = runner.status();
+    const count = (localRestarts?.count ?? 0) + 1;
+    const status: TaskStatus = {
+      state: "ready",
+      timestampMs: clock.now(),
+      appliedAtMs,
+      message: "prepared",
+      error: "",
+      container: undefined,
+      localRestarts: { count, endedAtMs, error },
+    };
+    const task: Task = { ...runner.task(), status };
+    const executor = executors.find((each) => each.supports(task));
+    if (executor?.reset === undefined) return;
+    const options: StepOptions = { signal, onProgress: (message) => runner.explain(message) };
+    for (const file of referencedFiles(task.spec.container)) await specOf(file, files, options);
+    await (await runner.controller()).terminate();
+    signal.throwIfAborted();
+    await executor.reset(task);
+    const next = await executor.controller(task, { files });
+    try {
+      await next.prepare(options);
+      signal.throwIfAborted();
+      if (!runner.isWanted()) throw new Error("the task was stopped");
+      logger.info("restarting a task without managers", { taskId: task.id, count, error });
+      const endsMs = [...(this.#endsMs.get(task.id) ?? []), endedAtMs];
+      this.#endsMs.set(task.id, endsMs.slice(endsMs.length - task.spec.restart.maxAttempts));
+      runAgain(runner, status);
+    } catch (cause) {
+      // Deletes its secrets again.
+      await next.terminate().catch(() => undefined);
+      throw cause;
+    } finally {
+      await next.release();
+    }
+  }
+}
