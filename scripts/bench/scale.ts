@@ -6,6 +6,7 @@ import { type ContainerSwarm, containersOf, removeService, runningTasks } from "
 const REPLICAS = 20;
 const POLL_MS = 10;
 const TIMEOUT_MS = 120_000;
+const NETWORK = "scale";
 
 interface ScaleTimes {
   /** Time from the start of `docker service scale` until the task list shows all tasks as running. */
@@ -16,18 +17,34 @@ interface ScaleTimes {
   readonly afterStartMs: number;
 }
 
-/** Measures `docker service scale` from 0 to 20. The swarms take turns. */
+/** Measures `docker service scale` from 0 to 20, without and with an overlay network. The swarms take turns. */
 export async function measureScale(
   swarms: readonly ContainerSwarm[],
+  options: PartOptions,
+): Promise<Report> {
+  const plain = await compare(swarms, "", [], options);
+  for (const swarm of swarms) await swarm.docker("network", "create", "--driver=overlay", NETWORK);
+  const overlay = await compare(swarms, " in a network", ["--network", NETWORK], options);
+  return {
+    rows: [...plain.rows, ...overlay.rows],
+    json: { scaleMs: plain.json, scaleInNetworkMs: overlay.json },
+  };
+}
+
+async function compare(
+  swarms: readonly ContainerSwarm[],
+  where: string,
+  flags: readonly string[],
   { rounds, say }: PartOptions,
 ): Promise<Report> {
+  const title = `scale 0 → ${REPLICAS}${where}`;
   const times = new Map(swarms.map((swarm): [ContainerSwarm, ScaleTimes[]] => [swarm, []]));
   for (let round = 1; round <= rounds; round += 1) {
     for (const [swarm, all] of times) {
-      const took = await scaleUp(swarm, `scale-${round}`);
+      const took = await scaleUp(swarm, `scale-${round}`, flags);
       all.push(took);
       say(
-        `scale 0 → ${REPLICAS}, ${swarm.name}, round ${round}: ${seconds(took.totalMs)}; ` +
+        `${title}, ${swarm.name}, round ${round}: ${seconds(took.totalMs)}; ` +
           `before the first container ${seconds(took.untilCreateMs)}, after the last ${seconds(took.afterStartMs)}`,
       );
     }
@@ -40,26 +57,29 @@ export async function measureScale(
   }));
   return {
     rows: [
-      ...measured.map(({ name, total }) => row(`scale 0 → ${REPLICAS}, ${name}`, total)),
+      ...measured.map(({ name, total }) => row(`${title}, ${name}`, total)),
       ...measured.map(({ name, own }) => row(`  share of the orchestrator, ${name}`, own)),
     ],
-    json: {
-      scaleMs: Object.fromEntries(
-        measured.map(({ all, name, own, total }) => [
-          name,
-          { ...summary(total), ownShare: summary(own), all },
-        ]),
-      ),
-    },
+    json: Object.fromEntries(
+      measured.map(({ all, name, own, total }) => [
+        name,
+        { ...summary(total), ownShare: summary(own), all },
+      ]),
+    ),
   };
 }
 
-async function scaleUp(swarm: ContainerSwarm, service: string): Promise<ScaleTimes> {
+async function scaleUp(
+  swarm: ContainerSwarm,
+  service: string,
+  flags: readonly string[],
+): Promise<ScaleTimes> {
   const options = ["--detach", "--no-resolve-image", "--replicas", "0", "--stop-signal", "SIGKILL"];
   await swarm.docker(
     "service",
     "create",
     ...options,
+    ...flags,
     "--name",
     service,
     swarm.image,

@@ -1,10 +1,10 @@
 import { spawn } from "node:child_process";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { type Client, createClient, type TaskJson } from "../../packages/client/src/index.ts";
 import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
 import { createHosts, type Host, loadTestImage } from "../../packages/test-hosts/src/index.ts";
+import { buildNode } from "./built-node.ts";
 
-const MAIN = resolve(import.meta.dirname, "../../apps/swarm-node/src/main.ts");
 const TIMEOUT_MS = 60_000;
 
 /**
@@ -26,12 +26,13 @@ export interface ContainerSwarm {
   stop(): Promise<void>;
 }
 
-/** Starts Waggle: a `swarm-node` process on each host. */
+/** Starts Waggle: the built program on each host, on the Node that runs npm. */
 export function startWaggle(): Promise<ContainerSwarm> {
+  const program = [process.env["npm_node_execpath"] ?? process.execPath, buildNode()[1]!];
   return startOnHosts("Waggle", async (host) => {
     const data = join(host.directory, "waggle");
     const [file, ...args] = host.command([
-      ...[process.execPath, "--conditions=@waggle/source", MAIN, "run", "--data-dir", data],
+      ...[...program, "run", "--data-dir", data],
       ...["--listen-addr", `${host.address}:2377`, "--hostname", host.name],
       ...["--engine", host.engineSocket, "--log-level", "error"],
     ]);
