@@ -1,4 +1,4 @@
-import { parseLinks } from "./read-links.ts";
+import type { Link } from "./read-links.ts";
 
 /**
  * Lines for `ip` that set up the ports of members in bridges:
@@ -8,10 +8,9 @@ import { parseLinks } from "./read-links.ts";
  * - A port gets the name of its bridge as its alias. If the bridge is deleted, the port is put into the new one, also by
  *   a later process.
  *
- * @param listing The output of `ip -d -j link show`.
+ * @param links As listed by `ip -d -j link show`.
  */
-export function portLines(listing: string, isWanted: (bridge: string) => boolean): string[] {
-  const links = parseLinks(listing);
+export function portLines(links: readonly Link[], isWanted: (bridge: string) => boolean): string[] {
   return links.flatMap(({ ifname = "", ifalias, master, linkinfo = {} }) => {
     const bridge = master ?? ifalias;
     if (bridge === undefined || !isWanted(bridge) || linkinfo.info_kind === "vxlan") return [];

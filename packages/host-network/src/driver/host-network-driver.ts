@@ -12,6 +12,7 @@ import { NetworkModel } from "../core/model.ts";
 import { mtuOf } from "../core/mtu.ts";
 import { nextHostAddress } from "../core/next-host.ts";
 import type { Damage } from "../core/read-events.ts";
+import type { Link } from "../core/read-links.ts";
 import type { Steps } from "../core/steps.ts";
 import { ipv4Table } from "../core/table.ts";
 import { Forwarder } from "../dns/forwarder.ts";
@@ -161,8 +162,8 @@ export class HostNetworkDriver implements HostNetwork {
     this.#mustBeOpen();
     const bridge = this.bridgeOf(networkId)?.bridge;
     if (bridge === undefined) return;
-    const failures = await this.#kernel.setUpPorts(() => true, bridge);
-    await this.#memberMtus.align();
+    const { failures, links } = await this.#kernel.setUpPorts(() => true, bridge);
+    await this.#memberMtus.alignIfChanged(links);
     if (failures.length > 0) throw incomplete(failures);
   }
 
@@ -318,16 +319,18 @@ export class HostNetworkDriver implements HostNetwork {
   async #mend(damage: Damage | "none"): Promise<void> {
     if (!this.#hasState || this.#closing !== undefined) return;
     // The reconciler has logged each error, and a timer tries again.
-    const ignore = (): void => undefined;
+    const ignore = (): undefined => undefined;
+    let links: readonly Link[] | undefined;
     await this.#rounds
       .request(async () => {
         if (damage === "none" || damage === "all") this.#ports.checkShared();
         if (damage === "host") this.#reconciler.expectHostDifferences();
         if (damage === "all") this.#reconciler.expectDifferences();
-        else if (damage !== "none") await this.#reconciler.setUpPorts().catch(ignore);
+        else if (damage !== "none") links = await this.#reconciler.setUpPorts().catch(ignore);
       })
       .catch(ignore);
     if (this.#reconciler.takeUnbalancedFlows()) await this.#flows.clean(new Set()).catch(ignore);
-    if (damage !== "none") await this.#memberMtus.align();
+    if (damage === "all") await this.#memberMtus.align();
+    else await this.#memberMtus.alignIfChanged(links);
   }
 }

@@ -3,7 +3,8 @@ import type { HostConfig } from "../core/config.ts";
 import { wireGuardPrefix } from "../core/encryption.ts";
 import type { Plan } from "../core/plan.ts";
 import { planOf } from "../core/plan.ts";
-import { readLinks } from "../core/read-links.ts";
+import type { Link } from "../core/read-links.ts";
+import { parseLinks, readLinks } from "../core/read-links.ts";
 import type { FoundTable } from "../core/read-table.ts";
 import { readTable } from "../core/read-table.ts";
 import type { Resource } from "../core/resource.ts";
@@ -92,13 +93,17 @@ export class Kernel {
   }
 
   /**
-   * Sets up the ports of members; see {@link portLines}. Returns the errors.
+   * Sets up the ports of members; see {@link portLines}. Returns the errors, and the devices that it found.
    * @param only The only bridge to look at.
    */
-  async setUpPorts(isWanted: (bridge: string) => boolean, only?: string): Promise<string[]> {
+  async setUpPorts(
+    isWanted: (bridge: string) => boolean,
+    only?: string,
+  ): Promise<{ readonly failures: string[]; readonly links: readonly Link[] }> {
     const filter = only === undefined ? [] : ["master", only];
     const { output } = await this.#system.run("ip", ["-d", "-j", "link", "show", ...filter]);
-    return runLines(this.#ip, portLines(output, isWanted));
+    const links = parseLinks(output);
+    return { failures: await runLines(this.#ip, portLines(links, isWanted)), links };
   }
 
   /**

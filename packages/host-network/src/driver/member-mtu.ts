@@ -1,5 +1,6 @@
 import { bridgeName } from "../core/config.ts";
 import { mtuOf } from "../core/mtu.ts";
+import type { Link as ListedLink } from "../core/read-links.ts";
 import { ATTEMPTS_MAX } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
 import type { OverlayNetwork } from "../types.ts";
@@ -43,8 +44,9 @@ export class MemberMtus {
     );
   }
 
-  async alignIfChanged(): Promise<void> {
-    if (this.#hasChanged) await this.align();
+  /** Aligns if a network has changed, or if one of these devices is a port with another MTU than its network. */
+  async alignIfChanged(links: readonly ListedLink[] = []): Promise<void> {
+    if (this.#hasChanged || links.some((link) => isWrong(link, this.#aligned))) await this.align();
   }
 
   /** Never rejects: it logs what failed. */
@@ -76,10 +78,14 @@ export class MemberMtus {
   }
 }
 
+function isWrong({ master = "", mtu }: ListedLink, mtus: ReadonlyMap<string, number>): boolean {
+  return (mtus.get(master) ?? mtu) !== mtu;
+}
+
 /** Returns the errors. */
 async function alignOnce(system: HostSystem, mtus: ReadonlyMap<string, number>): Promise<string[]> {
   const links = await listJson<Link[]>(system, "ip", "-j link show type veth");
-  const wrong = (links ?? []).filter(({ master = "", mtu }) => (mtus.get(master) ?? mtu) !== mtu);
+  const wrong = (links ?? []).filter((link) => isWrong(link, mtus));
   if (wrong.length === 0) return [];
   const namespaces = await findNamespaces(system);
   const failures: string[] = [];

@@ -2,6 +2,7 @@ import { compare, withLosses } from "../core/compare.ts";
 import type { HostConfig } from "../core/config.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { planOf } from "../core/plan.ts";
+import type { Link } from "../core/read-links.ts";
 import { element, identityOf } from "../core/resource.ts";
 import type { Resource } from "../core/resource.ts";
 import type { ResourceChange, ResourceSet } from "../core/resource-set.ts";
@@ -130,10 +131,10 @@ export class Reconciler {
     }
   }
 
-  /** Sets up the ports of all members. They come and go at any time, so errors are normal, and ignored. */
-  async setUpPorts(): Promise<void> {
+  /** Sets up the ports of all members. They come and go at any time, so errors are normal, and ignored. Returns all devices. */
+  async setUpPorts(): Promise<readonly Link[]> {
     const { kernel, resources } = this.#parts;
-    await kernel.setUpPorts((bridge) => resources.has(`bridge ${bridge}`));
+    return (await kernel.setUpPorts((bridge) => resources.has(`bridge ${bridge}`))).links;
   }
 
   /** Removes everything. Returns the errors. */

@@ -103,6 +103,14 @@ describe(
       await expect.poll(port, { timeout: 60_000 }).toContain("hairpin on");
     });
 
+    test("a member that starts with another MTU gets that of its network", async () => {
+      await run(
+        `ip link add late mtu 1500 master wgl-4097 type veth peer name own netns ${task.pid}`,
+      );
+      await agent.call("containerStarted", "1");
+      expect(await lab.runInside(1, task, ["ip", "link", "show", "own"])).toContain("mtu 1450");
+    });
+
     test("a firewall of the other variant of iptables is opened too", async () => {
       await run("iptables-legacy -P FORWARD DROP");
       await agent.call("compare");
