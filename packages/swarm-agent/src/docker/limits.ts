@@ -7,6 +7,12 @@ export const API_MINOR_MIN = 41;
 /** Simultaneous short calls to the Engine; the others wait. More would hardly start containers faster. */
 export const CALLS_AT_ONCE_MAX = 16;
 
+/** Containers that start at the same time, for each core. */
+export const STARTS_AT_ONCE_PER_CORE = 2;
+
+/** After this time, a start no longer delays others. */
+export const SLOW_START_MS = 2_000;
+
 /** Time limit of a short call. This includes creating a container, which may copy an image's data into a volume. */
 export const CALL_TIMEOUT_MS = 120_000;
 

@@ -1,13 +1,21 @@
 import type { IncomingMessage } from "node:http";
+import { availableParallelism } from "node:os";
 import type { AgentClock } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
 import { textOf } from "../../internal/text.ts";
-import { API_MINOR_MAX, API_MINOR_MIN, CALL_TIMEOUT_MS, ENGINE_SILENCE_MS } from "../limits.ts";
+import {
+  API_MINOR_MAX,
+  API_MINOR_MIN,
+  CALL_TIMEOUT_MS,
+  ENGINE_SILENCE_MS,
+  STARTS_AT_ONCE_PER_CORE,
+} from "../limits.ts";
 import { createConnection, readBody } from "./connection.ts";
 import type { Connection, Method, SendOptions } from "./connection.ts";
 import { EngineError } from "./errors.ts";
 import { textAt } from "./json.ts";
+import { StartQueue } from "./start-queue.ts";
 
 export interface CallOptions extends Omit<SendOptions, "signal" | "inTurn"> {
   /** Objects are sent as JSON. `undefined` values are omitted. */
@@ -19,6 +27,7 @@ export interface CallOptions extends Omit<SendOptions, "signal" | "inTurn"> {
 
 /** Calls the API of a Docker Engine, in the newest version that both sides support. */
 export class EngineClient {
+  readonly starts: StartQueue;
   readonly #connection: Connection;
   readonly #clock: AgentClock;
   /** Ends each running call. */
@@ -30,6 +39,7 @@ export class EngineClient {
   constructor(socketPath: string, clock: AgentClock) {
     this.#connection = createConnection(socketPath);
     this.#clock = clock;
+    this.starts = new StartQueue(clock, STARTS_AT_ONCE_PER_CORE * availableParallelism());
   }
 
   /** Minor version of the API: 41 means 1.41. */

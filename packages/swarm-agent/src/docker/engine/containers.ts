@@ -48,7 +48,7 @@ export async function listContainers(
 
 /** Starts the container. Does nothing if it runs already. */
 export async function startContainer(engine: EngineClient, name: string): Promise<void> {
-  await engine.call("POST", `${pathOf(name)}/start`);
+  await engine.starts.run(() => engine.call("POST", `${pathOf(name)}/start`));
 }
 
 /** Sends the container's stop signal, and SIGKILL after the grace period. Resolves when it has ended. */
