@@ -6,8 +6,10 @@ import { installNode, type Machine, nodeOn } from "../installed-node.ts";
 
 export const MANAGERS = 3;
 const PORT = 8080;
-/** Nodes whose processes start at the same time. */
-const STARTING = 4;
+/** Nodes that start or join at the same time. They share the processors of one machine. */
+const AT_ONCE = 8;
+/** Otherwise a manager would get no more CPU time than each of the workers. */
+const WITH_PRIORITY = ["nice", "-n", "-10"];
 const WAIT = { timeoutMs: 600_000, pollMs: 500 };
 
 /** Three managers and many workers, each on its own host. */
@@ -19,10 +21,10 @@ export class LargeSwarm {
 
   constructor(hosts: Hosts) {
     const program = installNode(join(hosts.all[0]!.directory, "program"));
-    const machines = hosts.all.map((host) => ({
-      host,
-      node: nodeOn(host, program, [`--metrics-addr=${host.address}`]),
-    }));
+    const machines = hosts.all.map((host, at) => {
+      const command = at < MANAGERS ? [...WITH_PRIORITY, ...program] : program;
+      return { host, node: nodeOn(host, command, [`--metrics-addr=${host.address}`]) };
+    });
     this.managers = machines.slice(0, MANAGERS);
     this.workers = machines.slice(MANAGERS);
     this.api = machines[0]!.node.client;
@@ -34,21 +36,18 @@ export class LargeSwarm {
 
   /** Starts all nodes. Only the managers are in the swarm afterwards. */
   async start(): Promise<void> {
-    const { machines } = this;
-    for (let at = 0; at < machines.length; at += STARTING)
-      await Promise.all(machines.slice(at, at + STARTING).map(({ node }) => node.start()));
+    await inTurn(this.machines, ({ node }) => node.start());
     await formSwarm(
       this.managers.map(({ node }) => node),
       [],
     );
   }
 
-  /** All workers join at once. */
   async join(): Promise<void> {
     const { JoinTokens: tokens } = await this.api.swarm.inspect();
     const RemoteAddrs = this.managers.map(({ host }) => host.address);
     const request = { ListenAddr: "0.0.0.0:2377", RemoteAddrs, JoinToken: tokens.Worker };
-    await Promise.all(this.workers.map(({ node }) => node.client.swarm.join(request, WAIT)));
+    await inTurn(this.workers, ({ node }) => node.client.swarm.join(request, WAIT));
     await this.untilReady();
   }
 
@@ -133,4 +132,15 @@ export class LargeSwarm {
     if (values.length === machines.length) return values;
     throw new Error(`${values.length} of ${machines.length} nodes have the metric ${name}`);
   }
+}
+
+async function inTurn(
+  machines: readonly Machine[],
+  work: (machine: Machine) => Promise<unknown>,
+): Promise<void> {
+  const waiting = machines.values();
+  const takeTurns = async (): Promise<void> => {
+    for (const machine of waiting) await work(machine);
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, takeTurns));
 }
