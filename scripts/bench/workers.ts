@@ -4,8 +4,7 @@ import { describeCost, type IdleCost, idleCosts } from "./idle/cost.ts";
 import { LargeSwarm, MANAGERS } from "./workers/swarm.ts";
 
 export function missingForWorkers(): string | undefined {
-  const programs = { curl: "curl", nft: "nftables", busybox: "busybox-static" };
-  return missingForHosts({ engines: false, programs });
+  return missingForHosts({ engines: false, programs: { curl: "curl" } });
 }
 
 /** Real workers join, run a service, rest for 20 minutes, and lose a tenth of their number. */
@@ -35,7 +34,6 @@ export async function measureWorkers({ agents, isQuick, say }: PartOptions): Pro
     const accused = (await swarm.metric("swim_accused_total")).reduce((sum, each) => sum + each);
     const verdicts = `${dead} dead in gossip, ${downs() - killed} down; ${accused} accusations`;
     note(`false verdicts until ${when}`, verdicts);
-    note(`failed requests at ${when}`, String(await swarm.failedRequests()));
   };
 
   await noteTime("all have joined and are ready", swarm.join());

@@ -5,7 +5,6 @@ import type { Hosts } from "../../../packages/test-hosts/src/index.ts";
 import { installNode, type Machine, nodeOn } from "../installed-node.ts";
 
 export const MANAGERS = 3;
-const PORT = 8080;
 /** Nodes that start or join at the same time. They share the processors of one machine. */
 const AT_ONCE = 8;
 /** Otherwise a manager would get no more CPU time than each of the workers. */
@@ -51,19 +50,18 @@ export class LargeSwarm {
     await this.untilReady();
   }
 
-  /** Creates a web server with a published port, and one replica for each worker. */
+  /**
+   * Creates a service with one replica for each worker. It has no overlay network: one kernel cannot follow the changes
+   * of hundreds of hosts.
+   */
   async createService(): Promise<void> {
-    // The default subnet has too few addresses for the nodes and the tasks.
-    const IPAM = { Config: [{ Subnet: "10.99.0.0/20" }] };
-    await this.api.networks.create({ Name: "ingress", Driver: "overlay", Ingress: true, IPAM });
     await this.api.services.create({
-      Name: "web",
+      Name: "sleeper",
       TaskTemplate: {
-        ContainerSpec: { Image: "process", Args: ["busybox", "httpd", "-f", "-h", "/etc"] },
+        ContainerSpec: { Image: "process", Args: ["sleep", "86400"] },
         Placement: { Constraints: ["node.role==worker"] },
       },
       Mode: { Replicated: { Replicas: this.workers.length } },
-      EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: PORT }] },
     });
   }
 
@@ -113,14 +111,6 @@ export class LargeSwarm {
       return running.length === replicas || undefined;
     };
     return waitUntil(`${replicas} replicas to run`, look, WAIT);
-  }
-
-  /** Sends three requests to the published port of each worker. Resolves to the number that failed. */
-  async failedRequests(): Promise<number> {
-    const urls = this.workers.map(({ host }) => `http://${host.address}:${PORT}/passwd?[1-3]`);
-    const script = 'curl --silent --max-time 5 --write-out "\\n=%{http_code}\\n" "$@" || true';
-    const output = await this.managers[0]!.host.run(["sh", "-c", script, "sh", ...urls], WAIT);
-    return 3 * urls.length - output.split("\n").filter((line) => line === "=200").length;
   }
 
   /** The value of a metric on each machine. */
