@@ -161,7 +161,8 @@ export class NodeConnection implements Connection, FramedSocketHandler {
     if (silentMs >= idleTimeoutMs) {
       // This process may have been suspended: first handle data that has arrived meanwhile.
       setImmediate(() => this.#cutIfSilent());
-    } else if (silentMs >= idlePingMs / 2 && this.#socket.outboundBytes === 0) {
+    } else if (silentMs >= idlePingMs / 2) {
+      // Also behind queued frames: a peer that receives them regularly has no reason to send anything.
       this.#sayAlive(FrameKind.ping);
     }
   }

@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { eventually } from "../eventually.ts";
 import { encodeFrame, FrameKind } from "../../src/framing/encode.ts";
 import { createTcpTransport } from "../../src/node/index.ts";
@@ -203,6 +203,25 @@ test("pings are sent in silence, and answered", async () => {
     const bytes = Buffer.concat(received);
     return bytes.includes(ping) && bytes.includes(pong);
   }).toBe(true);
+});
+
+test("a ping is also sent behind a frame that is still queued", async () => {
+  const received: Buffer[] = [];
+  const port = await rawServer((socket) => {
+    socket.write(accept);
+    socket.on("data", (chunk) => received.push(chunk));
+  });
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
+  try {
+    const transport = transportOf({ idlePingMs: 5_000, idleTimeoutMs: 15_000 });
+    const connection = await dialTo(transport, port);
+    void connection.send(Uint8Array.of(1));
+    vi.advanceTimersByTime(5_000);
+  } finally {
+    vi.useRealTimers();
+  }
+  const ping = Buffer.from(encodeFrame(FrameKind.ping, new Uint8Array(0)));
+  await eventually(() => Buffer.concat(received).subarray(-ping.length)).toEqual(ping);
 });
 
 test("a slow consumer says unasked that it lives, and does not take the peer for dead", async () => {
