@@ -61,7 +61,7 @@ export function requireValidCertificate(peer: TlsPeer): string {
 
 /** Reads the peer of a socket after its TLS handshake. */
 export function readPeer(socket: TLSSocket, roots: readonly X509Certificate[]): TlsPeer {
-  const chain = readChain(socket);
+  const chain = readChain(socket, roots);
   return {
     certificate: chain[0],
     chain,
@@ -87,11 +87,13 @@ function problemOfOpenSsl(socket: TLSSocket): CertificateProblem {
 }
 
 /** `getPeerX509Certificate` has no issuers for listeners before Node 24. */
-function readChain(socket: TLSSocket): X509Certificate[] {
+function readChain(socket: TLSSocket, roots: readonly X509Certificate[]): X509Certificate[] {
   const chain: X509Certificate[] = [];
   let next: Partial<DetailedPeerCertificate> | undefined = socket.getPeerCertificate(true);
   while (next?.raw !== undefined && chain.length < CHAIN_LENGTH_MAX) {
-    chain.push(new X509Certificate(next.raw));
+    const { raw } = next;
+    // Reading a certificate is slow, and each connection would keep its own copy of the root.
+    chain.push(roots.find((root) => root.raw.equals(raw)) ?? new X509Certificate(raw));
     // A root names itself as its issuer.
     next = next.issuerCertificate === next ? undefined : next.issuerCertificate;
   }

@@ -15,17 +15,14 @@ import { keyIdOf, readPeer, refusalOf } from "./peer.ts";
 export class TlsWire implements Wire<TlsNodeConnection> {
   readonly #settings: TlsSettings;
   readonly #authorize: AuthorizePeer;
-  readonly #acceptor: TlsAcceptor;
+  /** Created by the first listener, because its TLS context takes a millisecond. */
+  #acceptor: TlsAcceptor | undefined;
   #credentials: ResolvedCredentials;
 
   constructor(settings: TlsSettings, credentials: ResolvedCredentials, authorize: AuthorizePeer) {
     this.#settings = settings;
     this.#credentials = credentials;
     this.#authorize = authorize;
-    this.#acceptor = new TlsAcceptor(credentials, {
-      concurrentHandshakesMax: settings.concurrentHandshakesMax,
-      handshakeTimeoutMs: settings.node.handshakeTimeoutMs,
-    });
   }
 
   get credentials(): ResolvedCredentials {
@@ -33,7 +30,7 @@ export class TlsWire implements Wire<TlsNodeConnection> {
   }
 
   set credentials(credentials: ResolvedCredentials) {
-    this.#acceptor.setCredentials(credentials);
+    this.#acceptor?.setCredentials(credentials);
     this.#credentials = credentials;
   }
 
@@ -77,9 +74,13 @@ export class TlsWire implements Wire<TlsNodeConnection> {
     options: Pick<TlsListenOptions, "address" | "authorize">,
   ): ListenWire<TlsNodeConnection> {
     const { authorize = this.#authorize } = options;
+    const acceptor = (this.#acceptor ??= new TlsAcceptor(this.#credentials, {
+      concurrentHandshakesMax: this.#settings.concurrentHandshakesMax,
+      handshakeTimeoutMs: this.#settings.node.handshakeTimeoutMs,
+    }));
     return {
       kind: "tls",
-      secure: (socket) => this.#acceptor.secure(socket),
+      secure: (socket) => acceptor.secure(socket),
       identify: (socket): CreateConnection<TlsNodeConnection> => {
         const peer = readPeer(tlsSocket(socket), this.#credentials.roots);
         return (framed, settings, protocol) => {
