@@ -146,13 +146,17 @@ function entriesOfTask(task: Task): string[] {
   for (const name of localVolumesOf(task)) entries.push(indexEntry("volume", name));
   entries.push(indexEntry("replica", replicaKey(task)));
   if (task.serviceId !== "") entries.push(indexEntry("service", task.serviceId));
-  if (task.nodeId !== "") entries.push(indexEntry("node", task.nodeId));
-  entries.push(indexEntry("desired", shownDesiredState(task)));
-  const { state } = task.status;
-  if (isWaiting(state)) entries.push(indexEntry("state", state));
-  if (state === "running") entries.push(indexEntry("running", task.serviceId));
+  entries.push(indexEntry("desired", shownDesiredState(task)), ...entriesOfProgress(task));
   if (isActiveInJob(task))
     entries.push(indexEntry("job", jobKey(task.serviceId, task.jobIteration)));
+  return entries;
+}
+
+/** The entries that change while a task is assigned and started. */
+function entriesOfProgress({ nodeId, serviceId, status: { state } }: Task): string[] {
+  const entries = nodeId === "" ? [] : [indexEntry("node", nodeId)];
+  if (isWaiting(state)) entries.push(indexEntry("state", state));
+  if (state === "running") entries.push(indexEntry("running", serviceId));
   return entries;
 }
 
@@ -229,26 +233,38 @@ function* entriesOfService({ spec, previousSpec, endpoint }: Service): Generator
 }
 
 /**
- * Whether two versions of an object surely have the same index entries. A fast path for status updates, the most common
- * change.
+ * The index entries of two versions of an object, without those that both surely have. A fast path for assignments and
+ * status updates, the most common changes.
  */
-export function hasSameEntries(before: SwarmObject, after: SwarmObject): boolean {
-  if (before.kind === "task" && after.kind === "task")
-    return (
-      before.nodeId === after.nodeId &&
-      hasSameAddresses(before, after) &&
-      hasSameStateEntry(before.status.state, after.status.state) &&
-      before.relayNetworkIds?.join() === after.relayNetworkIds?.join() &&
-      hasSameMounts(before, after) &&
-      before.slot === after.slot &&
-      before.serviceId === after.serviceId &&
-      before.jobIteration === after.jobIteration &&
-      before.desiredState === after.desiredState &&
-      shownDesiredState(before) === shownDesiredState(after)
-    );
+export function entriesToCompare(
+  before: SwarmObject,
+  after: SwarmObject,
+): readonly [before: readonly string[], after: readonly string[]] {
+  if (before.kind === "task" && after.kind === "task" && differInProgressOnly(before, after))
+    return [entriesOfProgress(before), entriesOfProgress(after)];
+  if (before.kind === "node" && after.kind === "node" && hasSameEntries(before, after))
+    return [[], []];
+  return [indexEntries(before), indexEntries(after)];
+}
+
+function differInProgressOnly(before: Task, after: Task): boolean {
   return (
-    before.kind === "node" &&
-    after.kind === "node" &&
+    hasSameAddresses(before, after) &&
+    before.relayNetworkIds?.join() === after.relayNetworkIds?.join() &&
+    before.spec === after.spec &&
+    // The labels of the service can be part of a volume's name.
+    before.service === after.service &&
+    before.slot === after.slot &&
+    (before.slot !== 0 || before.nodeId === after.nodeId) &&
+    before.serviceId === after.serviceId &&
+    before.jobIteration === after.jobIteration &&
+    before.desiredState === after.desiredState &&
+    shownDesiredState(before) === shownDesiredState(after)
+  );
+}
+
+function hasSameEntries(before: Node, after: Node): boolean {
+  return (
     (before.status.state === "down") === (after.status.state === "down") &&
     before.attachments === after.attachments &&
     before.spec === after.spec &&
@@ -256,17 +272,6 @@ export function hasSameEntries(before: SwarmObject, after: SwarmObject): boolean
     (before.manager === undefined) === (after.manager === undefined) &&
     hasSameAddresses(before, after)
   );
-}
-
-/** The labels of the service can be part of a volume's name. */
-function hasSameMounts(before: Task, after: Task): boolean {
-  const { mounts } = before.spec.container;
-  return mounts === after.spec.container.mounts && (!mounts || before.service === after.service);
-}
-
-function hasSameStateEntry(before: TaskState, after: TaskState): boolean {
-  const isIndexed = (state: TaskState): boolean => isWaiting(state) || state === "running";
-  return before === after || !(isIndexed(before) || isIndexed(after));
 }
 
 function hasSameAddresses(

@@ -20,7 +20,7 @@ const CHUNK_LENGTH_MAX = 512;
  * time.
  */
 export class SortedIds {
-  readonly #chunks: string[][] = [];
+  #chunks: string[][] = [];
   #size = 0;
   /** Increases with every change, so that cursors know when to search again. */
   #edition = 0;
@@ -35,7 +35,8 @@ export class SortedIds {
     this.#edition += 1;
     this.#size += 1;
     if (chunk === undefined) {
-      this.#chunks.push([id]);
+      // Most sets keep a single id, and `push` would reserve room for 17 chunks.
+      this.#chunks = [[id]];
       return;
     }
     const place = lowerBound(chunk, id);

@@ -1,6 +1,6 @@
 import type { SwarmObject } from "../objects/object.ts";
 import { AnnotationIndex } from "./annotation-index.ts";
-import { hasSameEntries, indexEntries, indexEntry } from "./index-keys.ts";
+import { entriesToCompare, indexEntries, indexEntry } from "./index-keys.ts";
 import type { IndexName } from "./index-keys.ts";
 import { KeyIndex } from "./key-index.ts";
 import { nameOf } from "./name-index.ts";
@@ -77,10 +77,13 @@ export class Table implements TableReader {
     if (before === undefined) this.#ids.add(object.id);
     this.#rename(object.id, before && nameOf(before), nameOf(object));
     this.#annotations.replace(before, object);
-    if (before !== undefined && hasSameEntries(before, object)) return;
-    const outdated = new Set(before === undefined ? [] : indexEntries(before));
-    for (const entry of indexEntries(object))
-      if (!outdated.delete(entry)) this.#keys.add(entry, object.id);
+    if (before === undefined) {
+      for (const entry of indexEntries(object)) this.#keys.add(entry, object.id);
+      return;
+    }
+    const [old, entries] = entriesToCompare(before, object);
+    const outdated = new Set(old);
+    for (const entry of entries) if (!outdated.delete(entry)) this.#keys.add(entry, object.id);
     for (const entry of outdated) this.#keys.delete(entry, object.id);
   }
 

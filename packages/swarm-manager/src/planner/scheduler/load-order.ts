@@ -7,9 +7,12 @@ interface Entry {
   readonly usage: UsedNode;
 }
 
+/** Each move shifts the whole list. With more, it is built again. */
+const SINGLE_MOVES_MAX = 50;
+
 /** The existing nodes, sorted by their number of live tasks, then by id. Only changed nodes are sorted again. */
 export class LoadOrder {
-  readonly #sorted: Entry[] = [];
+  #sorted: Entry[] = [];
   readonly #entries = new Map<NodeUsage, Entry>();
   readonly #changed = new Set<NodeUsage>();
 
@@ -24,8 +27,7 @@ export class LoadOrder {
 
   /** The first nodes that match, at most `count`. */
   first(count: number, matches: (usage: UsedNode) => boolean): UsedNode[] {
-    for (const usage of this.#changed) this.#move(usage as UsedNode);
-    this.#changed.clear();
+    this.#sort();
     const found: UsedNode[] = [];
     for (const { usage } of this.#sorted) {
       if (found.length === count) break;
@@ -34,12 +36,27 @@ export class LoadOrder {
     return found;
   }
 
-  #move(usage: UsedNode): void {
-    if (this.#entries.get(usage)?.liveTasks === usage.liveTasks) return;
-    this.#remove(usage);
-    const entry = { liveTasks: usage.liveTasks, id: usage.node.id, usage };
-    this.#entries.set(usage, entry);
-    this.#sorted.splice(this.#positionOf(entry), 0, entry);
+  #sort(): void {
+    const moved = ([...this.#changed] as UsedNode[]).filter(
+      (usage) => this.#entries.get(usage)?.liveTasks !== usage.liveTasks,
+    );
+    this.#changed.clear();
+    const entries = moved.map((usage) => ({
+      liveTasks: usage.liveTasks,
+      id: usage.node.id,
+      usage,
+    }));
+    if (entries.length <= SINGLE_MOVES_MAX) {
+      for (const entry of entries) {
+        this.#remove(entry.usage);
+        this.#sorted.splice(this.#positionOf(entry), 0, entry);
+      }
+    } else {
+      const kept = this.#sorted.filter(({ liveTasks, usage }) => liveTasks === usage.liveTasks);
+      // Sorting is fast, because most of the list is in order.
+      this.#sorted = kept.concat(entries).sort(compare);
+    }
+    for (const entry of entries) this.#entries.set(entry.usage, entry);
   }
 
   #remove(usage: NodeUsage): void {
@@ -54,11 +71,13 @@ export class LoadOrder {
     let high = this.#sorted.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const { liveTasks, id } = this.#sorted[middle] ?? entry;
-      if (liveTasks === entry.liveTasks ? id < entry.id : liveTasks < entry.liveTasks)
-        low = middle + 1;
+      if (compare(this.#sorted[middle] ?? entry, entry) < 0) low = middle + 1;
       else high = middle;
     }
     return low;
   }
+}
+
+function compare(a: Entry, b: Entry): number {
+  return a.liveTasks - b.liveTasks || (a.id < b.id ? -1 : Number(a.id > b.id));
 }

@@ -1,0 +1,33 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import type { Task } from "../../src/objects/task.ts";
+import { indexEntries, type IndexName } from "../../src/tables/index-keys.ts";
+import { Table } from "../../src/tables/table.ts";
+import { idOf, taskDraft } from "../objects.ts";
+
+const progress = fc.record({
+  nodeId: fc.constantFrom("", idOf("n1"), idOf("n2")),
+  state: fc.constantFrom("new", "pending", "assigned", "starting", "running", "complete"),
+  desiredState: fc.constantFrom("running", "running", "shutdown"),
+});
+const fixed = fc.record({ slot: fc.nat(1), jobIteration: fc.constantFrom(undefined, 1) });
+
+test("a task that is assigned and started is found by exactly its present keys", () => {
+  fc.assert(
+    fc.property(fixed, fc.array(progress), (fields, steps) => {
+      const first = { ...taskDraft("t1"), ...fields, version: 1, createdAtMs: 0, updatedAtMs: 0 };
+      const table = new Table();
+      const seen = new Set<string>();
+      for (const { state, ...step } of steps) {
+        const task: Task = { ...first, ...step, status: { ...first.status, state } };
+        table.put(task);
+        for (const entry of indexEntries(task)) seen.add(entry);
+        const found = [...seen].filter((entry) => {
+          const [index, ...key] = entry.split("/");
+          return table.countKeyed(index as IndexName, key.join("/")) === 1;
+        });
+        expect(found.sort()).toEqual(indexEntries(task).toSorted());
+      }
+    }),
+  );
+});
