@@ -25,10 +25,11 @@ export function nextTurn(clock: Clock): Promise<void> {
 }
 
 /** Turns of {@link WORK_PER_TURN_MS} for long work. */
-export function createTurns(clock: Clock): Turns {
+export function createTurns(clock: Clock, piecesMax?: number): Turns {
   return new Turns(
     { now: () => clock.now(), nextTurn: (call) => clock.setTimer(0, call) },
     WORK_PER_TURN_MS,
+    piecesMax,
   );
 }
 

@@ -17,13 +17,19 @@ export interface TurnClock {
 export class Turns {
   readonly #clock: TurnClock;
   readonly #turnMs: number;
+  readonly #piecesMax: number;
   readonly #waiting: (() => void)[] = [];
   /** `undefined` until the first piece of work in this turn of the event loop. */
   #endsAtMs: number | undefined;
+  #pieces = 0;
   #cancel: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(clock: TurnClock, turnMs: number) {
+  /**
+   * @param piecesMax - Pieces of work in one turn. For work whose cost comes later, such as writes to sockets. Default: any number.
+   */
+  constructor(clock: TurnClock, turnMs: number, piecesMax?: number) {
+    this.#piecesMax = piecesMax ?? Infinity;
     this.#clock = clock;
     this.#turnMs = turnMs;
   }
@@ -42,7 +48,9 @@ export class Turns {
   }
 
   #hasTime(): boolean {
-    if (this.#endsAtMs !== undefined) return this.#clock.now() < this.#endsAtMs;
+    if (this.#endsAtMs !== undefined)
+      return ++this.#pieces <= this.#piecesMax && this.#clock.now() < this.#endsAtMs;
+    this.#pieces = 1;
     this.#endsAtMs = this.#clock.now() + this.#turnMs;
     this.#cancel = this.#clock.nextTurn(() => void this.#resume());
     return true;

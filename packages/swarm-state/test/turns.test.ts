@@ -6,7 +6,7 @@ const TURN_MS = 6;
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** A clock on which work takes time, and whose timers fire when they are told to. */
-function openTurns(turnMs = TURN_MS) {
+function openTurns(turnMs = TURN_MS, piecesMax?: number) {
   let nowMs = 0;
   let timers: (() => void)[] = [];
   const clock: TurnClock = {
@@ -16,7 +16,7 @@ function openTurns(turnMs = TURN_MS) {
       return () => (timers = timers.filter((each) => each !== call));
     },
   };
-  const turns = new Turns(clock, turnMs);
+  const turns = new Turns(clock, turnMs, piecesMax);
   const done: string[] = [];
   const work = async (name: string, durationMs: number): Promise<void> => {
     await turns.pause();
@@ -46,6 +46,14 @@ test("work runs at once until the budget is used; the rest follows in order in l
   await Promise.all(later);
   await nextTurn();
   expect(timers()).toBe(0);
+});
+
+test("a turn also ends after the given number of pieces", async () => {
+  const { work, nextTurn } = openTurns(TURN_MS, 2);
+  const all = ["a", "b", "c", "d", "e"].map((name) => work(name, 0));
+  expect(await nextTurn()).toEqual(["a", "b", "c", "d"]);
+  expect(await nextTurn()).toEqual(["e"]);
+  await Promise.all(all);
 });
 
 test("stop resumes waiting work, and later work does not wait", async () => {

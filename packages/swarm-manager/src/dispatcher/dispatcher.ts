@@ -18,7 +18,7 @@ import { stateVersionOf } from "../internal/state-version-of.ts";
 import { silentLogger, type Logger } from "../logger.ts";
 import { AssignmentSource } from "./assignments.ts";
 import type { LeaderPort } from "./leader-port.ts";
-import { DESCRIPTIONS_REPEAT_MS, SESSIONS_MAX } from "./limits.ts";
+import { DESCRIPTIONS_REPEAT_MS, SESSION_STEPS_PER_TURN_MAX, SESSIONS_MAX } from "./limits.ts";
 import type { SessionChannel, SessionPeer } from "./session-channel.ts";
 import { SessionReporter } from "./session-reporter.ts";
 import { Session, type SessionHooks } from "./session.ts";
@@ -117,7 +117,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#options = options;
     this.clock = clock;
     this.logger = logger;
-    this.turns = createTurns(clock);
+    this.turns = createTurns(clock, SESSION_STEPS_PER_TURN_MAX);
     this.#sessionsMax = options.sessionsMax ?? SESSIONS_MAX;
     this.#assignments = new AssignmentSource(() => options.store.view());
     this.#batcher = new StatusBatcher({ leader, clock, logger });
