@@ -1,5 +1,5 @@
 import type { ChangeEvent, Node, SwarmStore, Transaction } from "@waggle/swarm-state";
-import type { Clock } from "../clock.ts";
+import { type Clock, nextTurn } from "../clock.ts";
 import { ControlError } from "../errors.ts";
 import type { SessionObserver } from "../dispatcher/leader-service.ts";
 import type { SessionClosed, SessionOpened, SessionsAnnounced } from "../dispatcher/leader-port.ts";
@@ -10,7 +10,7 @@ import { DOWN_MESSAGES, ifStorable } from "../planner/causes.ts";
 import { Brake, isMassFailure } from "./brake.ts";
 import { decideNodeLiveness, type NodeFacts, type Verdict } from "./decide.ts";
 import type { GossipPort, Suspicion } from "../ports/gossip.ts";
-import { NODES_PER_TRANSACTION_MAX, WRITE_RETRY_DELAY_MS } from "./limits.ts";
+import { NODES_PER_TURN_MAX, NODES_PER_TRANSACTION_MAX, WRITE_RETRY_DELAY_MS } from "./limits.ts";
 import { NodeRecord } from "./node-record.ts";
 import { accusersOf } from "./outage.ts";
 import { resolveLivenessOptions, withSwarmSettings, type LivenessOptions } from "./options.ts";
@@ -62,6 +62,8 @@ class Monitor implements NodeMonitor {
   readonly #managerIds = new Set<string>();
   /** Nodes that are down or restart, but are not stored as such yet. */
   readonly #downIds = new Set<string>();
+  /** Nodes that wait for their check, because there were too many for one turn of the event loop. */
+  readonly #uncheckedIds = new Set<string>();
   /** `#options` with the settings of the swarm. */
   #times: LivenessOptions;
   #leadingSinceMs = 0;
@@ -102,16 +104,13 @@ class Monitor implements NodeMonitor {
     this.#records.clear();
     this.#managerIds.clear();
     this.#downIds.clear();
+    this.#uncheckedIds.clear();
   }
 
   sessionOpened(session: Pick<SessionOpened, "managerId" | "nodeId" | "sessionId">): void {
     this.#requireLeading();
-    const { managerId, nodeId, sessionId } = session;
-    this.#requireManager(managerId);
-    if (this.#store.view().get("node", nodeId) === undefined) return;
-    this.#managerIds.add(managerId);
-    this.#recordOf(nodeId).opened(sessionId, managerId, this.#clock.now());
-    this.#check(nodeId);
+    this.#requireManager(session.managerId);
+    if (this.#open(session.managerId, session)) this.#check(session.nodeId);
   }
 
   sessionClosed({ nodeId, sessionId, reason }: SessionClosed): void {
@@ -126,9 +125,16 @@ class Monitor implements NodeMonitor {
     this.#requireLeading();
     this.#requireManager(managerId);
     this.#closeAllAt(managerId, new Set(sessions.map(({ sessionId }) => sessionId)));
-    for (const { nodeId, sessionId } of sessions) {
-      this.sessionOpened({ managerId, nodeId, sessionId });
-    }
+    const opened = sessions.filter((session) => this.#open(managerId, session));
+    void this.#checkInTurns(opened.map(({ nodeId }) => nodeId));
+  }
+
+  /** Returns whether the node exists. */
+  #open(managerId: string, { nodeId, sessionId }: SessionsAnnounced["sessions"][number]): boolean {
+    if (this.#store.view().get("node", nodeId) === undefined) return false;
+    this.#managerIds.add(managerId);
+    this.#recordOf(nodeId).opened(sessionId, managerId, this.#clock.now());
+    return true;
   }
 
   #requireLeading(): void {
@@ -145,9 +151,11 @@ class Monitor implements NodeMonitor {
 
   #closeAllAt(managerId: string, still: ReadonlySet<string>): void {
     if (!this.#managerIds.has(managerId)) return;
-    for (const [nodeId, record] of this.#records) {
-      if (record.closedAt(managerId, still, this.#clock.now())) this.#check(nodeId);
-    }
+    const nowMs = this.#clock.now();
+    const closedIds: string[] = [];
+    for (const [nodeId, record] of this.#records)
+      if (record.closedAt(managerId, still, nowMs)) closedIds.push(nodeId);
+    void this.#checkInTurns(closedIds);
   }
 
   /**
@@ -201,7 +209,20 @@ class Monitor implements NodeMonitor {
     for (const nodeId of [...this.#records.keys()]) {
       if (view.get("node", nodeId) === undefined) this.#forget(nodeId);
     }
-    for (const node of view.list("node")) this.#check(node.id);
+    void this.#checkInTurns(Array.from(view.list("node"), ({ id }) => id));
+  }
+
+  /** Begins at once, unless earlier nodes still wait. */
+  async #checkInTurns(nodeIds: readonly string[]): Promise<void> {
+    const isRunning = this.#uncheckedIds.size > 0;
+    for (const id of nodeIds) this.#uncheckedIds.add(id);
+    if (isRunning) return;
+    let count = 0;
+    for (const id of this.#uncheckedIds) {
+      this.#uncheckedIds.delete(id);
+      this.#check(id);
+      if (++count % NODES_PER_TURN_MAX === 0) await nextTurn(this.#clock);
+    }
   }
 
   #forget(nodeId: string): void {
