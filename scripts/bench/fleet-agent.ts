@@ -1,4 +1,3 @@
-import { SimulatedDisk } from "../../packages/node/src/testing/disk.ts";
 import { SimulatedTasks } from "../../packages/node/src/testing/tasks.ts";
 import { createRandom } from "../../packages/simkit/src/index.ts";
 import {
@@ -11,6 +10,15 @@ import { type FleetNode, joinFleetNode } from "./fleet-node.ts";
 
 /** Agents that join at the same time. */
 const JOINING = 32;
+
+/** Agents encode their records as usual. They never restart here, so nothing is kept. */
+const NO_DISK: NonNullable<AgentOptions["recordFiles"]> = {
+  makeFolder: () => Promise.resolve(),
+  list: () => Promise.resolve([]),
+  read: (path) => Promise.reject(Object.assign(new Error(`no file ${path}`), { code: "ENOENT" })),
+  replace: () => Promise.resolve(),
+  removeFolder: () => Promise.resolve(),
+};
 
 /** Options of one agent that replace the usual ones. */
 type Overrides = (node: FleetNode) => Partial<AgentOptions>;
@@ -56,11 +64,10 @@ function optionsOf({ nodeId, managers, description, dial }: FleetNode, seed: num
   };
   const tasks = new SimulatedTasks({ random, setTimer, isTroubled: () => false });
   const call = <T>(work: () => T): Promise<T> => Promise.resolve(work());
-  const files = new SimulatedDisk(random).byHand();
   return {
     nodeId,
     directory: "/agent",
-    recordFiles: { ...files, makeFolder: () => Promise.resolve(), removeFolder: files.remove },
+    recordFiles: NO_DISK,
     executors: tasks.executors({ call }).slice(0, 1),
     dial: ({ address }, { signal }) => dial(address, signal),
     initialManagers: () => managers,

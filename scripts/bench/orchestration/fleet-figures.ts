@@ -122,7 +122,13 @@ async function prepareFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
   connection.close();
   const address = info.RemoteManagers[0]?.Addr ?? info.NodeAddr;
   const program = resolve(import.meta.dirname, "agent-fleet.ts");
-  const options = ["--conditions=@waggle/source", program, tokens.Worker, address, String(agents)];
+  // Thousands of agents share one heap. In a small young generation, their short-lived objects would be copied often.
+  const flags = [
+    "--conditions=@waggle/source",
+    "--min-semi-space-size=128",
+    "--max-semi-space-size=128",
+  ];
+  const options = [...flags, program, tokens.Worker, address, String(agents)];
   const fleet = spawn(process.execPath, options, { stdio: ["pipe", "pipe", "inherit"] });
   const lines = createInterface({ input: fleet.stdout })[Symbol.asyncIterator]();
   const nextLine = async (): Promise<string> => {
