@@ -146,6 +146,9 @@ export const STORE_ON_DISK_DELAY_MS = 1_000;
 /** Pause after networks and secrets could not be stored. Each attempt may fill a nearly full disk for a moment. */
 export const STORE_RETRY_MS = 30_000;
 
+/** Networks and secrets of a complete set that are indexed in one turn of the event loop. */
+export const STORE_ITEMS_PER_TURN = 5_000;
+
 /** How long a stop waits until networks and secrets are on the disk. */
 export const STORE_CLOSE_MS_MAX = 2_000;
 

@@ -3,7 +3,7 @@ import { type Assignments, type Dependency, dependencyKey } from "@waggle/swarm-
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import { orTimeout } from "../internal/or-timeout.ts";
-import { STORE_CLOSE_MS_MAX, STORE_ON_DISK_DELAY_MS, STORE_IN_MEMORY_DELAY_MS } from "../limits.ts";
+import { STORE_CLOSE_MS_MAX, STORE_ON_DISK_DELAY_MS, STORE_IN_MEMORY_DELAY_MS, STORE_ITEMS_PER_TURN } from "../limits.ts";
 import type { AgentOptions } from "../options.ts";
 import { nodeRecordFiles } from "../worker/record-files.ts";
 import { memoryFilesOf } from "./memory-files.ts";
@@ -24,13 +24,11 @@ export interface DependencyStoreOptions extends Pick<
  */
 export class DependencyStore {
   readonly #options: DependencyStoreOptions;
-  readonly #items = {
-    networks: new Map<string, Dependency>(),
-    secrets: new Map<string, Dependency>(),
-  };
+  readonly #items = noItems();
   readonly #memory: StoredCopy | undefined;
   readonly #disk: StoredCopy;
   #allowed: SecretsOnDisk = "none";
+  #applied: Promise<void> = Promise.resolve();
   #hasItems = false;
   #hasChanged = false;
 
@@ -73,18 +71,12 @@ export class DependencyStore {
   /** Items from `load` are `restored`. */
   apply(assignments: Assignments, source: "managers" | "restored"): void {
     const { dependencies = [] } = assignments;
-    this.#hasChanged ||= source === "managers";
-    if (assignments.mode === "complete") {
-      for (const group of GROUPS) this.#items[group].clear();
-      for (const item of dependencies)
-        this.#items[groupOf(item.kind)].set(dependencyKey(item), item);
-      for (const group of GROUPS) this.#note(group);
-      this.#hasItems = true;
-      this.checkSecretsOnDisk();
-      return;
-    }
-    for (const key of assignments.removedDependencies ?? []) this.#set(key, undefined);
-    for (const item of dependencies) this.#set(dependencyKey(item), item);
+    this.#applied = this.#applied.then(async () => {
+      this.#hasChanged ||= source === "managers";
+      if (assignments.mode === "complete") return this.#replace(dependencies);
+      for (const key of assignments.removedDependencies ?? []) this.#set(key, undefined);
+      for (const item of dependencies) this.#set(dependencyKey(item), item);
+    });
   }
 
   /** Call it from time to time. */
@@ -97,10 +89,25 @@ export class DependencyStore {
 
   /** Writes what is left, but waits only shortly for the disk. */
   async close({ keepsMemory }: { readonly keepsMemory: boolean }): Promise<void> {
+    await this.#applied;
     const disk = orTimeout(this.#options.clock, STORE_CLOSE_MS_MAX, this.#disk.close());
     await this.#memory?.close();
     if (!keepsMemory) await this.#memory?.remove();
     await disk;
+  }
+
+  async #replace(dependencies: readonly Dependency[]): Promise<void> {
+    const items = noItems();
+    let count = 0;
+    for (const item of dependencies) {
+      items[groupOf(item.kind)].set(dependencyKey(item), item);
+      if (++count % STORE_ITEMS_PER_TURN === 0)
+        await new Promise<void>((resolve) => this.#options.clock.setTimer(0, resolve));
+    }
+    Object.assign(this.#items, items);
+    this.#hasItems = true;
+    this.checkSecretsOnDisk();
+    for (const group of GROUPS) this.#note(group);
   }
 
   #set(key: string, item: Dependency | undefined): void {
@@ -115,6 +122,10 @@ export class DependencyStore {
     this.#memory?.note(group, key);
     this.#disk.note(group, key);
   }
+}
+
+function noItems(): Record<Group, Map<string, Dependency>> {
+  return { networks: new Map(), secrets: new Map() };
 }
 
 function groupOf(kind: string): Group {

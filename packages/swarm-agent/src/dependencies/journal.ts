@@ -103,21 +103,22 @@ export class Journal {
   /** `undefined` if the first batch is incomplete. */
   async #read(generation: string): Promise<Dependency[] | undefined> {
     const names = (await this.#files.list(generation)).filter((name) => /^\d+\.json$/.test(name));
-    const batch: (readonly [string, Dependency | undefined])[] = [];
-    let items: Map<string, Dependency> | undefined;
+    const items = new Map<string, Dependency>();
+    let batch: JournalEntry[] = [];
+    let isComplete = false;
     for (let number = 0; number < names.length; number++) {
       const path = join(generation, `${number}.json`);
       const { more, entries } = parseFile(await this.#files.read(path), path);
-      for (const entry of entries)
-        batch.push(typeof entry === "string" ? [entry, undefined] : [dependencyKey(entry), entry]);
-      if (more) continue;
-      items ??= new Map();
-      for (const [key, item] of batch.splice(0)) {
-        if (item === undefined) items.delete(key);
-        else items.set(key, item);
+      batch = batch.concat(entries);
+      // The first batch need not wait for its end, which would be a long pause.
+      if (more && isComplete) continue;
+      for (const entry of batch.splice(0)) {
+        if (typeof entry === "string") items.delete(entry);
+        else items.set(dependencyKey(entry), entry);
       }
+      isComplete ||= !more;
     }
-    return items && [...items.values()];
+    return isComplete ? [...items.values()] : undefined;
   }
 }
 
