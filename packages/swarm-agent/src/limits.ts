@@ -137,6 +137,9 @@ export const HEALTH_OUTPUT_CHARS_MAX = 200;
 /** Size of a task's record on disk. Larger files count as damaged. */
 export const TASK_RECORD_BYTES_MAX: number = 4 * 1024 * 1024;
 
+/** After a restart, how long the managers have before the stored networks are used. The kernel and the relay go on meanwhile. */
+export const RESTORE_AFTER_MS = 2_000;
+
 /** Changes of networks and secrets during this time are written to memory together. `kill -9` loses them. */
 export const STORE_IN_MEMORY_DELAY_MS = 20;
 

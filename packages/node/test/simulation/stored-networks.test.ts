@@ -54,7 +54,7 @@ test("without managers, a restart keeps networks and secrets, and a reboot only 
   run.kill(1, 2);
   run.host(2).tables.clear();
   await run.start(2);
-  await run.advance(500);
+  await run.advance(3_000);
   expect(tablesOf(run, 2)).toEqual(before);
   expect(await run.host(2).tasks.holdsSecret(secretId)).toBe(true);
 
@@ -67,8 +67,10 @@ test("without managers, a restart keeps networks and secrets, and a reboot only 
   expect(await run.host(2).tasks.holdsSecret(secretId)).toBe(false);
 });
 
-test("a node that was off does not use its stored networks if managers answer", async () => {
+test("a node does not use its stored networks if managers answer", async () => {
   const { run } = await startShop();
+  await run.restart(2);
+  await run.advance(15_000);
   run.host(2).crash("power");
   await run.call(1, ({ services }) => services.remove("web"));
   await run.start(2);

@@ -1,5 +1,7 @@
 import type { Assignments, Dependency } from "@waggle/swarm-state";
 import type { FileContents } from "../executor.ts";
+import { delay } from "../internal/delay.ts";
+import { RESTORE_AFTER_MS } from "../limits.ts";
 import { DependencyStore, type DependencyStoreOptions } from "./dependency-store.ts";
 import { FileContentStore } from "./file-contents.ts";
 import { createNetworkTracker } from "./network-tracker.ts";
@@ -11,7 +13,8 @@ export class Dependencies {
   readonly #files: FileContentStore;
   readonly #networks: NetworkTracker;
   readonly #store: DependencyStore;
-  #mayRestore = true;
+  /** Aborted when stored items are no longer wanted. */
+  readonly #settled = new AbortController();
   #restored: Promise<void> = Promise.resolve();
 
   constructor(options: NetworkTrackerOptions & DependencyStoreOptions) {
@@ -27,21 +30,21 @@ export class Dependencies {
 
   /** Call it before the tasks of the same message are started. */
   apply(assignments: Assignments): void {
-    this.#mayRestore = false;
+    if (assignments.mode === "complete") this.#settled.abort();
     this.#store.apply(assignments, "managers");
     this.#use(assignments);
   }
 
   /**
-   * Continues with what the last process stored, unless managers are faster. The copy in memory is what the kernel and the
-   * relay have, so it can be used at once. The one on disk may be old and lacks secrets, so it is only for a node that is
-   * alone. Never rejects.
+   * Continues with what the last process stored, unless managers are faster. Call it with `memory` at the start, and with
+   * `disk` when the node is alone: that copy may be old, and lacks secrets. Never rejects.
    */
   restore(place: "memory" | "disk"): Promise<void> {
     this.#restored = this.#restored.then(async () => {
-      const dependencies = this.#mayRestore ? await this.#store.load(place) : undefined;
-      if (dependencies === undefined || !this.#mayRestore) return;
-      this.#mayRestore = false;
+      if (place === "memory") await delay(this.#options.clock, RESTORE_AFTER_MS, this.#settled.signal);
+      const dependencies = this.#isSettled() ? undefined : await this.#store.load(place);
+      if (dependencies === undefined || this.#isSettled()) return;
+      this.#settled.abort();
       const fields = { place, items: dependencies.length };
       this.#options.logger.info("continuing with the stored networks and secrets", fields);
       this.#store.apply({ ...NOTHING, dependencies }, "restored");
@@ -52,7 +55,7 @@ export class Dependencies {
 
   /** Deletes what is stored. What is in effect stays. */
   deleteStored(): void {
-    this.#mayRestore = false;
+    this.#settled.abort();
     this.#store.apply(NOTHING, "managers");
   }
 
@@ -67,8 +70,12 @@ export class Dependencies {
   }
 
   close(options: { readonly keepsMemory: boolean }): Promise<void> {
-    this.#mayRestore = false;
+    this.#settled.abort();
     return this.#store.close(options);
+  }
+
+  #isSettled(): boolean {
+    return this.#settled.signal.aborted;
   }
 
   #use(assignments: Assignments): void {
