@@ -1,7 +1,8 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type CommandOptions, createHosts, type Host, type Hosts } from "@waggle/test-hosts";
-import { formSwarm, type LocalNode } from "../index.ts";
+import { formSwarm, type LocalNode, type LocalNodeOptions } from "../index.ts";
+import { foldersInMemory, forgetBoot } from "./reboot.ts";
 import { createTestNode } from "./test-node.ts";
 import { waitUntil } from "./wait-until.ts";
 
@@ -12,7 +13,7 @@ export interface Machine {
   readonly isManager: boolean;
 }
 
-export interface HostSwarmOptions {
+export interface HostSwarmOptions extends Pick<LocalNodeOptions, "flags" | "keepsTasks"> {
   readonly managers: number;
   readonly workers: number;
   /** Whether the managers run containers. Default: they do. */
@@ -32,12 +33,13 @@ export class HostSwarm {
 
   private constructor(
     hosts: Hosts,
-    { managers, managersHaveEngines = true }: Omit<HostSwarmOptions, "workers">,
+    { managers, managersHaveEngines = true, ...nodeOptions }: Omit<HostSwarmOptions, "workers">,
   ) {
     this.hosts = hosts;
     this.machines = hosts.all.map((host, index) => ({
       host,
       node: createTestNode({
+        ...nodeOptions,
         name: host.name,
         directory: host.directory,
         launcher: host.command([]),
@@ -89,6 +91,7 @@ export class HostSwarm {
     await machine.host.crash();
     await exited;
     await this.#clearMemory(machine);
+    await forgetBoot(machine.node);
   }
 
   /** Starts a crashed machine. A manager has found the leader when this resolves. */
@@ -107,19 +110,18 @@ export class HostSwarm {
 
   /** The files in memory with the secrets and configs of tasks. */
   async filesInMemory(): Promise<string[]> {
-    const found = this.machines.flatMap((machine) => this.#memoryFolders(machine));
+    const found = [...this.#nodeIds.values()].flatMap((id) => [
+      `/run/waggle-${id}`,
+      `/dev/shm/waggle-${id}`,
+    ]);
     return (await Promise.all(found.map(listFolder))).flat();
   }
 
+  /** A killed node leaves its files in memory. */
   async #clearMemory(machine: Machine): Promise<void> {
-    const folders = this.#memoryFolders(machine);
-    await Promise.all(folders.map((path) => rm(path, { recursive: true, force: true })));
-  }
-
-  /** All hosts share the memory of this machine. A killed node leaves its files there. */
-  #memoryFolders(machine: Machine): string[] {
     const id = this.#nodeIds.get(machine);
-    return id === undefined ? [] : [`/run/waggle-${id}`, `/dev/shm/waggle-${id}`];
+    const folders = id === undefined ? [] : await foldersInMemory(id);
+    await Promise.all(folders.map((path) => rm(path, { recursive: true, force: true })));
   }
 }
 

@@ -21,3 +21,4 @@ export { Shop, type ShopTask } from "./shop.ts";
 export { createTestNode, swarmNodeProgram } from "./test-node.ts";
 export { waitUntil } from "./wait-until.ts";
 export { removeWireGuardSockets } from "./wireguard-sockets.ts";
+export { foldersInMemory, forgetBoot } from "./reboot.ts";

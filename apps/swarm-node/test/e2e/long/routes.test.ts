@@ -1,9 +1,10 @@
 import { spawn } from "node:child_process";
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import {
   createRootlessNode,
+  foldersInMemory,
   formSwarm,
   get,
   type LocalNode,
@@ -202,6 +203,30 @@ describe("routes on nodes without root", { tags: ["hosts", "curl", "setpriv"] },
       )
       .toEqual([n1, n1, n1]);
     await expectNoFailure("drain");
+  });
+
+  test("without managers, a new relay serves HTTPS, and after a reboot refuses all passwords", async () => {
+    const [manager, worker] = nodes;
+    const { NodeID: id } = (await worker.client.info()).Swarm;
+    const statusOf = (...words: string[]) =>
+      curl("127.0.0.2", "-o/dev/null", "-w%{http_code}", ...words);
+    const staff = () => statusOf("-uann:secret", "https://web.test:8443/staff");
+    const restartWithout = async (folders: readonly string[]): Promise<void> => {
+      await worker.stop();
+      // A relay ends when its folder is deleted.
+      for (const path of [join(worker.dataDirectory, "relay"), ...folders])
+        await rm(path, { recursive: true });
+      await expect.poll(() => isOpen("127.0.0.2", 8443)).toBe(false);
+      await worker.start();
+      await expect.poll(() => statusOf("https://www.web.test:8443")).toMatch(/^30/);
+    };
+    await manager.stop();
+    await restartWithout([]);
+    expect(await staff()).not.toBe("401");
+    await restartWithout(await foldersInMemory(id));
+    expect(await staff()).toBe("401");
+    await manager.start();
+    await expect.poll(staff).toBe("200");
   });
 
   test("the ports close with the last route", async () => {
