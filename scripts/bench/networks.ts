@@ -1,5 +1,4 @@
 import { missingForHosts } from "../../packages/test-hosts/src/index.ts";
-import { buildNode } from "./built-node.ts";
 import type { PartOptions, Report } from "./figures.ts";
 import { measureFleetChanges, measureRealChanges } from "./networks/endpoint-changes.ts";
 import { measureNames } from "./networks/names.ts";
@@ -21,9 +20,8 @@ export function missingForNetworks(): string | undefined {
 
 /** Measures published ports, DNS, and how fast nodes follow a change of endpoints. */
 export async function measureNetworks(options: PartOptions): Promise<Report> {
-  const program = buildNode();
   options.say("starting five nodes with overlay networks");
-  const reports = await withSwarm({ program, nodes: 5, hosts: 6 }, async (swarm) => {
+  const reports = await withSwarm({ nodes: 5, hosts: 6 }, async (swarm) => {
     const server = await startWebServer(swarm);
     return [
       await measurePublishedPort(swarm, server, options),
@@ -41,6 +39,5 @@ export function missingForEndpoints(): string | undefined {
 
 /** Measures how fast three managers bring a change of endpoints to thousands of agents. */
 export function measureEndpoints(options: PartOptions): Promise<Report> {
-  const program = [process.env["npm_node_execpath"] ?? process.execPath, buildNode()[1]!];
-  return withSwarm({ program, nodes: 3, hosts: 1 }, (swarm) => measureFleetChanges(swarm, options));
+  return withSwarm({ nodes: 3, hosts: 1 }, (swarm) => measureFleetChanges(swarm, options));
 }

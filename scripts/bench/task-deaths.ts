@@ -15,8 +15,8 @@ import {
   loadTestImage,
   missingForHosts,
 } from "../../packages/test-hosts/src/index.ts";
-import { buildNode } from "./built-node.ts";
 import { type PartOptions, type Report, row } from "./figures.ts";
+import { installNode } from "./installed-node.ts";
 
 const SERVICE = "web";
 const PORT = 8080;
@@ -46,10 +46,10 @@ export function missingForTaskDeaths(): string | undefined {
  * time from the kill to the start of the last failed connection: with the only manager, and after it was killed.
  */
 export async function measureTaskDeaths(options: PartOptions): Promise<Report> {
-  const program = [process.env["npm_node_execpath"] ?? process.execPath, buildNode()[1]!];
   const hosts = await createHosts({ count: 4, engines: false });
   try {
     const [manager, worker, entry, client] = hosts.all as [Host, Host, Host, Host];
+    const program = installNode(join(manager.directory, "program"));
     await worker.startEngine();
     const image = await loadTestImage([worker], { programs: [process.execPath] });
     const nodes = [manager, worker, entry].map((host) =>

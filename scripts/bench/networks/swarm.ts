@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import {
   createDocker,
   createTestNode,
@@ -5,6 +6,7 @@ import {
   type LocalNode,
 } from "../../../packages/local-swarm/src/testing/index.ts";
 import { createHosts, type Hosts } from "../../../packages/test-hosts/src/index.ts";
+import { installNode } from "../installed-node.ts";
 
 const MANAGERS = 3;
 
@@ -17,7 +19,6 @@ export interface Swarm {
 }
 
 interface SwarmOptions {
-  readonly program: readonly string[];
   readonly nodes: number;
   /** With only one, all nodes share it, and have no overlay networks. */
   readonly hosts: number;
@@ -25,11 +26,12 @@ interface SwarmOptions {
 
 /** Runs `use` with a new swarm of three managers and maybe workers. All processes on its hosts end afterwards. */
 export async function withSwarm<T>(
-  { program, nodes: count, hosts: hostCount }: SwarmOptions,
+  { nodes: count, hosts: hostCount }: SwarmOptions,
   use: (swarm: Swarm) => Promise<T>,
 ): Promise<T> {
   const hosts = await createHosts({ count: hostCount, engines: false });
   try {
+    const program = installNode(join(hosts.get("h1").directory, "program"));
     const nodes = Array.from({ length: count }, (_, index) => {
       const host = hosts.all[index % hostCount]!;
       return createTestNode({
