@@ -59,6 +59,13 @@ export interface TaskStatusEvent {
   readonly status: TaskStatus;
 }
 
+/** A task whose state is still `running` must get no traffic, because it is ending. `isServing`: it continues after all. */
+export interface TaskServingEvent {
+  readonly type: "task:serving";
+  readonly taskId: string;
+  readonly isServing: boolean;
+}
+
 /** The task and all of its data were removed from the node. */
 export interface TaskRemovedEvent {
   readonly type: "task:removed";
@@ -75,6 +82,7 @@ export type AgentEvent =
   | ManagersLostEvent
   | ManagersReturnedEvent
   | TaskStatusEvent
+  | TaskServingEvent
   | TaskRemovedEvent;
 
 /** Called for each event, in order. Must not block. Errors are logged and otherwise ignored. */

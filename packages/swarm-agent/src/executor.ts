@@ -44,6 +44,11 @@ export interface StepOptions {
    * the waits of its spec, is given up. To prevent that, repeat the last message, which is not replicated again.
    */
   readonly onProgress?: ((message: string) => void) | undefined;
+  /**
+   * Call it with `false` as soon as a running task must get no more traffic, if the step takes longer than that: its program
+   * has ended, or it is being stopped. `true` takes that back.
+   */
+  readonly onServing?: ((isServing: boolean) => void) | undefined;
 }
 
 /** How a task ended. */

@@ -21,6 +21,7 @@ export type {
   SessionOpenedEvent,
   SessionRefusedEvent,
   TaskRemovedEvent,
+  TaskServingEvent,
   TaskStatusEvent,
 } from "./events.ts";
 export type {

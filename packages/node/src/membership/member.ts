@@ -217,7 +217,6 @@ export class Member {
       readiness,
       artifacts: this.#artifactSource(gossip),
     });
-    readiness.follow(this.#agent);
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);
     this.#followAgent(this.#agent);

@@ -43,7 +43,7 @@ export interface StartAgentOptions extends NodeContext {
   readonly containerNetworks: NodeNetworks;
   readonly relay: RunningRelay;
   readonly attachments: NodeAttachments;
-  readonly readiness: Pick<Readiness, "update">;
+  readonly readiness: Pick<Readiness, "update" | "agentChanged" | "follow">;
   readonly artifacts: ArtifactSource;
 }
 
@@ -107,7 +107,9 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       .then(({ serveProbes }) => serveProbes(connection, { ...options, host }))
       .catch(() => connection.destroy());
   });
+  agent.subscribe((event) => options.readiness.agentChanged(event));
   await agent.start();
+  options.readiness.follow(agent);
   options.relay.routing.follow(agent);
   return agent;
 }

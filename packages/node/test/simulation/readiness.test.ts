@@ -55,12 +55,15 @@ function killTask(run: Scenario, number: number): void {
   tasks.kill(tasks.running()[0]!);
 }
 
-test("without managers, a task that dies gets no traffic after 0.1 s", async () => {
+test("without managers, a task that dies gets no traffic after 0.1 s, and gets it again when it is restarted", async () => {
   const run = await startServing({ delayMs: 2_000 });
   run.host(1).crash("power");
   killTask(run, 2);
   await run.advance(100);
   expectServing(run, [3, 4]);
+  await run.timeUntil(() => run.host(2).tasks.running().length === 1);
+  await run.advance(500);
+  expectServing(run, WORKERS);
   await run.start(1);
   await run.advance(ALONE_MS);
   expectServing(run, WORKERS, [1, ...WORKERS]);
@@ -99,7 +102,7 @@ test("after the others have forgotten it, a node finds them again, and sends not
   run.kill(3);
   await run.advance(700_000);
   await run.start(3);
-  await run.advance(ALONE_MS);
+  await run.advance(3_000);
   expectServing(run, [3, 4], [3, 4]);
 });
 
@@ -122,6 +125,7 @@ test("a task that the state has ended gets no traffic, although its node restart
   await run.advance(100);
   await run.changeNode(2, { availability: "drain" });
   await expectNever(run, 2, { on: [1, 3, 4], ms: ALONE_MS });
+  expect(run.host(2).tasks.running()).toHaveLength(1);
 });
 
 test("a node that loses all datagrams for a while learns of a dead task afterwards", async () => {

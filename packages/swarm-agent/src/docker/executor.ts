@@ -10,6 +10,7 @@ import type { AttachmentOptions, ContainerAttachments } from "./attachments/type
 import { ContainerController } from "./container/controller.ts";
 import { createEndedStopper } from "./container/ended-containers.ts";
 import { setContainerAside } from "./container/previous-container.ts";
+import { ExitPoll } from "./container/exit-poll.ts";
 import { createLocalProcesses } from "./container/local-processes.ts";
 import { EngineClient } from "./engine/client.ts";
 import { EngineConditions } from "./engine/conditions.ts";
@@ -135,6 +136,7 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     engine,
     watch,
     processes: createLocalProcesses(socketPath, options.directory),
+    exits: new ExitPoll(clock),
     images: new ImageStore({ engine, clock, logger, artifacts: options.artifacts }),
     files,
     bundles: new BundleStore({

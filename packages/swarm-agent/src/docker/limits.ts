@@ -125,3 +125,9 @@ export const VOLUME_HEAD_BYTES: number = 16 * 1024;
 
 /** While a volume is verified, a checksum is reported after each such part, as a sign of progress. */
 export const VOLUME_CHECKSUM_STEP_BYTES: number = 512 * 1024;
+
+/** Interval at which the first processes of containers with traffic are checked. */
+export const EXIT_POLL_MS = 25;
+
+/** The interval is that much longer for each such number of them. */
+export const EXIT_POLL_PROCESSES = 100;

@@ -3,6 +3,7 @@ import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import type { TemplateNode } from "../internal/templates.ts";
 import type { TaskNetworks } from "../task-networks.ts";
+import type { ExitPoll } from "./container/exit-poll.ts";
 import type { LocalProcesses } from "./container/local-processes.ts";
 import type { EngineClient } from "./engine/client.ts";
 import type { EngineWatch } from "./engine/watch.ts";
@@ -17,6 +18,7 @@ export interface ExecutorParts {
   readonly engine: EngineClient;
   readonly watch: EngineWatch;
   readonly processes: LocalProcesses;
+  readonly exits: ExitPoll;
   readonly images: ImageStore;
   readonly bundles: BundleStore;
   readonly files: TaskFiles;

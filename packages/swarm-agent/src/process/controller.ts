@@ -147,13 +147,14 @@ class ProcessController implements Controller {
     await this.#untilHealthy(options);
   }
 
-  async wait({ signal }: StepOptions): Promise<TaskExit> {
+  async wait({ signal, onServing }: StepOptions): Promise<TaskExit> {
     this.#assertUsable();
     this.#health.start(() => this.#watch?.poke());
     const state = await this.#untilState(
       (current) => isOver(current) || this.#health.status === "unhealthy",
       { signal },
     ).finally(keepNameFiles(this.#options));
+    onServing?.(false);
     if (!isOver(state)) throw await this.#stopUnhealthy({ signal });
     await this.#cleanUp();
     if (state.kind === "ended") return this.#exitOf(state.exitCode);

@@ -33,6 +33,7 @@ export interface TaskRunnerOptions {
   /** Called before `onStatus`. Must not reject. */
   readonly persist: (status: TaskStatus) => Promise<void>;
   readonly onStatus: (status: TaskStatus) => void;
+  readonly onServing?: StepOptions["onServing"];
   /** The present conditions of the node. They shorten the deadlines of steps. */
   readonly conditions: () => readonly NodeCondition[];
   readonly whyNotReady?: ((task: Task) => Promise<string | undefined>) | undefined;
@@ -221,6 +222,7 @@ export class TaskRunner {
 
   async #execute(step: Step, options: StepOptions): Promise<TaskStatus> {
     const { signal } = options;
+    const { onServing } = this.#options;
     switch (step) {
       case "accept":
         await this.controller();
@@ -235,9 +237,9 @@ export class TaskRunner {
       case "start":
         return this.#start(await this.controller(), options);
       case "wait":
-        return this.#exited(await (await this.controller()).wait({ signal }));
+        return this.#exited(await (await this.controller()).wait({ signal, onServing }));
       case "shutdown":
-        await (await this.controller()).shutdown({ signal });
+        await (await this.controller()).shutdown({ signal, onServing });
         return this.#reached("shutdown", "");
       case "none":
         return this.#status;

@@ -238,6 +238,7 @@ export class Worker {
       conditions,
       whyNotReady: this.#options.whyNotReady,
       persist: (next) => records.putStatus(task.id, next),
+      onServing: (isServing) => emit({ type: "task:serving", taskId: task.id, isServing }),
       onStatus: (next) => {
         emit({ type: "task:status", taskId: task.id, status: next });
         report(task.id, next);

@@ -122,6 +122,18 @@ test("with a health check, a task runs once it is healthy", async () => {
   await starting;
 });
 
+test("a container that turns unhealthy stops serving before it is stopped", async () => {
+  const { container, controller, engine } = await setupDocker();
+  const task = await controller();
+  await task.prepare(step);
+  await task.start(step);
+  engine.containers.setHealth(container(), "unhealthy", "");
+  const seen: unknown[] = [];
+  const onServing = (isServing: boolean): void => void seen.push([isServing, container().status]);
+  await expect(task.wait({ ...step, onServing })).rejects.toMatchObject({ code: "unhealthy" });
+  expect(seen).toEqual([[false, "running"]]);
+});
+
 test("an unhealthy container is stopped, and the task fails", async () => {
   const { container, controller, engine } = await setupDocker();
   const task = await controller({ healthCheck });

@@ -11,7 +11,7 @@ import type { ExecutorParts } from "../parts.ts";
 import { endedUnseen } from "./exit.ts";
 import type { ContainerPid } from "./local-processes.ts";
 
-type Parts = Pick<ExecutorParts, "processes" | "clock">;
+type Parts = Pick<ExecutorParts, "processes" | "exits" | "clock">;
 
 /** The first process of one container. While the Engine does not answer, it is observed and stopped directly. */
 export class ContainerProcess {
@@ -44,6 +44,22 @@ export class ContainerProcess {
     const isAlive = await processes.isAlive(this.#known).catch(() => undefined);
     if (isAlive !== false) return isAlive === true ? "running" : "unknown";
     return (this.#wasFound ?? (await processes.isEngineLocal())) ? "ended" : "unknown";
+  }
+
+  /** Calls `onExit` soon after the process of a task with traffic has ended. Returns a function that ends the watch. */
+  watchExit({ addresses, targetPorts }: Task, onExit: () => void): () => void {
+    let unwatch = (): void => undefined;
+    let isOver = (addresses ?? targetPorts) === undefined;
+    // An Engine on another machine has other pids.
+    void this.state().then((state) => {
+      if (isOver || state === "unknown") return;
+      if (state === "ended") onExit();
+      else unwatch = this.#parts.exits.watch(this.pid, onExit);
+    });
+    return () => {
+      isOver = true;
+      unwatch();
+    };
   }
 
   /** Returns a check that throws if the process has ended, and the Engine had its time to report the exit code. */

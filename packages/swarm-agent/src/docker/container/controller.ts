@@ -118,7 +118,8 @@ export class ContainerController implements Controller {
     throw socketLost();
   }
 
-  async shutdown({ signal }: StepOptions): Promise<void> {
+  async shutdown({ signal, onServing }: StepOptions): Promise<void> {
+    onServing?.(false);
     const { task, parts } = this.#preparation;
     const graceSeconds = graceSecondsOf(task.spec.container);
     await orAborted(this.#change, signal);
@@ -241,11 +242,9 @@ export class ContainerController implements Controller {
       (container.pid > 0 &&
         (container.pid !== this.#connectedPid || lostBy(container) !== undefined));
     for (;;) {
-      const container = await this.#until(
-        needsAction,
-        options.signal,
-        this.#process.failIfEnded(task),
-      );
+      const unwatch = this.#process.watchExit(task, () => options.onServing?.(false));
+      const whileAway = this.#process.failIfEnded(task);
+      const container = await this.#until(needsAction, options.signal, whileAway).finally(unwatch);
       if (!container.isRunning) {
         await this.#removeFiles();
         return exitOf(container);
@@ -257,6 +256,7 @@ export class ContainerController implements Controller {
         throw disconnected(lost);
       }
       await this.#reconnect(container, options.signal);
+      options.onServing?.(true);
     }
   }
 

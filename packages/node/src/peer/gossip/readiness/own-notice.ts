@@ -1,4 +1,4 @@
-import { hasEnded, type NetworkMember, type Task } from "@waggle/swarm-state";
+import { type NetworkMember, type Task, taskStateRank } from "@waggle/swarm-state";
 import type { Clock } from "../../../base/clock.ts";
 import {
   NOTICE_CHECK_MS,
@@ -18,6 +18,8 @@ export type OwnTask = Pick<Task, "id" | "desiredState" | "jobIteration"> & {
 export interface OwnNoticeOptions {
   /** This node's tasks, with the status that they have here. */
   readonly tasks: () => readonly OwnTask[];
+  /** Whether the task has the state `running`, and is not ending. */
+  readonly runs: (taskId: string) => boolean;
   /** A task as the managers last described it. */
   readonly memberOf: (taskId: string) => Pick<NetworkMember, "ready" | "isStarting"> | undefined;
   /** Whether no manager with a quorum can be reached. */
@@ -117,7 +119,7 @@ export class OwnNotice {
     const isAlone = this.#options.isAlone();
     const news: (readonly [string, boolean])[] = [];
     for (const task of this.#options.tasks()) {
-      const isRunning = task.status.state === "running";
+      const isRunning = this.#options.runs(task.id);
       const published = this.#published.get(task.id);
       const isNews =
         published === undefined ? this.#differs(task, isAlone) : published !== isRunning;
@@ -128,11 +130,12 @@ export class OwnNotice {
 
   #differs(task: OwnTask, isAlone: boolean): boolean {
     const { ready = false, isStarting = false } = this.#options.memberOf(task.id) ?? {};
-    if (task.status.state === "running") return isStarting && isAlone;
+    if (task.desiredState !== "running") return false;
+    if (this.#options.runs(task.id)) return isStarting && isAlone;
     // The tasks of a job end all the time, and often on all nodes at once.
     if (task.jobIteration !== undefined && !isAlone) return false;
     // Other nodes may have learned already that it ran.
-    return ready || (isStarting && hasEnded(task));
+    return ready || (isStarting && taskStateRank(task.status.state) > taskStateRank("starting"));
   }
 
   /** Keeps the newest `pastMax` of the entries that the state has caught up with. Other nodes may be behind. */

@@ -1,5 +1,5 @@
 import type { MemberEvent } from "@waggle/gossip-swim";
-import type { Agent, NetworkUpdate } from "@waggle/swarm-agent";
+import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
 import type { Clock } from "../../../base/clock.ts";
 import { TASKS_CHECKED_MS } from "../../limits.ts";
@@ -10,7 +10,7 @@ import { decodeNotice, hashOfTask, isStartingNotice, type Notice } from "./notic
 import { OwnNotice } from "./own-notice.ts";
 import { ReadyMembers } from "./ready-members.ts";
 
-type OwnAgent = Pick<Agent, "subscribe" | "tasks" | "aloneSinceMs">;
+type OwnAgent = Pick<Agent, "tasks" | "aloneSinceMs">;
 
 export interface ReadinessOptions extends Pick<ReachabilityOptions, "onNode" | "onHost"> {
   readonly nodeId: string;
@@ -35,14 +35,19 @@ export class Readiness {
   readonly #own: OwnNotice;
   /** The last notice of each node, unless it is empty. It stays while the node is away or starts. */
   readonly #notices = new Map<string, Notice>();
-  /** Whether each task of this node runs. */
+  /** Whether each task of this node has the state `running`. */
   readonly #ownTasks = new Map<string, boolean>();
+  /** Those of them that are ending. */
+  readonly #ending = new Set<string>();
   #agent: OwnAgent | undefined;
+  /** Whether the node has restarted, and has found neither a manager nor another node yet. */
+  #isSearching: boolean;
   readonly #ends: (() => void)[] = [];
 
   constructor(options: ReadinessOptions) {
     const { gossip, clock } = options;
     this.#options = options;
+    this.#isSearching = options.isResumed;
     this.#members = new ReadyMembers({ ...options, runs: (member) => this.#runs(member) });
     this.#lost = new LostNodes({ gossip, clock, onChange: () => this.#reachability.allChanged() });
     this.#reachability = new Reachability({
@@ -52,6 +57,7 @@ export class Readiness {
     this.#own = new OwnNotice({
       ...options,
       tasks: () => this.#agent?.tasks() ?? [],
+      runs: (taskId) => this.#ownRuns(taskId) === true,
       memberOf: (taskId) => this.#members.get(taskId),
       isAlone: () => this.#isAlone(),
       publish: (meta) => gossip.setMeta(meta),
@@ -68,23 +74,36 @@ export class Readiness {
       this.#own.changed();
   }
 
+  /** Call it with each event of the agent, also during its start. */
+  agentChanged(event: AgentEvent): void {
+    if (event.type === "managers:lost" || event.type === "managers:returned") {
+      this.#lost.setAlone(event.type === "managers:lost");
+      this.#own.changed();
+    } else if (event.type === "session:opened") {
+      this.#isSearching = false;
+      this.#lost.setAlone(false);
+    } else if (event.type === "task:removed") {
+      this.#ownTasks.delete(event.taskId);
+      this.#ending.delete(event.taskId);
+    } else if (event.type === "task:serving") {
+      if (event.isServing) this.#ending.delete(event.taskId);
+      else this.#ending.add(event.taskId);
+      this.#taskChanged(event.taskId);
+    } else if (event.type === "task:status") {
+      const isRunning = event.status.state === "running";
+      this.#ownTasks.set(event.taskId, isRunning);
+      if (!isRunning) this.#ending.delete(event.taskId);
+      this.#taskChanged(event.taskId);
+    }
+  }
+
   /** Call it when the agent has started. */
   follow(agent: OwnAgent): void {
     const { isResumed, clock } = this.#options;
     this.#agent = agent;
     for (const { id, status } of agent.tasks()) this.#ownTasks.set(id, status.state === "running");
     this.#members.refresh(this.#ownTasks.keys());
-    this.#lost.setAlone(this.#isAlone());
     this.#ends.push(
-      agent.subscribe((event) => {
-        if (event.type === "task:status")
-          this.#taskChanged(event.taskId, event.status.state === "running");
-        else if (event.type === "task:removed") this.#ownTasks.delete(event.taskId);
-        else if (event.type === "managers:lost" || event.type === "managers:returned") {
-          this.#lost.setAlone(event.type === "managers:lost");
-          this.#own.changed();
-        }
-      }),
       clock.setTimer(isResumed ? TASKS_CHECKED_MS : 0, () => this.#own.start({ isResumed })),
     );
   }
@@ -100,18 +119,24 @@ export class Readiness {
   }
 
   #runs({ id, nodeId }: NetworkMember): boolean | undefined {
-    if (nodeId === this.#options.nodeId) return this.#ownTasks.get(id);
+    if (nodeId === this.#options.nodeId) return this.#ownRuns(id);
     return this.#notices.get(nodeId)?.get(hashOfTask(id));
   }
 
-  #taskChanged(taskId: string, isRunning: boolean): void {
-    this.#ownTasks.set(taskId, isRunning);
+  #ownRuns(taskId: string): boolean | undefined {
+    return this.#ending.has(taskId) ? false : this.#ownTasks.get(taskId);
+  }
+
+  #taskChanged(taskId: string): void {
     if (this.#members.get(taskId) === undefined) return;
     this.#members.refresh([taskId]);
     this.#own.changed();
   }
 
   #nodeChanged({ type, member: { name: nodeId, meta } }: MemberEvent): void {
+    // The stored networks may list hosts that are dead by now. The agent counts as alone only later.
+    if (this.#isSearching) this.#lost.setAlone(true);
+    this.#isSearching = false;
     if (type === "update") this.#own.heard(nodeId);
     if (type === "failed" || type === "leave") this.#forgetNotices();
     if ((type === "join" || type === "update") && !isStartingNotice(meta)) {

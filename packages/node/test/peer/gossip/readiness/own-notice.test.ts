@@ -18,6 +18,7 @@ function createNode(
   const random = createRandom(seed);
   const notice = new OwnNotice({
     tasks: () => [...tasks.values()],
+    runs: (id) => tasks.get(id)?.status.state === "running",
     memberOf: (id) => members.get(id),
     isAlone: () => node.isAlone,
     publish: (meta) => {
