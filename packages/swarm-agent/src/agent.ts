@@ -171,7 +171,7 @@ class NodeAgent implements Agent {
       whyNotReady: this.#options.whyNotReady,
     });
     this.#worker = worker;
-    worker.restore(tasks);
+    worker.restore(tasks, { isRebooted: this.#contact.interruption === "reboot" });
     this.#meter = new UsageMeter({
       running: () => worker.running(),
       read: (taskId, options) => worker.usage(taskId, options),

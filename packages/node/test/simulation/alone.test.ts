@@ -91,6 +91,20 @@ describe("a task that crashes", () => {
     expect(await run.explain()).toContain("not-restarted");
   });
 
+  test("too often within the window of its policy stays down", async () => {
+    const run = await startScenario(1, 1);
+    const restart = { maxAttempts: 3, windowMs: 120_000 };
+    const [process] = await serve(run, replicas(1), { restart });
+    run.kill(1);
+    const running: number[] = [];
+    for (let crash = 0; crash < 4; crash++) {
+      kill(run, process!);
+      await run.advance(ALONE_MS);
+      running.push(run.processes().length);
+    }
+    expect(running).toEqual([1, 1, 1, 0]);
+  });
+
   test("is reported by a node that restarted after it", async () => {
     const run = await startScenario(1, 1);
     const before = await serve(run, replicas(1));
@@ -164,11 +178,16 @@ describe("after a reboot", () => {
     expect(run.processes()).toEqual(replacement);
   });
 
-  test("a single replica that was assigned but had not started does not start", async () => {
+  test.each(["preparing", "starting"])("a single replica that was %s waits too", async (state) => {
     const run = await startScenario(1, 1);
-    run.host(2).resumeTasks = "safe";
-    run.host(2).tasks.stopEngine("freeze", 22_000);
-    expect(await serve(run, replicas(1))).toEqual([]);
+    const host = run.host(2);
+    host.resumeTasks = "safe";
+    await serve(run, replicas(0));
+    const Mode = { Replicated: { Replicas: 1 } };
+    await run.call(1, ({ services }) => services.update("app", (spec) => ({ ...spec, Mode })));
+    await run.timeUntil(() => host.member!.agent.tasks()[0]?.status.state === state, 1);
+    host.tasks.stopEngine("freeze", 2_000);
+    await run.advance(1_000);
     run.host(1).crash("power");
     await reboot(run, 2);
     expect(run.processes()).toEqual([]);

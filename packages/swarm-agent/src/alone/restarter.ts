@@ -132,7 +132,9 @@ export class Restarter {
       if (!runner.isWanted()) throw new Error("the task was stopped");
       logger.info("restarting a task without managers", { taskId: task.id, count, error });
       const endsMs = [...(this.#endsMs.get(task.id) ?? []), endedAtMs];
-      this.#endsMs.set(task.id, endsMs.slice(endsMs.length - task.spec.restart.maxAttempts));
+      // The policy looks back no further.
+      if (endsMs.length > task.spec.restart.maxAttempts) endsMs.shift();
+      this.#endsMs.set(task.id, endsMs);
       runAgain(runner, status);
     } catch (cause) {
       // Deletes its secrets again.

@@ -53,9 +53,10 @@ export class Worker {
   }
 
   /** Continues the tasks that an earlier agent recorded. Those that have not started wait: they may have been replaced. */
-  restore(stored: readonly StoredTask[]): void {
+  restore(stored: readonly StoredTask[], { isRebooted = false } = {}): void {
+    const startedRank = taskStateRank(isRebooted ? "running" : "starting");
     for (const { task, status } of stored)
-      this.#run(task, status, { isHeld: taskStateRank(status.state) < taskStateRank("starting") });
+      this.#run(task, status, { isHeld: taskStateRank(status.state) < startedRank });
   }
 
   /** From now on, starts tasks again that have ended. */
