@@ -4,6 +4,7 @@ import { findDifference, findSurplusSecret } from "./convergence.ts";
 import { Deployer } from "./deployer.ts";
 import { StackChecker } from "./stack-checker.ts";
 import { Operator } from "./operator.ts";
+import { runWithoutManagers } from "./outage.ts";
 import { StateChecker } from "./state-checker.ts";
 import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
 import { Troublemaker } from "./troublemaker.ts";
@@ -44,6 +45,7 @@ class Run {
   readonly #troublemaker: Troublemaker;
   readonly #operator: Operator;
   readonly #state: RunState;
+  readonly #count: (what: string) => void;
 
   constructor(swarm: SimulatedSwarm, random: Random, state: RunState) {
     this.#swarm = swarm;
@@ -54,6 +56,7 @@ class Run {
       this.coverage.set(what, (this.coverage.get(what) ?? 0) + 1);
       swarm.record("run", what);
     };
+    this.#count = count;
     const { fail } = state;
     const deployer = new Deployer(random.fork("stack"), count);
     this.#deployer = deployer;
@@ -92,8 +95,20 @@ class Run {
     const surplus = await findSurplusSecret(this.#swarm);
     if (surplus !== undefined) throw new Violation(surplus);
     this.#administrator.check([...this.#swarm.leader!.manager!.store.view().list("service")]);
+    if (this.#random.chance(0.25)) await this.#checkOutage();
     await this.#checkStack();
     await this.#advance(0);
+  }
+
+  async #checkOutage(): Promise<void> {
+    const options = { swarm: this.#swarm, random: this.#random.fork("outage"), count: this.#count };
+    const running = await runWithoutManagers({ ...options, fail: this.#state.fail });
+    await this.#swarm.settle(this.#troublemaker.mend());
+    await this.#converge();
+    await this.#advance(QUIET_MS);
+    const after = this.#swarm.hosts.flatMap(({ tasks }) => tasks.running());
+    const stopped = running.find((id) => !after.includes(id));
+    if (stopped !== undefined) throw new Violation(`the managers replaced healthy task ${stopped}`);
   }
 
   async #checkStack(): Promise<void> {
