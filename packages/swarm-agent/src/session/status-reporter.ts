@@ -1,4 +1,4 @@
-import { hasEnded } from "@waggle/swarm-state";
+import { hasEnded, taskStateRank } from "@waggle/swarm-state";
 import type { StatusReport, TaskStatus } from "@waggle/swarm-state";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
 import { assert } from "../internal/assert.ts";
@@ -8,6 +8,12 @@ import {
   STATUS_ACKNOWLEDGE_TIMEOUT_MS,
   STATUS_BATCH_DELAY_MS,
 } from "../limits.ts";
+
+/**
+ * Delay of the states before `starting`. Managers decide nothing by them, and each report is a write on all managers. A task
+ * that is prepared within this time needs no such report.
+ */
+const PREPARATION_DELAY_MS = 500;
 
 /** The parts of an open session that the reporter uses. */
 export interface ReportSink {
@@ -42,7 +48,7 @@ export class StatusReporter {
   report(taskId: string, status: TaskStatus): void {
     this.#pending.set(taskId, status);
     this.#unsent.add(taskId);
-    this.#schedule(hasEnded({ status }) ? 0 : STATUS_BATCH_DELAY_MS);
+    this.#schedule(delayOf(status));
   }
 
   /** Drops the status of a removed task. */
@@ -149,4 +155,10 @@ export class StatusReporter {
       this.#sink?.stalled();
     });
   }
+}
+
+function delayOf(status: TaskStatus): number {
+  if (hasEnded({ status })) return 0;
+  const isPreparing = taskStateRank(status.state) < taskStateRank("starting");
+  return isPreparing ? PREPARATION_DELAY_MS : STATUS_BATCH_DELAY_MS;
 }

@@ -44,11 +44,22 @@ test("statuses are batched for 50 ms, with the newest of each task", async () =>
   attach();
   reporter.report("a", status("accepted"));
   reporter.report("b", status("accepted"));
-  reporter.report("a", status("preparing"));
+  reporter.report("a", status("starting"));
   await clock.advance(49);
   expect(texts()).toEqual([]);
   await clock.advance(1);
-  expect(texts()).toEqual(["1: a preparing, b accepted"]);
+  expect(texts()).toEqual(["1: a starting, b accepted"]);
+});
+
+test("the states before starting wait for 500 ms", async () => {
+  const { reporter, clock, texts, attach } = setup();
+  attach();
+  reporter.report("a", status("preparing"));
+  await clock.advance(499);
+  reporter.report("a", status("ready"));
+  expect(texts()).toEqual([]);
+  await clock.advance(1);
+  expect(texts()).toEqual(["1: a ready"]);
 });
 
 test("the end of a task is reported at once, with all pending statuses", async () => {
