@@ -50,6 +50,7 @@ export interface Fleet {
 const TASKS_PER_SERVICE = 1_000;
 const WRITERS = 16;
 const POLL_MS = 500;
+const STALL_MS = 30_000;
 
 interface ListedService {
   readonly ServiceStatus: { readonly RunningTasks: number };
@@ -168,11 +169,14 @@ async function createTasks(socketPath: string, tasks: number): Promise<void> {
 async function untilRunning(socketPath: string, tasks: number): Promise<void> {
   const connection = openConnection(socketPath);
   const path = "/services?status=true";
-  for (;;) {
-    const services = await connection.send<readonly ListedService[]>("GET", path);
-    const running = services.map(({ ServiceStatus: status }) => status.RunningTasks);
-    if (running.reduce((sum, count) => sum + count, 0) >= tasks) break;
+  let most = { count: 0, sinceMs: performance.now() };
+  while (most.count < tasks) {
     await sleep(POLL_MS);
+    const services = await connection.send<readonly ListedService[]>("GET", path);
+    const count = services.reduce((sum, { ServiceStatus: status }) => sum + status.RunningTasks, 0);
+    if (count > most.count) most = { count, sinceMs: performance.now() };
+    else if (performance.now() - most.sinceMs > STALL_MS)
+      throw new Error(`only ${count} of ${tasks} tasks run; the machine may be overloaded`);
   }
   connection.close();
 }
