@@ -1,5 +1,6 @@
 import type { HostNetworkClock } from "./clock.ts";
 import { checkInteger, invalid, isIpAddress } from "./core/check-values.ts";
+import { isKey } from "./core/encryption.ts";
 import { canonical } from "./core/ipv6.ts";
 import { VXLAN_PORT_DEFAULT, WIREGUARD_PORT_DEFAULT } from "./limits.ts";
 import type { HostSystem } from "./system.ts";
@@ -26,6 +27,10 @@ export interface HostNetworkOptions {
   readonly vxlanPort?: number;
   /** UDP port of WireGuard, for encrypted networks, the same on all hosts. Default: 4788. */
   readonly wireGuardPort?: number;
+  /** The private key, in base64, unless an earlier process has left a device. Default: a new one, so after each reboot. */
+  readonly wireGuardKey?: string | undefined;
+  /** Called at the start with the private key in use, if this host supports encrypted networks. */
+  readonly onWireGuardKey?: (privateKey: string) => void;
   /**
    * Name of the nftables table: lower-case letters, digits and `_`, up to 24 characters. Two processes that use this
    * package on one host need different names. Default: `waggle`.
@@ -70,6 +75,8 @@ export function checkOptions(options: HostNetworkOptions): CheckedOptions {
   if (!isIpAddress(underlayAddress)) {
     throw invalid(`underlayAddress must be an IP address, not ${underlayAddress}`);
   }
+  if (options.wireGuardKey !== undefined && !isKey(options.wireGuardKey))
+    throw invalid("wireGuardKey must be 32 bytes in base64");
   checkInteger("vxlanPort", vxlanPort, [1, 65_535]);
   checkInteger("wireGuardPort", wireGuardPort, [1, 65_535]);
   if (!/^[a-z][a-z0-9_]{0,23}$/.test(table)) {

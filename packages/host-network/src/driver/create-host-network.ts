@@ -30,7 +30,7 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
     findUnderlay(system, underlayAddress),
     hasIpv6(system),
     missingWireGuard(system, devicePrefix),
-    adoptKeys(system, devicePrefix),
+    adoptKeys(system, devicePrefix, options.wireGuardKey),
   ]);
   const { publicKey, privateKey } = keys;
   const encryption = reason === undefined ? { publicKey } : { reason };
@@ -43,6 +43,7 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
   };
   const capabilities = { ...basics, ipv6, encryption, mtu: config.mtu };
   const unlock = await lockTable(checked.table);
+  if (reason === undefined) options.onWireGuardKey?.(privateKey);
   const { resolvers, standIn, partial = false } = options;
   const parts = { config, capabilities, resolvers, system, clock, logger, underlay, unlock };
   const network = new HostNetworkDriver({ ...parts, privateKey, partial, standIn });

@@ -12,14 +12,17 @@ type Device = Extract<Resource, { readonly kind: "wireguard" }>;
 type Peer = Extract<Resource, { readonly kind: "peer" }>;
 
 /**
- * The keys of the device that an earlier process left, or new ones. The private key is only in memory and in the
- * device, so a host has a new one after each reboot.
+ * The keys of the device that an earlier process left, or else those of the private key `given`, or new ones.
  */
-export async function adoptKeys(system: HostSystem, devicePrefix: string): Promise<KeyPair> {
+export async function adoptKeys(
+  system: HostSystem,
+  devicePrefix: string,
+  given?: string,
+): Promise<KeyPair> {
   const [device] = await listDevices(system, devicePrefix);
-  if (device === undefined) return keyPairOf();
+  if (device === undefined) return keyPairOf(given);
   const key = (await system.run("wg", ["show", device, "private-key"])).output.trim();
-  return keyPairOf(isKey(key) ? key : undefined);
+  return keyPairOf(isKey(key) ? key : given);
 }
 
 /** Reads and changes the WireGuard device of this host and its peers. */

@@ -33,7 +33,7 @@ import { relayMetrics } from "../task-networks/relay-metrics.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { type RunningRelay, startNodeRelay } from "../task-networks/relay/start-node-relay.ts";
 import { withResolvers } from "../base/with-resolvers.ts";
-import { startAgent } from "../roles/worker.ts";
+import { secretsOnDisk, startAgent } from "../roles/worker.ts";
 import type { NodeContext } from "../base/context.ts";
 import { ManagerRole } from "./manager-role.ts";
 import { PeerAddresses } from "./peer-addresses.ts";
@@ -186,6 +186,7 @@ export class Member {
       nodeId,
       address: advertise.host,
       dataPathPort: this.identity.trust?.dataPathPort,
+      storesSecrets: secretsOnDisk(context, this.identity) === "all",
     });
     this.#relay = await startNodeRelay(context, this.#identity, this.#containerNetworks);
     this.attachments = new NodeAttachments({

@@ -6,6 +6,7 @@ import type { Identity, ManagerKeys } from "../base/identity/identity.ts";
 import type { Disk } from "../base/platform.ts";
 import { KNOWN_PEERS_FILE } from "../peer/gossip/known-peers.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
+import { WIREGUARD_KEY_FILE } from "../task-networks/overlay/stored-key.ts";
 import { endRelay } from "../task-networks/relay/start-node-relay.ts";
 
 /** The folder of the Raft log and snapshots of a new manager. */
@@ -25,6 +26,7 @@ const MEMBER_FILES = [
   "last-path",
   "names.json",
   KNOWN_PEERS_FILE,
+  WIREGUARD_KEY_FILE,
   BLOB_FOLDER,
 ] as const;
 

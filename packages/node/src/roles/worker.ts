@@ -4,12 +4,14 @@ import {
   type AgentOptions,
   type ArtifactSource,
   createAgent,
+  type SecretsOnDisk,
 } from "@waggle/swarm-agent";
 import type { ManagerPeer, NodeDescription } from "@waggle/swarm-state";
 import { type Address, parseAddress } from "@waggle/transport";
 import type { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { describeTls } from "../protocols/certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
+import { deleteStoredKey } from "../task-networks/overlay/stored-key.ts";
 import { describeNode } from "./describe-node.ts";
 import { NodeError } from "../base/errors.ts";
 import type { Readiness } from "../peer/gossip/readiness/readiness.ts";
@@ -84,14 +86,15 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
     tasksWhenRemoved: options.tasksWhenRemoved,
     resumeTasks: options.resumeTasks,
     isCutOff: () => hasOtherWorkers(identity.current) && !options.reachesOthers(),
-    secretsOnDisk: () => {
-      if (identity.current.manager?.unlockKey !== undefined) return "none";
-      return options.storesSecrets === true ? "all" : "issued-keys";
-    },
+    secretsOnDisk: () => secretsOnDisk(options, identity.current),
     whyNotReady: (task) => options.relay.routing.whyNotReady(task),
   });
   options.relay.relay.subscribe(() => agent.refreshDescription());
   options.conditions.reportWith(() => agent.refreshDescription());
+  identity.subscribe((now, before) => {
+    if (secretsOnDisk(options, now) !== secretsOnDisk(options, before))
+      void deleteStoredKey(options);
+  });
   identity.onStored(() => agent.refreshDescription());
   agent.subscribe((event) => options.logger.debug("agent", { event }));
   const logs = createLogServer(network.clock, (request, streamOptions) =>
@@ -108,6 +111,9 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       .catch(() => connection.destroy());
   });
   agent.subscribe((event) => options.readiness.agentChanged(event));
+  agent.subscribe((event) => {
+    if (event.type === "session:refused" && event.fatal) void deleteStoredKey(options);
+  });
   await agent.start();
   options.readiness.follow(agent);
   options.relay.routing.follow(agent);
@@ -120,10 +126,24 @@ function hasOtherWorkers({ trust, managers, manager }: Identity): boolean {
   return nodesAtLeast > managers.length + (manager === undefined ? 1 : 0);
 }
 
+/** The disk of a manager with autolock must reveal no secret. */
+export function secretsOnDisk(
+  { storesSecrets }: NodeContext,
+  { manager }: Identity,
+): SecretsOnDisk {
+  if (manager?.unlockKey !== undefined) return "none";
+  return storesSecrets === true ? "all" : "issued-keys";
+}
+
 /** Stops the tasks that still run on a locked manager, and removes their networks. */
 export async function stopLockedTasks(context: NodeContext, node: NodeName): Promise<void> {
   const address = parseAddress(node.advertiseAddress).host;
-  const networks = await openNodeNetworks({ ...context, nodeId: node.nodeId, address });
+  const networks = await openNodeNetworks({
+    ...context,
+    nodeId: node.nodeId,
+    address,
+    storesSecrets: false,
+  });
   const agent = createAgent({
     ...localOptions(context, node, networks),
     dial: () => Promise.reject(new NodeError("locked", LOCKED)),

@@ -41,7 +41,8 @@ export class Dependencies {
    */
   restore(place: "memory" | "disk"): Promise<void> {
     this.#restored = this.#restored.then(async () => {
-      if (place === "memory") await delay(this.#options.clock, RESTORE_AFTER_MS, this.#settled.signal);
+      if (place === "memory")
+        await delay(this.#options.clock, RESTORE_AFTER_MS, this.#settled.signal);
       const dependencies = this.#isSettled() ? undefined : await this.#store.load(place);
       if (dependencies === undefined || this.#isSettled()) return;
       this.#settled.abort();

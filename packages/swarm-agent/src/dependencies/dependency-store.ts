@@ -3,7 +3,12 @@ import { type Assignments, type Dependency, dependencyKey } from "@waggle/swarm-
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import { orTimeout } from "../internal/or-timeout.ts";
-import { STORE_CLOSE_MS_MAX, STORE_ON_DISK_DELAY_MS, STORE_IN_MEMORY_DELAY_MS, STORE_ITEMS_PER_TURN } from "../limits.ts";
+import {
+  STORE_CLOSE_MS_MAX,
+  STORE_ON_DISK_DELAY_MS,
+  STORE_IN_MEMORY_DELAY_MS,
+  STORE_ITEMS_PER_TURN,
+} from "../limits.ts";
 import type { AgentOptions } from "../options.ts";
 import { nodeRecordFiles } from "../worker/record-files.ts";
 import { memoryFilesOf } from "./memory-files.ts";

@@ -19,11 +19,18 @@ import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
 import { hasMarker, setMarker } from "./overlay-marker.ts";
 import { standInOf } from "./stand-in.ts";
+import { storedKeyOptions } from "./stored-key.ts";
 import { toTaskNetwork } from "./task-network.ts";
 
 export interface NodeNetworksOptions extends Pick<
   NodeContext,
-  "dataDirectory" | "program" | "platform" | "logger" | "usesOverlay" | "conditions"
+  | "dataDirectory"
+  | "program"
+  | "platform"
+  | "logger"
+  | "usesOverlay"
+  | "conditions"
+  | "storesSecrets"
 > {
   readonly nodeId: string;
   /** This node's advertised address, without port. */
@@ -77,6 +84,7 @@ export interface NodeNetworks extends TaskNetworks {
 /** If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
   const standIn = standInOf(options);
+  const keys = await storedKeyOptions(options);
   if (options.usesOverlay === false) {
     await options.platform.disk.remove(standIn.file).catch(() => undefined);
     if ((await hasMarker(options)) && (await removeOverlayNetworks(options)))
@@ -84,7 +92,7 @@ export async function openNodeNetworks(options: NodeNetworksOptions): Promise<No
     return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
   }
   try {
-    const host = await createCapableHostNetwork({ ...options, standIn });
+    const host = await createCapableHostNetwork({ ...options, standIn }, keys);
     await setMarker(options, true);
     return new HostNodeNetworks(host, options);
   } catch (error) {
@@ -117,16 +125,20 @@ export async function removeOverlayNetworks({ platform, logger }: HostContext): 
 }
 
 /** @throws HostNetworkError with the reason if this host does not support overlay networks. */
-async function createCapableHostNetwork({
-  address,
-  dataPathPort,
-  standIn,
-  platform,
-  logger,
-}: Pick<NodeNetworksOptions, "address" | "dataPathPort"> &
-  HostContext &
-  Pick<HostNetworkOptions, "standIn">): Promise<HostNetwork> {
+async function createCapableHostNetwork(
+  {
+    address,
+    dataPathPort,
+    standIn,
+    platform,
+    logger,
+  }: Pick<NodeNetworksOptions, "address" | "dataPathPort"> &
+    HostContext &
+    Pick<HostNetworkOptions, "standIn">,
+  keys: Partial<HostNetworkOptions> = {},
+): Promise<HostNetwork> {
   const host = await platform.hostNetwork.open({
+    ...keys,
     underlayAddress: address,
     partial: true,
     ...(standIn && { standIn }),
@@ -164,6 +176,10 @@ const withoutNetworks: Omit<NodeNetworks, "diagnose"> = {
   close: () => Promise.resolve(),
 };
 
+const NEW_KEY =
+  "waiting until the managers pass on this node's new key for encrypted networks. To keep the key over a reboot, run the" +
+  " node with --store-secrets";
+
 class HostNodeNetworks implements NodeNetworks {
   readonly drivers: readonly string[];
   readonly wireGuardKey: string | undefined;
@@ -174,6 +190,8 @@ class HostNodeNetworks implements NodeNetworks {
   readonly #metrics: NetworkMetrics;
   readonly #report: (conditions: readonly NodeCondition[]) => void;
   #conditions: readonly NodeCondition[] = [];
+  /** The public key that other nodes expect of this one. */
+  #announcedKey: string | undefined;
 
   constructor(host: HostNetwork, options: NodeNetworksOptions) {
     const { nodeId, address, conditions, logger } = options;
@@ -210,6 +228,8 @@ class HostNodeNetworks implements NodeNetworks {
 
   update(update: NetworkUpdate): void {
     this.#metrics.update(update);
+    const own = update.changed.find(({ id }) => id === this.#options.nodeId);
+    if (own?.kind === "member") this.#announcedKey = own.hostKey;
     if (update.complete) this.#changes.replaceAll(this.#translator.toState(update.changed));
     else this.#changes.apply(this.#translator.toChange(update));
   }
@@ -232,7 +252,14 @@ class HostNodeNetworks implements NodeNetworks {
   }
 
   async join(task: Task): Promise<readonly TaskNetwork[]> {
-    return task.addresses === undefined ? [] : this.networksAt(task.addresses);
+    if (task.addresses === undefined) return [];
+    const networks = await this.networksAt(task.addresses);
+    const isEncrypted = ({ networkId }: NetworkAddress): boolean =>
+      this.#translator.network(networkId)?.spec.encrypted === true;
+    const hasNewKey = this.#announcedKey !== undefined && this.#announcedKey !== this.wireGuardKey;
+    if (hasNewKey && task.addresses.some(isEncrypted))
+      throw new ExecutorError("temporary", NEW_KEY);
+    return networks;
   }
 
   gatewayOf(networkId: string): string | undefined {
