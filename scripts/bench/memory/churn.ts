@@ -38,10 +38,20 @@ export class Churn {
 
   /** The whole life of a service with a secret and a route, while a client follows the events. */
   async round(number: number): Promise<void> {
-    const { secrets, services } = this.#api;
     const name = `round-${number}`;
     const events = this.#untilRemoved(name);
     events.catch(() => undefined);
+    try {
+      await this.#createAndUse(name);
+    } finally {
+      await this.#api.services.remove(name);
+      await this.#api.secrets.remove(name);
+    }
+    await events;
+  }
+
+  async #createAndUse(name: string): Promise<void> {
+    const { secrets, services } = this.#api;
     const secret = await secrets.create({ Name: name, Data: btoa(name) });
     const file = { Name: "key", UID: "0", GID: "0", Mode: 0o400 };
     const Secrets = [{ SecretID: secret.ID, SecretName: name, File: file }];
@@ -60,13 +70,10 @@ export class Churn {
     await Readable.from(services.logs(name)).toArray();
     await Readable.from(services.logs("crashing")).toArray();
     for (let change = 0; change < LABEL_CHANGES; change++) {
-      const label = { change: `${number}.${change}` };
+      const label = { change: `${name}.${change}` };
       await services.update("web", (spec) => ({ ...spec, Labels: { ...spec.Labels, ...label } }));
     }
     await this.#visit();
-    await services.remove(name);
-    await secrets.remove(name);
-    await events;
   }
 
   async #untilRemoved(name: string): Promise<void> {

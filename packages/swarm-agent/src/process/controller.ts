@@ -25,7 +25,7 @@ import type { ProcessHealth } from "./health/process-health.ts";
 import type { ProcessTable } from "./identity.ts";
 import { launch } from "./launch.ts";
 import type { Launch } from "./launch.ts";
-import { KILLED_POLL_MS, KILL_TIMEOUT_MS, LAUNCH_TIMEOUT_MS, LIVENESS_POLL_MS } from "./limits.ts";
+import { KILLED_POLL_MS, KILL_TIMEOUT_MS, LAUNCH_TIMEOUT_MS } from "./limits.ts";
 import { LogCollector } from "./logs/collector.ts";
 import { logSettings } from "./logs/log-options.ts";
 import { readLog } from "./logs/read-log.ts";
@@ -34,14 +34,7 @@ import { keepNameFiles } from "./mounts/keep-name-files.ts";
 import type { ProcessMounts } from "./mounts/process-mounts.ts";
 import type { ProcessNetwork } from "./network/process-network.ts";
 import { OutputWatch } from "./output-watch.ts";
-import {
-  isLaunched,
-  isOver,
-  livingMain,
-  observeProcess,
-  signalGroup,
-  signalMain,
-} from "./process-state.ts";
+import { isLaunched, isOver, observeProcess, signalGroup, signalMain } from "./process-state.ts";
 import type { ProcessState } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
 import { usageOfSession } from "./usage.ts";
@@ -375,9 +368,8 @@ class ProcessController implements Controller {
   /** Starts to copy the process's output into the log. */
   #follow(): void {
     if (this.#watch !== undefined || this.#released) return;
-    const { clock, files, table } = this.#options;
-    const isUnchanged = async () => (await livingMain(files, table)) !== undefined;
-    this.#watch = watchFolder(files.directory, { clock, pollMs: LIVENESS_POLL_MS, isUnchanged });
+    const { clock } = this.#options;
+    this.#watch = watchFolder(this.#options);
     this.#output = new OutputWatch({
       directory: this.#files.output,
       clock,

@@ -1,8 +1,12 @@
 import { watch } from "node:fs";
 import type { FSWatcher } from "node:fs";
 import type { AgentClock, AgentTimer } from "../clock.ts";
+import type { ProcessTable } from "./identity.ts";
+import { LIVENESS_POLL_MS } from "./limits.ts";
+import { livingMain } from "./process-state.ts";
+import type { TaskFiles } from "./task-files.ts";
 
-/** Reports possible changes in a folder, from file system events and from a slow poll. */
+/** Reports possible changes in a task's folder, from file system events and from a slow poll. */
 export interface FolderWatch {
   /** Calls `listener` on every possible change. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void;
@@ -13,21 +17,21 @@ export interface FolderWatch {
 
 export interface FolderWatchOptions {
   readonly clock: AgentClock;
-  readonly pollMs: number;
-  /** A cheap check that lets a poll skip the listeners. */
-  readonly isUnchanged: () => Promise<boolean>;
+  readonly files: TaskFiles;
+  readonly table: ProcessTable;
 }
 
-export function watchFolder(directory: string, options: FolderWatchOptions): FolderWatch {
+export function watchFolder({ clock, files, table }: FolderWatchOptions): FolderWatch {
   const listeners = new Set<() => void>();
   const poke = (): void => {
     for (const listener of [...listeners]) listener();
   };
-  const watcher = openWatcher(directory, poke);
+  const watcher = openWatcher(files.directory, poke);
   let timer: AgentTimer | undefined;
   const schedule = (): void => {
-    timer = options.clock.setTimer(options.pollMs, () => {
-      options.isUnchanged().then((isUnchanged) => isUnchanged || poke(), poke);
+    timer = clock.setTimer(LIVENESS_POLL_MS, () => {
+      // The listeners read much more, and would find nothing new while the command runs.
+      livingMain(files, table).then((pid) => pid ?? poke(), poke);
       schedule();
     });
   };
