@@ -8,7 +8,7 @@ import { type CampaignOptions, runCampaign } from "./soak-hosts/campaign.ts";
 import { FAULTS } from "./soak-hosts/faults.ts";
 
 const NAMES = FAULTS.map(({ name }) => name);
-const USAGE = `usage: npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…]
+const USAGE = `usage: npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT]
 faults: ${NAMES.join(", ")}`;
 
 const PROGRAMS = {
@@ -29,6 +29,7 @@ function readOptions(): CampaignOptions {
       seed: { type: "string", default: String(randomInt(1e9)) },
       faults: { type: "string" },
       without: { type: "string" },
+      earlier: { type: "string" },
     },
   });
   const [chosen, without] = [values.faults?.split(",") ?? NAMES, values.without?.split(",") ?? []];
@@ -38,7 +39,12 @@ function readOptions(): CampaignOptions {
   if (!(Number(values.minutes) > 0)) throw new Error("--minutes takes a number above 0");
   const faults = FAULTS.filter(({ name }) => chosen.includes(name) && !without.includes(name));
   if (faults.length === 0) throw new Error("--without leaves no fault");
-  return { seed: Number(values.seed), minutes: Number(values.minutes), faults };
+  return {
+    seed: Number(values.seed),
+    minutes: Number(values.minutes),
+    faults,
+    earlier: values.earlier,
+  };
 }
 
 async function main(): Promise<number> {

@@ -21,6 +21,8 @@ export interface CampaignOptions {
   /** No round begins after this time. */
   readonly minutes: number;
   readonly faults: readonly Fault[];
+  /** A commit whose program runs as a worker on a sixth host. */
+  readonly earlier: string | undefined;
 }
 
 /** Resolves to whether it found nothing. The hosts are removed in any case. */
@@ -28,14 +30,15 @@ export async function runCampaign(
   options: CampaignOptions,
   interrupted: AbortSignal,
 ): Promise<boolean> {
-  const { seed, minutes, faults } = options;
+  const { seed, minutes, faults, earlier } = options;
+  const count = earlier === undefined ? 5 : 6;
   const run = new Run(await mkdtemp(join(tmpdir(), `waggle-soak-${seed}-`)), interrupted);
   const swarm = new Swarm(run);
-  run.say(`hosts seed ${seed}: building the program, and starting five hosts`);
+  run.say(`hosts seed ${seed}: building the program, and starting ${count} hosts`);
   let hosts: Hosts | undefined;
   try {
-    hosts = await createHosts({ count: 5, engines: true });
-    await swarm.install(hosts);
+    hosts = await createHosts({ count, engines: true });
+    await swarm.install(hosts, earlier);
     await playRounds(swarm, options);
   } catch (error) {
     run.fail(messageOf(error));
@@ -46,10 +49,11 @@ export async function runCampaign(
   if (hasFailed) {
     const only =
       faults.length < FAULTS.length ? ` --faults ${faults.map(({ name }) => name).join()}` : "";
+    const old = earlier === undefined ? "" : ` --earlier ${earlier}`;
     run.say(`hosts seed ${seed} FAILED: ${finding}`);
     await saveEvidence(swarm);
     run.say(`logs: ${run.folder}`);
-    run.say(`again: npm run soak -- --only hosts --minutes ${minutes} --seed ${seed}${only}`);
+    run.say(`again: npm run soak -- --only hosts --minutes ${minutes} --seed ${seed}${only}${old}`);
   }
   if (hosts !== undefined) await removeHosts(swarm, hosts);
   if (!hasFailed) await rm(run.folder, { recursive: true });
@@ -96,12 +100,9 @@ async function playRound(
   random: Random,
 ): Promise<void> {
   const { run } = swarm;
-  let [isHealed, isChecked] = [false, false];
+  let isChecked = false;
   const playAndCheck = async (): Promise<void> => {
-    await run.all([
-      playFaults(swarm, faults, random.fork("faults")).then(() => (isHealed = true)),
-      users.work(random.fork("users"), () => isHealed),
-    ]);
+    await playFaults(swarm, users, faults, random.fork("faults"));
     const healedAt = run.minutes;
     await checkSwarm(swarm, users);
     run.say(`  all checks passed ${Math.round((run.minutes - healedAt) * 60)} s after the faults`);

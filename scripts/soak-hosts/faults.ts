@@ -1,10 +1,13 @@
 import type { Random } from "../../packages/simkit/src/index.ts";
 import type { Machine } from "./machine.ts";
 import { join, leave, removeNode, rotateRoot, setAutolock, setRole } from "./operator.ts";
+import { playOutage } from "./outage.ts";
 import { MANAGERS_MIN, type Swarm } from "./swarm.ts";
+import type { Users } from "./users.ts";
 
 export interface Scene {
   readonly swarm: Swarm;
+  readonly users: Users;
   /** No other fault of the round has this machine. */
   readonly machine: Machine;
   /** The id and the role of its node before the round. */
@@ -23,6 +26,8 @@ export interface Fault {
   readonly changesMembers?: true;
   /** It is over before the other faults of the round begin. */
   readonly isFirst?: true;
+  /** It concerns all machines. Its round has no other fault, and users change nothing. */
+  readonly hasOwnRound?: true;
   /** Causes the fault and heals it. */
   readonly play: (scene: Scene) => Promise<void>;
 }
@@ -216,4 +221,5 @@ export const FAULTS: readonly Fault[] = [
   ...NETWORK_FAULTS,
   ...DISK_FAULTS,
   ...OPERATIONS,
+  { name: "outage", hasOwnRound: true, play: playOutage },
 ];

@@ -1,8 +1,12 @@
-import { existsSync } from "node:fs";
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Client } from "../../packages/client/src/index.ts";
-import { createTestNode, type LocalNode } from "../../packages/local-swarm/src/testing/index.ts";
+import {
+  createTestNode,
+  foldersInMemory,
+  forgetBoot,
+  type LocalNode,
+} from "../../packages/local-swarm/src/testing/index.ts";
 import type { Disk, Host } from "../../packages/test-hosts/src/index.ts";
 import type { Run } from "./run.ts";
 
@@ -15,6 +19,7 @@ interface MachineParts {
   /** Holds the data directory. */
   readonly disk: Disk;
   readonly program: readonly string[];
+  readonly isEarlier: boolean;
   /** All unlock keys that the swarm has had. */
   readonly unlockKeys: ReadonlySet<string>;
 }
@@ -25,6 +30,8 @@ export class Machine {
   readonly host: Host;
   readonly disk: Disk;
   readonly node: LocalNode;
+  /** Whether its program is of an earlier release. It can only be a worker. */
+  readonly isEarlier: boolean;
   /** The role that the operator has given it. */
   role: "manager" | "worker" = "worker";
   hasPower = true;
@@ -39,6 +46,7 @@ export class Machine {
     this.name = host.name;
     this.host = host;
     this.disk = parts.disk;
+    this.isEarlier = parts.isEarlier;
     this.node = createTestNode({
       name: host.name,
       directory: host.directory,
@@ -46,24 +54,27 @@ export class Machine {
       program,
       listenAddress: `${host.address}:2377`,
       engine: host.engineSocket,
-      flags: host.name === RELAY_HOST ? ["--no-overlay"] : [],
+      flags: [
+        ...(host.name === RELAY_HOST ? ["--no-overlay"] : []),
+        ...(parts.isEarlier ? [] : ["--resume-tasks=safe", "--store-secrets"]),
+      ],
       keepsTasks: true,
     });
   }
 
   /**
-   * What its nodes have in memory, which all hosts share: the secrets of containers, and the file that names the owner
+   * What its nodes have in memory, which all hosts share: networks and secrets, and the file that names the owner
    * of the overlay networks.
    */
   async filesInMemory(): Promise<string[]> {
-    const found = [...this.nodeIds].flatMap((id) => [`/run/waggle-${id}`, `/dev/shm/waggle-${id}`]);
+    const found = (await Promise.all([...this.nodeIds].map(foldersInMemory))).flat();
     for (const name of (await readdir("/run")).filter((each) =>
       each.startsWith("waggle-overlay-"),
     )) {
       const owner = await readFile(join("/run", name), "utf8").catch(() => "");
       if (this.nodeIds.has(owner)) found.push(join("/run", name));
     }
-    return found.filter((path) => existsSync(path));
+    return found;
   }
 
   async info() {
@@ -114,6 +125,7 @@ export class Machine {
     await exited;
     await this.disk.remount();
     await this.clearMemory();
+    await forgetBoot(this.node);
   }
 
   async powerOn(): Promise<void> {

@@ -29,6 +29,7 @@ export const FIXED_SERVICES: readonly Service[] = [
     image: "waggle-test:1",
     replicas: "global",
     networks: Object.keys(NETWORKS),
+    port: TARGET_PORT - 1,
   },
   { name: "processes", image: "process", replicas: "global", networks: Object.keys(NETWORKS) },
   {

@@ -28,14 +28,16 @@ export class Swarm {
     return this.machines.filter(({ role }) => role === "manager");
   }
 
-  /** Installs the program, the image and a disk on each host. */
-  async install(hosts: Hosts): Promise<void> {
+  /** Installs the program, the image and a disk on each host. The last one gets the program of the commit `earlier`. */
+  async install(hosts: Hosts, earlier: string | undefined): Promise<void> {
     const { run, unlockKeys } = this;
-    const program = await buildCopy(hosts.get("h1").directory);
+    const current = await buildCopy(hosts.get("h1").directory);
     await loadTestImage(hosts.all);
     for (const host of hosts.all) {
       const disk = await mountDisk(host, host.name, DISK_MEGABYTES);
-      this.machines.push(new Machine({ run, host, disk, program, unlockKeys }));
+      const isEarlier = earlier !== undefined && host === hosts.all.at(-1);
+      const program = isEarlier ? await buildCommit(earlier, host.directory) : current;
+      this.machines.push(new Machine({ run, host, disk, program, isEarlier, unlockKeys }));
     }
   }
 
@@ -79,4 +81,15 @@ async function buildCopy(folder: string): Promise<string[]> {
     },
   );
   return [process.execPath, join(folder, "bin/swarm-node.cjs")];
+}
+
+/** Needs the history of this repository, and npm's registry. */
+async function buildCommit(commit: string, parent: string): Promise<string[]> {
+  const folder = join(parent, "earlier");
+  const script =
+    'mkdir "$2" && git archive -o "$2.tar" "$3" && tar -xf "$2.tar" -C "$2" && "$1" "$2/apps/swarm-node/bundler/bundle.mjs"';
+  await promisify(execFile)("sh", ["-c", script, "sh", process.execPath, folder, commit], {
+    cwd: resolve(import.meta.dirname, "../.."),
+  });
+  return [process.execPath, join(folder, "apps/swarm-node/bin/swarm-node.cjs")];
 }

@@ -40,9 +40,16 @@ export async function watchTraffic(
   }
 }
 
+/** The part of a swarm that must work. */
+interface Part {
+  readonly machines: readonly Machine[];
+  /** Default: all. */
+  readonly services?: ReadonlySet<string>;
+}
+
 /** @throws unless each port and each name answers from every node. */
-export async function checkTraffic(swarm: Swarm, users: Users): Promise<void> {
-  const sources = findSources(swarm, users);
+export async function checkTraffic(swarm: Swarm, users: Users, part: Part = swarm): Promise<void> {
+  const sources = findSources(part, users);
   const problems = swarm.machines.map(async (machine) => {
     const found: string[] = [];
     for (const source of sources.filter((each) => each.machine === machine)) {
@@ -54,8 +61,12 @@ export async function checkTraffic(swarm: Swarm, users: Users): Promise<void> {
 }
 
 /** Each host asks for the ports at its own address and at the next host's. The tasks of global services ask for names. */
-function findSources({ machines }: Swarm, users: Users): Source[] {
-  const services = users.ledger.names("services").map((name) => users.services.get(name)!);
+function findSources({ machines, services: only }: Part, users: Users): Source[] {
+  const isAsked = (name: string): boolean => only?.has(name) ?? true;
+  const services = users.ledger
+    .names("services")
+    .filter(isAsked)
+    .map((name) => users.services.get(name)!);
   const hosts = machines.map((machine, index): Source => {
     const ports = [machine, machines[(index + 1) % machines.length]!].flatMap(({ host }) =>
       services.flatMap(({ name, port }) =>
@@ -69,8 +80,8 @@ function findSources({ machines }: Swarm, users: Users): Source[] {
   );
   const tasks = findReplicas().flatMap(({ pid, service, hostName, env }): Source[] => {
     const { replicas, relaysTo } = users.services.get(service)!;
-    if (replicas !== "global") return [];
-    const machine = machines.find(({ name }) => name === hostName)!;
+    const machine = machines.find(({ name }) => name === hostName);
+    if (replicas !== "global" || machine === undefined || !isAsked(relaysTo ?? service)) return [];
     const enter = ["nsenter", `--target=${pid}`, "--net", "--mount"];
     const targets =
       relaysTo === undefined ? names : new Map([[env.get(addressVariable(relaysTo))!, relaysTo]]);
