@@ -12,7 +12,7 @@ const CHANGES_PER_ROUND = 20;
 /** nft 1.0.6 warns of sets that it has forgotten. */
 const MONITOR = ["sh", "-c", "exec nft monitor 2>&1"];
 const PAUSE_MS = 200;
-const TIMEOUT_MS = 180_000;
+const TIMEOUT_MS = 300_000;
 
 /** Resolves when all nodes balance the service `many` over this number of tasks. Call it before the change. */
 type InForce = (tasks: number) => Promise<unknown>;
@@ -30,7 +30,7 @@ export async function measureRealChanges(swarm: Swarm, options: PartOptions): Pr
   return measureChanges(swarm, { nodes: `${swarm.nodes.length} nodes`, inForce }, options);
 }
 
-/** A change is in force on a simulated node when its agent has passed it on. */
+/** A change is in force on a simulated node when it has decoded the message. */
 export async function measureFleetChanges(swarm: Swarm, options: PartOptions): Promise<Report> {
   const agents = options.agents ?? (options.isQuick ? 20 : 5_000);
   options.say(`starting ${agents} simulated nodes`);
@@ -38,7 +38,7 @@ export async function measureFleetChanges(swarm: Swarm, options: PartOptions): P
   const { JoinTokens: tokens } = await client.swarm.inspect();
   const { Swarm: info } = await client.info();
   const fleet = outputOf(swarm.hosts.get("h1"), [
-    ...[process.execPath, "--conditions=@waggle/source"],
+    ...[process.execPath, "--conditions=@waggle/source", "--min-semi-space-size=128"],
     ...[join(import.meta.dirname, "endpoint-fleet.ts"), tokens.Worker],
     ...[info.RemoteManagers![0]!.Addr, String(agents)],
   ]);
@@ -83,7 +83,10 @@ async function measureChanges(
   const timesMs: number[] = [];
   for (let round = 0; round < rounds; round++) {
     await scale(changes + 1);
-    for (let tasks = changes; tasks > 0; tasks--) timesMs.push(await scale(tasks));
+    for (let tasks = changes; tasks > 0; tasks--) {
+      timesMs.push(await scale(tasks));
+      say(`scaled to ${tasks}: ${seconds(timesMs.at(-1)!)}`);
+    }
   }
   const what = `endpoint change → ${nodes}`;
   const figures = `median ${seconds(median(timesMs))}, p99 ${seconds(p99(timesMs))} of ${timesMs.length}`;

@@ -172,7 +172,7 @@ export class Member {
       logger,
     });
     this.#gossip = gossip;
-    const rejoined = knownPeers.follow(gossip);
+    knownPeers.follow(gossip);
     const readiness = (this.#readiness = this.#readinessOf(gossip));
     const runId = this.#serveHolder(gossip);
     await this.#startRole(gossip);
@@ -198,7 +198,6 @@ export class Member {
       logger,
       signal: this.#stopped.signal,
     });
-    await rejoined;
     this.#agent = await startAgent({
       ...context,
       attachments: this.attachments,

@@ -51,9 +51,6 @@ export const KNOWN_PEERS_MAX = 8;
 /** Time from a change of these addresses until they are written. */
 export const KNOWN_PEERS_WRITE_MS = 1_000;
 
-/** Time for which a restarted node waits for gossip before it applies its stored networks, which may list dead tasks. */
-export const GOSSIP_JOIN_WAIT_MS = 500;
-
 /** Time for a node without managers to join the gossip. Nodes that it does not know by then get no traffic. */
 export const GOSSIP_JOINED_MS = 2_000;
 

@@ -134,6 +134,20 @@ test("a container that turns unhealthy stops serving before it is stopped", asyn
   expect(seen).toEqual([[false, "running"]]);
 });
 
+test("a container whose stop was given up serves again", async () => {
+  const { container, controller, engine } = await setupDocker();
+  const task = await controller();
+  await task.prepare(step);
+  await task.start(step);
+  const seen: boolean[] = [];
+  const onServing = (isServing: boolean): void => void seen.push(isServing);
+  await expect(task.shutdown({ signal: AbortSignal.abort(), onServing })).rejects.toThrow(/abort/);
+  const waiting = task.wait({ ...step, onServing });
+  await expect.poll(() => seen, { interval: 1 }).toEqual([false, true]);
+  engine.containers.exit(container(), 0);
+  await waiting;
+});
+
 test("an unhealthy container is stopped, and the task fails", async () => {
   const { container, controller, engine } = await setupDocker();
   const task = await controller({ healthCheck });

@@ -4,7 +4,7 @@ import type { Address } from "@waggle/transport";
 import * as z from "zod";
 import type { NodeContext } from "../../base/context.ts";
 import { codeOf, messageOf } from "../../base/errors.ts";
-import { GOSSIP_JOIN_WAIT_MS, KNOWN_PEERS_MAX, KNOWN_PEERS_WRITE_MS } from "../limits.ts";
+import { KNOWN_PEERS_MAX, KNOWN_PEERS_WRITE_MS } from "../limits.ts";
 import type { GossipNetwork } from "./gossip-network.ts";
 
 type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger">;
@@ -50,16 +50,9 @@ export class KnownPeers {
     return [...this.#peers.values()];
   }
 
-  /** Resolves when gossip has found other nodes again, or after a short time. */
-  follow(gossip: Pick<GossipNetwork, "subscribeMembers" | "stateOf">): Promise<void> {
-    return new Promise((resolve) => {
-      if (this.#peers.size === 0) resolve();
-      else this.#context.platform.clock.setTimer(GOSSIP_JOIN_WAIT_MS, resolve);
-      gossip.subscribeMembers(({ member }) => {
-        this.#note(member, (nodeId) => gossip.stateOf(nodeId) === "alive");
-        resolve();
-      });
-    });
+  follow(gossip: Pick<GossipNetwork, "subscribeMembers" | "stateOf">): void {
+    const isAlive = (nodeId: string): boolean => gossip.stateOf(nodeId) === "alive";
+    gossip.subscribeMembers(({ member }) => this.#note(member, isAlive));
   }
 
   /** Writes what has changed. Call it after gossip has stopped. */

@@ -57,6 +57,8 @@ export class ContainerController implements Controller {
   /** The last creation or start; never rejects. The next step waits for it. */
   #change: Promise<void> = Promise.resolve();
   #removed = false;
+  /** A stop that fails leaves the container running, and it may turn healthy again. */
+  #wasStopping = false;
 
   constructor(preparation: Preparation) {
     this.#preparation = preparation;
@@ -120,6 +122,7 @@ export class ContainerController implements Controller {
 
   async shutdown({ signal, onServing }: StepOptions): Promise<void> {
     onServing?.(false);
+    this.#wasStopping = true;
     const { task, parts } = this.#preparation;
     const graceSeconds = graceSecondsOf(task.spec.container);
     await orAborted(this.#change, signal);
@@ -241,10 +244,16 @@ export class ContainerController implements Controller {
       container.health === "unhealthy" ||
       (container.pid > 0 &&
         (container.pid !== this.#connectedPid || lostBy(container) !== undefined));
+    const isOver = (container: Container): boolean => {
+      if (needsAction(container)) return true;
+      if (this.#wasStopping) options.onServing?.(true);
+      this.#wasStopping = false;
+      return false;
+    };
     for (;;) {
       const unwatch = this.#process.watchExit(task, () => options.onServing?.(false));
       const whileAway = this.#process.failIfEnded(task);
-      const container = await this.#until(needsAction, options.signal, whileAway).finally(unwatch);
+      const container = await this.#until(isOver, options.signal, whileAway).finally(unwatch);
       if (!container.isRunning) {
         await this.#removeFiles();
         return exitOf(container);

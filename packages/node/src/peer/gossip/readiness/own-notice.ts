@@ -11,7 +11,10 @@ import {
 } from "../../limits.ts";
 import { encodeNotice } from "./notice.ts";
 
-export type OwnTask = Pick<Task, "id" | "desiredState" | "jobIteration"> & {
+export type OwnTask = Pick<
+  Task,
+  "id" | "desiredState" | "jobIteration" | "addresses" | "relayNetworkIds"
+> & {
   readonly status: Pick<Task["status"], "state">;
 };
 
@@ -55,11 +58,8 @@ export class OwnNotice {
   start({ isResumed }: { readonly isResumed: boolean }): void {
     this.#checkFromMs = -Infinity;
     if (isResumed) {
-      const stopped = this.#options
-        .tasks()
-        .filter(
-          ({ desiredState, status }) => desiredState === "running" && status.state !== "running",
-        );
+      const { tasks, runs } = this.#options;
+      const stopped = tasks().filter((task) => shouldServe(task) && !runs(task.id));
       this.#publish(new Map(stopped.map(({ id }) => [id, false])));
     }
     this.changed();
@@ -95,7 +95,8 @@ export class OwnNotice {
     const nowMs = this.#options.clock.awake();
     this.#timer = undefined;
     this.#checkFromMs = nowMs + NOTICE_CHECK_MS;
-    const news = this.#news();
+    const tasks = this.#options.tasks();
+    const news = this.#news(tasks);
     const changeFromMs =
       this.#publishedAtMs + this.#countSenders() * NOTICE_GAP_MS_PER_SENDER * this.#gapFactor;
     const due =
@@ -108,17 +109,17 @@ export class OwnNotice {
       next.delete(id);
       if (!isRunning || this.#options.memberOf(id)?.ready !== true) next.set(id, isRunning);
     }
-    const kept = this.#trimmed(next, isOld ? 0 : NOTICE_PAST_ENTRIES_MAX);
+    const kept = this.#trimmed(next, tasks, isOld ? 0 : NOTICE_PAST_ENTRIES_MAX);
     if (due.length > 0 || (isOld && kept.size < next.size)) this.#publish(kept);
     if (due.length < news.length) this.#checkAt(changeFromMs);
     else if (!isOld && kept.size > 0) this.#checkAt(this.#publishedAtMs + NOTICE_PAST_ENTRIES_MS);
   }
 
   /** The tasks of which other nodes may believe the opposite, and whether they run. */
-  #news(): (readonly [string, boolean])[] {
+  #news(tasks: readonly OwnTask[]): (readonly [string, boolean])[] {
     const isAlone = this.#options.isAlone();
     const news: (readonly [string, boolean])[] = [];
-    for (const task of this.#options.tasks()) {
+    for (const task of tasks) {
       const isRunning = this.#options.runs(task.id);
       const published = this.#published.get(task.id);
       const isNews =
@@ -139,10 +140,16 @@ export class OwnNotice {
   }
 
   /** Keeps the newest `pastMax` of the entries that the state has caught up with. Other nodes may be behind. */
-  #trimmed(entries: ReadonlyMap<string, boolean>, pastMax: number): Map<string, boolean> {
+  #trimmed(
+    entries: ReadonlyMap<string, boolean>,
+    tasks: readonly OwnTask[],
+    pastMax: number,
+  ): Map<string, boolean> {
+    // After a reboot, the node may not have its networks.
+    const wanted = new Set(tasks.filter(shouldServe).map(({ id }) => id));
     const past = [...entries].filter(([id, isRunning]) => {
       const member = this.#options.memberOf(id);
-      return isRunning ? member?.isStarting !== true : member === undefined;
+      return isRunning ? member?.isStarting !== true : member === undefined && !wanted.has(id);
     });
     const kept = new Map(entries);
     for (const [id] of past.slice(0, Math.max(0, past.length - pastMax))) kept.delete(id);
@@ -169,4 +176,10 @@ export class OwnNotice {
     }
     return this.#senders.size + 1;
   }
+}
+
+/** Whether the task's last assignment lets it get traffic for good. */
+function shouldServe({ desiredState, jobIteration, addresses, relayNetworkIds }: OwnTask): boolean {
+  const isInNetwork = (addresses ?? relayNetworkIds) !== undefined;
+  return desiredState === "running" && jobIteration === undefined && isInNetwork;
 }

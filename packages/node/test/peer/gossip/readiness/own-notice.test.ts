@@ -104,6 +104,18 @@ test("the newest tasks that the state has ended stay in the notice for ten minut
   expect(node.last().size).toBe(0);
 });
 
+test("a rebooted node without its networks keeps reporting the tasks that should serve", () => {
+  const node = createNode(0);
+  const addresses = [{ networkId: "n", address: "10.0.0.2" }];
+  for (let at = 0; at < 50; at += 1) node.set(`t${at}`, "failed", { addresses });
+  node.set("job", "complete", { addresses, jobIteration: 1 });
+  node.set("in no network", "failed");
+  node.notice.start({ isResumed: true });
+  node.pass(3_600_000);
+  expect(node.published).toHaveLength(1);
+  expect(node.last().size).toBe(50);
+});
+
 test("10,000 tasks that fail within two seconds take three notices", () => {
   const node = createNode(10_000, { isAlone: true });
   for (let at = 0; at < 10_000; at += 1) {
