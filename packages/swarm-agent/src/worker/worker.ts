@@ -53,7 +53,10 @@ export class Worker {
   }
 
   /** Continues the tasks that an earlier agent recorded. Those that have not started wait: they may have been replaced. */
-  restore(stored: readonly StoredTask[], { isRebooted = false } = {}): void {
+  restore(
+    stored: readonly StoredTask[],
+    { isRebooted = false }: { readonly isRebooted?: boolean } = {},
+  ): void {
     const startedRank = taskStateRank(isRebooted ? "running" : "starting");
     for (const { task, status } of stored)
       this.#run(task, status, { isHeld: taskStateRank(status.state) < startedRank });
