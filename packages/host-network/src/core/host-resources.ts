@@ -53,9 +53,14 @@ export class HostResources {
 
   /** Members on a lost host get no new connections, and their existing ones are reset. */
   setLost(host: string, isLost: boolean): Steps<void> {
+    this.noteLost(host, isLost);
+    return this.update(this.#model.affectedByHost(host));
+  }
+
+  /** Like `setLost`, for a model that has no members yet. */
+  noteLost(host: string, isLost: boolean): void {
     if (isLost) this.#lostHosts.add(host);
     else this.#lostHosts.delete(host);
-    return this.update(this.#model.affectedByHost(host));
   }
 
   /** Keeps the members' numbers that an earlier process assigned. */

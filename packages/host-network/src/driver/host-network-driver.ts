@@ -83,6 +83,8 @@ export class HostNetworkDriver implements HostNetwork {
   #cancelTimer: () => void = () => undefined;
   /** Before there is a state, nothing on the host may be removed. */
   #hasState = false;
+  /** Before the first change, a round would remove the networks of the earlier process. */
+  #hasChange = false;
   #closing: Promise<void> | undefined;
 
   constructor(parts: HostNetworkParts) {
@@ -175,6 +177,8 @@ export class HostNetworkDriver implements HostNetwork {
   }
 
   async hostLost(host: string): Promise<void> {
+    this.#mustBeOpen();
+    if (!this.#hasChange) return this.#wanted.noteLost(host, true);
     let gone: ReadonlySet<string> = new Set();
     try {
       await this.#derive(() => {
@@ -187,6 +191,8 @@ export class HostNetworkDriver implements HostNetwork {
   }
 
   async hostReturned(host: string): Promise<void> {
+    this.#mustBeOpen();
+    if (!this.#hasChange) return this.#wanted.noteLost(host, false);
     await this.#derive(() => this.#wanted.setLost(host, false));
   }
 
@@ -216,6 +222,7 @@ export class HostNetworkDriver implements HostNetwork {
 
   /** Applies a change in its turn. Resolves when it is in effect. */
   async #request(find: () => Promise<NetworkChange>): Promise<void> {
+    this.#hasChange = true;
     let gone: ReadonlySet<string> = new Set();
     let leaving: ReadonlySet<string> = new Set();
     let ended: ReadonlySet<string> = new Set();

@@ -47,6 +47,17 @@ describe("a host whose networks another process takes over", { tags: ["hosts"] }
 
   const port = (): readonly [string, number] => [lab.hosts[0]!.address, 8080];
 
+  test("news of a lost host before the first state removes no network", async () => {
+    const devices = () => lab.hosts[0]!.run(["ip", "-brief", "link", "show", "type", "bridge"]);
+    const present = await devices();
+    await lab.agents[1]!.kill();
+    await lab.startAgent(1);
+    await lab.agents[1]!.call("hostLost", lab.hosts[1]!.address);
+    await lab.agents[1]!.call("hostReturned", lab.hosts[1]!.address);
+    expect(await devices()).toBe(present);
+    await lab.agents[1]!.call("replaceAll", webState(lab, 1));
+  });
+
   test("a download goes on while the process is killed and the next one takes over", async () => {
     const download = await client.call("open", "tcp", ...port());
     await client.call("download", download);
