@@ -178,7 +178,10 @@ export class HostNetworkDriver implements HostNetwork {
 
   async hostLost(host: string): Promise<void> {
     this.#mustBeOpen();
-    if (!this.#hasChange) return this.#wanted.noteLost(host, true);
+    if (!this.#hasChange) {
+      this.#wanted.noteLost(host, true);
+      return;
+    }
     let gone: ReadonlySet<string> = new Set();
     try {
       await this.#derive(() => {
@@ -192,7 +195,10 @@ export class HostNetworkDriver implements HostNetwork {
 
   async hostReturned(host: string): Promise<void> {
     this.#mustBeOpen();
-    if (!this.#hasChange) return this.#wanted.noteLost(host, false);
+    if (!this.#hasChange) {
+      this.#wanted.noteLost(host, false);
+      return;
+    }
     await this.#derive(() => this.#wanted.setLost(host, false));
   }
 
