@@ -17,7 +17,7 @@ const optionalAgain = [
 const kindsWithoutSpec = ["Volume", "Artifact", "Stack", "User", "Certificate", "Issuers"];
 
 const plannedVolume =
-  '@waggle/swarm-manager: PlannedChange.object may now be `Omit<Volume, "version" | "specIndex" | "createdAtMs" | "updatedAtMs">`, which has no addresses, desiredState, genericResources, hostPorts, jobIteration, keptUntilMs, mayStay, movedFrom, mustMove, relayNetworkIds, requiredVolumes, restarts, runningSinceMs, service, serviceId, slot, spec, specVersion, startAfterMs, status, stopCause, targetPorts';
+  '@waggle/swarm-manager: PlannedChange.object may now be `Omit<Volume, "version" | "specIndex" | "createdAtMs" | "updatedAtMs">`, which has no addresses, desiredState, genericResources, hostPorts, isOneOfMany, jobIteration, keptUntilMs, mayStay, movedFrom, mustMove, relayNetworkIds, requiredVolumes, restarts, runningSinceMs, service, serviceId, slot, spec, specVersion, startAfterMs, status, stopCause, targetPorts';
 
 /**
  * Intended losses compared with `api/promised`: the line that `npm run api` prints, and the reason. The command also fails
