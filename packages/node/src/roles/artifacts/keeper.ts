@@ -39,12 +39,12 @@ export class ArtifactKeeper {
 
   constructor(options: KeeperOptions) {
     this.#options = options;
-    const { store, own, signal } = options;
+    const { store, signal } = options;
     const unsubscribe = store.subscribe(({ changes, restored }) => {
       if (restored) this.check(store.view().list("artifact"));
+      // Also those that it holds: after a restart, the last entries are applied only now.
       for (const { type, object } of changes)
-        if (object.kind === "artifact" && type !== "delete" && !object.holders.includes(own.nodeId))
-          this.check([object]);
+        if (object.kind === "artifact" && type !== "delete") this.check([object]);
     });
     signal.addEventListener("abort", () => {
       unsubscribe();
