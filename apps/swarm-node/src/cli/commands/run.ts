@@ -56,7 +56,7 @@ interface RunOptions extends UserPortOptions, GlobalOptions {
 
 /** `run`: runs the node until SIGTERM or SIGINT. */
 export function addRunCommand(program: Command, io: CliIo): void {
-  withTaskOptions(withSocketOptions(withUserOptions(withAddressOptions(program.command("run")))))
+  const run = withSocketOptions(withUserOptions(withAddressOptions(program.command("run"))))
     .description("run the node in the foreground, until SIGINT or SIGTERM")
     .option("--hostname <name>", "name of the node in lists", readHostname, hostname())
     .option(
@@ -83,7 +83,8 @@ export function addRunCommand(program: Command, io: CliIo): void {
       )
         .choices(["debug", "info", "warn", "error", "silent"])
         .default("info"),
-    )
+    );
+  withTaskOptions(run)
     .option("--hold-upgrade", "after an update, postpone the steps that prevent going back", false)
     .addOption(electionTimeoutOption())
     .addOption(
