@@ -64,6 +64,7 @@ function memberState(managers: number | undefined) {
     },
     manager,
     problem: "",
+    agent: { aloneSinceMs: () => undefined },
     isDemoted: () => false,
     knownManagers: () => known,
   };
