@@ -220,9 +220,12 @@ describe("routes on nodes without root", { tags: ["hosts", "curl", "setpriv"] },
       await worker.start();
       await expect.poll(() => statusOf("https://www.web.test:8443")).toMatch(/^30/);
     };
+    // The tasks of a node that is off get no traffic.
+    await run("node update --availability active n2");
+    await run("service update --replicas 3 shop_web");
     await manager.stop();
     await restartWithout([]);
-    expect(await staff()).not.toBe("401");
+    expect(await staff()).toBe("200");
     await restartWithout(await foldersInMemory(id));
     expect(await staff()).toBe("401");
     await manager.start();
