@@ -66,6 +66,7 @@ class Loop implements PlannerLoop {
   #unsubscribe: (() => void) | undefined;
   #cancelTimer: (() => void) | undefined;
   #timerAtMs = Infinity;
+  #timerDelayMs = 0;
   #running: Promise<void> | undefined;
   #runStartedAtMs = -Infinity;
   /** When the run started, or continued after its last pause. */
@@ -112,10 +113,13 @@ class Loop implements PlannerLoop {
     // If the system clock was set back, wait for at most one interval.
     const spacedAtMs = Math.min(this.#runStartedAtMs, nowMs) + RUN_SPACING_MS;
     const atMs = Math.max(dueAtMs, spacedAtMs, nowMs);
-    if (atMs >= this.#timerAtMs) return;
+    // After a suspend or a jump of the clock, a timer may be far from firing although its time has passed.
+    const isBehind = this.#timerAtMs < nowMs && this.#timerDelayMs > RUN_SPACING_MS;
+    if (atMs >= this.#timerAtMs && !isBehind) return;
     this.#disarm();
     this.#timerAtMs = atMs;
-    this.#cancelTimer = clock.setTimer(Math.min(atMs - nowMs, TIMER_MS_MAX), () => this.#onTimer());
+    this.#timerDelayMs = Math.min(atMs - nowMs, TIMER_MS_MAX);
+    this.#cancelTimer = clock.setTimer(this.#timerDelayMs, () => this.#onTimer());
   }
 
   #disarm(): void {
