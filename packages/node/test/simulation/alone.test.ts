@@ -29,6 +29,13 @@ const messageOf = (run: Scenario, process: string) =>
     .member!.agent.tasks()
     .find(({ id }) => id === idOf(process))!.status.message;
 
+async function settleDown(run: Scenario): Promise<void> {
+  run.swarm.network.heal();
+  // Nodes reconnect, and the leader gives them 15 s.
+  await run.advance(25_000);
+  await run.converge();
+}
+
 async function reboot(run: Scenario, number: number): Promise<void> {
   run.host(number).crash("power");
   await run.start(number);
@@ -50,7 +57,7 @@ describe("a task that crashes", () => {
     await run.advance(ALONE_MS);
     expect(run.processes()).toEqual(before);
     await run.start(...lost);
-    await run.heal();
+    await settleDown(run);
     expect(run.processes()).toEqual(before);
     expect(run.tasks().map(({ status }) => status.localRestarts)).toMatchObject(
       before.map(() => ({ count: 1, error: "task: non-zero exit (137)" })),
@@ -113,7 +120,7 @@ describe("a task that crashes", () => {
     await run.advance(ALONE_MS);
     await run.restart(2);
     await run.start(1);
-    await run.heal();
+    await settleDown(run);
     expect(run.processes()).toEqual(before);
     expect(run.tasks()[0]!.status.localRestarts?.count).toBe(1);
   });
@@ -127,7 +134,7 @@ describe("a task that crashes", () => {
     expect(run.processes()).toHaveLength(1);
     expect(run.processes()).not.toEqual([process]);
     expect(messageOf(run, process!)).toMatch(/it is the only replica/);
-    await run.heal();
+    await settleDown(run);
   });
 
   test("on a node that was removed stays down", async () => {
@@ -157,7 +164,7 @@ describe("after a reboot", () => {
     await run.advance(ALONE_MS + 2_000);
     expect(run.processes().sort()).toEqual(before.sort());
     await run.start(1);
-    await run.heal();
+    await settleDown(run);
     expect(run.processes().sort()).toEqual(before);
   });
 
@@ -174,7 +181,7 @@ describe("after a reboot", () => {
     await run.advance(120_000);
     expect([replacement.length, run.processes()]).toEqual([1, replacement]);
     await run.start(1);
-    await run.heal();
+    await settleDown(run);
     expect(run.processes()).toEqual(replacement);
   });
 
@@ -219,7 +226,7 @@ describe("after a reboot", () => {
     await run.advance(ALONE_MS + 6_000);
     expect(run.processes()).toHaveLength(3);
     await run.start(1);
-    await run.heal();
+    await settleDown(run);
     expect(run.processes()).toEqual(replacements);
   });
 

@@ -90,14 +90,3 @@ test("`info` warns before an own root expires, and a rotation ends the warning",
   await restartAt(run, 450, ...ALL);
   await run.untilServing(2, 4);
 });
-
-test("planners go on after a suspend that passes the time of their next check", async () => {
-  const run = await startScenario(1, 2);
-  await run.serve(replicas(3));
-  run.host(3).crash("power");
-  await run.advance(60_000);
-  run.swarm.suspend(25 * 3_600_000);
-  const Mode = { Replicated: { Replicas: 4 } };
-  await run.call(1, ({ services }) => services.update("app", (spec) => ({ ...spec, Mode })));
-  expect(await run.timeUntil(() => run.processes().length === 4)).toBeLessThan(5_000);
-});

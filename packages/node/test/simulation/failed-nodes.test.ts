@@ -28,6 +28,17 @@ describe("a leader in trouble", () => {
     expect(run.processes()).toEqual(before);
   });
 
+  test("goes on planning after a suspend that passes the time of its next check", async () => {
+    const run = await startScenario(1, 2);
+    await run.serve(replicas(3));
+    run.host(3).crash("power");
+    await run.advance(60_000);
+    run.swarm.suspend(25 * 3_600_000);
+    const Mode = { Replicated: { Replicas: 4 } };
+    await run.call(1, ({ services }) => services.update("app", (spec) => ({ ...spec, Mode })));
+    expect(await run.timeUntil(() => run.processes().length === 4)).toBeLessThan(5_000);
+  });
+
   test("answers a crash in 3 s again when the node has returned", async () => {
     const run = await startScenario(1, 2);
     await run.serve(replicas(3));
