@@ -158,7 +158,7 @@ export const STORE_CLOSE_MS_MAX = 2_000;
 /** Stored networks and secrets are split into files of about this size, so that encoding one is a short pause. */
 export const JOURNAL_FILE_CHARS: number = 256 * 1024;
 
-/** They are written anew when the changes are larger than they are, and than this. */
+/** A journal is rewritten when its changes exceed both this size and that of its items. */
 export const JOURNAL_CHANGES_CHARS_MIN: number = 1024 * 1024;
 
 /** A smaller change counts as this size, which limits the number of files. */
