@@ -6,7 +6,6 @@ import {
   type ManagerPeer,
 } from "@waggle/swarm-state";
 import { parseAddress } from "@waggle/transport";
-import { timeoutSignal } from "../base/clock.ts";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { createArtifactSource } from "../protocols/blobs/fetch.ts";
 import { type AuthorityClient, remoteManagers } from "../protocols/certificates/calls.ts";
@@ -16,7 +15,7 @@ import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
 import type { UserAccess } from "../roles/users/user-access.ts";
 import type { Dashboard } from "../roles/dashboard/dashboard.ts";
-import { messageOf, NodeError } from "../base/errors.ts";
+import { NodeError } from "../base/errors.ts";
 import { type GossipNetwork, startGossip } from "../peer/gossip/gossip-network.ts";
 import { type KnownPeers, openKnownPeers } from "../peer/gossip/known-peers.ts";
 import { STARTING_NOTICE } from "../peer/gossip/readiness/notice.ts";
@@ -35,10 +34,9 @@ import { type RunningRelay, startNodeRelay } from "../task-networks/relay/start-
 import { withResolvers } from "../base/with-resolvers.ts";
 import { secretsOnDisk, startAgent } from "../roles/worker.ts";
 import type { NodeContext } from "../base/context.ts";
+import { leaveGossip } from "./leave-gossip.ts";
 import { ManagerRole } from "./manager-role.ts";
 import { PeerAddresses } from "./peer-addresses.ts";
-
-const LEAVE_TIMEOUT_MS = 3_000;
 
 export interface StartMemberOptions extends NewSwarm {
   /** Open. The member closes it. */
@@ -251,16 +249,15 @@ export class Member {
     this.#readiness?.stop();
     await this.#relay?.close({ keep: tasks === "leave-running" });
     await this.#containerNetworks?.close({ keep: tasks === "leave-running" });
-    // Other nodes take the tasks of a dead node out of load balancing, but not those of one that has left.
-    if (tasks === "stop" || this.#isRestartRecorded) {
-      await this.#gossip
-        ?.leave(timeoutSignal(this.network.clock, LEAVE_TIMEOUT_MS))
-        .catch((error: unknown) => {
-          this.#context.logger.debug("other nodes may not know that this one has left", {
-            error: messageOf(error),
-          });
-        });
-    }
+    if (this.#gossip !== undefined)
+      await leaveGossip(this.#gossip, {
+        ...options,
+        isRestartRecorded: this.#isRestartRecorded,
+        agent: this.#agent,
+        managers: this.#peers.managers(),
+        clock: this.network.clock,
+        logger: this.#context.logger,
+      });
     await this.#role?.stop();
     this.#gossip?.stop();
     await this.#knownPeers?.close();

@@ -85,6 +85,20 @@ test("a dead task gets no traffic while its node is suspected or restarts, or fr
   expectServing(run, [3, 4]);
 });
 
+test.each([0, 300_000])(
+  "a node that is stopped %i ms after the managers keeps its traffic for a minute",
+  async (delayMs) => {
+    const run = await startServing();
+    run.host(1).crash("power");
+    await run.advance(delayMs);
+    void run.host(2).stop();
+    await run.advance(55_000);
+    expectServing(run, WORKERS, [3, 4]);
+    await run.advance(20_000);
+    expectServing(run, [3, 4], [3, 4]);
+  },
+);
+
 test("the tasks of a host that reboots get no traffic when it is alive again", async () => {
   const run = await startServing();
   run.host(1).crash("power");

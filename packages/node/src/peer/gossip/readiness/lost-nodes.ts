@@ -2,13 +2,14 @@ import { DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { Clock } from "../../../base/clock.ts";
 import { GOSSIP_JOINED_MS } from "../../limits.ts";
 import type { GossipNetwork } from "../gossip-network.ts";
+import type { Reachability } from "../reachability.ts";
 import { isStartingNotice } from "./notice.ts";
 
 export interface LostNodesOptions {
   readonly gossip: Pick<GossipNetwork, "member">;
   readonly clock: Pick<Clock, "setTimer">;
-  /** Called when `isLost` may have changed for any node. */
-  readonly onChange: () => void;
+  /** Learns when `isLost` may have changed. */
+  readonly reachability: Pick<Reachability, "nodeChanged" | "allChanged">;
 }
 
 /**
@@ -17,8 +18,10 @@ export interface LostNodesOptions {
  */
 export class LostNodes {
   readonly #options: LostNodesOptions;
-  readonly #lostStates = new Set(["dead"]);
-  #timers: (() => void)[] = [];
+  #hasManagers = true;
+  #cancelTimer: (() => void) | undefined;
+  /** Nodes that have just left, and may only restart. With the function that cancels their timer. */
+  readonly #restarting = new Map<string, () => void>();
 
   constructor(options: LostNodesOptions) {
     this.#options = options;
@@ -26,32 +29,37 @@ export class LostNodes {
 
   isLost(nodeId: string, wasLost: boolean): boolean {
     const member = this.#options.gossip.member(nodeId);
-    if (this.#lostStates.has(member?.state ?? "unknown")) return true;
-    // Its machine may have rebooted.
-    return wasLost && member !== undefined && isStartingNotice(member.meta);
+    if (member === undefined) return !this.#hasManagers;
+    if (member.state === "left" && !this.#hasManagers && !this.#restarting.has(nodeId)) return true;
+    // After a start, its machine may have rebooted.
+    return member.state === "dead" || (wasLost && isStartingNotice(member.meta));
+  }
+
+  /** Call it when a node has left the gossip. */
+  left(nodeId: string): void {
+    const { clock, reachability } = this.#options;
+    const giveUp = (): void => {
+      this.#restarting.delete(nodeId);
+      reachability.nodeChanged(nodeId);
+    };
+    this.#restarting.get(nodeId)?.();
+    this.#restarting.set(nodeId, clock.setTimer(DEFAULT_NODE_RESTART_MS, giveUp));
   }
 
   setAlone(isAlone: boolean): void {
-    const { clock, onChange } = this.#options;
-    const addLater = (state: string, delayMs: number): (() => void) =>
-      clock.setTimer(delayMs, () => {
-        this.#lostStates.add(state);
-        onChange();
-      });
-    this.stop();
-    // A node that has just started does not learn of the dead ones. One that has left may only restart.
-    if (isAlone)
-      this.#timers = [
-        addLater("unknown", GOSSIP_JOINED_MS),
-        addLater("left", DEFAULT_NODE_RESTART_MS),
-      ];
-    else if (this.#lostStates.delete("unknown")) {
-      this.#lostStates.delete("left");
-      onChange();
-    }
+    const follow = (): void => {
+      if (this.#hasManagers !== isAlone) return;
+      this.#hasManagers = !isAlone;
+      this.#options.reachability.allChanged();
+    };
+    this.#cancelTimer?.();
+    // A node that has just started needs a moment to learn of the others. It never learns of the dead ones.
+    if (isAlone) this.#cancelTimer = this.#options.clock.setTimer(GOSSIP_JOINED_MS, follow);
+    else follow();
   }
 
   stop(): void {
-    for (const cancel of this.#timers.splice(0)) cancel();
+    this.#cancelTimer?.();
+    for (const cancel of this.#restarting.values()) cancel();
   }
 }

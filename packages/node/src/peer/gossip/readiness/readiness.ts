@@ -49,11 +49,11 @@ export class Readiness {
     this.#options = options;
     this.#isSearching = options.isResumed;
     this.#members = new ReadyMembers({ ...options, runs: (member) => this.#runs(member) });
-    this.#lost = new LostNodes({ gossip, clock, onChange: () => this.#reachability.allChanged() });
     this.#reachability = new Reachability({
       ...options,
       isLost: (nodeId, wasLost) => this.#lost.isLost(nodeId, wasLost),
     });
+    this.#lost = new LostNodes({ gossip, clock, reachability: this.#reachability });
     this.#own = new OwnNotice({
       ...options,
       tasks: () => this.#agent?.tasks() ?? [],
@@ -137,6 +137,7 @@ export class Readiness {
     // The stored networks may list hosts that are dead by now. The agent counts as alone only later.
     if (this.#isSearching) this.#lost.setAlone(true);
     this.#isSearching = false;
+    if (type === "leave") this.#lost.left(nodeId);
     if (type === "update") this.#own.heard(nodeId);
     if (type === "failed" || type === "leave") this.#forgetNotices();
     if ((type === "join" || type === "update") && !isStartingNotice(meta)) {

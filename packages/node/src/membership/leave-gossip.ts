@@ -1,0 +1,32 @@
+import type { Agent, AgentStopOptions } from "@waggle/swarm-agent";
+import { type Clock, timeoutSignal } from "../base/clock.ts";
+import { messageOf } from "../base/errors.ts";
+import type { Logger } from "../base/logger.ts";
+import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
+import type { NodeAddresses } from "../peer/network/dial-moved.ts";
+
+const LEAVE_TIMEOUT_MS = 3_000;
+
+export interface Leaving extends AgentStopOptions {
+  readonly isRestartRecorded: boolean;
+  readonly agent: Pick<Agent, "aloneSinceMs"> | undefined;
+  /** Without this node. */
+  readonly managers: readonly NodeAddresses[];
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * Tells the other nodes that this one stops. They take the tasks of a dead node out of load balancing, but not those of one
+ * that has left. It stays silent if a manager that knows of no restart could hear it, and would replace the tasks at once.
+ */
+export async function leaveGossip(gossip: GossipNetwork, leaving: Leaving): Promise<void> {
+  const { tasks, announcesRestart, isRestartRecorded, agent, managers, clock, logger } = leaving;
+  const hasNoManagers =
+    agent?.aloneSinceMs() !== undefined ||
+    managers.every(({ announced }) => announced === undefined);
+  if (tasks !== "stop" && !isRestartRecorded && !(announcesRestart && hasNoManagers)) return;
+  await gossip.leave(timeoutSignal(clock, LEAVE_TIMEOUT_MS)).catch((error: unknown) => {
+    logger.debug("other nodes may not know that this one has left", { error: messageOf(error) });
+  });
+}
