@@ -151,7 +151,7 @@ export class Reconciler {
   }
 
   async #empty(): Promise<string[]> {
-    if (this.#isHostEmpty && !this.#isStale) return [];
+    if (this.#isHostEmpty) return [];
     try {
       const failures = await this.removeAll();
       this.#isHostEmpty = failures.length === 0;

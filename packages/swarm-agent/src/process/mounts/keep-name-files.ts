@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
-import { unwatchFile, watchFile } from "node:fs";
-import { access, readFile, realpath, stat } from "node:fs/promises";
+import { existsSync, unwatchFile, watchFile } from "node:fs";
+import { readFile, realpath, stat } from "node:fs/promises";
 import { promisify } from "node:util";
 import type { ProcessTable } from "../identity.ts";
 import { NAME_FILES_POLL_MS, NAME_FILE_MOUNT_MS } from "../limits.ts";
@@ -20,9 +20,11 @@ export function keepNameFiles(task: RunningTask, etc = "/etc"): () => void {
     [task.files.resolver, `${etc}/resolv.conf`],
     [task.files.hosts, `${etc}/hosts`],
   ] as const;
-  const stops = pairs.map(([source, target]) => {
+  // Most tasks have no such file.
+  const own = pairs.filter(([source]) => existsSync(source));
+  const stops = own.map(([source, target]) => {
     let last = Promise.resolve();
-    // Most tasks have no such file. The node's may be missing for a moment, and the task may have ended.
+    // The node's file may be missing for a moment, and the task may have ended.
     const check = (): void => {
       last = last.then(() => restore(task, source, target)).catch(() => undefined);
     };
@@ -39,7 +41,6 @@ async function restore(
   source: string,
   target: string,
 ): Promise<void> {
-  await access(source);
   const main = await files.main();
   if (main === undefined || !(await table.isAlive(main))) return;
   const path = await realpath(target);
