@@ -189,7 +189,7 @@ export class HostNetworkDriver implements HostNetwork {
         return this.#wanted.setLost(host, true);
       });
     } finally {
-      if (gone.size > 0) await Promise.all([this.#flows.reset(gone), this.#flows.clean(gone)]);
+      if (gone.size > 0) await this.#flows.clean(gone, true);
     }
   }
 

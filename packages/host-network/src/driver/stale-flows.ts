@@ -18,6 +18,13 @@ export interface FlowCleanerParts extends Directory {
 
 type Family = "ip" | "ip6";
 
+interface Pass {
+  readonly removed: Set<string>;
+  /** Those of them whose host is lost. */
+  readonly lost: Set<string>;
+  readonly done: Promise<void>;
+}
+
 const FAMILIES = { ip: ["-f", "ipv4"], ip6: ["-f", "ipv6"] } as const;
 
 /**
@@ -35,6 +42,8 @@ export class FlowCleaner {
   readonly #parts: FlowCleanerParts;
   readonly #zones: FlowZones;
   #last: Promise<void> = Promise.resolve();
+  /** The pass that has not begun yet. */
+  #next: Pass | undefined;
   #hasWarned = false;
 
   constructor(parts: FlowCleanerParts) {
@@ -43,16 +52,17 @@ export class FlowCleaner {
   }
 
   /**
-   * Call it when load balancing has changed.
+   * Call it when load balancing has changed. Calls that wait for an earlier one share one pass through the flows.
    * @param removed IPv4 addresses of members that were removed, or whose host is lost.
+   * @param isHostLost Resets their TCP connections too. The rules must refuse their packets already.
    */
-  clean(removed: ReadonlySet<string>): Promise<void> {
-    return this.#inTurn((family) =>
-      Promise.all([
-        this.#cleanUdp(family, removed),
-        ...DEAD_STATES.map((state) => this.#cleanTcp(family, removed, state)),
-      ]),
-    );
+  clean(removed: ReadonlySet<string>, isHostLost = false): Promise<void> {
+    const pass = (this.#next ??= this.#planPass());
+    for (const address of removed) {
+      pass.removed.add(address);
+      if (isHostLost) pass.lost.add(address);
+    }
+    return pass.done;
   }
 
   /**
@@ -65,31 +75,35 @@ export class FlowCleaner {
     await this.#delete(Array.from(ended, (member) => [...marked, ...flowsTo(member)]));
   }
 
-  /** Resets the TCP connections to the members of a lost host. Call it when the rules refuse their packets. */
-  reset(lost: ReadonlySet<string>): Promise<void> {
-    const { system, table, logger } = this.#parts;
-    return this.#inTurn(async (family) => {
-      const filter = ["-p", "tcp", "--state", "ESTABLISHED", ...FAMILIES[family]];
-      const flows = await this.#listTo(lost, filter);
-      const error = await wakeClients(system, { family, table }, flows);
-      if (error !== undefined) logger.warn("clients of a lost host may wait for long", { error });
-    });
-  }
-
   /** Resolves when no call is running or waiting. */
   idle(): Promise<void> {
     return this.#last;
   }
 
-  /** Runs `work` for each address family in use, after earlier work. */
-  #inTurn(work: (family: Family) => Promise<unknown>): Promise<void> {
+  #planPass(): Pass {
+    const [removed, lost] = [new Set<string>(), new Set<string>()];
     const done = this.#last.then(async () => {
-      await work("ip");
+      this.#next = undefined;
       const networks = [...this.#parts.model.networks.values()];
-      if (networks.some(({ ipv6Subnet }) => ipv6Subnet !== undefined)) await work("ip6");
+      const hasIpv6 = networks.some(({ ipv6Subnet }) => ipv6Subnet !== undefined);
+      for (const family of hasIpv6 ? (["ip", "ip6"] as const) : (["ip"] as const)) {
+        await this.#reset(family, lost);
+        await Promise.all([
+          this.#cleanUdp(family, removed),
+          ...DEAD_STATES.map((state) => this.#cleanTcp(family, removed, state)),
+        ]);
+      }
     });
     this.#last = done.catch(() => undefined);
-    return done;
+    return { removed, lost, done };
+  }
+
+  async #reset(family: Family, lost: ReadonlySet<string>): Promise<void> {
+    if (lost.size === 0) return;
+    const { system, table, logger } = this.#parts;
+    const filter = ["-p", "tcp", "--state", "ESTABLISHED", ...FAMILIES[family]];
+    const error = await wakeClients(system, { family, table }, await this.#listTo(lost, filter));
+    if (error !== undefined) logger.warn("clients of a lost host may wait for long", { error });
   }
 
   async #cleanUdp(family: Family, removed: ReadonlySet<string>): Promise<void> {

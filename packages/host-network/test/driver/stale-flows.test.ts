@@ -1,5 +1,6 @@
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { FlowCleaner } from "../../src/driver/stale-flows.ts";
+import { FlowCleaner, type FlowCleanerParts } from "../../src/driver/stale-flows.ts";
 import { MOVED_FLOWS_MAX } from "../../src/limits.ts";
 import type { HostSystem, Member } from "../../src/index.ts";
 import { createCore } from "../support/core.ts";
@@ -29,6 +30,16 @@ interface Kernel {
   readonly hasZones?: boolean;
 }
 
+function cleanerOf(run: HostSystem["run"], model: FlowCleanerParts["model"]): FlowCleaner {
+  return new FlowCleaner({
+    system: { run } as HostSystem,
+    table: "t",
+    logger: { info: () => undefined, warn: () => undefined },
+    model,
+    isReady: ({ ready }) => ready,
+  });
+}
+
 /** Cleans the flows of a host with a ready member .11 and a leaving member .12. Returns the changes. */
 async function clean(kernel: Kernel, removed: readonly string[] = []): Promise<string[]> {
   const { model, apply } = createCore();
@@ -49,14 +60,7 @@ async function clean(kernel: Kernel, removed: readonly string[] = []): Promise<s
     changes.push(...(input === "" ? [call] : (input.match(/^\w+ element .* zones .*/gm) ?? [])));
     return result();
   };
-  const cleaner = new FlowCleaner({
-    system: { run } as HostSystem,
-    table: "t",
-    logger: { info: () => undefined, warn: () => undefined },
-    model,
-    isReady: ({ ready }) => ready,
-  });
-  await cleaner.clean(new Set(removed));
+  await cleanerOf(run, model).clean(new Set(removed));
   // Calls of conntrack run at the same time, in any order.
   const isCall = (change: string): boolean => change.startsWith("-");
   return [...changes.filter(isCall).sort(), ...changes.filter((change) => !isCall(change))];
@@ -77,6 +81,23 @@ test("a UDP flow stays with a ready member, moves from a leaving one, and is del
     "-D -p udp -f ipv4 --reply-src 10.20.0.13",
     "add element ip t_flows zones { 10.20.0.99 . 1 . 10.20.0.5 . 53 : 61697 }",
   ]);
+});
+
+test("hosts that are lost while flows are read share the next reading", async () => {
+  const calls: string[] = [];
+  const run: HostSystem["run"] = async (_program, args) => {
+    calls.push(args.join(" "));
+    await setImmediate();
+    return { exitCode: 0, output: tcp("10.20.0.150", 1), errors: "" };
+  };
+  const { model } = createCore();
+  const cleaner = cleanerOf(run, model);
+  const first = cleaner.clean(new Set(["10.20.0.100"]), true);
+  await setImmediate();
+  const lose = (at: number) => cleaner.clean(new Set([`10.20.0.${101 + at}`]), true);
+  await Promise.all([first, ...Array.from({ length: 100 }, (_, at) => lose(at))]);
+  expect(calls.filter((call) => call.includes("ESTABLISHED"))).toHaveLength(2);
+  expect(calls).toContain("-D -p tcp --state SYN_SENT -f ipv4 --reply-src 10.20.0.150");
 });
 
 test("flows of other programs stay", async () => {
