@@ -5,7 +5,7 @@
 export const SESSIONS_PER_NODE_MAX = 8;
 
 /** Nodes marked down in one transaction. The others follow in the next one. */
-export const NODES_PER_TRANSACTION_MAX = 500;
+export const NODES_PER_TRANSACTION_MAX = 100;
 
 /** Nodes that are checked without returning to the event loop, e.g. by a new leader: a few milliseconds. */
 export const NODES_PER_TURN_MAX = 250;

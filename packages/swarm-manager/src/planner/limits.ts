@@ -35,7 +35,7 @@ export const NODE_ADDRESS_RETRY_MS = 10_000;
  * Changes in one plan. The rest follows directly in the next plan, so that thousands of new tasks do not block the
  * event loop.
  */
-export const CHANGES_PER_PLAN_MAX = 5_000;
+export const CHANGES_PER_PLAN_MAX = 1_000;
 
 /**
  * Tasks that the updater reads in one plan when a service's update begins. The rest follows in the next plans, so that

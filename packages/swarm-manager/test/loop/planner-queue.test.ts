@@ -79,7 +79,7 @@ it("creates and places thousands of tasks in several plans", () => {
     }
     return own;
   });
-  expect(sizes).toEqual([[5_000, 5_000, 2_000], Array<number>(30).fill(400)]);
+  expect(sizes).toEqual([Array<number>(12).fill(1_000), Array<number>(30).fill(400)]);
 });
 
 it.each([
