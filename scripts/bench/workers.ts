@@ -38,9 +38,9 @@ export async function measureWorkers({ agents, isQuick, say }: PartOptions): Pro
 
   await noteTime("all have joined and are ready", swarm.join());
   await noteTime("all know each other by gossip", swarm.untilKnown("alive", MANAGERS + count));
+  await noteFaults("all have joined", 0);
   startedMs = performance.now();
-  await swarm.createService();
-  await noteTime("a replica runs on each", swarm.untilRunning(count));
+  await noteTime("a replica runs on each", swarm.runService());
   await noteFaults("the start of the rest", 0);
 
   const pids = swarm.machines.map(({ node }) => node.pid!);

@@ -5,8 +5,10 @@ import type { Hosts } from "../../../packages/test-hosts/src/index.ts";
 import { installNode, type Machine, nodeOn } from "../installed-node.ts";
 
 export const MANAGERS = 3;
-/** Nodes that start or join at the same time. They share the processors of one machine. */
-const AT_ONCE = 8;
+/** Nodes that start or join at the same time. With more, the others wait so long for the CPU that they seem dead. */
+const AT_ONCE = 2;
+/** The same for tasks. */
+const TASKS_AT_ONCE = 10;
 /** Otherwise a manager would get no more CPU time than each of the workers. */
 const WITH_PRIORITY = ["nice", "-n", "-10"];
 const WAIT = { timeoutMs: 600_000, pollMs: 500 };
@@ -22,7 +24,9 @@ export class LargeSwarm {
     const program = installNode(join(hosts.all[0]!.directory, "program"));
     const machines = hosts.all.map((host, at) => {
       const command = at < MANAGERS ? [...WITH_PRIORITY, ...program] : program;
-      return { host, node: nodeOn(host, command, [`--metrics-addr=${host.address}`]) };
+      // One kernel cannot follow the overlay networks of hundreds of hosts.
+      const flags = ["--no-overlay", `--metrics-addr=${host.address}`];
+      return { host, node: nodeOn(host, command, flags) };
     });
     this.managers = machines.slice(0, MANAGERS);
     this.workers = machines.slice(MANAGERS);
@@ -50,19 +54,21 @@ export class LargeSwarm {
     await this.untilReady();
   }
 
-  /**
-   * Creates a service with one replica for each worker. It has no overlay network: one kernel cannot follow the changes
-   * of hundreds of hosts.
-   */
-  async createService(): Promise<void> {
+  /** Runs a service with one replica for each worker. */
+  async runService(): Promise<void> {
     await this.api.services.create({
       Name: "sleeper",
       TaskTemplate: {
         ContainerSpec: { Image: "process", Args: ["sleep", "86400"] },
         Placement: { Constraints: ["node.role==worker"] },
       },
-      Mode: { Replicated: { Replicas: this.workers.length } },
+      Mode: { Replicated: { Replicas: 0 } },
     });
+    for (let replicas = 0; replicas < this.workers.length;) {
+      replicas = Math.min(replicas + TASKS_AT_ONCE, this.workers.length);
+      await this.api.services.scale("sleeper", replicas);
+      await this.untilRunning(replicas);
+    }
   }
 
   /** Cuts the last workers off, and kills their nodes. */
