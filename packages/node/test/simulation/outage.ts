@@ -31,12 +31,13 @@ export async function runWithoutManagers(options: OutageOptions): Promise<string
   for (let fault = 0; fault < FAULTS; fault++) {
     await swarm.advance(random.range(0, 5_000));
     const host = random.pick(workers);
-    const kind = random.pick(["task", "task", "task", "task", "process", "power"] as const);
-    count(`without managers: loss of a ${kind}`);
+    const kind = random.pick(["task", "task", "task", "stop", "process", "power"] as const);
+    count(`without managers: ${kind === "stop" ? "a restart" : `loss of a ${kind}`}`);
     if (kind === "task") host.tasks.kill(random.pick([...host.tasks.running(), ""]));
     else {
       host.resumeTasks = random.pick(["none", "safe", "all"] as const);
-      host.crash(kind);
+      if (kind === "stop") await swarm.settle(host.stop());
+      else host.crash(kind);
       stopped.add(host);
       if (kind === "power") rebooted.add(host);
       await swarm.settle(host.start());
