@@ -17,15 +17,18 @@ export interface Leaving extends AgentStopOptions {
 }
 
 /**
- * Tells the other nodes that this one stops. They take the tasks of a dead node out of load balancing, but not those of one
- * that has left. It stays silent if a manager that knows of no restart could hear it, and would replace the tasks at once.
+ * Tells the other nodes that this one stops, where that helps. Otherwise they find it dead, and send it no more traffic.
+ * Managers replace the tasks of a node that has left, unless they have recorded its restart. Without managers, the other nodes
+ * expect it back.
  */
 export async function leaveGossip(gossip: GossipNetwork, leaving: Leaving): Promise<void> {
   const { tasks, announcesRestart, isRestartRecorded, agent, managers, clock, logger } = leaving;
   const hasNoManagers =
     agent?.aloneSinceMs() !== undefined ||
     managers.every(({ announced }) => announced === undefined);
-  if (tasks !== "stop" && !isRestartRecorded && !(announcesRestart && hasNoManagers)) return;
+  const helps =
+    tasks === "stop" ? !hasNoManagers : isRestartRecorded || (announcesRestart && hasNoManagers);
+  if (!helps) return;
   await gossip.leave(timeoutSignal(clock, LEAVE_TIMEOUT_MS)).catch((error: unknown) => {
     logger.debug("other nodes may not know that this one has left", { error: messageOf(error) });
   });

@@ -99,6 +99,18 @@ test.each([0, 300_000])(
   },
 );
 
+test.each([0, 300_000])(
+  "a node that stops its tasks %i ms after the managers gets no more traffic",
+  async (delayMs) => {
+    const run = await startServing();
+    run.host(1).crash("power");
+    await run.advance(delayMs);
+    await run.swarm.settle(run.host(2).stop({ stopTasks: true }));
+    await expectNever(run, 2, { on: [3, 4], ms: 6_000 });
+    expect(run.host(3).tables.lostHosts.has(run.host(2).ip)).toBe(delayMs > 0);
+  },
+);
+
 test("the tasks of a host that reboots get no traffic when it is alive again", async () => {
   const run = await startServing();
   run.host(1).crash("power");

@@ -239,7 +239,8 @@ export class TaskRunner {
       case "wait":
         return this.#exited(await (await this.controller()).wait({ signal, onServing }));
       case "shutdown":
-        await (await this.controller()).shutdown({ signal, onServing });
+        onServing?.(false);
+        await (await this.controller()).shutdown({ signal });
         return this.#reached("shutdown", "");
       case "none":
         return this.#status;
