@@ -1,4 +1,5 @@
 // What tests and stages need of the machine. A test names its needs as tags: `test("…", { tags: ["serf"] }, …)`.
+import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { findProgram } from "../packages/test-hosts/src/find-program.ts";
 import { missingInKernel } from "../packages/test-hosts/src/requirements.ts";
@@ -87,6 +88,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
 
 export const NEEDS: readonly string[] = [
   "root",
+  "docker-27",
   ...Object.keys(GROUPS),
   ...Object.keys(PROGRAMS),
   ...CONDA_PROGRAMS,
@@ -125,6 +127,11 @@ function findRemedy(name: string): string | undefined {
   // Only root can find out, with these programs.
   if (name === "namespaces")
     return findMissing(["root", "ip", "unshare"]).length === 0 ? missingInKernel() : undefined;
+  if (name === "docker-27") {
+    const { stdout } = spawnSync("docker", ["--version"], { encoding: "utf8" });
+    const isNew = Number(/version (\d+)/.exec(stdout)?.[1]) >= 27;
+    return isNew ? undefined : "micromamba install -c conda-forge docker-cli";
+  }
   if (CONDA_PROGRAMS.includes(name))
     return findProgram(name) === undefined
       ? `micromamba install -c conda-forge ${name}`

@@ -173,7 +173,8 @@ describe.each(versions)("the docker command line, API %s", (api) => {
     );
   });
 
-  test("every option of a container reaches the swarm, and is shown again", async () => {
+  const tags = api === "newest" ? ["docker-27"] : [];
+  test("every option of a container reaches the swarm, and is shown again", { tags }, async () => {
     await docker("network", "create", "-d", "overlay", "front");
     const secret = (await docker("secret", "create", "key", import.meta.filename)).trim();
     const config = (await docker("config", "create", "conf", import.meta.filename)).trim();

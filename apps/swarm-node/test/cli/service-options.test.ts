@@ -64,7 +64,7 @@ function sorted(value: unknown): unknown {
 
 it(
   "the options mean what they mean to docker",
-  { tags: ["docker"], timeout: TIMEOUT_MS },
+  { tags: ["docker-27"], timeout: TIMEOUT_MS },
   async () => {
     const docker = createDocker({ directory: pathOf(""), socketPath: pathOf("docker.sock") });
     const lines = [

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { openUsers, type UserName, type Users } from "./users.ts";
 
 const COMPOSE = `
+version: "3.8"
 services:
   web:
     image: nginx
