@@ -48,6 +48,8 @@ export interface Fleet {
 }
 
 const TASKS_PER_SERVICE = 1_000;
+/** The agents share one event loop. With more work, they answer so late that the managers end their sessions. */
+const STARTING_TASKS_MAX = 10_000;
 const WRITERS = 16;
 const POLL_MS = 500;
 const STALL_MS = 30_000;
@@ -71,10 +73,7 @@ export async function measureFleetOf(
     const all = { managers: [leader, ...others(leader)], agentsPid: fleet.pid };
     const joining = await costOf(all, () => fleet.join());
     say(`all agents joined after ${seconds(joining.elapsedMs)}`);
-    const starting = await costOf(all, async () => {
-      await createTasks(leader.socketPath, tasks);
-      await untilRunning(leader.socketPath, tasks);
-    });
+    const starting = await costOf(all, () => runTasks(leader.socketPath, tasks));
     say(`all tasks run after ${seconds(starting.elapsedMs)}`);
     let slowestWriteMs = 0;
     const writing = await costOf(all, async () => {
@@ -154,24 +153,21 @@ interface Peer {
   readonly Addr: string;
 }
 
-async function createTasks(socketPath: string, tasks: number): Promise<void> {
+async function runTasks(socketPath: string, tasks: number): Promise<void> {
   const connection = openConnection(socketPath);
   // The managers run no tasks: only the agents' ones are simulated.
   const constraint = ["node.role == worker"];
-  for (let made = 0; made < tasks; made += TASKS_PER_SERVICE) {
-    const replicas = Math.min(TASKS_PER_SERVICE, tasks - made);
-    const spec = processSpec(`s${made}`, ["sleep"], { replicas, constraint });
-    await connection.send("POST", "/services/create", spec);
-  }
-  connection.close();
-}
-
-async function untilRunning(socketPath: string, tasks: number): Promise<void> {
-  const connection = openConnection(socketPath);
-  const path = "/services?status=true";
+  let made = 0;
   let most = { count: 0, sinceMs: performance.now() };
   while (most.count < tasks) {
+    while (made < Math.min(tasks, most.count + STARTING_TASKS_MAX)) {
+      const replicas = Math.min(TASKS_PER_SERVICE, tasks - made);
+      const spec = processSpec(`s${made}`, ["sleep"], { replicas, constraint });
+      await connection.send("POST", "/services/create", spec);
+      made += replicas;
+    }
     await sleep(POLL_MS);
+    const path = "/services?status=true";
     const services = await connection.send<readonly ListedService[]>("GET", path);
     const count = services.reduce((sum, { ServiceStatus: status }) => sum + status.RunningTasks, 0);
     if (count > most.count) most = { count, sinceMs: performance.now() };
