@@ -34,6 +34,9 @@ export const TRANSACTION_IN_CONVERSATION_CHARS_MAX: number = 64 * 1024;
 /** Characters after which the running `nft` is replaced at the next comparison, because it keeps them in memory. */
 export const NFT_INPUT_CHARS_MAX: number = 256 * 1024;
 
+/** The same for the characters that a monitor of the kernel has printed. */
+export const MONITOR_OUTPUT_CHARS_MAX: number = 256 * 1024;
+
 /** Time for which a half-closed TCP connection may be idle. Then its next packets are lost. */
 export const HALF_CLOSED_SECONDS = 3_600;
 

@@ -1,7 +1,7 @@
 import type { HostNetworkClock } from "../clock.ts";
 import { DAMAGES, damageInLinks, damageInRules } from "../core/read-events.ts";
 import type { Damage, EventContext } from "../core/read-events.ts";
-import { REPAIR_DELAY_MS } from "../limits.ts";
+import { MONITOR_OUTPUT_CHARS_MAX, REPAIR_DELAY_MS } from "../limits.ts";
 import type { HostSystem, RunningProgram } from "../system.ts";
 
 export interface DamageWatchParts extends EventContext {
@@ -25,6 +25,8 @@ const UNTIL_INPUT_ENDS = 'exec 3<&0; (read -r _ <&3; kill $$) >/dev/null 2>&1 & 
 export class DamageWatch {
   readonly #parts: DamageWatchParts;
   readonly #running = new Map<Monitor, RunningProgram>();
+  /** Those of them that have reported much. */
+  readonly #grown = new Set<Monitor>();
   #damage: Damage | undefined;
   /** Set from the first event until the repair has ended. */
   #cancelRepair: (() => void) | undefined;
@@ -43,6 +45,14 @@ export class DamageWatch {
     }
   }
 
+  /** Ends the monitors that have grown, until `start`. `nft` keeps every element that it has seen in memory. */
+  stopGrown(): void {
+    for (const monitor of this.#grown) {
+      this.#running.get(monitor)?.close();
+      this.#running.delete(monitor);
+    }
+  }
+
   stop(): void {
     for (const program of this.#running.values()) program.close();
     this.#running.clear();
@@ -53,10 +63,14 @@ export class DamageWatch {
 
   #start(monitor: Monitor): void {
     let rest = "";
+    let chars = 0;
+    this.#grown.delete(monitor);
     const args = ["-c", UNTIL_INPUT_ENDS, "sh", ...monitor.command];
     const program = this.#parts.system.start("sh", args, {
       onOutput: (text) => {
         if (this.#running.get(monitor) !== program) return;
+        chars += text.length;
+        if (chars > MONITOR_OUTPUT_CHARS_MAX) this.#grown.add(monitor);
         const lines = (rest + text).split("\n");
         rest = lines.pop() ?? "";
         for (const line of lines) this.#report(monitor.judge(line, this.#parts));

@@ -338,8 +338,11 @@ export class HostNetworkDriver implements HostNetwork {
       .request(async () => {
         if (damage === "none" || damage === "all") this.#ports.checkShared();
         if (damage === "host") this.#reconciler.expectHostDifferences();
-        if (damage === "all") this.#reconciler.expectDifferences();
-        else if (damage !== "none") links = await this.#reconciler.setUpPorts().catch(ignore);
+        if (damage === "all") {
+          // The round starts them again, and then finds what they have missed.
+          this.#watch.stopGrown();
+          this.#reconciler.expectDifferences();
+        } else if (damage !== "none") links = await this.#reconciler.setUpPorts().catch(ignore);
       })
       .catch(ignore);
     if (this.#reconciler.takeUnbalancedFlows()) await this.#flows.clean(new Set()).catch(ignore);
