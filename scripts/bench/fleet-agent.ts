@@ -25,12 +25,12 @@ type Overrides = (node: FleetNode) => Partial<AgentOptions>;
 
 /**
  * Joins a swarm with many agents in this process. Their connections and sessions are real; their tasks are simulated.
- * Resolves when all have a session.
+ * Resolves with them when all have a session.
  * @param args The join token, a manager's address and the number of agents.
  */
-export async function startAgents(args: readonly string[], overrides: Overrides): Promise<void> {
+export async function startAgents(args: readonly string[], overrides: Overrides): Promise<Agent[]> {
   const [token = "", manager = "", count = "1"] = args;
-  const sessions: Promise<void>[] = [];
+  const sessions: Promise<Agent>[] = [];
   let joined = 0;
   const joinInTurn = async (): Promise<void> => {
     while (joined < Number(count)) {
@@ -42,15 +42,15 @@ export async function startAgents(args: readonly string[], overrides: Overrides)
     }
   };
   await Promise.all(Array.from({ length: JOINING }, joinInTurn));
-  await Promise.all(sessions);
+  return Promise.all(sessions);
 }
 
-function untilSession(agent: Agent): Promise<void> {
+function untilSession(agent: Agent): Promise<Agent> {
   return new Promise((resolve) => {
     const unsubscribe = agent.subscribe(({ type }) => {
       if (type !== "session:opened") return;
       unsubscribe();
-      resolve();
+      resolve(agent);
     });
   });
 }

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { on } from "node:events";
 import { join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
+import type { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Host } from "../../../packages/test-hosts/src/index.ts";
 import { median, p99, type PartOptions, type Report, seconds } from "../figures.ts";
@@ -12,7 +13,7 @@ const CHANGES_PER_ROUND = 20;
 /** nft 1.0.6 warns of sets that it has forgotten. */
 const MONITOR = ["sh", "-c", "exec nft monitor 2>&1"];
 const PAUSE_MS = 200;
-const TIMEOUT_MS = 300_000;
+const TIMEOUT_MS = 600_000;
 
 /** Resolves when all nodes balance the service `many` over this number of tasks. Call it before the change. */
 type InForce = (tasks: number) => Promise<unknown>;
@@ -21,7 +22,7 @@ type InForce = (tasks: number) => Promise<unknown>;
 export async function measureRealChanges(swarm: Swarm, options: PartOptions): Promise<Report> {
   const monitors = swarm.hosts.all
     .slice(0, swarm.nodes.length)
-    .map((host) => outputOf(host, MONITOR));
+    .map((host) => startOn(host, MONITOR).output);
   const inForce: InForce = (tasks) => {
     const rule = new RegExp(`^add rule ip waggle tcp-${PORT} .* mod ${tasks}( |$)`);
     return Promise.all(monitors.map((monitor) => untilLine(monitor, rule)));
@@ -37,18 +38,20 @@ export async function measureFleetChanges(swarm: Swarm, options: PartOptions): P
   const { client } = swarm.nodes[0];
   const { JoinTokens: tokens } = await client.swarm.inspect();
   const { Swarm: info } = await client.info();
-  const fleet = outputOf(swarm.hosts.get("h1"), [
-    ...[process.execPath, "--conditions=@waggle/source", "--min-semi-space-size=128"],
+  // Otherwise V8 counts dead buffers as used, and collects the whole heap all the time.
+  const flags = ["--no-concurrent-array-buffer-sweeping", "--conditions=@waggle/source"];
+  const { output: fleet, input } = startOn(swarm.hosts.get("h1"), [
+    ...[process.execPath, ...flags],
     ...[join(import.meta.dirname, "endpoint-fleet.ts"), tokens.Worker],
     ...[info.RemoteManagers![0]!.Addr, String(agents)],
   ]);
   await untilLine(fleet, /^joined$/);
   options.say("giving each node an address");
-  const quiet = untilLine(fleet, /^quiet$/);
   // The default subnet has too few addresses.
   await swarm.docker("network create --driver overlay --ingress --subnet 10.99.0.0/16 ingress");
   await createService(swarm);
-  await quiet;
+  input.write("\n");
+  await untilLine(fleet, /^quiet$/);
   const inForce: InForce = (tasks) => untilLine(fleet, new RegExp(`^${tasks}$`));
   return measureChanges(swarm, { nodes: `${agents} simulated nodes`, inForce }, options);
 }
@@ -94,11 +97,10 @@ async function measureChanges(
 }
 
 /** Starts a program, which ends with its host. */
-function outputOf(host: Host, argv: readonly string[]): Interface {
+function startOn(host: Host, argv: readonly string[]): { input: Writable; output: Interface } {
   const [file, ...args] = host.command(argv);
-  return createInterface({
-    input: spawn(file, args, { stdio: ["pipe", "pipe", "inherit"] }).stdout,
-  });
+  const { stdin, stdout } = spawn(file, args, { stdio: ["pipe", "pipe", "inherit"] });
+  return { input: stdin, output: createInterface({ input: stdout }) };
 }
 
 async function untilLine(output: Interface, pattern: RegExp): Promise<void> {

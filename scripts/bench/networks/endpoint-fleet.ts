@@ -1,28 +1,33 @@
 /**
- * Runs many agents that offer overlay networks, until its input ends. Whenever all of them have received the same number of
- * ready tasks, it prints that number. It prints `quiet` when the addresses of the nodes have arrived.
+ * Runs many agents, until its input ends. After a line of input they offer overlay networks, and it prints `quiet` when the
+ * addresses of the nodes have arrived. Whenever all agents have received the same number of ready tasks, it prints that number.
  *
  * The messages about networks are decoded here, and not passed on. One process cannot store them for thousands of agents.
  *
  *   endpoint-fleet.ts JOIN_TOKEN MANAGER_ADDRESS AGENTS
  */
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import { decodeDispatcherMessage } from "../../../packages/swarm-state/src/index.ts";
 import type { Connection } from "../../../packages/transport/src/index.ts";
 import { startAgents } from "../fleet-agent.ts";
 
-const QUIET_MS = 5_000;
+const QUIET_MS = 1_000;
+/** Agents that enter the network together. They share one event loop, and would answer too late with more. */
+const ENTERING = 250;
 const NODE_MEMBER = Buffer.from('"serviceId":""');
 
 const agents = Number(process.argv[4]);
 /** For each number of ready tasks, the agents that know so many. */
 const agentsWith = new Map<number, number>([[0, agents]]);
-let quiet: NodeJS.Timeout | undefined;
+let addressesCameAtMs = 0;
+let entered = 0;
 
 /** Each agent gets the address of each node. These 25 million items are cut off without being decoded. */
 function withoutNodes(frame: Uint8Array): Uint8Array {
   const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
   if (!bytes.includes(NODE_MEMBER)) return frame;
-  quiet = quiet?.refresh() ?? setTimeout(() => console.log("quiet"), QUIET_MS);
+  addressesCameAtMs = performance.now();
   return Buffer.concat([bytes.subarray(0, bytes.indexOf(',"dependencies":[')), Buffer.from("}")]);
 }
 
@@ -60,12 +65,25 @@ function watched(connection: Connection, ready: Set<string>): Connection {
   };
 }
 
-await startAgents(process.argv.slice(2), ({ description, dial }) => {
+let started = 0;
+const fleet = await startAgents(process.argv.slice(2), ({ description, dial }) => {
   const ready = new Set<string>();
+  const number = (started += 1);
+  const withOverlay = { ...description, engine: { ...description.engine, networks: ["overlay"] } };
   return {
     dial: async ({ address }, { signal }) => watched(await dial(address, signal), ready),
-    describe: () => ({ ...description, engine: { ...description.engine, networks: ["overlay"] } }),
+    describe: () => (number <= entered ? withOverlay : description),
   };
 });
 console.log("joined");
-process.stdin.resume().on("end", () => process.exit());
+await once(
+  process.stdin.on("end", () => process.exit()),
+  "data",
+);
+while (entered < agents) {
+  entered += ENTERING;
+  addressesCameAtMs = Infinity;
+  for (const agent of fleet.slice(entered - ENTERING, entered)) agent.refreshDescription();
+  while (performance.now() < addressesCameAtMs + QUIET_MS) await sleep(QUIET_MS / 4);
+}
+console.log("quiet");
