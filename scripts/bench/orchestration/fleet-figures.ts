@@ -9,7 +9,7 @@ import {
 } from "../../../packages/local-swarm/src/testing/index.ts";
 import { seconds } from "../figures.ts";
 import { startManagers, termOf } from "./managers.ts";
-import { openConnection } from "./requests.ts";
+import { type Connection, openConnection } from "./requests.ts";
 import { costOf, type StepCost } from "./steps.ts";
 
 /** Times in milliseconds. */
@@ -88,7 +88,9 @@ export async function measureFleetOf(
     let nextWriteMs = 0;
     const takingOver = await costOf({ ...all, managers }, async () => {
       victim.signal("SIGKILL");
-      nextWriteMs = await untilWritten(socketPath);
+      const connection = openConnection(socketPath);
+      nextWriteMs = await untilWritten(connection, "after");
+      connection.close();
       say(`leader killed, next write after ${seconds(nextWriteMs)}`);
       await sleep(watchMs);
     });
@@ -127,9 +129,13 @@ async function prepareFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
     "--conditions=@waggle/source",
     "--min-semi-space-size=128",
     "--max-semi-space-size=128",
+    "--no-concurrent-array-buffer-sweeping",
   ];
   const options = [...flags, program, tokens.Worker, address, String(agents)];
-  const fleet = spawn(process.execPath, options, { stdio: ["pipe", "pipe", "inherit"] });
+  // Managers go first, as they would on their own machines.
+  const fleet = spawn("nice", [process.execPath, ...options], {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
   const lines = createInterface({ input: fleet.stdout })[Symbol.asyncIterator]();
   const nextLine = async (): Promise<string> => {
     const line = await lines.next();
@@ -183,12 +189,8 @@ async function slowestWrite(socketPath: string, writes: number): Promise<number>
   const write = async (): Promise<void> => {
     const connection = openConnection(socketPath);
     while (count < writes) {
-      const startedAtMs = performance.now();
-      await connection.send("POST", "/configs/create", {
-        Name: `slowest-${count++}`,
-        Data: "YQ==",
-      });
-      slowestMs = Math.max(slowestMs, performance.now() - startedAtMs);
+      const writeMs = await untilWritten(connection, `slowest-${count++}`);
+      slowestMs = Math.max(slowestMs, writeMs);
     }
     connection.close();
   };
@@ -196,15 +198,18 @@ async function slowestWrite(socketPath: string, writes: number): Promise<number>
   return slowestMs;
 }
 
-async function untilWritten(socketPath: string): Promise<number> {
-  const connection = openConnection(socketPath);
+/** Tries again after an error, as in an election. Returns the time of all attempts. */
+async function untilWritten(connection: Connection, name: string): Promise<number> {
   const startedAtMs = performance.now();
-  for (let round = 0; ; round += 1) {
+  for (let attempt = 0; ; attempt += 1) {
     try {
-      await connection.send("POST", "/configs/create", { Name: `after-${round}`, Data: "YQ==" });
-      connection.close();
+      await connection.send("POST", "/configs/create", {
+        Name: `${name}.${attempt}`,
+        Data: "YQ==",
+      });
       return performance.now() - startedAtMs;
-    } catch {
+    } catch (error) {
+      if (performance.now() - startedAtMs > STALL_MS) throw error;
       await sleep(10);
     }
   }
