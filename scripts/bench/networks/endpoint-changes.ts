@@ -38,8 +38,8 @@ export async function measureFleetChanges(swarm: Swarm, options: PartOptions): P
   const { client } = swarm.nodes[0];
   const { JoinTokens: tokens } = await client.swarm.inspect();
   const { Swarm: info } = await client.info();
-  // Otherwise V8 counts dead buffers as used, and collects the whole heap all the time.
-  const flags = ["--no-concurrent-array-buffer-sweeping", "--conditions=@waggle/source"];
+  // Otherwise V8 collects the whole heap after each 64 MB of buffers.
+  const flags = ["--external-memory-accounted-in-global-limit", "--conditions=@waggle/source"];
   const { output: fleet, input } = startOn(swarm.hosts.get("h1"), [
     ...[process.execPath, ...flags],
     ...[join(import.meta.dirname, "endpoint-fleet.ts"), tokens.Worker],
