@@ -51,7 +51,7 @@ export async function measureFleetChanges(swarm: Swarm, options: PartOptions): P
   await swarm.docker("network create --driver overlay --ingress --subnet 10.99.0.0/16 ingress");
   await createService(swarm);
   input.write("\n");
-  await untilLine(fleet, /^quiet$/);
+  await untilLine(fleet, /^entered$/);
   const inForce: InForce = (tasks) => untilLine(fleet, new RegExp(`^${tasks}$`));
   return measureChanges(swarm, { nodes: `${agents} simulated nodes`, inForce }, options);
 }

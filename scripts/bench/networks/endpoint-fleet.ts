@@ -1,5 +1,5 @@
 /**
- * Runs many agents, until its input ends. After a line of input they offer overlay networks, and it prints `quiet` when the
+ * Runs many agents, until its input ends. After a line of input they offer overlay networks, and it prints `entered` when the
  * addresses of the nodes have arrived. Whenever all agents have received the same number of ready tasks, it prints that number.
  *
  * The messages about networks are decoded here, and not passed on. One process cannot store them for thousands of agents.
@@ -12,22 +12,24 @@ import { decodeDispatcherMessage } from "../../../packages/swarm-state/src/index
 import type { Connection } from "../../../packages/transport/src/index.ts";
 import { startAgents } from "../fleet-agent.ts";
 
-const QUIET_MS = 1_000;
+const POLL_MS = 100;
 /** Agents that enter the network together. They share one event loop, and would answer too late with more. */
-const ENTERING = 250;
+const ENTERING = 100;
 const NODE_MEMBER = Buffer.from('"serviceId":""');
 
 const agents = Number(process.argv[4]);
 /** For each number of ready tasks, the agents that know so many. */
 const agentsWith = new Map<number, number>([[0, agents]]);
-let addressesCameAtMs = 0;
+/** Addresses of nodes that the agents have received. */
+let addresses = 0;
 let entered = 0;
 
 /** Each agent gets the address of each node. These 25 million items are cut off without being decoded. */
 function withoutNodes(frame: Uint8Array): Uint8Array {
   const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
-  if (!bytes.includes(NODE_MEMBER)) return frame;
-  addressesCameAtMs = performance.now();
+  let at = bytes.indexOf(NODE_MEMBER);
+  if (at < 0) return frame;
+  for (; at >= 0; at = bytes.indexOf(NODE_MEMBER, at + 1)) addresses += 1;
   return Buffer.concat([bytes.subarray(0, bytes.indexOf(',"dependencies":[')), Buffer.from("}")]);
 }
 
@@ -81,9 +83,9 @@ await once(
   "data",
 );
 while (entered < agents) {
-  entered += ENTERING;
-  addressesCameAtMs = Infinity;
-  for (const agent of fleet.slice(entered - ENTERING, entered)) agent.refreshDescription();
-  while (performance.now() < addressesCameAtMs + QUIET_MS) await sleep(QUIET_MS / 4);
+  const group = fleet.slice(entered, entered + ENTERING);
+  entered += group.length;
+  for (const agent of group) agent.refreshDescription();
+  while (addresses < entered ** 2) await sleep(POLL_MS);
 }
-console.log("quiet");
+console.log("entered");
