@@ -61,6 +61,8 @@ export default defineConfig({
           "**/*-simulation.test.ts",
           // It mostly runs Compose. `cases.test.ts` compares the loader with Compose's stored answers.
           "test/long/docker-compose.test.ts",
+          // They run on the oldest release, and with the sources on the newest.
+          ...(process.versions.node.startsWith("20.") ? [] : ["test/long/**"]),
         ],
       },
     })),
