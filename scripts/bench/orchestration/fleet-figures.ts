@@ -125,11 +125,12 @@ async function prepareFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
   const address = info.RemoteManagers[0]?.Addr ?? info.NodeAddr;
   const program = resolve(import.meta.dirname, "agent-fleet.ts");
   // Thousands of agents share one heap. In a small young generation, their short-lived objects would be copied often.
+  // Without the last flag, V8 collects the whole heap after each 64 MB of buffers.
   const flags = [
     "--conditions=@waggle/source",
     "--min-semi-space-size=128",
     "--max-semi-space-size=128",
-    "--no-concurrent-array-buffer-sweeping",
+    "--external-memory-accounted-in-global-limit",
   ];
   const options = [...flags, program, tokens.Worker, address, String(agents)];
   // Managers go first, as they would on their own machines.
