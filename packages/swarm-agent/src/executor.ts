@@ -45,8 +45,8 @@ export interface StepOptions {
    */
   readonly onProgress?: ((message: string) => void) | undefined;
   /**
-   * Call it with `false` as soon as a running task must get no more traffic, if the step takes longer than that: its program
-   * has ended, or it is being stopped. `true` takes that back.
+   * Only `wait` gets it. Call it with `false` as soon as the task must get no more traffic, if the step takes longer than that:
+   * its program has ended, or is unhealthy. `true` takes that back.
    */
   readonly onServing?: ((isServing: boolean) => void) | undefined;
 }

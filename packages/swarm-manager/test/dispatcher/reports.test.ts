@@ -52,7 +52,7 @@ describe("statuses", () => {
 
   test("of foreign or unknown tasks are not written, but acknowledged", async () => {
     const channel = await rig.connected();
-    report(channel, 1, ["x", "failed"], ["nobody", "failed"]);
+    report(channel, 1, ["x", "failed"], ["unknown", "failed"]);
     await rig.clock.advance(20);
     expect(stateOf("x")).toBe("assigned");
     expect(channel.take()).toEqual([{ type: "status-acknowledged", sequence: 1 }]);
