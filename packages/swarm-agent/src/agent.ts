@@ -162,6 +162,10 @@ class NodeAgent implements Agent {
       files: this.#dependencies.files,
       records,
       conditions: () => this.#conditions,
+      node: () => {
+        const { hostname, platform } = this.#options.describe();
+        return { hostname, ...platform };
+      },
       clock,
       logger: this.#logger,
       emit: (event) => this.#emit(event),

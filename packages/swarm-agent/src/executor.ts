@@ -5,6 +5,7 @@ import type {
   GenericResource,
   Labels,
   LogLine,
+  Mount,
   NodeCondition,
   PortConfig,
   Task,
@@ -128,6 +129,15 @@ export interface ExecutorDescription {
   readonly features?: readonly string[] | undefined;
 }
 
+/** A container that runs on this node, for a task or not. */
+export interface RunningContainer {
+  readonly name: string;
+  /** Only for a task of this node. */
+  readonly taskId?: string | undefined;
+  readonly labels: Labels;
+  readonly mounts: readonly Pick<Mount, "type" | "source" | "readOnly">[];
+}
+
 /** Runs tasks on this node. */
 export interface Executor {
   /** Listed in the node's description, so that the scheduler knows which tasks fit: `process` or `docker`. */
@@ -141,6 +151,11 @@ export interface Executor {
    * are not assigned any more, even if its own record of them was lost.
    */
   heldTaskIds?(): Promise<readonly string[]>;
+  /**
+   * Asked before a task with data starts, to find an earlier writer. Optional. Without it, such a task waits until all
+   * `heldTaskIds` that the agent does not know are discarded.
+   */
+  runningContainers?(options: StepOptions): Promise<readonly RunningContainer[]>;
   /**
    * Makes a task that has ended startable again: the next controller finds it as if it had never run, except for its output.
    * Idempotent. Optional. Without it, the agent restarts no task of this executor while it is alone.

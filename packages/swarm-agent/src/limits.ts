@@ -110,6 +110,9 @@ export const READY_CHECK_MS = 100;
 /** Replaces both of these times while the node has a condition that concerns the task. */
 export const STEP_WITH_CONDITION_MS_MAX = 15_000;
 
+/** Interval at which a task that waits for an earlier writer of its data looks again. It notices the end of a known task at once. */
+export const WRITERS_CHECK_MS = 1_000;
+
 /** Interval at which a step is checked for progress. */
 export const STEP_CHECK_INTERVAL_MS = 5_000;
 

@@ -18,6 +18,7 @@ import { listContainers, removeContainer } from "./engine/containers.ts";
 import { toStepError } from "./engine/errors.ts";
 import { readEngineInfo } from "./engine/info.ts";
 import { describeEngine, platformOf } from "./engine/platform.ts";
+import { listRunningContainers } from "./engine/running-containers.ts";
 import { EngineWatch } from "./engine/watch.ts";
 import { createTaskFiles } from "./files/task-files.ts";
 import { ImageStore } from "./images/image-store.ts";
@@ -63,18 +64,8 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       const ids = containers.flatMap(({ labels }) => labels.get(TASK_LABEL) ?? []);
       return [...new Set([...ids, ...(await files.taskIds())])];
     },
-    discard: async (taskId) => {
-      try {
-        const label = [ownLabel, `${TASK_LABEL}=${taskId}`];
-        for (const container of await listContainers(engine, { label })) {
-          await removeContainer(engine, container.id);
-          await parts.engineNetworks.release(taskId, container.networks);
-        }
-      } catch (error) {
-        throw toStepError(error, "stop-failed", "removing container failed: ");
-      }
-      await files.remove(taskId);
-    },
+    runningContainers: (step) => listRunningContainers(engine, options.nodeId, step),
+    discard: (taskId) => discard(parts, ownLabel, taskId),
     removeUnused: () => parts.engineNetworks.removeUnused(),
     volumes: async ({ signal }) => {
       const { EngineVolumes } = await import("./volumes/engine-volumes.ts");
@@ -112,6 +103,20 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       return Promise.resolve();
     },
   };
+}
+
+async function discard(parts: ExecutorParts, ownLabel: string, taskId: string): Promise<void> {
+  const { engine, files } = parts;
+  try {
+    const label = [ownLabel, `${TASK_LABEL}=${taskId}`];
+    for (const container of await listContainers(engine, { label })) {
+      await removeContainer(engine, container.id);
+      await parts.engineNetworks.release(taskId, container.networks);
+    }
+  } catch (error) {
+    throw toStepError(error, "stop-failed", "removing container failed: ");
+  }
+  await files.remove(taskId);
 }
 
 function createParts(options: DockerExecutorOptions): ExecutorParts {

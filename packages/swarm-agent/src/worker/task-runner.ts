@@ -37,6 +37,8 @@ export interface TaskRunnerOptions {
   /** The present conditions of the node. They shorten the deadlines of steps. */
   readonly conditions: () => readonly NodeCondition[];
   readonly whyNotReady?: ((task: Task) => Promise<string | undefined>) | undefined;
+  /** The task stays `ready` until this resolves. */
+  readonly beforeStart?: ((task: Task, options: StepOptions) => Promise<void>) | undefined;
 }
 
 const messages: Partial<Record<TaskState, string>> = {
@@ -81,6 +83,8 @@ export class TaskRunner {
   /** Whether the task is assigned to run, and was not stopped. */
   isWanted = (): boolean => this.#task.desiredState === "running" && !isStopDesired(this.#desired);
   isHeld = (): boolean => this.isWanted() && this.#desired === "ready";
+  /** Whether the task should stop, and has not ended yet. */
+  isStopping = (): boolean => isStopDesired(this.#desired) && !hasEnded({ status: this.#status });
 
   /** Returns the controller, and creates it if necessary. */
   controller = (): Promise<Controller> => {
@@ -233,6 +237,7 @@ export class TaskRunner {
         await (await this.controller()).prepare(options);
         return this.#reached("ready", "");
       case "begin-start":
+        await this.#options.beforeStart?.({ ...this.#task, status: this.#status }, options);
         return this.#reached("starting", "");
       case "start":
         return this.#start(await this.controller(), options);

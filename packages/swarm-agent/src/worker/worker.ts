@@ -12,9 +12,11 @@ import type {
   StepOptions,
   UsageReading,
 } from "../executor.ts";
+import type { TemplateNode } from "../internal/templates.ts";
 import { textOf } from "../internal/text.ts";
 import { TASKS_MAX } from "../limits.ts";
 import { controllerFor } from "./choose-executor.ts";
+import { untilEarlierWritersEnd } from "./earlier-writers.ts";
 import type { RecordWriter } from "./record-writer.ts";
 import { isTaskId } from "./task-id.ts";
 import { TaskRunner, type TaskRunnerOptions } from "./task-runner.ts";
@@ -27,6 +29,8 @@ export interface WorkerOptions extends Pick<TaskRunnerOptions, "whyNotReady"> {
   readonly records: RecordWriter;
   /** The present conditions of the node. */
   readonly conditions: () => readonly NodeCondition[];
+  /** For the templates in the mounts of tasks. */
+  readonly node: () => TemplateNode;
   readonly clock: AgentClock;
   readonly logger: AgentLogger;
   readonly emit: (event: AgentEvent) => void;
@@ -232,7 +236,8 @@ export class Worker {
   }
 
   #run(task: Task, status: TaskStatus, { isHeld = false } = {}): void {
-    const { clock, conditions, executors, files, records, emit, report } = this.#options;
+    const { clock, conditions, executors, files, node, records, emit, report } = this.#options;
+    const tasks = { clock, executors, node, runners: () => this.#allRunners() };
     const runner = new TaskRunner({
       task,
       status,
@@ -241,6 +246,7 @@ export class Worker {
       resolve: (current) => controllerFor(executors, current, { files }),
       conditions,
       whyNotReady: this.#options.whyNotReady,
+      beforeStart: (current, options) => untilEarlierWritersEnd(tasks, current, options),
       persist: (next) => records.putStatus(task.id, next),
       onServing: (isServing) => emit({ type: "task:serving", taskId: task.id, isServing }),
       onStatus: (next) => {
@@ -259,6 +265,9 @@ export class Worker {
     const runner = this.#runners.get(taskId);
     if (runner === undefined) return;
     this.#runners.delete(taskId);
+    // Otherwise the next agent would take the task as wanted, and start another one on its data.
+    if (runner.isWanted() && !hasEnded({ status: runner.status() }))
+      void this.#options.records.putTask({ ...runner.task(), desiredState: "remove" });
     this.#removing.set(taskId, { runner, next: undefined });
     void this.#finishRemoval(taskId, runner);
   }

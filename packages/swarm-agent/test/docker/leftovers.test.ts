@@ -19,6 +19,21 @@ test("an agent without records finds its containers by their labels, and no othe
   expect(engine.containers.networks.size).toBe(0);
 });
 
+test("the executor lists containers with their mounts, and the ids of its own tasks", async () => {
+  const { controller, executor } = await setupDocker();
+  const mounts = [
+    { type: "volume", source: "data", readOnly: false },
+    { type: "bind", source: "/srv", readOnly: true },
+  ] as const;
+  const spec = { mounts: mounts.map((mount) => ({ ...mount, target: `/${mount.type}` })) };
+  await (await controller(spec)).start(step);
+  await (await controller({}, { id: id("b"), nodeId: id("node2") })).start(step);
+  expect(await executor.runningContainers!(step)).toMatchObject([
+    { name: `web.3.${id("task1")}`, taskId: id("task1"), mounts },
+    { name: `web.3.${id("b")}`, taskId: undefined },
+  ]);
+});
+
 test("a task's networks are removed with it, also if its container was removed before", async () => {
   const { controller, engine } = await setupDocker({ networks: networksOf(front) });
   const addresses = [{ networkId: front.networkId, address: front.address }];

@@ -112,6 +112,14 @@ class Containers implements FakeContainers {
       .filter(({ networks }) => network.every((each) => networks.includes(each)))
       .map((container) => ({
         Id: container.id,
+        Names: [`/${container.name}`],
+        Mounts: ((container.body.HostConfig["Mounts"] ?? []) as Record<string, unknown>[]).map(
+          ({ Type, Source, ReadOnly }) => ({
+            Type,
+            ...(Type === "volume" ? { Name: Source, Source: "/volumes" } : { Source }),
+            RW: ReadOnly !== true,
+          }),
+        ),
         Labels: container.body.Labels,
         State: container.status,
         Status: container.health === undefined ? "Up" : `Up (${container.health.Status})`,

@@ -27,3 +27,6 @@ export const PREVIEW_MS_MAX = 20_000;
 
 /** Time before the end of a route's own certificate from which that is a problem: 14 days, or a quarter of its life. */
 export const OWN_CERTIFICATE_WARNING_MS = 1_209_600_000;
+
+/** A task that waits longer for an earlier writer of its data has a problem. */
+export const USUAL_WRITER_WAIT_MS = 60_000;

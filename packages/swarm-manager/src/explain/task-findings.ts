@@ -7,7 +7,7 @@ import { impairedFinding } from "./conditions.ts";
 import { info, problem } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { RECENT_RESTART_MS, SHOWN_ERROR_CHARS_MAX } from "./limits.ts";
+import { RECENT_RESTART_MS, SHOWN_ERROR_CHARS_MAX, USUAL_WRITER_WAIT_MS } from "./limits.ts";
 import { heldFinding, outageAt } from "./outage.ts";
 import { explainPending } from "./placement.ts";
 import { volumeTopics } from "./volumes.ts";
@@ -112,6 +112,13 @@ function notStarted(
       ...parts,
       advice: [`If this lasts, see \`swarm-node explain node ${nodeArgument(view, node.id)}\`.`],
     });
+  }
+  // The agent says which earlier writer of the task's data it waits for.
+  if (state === "ready" && error === "" && message.startsWith("waits for ")) {
+    const text = `Node ${node.name} starts it when its data have no earlier writer.`;
+    const details = [message.slice(0, SHOWN_ERROR_CHARS_MAX)];
+    const isLong = nowMs - atMs > USUAL_WRITER_WAIT_MS;
+    return (isLong ? problem : info)("waits-for-old-task", text, { ...parts, details });
   }
   const { test = ["NONE"] } = task.spec.container.healthCheck ?? {};
   const text =

@@ -116,6 +116,8 @@ export function progressText({ jobStatus, schedule }: Service, survey: Survey): 
   if (survey.lost.length > 0) return `${text}, ${survey.lost.length} lost with a node`;
   if (unplaced[0] !== undefined) return `${text}: ${unplaced[0].status.error}`;
   if (failures.length > 0) return `${text}, ${failures.length} failed`;
-  const news = survey.starting.find(({ status }) => !["", "starting"].includes(status.message));
+  const news =
+    survey.waiting.find(({ status }) => status.message.startsWith("waits for ")) ??
+    survey.starting.find(({ status }) => !["", "starting"].includes(status.message));
   return news === undefined ? text : `${text}: ${news.status.message}`;
 }

@@ -209,6 +209,18 @@ describe("a task that does not run yet", () => {
     `);
   });
 
+  it("waits on its node for an earlier writer", async () => {
+    const swarm = await StagedSwarm.start(["a"]);
+    const message = "waits for task old, which still uses volume data, to stop";
+    swarm.behaviour = () => ({ state: "ready", message });
+    await swarm.deploy(spec(1));
+    const finding = `waits-for-old-task: web.1: Node a starts it when its data have no earlier writer.\n- ${message}`;
+    expect(await swarm.explain("service")).toContain(`info ${finding}`);
+    swarm.behaviour = () => undefined;
+    await swarm.pass(61_000);
+    expect(await swarm.explain("service")).toContain(`problem ${finding}`);
+  });
+
   it("waits for its restart delay in a crash loop", async () => {
     const swarm = await StagedSwarm.start(["a"]);
     swarm.behaviour = () => FAILED;

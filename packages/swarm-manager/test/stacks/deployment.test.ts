@@ -26,6 +26,15 @@ describe("a deployment", () => {
     );
   });
 
+  test("shows the earlier writer for which a task waits on its node", async () => {
+    const run = await StagedStack.start();
+    const message = "waits for task old, which still uses volume data, to stop";
+    run.swarm.behaviour = () => ({ state: "ready", message });
+    await run.submit(stack([service("db")]));
+    await run.pass(8_000);
+    expect(await run.statuses()).toEqual([`db updating: 0 of 1 tasks are running: ${message}`]);
+  });
+
   test("runs each job once, also if the leader changes after each write", async () => {
     const run = await StagedStack.start();
     run.swarm.store.subscribe(() => queueMicrotask(() => run.changeLeader()));

@@ -1,0 +1,104 @@
+import { hasEnded, STACK_LABEL, taskName } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
+import type { AgentClock } from "../clock.ts";
+import type { Executor, RunningContainer, StepOptions } from "../executor.ts";
+import { delay } from "../internal/delay.ts";
+import { orAborted } from "../internal/or-aborted.ts";
+import { orTimeout } from "../internal/or-timeout.ts";
+import type { TemplateNode } from "../internal/templates.ts";
+import { WRITERS_CHECK_MS } from "../limits.ts";
+import { dataOf, type Place, placesOf, sharedPlace } from "./task-data.ts";
+import type { TaskRunner } from "./task-runner.ts";
+
+export interface NodeTasks {
+  readonly executors: readonly Executor[];
+  /** Includes those of tasks that are being removed. */
+  readonly runners: () => readonly TaskRunner[];
+  readonly node: () => TemplateNode;
+  readonly clock: AgentClock;
+}
+
+/**
+ * Resolves when nothing that should stop can write to the task's data any more. Tasks that should run share their data on
+ * purpose. A task that stops waits for no other, so there is no deadlock.
+ * @throws ExecutorError `temporary` if the executor cannot be asked.
+ */
+export async function untilEarlierWritersEnd(
+  tasks: NodeTasks,
+  task: Task,
+  options: StepOptions,
+): Promise<void> {
+  const { signal, onProgress } = options;
+  const data = dataOf(task, tasks.node);
+  if (data.length === 0) return;
+  for (;;) {
+    signal.throwIfAborted();
+    const stopping = findStopping(tasks, data);
+    if (stopping !== undefined) {
+      const { runner, place } = stopping;
+      onProgress?.(`waits for task ${taskName(runner.task())}, which still uses ${place}, to stop`);
+      await orAborted(orTimeout(tasks.clock, WRITERS_CHECK_MS, runner.stop()), signal);
+      continue;
+    }
+    const why = await orAborted(askExecutor(tasks, task, data, options), signal);
+    if (why !== undefined) {
+      onProgress?.(why);
+      await delay(tasks.clock, WRITERS_CHECK_MS, signal);
+    } else if (findStopping(tasks, data) === undefined) return;
+  }
+}
+
+function findStopping(
+  { runners, node }: NodeTasks,
+  data: readonly Place[],
+): { runner: TaskRunner; place: Place } | undefined {
+  for (const runner of runners()) {
+    if (!runner.isStopping()) continue;
+    try {
+      const place = sharedPlace(data, dataOf({ ...runner.task(), status: runner.status() }, node));
+      if (place !== undefined) return { runner, place };
+    } catch {
+      // A task with a broken template has never started.
+    }
+  }
+  return undefined;
+}
+
+/** The executor also knows tasks whose record was lost, those that could not be stopped, and containers of others. */
+async function askExecutor(
+  { executors, runners }: NodeTasks,
+  task: Task,
+  data: readonly Place[],
+  { signal }: StepOptions,
+): Promise<string | undefined> {
+  const executor = executors.find((each) => each.supports(task));
+  if (executor?.runningContainers === undefined) {
+    const held = (await executor?.heldTaskIds?.()) ?? [];
+    const known = new Set(runners().map((runner) => runner.task().id));
+    const lost = held.find((taskId) => !known.has(taskId));
+    return lost && `waits for task ${lost}, which has no record and may use ${data[0]}, to stop`;
+  }
+  const containers = await executor.runningContainers({ signal });
+  const live = runners().filter((runner) => !hasEnded({ status: runner.status() }));
+  const liveIds = new Set(live.map((runner) => runner.task().id));
+  for (const container of containers) {
+    const { taskId, name, mounts } = container;
+    if (taskId === undefined ? !isFromCompose(container, task) : liveIds.has(taskId)) continue;
+    const place = sharedPlace(
+      data,
+      mounts.flatMap((mount) => placesOf(mount)),
+    );
+    if (place === undefined) continue;
+    return taskId === undefined
+      ? `waits for container ${name} of Docker Compose, which uses ${place}: run \`docker stop ${name}\` on the task's node`
+      : `waits for task ${name}, which still uses ${place}, to stop`;
+  }
+  return undefined;
+}
+
+/** Whether `docker compose` runs the task's service in the container. */
+function isFromCompose({ labels }: RunningContainer, { service }: Task): boolean {
+  const project = labels["com.docker.compose.project"];
+  if (project === undefined || project !== service.labels[STACK_LABEL]) return false;
+  return service.name === `${project}_${labels["com.docker.compose.service"]}`;
+}
