@@ -114,7 +114,7 @@ export const coreFolders: readonly string[] = [
 ];
 
 interface Pattern {
-  readonly group: string[];
+  readonly regex: string;
   readonly allowTypeImports?: boolean;
   readonly message: string;
 }
@@ -141,31 +141,31 @@ export function restrictedImports(
   );
   const patterns = others.map((other): Pattern => ({
     // A package that contains the built files of another one imports them as `#other`.
-    group: [`@waggle/${other}`, `@waggle/${other}/*`, `\\#${other}`],
+    regex: `^(@waggle/|#)${other}(/|$)`,
     allowTypeImports: types.includes(other),
     message: types.includes(other)
       ? `${name} may import types of ${other} only: use import type.`
       : `${name} may not import ${other}: see docs/ARCHITECTURE.md.`,
   }));
-  patterns.push({ group: ["@waggle/swarm-node"], message: "Packages may not import the app." });
+  patterns.push({ regex: "^@waggle/swarm-node", message: "Packages may not import the app." });
   if (layer !== undefined) {
     const order = [...nodeLayers, ...nodeTop];
     const above = order.slice(order.indexOf(layer) + 1);
-    const up = layer.endsWith(".ts") ? "." : "../**";
+    const up = layer.endsWith(".ts") ? "[.]/" : "([.][.]/)+";
     patterns.push({
-      group: above.map((path) => `${up}/${path}${path.endsWith(".ts") ? "" : "/**"}`),
+      regex: `^${up}(${above.join("|")})(/|$)`,
       message: `${layer} may import only what is below it: see docs/ARCHITECTURE.md.`,
     });
   }
   if (simulated) {
     patterns.push({
-      group: PLATFORM_MODULES.flatMap((module) => [`node:${module}`, `node:${module}/*`]),
+      regex: `^node:(${PLATFORM_MODULES.join("|")})(/|$)`,
       message: USE_PLATFORM,
     });
   }
   if (core) {
     patterns.push({
-      group: ["node:*"],
+      regex: "^node:",
       message: "A core must not use modules of Node: declare an interface instead.",
     });
   }

@@ -1,16 +1,16 @@
-import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
-import { beforeAll, expect, test } from "vitest";
-import config from "../../oxlint.config.ts";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { ESLint } from "eslint";
+import tseslint from "typescript-eslint";
+import { expect, test } from "vitest";
 import { allowedImports, notSimulated } from "../import-rules.ts";
 
 const root = resolve(import.meta.dirname, "..", "..");
 
-const IMPORTS = "eslint(no-restricted-imports)";
-const GLOBALS = "eslint(no-restricted-globals)";
-const PROPERTIES = "eslint(no-restricted-properties)";
+const IMPORTS = "no-restricted-imports";
+const GLOBALS = "no-restricted-globals";
+const SYNTAX = "no-restricted-syntax";
+const PROPERTIES = "no-restricted-properties";
 
 const value = (from: string, name = "x"): string => `export { ${name} } from "${from}";`;
 const type = (from: string): string => `import type { X } from "${from}"; export type Y = X;`;
@@ -28,7 +28,7 @@ const CASES = [
   ["raft/src/testing", value("#simkit"), "no rule"],
   ["node/src/peer", value("../roles/manager.ts"), IMPORTS],
   ["node/src/peer/gossip", type("../../protocols/join/client.ts"), IMPORTS],
-  ["node/src/membership", using('import("../node.ts")'), IMPORTS],
+  ["node/src/membership", using('import("../node.ts")'), SYNTAX],
   ["node/src/system", value("../launch.ts"), IMPORTS],
   ["node/src/engine", value("../metrics/server.ts"), IMPORTS],
   ["node/src/launch.ts", value("./testing/host.ts"), IMPORTS],
@@ -53,32 +53,23 @@ const CASES = [
   ["node/src/roles/dashboard/live-stream.ts", using("Date.now()"), "no rule"],
   ["node/src/protocols/doctor/read-firewall.ts", value("node:fs", "openSync"), "no rule"],
   ["node/src/task-networks/relay-metrics.ts", value("../roles/manager.ts"), IMPORTS],
-  ["raft/src", value("node:zlib", "crc32"), "n(no-unsupported-features/node-builtins)"],
+  ["raft/src", 'export * from "./node.ts";', SYNTAX],
+  ["raft/src", "export default 1;", SYNTAX],
+  ["raft/test", "export let x: any;", "@typescript-eslint/no-explicit-any"],
+  ["raft/test", "export let x: Array<1>;", "@typescript-eslint/array-type"],
+  ["raft/src", value("node:zlib", "crc32"), "n/no-unsupported-features/node-builtins"],
 ].map(([path, source, rule], at) => ({
   file: path!.endsWith(".ts") ? `packages/${path}` : `packages/${path}/${at}.ts`,
   source: source!,
   rule,
 }));
 
-let broken: { filename: string; code: string }[];
+// These rules need no types. Loading the types of every package would take most of the time.
+const eslint = new ESLint({ cwd: root, overrideConfig: tseslint.configs.disableTypeChecked });
 
-// Lints the cases in a folder of their own, without the rules that need types.
-beforeAll(() => {
-  const cwd = mkdtempSync(join(tmpdir(), "waggle-lint-"));
-  for (const name of ["node_modules", "package.json"])
-    symlinkSync(join(root, name), join(cwd, name));
-  writeFileSync(join(cwd, ".oxlintrc.json"), JSON.stringify({ ...config, options: {} }));
-  for (const { file, source } of CASES) {
-    mkdirSync(dirname(join(cwd, file)), { recursive: true });
-    writeFileSync(join(cwd, file), source);
-  }
-  const { stdout } = spawnSync("oxlint", ["--format=json", "packages"], { cwd, encoding: "utf8" });
-  rmSync(cwd, { recursive: true });
-  broken = (JSON.parse(stdout) as { diagnostics: typeof broken }).diagnostics;
-});
-
-test.each(CASES)("$source in $file breaks $rule", ({ file, rule }) => {
-  const rules = broken.filter(({ filename }) => filename === file).map(({ code }) => code);
+test.each(CASES)("$source in $file breaks $rule", async ({ file, source, rule }) => {
+  const [result] = await eslint.lintText(source, { filePath: join(root, file) });
+  const rules = result!.messages.map(({ ruleId, message }) => ruleId ?? message);
   expect(rules).toEqual(rule === "no rule" ? [] : [rule]);
 });
 

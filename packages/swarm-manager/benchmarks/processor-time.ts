@@ -1,5 +1,5 @@
 declare global {
-  // oxlint-disable-next-line typescript/no-namespace -- how @types/node declares it
+  // eslint-disable-next-line @typescript-eslint/no-namespace -- how @types/node declares it
   namespace NodeJS {
     interface Process {
       /** Since Node 23.9. Benchmarks run on a newer Node than the oldest supported one, which the types describe. */

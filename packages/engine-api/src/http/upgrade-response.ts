@@ -19,6 +19,6 @@ export function releaseConnection(response: ServerResponse, client: Duplex): voi
 
 /** Node's types require a socket, but its code works with any stream. */
 function asSocket(stream: Duplex): Socket {
-  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment
+  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment
   return stream as Socket;
 }

@@ -10,7 +10,7 @@ function run(text: string, ...commands: string[]) {
   const status = runAgent(text.split(" "), {
     out: (line) => out.push(line),
     err: (line) => err.push(line),
-    // oxlint-disable-next-line typescript/require-await -- a port wants it so
+    // eslint-disable-next-line @typescript-eslint/require-await -- a port wants it so
     commands: (async function* () {
       yield* commands;
     })(),

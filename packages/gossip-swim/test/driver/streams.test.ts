@@ -90,7 +90,7 @@ function streamOf(bytes: Uint8Array): StreamConnection & { readonly sent: Uint8A
   return {
     sent,
     send: (frame) => Promise.resolve(void sent.push(frame)),
-    // oxlint-disable-next-line typescript/require-await -- a stream wants it so
+    // eslint-disable-next-line @typescript-eslint/require-await -- a stream wants it so
     frames: (async function* () {
       yield bytes;
     })(),

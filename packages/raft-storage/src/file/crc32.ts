@@ -18,7 +18,7 @@ export function findCrc32(
   try {
     return (load("@node-rs/crc32") as typeof Native).crc32;
   } catch {
-    // oxlint-disable-next-line n/no-unsupported-features/node-builtins -- where it is missing, ours is used
+    // eslint-disable-next-line n/no-unsupported-features/node-builtins -- where it is missing, ours is used
     return platform.crc32 ?? crc32InScript;
   }
 }

@@ -20,5 +20,5 @@ export const crc32InScript: Crc32 = (bytes, value = 0) => {
 // Not in all releases that we support, other than its type says.
 const platform: { readonly crc32?: Crc32 } = zlib;
 
-// oxlint-disable-next-line n/no-unsupported-features/node-builtins -- where it is missing, ours is used
+// eslint-disable-next-line n/no-unsupported-features/node-builtins -- where it is missing, ours is used
 export const crc32: Crc32 = platform.crc32 ?? crc32InScript;

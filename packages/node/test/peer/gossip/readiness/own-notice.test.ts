@@ -20,7 +20,7 @@ function createNode(
     tasks: () => [...tasks.values()],
     runs: (id) => tasks.get(id)?.status.state === "running",
     memberOf: (id) => members.get(id),
-    isAlone: () => node.isAlone,
+    isAlone: (): boolean => node.isAlone,
     publish: (meta) => {
       node.published.push(meta);
       node.onPublish();

@@ -1,0 +1,191 @@
+import { existsSync, globSync } from "node:fs";
+import { join } from "node:path";
+import node from "eslint-plugin-n";
+import { defineConfig, globalIgnores } from "eslint/config";
+import tseslint from "typescript-eslint";
+import {
+  allowedImports,
+  coreFolders,
+  nodeLayers,
+  nodeTop,
+  notSimulated,
+  restrictedImports,
+  testingImports,
+  USE_PLATFORM,
+} from "./scripts/import-rules.ts";
+
+const root = import.meta.dirname;
+
+const timeGlobals = [
+  "setTimeout",
+  "setInterval",
+  "setImmediate",
+  "clearTimeout",
+  "clearInterval",
+  "performance",
+  "globalThis",
+];
+
+const coreGlobals = [
+  ...timeGlobals,
+  "Date",
+  "process",
+  "Buffer",
+  "queueMicrotask",
+  "crypto",
+  "console",
+  "fetch",
+].map((name) => ({ name, message: "A core has no platform: take a port or an argument instead." }));
+
+const exportAll = { selector: "ExportAllDeclaration", message: "Name what you export." };
+const exportDefault = { selector: "ExportDefaultDeclaration", message: "Named exports only." };
+
+/** The rules for what the files of a package may import. `no-restricted-imports` does not look at `import()`. */
+function imports(name, place) {
+  const setting = restrictedImports(name, place);
+  const calls = setting[1].patterns.map(({ regex, message }) => ({
+    selector: `ImportExpression[source.value=/${regex.replaceAll("/", "\\x2f")}/]`,
+    message,
+  }));
+  return {
+    "no-restricted-imports": setting,
+    "no-restricted-syntax": ["error", exportAll, exportDefault, ...calls],
+  };
+}
+
+/** What the sources of a package may import, and what its cores may use. */
+function limitsOf(name) {
+  const more = testingImports[name] ?? [];
+  const cores = coreFolders.filter((folder) => folder.startsWith(`packages/${name}/`));
+  return [
+    { files: [`packages/${name}/src/**/*.ts`], rules: imports(name, { core: false }) },
+    {
+      files: [`packages/${name}/src/testing/**/*.ts`],
+      rules: imports(name, { core: false, more }),
+    },
+    ...cores.map((folder) => ({
+      files: [folder],
+      rules: {
+        ...imports(name, { core: true }),
+        "no-restricted-globals": ["error", ...coreGlobals],
+        "no-restricted-properties": [
+          "error",
+          { object: "Math", property: "random", message: "Take a seeded generator instead." },
+        ],
+      },
+    })),
+  ];
+}
+
+/** What a layer of the node may import, and that it takes time, randomness, disk and network from its platform. */
+function limitsOfLayer(layer) {
+  const files = [`packages/node/src/${layer}/**/*.ts`];
+  const place = { core: false, layer };
+  const message = USE_PLATFORM;
+  return [
+    { files, rules: imports("node", place) },
+    {
+      files,
+      ignores: notSimulated.map((file) => `packages/node/src/${file}`),
+      rules: {
+        ...imports("node", { ...place, simulated: true }),
+        "no-restricted-globals": ["error", ...timeGlobals.map((name) => ({ name, message }))],
+        "no-restricted-properties": [
+          "error",
+          { object: "Date", property: "now", message },
+          { object: "Math", property: "random", message },
+          { object: "AbortSignal", property: "timeout", message },
+        ],
+      },
+    },
+  ];
+}
+
+/**
+ * Names the projects of a folder. The project service would load those of all packages to find that of a test. The
+ * tests' project is first, because it imports most sources, so that their types are computed once.
+ */
+function typesOf(folder) {
+  const project = ["tsconfig.test.json", "tsconfig.json", "tsconfig.core.json"]
+    .map((name) => join(root, folder, name))
+    .filter((path) => existsSync(path));
+  return { parserOptions: { project, tsconfigRootDir: root } };
+}
+
+export default defineConfig(
+  globalIgnores(["**/{dist,bundle,coverage,.cache,.pack,.turbo}/"]),
+  { linterOptions: { reportUnusedDisableDirectives: "error" } },
+  tseslint.configs.strictTypeChecked,
+  tseslint.configs.stylisticTypeChecked,
+  {
+    languageOptions: typesOf("scripts"),
+    rules: {
+      eqeqeq: "error",
+      "max-lines": ["error", { max: 600 }],
+      "max-lines-per-function": ["error", { max: 70, skipComments: true }],
+      "no-restricted-syntax": ["error", exportAll, exportDefault],
+      "@typescript-eslint/consistent-type-imports": "error",
+      "@typescript-eslint/max-params": ["error", { max: 4 }],
+      "@typescript-eslint/no-confusing-void-expression": ["error", { ignoreArrowShorthand: true }],
+      // As the compiler does.
+      "@typescript-eslint/no-unused-vars": [
+        "error",
+        { argsIgnorePattern: "^_", varsIgnorePattern: "^_" },
+      ],
+      "@typescript-eslint/require-array-sort-compare": "error",
+      "@typescript-eslint/restrict-template-expressions": [
+        "error",
+        { allowNumber: true, allowBoolean: true },
+      ],
+      "@typescript-eslint/switch-exhaustiveness-check": [
+        "error",
+        { considerDefaultExhaustiveForUnions: true },
+      ],
+    },
+  },
+  globSync("{packages,apps}/*", { cwd: root }).map((folder) => ({
+    files: [`${folder}/**/*.{ts,tsx}`],
+    languageOptions: typesOf(folder),
+  })),
+  { files: ["packages/*/src/**/*.ts"], rules: { "no-console": "error" } },
+  {
+    // The types are those of the newest Node 20. This rule reports functions that are missing in the oldest supported
+    // release.
+    files: ["packages/*/src/**/*.ts", "apps/swarm-node/src/**/*.ts"],
+    // Test code, which runs only on the repository's release of Node.
+    ignores: ["packages/local-swarm/src/testing/*.ts"],
+    plugins: { n: node },
+    rules: {
+      // Node 20 has these, but calls them experimental.
+      "n/no-unsupported-features/node-builtins": [
+        "error",
+        { ignores: ["fetch", "ReadableStream", "ReadableStreamDefaultController"] },
+      ],
+    },
+  },
+  Object.keys(allowedImports).flatMap(limitsOf),
+  nodeLayers.flatMap(limitsOfLayer),
+  // The last one may import all.
+  nodeTop.slice(0, -1).map((layer) => ({
+    files: [`packages/node/src/${layer}`, `packages/node/src/${layer}/**/*.ts`],
+    rules: imports("node", { core: false, layer }),
+  })),
+  {
+    files: ["**/{test,benchmarks,examples}/**/*.ts", "scripts/**/*.ts"],
+    rules: { "max-lines-per-function": "off", "@typescript-eslint/no-non-null-assertion": "off" },
+  },
+  {
+    files: ["packages/local-swarm/src/testing/*.ts"],
+    rules: { "@typescript-eslint/no-non-null-assertion": "off" },
+  },
+  // Tests sort to compare without regard to order.
+  { files: ["**/test/**/*.ts"], rules: { "@typescript-eslint/require-array-sort-compare": "off" } },
+  { files: ["*.config.{js,ts}"], rules: { "no-restricted-syntax": "off" } },
+  // These files have no types.
+  { files: ["**/*.{js,mjs,cjs}"], extends: [tseslint.configs.disableTypeChecked] },
+  // Node releases that are too old for the rest must be able to read these files.
+  {
+    files: ["**/*.cjs"],
+    rules: { "no-var": "off", "@typescript-eslint/no-require-imports": "off" },
+  },
+);
