@@ -7,12 +7,14 @@ import { followRevision } from "./follow.ts";
 import { renderPlan } from "./render-plan.ts";
 import { repeatWhileDown } from "./repeat.ts";
 import { printRoutes } from "./routes.ts";
+import { planInTurn, submitInTurn } from "./turns.ts";
 
 /** The options that `deploy` and `stack rollback` share. */
 export interface ApplyOptions {
   readonly dryRun?: boolean;
   readonly yes?: boolean;
   readonly detach?: boolean;
+  readonly force?: boolean;
 }
 
 /**
@@ -22,19 +24,22 @@ export interface ApplyOptions {
 export async function applyToStack(
   client: Client,
   name: string,
-  request: DeployRequestJson,
+  given: DeployRequestJson,
   { io, ...options }: ApplyOptions & { readonly io: CliIo },
 ): Promise<void> {
-  const plan = await repeatWhileDown(() => client.stacks.plan(name, request), io);
+  // Managers of earlier releases refuse the field.
+  const request = options.force === true ? { ...given, Force: true } : given;
+  const plan = await planInTurn(client, name, request, { ...options, io });
   io.out(renderPlan(name, plan));
   printWarnings(plan.Warnings, io);
   if (options.dryRun === true) return;
-  const mustAsk = options.yes !== true && plan.Changes.length > 0;
+  const mustAsk = options.yes !== true && (plan.Changes.length > 0 || options.force === true);
   if (mustAsk && (await io.confirm?.("Apply this plan?")) !== true)
     throw new Error("the plan was not applied. Nothing changed.");
   // With the version, the request is safe to repeat.
   const submitted = { ...request, Version: plan.Version, Author: authorOf(io) };
-  const revision = await repeatWhileDown(() => client.stacks.deploy(name, submitted), io);
+  const revision = await submitInTurn(client, name, submitted, io);
+  if (revision === undefined) return applyToStack(client, name, given, { ...options, io });
   if (options.detach === true) {
     io.out(`The managers deploy revision ${revision.Number}. See \`swarm-node stack ls\`.\n`);
     return;

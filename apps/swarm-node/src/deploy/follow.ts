@@ -27,34 +27,38 @@ export async function followRevision(
   io: CliIo,
 ): Promise<void> {
   const watch = createWatch(client, name, io);
+  // The next deployment can begin between two reads.
+  const find = async (wanted: number, known: RevisionJson): Promise<RevisionJson | undefined> => {
+    if (known.Number <= wanted) return known.Number === wanted ? known : undefined;
+    const history = await repeatWhileDown(() => client.stacks.history(name, READ), io);
+    return history.find((kept) => kept.Number === wanted);
+  };
   const latest = await watch.untilEnded(number);
-  const history = () => client.stacks.history(name, READ);
-  const own =
-    latest.Number === number
-      ? latest
-      : (await repeatWhileDown(history, io)).find((kept) => kept.Number === number);
-  if (own?.State === "deployed") return watch.untilReady();
+  const own = await find(number, latest);
+  if (own?.State === "deployed") return watch.untilReady(number);
   if (own?.Failure === undefined)
     throw new Error(`revision ${latest.Number} replaced this deployment before it was complete.`);
   await printFailure(client, own.Failure, io);
   const failed = `revision ${number} of ${name} failed`;
-  if (latest.RollbackTo === undefined || latest.Number !== number + 1) {
+  const next = await find(number + 1, latest);
+  if (next?.RollbackTo === undefined) {
     throw new Error(
       `${failed}, and was not rolled back. Deploy a corrected version, or see \`swarm-node stack logs ${name}\`.`,
     );
   }
-  io.err(`Rolling back to revision ${latest.RollbackTo}.\n`);
-  const { State: state, Failure: failure } = await watch.untilEnded(latest.Number);
+  io.err(`Rolling back to revision ${next.RollbackTo}.\n`);
+  const rollback = await find(next.Number, await watch.untilEnded(next.Number));
+  const { State: state, Failure: failure } = rollback ?? {};
   if (failure !== undefined) await printFailure(client, failure, io);
   throw new Error(
     state === "deployed"
-      ? `${failed}. The stack is back at revision ${latest.RollbackTo}; data in volumes were not rolled back.`
+      ? `${failed}. The stack is back at revision ${next.RollbackTo}; data in volumes were not rolled back.`
       : `${failed}, and its rollback did not complete. See \`swarm-node explain stack ${name}\`.`,
   );
 }
 
 /** Reads the stack again and again, and prints each service whose state has changed. If none does, it prints why. */
-function createWatch(client: Client, name: string, io: CliIo) {
+export function createWatch(client: Client, name: string, io: CliIo, { isOwn = true } = {}) {
   const shown = new Map<string, string>();
   let last: StackJson | undefined;
   let explainAtMs = Infinity;
@@ -64,7 +68,8 @@ function createWatch(client: Client, name: string, io: CliIo) {
       return (last = await repeatWhileDown(() => client.stacks.inspect(name, READ), io));
     } catch (cause) {
       const reason = io.signal.aborted ? "stopped waiting." : messageOf(cause);
-      throw new Error(`${reason} The managers go on: see \`swarm-node stack ls\`.`, { cause });
+      const effect = isOwn ? "The managers go on" : "Nothing was changed";
+      throw new Error(`${reason} ${effect}: see \`swarm-node stack ls\`.`, { cause });
     }
   };
   const show = ({ Services: services }: StackJson): void => {
@@ -96,9 +101,10 @@ function createWatch(client: Client, name: string, io: CliIo) {
       }
     },
     /** A revision that was deployed earlier may have lost tasks since. */
-    untilReady: async (): Promise<void> => {
+    untilReady: async (number: number): Promise<void> => {
       const endMs = performance.now() + UNHEALTHY_STACK_WAIT_MS;
       for (let stack = last ?? (await read()); ; stack = await read()) {
+        if (stack.Revision.Number !== number) return;
         show(stack);
         const late = stack.Services.filter(({ State }) => State !== "ready");
         if (late.length === 0) return;

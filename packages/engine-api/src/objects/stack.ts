@@ -35,7 +35,7 @@ export function writeRevision({ failure, ...deployment }: Deployment): RevisionJ
   };
 }
 
-export function writeStackPlan({ version, changes, warnings }: StackPlan): StackPlanJson {
+export function writeStackPlan({ version, changes, warnings, waitsFor }: StackPlan): StackPlanJson {
   return {
     Version: version,
     Changes: changes.map(({ kind, name, action, details, restarts }) => ({
@@ -46,5 +46,6 @@ export function writeStackPlan({ version, changes, warnings }: StackPlan): Stack
       Restarts: restarts,
     })),
     Warnings: warnings.map(visibleText),
+    WaitsFor: waitsFor,
   };
 }

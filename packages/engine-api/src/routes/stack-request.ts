@@ -70,6 +70,7 @@ const deployRequest = record("DeployRequest", {
     author: field("Author", optional(text)),
     onFailure: field("OnFailure", optional(word(invalid("OnFailure"), ["rollback", "stop"]))),
     timeoutMs: field("Timeout", optional(duration)),
+    force: field("Force", optional(flag)),
   },
   // A request whose spec is misspelt would be a rollback.
   isStrict: true,

@@ -47,6 +47,11 @@ export type DeployRequestJson = Optional<{
   OnFailure: "rollback" | "stop";
   /** How long a service may be without progress, in nanoseconds. Default: ten minutes. */
   Timeout: number;
+  /**
+   * Replaces a revision that is being deployed, and stops running jobs of earlier revisions. Without it, such jobs end
+   * first, and a request with a spec gets status 503 until that revision has ended.
+   */
+  Force: boolean;
 }>;
 
 /** What a deployment would do. It never contains the value of a secret or of a variable. */
@@ -55,6 +60,8 @@ export interface StackPlanJson {
   /** Empty if the stack is as wanted. */
   readonly Changes: readonly StackChangeJson[];
   readonly Warnings: readonly string[];
+  /** The revision that must end before the request is accepted. */
+  readonly WaitsFor?: number | undefined;
 }
 
 /** The change of one object. */

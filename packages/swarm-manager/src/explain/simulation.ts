@@ -4,7 +4,7 @@ import { writePlan } from "../loop/plan-writer.ts";
 import { PlannerQueue } from "../loop/planner-queue.ts";
 import { createOrchestrator } from "../planner/orchestrator/orchestrator.ts";
 import { createScheduler } from "../planner/scheduler/scheduler.ts";
-import { isLive, mayStillRun } from "../planner/task-facts.ts";
+import { mayStillRun } from "../planner/task-facts.ts";
 import { createUpdater } from "../planner/updater/updater.ts";
 import { SIMULATED_TASKS_MAX } from "./limits.ts";
 
@@ -109,8 +109,8 @@ export class Simulation {
 /** Brings a task to its desired state, as its agent would. */
 function obey(tx: Transaction, id: string): void {
   const task = tx.get("task", id);
-  if (task === undefined || !mayStillRun(tx, task) || task.desiredState === "ready") return;
-  const state = isLive(task) ? "running" : "shutdown";
+  if (task === undefined || !mayStillRun(tx, task)) return;
+  const state = task.desiredState === "remove" ? "shutdown" : task.desiredState;
   if (task.status.state === state) return;
   const { nowMs } = tx;
   tx.update({

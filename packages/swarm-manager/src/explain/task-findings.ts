@@ -1,8 +1,16 @@
-import { hasEnded, type LocalRestarts, type Task, type View } from "@waggle/swarm-state";
+import {
+  hasEnded,
+  STACK_LABEL,
+  type LocalRestarts,
+  type Task,
+  type View,
+} from "@waggle/swarm-state";
 import { impairmentOf } from "../planner/hindrance.ts";
 import { isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
 import { isHeld, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
+import { LOST_TASK_WAIT_MS } from "../stacks/limits.ts";
+import { findStack } from "../stacks/members.ts";
 import { impairedFinding } from "./conditions.ts";
 import { info, problem } from "./context.ts";
 import type { ExplainContext } from "./context.ts";
@@ -50,7 +58,7 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
       add(`impaired/${task.nodeId}`, () => impairedFinding(view, task.nodeId, condition));
   }
   if (!isLive(task) && task === history.at(-1) && isGivenUp(view, task, history))
-    add("not-restarted", () => notRestarted(task));
+    add("not-restarted", () => repeatedByDeployment(view, task) ?? notRestarted(task));
   const before = history[history.indexOf(task) - 1];
   if (isLive(task) && before !== undefined && endedByItself(before) && !isOfOtherRun(task, before))
     add(`restarted/${before.status.error}`, () => restarted(context, before, history));
@@ -185,6 +193,19 @@ function replacementOf(
   if (next === undefined) return { details: [], related: [] };
   const where = next.nodeId === "" ? "" : ` on ${namedNode(view, next.nodeId).name}`;
   return { details: [`task ${next.id}${where} replaced it`], related: [namedTask(view, next)] };
+}
+
+/** A run by hand would come in addition to that of the deployment. */
+function repeatedByDeployment(view: View, { service, stopCause }: Task): Finding | undefined {
+  const stack = findStack(view, service.labels[STACK_LABEL] ?? "");
+  if (stack?.deployment.state !== "deploying") return undefined;
+  const { state } = stack.progress.find(({ name }) => name === service.name) ?? {};
+  const subject = `Revision ${stack.deployment.number} of stack ${stack.name}`;
+  if (state === "waiting" && stack.deployment.rollbackTo === undefined)
+    return info("deploying", `${subject} starts another task in its turn.`);
+  if (state !== "updating" || stopCause?.startsWith("node-") !== true) return undefined;
+  const text = `${subject} starts another task, unless this one reports its result within ${durationText(LOST_TASK_WAIT_MS)}.`;
+  return problem("deploying", text, { details: ["so its work may be done twice"] });
 }
 
 function notRestarted(task: Task): Finding {

@@ -10,6 +10,7 @@ import type {
 import { taskSpecOf } from "../schedules/task-spec.ts";
 import { ifStorable } from "./causes.ts";
 import { hostPortsForTask } from "./host-ports.ts";
+import { startsInTwoSteps } from "./job-start.ts";
 import type { ReplicaName } from "./replicas.ts";
 
 /** Options of {@link newTask}. */
@@ -46,7 +47,7 @@ export function newTask(view: View, service: Service, options: NewTaskOptions): 
       error: "",
       container: undefined,
     },
-    desiredState,
+    desiredState: startsInTwoSteps(view, service) ? "ready" : desiredState,
     startAfterMs,
     restarts: options.restarts,
     jobIteration: service.jobStatus?.iteration,

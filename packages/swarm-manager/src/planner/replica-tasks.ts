@@ -1,6 +1,7 @@
 import { hasEnded, type StopCause, type Task, type View } from "@waggle/swarm-state";
 import { hasReferences } from "../control/validate/references.ts";
 import { ifStorable, originOf } from "./causes.ts";
+import { isPrepared, startsInTwoSteps } from "./job-start.ts";
 import { STOP_WAIT_MS_MAX } from "./limits.ts";
 import { newTask } from "./new-task.ts";
 import type { PlanBuilder } from "./plan-builder.ts";
@@ -69,7 +70,8 @@ function isDelayed(task: Task, nowMs: number): boolean {
 }
 
 /** Starts a waiting task when its delay is over and the old task has stopped. */
-function promote({ view, out }: ServiceContext, replica: Replica, task: Task): void {
+function promote({ view, service, out }: ServiceContext, replica: Replica, task: Task): void {
+  if (!isPrepared(task) && startsInTwoSteps(view, service)) return;
   const stopping = replica.tasks.some((other) => isStopping(view, other));
   const dueAtMs = Math.max(
     task.startAfterMs ?? 0,

@@ -1,16 +1,11 @@
-import type {
-  DeploymentFailure,
-  ServiceProgress,
-  Stack,
-  StackService,
-  Transaction,
-} from "@waggle/swarm-state";
+import type { ServiceProgress, Stack, StackService, Transaction } from "@waggle/swarm-state";
 import { transactionOf } from "../access/guard.ts";
 import { writeNewNetwork } from "../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../errors.ts";
-import { isLive } from "../planner/task-facts.ts";
 import { requireObject } from "../require.ts";
 import { beginDeployment } from "./deployments.ts";
+import { cancelJobs } from "./earlier-jobs.ts";
+import { holdForJobs } from "./hold-for-jobs.ts";
 import {
   FAILED_TASK_KEPT_MS,
   REFUSED_WRITE_RETRY_MS,
@@ -38,9 +33,14 @@ export function advance(
   { newId, graceUntilMs }: { readonly newId: () => string; readonly graceUntilMs: number },
 ): number {
   const rollout = Rollout.of(tx, stack);
-  const { timeoutMs, caller } = stack.deployment;
+  if (cancelJobs(tx, rollout)) {
+    tx.update({ ...stack, progress: [...rollout.progress.values()] });
+    return tx.nowMs;
+  }
+  const { timeoutMs, caller, createdAtMs: beganAtMs } = stack.deployment;
   const writing = { tx: transactionOf(tx, caller), rollout, newId };
-  const { steps, wakeAtMs } = nextSteps(rollout, { nowMs: tx.nowMs, timeoutMs, graceUntilMs });
+  const times = { nowMs: tx.nowMs, beganAtMs, timeoutMs, graceUntilMs };
+  const { steps, wakeAtMs } = holdForJobs(rollout, times, nextSteps(rollout, times));
   if (steps.length === 0) return wakeAtMs;
   let ending: End | undefined;
   for (const step of portionOf(steps)) ending ??= attempt(writing, step);
@@ -151,15 +151,7 @@ function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End):
   const good = lastGoodOf(stack.history);
   if (isFinal === true || rollout.isRollback || onFailure === "stop" || good === undefined)
     return ended;
-  stopJob(tx, rollout, failure);
   const { revisionId, number: rollbackTo } = good;
   const order = { revisionId, rollbackTo, author, caller, onFailure, timeoutMs };
   return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, order) };
-}
-
-/** A rollback leaves jobs alone. But the one that failed must not be tried again beside the restored version. */
-function stopJob(tx: Transaction, rollout: Rollout, failure: DeploymentFailure): void {
-  const job = tx.get("service", rollout.progress.get(failure.service)?.serviceId ?? "");
-  if (job?.jobStatus === undefined || job.schedule !== undefined) return;
-  if ([...tx.tasksOfService(job.id)].some(isLive)) tx.delete("service", job.id);
 }

@@ -19,6 +19,7 @@ import { propose, runningContent } from "./proposal.ts";
 import type { Proposal } from "./proposal.ts";
 import { rehearse } from "./rehearse.ts";
 import type { DeployRequest } from "./stack-api.ts";
+import { awaitedDeployment, notItsTurn } from "./turns.ts";
 
 /**
  * Checks the whole request on a fork. Then writes each secret and config, since one can nearly fill a transaction, and
@@ -37,7 +38,13 @@ export async function deployStack(
     const latest = findStack(view, name)?.deployment;
     const proposal = await propose({ ...work, newId }, request);
     const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
-    if (isSame && latest.state === "deploying") return { latest };
+    const addsForce = request.force === true && latest?.isForced !== true;
+    if (isSame && latest.state === "deploying" && !addsForce) return { latest };
+    const awaited = awaitedDeployment(view, request, proposal.content);
+    if (awaited !== undefined) {
+      requireVersion(name, awaited.number, request.version);
+      throw notItsTurn(name, awaited);
+    }
     const changes = await rehearse({ ...work, newId }, name, proposal);
     return isSame && latest.state === "deployed" && changes.length === 0
       ? { latest }
@@ -102,6 +109,7 @@ function writeDeployment(tx: Transaction, submission: Submission): Deployment {
       ...settings,
       caller,
       revisionId,
+      isForced: request.force === true || undefined,
       rollbackTo: restores?.number,
     },
   );

@@ -1,7 +1,12 @@
+import { understoodVersion } from "@waggle/swarm-state";
 import type { Deployment, Stack, Transaction } from "@waggle/swarm-state";
+import { cancelJobs } from "./earlier-jobs.ts";
 import { firstProgress } from "./first-progress.ts";
 import { DEPLOYMENTS_KEPT } from "./limits.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "./members.ts";
+import { Rollout } from "./rollout.ts";
+
+const FORCE_STATE_VERSION = 10;
 
 /** What the user, or a failure, decides about a deployment. */
 export type Order = Omit<Deployment, "number" | "createdAtMs" | "state" | "failure">;
@@ -22,7 +27,17 @@ export function beginDeployment(
     );
   deleteRevisions(tx, before, [...history, deployment]);
   const progress = firstProgress(tx, contentOf(tx, deployment), { stack, nowMs: tx.nowMs });
-  return { deployment, history, progress };
+  if (stack === undefined) return { deployment, history, progress };
+  const rollout = Rollout.of(tx, { ...stack, deployment, progress });
+  // In this transaction, so that no job begins in between.
+  cancelJobs(tx, rollout);
+  // Earlier managers cannot store it. The jobs are stopped all the same.
+  const isForced = understoodVersion(tx) >= FORCE_STATE_VERSION ? order.isForced : undefined;
+  return {
+    deployment: { ...deployment, isForced },
+    history,
+    progress: [...rollout.progress.values()],
+  };
 }
 
 /** Deletes the stack and its revisions, but not what they describe. Its failed tasks are no longer kept. */

@@ -10,8 +10,7 @@ import { counted, namedTask } from "../explain/words.ts";
 import { explainRoutes } from "../routes/route-views.ts";
 import { isScheduledJob } from "../schedules/runs.ts";
 import { findStack, membersOf } from "./members.ts";
-import { Rollout } from "./rollout.ts";
-import { stackView, statusOf } from "./status.ts";
+import { stackView } from "./status.ts";
 
 export async function explainStack(
   context: ExplainContext,
@@ -80,14 +79,15 @@ function explainFailures(view: View, { name, deployment, history }: Stack): Find
 /** What a deployment in progress has to do with the service. */
 export function explainDeployment(view: View, { spec }: Service): Finding[] {
   const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
-  const progress = stack?.progress.find(({ name }) => name === spec.name);
-  if (stack?.deployment.state !== "deploying" || progress === undefined) return [];
-  const { state, message } = statusOf(Rollout.of(view, stack), stack, progress);
-  if (state === "ready") return [];
+  if (stack?.deployment.state !== "deploying") return [];
+  const status = stackView(view, stack).services.find(({ name }) => name === spec.name);
+  if (status === undefined || status.state === "ready") return [];
+  const { state, message } = status;
+  const atMs = stack.progress.find(({ name }) => name === spec.name)?.sinceMs;
   const subject = `Revision ${stack.deployment.number} of stack ${stack.name}`;
   const text =
     state === "waiting"
       ? `${subject} has not changed it yet: it ${message}.`
       : `${subject} waits for it: ${message}.`;
-  return [info("deploying", text, { atMs: progress.sinceMs })];
+  return [info("deploying", text, { atMs })];
 }

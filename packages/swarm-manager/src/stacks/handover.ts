@@ -93,6 +93,10 @@ function isSurplus({ services, isRollback }: Rollout, { spec }: Service): boolea
   return wanted === undefined || (isRollback && isJob(wanted) && !isJob(spec));
 }
 
+export function givesUpVolume(old: ServiceSpec, next: ServiceSpec): boolean {
+  return volumesOnlyIn(old.task, next.task).length > 0;
+}
+
 function volumesOnlyIn(task: TaskSpec, other: TaskSpec | undefined): string[] {
   const others = other === undefined ? [] : volumesOf(other);
   return volumesOf(task).filter((volume) => !others.includes(volume));

@@ -25,6 +25,9 @@ export const UNPLACED_MS_MAX = 20_000;
 /** How long a deployment waits for the node of a task that may run only once, before it starts another task. */
 export const LOST_TASK_WAIT_MS = 30_000;
 
+/** Tasks that are removed in the same transaction as their cancelled jobs. */
+export const JOB_TASKS_CANCELLED_MAX = 20;
+
 /** Delay before a rollback repeats a write that was refused, until its deadline. */
 export const REFUSED_WRITE_RETRY_MS = 5_000;
 

@@ -31,6 +31,8 @@ export type Step =
 /** By the leader's clock. */
 export interface Times {
   readonly nowMs: number;
+  /** When the deployment began. */
+  readonly beganAtMs: number;
   readonly timeoutMs: number;
   /** No deadline ends before this time. */
   readonly graceUntilMs: number;

@@ -11,10 +11,12 @@ import { wouldLeaveData } from "../explain/volumes.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../schedules/runs.ts";
 import { pinAhead } from "../volumes/writes.ts";
+import { jobWarnings } from "./earlier-jobs.ts";
 import { findStack } from "./members.ts";
 import { propose } from "./proposal.ts";
-import { rehearse } from "./rehearse.ts";
+import { plannedRollout, rehearse } from "./rehearse.ts";
 import type { DeployRequest, StackPlan } from "./stack-api.ts";
+import { awaitedDeployment } from "./turns.ts";
 
 /** Rehearses the deployment, and then runs the planners on the fork to see which tasks would not fit. */
 export async function planStack(
@@ -27,6 +29,10 @@ export async function planStack(
   const proposal = await propose(work, request);
   if (request.spec !== undefined)
     fork.update((tx) => assumeUploaded(tx, proposal.content, work.caller?.stacks));
+  const waitsFor = awaitedDeployment(view, request, proposal.content)?.number;
+  const warnings = new Set(
+    waitsFor === undefined ? jobWarnings(plannedRollout(work, request, proposal), time.nowMs) : [],
+  );
   const simulation = new Simulation(work);
   await simulation.prepare();
   fork.update((tx) => pinAhead(tx, proposal.content));
@@ -38,16 +44,17 @@ export async function planStack(
   for (const job of written.filter(isScheduledJob).filter(isBetweenRuns))
     fork.update((tx) => tx.update(startRun(job, { nowMs: tx.nowMs, systemMs: tx.nowMs })));
   await simulation.run();
-  const warnings = new Set<string>();
   if (latest?.state === "deploying" && changes.length > 0)
-    warnings.add(`Revision ${latest.number} is still being deployed, and would be replaced.`);
+    warnings.add(
+      `Revision ${latest.number} is still being deployed, and would ${waitsFor === undefined ? "be replaced" : "end first"}.`,
+    );
   if (proposal.restores !== undefined)
     warnings.add("A rollback runs no jobs and undoes none: data stay as they are.");
   for (const service of written.flatMap(({ id }) => view.get("service", id) ?? []))
     if (warnings.size < FINDINGS_MAX)
       for (const text of await warningsOf({ view, nowMs: time.nowMs, pause }, service, simulation))
         warnings.add(text);
-  return { version: latest?.number ?? 0, changes, warnings: [...warnings] };
+  return { version: latest?.number ?? 0, changes, warnings: [...warnings], waitsFor };
 }
 
 /** A dry run uploads nothing. */

@@ -19,7 +19,7 @@ import { about, asStackService } from "./proposal.ts";
 import type { Proposal } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
-import type { StackChange } from "./stack-api.ts";
+import type { DeployRequest, StackChange } from "./stack-api.ts";
 import { requireMember, restartReason } from "./write-service.ts";
 
 type Write = (step: Parameters<typeof take>[1]) => void;
@@ -35,10 +35,7 @@ export async function rehearse(
 ): Promise<StackChange[]> {
   await pause();
   const view = fork.view();
-  const setup = { name, content, isRollback: restores !== undefined };
-  const stack = findStack(view, name);
-  const progress = firstProgress(view, content, { stack, nowMs: time.nowMs });
-  const rollout = new Rollout(view, setup, progress);
+  const rollout = plannedRollout({ fork, time }, { name }, { content, files, restores });
   const write: Write = (step) =>
     fork.update((tx) => take({ tx: transactionOf(tx, caller), rollout, newId }, step));
   const before = new Map(membersOf(view, "service", name).map((each) => [each.spec.name, each]));
@@ -78,6 +75,18 @@ export async function rehearse(
   }
   const networks = removableNetworks(rollout);
   return [...changes, ...networks.map(({ spec }) => change("network", spec.name, "remove"))];
+}
+
+/** The deployment as it would begin. */
+export function plannedRollout(
+  { fork, time }: Pick<ForkWork, "fork" | "time">,
+  { name, force = false }: DeployRequest,
+  { content, restores }: Proposal,
+): Rollout {
+  const view = fork.view();
+  const setup = { name, content, isRollback: restores !== undefined, isForced: force };
+  const stack = findStack(view, name);
+  return new Rollout(view, setup, firstProgress(view, content, { stack, nowMs: time.nowMs }));
 }
 
 function change(

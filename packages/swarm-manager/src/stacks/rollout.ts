@@ -18,6 +18,8 @@ export class Rollout {
   readonly content: RevisionSpec;
   /** A rollback runs no jobs, and restores as much as it can. */
   readonly isRollback: boolean;
+  /** It waits for no job of an earlier deployment. */
+  readonly isForced: boolean;
   /** By the name of the service. */
   readonly progress: Map<string, ServiceProgress>;
   readonly services: ReadonlyMap<string, StackService>;
@@ -25,13 +27,14 @@ export class Rollout {
 
   constructor(
     view: View,
-    setup: Pick<Rollout, "name" | "content" | "isRollback">,
+    setup: Pick<Rollout, "name" | "content" | "isRollback" | "isForced">,
     progress: readonly ServiceProgress[],
   ) {
     this.view = view;
     this.name = setup.name;
     this.content = setup.content;
     this.isRollback = setup.isRollback;
+    this.isForced = setup.isForced;
     this.progress = new Map(progress.map((entry) => [entry.name, entry]));
     this.services = new Map(setup.content.services.map((entry) => [entry.spec.name, entry]));
   }
@@ -39,7 +42,8 @@ export class Rollout {
   /** The latest deployment of the stack. */
   static of(view: View, { name, deployment, progress }: Stack): Rollout {
     const isRollback = deployment.rollbackTo !== undefined;
-    return new Rollout(view, { name, content: contentOf(view, deployment), isRollback }, progress);
+    const setup = { name, isRollback, isForced: deployment.isForced === true };
+    return new Rollout(view, { ...setup, content: contentOf(view, deployment) }, progress);
   }
 
   /** As the tasks were at the first call for this service. Undefined if it does not exist. */

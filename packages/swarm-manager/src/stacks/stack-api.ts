@@ -30,6 +30,8 @@ export interface DeployRequest {
   readonly onFailure?: Deployment["onFailure"] | undefined;
   /** How long a service may be without progress. Default: ten minutes. */
   readonly timeoutMs?: number | undefined;
+  /** Replaces a deployment in progress, and stops running jobs of earlier revisions. Default: both end first. */
+  readonly force?: boolean | undefined;
 }
 
 /** The change of one object. */
@@ -49,6 +51,8 @@ export interface StackPlan {
   readonly version: number;
   readonly changes: readonly StackChange[];
   readonly warnings: readonly string[];
+  /** The number of a deployment that must end before the request is accepted. */
+  readonly waitsFor?: number | undefined;
 }
 
 /** How far a service of a stack is. */
@@ -81,7 +85,10 @@ export interface StackReads {
 
 /** The writes of the control API for stacks. */
 export interface StackWrites {
-  /** Begins a deployment, which the leader then carries out. If nothing would change, returns the latest one. */
+  /**
+   * Begins a deployment, which the leader then carries out. If nothing would change, returns the latest one. While
+   * another one is in progress, a spec without `force` is refused as `unavailable`.
+   */
   deployStack(request: DeployRequest): Promise<Deployment>;
   /** Removes all that has the stack's label. Volumes stay. */
   removeStack(request: { readonly name: string }): Promise<void>;

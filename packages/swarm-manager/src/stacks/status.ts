@@ -1,5 +1,14 @@
-import type { ServiceProgress, Stack, StackDependency, View } from "@waggle/swarm-state";
+import type {
+  Deployment,
+  Service,
+  ServiceProgress,
+  Stack,
+  StackDependency,
+  View,
+} from "@waggle/swarm-state";
 import { isJob, runsAtOnce } from "../control/methods/service.ts";
+import { durationText } from "../explain/words.ts";
+import { awaitedJobs } from "./earlier-jobs.ts";
 import { deploymentsOf, lastGoodOf } from "./members.ts";
 import { Rollout } from "./rollout.ts";
 import type { StackServiceStatus, StackView } from "./stack-api.ts";
@@ -14,16 +23,28 @@ const CONDITIONS: Readonly<Record<StackDependency["condition"], string>> = {
 export function stackView(view: View, stack: Stack): StackView {
   const { id, name, updatedAtMs, deployment, progress } = stack;
   const rollout = Rollout.of(view, stack);
-  const services = progress.map((entry) => statusOf(rollout, stack, entry));
+  const jobs = deployment.state === "deploying" ? awaitedJobs(rollout) : [];
+  const services = [
+    ...progress.map((entry) => statusOf(rollout, stack, entry, jobs)),
+    ...jobs
+      .filter(({ spec }) => !rollout.progress.has(spec.name))
+      .map((job) => awaitedStatus(job, deployment)),
+  ];
   const lastGood = lastGoodOf(deploymentsOf(stack))?.number;
   return { id, name, updatedAtMs, deployment, lastGood, services };
 }
 
+function awaitedStatus({ id, spec }: Service, { timeoutMs }: Deployment): StackServiceStatus {
+  const message = `is still running, and gets ${durationText(timeoutMs)} to end. --force stops it half way`;
+  return { name: spec.name, serviceId: id, state: "updating", message };
+}
+
 /** During a deployment, how far that is with the service. After it, how the service is now. */
-export function statusOf(
+function statusOf(
   rollout: Rollout,
   { deployment }: Stack,
   progress: ServiceProgress,
+  jobs: readonly Service[],
 ): StackServiceStatus {
   const { name, state, obstacle, failure } = progress;
   const service = rollout.view.byName("service", name);
@@ -36,11 +57,13 @@ export function statusOf(
   const wanted = rollout.services.get(name);
   const isDeploying = deployment.state === "deploying";
   if (failure !== undefined) return status("failed", failure.message);
+  if (service !== undefined && jobs.includes(service)) return awaitedStatus(service, deployment);
   if (rollout.isRollback && wanted !== undefined && runsAtOnce(wanted.spec))
     return status("ready", "is not run by a rollback: data stay as they are");
   if (state === "waiting" && !isDeploying)
     return status(state, "was not reached by the deployment");
   if (state === "waiting") {
+    if (jobs[0]) return status(state, `waits until the job ${jobs[0].spec.name} has ended`);
     const awaited = wanted && rollout.awaitedBy(wanted);
     if (awaited)
       return status(state, `waits until ${awaited.service} ${CONDITIONS[awaited.condition]}`);

@@ -11,6 +11,8 @@ import { isStopping, mayStillRun } from "../planner/task-facts.ts";
 export interface Survey {
   /** Replicas that it should have. */
   readonly wanted: number;
+  /** Whether it is global, and no node can run it. It then wants one replica. */
+  readonly hasNoNode: boolean;
   /** Replicas that have completed, and get no other task. */
   readonly completed: number;
   /** Tasks that should run now or soon, by how far they are. With a health check, a task runs once it is healthy. */
@@ -42,6 +44,7 @@ export function surveyService(view: View, service: Service): Survey {
   const replicas = groupReplicas(service, tasks);
   const tally: Tally = {
     wanted: isScheduled ? 0 : countWanted(view, service, replicas),
+    hasNoNode: false,
     completed: 0,
     running: [],
     starting: [],
@@ -53,6 +56,11 @@ export function surveyService(view: View, service: Service): Survey {
     outdated: 0,
   };
   for (const replica of replicas) addReplica(tally, view, service, replica);
+  if (!isScheduled && service.spec.mode.type.startsWith("global") && tally.wanted === 0) {
+    // A paused node gets no new task, but keeps the one that it has.
+    tally.hasNoNode = tally.running.length + tally.starting.length + tally.outdated === 0;
+    tally.wanted = 1;
+  }
   tally.failures.sort((a, b) => a.status.appliedAtMs - b.status.appliedAtMs);
   return tally;
 }
@@ -113,6 +121,7 @@ export function progressText({ jobStatus, schedule }: Service, survey: Survey): 
   const kind = outdated > 0 ? "new tasks" : "tasks";
   const text = `${count} ${kind} ${isEnding ? "have completed" : "are running"}`;
   if (hasReached(survey, isEnding ? "completed" : "healthy")) return text;
+  if (survey.hasNoNode) return `${text}: no node can run it`;
   if (survey.lost.length > 0) return `${text}, ${survey.lost.length} lost with a node`;
   if (unplaced[0] !== undefined) return `${text}: ${unplaced[0].status.error}`;
   if (failures.length > 0) return `${text}, ${failures.length} failed`;

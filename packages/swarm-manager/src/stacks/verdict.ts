@@ -1,5 +1,5 @@
 import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
-import type { Service, ServiceProgress, Task, View } from "@waggle/swarm-state";
+import type { Service, ServiceProgress, Task, TaskSpec, View } from "@waggle/swarm-state";
 import { durationText, errorText, namedNode, namedTask } from "../explain/words.ts";
 import { meetsConstraints } from "../planner/placement.ts";
 import { phaseOf } from "../planner/updater/update-progress.ts";
@@ -117,10 +117,12 @@ function deadlineOf(watched: Watched): { readonly atMs: number; verdict(): Verdi
   );
   const lateAtMs = progressAtMs + timeoutMs + (service.spec.update?.delayMs ?? 0);
   const [misfit] = unplaced;
-  const misfitAtMs =
-    misfit === undefined || mayGetRoom(view, misfit)
-      ? Infinity
-      : Math.max(misfit.status.appliedAtMs, progress.sinceMs) + UNPLACED_MS_MAX;
+  const fitsNowhere = misfit
+    ? !mayGetRoom(view, misfit)
+    : survey.hasNoNode && !hasNodeAway(view, service.spec.task);
+  const misfitAtMs = fitsNowhere
+    ? Math.max(misfit?.status.appliedAtMs ?? 0, progress.sinceMs) + UNPLACED_MS_MAX
+    : Infinity;
   return {
     atMs: Math.max(graceUntilMs, Math.min(lateAtMs, misfitAtMs)),
     verdict: () => {
@@ -142,8 +144,12 @@ function deadlineOf(watched: Watched): { readonly atMs: number; verdict(): Verdi
 function mayGetRoom(view: View, task: Task): boolean {
   for (const { name, move } of pinnedVolumesOf(view, task))
     if (move !== undefined || formerUsersOf(view, name).length > 0) return true;
+  return hasNodeAway(view, task.spec);
+}
+
+function hasNodeAway(view: View, spec: TaskSpec): boolean {
   for (const node of view.list("node"))
-    if (node.status.state !== "ready" && meetsConstraints(node, task.spec)) return true;
+    if (node.status.state !== "ready" && meetsConstraints(node, spec)) return true;
   return false;
 }
 

@@ -9,8 +9,10 @@ import {
 import { withValidTemplates } from "../control/validate/templates.ts";
 import { ControlError } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
+import { isLive, isUnassigned } from "../planner/task-facts.ts";
 import { requireObject } from "../require.ts";
 import { isScheduled } from "../schedules/labels.ts";
+import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
 import type { MemberKind } from "./members.ts";
 import type { Rollout } from "./rollout.ts";
 
@@ -44,11 +46,21 @@ export function writeService(
     rollout.isRollback && spec.rollback !== undefined && deepEqual(spec, live.previousSpec);
   if (!deepEqual(spec, live.spec)) update(writing, live, { spec, rollback });
   const { specVersion, jobStatus } = requireObject(tx, "service", live.id);
+  if (live.schedule !== undefined) dropOutdatedTasks(tx, live.id, specVersion);
   const hasNewTasks =
     jobStatus === undefined
       ? specVersion !== live.specVersion
       : jobStatus.iteration !== live.jobStatus?.iteration;
   return { serviceId: live.id, hasNewTasks };
+}
+
+/** Tasks of a scheduled run that still wait for a node are created again, with the new spec. */
+function dropOutdatedTasks(tx: Transaction, serviceId: string, specVersion: number): void {
+  const outdated = [...tx.tasksOfService(serviceId)].filter(
+    (task) => isLive(task) && isUnassigned(task) && task.specVersion !== specVersion,
+  );
+  for (const task of outdated.slice(0, JOB_TASKS_CANCELLED_MAX))
+    tx.update({ ...task, desiredState: "remove" });
 }
 
 /** An update without a change continues a paused one. */
@@ -101,7 +113,7 @@ export function restartReason(rollout: Rollout, wanted: StackService): string | 
     : undefined;
 }
 
-function getsNewTasks(rollout: Rollout, wanted: StackService): boolean {
+export function getsNewTasks(rollout: Rollout, wanted: StackService): boolean {
   const live = rollout.view.byName("service", wanted.spec.name);
   if (live?.spec.mode.type !== wanted.spec.mode.type) return true;
   return !needsSameTasks(specFor(rollout, wanted, live), live.spec);

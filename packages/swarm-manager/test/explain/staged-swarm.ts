@@ -56,6 +56,8 @@ export class StagedSwarm {
   behaviour: Behaviour = () => ({ state: "running" });
   /** Whether agents stop tasks. */
   stops = true;
+  /** Whether agents prepare the tasks of jobs that must not start yet. */
+  prepares = true;
   readonly #states = createFakeGossip();
   readonly #suspicions = new Map<string, Suspicion>();
   readonly #gossip: GossipPort = { ...this.#states, suspicionOf: (id) => this.#suspicions.get(id) };
@@ -161,7 +163,12 @@ export class StagedSwarm {
       await this.clock.advance(ms / steps);
       const view = this.store.view();
       const statuses = [...view.list("task")].flatMap((task) => {
-        if (!mayStillRun(view, task) || task.desiredState === "ready") return [];
+        if (!mayStillRun(view, task)) return [];
+        if (task.desiredState === "ready") {
+          const status = { ...taskStatus("running"), state: "ready" } as const;
+          const isNews = task.jobIteration !== undefined && this.prepares;
+          return isNews ? [{ nodeId: task.nodeId, taskId: task.id, status }] : [];
+        }
         const stopped = this.stops ? ({ state: "shutdown" } as const) : undefined;
         const report = isLive(task) ? this.behaviour(task) : stopped;
         const status = report && { ...taskStatus("running"), ...report };

@@ -44,7 +44,9 @@ test("a renamed service gets its route when it is ready", async () => {
   await run.submit(stack([routed("front", "slow", {})]));
   await run.pass(5_000);
   expect([run.names("service"), routes()[0]?.serviceId]).toEqual([["front", "web"], before]);
-  expect((await run.deploy(stack([routed("front", "1", {})]))).at(-1)).toBe("3 deployed");
+  expect((await run.deploy(stack([routed("front", "1", {})]), { force: true })).at(-1)).toBe(
+    "3 deployed",
+  );
   expect(routes()).toMatchObject([{ serviceId: run.service("front")?.id }]);
 });
 

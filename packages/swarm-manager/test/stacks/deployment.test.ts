@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from "vitest";
 import { refused } from "../support/control.ts";
 import { idOf } from "../support/samples.ts";
-import { after, job, network, service, shop, stack, StagedStack } from "./staged-stack.ts";
+import { after, FORCE, job, network, service, shop, stack, StagedStack } from "./staged-stack.ts";
 
 describe("a deployment", () => {
   test("writes a service when its dependencies allow it, and others at once", async () => {
@@ -103,7 +103,7 @@ describe("a deployment", () => {
       tx.update({ ...old, nodeId: idOf("a"), status: { ...old.status, state: "running" } }),
     );
     run.swarm.stops = false;
-    await run.submit(spec("postgres", "app"));
+    await run.submit(spec("postgres", "app"), FORCE);
     await run.pass(1_000);
     expect(run.names("service")).toEqual(["app", "web"]);
     expect(run.service("app")?.endpoint?.ports).toEqual([port]);
@@ -142,7 +142,7 @@ describe("a deployment that replaces another", () => {
       ["1", "3", 2],
       ["2", "3", 4],
     ] as const) {
-      await run.submit(spec(api, web));
+      await run.submit(spec(api, web), FORCE);
       await run.pass(3_000);
       expect([api, web, runs()]).toEqual([api, web, count]);
     }
@@ -160,13 +160,13 @@ describe("a deployment that replaces another", () => {
     const { behaviour } = run.swarm;
     run.swarm.behaviour = () => undefined;
     for (const web of ["1", "2"]) {
-      await run.submit(withApi("2", web));
+      await run.submit(withApi("2", web), FORCE);
       await run.pass(1_000);
     }
     expect(await run.plan(withApi("2", "3"))).toContain(
       "update service api; db gets new tasks; restarts 1",
     );
-    await run.submit(withApi("2", "3"));
+    await run.submit(withApi("2", "3"), FORCE);
     run.swarm.behaviour = behaviour;
     await run.finish();
     expect(run.created.filter((task) => task === "api:1")).toHaveLength(2);

@@ -30,7 +30,7 @@ describe("secrets", () => {
   test("go with their revisions, of which ten stay, and the last good one", async () => {
     const run = await StagedStack.start();
     await run.deploy(spec("good"));
-    for (let at = 0; at < 12; at++) await run.submit(spec(`attempt ${at}`));
+    for (let at = 0; at < 12; at++) await run.submit(spec(`attempt ${at}`), { force: true });
     const view = () => run.swarm.store.view();
     expect(view().count("revision")).toBe(11);
     await run.pass(UNUSED_FILE_AGE_MS + 10_000);

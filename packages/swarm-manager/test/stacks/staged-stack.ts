@@ -81,6 +81,8 @@ export const shop = (version: string, migration = version): StackSpec =>
 
 export const ROLLED_BACK = ["1 deployed", "2 failed", "3 deployed as 1"];
 
+export const FORCE = { force: true };
+
 const FAILED = { state: "failed", error: "task: non-zero exit (1)" } as const;
 
 /** A leader that deploys the stack `shop`. */
@@ -88,6 +90,8 @@ export class StagedStack {
   readonly swarm: StagedSwarm;
   /** All tasks that were ever created, as `NAME:VERSION`. */
   readonly created: string[] = [];
+  /** Whether jobs of the version `long` complete. */
+  endsLongJobs = false;
   readonly #flaky = new Map<string, string>();
   #reconciler: StackReconciler | undefined;
   #serial = 0;
@@ -179,8 +183,8 @@ export class StagedStack {
     return services.map(({ name, state, message }) => `${name} ${state}: ${message}`);
   }
 
-  async plan(spec?: StackSpec): Promise<string[]> {
-    const planned = this.swarm.api.planStack({ name: "shop", spec });
+  async plan(spec?: StackSpec, more: Partial<DeployRequest> = {}): Promise<string[]> {
+    const planned = this.swarm.api.planStack({ name: "shop", spec, ...more });
     const [{ changes, warnings }] = await Promise.all([planned, vi.dynamicImportSettled()]);
     const lines = changes.map(({ action, kind, name, details, restarts }) =>
       [`${action} ${kind} ${name}`, ...details, ...(restarts ? [`restarts ${restarts}`] : [])].join(
@@ -194,6 +198,7 @@ export class StagedStack {
     const version = versionOf(task.spec);
     const hasRun = task.status.state === "running";
     if (version === "slow") return { state: "starting" };
+    if (version === "long" && !this.endsLongJobs) return { state: "running" };
     if (version === "missing") return { state: "rejected", error: "no such image" };
     if (version === "flaky" && !this.#flaky.has(task.serviceId))
       this.#flaky.set(task.serviceId, task.id);

@@ -114,7 +114,7 @@ test("a service whose mode changes waits for its old tasks, also in the next dep
   await staged.deploy(stack([service("db")]));
   staged.swarm.stops = false;
   for (const version of ["2", "3"]) {
-    await staged.submit(global(version));
+    await staged.submit(global(version), { force: true });
     await staged.pass(1_000);
   }
   expect(await staged.statuses()).toEqual([

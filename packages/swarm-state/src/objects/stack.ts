@@ -31,6 +31,8 @@ export interface Deployment {
   readonly onFailure: "rollback" | "stop";
   /** How long a service may be without progress. */
   readonly timeoutMs: number;
+  /** It waits for no job of an earlier deployment. */
+  readonly isForced?: boolean | undefined;
   readonly failure?: DeploymentFailure | undefined;
 }
 
@@ -85,6 +87,7 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
   rollbackTo: optional(count),
   onFailure: oneOf(["rollback", "stop"]),
   timeoutMs: amount,
+  isForced: optional(flag, { since: 10 }),
   failure,
 });
 

@@ -39,6 +39,7 @@ export function withApplyOptions(command: CliCommand): CliCommand {
   return command
     .option("--dry-run", "only show the plan", false)
     .option("-y, --yes", "apply the plan without asking; needed without a terminal", false)
+    .option("--force", "do not wait for a deployment in progress, and stop its running jobs", false)
     .option("-d, --detach", "do not wait until the services are ready", false);
 }
 

@@ -1,6 +1,7 @@
 import {
   deploymentSchema,
   fileContentSchema,
+  flag,
   integer,
   list,
   networkSpecSchema,
@@ -52,6 +53,7 @@ const deployRequest = record<DeployRequest>({
   author: optional(shortText),
   onFailure: optional(oneOf(["rollback", "stop"])),
   timeoutMs: optional(number(1, DURATION_MS_MAX)),
+  force: optional(flag),
 });
 
 /** Plans and explanations are loaded on demand, as for other objects. */
