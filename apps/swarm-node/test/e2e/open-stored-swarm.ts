@@ -28,6 +28,7 @@ export interface StoredSwarm {
 export async function openStoredSwarm(
   fixture: string,
   names: readonly string[],
+  flagsOf: (name: string) => readonly string[] = () => [],
 ): Promise<StoredSwarm> {
   const directory = await mkdtemp(join(tmpdir(), "waggle-stored-"));
   execFileSync("tar", ["-xzf", join(FIXTURES, fixture, "swarm.tgz"), "-C", directory]);
@@ -43,7 +44,7 @@ export async function openStoredSwarm(
     all.push(createTestNode({ ...options, name, flags }));
     return all.at(-1)!;
   };
-  const nodes = names.map((name) => node(name));
+  const nodes = names.map((name) => node(name, ...flagsOf(name)));
   const openedAtMs = Date.now();
   await Promise.all(nodes.map((node) => node.start()));
   return {
