@@ -159,6 +159,7 @@ export {
   findNetworkIn,
   hasNodeAddressIn,
 } from "./tables/subnet-index.ts";
+export { indexedView } from "./indexed-view.ts";
 export { textKeys } from "./tables/text-index.ts";
 export type { HostRouteSearch } from "./tables/subnet-index.ts";
 export type { HostRoute } from "./objects/node.ts";
@@ -258,6 +259,7 @@ export { checkFileTemplate, expandFileTemplate } from "./templates/file-template
 export type { FileTemplateOptions } from "./templates/file-templates.ts";
 export { expandPlaceholders } from "./templates/placeholders.ts";
 export {
+  bracesAsText,
   createExpander,
   taskHostname,
   TEMPLATES_FEATURE,

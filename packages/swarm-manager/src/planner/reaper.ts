@@ -4,6 +4,7 @@ import {
   hasEnded,
   KEPT_RUNS_MAX,
   replicaKey,
+  indexedView,
 } from "@waggle/swarm-state";
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { NODE_FORGOTTEN_AFTER_MS } from "./limits.ts";
@@ -30,7 +31,8 @@ export function createReaper(): Planner {
     name,
     portionsOf: ["task"],
     readsTasksOfNodes: true,
-    plan(view, nowMs, changed) {
+    plan(given, nowMs, changed) {
+      const view = indexedView(given);
       const out = createPlanBuilder(name, nowMs);
       const limit = historyLimit(view);
       for (const tasks of replicasToTrim(view, changed)) trim(view, out, { tasks, limit });

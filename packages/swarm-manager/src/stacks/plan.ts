@@ -3,6 +3,7 @@ import type { RevisionSpec, Service, Transaction } from "@waggle/swarm-state";
 import type { ForkWork } from "../control/methods/explain.ts";
 import { hostnameWarnings } from "../control/methods/hostname-warnings.ts";
 import { networkWarnings } from "../control/methods/network-warnings.ts";
+import { templateWarnings } from "../control/validate/templates.ts";
 import type { ExplainContext } from "../explain/context.ts";
 import { FINDINGS_MAX } from "../explain/limits.ts";
 import { explainMisfits, explainNoTask } from "../explain/preview-change.ts";
@@ -93,5 +94,6 @@ async function warningsOf(
     ...findings.map(({ text, details }) => [text, ...details].join(" ")),
     ...networkWarnings(view, service.spec),
     ...hostnameWarnings(view, service.spec),
+    ...templateWarnings(service.spec),
   ];
 }

@@ -7,7 +7,7 @@ import { bundlesOf } from "./bundle.ts";
 import type { ContainerSpec } from "./container-spec.ts";
 import { amount, count, objectId, requiredName } from "./fields.ts";
 import { metaFields } from "./meta.ts";
-import type { ObjectMeta } from "./meta.ts";
+import type { ObjectWithoutSpec } from "./meta.ts";
 
 /** A file in the managers' store: a manifest, the configuration of an image, or a layer. */
 export interface BlobReference {
@@ -18,7 +18,7 @@ export interface BlobReference {
 }
 
 /** An image or a bundle: an OCI manifest with its blobs. Managers keep the blobs as files, outside the state. */
-export interface Artifact extends ObjectMeta {
+export interface Artifact extends ObjectWithoutSpec {
   readonly kind: "artifact";
   /** That of the manifest. The id is its first 25 digits. */
   readonly digest: string;

@@ -5,7 +5,7 @@ import type { Schema } from "../schema/schema.ts";
 import type { View } from "../store.ts";
 import { count, longText, requiredName, shortText } from "./fields.ts";
 import { metaFields } from "./meta.ts";
-import type { ObjectMeta } from "./meta.ts";
+import type { ObjectWithoutSpec } from "./meta.ts";
 
 /** A certificate with its private key. Its times are those of the issuer's clock, in Unix milliseconds. */
 export interface KeyedCertificate {
@@ -55,7 +55,7 @@ export interface CertificateProblem {
 }
 
 /** The automatic certificate of a host name. It outlives the name's routes, until it expires. */
-export interface Certificate extends ObjectMeta {
+export interface Certificate extends ObjectWithoutSpec {
   readonly kind: "certificate";
   /** The host name, in lower case. */
   readonly name: string;

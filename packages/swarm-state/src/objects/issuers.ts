@@ -4,7 +4,7 @@ import type { Schema } from "../schema/schema.ts";
 import type { View } from "../store.ts";
 import { longText, shortText } from "./fields.ts";
 import { metaFields } from "./meta.ts";
-import type { ObjectMeta } from "./meta.ts";
+import type { ObjectWithoutSpec } from "./meta.ts";
 
 /** The swarm's account at an ACME authority. */
 export interface AcmeAccount {
@@ -25,7 +25,7 @@ export interface AcmeAccount {
 }
 
 /** The authorities for the host names of routes. There is at most one such object. */
-export interface Issuers extends ObjectMeta {
+export interface Issuers extends ObjectWithoutSpec {
   readonly kind: "issuers";
   /** Absent until a user names an authority. */
   readonly acme?: AcmeAccount | undefined;

@@ -21,6 +21,14 @@ export interface ObjectMeta {
   readonly updatedAtMs: number;
 }
 
+/**
+ * An object of a kind that has no `spec`. Check `kind` or `"spec" in object` before you use the spec of any object.
+ *
+ * The record lets `object.spec` compile for a `SwarmObject`, as in releases in which all kinds had one. An optional
+ * member would do that too, but would break code that narrows with `"spec" in object`.
+ */
+export interface ObjectWithoutSpec extends ObjectMeta, Readonly<Record<`${string}spec`, never>> {}
+
 /** User-defined metadata, as in Docker. */
 export type Labels = Readonly<Record<string, string>>;
 

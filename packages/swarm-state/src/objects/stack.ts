@@ -4,7 +4,7 @@ import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { amount, count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields } from "./meta.ts";
-import type { ObjectMeta } from "./meta.ts";
+import type { ObjectWithoutSpec } from "./meta.ts";
 import { type Caller, callerSchema } from "./user.ts";
 
 /** Why a service did not become ready. */
@@ -61,7 +61,7 @@ export interface ServiceProgress {
 }
 
 /** An application. Its services, networks, secrets and configs are those with its name in `STACK_LABEL`. */
-export interface Stack extends ObjectMeta {
+export interface Stack extends ObjectWithoutSpec {
   readonly kind: "stack";
   readonly name: string;
   /** The latest deployment. */

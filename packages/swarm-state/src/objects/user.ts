@@ -5,7 +5,7 @@ import type { Fields, Schema } from "../schema/schema.ts";
 import type { View } from "../store.ts";
 import { requiredName } from "./fields.ts";
 import { metaFields } from "./meta.ts";
-import type { ObjectMeta } from "./meta.ts";
+import type { ObjectWithoutSpec } from "./meta.ts";
 
 /** The roles of users, from the fewest rights to the most. */
 export const ROLES = ["read", "deploy", "admin"] as const;
@@ -36,7 +36,7 @@ export interface UserInvitation {
 }
 
 /** A person or program that reaches the managers over TLS. */
-export interface User extends ObjectMeta, Caller {
+export interface User extends ObjectWithoutSpec, Caller {
   readonly kind: "user";
   readonly keys: readonly UserKey[];
   /** Absent once it was used. */

@@ -5,7 +5,7 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import type { View } from "../store.ts";
 import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields } from "./meta.ts";
-import type { ObjectMeta } from "./meta.ts";
+import type { ObjectWithoutSpec } from "./meta.ts";
 
 /** The first state version with volumes. */
 export const VOLUMES_SINCE = 8;
@@ -30,7 +30,7 @@ export interface VolumeMove {
 }
 
 /** Says which node has the data of a local volume. Tasks that mount it run only there. It outlives its services. */
-export interface Volume extends ObjectMeta {
+export interface Volume extends ObjectWithoutSpec {
   readonly kind: "volume";
   /** As in the Docker Engine. The id follows from it; see {@link volumeId}. */
   readonly name: string;

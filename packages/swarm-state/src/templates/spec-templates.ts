@@ -73,26 +73,59 @@ function expandHostname(task: TemplateTask, node: TemplateNode): string {
 
 /**
  * Returns the spec to store: its `templates` lists the texts that need more than placeholders. A text that `before` has
- * too keeps its meaning. All others are tried with the values of a first task.
- * @throws TemplateError
+ * too keeps its meaning. All others are tried with the values of a first task. One that is no template, such as
+ * `{{name}}`, stays text.
+ * @throws TemplateError `bad-value`, `too-large`.
  */
 export function withTemplates(spec: ServiceSpec, before?: ServiceSpec): ServiceSpec {
   const { templates: _given, ...container } = spec.task.container;
   const plain = new Set(before === undefined ? [] : textsOf(before.task.container));
   for (const text of before?.task.container.templates ?? []) plain.delete(text);
   const texts = textsOf(container).filter((text) => text.includes("{{") && !plain.has(text));
-  const listing = (templates: readonly string[]): ServiceSpec => ({
-    ...spec,
-    task: {
-      ...spec.task,
-      container: templates.length === 0 ? container : { ...container, templates },
-    },
-  });
-  const task = someTaskOf(listing(texts));
-  expandHostname(task, SOME_NODE);
+  const bare = { ...spec, task: { ...spec.task, container } };
+  const wrong = tryAsTemplates(bare, texts, ({ code }) => code === "invalid");
+  const templates = [...new Set(texts)].filter(
+    (text) => !wrong.has(text) && !hasOnlyPlaceholders(text),
+  );
+  return listing(bare, templates.sort());
+}
+
+/** For each text of a stored spec whose double braces stay text: why it is no template. */
+export function bracesAsText(spec: ServiceSpec): readonly string[] {
+  const { container } = spec.task;
+  const templates = new Set(container.templates);
+  const texts = textsOf(container).filter(
+    (text) => !templates.has(text) && !hasOnlyPlaceholders(text),
+  );
+  if (texts.length === 0) return [];
+  return [...tryAsTemplates(spec, texts, () => true).values()];
+}
+
+/** Expands the texts for a first task. Returns the messages of tolerated errors by text, and throws the others. */
+function tryAsTemplates(
+  spec: ServiceSpec,
+  texts: readonly string[],
+  tolerates: (error: TemplateError) => boolean,
+): Map<string, string> {
+  const task = someTaskOf(listing(spec, texts));
+  const messages = new Map<string, string>();
+  const attempt = (text: string, run: () => string): void => {
+    try {
+      if (!messages.has(text)) run();
+    } catch (error) {
+      if (!(error instanceof TemplateError) || !tolerates(error)) throw error;
+      messages.set(text, error.message);
+    }
+  };
+  attempt(spec.task.container.hostname, () => expandHostname(task, SOME_NODE));
   const expand = createExpander(task, SOME_NODE);
-  for (const text of texts) expand(text);
-  return listing([...new Set(texts)].filter((text) => !hasOnlyPlaceholders(text)).sort());
+  for (const text of texts) attempt(text, () => expand(text));
+  return messages;
+}
+
+function listing(spec: ServiceSpec, templates: readonly string[]): ServiceSpec {
+  if (templates.length === 0) return spec;
+  return { ...spec, task: { ...spec.task, container: { ...spec.task.container, templates } } };
 }
 
 /** Stands in for a task while a template is checked. */

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import {
+  bracesAsText,
   createExpander,
   defaultServiceSpec,
   defaultTaskSpec,
@@ -39,7 +40,22 @@ test("a stored text keeps its meaning until it changes", () => {
   const env = ["A={{.Name}}", "B={{1}}", "C={{2}}"];
   const before = specOf({ env, templates: ["{{2}}"] });
   expect(listed(specOf({ env: [...env, "D={{3}}"] }), before)).toEqual(["{{2}}", "{{3}}"]);
-  expect(() => listed(specOf({ env: ["A={{.Name}}!"] }), before)).toThrow("no field .Name");
+  expect(listed(specOf({ env: ["B={{1}}!"] }), before)).toEqual(["{{1}}!"]);
+});
+
+test.each([
+  ["Hello {{name}}", "Hello {{name}}"],
+  ["{{.Name}}", "{{.Name}}"],
+  ['{"a":{{', '{"a":{{'],
+  ["{{.Service.Name}} {{#each x}}", "web {{#each x}}"],
+])("%s is no template, so only its placeholders are replaced", (text, expected) => {
+  const mounts = [{ type: "bind", source: "/a", target: text, readOnly: false }] as const;
+  for (const container of [{ env: [`A=${text}`] }, { hostname: text }, { mounts }]) {
+    const spec = withTemplates(specOf(container));
+    expect(spec).toStrictEqual(specOf(container));
+    expect(bracesAsText(spec)).toHaveLength(1);
+    expect(createExpander(taskWith(spec.task.container), node)(text)).toBe(expected);
+  }
 });
 
 test("a label that a template needs cannot be removed", () => {

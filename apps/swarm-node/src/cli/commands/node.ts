@@ -27,8 +27,8 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
     naming: NODE_NAME,
     filters: "id, name, role, label or node.label",
     removal: "remove nodes from the swarm; they must be down",
-    list: (client, filters) => client.nodes.list({ filters }),
-    inspect: findNode,
+    list: async (client, filters) => (await client.nodes.list({ filters })).map(withHostname),
+    inspect: async (client, name) => withHostname(await findNode(client, name)),
     remove: async (client, name, { force }) =>
       removeNode(client, await resolveSelf(client, name), force, io),
     idOf: ({ ID }) => ID,
@@ -67,6 +67,11 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
       if (found.Spec.Role === "manager" && options.role === "worker") io.err(DEMOTION_NOTE);
       io.out(`${name}\n`);
     });
+}
+
+/** The API omits the host name of a node that has not described itself. The commands promise an empty one. */
+function withHostname(node: NodeJson): NodeJson {
+  return { ...node, Description: { Hostname: "", ...node.Description } };
 }
 
 /** Without `force`, the managers refuse a node with pinned volumes, and name them. */

@@ -40,7 +40,7 @@ import { validatePortsFree, validateProtocols } from "../validate/endpoint.ts";
 import { validateReferences } from "../validate/references.ts";
 import { validateService } from "../validate/service.ts";
 import { validateStopSignal } from "../validate/stop-signal.ts";
-import { withValidTemplates } from "../validate/templates.ts";
+import { templateWarnings, withValidTemplates } from "../validate/templates.ts";
 
 export const serviceReads: ReadMethods<
   Pick<ControlReads, "listServices" | "getService" | "getServiceWarnings">
@@ -56,7 +56,11 @@ export const serviceReads: ReadMethods<
   getService: (view, id) => serviceView(view, requireObject(view, "service", id)),
   getServiceWarnings: (view, id) => {
     const { spec } = requireObject(view, "service", id);
-    return [...networkWarnings(view, spec), ...hostnameWarnings(view, spec)];
+    return [
+      ...networkWarnings(view, spec),
+      ...hostnameWarnings(view, spec),
+      ...templateWarnings(spec),
+    ];
   },
 };
 

@@ -1,4 +1,4 @@
-import { checkFileTemplate, TemplateError, withTemplates } from "@waggle/swarm-state";
+import { bracesAsText, checkFileTemplate, TemplateError, withTemplates } from "@waggle/swarm-state";
 import type { FileContent, ServiceSpec } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
 
@@ -11,6 +11,17 @@ export function withValidTemplates(
   before: ServiceSpec | undefined,
 ): ServiceSpec {
   return refusing("ContainerSpec", () => withTemplates(spec, before));
+}
+
+/** A text with double braces that is no template stays text. It may be a mistyped template, so this says why. */
+export function templateWarnings(spec: ServiceSpec): readonly string[] {
+  const [first, ...others] = bracesAsText(spec);
+  if (first === undefined) return [];
+  const more = others.length === 0 ? "" : ` So do those of ${others.length} more.`;
+  return [
+    `The double braces in a text of ${spec.name} stay text, because it is no valid ${first}.${more}` +
+      ' To keep them without this warning, write {{"{{"}}.',
+  ];
 }
 
 /** @throws ControlError `invalid-argument` */

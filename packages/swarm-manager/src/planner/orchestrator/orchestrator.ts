@@ -1,4 +1,4 @@
-import { hasEnded, replicaKey } from "@waggle/swarm-state";
+import { hasEnded, replicaKey, indexedView } from "@waggle/swarm-state";
 import type { Service, StopCause, Task, View } from "@waggle/swarm-state";
 import { isBetweenRuns } from "../../schedules/runs.ts";
 import { modeOf } from "../modes/mode-of.ts";
@@ -43,7 +43,8 @@ export function createOrchestrator(options: OrchestratorOptions): Planner {
     name,
     portionsOf: ["service", "task"],
     readsTasksOfNodes: true,
-    plan(view, nowMs, changed) {
+    plan(given, nowMs, changed) {
+      const view = indexedView(given);
       const out = createPlanBuilder(name, nowMs);
       steady.refresh(view, changed);
       const { services, replicas } =

@@ -1,4 +1,4 @@
-import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, type Service, type Task, type View, indexedView } from "@waggle/swarm-state";
 import { AddressBook } from "../address-book.ts";
 import { DueGroups } from "./due-groups.ts";
 import { evictTasks } from "./evict-tasks.ts";
@@ -62,7 +62,8 @@ export function createScheduler(): Planner {
   return {
     name,
     portionsOf: ["node", "task"],
-    plan(view, nowMs, changed) {
+    plan(given, nowMs, changed) {
+      const view = indexedView(given);
       const out = createPlanBuilder(name, nowMs);
       plannedAtMs = nowMs;
       usage.update(view, changed);

@@ -1,4 +1,4 @@
-import { taskStateRank } from "@waggle/swarm-state";
+import { taskStateRank, indexedView } from "@waggle/swarm-state";
 import type {
   Service,
   StopCause,
@@ -50,7 +50,8 @@ export function createUpdater(options: UpdaterOptions): Planner {
     name,
     portionsOf: ["service"],
     readsTasksOfNodes: true,
-    plan(view, nowMs, changed) {
+    plan(given, nowMs, changed) {
+      const view = indexedView(given);
       const out = createPlanBuilder(name, nowMs);
       if (changed === undefined || changed.portion?.isFirst === true) {
         trackers.clear();

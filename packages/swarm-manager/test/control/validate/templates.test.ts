@@ -8,16 +8,28 @@ function withEnv(...env: string[]): ServiceSpec {
   return serviceSpec("web", { task: defaultTaskSpec({ image: "nginx", env }) });
 }
 
-test("a wrong template is refused at creation and in an update", async () => {
+test("a text that is no template stays text, with a warning", async () => {
   const { api } = openControl();
-  const spec = withEnv("A=secret{{json .}}");
-  const refusal =
-    'invalid-argument: ContainerSpec: template {{json .}}: function "json" is not defined. Nothing was changed.' +
-    ' To keep double braces as text, write {{"{{"}}.';
-  expect(await refused(api.createService({ spec }))).toBe(refusal);
-  const { id, version, spec: stored } = await api.createService({ spec: withEnv("A={{1}}") });
-  expect(stored.task.container.templates).toEqual(["{{1}}"]);
-  expect(await refused(api.updateService({ id, version, spec }))).toBe(refusal);
+  const spec = withEnv("A=secret{{json .}}", "B={{.Name}}", "C={{1}}");
+  const { id, spec: stored } = await api.createService({ spec });
+  expect(stored.task.container).toMatchObject({
+    env: spec.task.container.env,
+    templates: ["{{1}}"],
+  });
+  expect(await api.getServiceWarnings(id)).toEqual([
+    "The double braces in a text of web stay text, because it is no valid template {{json .}}:" +
+      ' function "json" is not defined. So do those of 1 more. To keep them without this warning, write {{"{{"}}.',
+  ]);
+});
+
+test("a template that reads a missing label is refused at creation and in an update", async () => {
+  const { api } = openControl();
+  const spec = withEnv("A={{.Service.Labels.zone}}");
+  const refusal = /^invalid-argument: ContainerSpec: .* no label "zone".* Nothing was changed\.$/;
+  expect(await refused(api.createService({ spec }))).toMatch(refusal);
+  const { id, version } = await api.createService({ spec: withEnv("A={{1}}") });
+  expect(await api.getServiceWarnings(id)).toEqual([]);
+  expect(await refused(api.updateService({ id, version, spec }))).toMatch(refusal);
 });
 
 test("texts of an earlier release stay texts in a scale, an update and a rollback", async () => {

@@ -1,0 +1,27 @@
+import { KINDS, OBJECT_KINDS } from "./objects/object.ts";
+import type { ObjectKind, SwarmObject } from "./objects/object.ts";
+import type { View } from "./store.ts";
+import { createTables } from "./tables/tables.ts";
+import { TablesView } from "./view.ts";
+
+/**
+ * Returns `view` itself if it has indexes. A view that was written for the first release has none: the result is then an
+ * indexed copy, which takes time in proportion to the state.
+ */
+export function indexedView(view: Pick<View, "index" | "list">): View {
+  if ("listBy" in view) return view as View;
+  const tables = createTables();
+  for (const kind of OBJECT_KINDS)
+    for (const object of listOf(view, kind)) tables[kind].put(object);
+  return new TablesView(tables, () => view.index);
+}
+
+function listOf(view: Pick<View, "list">, kind: ObjectKind): SwarmObject[] {
+  try {
+    return [...view.list(kind)];
+  } catch (error) {
+    // Such a view may fail for a kind that was added later.
+    if (KINDS[kind].since > 1) return [];
+    throw error;
+  }
+}
