@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { findProgram } from "../packages/test-hosts/src/find-program.ts";
+import { findPostgres } from "../packages/test-hosts/src/postgres.ts";
 import { missingInKernel } from "../packages/test-hosts/src/requirements.ts";
 
 /** Something that this machine does not have. */
@@ -44,6 +45,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   nsenter: "util-linux",
   openssl: "openssl",
   "pebble-challtestsrv": "pebble",
+  postgres: "postgresql",
   prlimit: "util-linux",
   prometheus: "prometheus",
   promtool: "prometheus",
@@ -74,6 +76,7 @@ const CONDA_PROGRAMS: readonly string[] = ["docker-compose", "traefik"];
 const FILES: Readonly<Record<string, string | undefined>> = {
   chromium: process.env["CHROMIUM"],
   "nginx-stream": "/usr/lib/nginx/modules/ngx_stream_module.so",
+  postgres: findPostgres(),
   sshd: "/usr/sbin/sshd",
   systemd: "/usr/lib/systemd/systemd",
 };

@@ -40,6 +40,8 @@ export interface TestImageOptions {
    * Default: none besides busybox.
    */
   readonly programs?: readonly string[];
+  /** Files and folders of this machine that the image has at the same path. Programs come with their libraries. */
+  readonly copies?: readonly string[];
   /** Folders of the image that all its users may write to, besides `/tmp`. */
   readonly folders?: readonly string[];
 }
@@ -73,9 +75,9 @@ async function buildImage(
 ): Promise<{ archive: string; id: string; reference: string }> {
   const { reference = "waggle-test:1", config = { Cmd: ["sh"] } } = options;
   const programs = (options.programs ?? []).map(pathOf);
-  const folders = options.folders ?? [];
+  const { copies = [], folders = [] } = options;
   const [root, image, archive] = [join(folder, "r"), join(folder, "i"), join(folder, "image.tar")];
-  await Promise.all([writeRootFileSystem(root, { programs, folders }), mkdir(image)]);
+  await Promise.all([writeRootFileSystem(root, { programs, copies, folders }), mkdir(image)]);
   const layer = join(image, "layer.tar");
   await pack(root, layer);
   const description = JSON.stringify({

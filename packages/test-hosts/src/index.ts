@@ -4,6 +4,7 @@ export { type Host } from "./host.ts";
 export { createHosts, removeKeptHosts, type Hosts, type HostsOptions } from "./hosts.ts";
 export { loadTestImage, type ImageConfig, type TestImageOptions } from "./image.ts";
 export { type Pebble, type PebbleOptions, startPebble } from "./pebble.ts";
+export { findPostgres, loadPostgresImage } from "./postgres.ts";
 export { type Registry, type RegistryOptions, startRegistry } from "./registry.ts";
 export { type HostsNeeds, missingForHosts } from "./requirements.ts";
 export { type Capture, startCapture } from "./capture.ts";

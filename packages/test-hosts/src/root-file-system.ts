@@ -1,4 +1,14 @@
-import { chmod, copyFile, mkdir, readFile, realpath, symlink, writeFile } from "node:fs/promises";
+import {
+  chmod,
+  copyFile,
+  cp,
+  mkdir,
+  readFile,
+  realpath,
+  stat,
+  symlink,
+  writeFile,
+} from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { runCommand } from "./command.ts";
 
@@ -6,6 +16,8 @@ import { runCommand } from "./command.ts";
 export interface ImageContent {
   /** Paths of programs of this machine. Each is in the image's `/bin`, with the libraries that it loads. */
   readonly programs: readonly string[];
+  /** Files and folders of this machine, which keep their path. */
+  readonly copies: readonly string[];
   /** Folders that every user of the image may write to. */
   readonly folders: readonly string[];
 }
@@ -15,7 +27,7 @@ const BUSYBOX = "/bin/busybox";
 /** Writes the files of an image below `root`. */
 export async function writeRootFileSystem(
   root: string,
-  { programs, folders }: ImageContent,
+  { programs, copies, folders }: ImageContent,
 ): Promise<void> {
   await Promise.all(
     ["bin", "etc", "www"].map((name) => mkdir(join(root, name), { recursive: true })),
@@ -26,6 +38,10 @@ export async function writeRootFileSystem(
   }
   await installBusybox(root, new Set(programs.map((path) => basename(path))));
   await Promise.all(programs.map((path) => installProgram(root, path)));
+  for (const path of copies) {
+    await cp(path, join(root, path), { recursive: true, dereference: true });
+    if ((await stat(path)).isFile()) await installLibraries(root, path);
+  }
   const user = (name: string, id: number): string => `${name}:x:${id}:${id}::/:/bin/sh\n`;
   await writeFile(
     join(root, "etc", "passwd"),
@@ -52,6 +68,10 @@ async function installBusybox(root: string, others: ReadonlySet<string>): Promis
 
 async function installProgram(root: string, path: string): Promise<void> {
   await copyFile(await realpath(path), join(root, "bin", basename(path)));
+  await installLibraries(root, path);
+}
+
+async function installLibraries(root: string, path: string): Promise<void> {
   for (const library of await librariesOf(path)) {
     const target = join(root, library);
     await mkdir(dirname(target), { recursive: true });

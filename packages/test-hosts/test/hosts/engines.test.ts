@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { createHosts, type Hosts, loadTestImage } from "../../src/index.ts";
+import { createHosts, type Hosts, loadPostgresImage, loadTestImage } from "../../src/index.ts";
 import { startSleeper } from "./sleeper.ts";
 import { findTraces, tracesOf } from "./traces.ts";
 
@@ -69,6 +69,21 @@ describe("hosts with Engines", () => {
     await expect(loadTestImage(host, { programs: ["no-such-program"] })).rejects.toThrow(
       "this machine has no no-such-program",
     );
+  });
+
+  test("the image of PostgreSQL keeps its rows in a volume", { tags: ["postgres"] }, async () => {
+    const host = hosts.get("h1");
+    await loadPostgresImage(host);
+    const query = async (sql: string): Promise<string> => {
+      const volume = "--volume=rows:/var/lib/postgresql/data";
+      const id = (await host.docker(["run", "-d", volume, "waggle-postgres:1"])).trim();
+      await expect.poll(() => host.docker(["exec", id, "pg_isready"])).toContain("accepting");
+      const output = await host.docker(["exec", id, "psql", "-Atc", sql]);
+      await host.docker(["stop", id]);
+      return output;
+    };
+    await query("create table kept as select 7");
+    expect(await query("table kept")).toBe("7\n");
   });
 
   test("a crash ends containers and programs of that host only, which can come back", async () => {
