@@ -86,7 +86,7 @@ export type { TargetPort } from "./objects/target-ports.ts";
 export { CLIENT_ADDRESS_LABEL, directNetworkOf } from "./objects/client-address.ts";
 export { isScaledToZero, openRunOf, SCHEDULE_LABEL, SCHEDULES_SINCE } from "./objects/schedule.ts";
 export type { JobRun, Schedule, ScheduleSpec, SkippedTimes, TimeSpan } from "./objects/schedule.ts";
-export type { Mount } from "./objects/mount.ts";
+export { CREATE_SUBPATH_LABEL, type Mount } from "./objects/mount.ts";
 export { toStackService } from "./objects/revision.ts";
 export type { Revision, RevisionSpec, StackDependency, StackService } from "./objects/revision.ts";
 export type { Deployment, DeploymentFailure, ServiceProgress, Stack } from "./objects/stack.ts";

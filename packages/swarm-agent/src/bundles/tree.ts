@@ -1,5 +1,6 @@
 import {
   chmod,
+  chown,
   constants,
   copyFile,
   link,
@@ -7,16 +8,25 @@ import {
   open,
   readdir,
   readlink,
+  stat,
   symlink,
 } from "node:fs/promises";
 import { join, posix } from "node:path";
 import { BUNDLE_FILES_MAX } from "@waggle/swarm-state";
 import { unsupported } from "../internal/failures.ts";
+import { isRoot } from "../internal/system.ts";
 import { systemCodeOf } from "../internal/text.ts";
+
+/** The owner and mode of an entry in its source. */
+interface Access {
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
+}
 
 /**
  * Fills a new folder from a source that is not trusted. Nothing is written through a link or over another entry, and no link
- * leads out. Everybody may read the files, and nobody may write them.
+ * leads out. Nobody may write the files. Everybody may read them, unless the source says that they are private.
  *
  * Its methods throw ExecutorError `spec-unsupported` for an entry that breaks these rules, and the errors of the system.
  */
@@ -35,21 +45,23 @@ export class Tree {
     return new Tree(root);
   }
 
-  async addFolder(name: string): Promise<void> {
-    if (this.#folders.has(name)) return;
-    await this.#add(name, makeFolder);
+  async addFolder(name: string, access?: Access): Promise<void> {
+    if (!this.#folders.has(name)) await this.#add(name, makeFolder);
     this.#folders.add(name);
+    // An agent that is not root must be able to fill the folder, and to delete it.
+    if (name !== ".") await keepPrivate(join(this.#root, name), access, isRoot() ? 0 : 0o700);
   }
 
-  addFile(name: string, isProgram: boolean, content: AsyncIterable<Uint8Array>): Promise<void> {
+  addFile(name: string, access: Access, content: AsyncIterable<Uint8Array>): Promise<void> {
     return this.#add(name, async (path) => {
       const file = await open(path, "wx");
       try {
         for await (const chunk of content) await file.writeFile(chunk);
-        await file.chmod(isProgram ? 0o555 : 0o444);
+        await file.chmod((access.mode & 0o100) === 0 ? 0o444 : 0o555);
       } finally {
         await file.close();
       }
+      await keepPrivate(path, access);
     });
   }
 
@@ -68,8 +80,10 @@ export class Tree {
     for (const entry of await readdir(join(root, folder), { withFileTypes: true })) {
       const name = posix.join(folder, entry.name);
       if (entry.isSymbolicLink()) await this.addLink(name, await readlink(join(root, name)));
-      else if (entry.isDirectory()) await this.addFolder(name).then(() => this.addTree(root, name));
-      else await this.#add(name, (path) => share(join(root, name), path));
+      else if (entry.isDirectory()) {
+        await this.addFolder(name, await stat(join(root, name)));
+        await this.addTree(root, name);
+      } else await this.#add(name, (path) => share(join(root, name), path));
     }
   }
 
@@ -94,5 +108,15 @@ async function makeFolder(path: string): Promise<void> {
 }
 
 async function share(from: string, to: string): Promise<void> {
-  await link(from, to).catch(() => copyFile(from, to, constants.COPYFILE_EXCL));
+  await link(from, to).catch(async () => {
+    await copyFile(from, to, constants.COPYFILE_EXCL);
+    await keepPrivate(to, await stat(from));
+  });
+}
+
+/** Gives an entry that others may not read its mode, without the right to write. Only root can also give it its owner. */
+async function keepPrivate(path: string, access: Access | undefined, added = 0): Promise<void> {
+  if (access === undefined || (access.mode & 0o004) !== 0) return;
+  if (isRoot()) await chown(path, access.uid, access.gid);
+  await chmod(path, (access.mode & 0o551) | 0o400 | added);
 }

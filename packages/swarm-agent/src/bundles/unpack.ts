@@ -40,13 +40,13 @@ export async function unpackLayer(
   source.on("error", (error) => parser.destroy(error)).pipe(parser);
   try {
     for await (const entry of parser) {
-      const { type, mode, linkname } = entry.header;
+      const { type, linkname } = entry.header;
       const name = entry.header.name.replace(/^\.\/|\/$/g, "") || ".";
       if (type === "file") {
-        await tree.addFile(name, (mode & 0o100) !== 0, entry as AsyncIterable<Uint8Array>);
+        await tree.addFile(name, entry.header, entry as AsyncIterable<Uint8Array>);
         continue;
       }
-      if (type === "directory") await tree.addFolder(name);
+      if (type === "directory") await tree.addFolder(name, entry.header);
       else if (type === "symlink") await tree.addLink(name, linkname);
       else throw unsupported(`${name} is no file, folder or symbolic link`);
       entry.resume();

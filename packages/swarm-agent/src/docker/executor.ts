@@ -28,6 +28,7 @@ import { EngineNetworks } from "./networks/engine-networks.ts";
 import { SOCKET_PATH_DEFAULT, validateDockerOptions } from "./options.ts";
 import type { DockerExecutorOptions } from "./options.ts";
 import type { ExecutorParts } from "./parts.ts";
+import { releaseSubpaths } from "./subpaths/subpaths.ts";
 import { TaskSockets } from "./socket/task-sockets.ts";
 import type { EngineVolumes } from "./volumes/engine-volumes.ts";
 
@@ -116,6 +117,7 @@ async function discard(parts: ExecutorParts, ownLabel: string, taskId: string): 
   } catch (error) {
     throw toStepError(error, "stop-failed", "removing container failed: ");
   }
+  await releaseSubpaths(taskId);
   await files.remove(taskId);
 }
 

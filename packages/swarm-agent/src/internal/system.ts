@@ -14,6 +14,11 @@ export async function readProc(pid: number, name: string): Promise<string> {
   return (await readFile(`/proc/${pid}/${name}`, "utf8").catch(ignoreMissing)) ?? "";
 }
 
+/** Whether this process runs as root. */
+export function isRoot(): boolean {
+  return process.getuid?.() === 0;
+}
+
 /** Without `mode`: whether the path exists. */
 export function isAccessible(path: string, mode?: number): Promise<boolean> {
   return access(path, mode).then(

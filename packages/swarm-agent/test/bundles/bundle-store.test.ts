@@ -41,6 +41,26 @@ test("tasks share a bundle, and bundles share their layers", async () => {
   expect((await stat(join(path, "node_modules/a/index.js"))).nlink).toBe(3);
 });
 
+test(
+  "private files keep their owner and mode, and nobody may write",
+  { tags: ["root"] },
+  async () => {
+    const { store, artifacts } = await setup();
+    const bundle = await artifacts.add([
+      { name: "keys", type: "directory", mode: 0o750, uid: 5, gid: 6 },
+      { name: "keys/a", mode: 0o4640, uid: 7, gid: 8 },
+      { name: "open", mode: 0o666, uid: 7, gid: 8 },
+    ]);
+    const path = await provide(store, bundle);
+    const stats = await Promise.all(
+      ["keys", "keys/a", "open"].map((name) => stat(join(path, name))),
+    );
+    expect(
+      stats.map(({ mode, uid, gid }) => `${(mode & 0o7777).toString(8)} ${uid}:${gid}`),
+    ).toEqual(["550 5:6", "440 7:8", "444 0:0"]);
+  },
+);
+
 test("a bundle that is here needs no manager, unless a power failure may have damaged it", async () => {
   const { store, restart, artifacts } = await setup();
   const bundle = await artifacts.add(DEPENDENCIES);

@@ -1,4 +1,9 @@
-import { executorFor, PIN_VOLUMES_LABEL, STACK_LABEL } from "@waggle/swarm-state";
+import {
+  executorFor,
+  CREATE_SUBPATH_LABEL,
+  PIN_VOLUMES_LABEL,
+  STACK_LABEL,
+} from "@waggle/swarm-state";
 import type { ContainerSpec, FileReference, Labels, Mount, Privileges } from "@waggle/swarm-state";
 import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.ts";
 import { ownerText, owns, ownsStack, stackOfName, whyForeignName } from "./ownership.ts";
@@ -66,7 +71,7 @@ const engineLabels: Rule<Labels> = (labels, scope) => {
   const stack = labels[STACK_LABEL];
   if (stack !== undefined && !ownsStack(scope.caller, stack)) return `the label of another stack`;
   const isReserved = (name: string): boolean =>
-    name.startsWith("waggle.") && name !== PIN_VOLUMES_LABEL;
+    name.startsWith("waggle.") && name !== PIN_VOLUMES_LABEL && name !== CREATE_SUBPATH_LABEL;
   return keys((name) => (isReserved(name) ? `the label ${name}` : undefined))(labels, scope);
 };
 

@@ -4,6 +4,9 @@ import type { Schema } from "../schema/schema.ts";
 import { count, labels, longText, longTexts, shortText } from "./fields.ts";
 import type { Labels } from "./meta.ts";
 
+/** On the volume of a mount, `true` makes the node create the subpath as a folder if it is missing. */
+export const CREATE_SUBPATH_LABEL = "waggle.create-subpath";
+
 /** Storage that is mounted at `target` in the container. */
 export interface Mount {
   readonly type: "bind" | "volume" | "tmpfs" | "image" | "bundle";

@@ -27,6 +27,7 @@ import { readContainerUsage } from "../engine/usage.ts";
 import { TASK_LABEL } from "../labels.ts";
 import { HEALTH_PROGRESS_INTERVAL_MS } from "../limits.ts";
 import { readContainerLog } from "../logs/read-log.ts";
+import { provideSubpaths, releaseSubpaths } from "../subpaths/subpaths.ts";
 import {
   announceStart,
   configureNetworks,
@@ -167,6 +168,7 @@ export class ContainerController implements Controller {
     } catch (error) {
       throw toStepError(error, "stop-failed", "removing container failed: ");
     }
+    await releaseSubpaths(task.id);
     await parts.files.remove(task.id);
     await parts.bundles.release(task.id);
     this.#removed = true;
@@ -230,6 +232,7 @@ export class ContainerController implements Controller {
     else if (container.exitCode !== 0) throw new EngineError(400, container.error);
     const { task, parts } = this.#preparation;
     await writeFiles(this.#preparation, options);
+    await provideSubpaths(parts, task);
     await parts.sockets.provide(task);
     await this.#alter(options.signal, () => startContainer(parts.engine, this.#name));
   }
@@ -368,6 +371,8 @@ export class ContainerController implements Controller {
   /** Secrets are deleted when the task ends, since its removal may be days later. */
   async #removeFiles(): Promise<void> {
     const { task, parts } = this.#preparation;
+    // The removal of the task tries again, and reports a failure.
+    await releaseSubpaths(task.id).catch(() => undefined);
     await parts.files.remove(task.id).catch((error: unknown) => {
       parts.logger.warn("could not delete the secrets and configs of an ended task", {
         taskId: task.id,

@@ -6,6 +6,7 @@ import type { LocalPort } from "../../task-relay.ts";
 import { readEngineInfo } from "../engine/info.ts";
 import type { MountedFile } from "../files/task-files.ts";
 import type { ExecutorParts } from "../parts.ts";
+import { provideSubpaths } from "../subpaths/subpaths.ts";
 import { checkRequiredVolumes } from "../volumes/required.ts";
 import type { ContainerPlan } from "./create-body.ts";
 import { withoutNdots, writeResolverFile } from "./ndots.ts";
@@ -33,7 +34,7 @@ export async function planContainer(
   const files = await writeFiles(preparation, options);
   const localPorts = await reservePorts(preparation, options);
   const forEngine = await withoutNdots(
-    await parts.sockets.provide(parts.bundles.withLocalMounts(task)),
+    await parts.sockets.provide(parts.bundles.withLocalMounts(await provideSubpaths(parts, task))),
   );
   return { task: forEngine, node: parts.node, networks, localPorts, files, apiMinor };
 }

@@ -30,11 +30,6 @@ const features: readonly Feature[] = [
       ({ bind }) => bind?.readOnlyNonRecursive === true || bind?.readOnlyForceRecursive === true,
     ),
   },
-  {
-    since: 45,
-    name: "mounting a subpath of a volume",
-    isUsed: hasMount(({ volume }) => (volume?.subpath ?? "") !== ""),
-  },
   { since: 48, name: "mounting an image", isUsed: hasMount(({ type }) => type === "image") },
 ];
 

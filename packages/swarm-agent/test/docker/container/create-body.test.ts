@@ -246,10 +246,10 @@ test("networks are set as the Engine's version supports", () => {
 
 test("settings that the Engine would ignore are refused", () => {
   const mount = { type: "volume", source: "data", target: "/data", readOnly: false } as const;
-  const { task } = planOf({ mounts: [{ ...mount, volume: { subpath: "a" } }] });
-  expect(() => checkEngineVersion(task, 44)).toThrow(
-    "the Docker Engine of this node (API 1.44) does not support mounting a subpath of a volume, which needs API 1.45",
+  const { task } = planOf({ mounts: [{ ...mount, type: "image" }] });
+  expect(() => checkEngineVersion(task, 47)).toThrow(
+    "the Docker Engine of this node (API 1.47) does not support mounting an image, which needs API 1.48",
   );
-  checkEngineVersion(task, 45);
+  checkEngineVersion(task, 48);
   checkEngineVersion(planOf({ mounts: [mount] }).task, 41);
 });

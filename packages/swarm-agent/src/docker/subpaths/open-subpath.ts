@@ -1,0 +1,53 @@
+import { chmod, constants, type FileHandle, mkdir, open, realpath } from "node:fs/promises";
+import { join, relative } from "node:path";
+import { systemCodeOf } from "../../internal/text.ts";
+
+/** Of Linux. Opens only the name, so that a device or pipe is not touched. */
+const O_PATH = 0o10000000;
+
+/** A path that leads to the open file, also after its name was changed. */
+export function pathOfHandle({ fd }: FileHandle): string {
+  return `/proc/${process.pid}/fd/${fd}`;
+}
+
+/**
+ * Opens a file or folder of a volume. A running container may replace any part of the path by a link, so each part is opened
+ * through the one before it, and no link is followed then.
+ * @param creates - Whether to create missing folders.
+ * @throws Error with a sentence that completes the name of the subpath.
+ */
+export async function openSubpath(
+  volume: string,
+  subpath: string,
+  creates: boolean,
+): Promise<FileHandle> {
+  const root = await realpath(volume);
+  const wanted = join(root, subpath);
+  const names = relative(root, await realpath(wanted).catch(() => wanted)).split("/");
+  if (names[0] === "..") throw new Error("leads out of the volume");
+  let handle = await open(root, O_PATH);
+  try {
+    for (const name of names.filter((each) => each !== "")) {
+      const parent = handle;
+      const path = `${pathOfHandle(parent)}/${name}`;
+      const isNew = creates && (await mkdir(path).then(() => true, unlessItExists));
+      handle = await open(path, O_PATH | constants.O_NOFOLLOW);
+      await parent.close();
+      const stats = await handle.stat();
+      if (!stats.isDirectory() && !stats.isFile()) throw new Error("is no file or folder");
+      // As the Engine creates the source of a bind mount, whatever the umask of this process.
+      if (isNew && stats.isDirectory()) await chmod(pathOfHandle(handle), 0o755);
+    }
+    return handle;
+  } catch (cause) {
+    await handle.close();
+    const code = systemCodeOf(cause);
+    if (code === undefined) throw cause;
+    throw new Error(code === "ENOENT" ? "does not exist" : `cannot be opened (${code})`, { cause });
+  }
+}
+
+function unlessItExists(error: unknown): false {
+  if (systemCodeOf(error) !== "EEXIST") throw error;
+  return false;
+}
