@@ -106,6 +106,15 @@ export const ENGINE_WORK_TIMEOUT_MS = 3_600_000;
 /** Images and folders that `deploy` builds and uploads at the same time. */
 export const SOURCES_AT_ONCE = 4;
 
+/** The most files that one notice about a folder names. */
+export const NOTICE_PATHS_MAX = 20;
+
+/** How many entries of a folder are compared, to notice that it has changed since it filled its volume. */
+export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
+
+/** How often the filling of a volume prints its progress. */
+export const FILL_PROGRESS_MS = 2_000;
+
 /** Characters at the end of a build's output that are shown if it fails. */
 export const BUILD_OUTPUT_CHARS_MAX = 16_384;
 

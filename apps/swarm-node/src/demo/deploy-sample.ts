@@ -21,6 +21,7 @@ export async function deploySample(
   const io = { out: () => undefined, err: () => undefined, env, signal };
   const files = ["compose.yaml", "compose.route.yaml"];
   const project = await translate(
+    client,
     await loadProject({ directory: sampleProject(), files, env }),
     io,
   );

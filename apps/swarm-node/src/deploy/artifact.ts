@@ -75,6 +75,7 @@ export class ArtifactUpload {
   }
 }
 
-function sizeText(bytes: number): string {
+/** Such as `41.3 MB`. */
+export function sizeText(bytes: number): string {
   return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
 }

@@ -4,6 +4,7 @@ import { type Translation, translateProject } from "@waggle/compose/stack";
 import type { CliIo } from "../cli/context.ts";
 import { printNotices } from "../cli/project.ts";
 import { type ApplyOptions, applyToStack } from "./apply.ts";
+import { readDeployed } from "./deployed.ts";
 import { repeatWhileDown } from "./repeat.ts";
 import { requireSchedules } from "./schedules.ts";
 import { shipSources } from "./ship.ts";
@@ -16,8 +17,17 @@ export interface TranslatedProject extends Project {
 }
 
 /** Prints what will differ from Compose. @throws ComposeError with all that cannot be carried out. */
-export async function translate(project: Project, io: CliIo): Promise<TranslatedProject> {
-  const translation = await translateProject(project);
+export async function translate(
+  client: Client,
+  project: Project,
+  io: CliIo,
+): Promise<TranslatedProject> {
+  const deployed = await readDeployed(client, project.model.name).catch(async (error: unknown) => {
+    // A mistake in the file shows also without a swarm.
+    await translateProject(project);
+    throw error;
+  });
+  const translation = await translateProject(project, deployed);
   await printNotices([...project.notices, ...translation.notices], io);
   return { ...project, translation };
 }

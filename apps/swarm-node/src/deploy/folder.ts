@@ -36,13 +36,14 @@ export async function readIgnoreFile(...paths: readonly string[]): Promise<strin
 }
 
 /**
- * Lists a folder, sorted by name, each folder before its contents. Leaves out sockets, pipes and devices, what `patterns` in the
- * format of `.dockerignore` exclude, and what `isLeftOut` names.
+ * Lists a folder, sorted by name, each folder before its contents. Leaves out what `patterns` in the format of `.dockerignore`
+ * exclude, and what `isLeftOut` names. Sockets, pipes and devices are only passed to `onSpecial`.
  */
 export async function listFolder(
   root: string,
   patterns: string,
   isLeftOut: (path: string) => boolean = () => false,
+  onSpecial?: (name: string) => void,
 ): Promise<FolderEntry[]> {
   // The package's types describe a default export, but it is the function itself.
   const create = dockerignore as unknown as typeof dockerignore.default;
@@ -61,7 +62,10 @@ export async function listFolder(
       const isIgnored = rules.ignores(name);
       if (isLeftOut(path) || (isIgnored && !mayHaveException(`/${name}/`))) continue;
       const stats = lstatSync(path);
-      if (!stats.isFile() && !stats.isDirectory() && !stats.isSymbolicLink()) continue;
+      if (!stats.isFile() && !stats.isDirectory() && !stats.isSymbolicLink()) {
+        onSpecial?.(name);
+        continue;
+      }
       const count = entries.push({ name, path, stats });
       if (stats.isDirectory()) await visit(name);
       if (isIgnored && entries.length === count) entries.pop();

@@ -14,14 +14,14 @@ const FILES = {
 
 async function setup() {
   const manager = createManager();
-  const { ship } = await createLaptop(manager.client);
+  const { ship, printed } = await createLaptop(manager.client);
   const shipFolder = (path: string, options = {}) =>
     ship({ kind: "folder", name: "shop_api", path }, options);
   const layersOf = (digest: string): Promise<string[][]> =>
     Promise.all(
       manager.manifestOf(digest).layers.map((each) => list(manager.blobs.get(each.digest)!)),
     );
-  return { ...manager, shipFolder, layersOf };
+  return { ...manager, shipFolder, layersOf, ship, printed };
 }
 
 async function list(archive: Buffer): Promise<string[]> {
@@ -31,7 +31,8 @@ async function list(archive: Buffer): Promise<string[]> {
   for await (const entry of parser) {
     const { name, type, mode, linkname } = entry.header;
     if (type === "symlink") lines.push(`${name} -> ${linkname}`);
-    else if (type === "file") lines.push(mode === 0o755 ? `${name}*` : name);
+    else if (type === "file")
+      lines.push(name + ({ [0o755]: "*", [0o644]: "" }[mode] ?? ` ${mode.toString(8)}`));
     entry.resume();
   }
   return lines;
@@ -84,6 +85,24 @@ test("a bundle lacks what .dockerignore names, files of variables and secrets, a
   });
   const digest = await shipFolder(folder, { leaveOut: [join(folder, "password.txt")] });
   expect(await layersOf(digest)).toEqual([[".dockerignore", "docs/keep/y", "src/b.log"]]);
+});
+
+test("a mounted folder is whole, and a notice names all that differs", async () => {
+  const { ship, layersOf, printed } = await setup();
+  const names = ["vendor/a", "server.key", ".env", "password.txt", "data/rows"];
+  const path = await folderWith({
+    ...Object.fromEntries(names.map((name) => [name, ""])),
+    ".dockerignore": "vendor",
+  });
+  await chmod(join(path, "server.key"), 0o600);
+  await symlink("/usr/bin/python3", join(path, "python"));
+  const mounted = { volumes: ["data"], keepsOwners: true };
+  const source = { kind: "folder", name: "shop_api", path, mounted } as const;
+  const digest = await ship(source, { leaveOut: [join(path, "password.txt")] });
+  expect(await layersOf(digest)).toEqual([[".dockerignore", "server.key 600", "vendor/a"]]);
+  expect(printed.join("")).toMatch(
+    /passwords: \.env, password\.txt\n.*lead out of it: python\n.*keep their owner and mode.*: server\.key\n/,
+  );
 });
 
 test("links inside the folder stay, and others are refused", async () => {

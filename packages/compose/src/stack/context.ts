@@ -1,6 +1,7 @@
 import type { Project } from "../model/project.ts";
 import type { Service } from "../model/service.ts";
 import type { Files } from "./files.ts";
+import type { Folders } from "./folders/folders.ts";
 import type { Report } from "./report.ts";
 import type { Sources } from "./sources.ts";
 
@@ -11,8 +12,8 @@ export interface StackContext {
   readonly files: Files;
   /** By the name of an image, the service that builds it. */
   readonly builders: ReadonlyMap<string, Service>;
-  /** The paths of the project that become volumes. */
-  readonly dataFolders: ReadonlySet<string>;
+  /** What the relative paths of the project become. */
+  readonly folders: Folders;
   /** The keys of the services that others wait for until they have completed. */
   readonly jobs: ReadonlySet<string>;
   /** By the key of a service, the further names that `links` give it. */

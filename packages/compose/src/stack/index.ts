@@ -1,2 +1,2 @@
 export { translateProject } from "./translate.ts";
-export type { Source, Translation } from "./translation.ts";
+export type { Deployed, FolderVolume, Source, Translation } from "./translation.ts";

@@ -5,7 +5,9 @@ import { parseBytes } from "../units.ts";
 import { NOT_FOR_PROCESSES } from "./check-keys.ts";
 import type { Context } from "./context.ts";
 import type { FileUse } from "./files.ts";
-import { isProjectPath, pathWithin, projectMount } from "./project-paths.ts";
+import { isProjectPath, pathWithin } from "./folders/paths.ts";
+import { innerMounts } from "./folders/volume-mounts.ts";
+import { projectMount } from "./project-paths.ts";
 import type { Report } from "./report.ts";
 import { builtFolder } from "./sources.ts";
 import { literal, literals, STACK_LABEL } from "./text.ts";
@@ -37,6 +39,7 @@ export async function storageOf(context: Context): Promise<Storage> {
   }
   const uses = items.filter((item) => item !== undefined && "kind" in item);
   const mounts = items.filter((item): item is MountJson => item !== undefined && !("kind" in item));
+  mounts.push(...(await innerMounts(context, mounts)));
   if (service.shm_size !== undefined && !mounts.some(({ Target }) => Target === "/dev/shm"))
     mounts.push({
       Type: "tmpfs",
@@ -78,14 +81,8 @@ async function mountOf(
 ): Promise<MountJson | FileUse | undefined> {
   const { type, source = "", target = "", read_only: ReadOnly } = mount;
   const common = { Target: literal(target), ReadOnly };
-  if (isProjectPath(context.project, mount, report.path)) {
-    const result = await projectMount(context, mount, report);
-    if (result?.kind === "bundle")
-      return { ...common, Type: "bundle", Source: result.placeholder, ReadOnly: true };
-    if (result?.kind === "volume")
-      return { ...common, ...volumeOf(context, mount, { name: result.name }, report) };
-    return result;
-  }
+  if (isProjectPath(context.project, mount, report.path))
+    return projectMount(context, mount, report);
   switch (type) {
     case "volume":
       return {

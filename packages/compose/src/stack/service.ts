@@ -12,6 +12,7 @@ import { NAME_LENGTH_MAX } from "./limits.ts";
 import { dirIn } from "./mounts.ts";
 import { attachmentsOf } from "./networks.ts";
 import { endpointOf } from "./ports.ts";
+import { folderLabelsOf } from "./project-paths.ts";
 import { routeLabelsOf } from "./routes.ts";
 import { scheduleLabelsOf } from "./schedule.ts";
 import { modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
@@ -59,6 +60,7 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
           "waggle.pin-volumes": "true",
         }),
         ...(await routeLabelsOf(context)),
+        ...(await folderLabelsOf(context)),
         ...service.deploy?.labels,
         ...scheduleLabelsOf(context),
         ...(service.image !== undefined && { "com.docker.stack.image": service.image }),

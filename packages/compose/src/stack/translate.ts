@@ -3,22 +3,26 @@ import type { ComposeModel, Project } from "../model/project.ts";
 import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
 import { Files } from "./files.ts";
+import { Folders } from "./folders/folders.ts";
 import { KEYS } from "./keys.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
 import { linksOf, networksOf } from "./networks.ts";
-import { findDataFolders } from "./project-paths.ts";
 import { Report } from "./report.ts";
 import { serviceName, serviceOf } from "./service.ts";
 import { buildersOf, Sources } from "./sources.ts";
 import { sortedEntries, validName } from "./text.ts";
-import type { Translation } from "./translation.ts";
+import type { Deployed, Translation } from "./translation.ts";
 
 /**
  * Translates a project to a stack, with the names and labels of `docker stack deploy`. It reads the files of secrets, configs and
  * relative bind mounts from this machine, and changes nothing.
+ * @param deployed - What the swarm has of the stack. Without it, a folder that is a volume there may become files.
  * @throws ComposeError `unsupported`, with a line for each key that a stack cannot carry out.
  */
-export async function translateProject(project: Project): Promise<Translation> {
+export async function translateProject(
+  project: Project,
+  deployed?: Deployed,
+): Promise<Translation> {
   const { model } = project;
   const root = new Report(project);
   checkKeys(model, KEYS, root);
@@ -30,12 +34,13 @@ export async function translateProject(project: Project): Promise<Translation> {
       );
   const sources = new Sources();
   const files = new Files(project, root);
+  const folders = await Folders.decide(project, deployed, root);
   const stack: StackContext = {
     project,
     sources,
     files,
     builders: buildersOf(model),
-    dataFolders: await findDataFolders(project),
+    folders,
     jobs: jobsOf(model),
     links: linksOf(model),
     publishers: new Map(),
@@ -61,6 +66,8 @@ export async function translateProject(project: Project): Promise<Translation> {
   return {
     notices: root.close(),
     sources: sources.all,
+    volumes: folders.volumes,
+    leftVolumes: folders.leftVolumes,
     toSpec: (references) => ({
       Name: model.name,
       Services: services.map(({ Spec, DependsOn, PreStart }) => ({

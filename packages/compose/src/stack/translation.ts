@@ -1,4 +1,4 @@
-import type { StackSpecJson } from "@waggle/engine-api";
+import type { PinnedVolumeJson, ServiceSpecJson, StackSpecJson } from "@waggle/engine-api";
 import type { Notice } from "../errors.ts";
 import type { Build } from "../model/build.ts";
 
@@ -19,7 +19,42 @@ export type Source =
       readonly platform?: string | undefined;
       readonly pullPolicy?: string | undefined;
     }
-  | { readonly kind: "folder"; readonly name: string; readonly path: string };
+  | {
+      readonly kind: "folder";
+      readonly name: string;
+      readonly path: string;
+      /** Absent for the `build` of a process. A mounted folder is sent whole, whatever its `.dockerignore` says. */
+      readonly mounted?:
+        | {
+            /** Relative paths of folders in it that are volumes. They are sent as empty folders. */
+            readonly volumes: readonly string[];
+            /** Whether files that others may not read keep their owner and mode. */
+            readonly keepsOwners: boolean;
+          }
+        | undefined;
+    };
+
+/** What a swarm has of a stack. It shows what the project's folders became earlier. */
+export interface Deployed {
+  /** The services of the stack. */
+  readonly services: readonly ServiceSpecJson[];
+  /** The volumes of the swarm. They outlive their services. */
+  readonly volumes: readonly Pick<PinnedVolumeJson, "Name" | "Node">[];
+}
+
+/** A folder of the project that is a volume in the swarm. */
+export interface FolderVolume {
+  /** Such as `shop_data-1a2b3c`. */
+  readonly name: string;
+  /** Absolute. The folder may not exist. */
+  readonly path: string;
+  /** Such as `./data`. */
+  readonly shown: string;
+  /** Whether the swarm does not know the volume yet. */
+  readonly isNew: boolean;
+  /** Whether the volume gets the files of the folder instead of starting empty. The caller imports them before it deploys. */
+  readonly isFilled: boolean;
+}
 
 /** A project as a stack, except for the final names of its images and folders. */
 export interface Translation {
@@ -27,6 +62,10 @@ export interface Translation {
   readonly notices: readonly Notice[];
   /** Equal sources are listed once. */
   readonly sources: readonly Source[];
+  /** The folders that are volumes. */
+  readonly volumes: readonly FolderVolume[];
+  /** The paths that services have in a volume now, and get as files. The volume keeps its data. */
+  readonly leftVolumes: readonly Pick<FolderVolume, "shown" | "name">[];
   /**
    * Completes the stack.
    * @param references - For each source: the name of its image, or the digest of a folder's bundle.

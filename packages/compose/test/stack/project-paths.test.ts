@@ -39,6 +39,10 @@ test.each([
   ["./data:/data:ro", { "data/a": "" }, "bundle"],
   ["./db:/docker-entrypoint-initdb.d", { "db/a.sql": "" }, "bundle"],
   [".:/data", {}, "bundle"],
+  ["./dashboards:/var/lib/grafana/dashboards", { "dashboards/a": "" }, "bundle"],
+  ["./metadata:/schema", { "metadata/a": "" }, "bundle"],
+  ["./config:/config", { "config/a.yaml": "" }, "bundle"],
+  ["./config:/config", { "config/a.db": "" }, "volume"],
   ["./missing:/a", {}, "volume"],
   ["./empty:/a", { "empty/.gitkeep": "" }, "volume"],
   ["./pgdata:/a", { "pgdata/a": "" }, "volume"],
@@ -118,7 +122,7 @@ test.each([
   const { container, sources, notices } = await translate(
     web(`image: process, command: a, expose: [81], ${keys}`),
   );
-  expect(sources).toEqual([
+  expect(sources).toMatchObject([
     { kind: "folder", name: "shop_web", path: expect.stringMatching(/\/shop$/) as string },
   ]);
   expect(container("web")).toMatchObject({

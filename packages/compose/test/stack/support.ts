@@ -4,12 +4,17 @@ import { dirname, join } from "node:path";
 import type { ContainerSpecJson, ServiceSpecJson, StackSpecJson } from "@waggle/engine-api";
 import { onTestFinished } from "vitest";
 import { formatNotice, isComposeError, loadProject } from "../../src/index.ts";
-import { type Source, translateProject } from "../../src/stack/index.ts";
+import {
+  type Deployed,
+  type Source,
+  type Translation,
+  translateProject,
+} from "../../src/stack/index.ts";
 
 /** Files by their path: content, or content and mode. A path that ends with `/` is a folder. */
 type Folder = Readonly<Record<string, string | readonly [string, number]>>;
 
-export interface Translated {
+export interface Translated extends Pick<Translation, "volumes" | "leftVolumes"> {
   readonly stack: StackSpecJson;
   /** Such as `3: services.web.pid: …`. */
   readonly notices: readonly string[];
@@ -19,7 +24,11 @@ export interface Translated {
 }
 
 /** Translates the project `shop`. The reference of each source is its kind and name. */
-export async function translate(text: string, folder: Folder = {}): Promise<Translated> {
+export async function translate(
+  text: string,
+  folder: Folder = {},
+  deployed?: Deployed,
+): Promise<Translated> {
   const parent = await mkdtemp(join(tmpdir(), "waggle-compose-"));
   onTestFinished(() => rm(parent, { recursive: true }));
   const directory = join(parent, "shop");
@@ -34,7 +43,10 @@ export async function translate(text: string, folder: Folder = {}): Promise<Tran
   const short = (message: string): string =>
     message.replaceAll(`${directory}/compose.yaml:`, "").replaceAll(directory, "DIR");
   const project = await loadProject({ directory, env: { HOME: "/home/me", HERE: directory } });
-  const { notices, sources, toSpec } = await translateProject(project).catch((error: unknown) => {
+  const { notices, sources, toSpec, volumes, leftVolumes } = await translateProject(
+    project,
+    deployed,
+  ).catch((error: unknown) => {
     throw isComposeError(error) ? Object.assign(error, { message: short(error.message) }) : error;
   });
   const references = new Map(sources.map((source) => [source, `${source.kind} ${source.name}`]));
@@ -45,6 +57,8 @@ export async function translate(text: string, folder: Folder = {}): Promise<Tran
     stack,
     notices: notices.map((notice) => short(formatNotice(notice))),
     sources,
+    volumes,
+    leftVolumes,
     service,
     container: (key) => service(key).TaskTemplate.ContainerSpec,
   };

@@ -25,7 +25,7 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
       // Connecting over ssh takes as long as reading the project. A failure shows in the next request.
       const connected = client.swarm.inspect().catch(() => undefined);
       const { translate, deployProject } = await import("../../deploy/deploy-project.ts");
-      const project = await translate(await readProject(options, io), io);
+      const project = await translate(client, await readProject(options, io), io);
       requireConsent(options, io);
       await connected;
       const onFailure = options.rollback ? "rollback" : "stop";

@@ -2,16 +2,17 @@ import { type BlobReference, BUNDLE_MEDIA_TYPE } from "@waggle/swarm-state";
 import { ArtifactUpload, LAYER_TYPE, measure } from "../artifact.ts";
 import { archiveOf } from "../folder.ts";
 import type { Shipment } from "../shipment.ts";
+import { contentOf, type FolderSource } from "./content.ts";
 import { type BundleLayer, layersOf } from "./layers.ts";
 
 /** Stores a folder as a bundle, and returns its digest. */
-export async function shipFolder(
-  shipment: Shipment,
-  { name, path }: { readonly name: string; readonly path: string },
-): Promise<string> {
-  const upload = new ArtifactUpload(shipment, name);
+export async function shipFolder(shipment: Shipment, source: FolderSource): Promise<string> {
+  const upload = new ArtifactUpload(shipment, source.name);
+  const listedAtMs = Date.now();
+  const { entries, notices } = await contentOf(source, shipment.leaveOut ?? []);
+  for (const notice of notices) shipment.say(source.name, notice);
   const layers = [];
-  for (const layer of await layersOf(path, shipment.leaveOut ?? [])) {
+  for (const layer of layersOf(entries, listedAtMs)) {
     const blob = await blobOf(shipment, layer);
     const missing = await upload.missing([blob.digest]);
     if (missing.size > 0) await upload.sendLayer(blob, archiveOf(layer.entries));

@@ -13,6 +13,8 @@ export interface Engine {
   readonly platform: string;
   /** Whether it may reach ports of this process on `127.0.0.1`. */
   readonly mayShareLoopback: boolean;
+  /** Whether it is reached by a socket of this machine, so that its bind mounts are this machine's files. */
+  readonly isOnThisMachine?: boolean;
 }
 
 /** The answer of an Engine about one of its images. */
@@ -43,7 +45,7 @@ export async function findLocalEngine(env: CliIo["env"]): Promise<Engine | undef
   const api = createClient(routeTo(host, env));
   const engine = await engineAt(api, process.platform === "linux" && host.startsWith("unix://"));
   if (engine === undefined) api.close();
-  return engine;
+  return engine && { ...engine, isOnThisMachine: host.startsWith("unix://") };
 }
 
 /** The Engine at a socket, or behind the socket of a node. */

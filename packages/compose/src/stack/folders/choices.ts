@@ -1,0 +1,42 @@
+import { resolve } from "node:path";
+import type { Project } from "../../model/project.ts";
+import type { Report } from "../report.ts";
+import { pathWithin, type Use } from "./paths.ts";
+
+const CHOICES = ["files", "volume", "empty"] as const;
+
+/** `empty` is a volume that is not filled from the folder. */
+export type FolderChoice = (typeof CHOICES)[number];
+
+/** Reads `x-folders`. The keys of the result are absolute paths. */
+export function choicesOf(
+  project: Project,
+  uses: readonly Use[],
+  root: Report,
+): Map<string, FolderChoice> {
+  const choices = new Map<string, FolderChoice>();
+  const given = project.model["x-folders"] ?? {};
+  for (const [key, service] of Object.entries(project.model.services)) {
+    if (service["x-folders"] !== undefined)
+      root.at("services", key, "x-folders").refuse("write it at the top level of the file");
+  }
+  if (typeof given !== "object" || Array.isArray(given)) {
+    root.at("x-folders").refuse("must be a mapping, such as `{ ./data: volume, ./src: files }`");
+    return choices;
+  }
+  for (const [text, value] of Object.entries(given)) {
+    const report = root.at("x-folders", text);
+    const path = resolve(project.directory, text);
+    const choice = CHOICES.find((each) => each === value);
+    if (choice === undefined) report.refuse("must be files, volume or empty");
+    else choices.set(path, choice);
+    if (!uses.some((use) => pathWithin(path, use.path) !== undefined))
+      report.notice("has no effect: no service mounts this as a relative path");
+  }
+  return choices;
+}
+
+/** The text that makes this choice for a path such as `./data`. */
+export function choiceText(shown: string, choice: FolderChoice): string {
+  return `\`x-folders: { ${/^[\w./-]+$/.test(shown) ? shown : JSON.stringify(shown)}: ${choice} }\``;
+}

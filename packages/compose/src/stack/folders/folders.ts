@@ -1,0 +1,119 @@
+// Decides what each relative path becomes: first `x-folders`, then what it became earlier, and last a guess.
+import { dirname, relative } from "node:path";
+import type { Project } from "../../model/project.ts";
+import type { Report } from "../report.ts";
+import type { Deployed, FolderVolume } from "../translation.ts";
+import { choicesOf, type FolderChoice } from "./choices.ts";
+import { isData } from "./guess.ts";
+import { History } from "./history.ts";
+import { isInside, nameOfPath, pathWithin, shownPath, statOf, type Use, usesOf } from "./paths.ts";
+
+/** Where the nodes have a path of the project. */
+export type Place = { readonly reason: "chosen" | "earlier" | "guessed" } & (
+  | { readonly kind: "files" }
+  | { readonly kind: "volume"; readonly volume: FolderVolume; readonly subpath: string }
+);
+
+/** The places of all relative paths of a project. All services get the same one for a path, also those that only read. */
+export class Folders {
+  readonly history: History;
+  readonly uses: readonly Use[];
+  readonly #project: Project;
+  readonly #choices: ReadonlyMap<string, FolderChoice>;
+  readonly #places = new Map<string, Place>();
+
+  private constructor(project: Project, deployed: Deployed | undefined, root: Report) {
+    this.#project = project;
+    this.history = new History(project, deployed);
+    this.uses = usesOf(project);
+    this.#choices = choicesOf(project, this.uses, root);
+  }
+
+  static async decide(
+    project: Project,
+    deployed: Deployed | undefined,
+    root: Report,
+  ): Promise<Folders> {
+    const folders = new Folders(project, deployed, root);
+    const { uses, history } = folders;
+    // The service that made a volume of an outer or inner folder may be gone.
+    const paths = new Set(uses.flatMap((use) => [use.path, ...history.volumesInside(use)]));
+    for (const path of paths) paths.add(dirname(path));
+    for (const path of [...paths].sort()) {
+      const place = await folders.#decide(path, [...paths]);
+      if (place !== undefined) folders.#places.set(path, place);
+    }
+    return folders;
+  }
+
+  /** The folders that have a volume of their own, outer ones first. */
+  get volumes(): FolderVolume[] {
+    return [...this.#places.values()].flatMap((place) =>
+      place.kind === "volume" && place.subpath === "" ? place.volume : [],
+    );
+  }
+
+  placeOf(path: string): Place {
+    return this.#places.get(path) ?? { kind: "files", reason: "guessed" };
+  }
+
+  choiceOf(path: string): FolderChoice | undefined {
+    return this.#choices.get(path);
+  }
+
+  /** The paths that services have as volumes now, and get as files. */
+  get leftVolumes(): Pick<FolderVolume, "shown" | "name">[] {
+    return [...this.#places].flatMap(([path, { kind }]) => {
+      const name = kind === "files" ? this.#mountedVolumeOf(path) : undefined;
+      return name === undefined ? [] : { shown: shownPath(this.#project, path), name };
+    });
+  }
+
+  /** The volume in which a service has the path mounted. */
+  #mountedVolumeOf(path: string, folder = path): string | undefined {
+    const name = this.history.volumeOf(folder);
+    const mounts = name === undefined ? [] : this.history.mountsOf(name);
+    if (mounts.some(({ VolumeOptions: at }) => (at?.Subpath ?? "") === relative(folder, path)))
+      return name;
+    return folder === dirname(folder) ? undefined : this.#mountedVolumeOf(path, dirname(folder));
+  }
+
+  async #decide(path: string, all: readonly string[]): Promise<Place | undefined> {
+    const choice = this.#choices.get(path);
+    if (choice === "files") return { kind: "files", reason: "chosen" };
+    const uses = this.uses.filter((use) => use.path === path);
+    const isInVolume = this.#mountedVolumeOf(path) !== undefined;
+    if (choice === undefined && !isInVolume && this.history.isSentAsFiles(path, uses))
+      return { kind: "files", reason: "earlier" };
+    const reason = choice === undefined ? "guessed" : "chosen";
+    const stats = await statOf(path);
+    const isFolder = stats?.isDirectory() ?? true;
+    const earlier = isFolder ? this.history.volumeOf(path) : undefined;
+    if (earlier !== undefined)
+      return { ...this.#ownVolume(path, earlier), reason: choice ? "chosen" : "earlier" };
+    const outer = this.#places.get(dirname(path));
+    if (outer?.kind === "volume") return { ...outer, subpath: relative(outer.volume.path, path) };
+    if (uses.length === 0) return undefined;
+    const owner = (await statOf(this.#project.directory))?.uid;
+    // Whatever its name, the project itself is code.
+    const isProject = pathWithin(path, this.#project.directory) !== undefined;
+    const guesses = uses.map(
+      async ({ mount }) => stats === undefined || isData(mount, stats, owner),
+    );
+    const holdsData = (await Promise.all(guesses)).includes(true) && !isProject;
+    if (!isFolder || (choice === undefined && !holdsData)) return { kind: "files", reason };
+    const isAround = all.some((each) => isInside(path, each) && this.history.volumeOf(each));
+    return { ...this.#ownVolume(path, nameOfPath(this.#project, path, isAround)), reason };
+  }
+
+  #ownVolume(path: string, name: string) {
+    const volume: FolderVolume = {
+      name,
+      path,
+      shown: shownPath(this.#project, path),
+      isNew: this.history.volumeOf(path) === undefined,
+      isFilled: this.#choices.get(path) !== "empty",
+    };
+    return { kind: "volume", volume, subpath: "" } as const;
+  }
+}

@@ -1,0 +1,71 @@
+// What the paths of a project became in earlier deployments. The services and volumes of the swarm show that.
+import { join } from "node:path";
+import type { MountJson, ServiceSpecJson } from "@waggle/engine-api";
+import type { Project } from "../../model/project.ts";
+import { literal } from "../text.ts";
+import type { Deployed } from "../translation.ts";
+import { nameOfPath, pathWithin, shownPath, type Use } from "./paths.ts";
+
+/** On a service: the folders that it gets as files, as a JSON list. The digest of a bundle does not name its folder. */
+export const FOLDERS_LABEL = "waggle.folders";
+
+/** Answers questions about the stack as it is deployed. */
+export class History {
+  readonly #project: Project;
+  readonly #deployed: Deployed;
+
+  constructor(project: Project, deployed: Deployed = { services: [], volumes: [] }) {
+    this.#project = project;
+    this.#deployed = deployed;
+  }
+
+  /** The volume that the path has of its own. It may be one that no service mounts now. */
+  volumeOf(path: string): string | undefined {
+    const names = [false, true].map((isAround) => nameOfPath(this.#project, path, isAround));
+    return (
+      names.find((name) => this.mountsOf(name).length > 0) ??
+      names.find((name) => this.#deployed.volumes.some(({ Name }) => Name === name))
+    );
+  }
+
+  /** The id of the node that a volume is pinned to. */
+  nodeOf(volume: string): string | undefined {
+    return this.#deployed.volumes.find(({ Name }) => Name === volume)?.Node?.ID;
+  }
+
+  /** The mounts of a volume in all services, or in the named one. */
+  mountsOf(volume: string, service?: string): MountJson[] {
+    return this.#deployed.services
+      .filter(({ Name }) => service === undefined || Name === service)
+      .flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Mounts ?? [])
+      .filter(({ Type, Source }) => Type === "volume" && Source === volume);
+  }
+
+  /** Whether a service gets the path as a bundle, config or secret. */
+  isSentAsFiles(path: string, uses: readonly Use[]): boolean {
+    const listed = JSON.stringify(shownPath(this.#project, path));
+    if (this.#deployed.services.some(({ Labels }) => Labels?.[FOLDERS_LABEL]?.includes(listed)))
+      return true;
+    return uses.some(({ service, mount: { target = "" } }) => {
+      const spec = this.#specOf(service);
+      const { Configs = [], Secrets = [], Mounts = [] } = spec?.TaskTemplate.ContainerSpec ?? {};
+      if ([...Configs, ...Secrets].some(({ File }) => File.Name === target)) return true;
+      // Earlier releases wrote no label.
+      if (spec?.Labels?.[FOLDERS_LABEL] !== undefined) return false;
+      return Mounts.some(({ Type, Target }) => Type === "bundle" && Target === literal(target));
+    });
+  }
+
+  /** The folders in this one whose own volumes the service has mounted in it. The file may no longer name them. */
+  volumesInside({ service, path, mount: { target = "" } }: Use): string[] {
+    const { Mounts = [] } = this.#specOf(service)?.TaskTemplate.ContainerSpec ?? {};
+    return Mounts.flatMap(({ Source, Target = "" }) => {
+      const inner = join(path, pathWithin(target, Target) ?? "");
+      return inner !== path && Source !== undefined && Source === this.volumeOf(inner) ? inner : [];
+    });
+  }
+
+  #specOf(service: string): ServiceSpecJson | undefined {
+    return this.#deployed.services.find(({ Name }) => Name === service);
+  }
+}

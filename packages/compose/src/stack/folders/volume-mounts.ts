@@ -1,0 +1,125 @@
+// The mounts of folders that are volumes, or lie in one.
+import { posix, relative } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import type { MountJson } from "@waggle/engine-api";
+import type { Mount } from "../../model/service.ts";
+import type { Context } from "../context.ts";
+import type { Report } from "../report.ts";
+import { literal, STACK_LABEL } from "../text.ts";
+import type { FolderVolume } from "../translation.ts";
+import { choiceText } from "./choices.ts";
+import type { Place } from "./folders.ts";
+import { isInside, nameOfPath, pathWithin, shownPath, statOf } from "./paths.ts";
+
+/** Nodes create the subpath of a mount with this label if it is missing. */
+const CREATE_SUBPATH_LABEL = "waggle.create-subpath";
+
+/** Translates the mount of a path whose place is a volume. */
+export async function folderVolumeMount(
+  context: Context,
+  { source = "", target = "", read_only: ReadOnly }: Mount,
+  { volume, subpath, reason }: Place & { kind: "volume" },
+  report: Report,
+): Promise<MountJson> {
+  const { project, folders, isProcess } = context;
+  const shown = shownPath(project, source);
+  const stats = await statOf(source);
+  const instead = `To send its files with each deployment instead, write ${choiceText(shown, "files")}`;
+  if (isProcess)
+    report.refuse(
+      `${shown} holds data, and a process cannot have a volume. Mount an absolute path of the node, or use a container image. ${instead}`,
+    );
+  if (subpath !== "") {
+    if (folders.choiceOf(source) === "empty")
+      report.refuse(`${shown} cannot start empty: it is a part of the volume of ${volume.shown}`);
+    report.notice(
+      `${shown} lies in ${volume.shown}, so it is a part of the volume ${volume.name}. ${instead}`,
+    );
+  } else if (reason === "earlier")
+    report.notice(`${shown} stays the volume ${volume.name}. ${instead}`);
+  else if (reason === "guessed")
+    report.notice(
+      `${shown} ${stats === undefined ? "does not exist" : "seems to be written to"}, so it becomes the volume ${volume.name}. ${instead}`,
+    );
+  const common = { Target: literal(target), ReadOnly };
+  if (subpath === "") return { ...common, ...(await wholeVolume(context, volume)) };
+  // A file that the volume lacks must not become a folder.
+  const creates = stats?.isDirectory() ?? true;
+  const Labels = {
+    [STACK_LABEL]: project.model.name,
+    ...(creates && { [CREATE_SUBPATH_LABEL]: "true" }),
+  };
+  const VolumeOptions = { NoCopy: true, Subpath: subpath, Labels };
+  return { ...common, Type: "volume", Source: volume.name, VolumeOptions };
+}
+
+/** Without `NoCopy`, the Engine gives an empty volume the files and the owner of the image's folder. A bind mount never gets those. */
+async function wholeVolume(
+  { project, folders }: Context,
+  { name, path, isFilled }: FolderVolume,
+): Promise<MountJson> {
+  const earlier = folders.history.mountsOf(name).find(({ VolumeOptions: at }) => !at?.Subpath);
+  const isOwn =
+    earlier === undefined
+      ? isFilled && (await statOf(path)) !== undefined
+      : earlier.VolumeOptions?.NoCopy === true;
+  const Labels = { [STACK_LABEL]: project.model.name };
+  return { Type: "volume", Source: name, VolumeOptions: { NoCopy: isOwn || undefined, Labels } };
+}
+
+/** A service that mounts a folder also sees the folders in it that have volumes of their own. `mounts` are those that it has. */
+export async function innerMounts(
+  context: Context,
+  mounts: readonly MountJson[],
+): Promise<MountJson[]> {
+  const { project, folders, service, key } = context;
+  const inner: MountJson[] = [];
+  for (const { path, mount } of folders.uses.filter((use) => use.key === key)) {
+    const { target = "", read_only: ReadOnly } = mount;
+    if (!mounts.some(({ Target }) => Target === literal(target))) continue;
+    const report = context.report.at("volumes", service.volumes?.indexOf(mount) ?? 0);
+    for (const volume of folders.volumes.filter((each) => isInside(path, each.path))) {
+      const place = posix.join(target, relative(path, volume.path));
+      const isCovered = service.volumes?.some(
+        ({ target: other = "" }) =>
+          isInside(target, other) && pathWithin(other, place) !== undefined,
+      );
+      if (isCovered === true) continue;
+      const why = whyApart(context, path, volume, [...mounts, ...inner]);
+      if (why === undefined)
+        inner.push({ Target: literal(place), ReadOnly, ...(await wholeVolume(context, volume)) });
+      const subject = `${volume.shown} lies within ${shownPath(project, path)}`;
+      report.notice(
+        why === undefined
+          ? `${subject}, so its volume ${volume.name} is mounted at ${place}, and the service runs on the node of that volume`
+          : `${subject}, but ${place} does not show the files of its volume ${volume.name}: ${why}`,
+      );
+    }
+  }
+  return inner;
+}
+
+/** Why the service cannot have this volume inside of the folder. */
+function whyApart(
+  { project, folders, service, name, isProcess }: Context,
+  folder: string,
+  volume: FolderVolume,
+  mounts: readonly MountJson[],
+): string | undefined {
+  const { history, uses } = folders;
+  const outer = folders.placeOf(folder);
+  if (outer.kind === "volume" && outer.volume.name === nameOfPath(project, outer.volume.path))
+    return "an earlier deployment gave each of the two folders a volume, and both are kept";
+  if (isProcess) return "a process cannot have a volume";
+  if (history.mountsOf(volume.name, name).length > 0) return undefined;
+  if (service.deploy?.mode?.startsWith("global") === true)
+    return "a global service also runs on other nodes";
+  const { placement } = service.deploy ?? {};
+  const users = uses.filter(({ path }) => path === volume.path);
+  const placements = users.map(({ key }) => project.model.services[key]?.deploy?.placement);
+  if (placement !== undefined && !placements.some((other) => isDeepStrictEqual(other, placement)))
+    return "the service has another `deploy.placement` than the users of that volume";
+  const names = [volume.name, ...mounts.map(({ Source = "" }) => Source)];
+  const nodes = new Set(names.flatMap((each) => history.nodeOf(each) ?? []));
+  return nodes.size > 1 ? "the other volumes of the service are on another node" : undefined;
+}

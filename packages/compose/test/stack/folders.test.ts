@@ -1,0 +1,151 @@
+import { expect, test } from "vitest";
+import type { Deployed } from "../../src/stack/index.ts";
+import { translate, type Translated } from "./support.ts";
+
+/** A file whose services have these mounts, or these keys. */
+function project(services: Record<string, readonly string[] | object>, rest: object = {}): string {
+  const entries = Object.entries(services).map(([key, value]): [string, object] => [
+    key,
+    { image: "a", ...(Array.isArray(value) ? { volumes: value } : value) },
+  ]);
+  return JSON.stringify({ services: Object.fromEntries(entries), ...rest });
+}
+
+/** The swarm after these deployments. It has the services of the last, and the volumes of all. */
+function after(...all: Translated[]): Deployed {
+  return {
+    services: all.at(-1)!.stack.Services.map(({ Spec }) => Spec),
+    volumes: all.flatMap(({ volumes }) => volumes.map(({ name }) => ({ Name: name }))),
+  };
+}
+
+/** Such as `/a data/uploads ro`: the target, and the folder of the volume with the subpath. */
+function mountsOf({ container, volumes }: Translated, key: string): string[] {
+  return container(key).Mounts!.map(({ Type, Source, Target, ReadOnly, VolumeOptions }) => {
+    if (Type !== "volume") return `${Target} files`;
+    const { shown } = volumes.find(({ name }) => name === Source)!;
+    const subpath = VolumeOptions?.Subpath === undefined ? "" : ` + ${VolumeOptions.Subpath}`;
+    return `${Target} ${shown}${subpath}${ReadOnly === true ? " ro" : ""}`;
+  });
+}
+
+const CONFIG = project({ web: ["./config:/config"] });
+const SETTINGS = { "config/settings": "" };
+
+test("a volume stays one when its folder gets files, also without its service or stack", async () => {
+  const first = await translate(CONFIG);
+  const { services, volumes } = after(first);
+  expect(mountsOf(await translate(CONFIG, SETTINGS), "web")).toEqual(["/config files"]);
+  for (const deployed of [after(first), { services, volumes: [] }, { services: [], volumes }]) {
+    const next = await translate(CONFIG, SETTINGS, deployed);
+    expect(next.volumes).toMatchObject([{ name: first.volumes[0]!.name, isNew: false }]);
+    expect(next.notices).toEqual([expect.stringContaining("./config stays the volume")]);
+  }
+  expect((await translate(CONFIG, SETTINGS, after(first))).stack).toEqual(first.stack);
+  const reader = await translate(project({ backup: ["./config:/a:ro"] }), SETTINGS, after(first));
+  expect(mountsOf(reader, "backup")).toEqual(["/a ./config ro"]);
+});
+
+test("files stay files, and a folder of files that is missing is refused", async () => {
+  const first = await translate(CONFIG, SETTINGS);
+  const renamed = project({ site: ["./config:/var/lib/a"] });
+  expect(mountsOf(await translate(renamed, SETTINGS, after(first)), "site")).toEqual([
+    "/var/lib/a files",
+  ]);
+  await expect(translate(CONFIG, {}, after(first))).rejects.toThrow("but the stack has its files");
+  const other = await translate(project({ web: ["./data:/config"] }), {}, after(first));
+  expect(mountsOf(other, "web")).toEqual(["/config ./data"]);
+});
+
+test("a bundle of an earlier release, which wrote no label, wins over an unused volume", async () => {
+  const { services, volumes } = after(await translate(CONFIG), await translate(CONFIG, SETTINGS));
+  const deployed = { services: services.map((spec) => ({ ...spec, Labels: {} })), volumes };
+  expect(mountsOf(await translate(CONFIG, SETTINGS, deployed), "web")).toEqual(["/config files"]);
+});
+
+test("x-folders overrules the guess and the past, and a volume that is left is named", async () => {
+  const choosing = (choice: string) =>
+    project({ web: ["./config:/config"] }, { "x-folders": { "./config": choice } });
+  const files = await translate(CONFIG, SETTINGS);
+  const volume = await translate(choosing("volume"), SETTINGS, after(files));
+  expect(volume.volumes).toMatchObject([{ shown: "./config", isNew: true, isFilled: true }]);
+  expect(volume.container("web").Mounts).toMatchObject([{ VolumeOptions: { NoCopy: true } }]);
+  const back = await translate(choosing("files"), SETTINGS, after(volume));
+  expect(mountsOf(back, "web")).toEqual(["/config files"]);
+  expect(back.leftVolumes).toEqual([{ shown: "./config", name: volume.volumes[0]!.name }]);
+  expect((await translate(CONFIG, SETTINGS, after(volume, back))).leftVolumes).toEqual([]);
+  expect((await translate(choosing("empty"))).volumes).toMatchObject([{ isFilled: false }]);
+  expect([...volume.notices, ...back.notices]).toEqual([]);
+});
+
+test.each([
+  [{ "./a": "bundle" }, "must be files, volume or empty"],
+  [["./a"], "must be a mapping"],
+  [{ "./file": "volume" }, "./file is no folder"],
+  [{ "./a": "files" }, "./a does not exist"],
+  [{ "./a/b": "empty" }, "it is a part of the volume of ./a"],
+])("x-folders: %j is refused", async (choices, message) => {
+  const text = project({ web: ["./a:/a", "./a/b:/b", "./file:/f"] }, { "x-folders": choices });
+  await expect(translate(text, { file: "" })).rejects.toThrow(message);
+});
+
+const INNER = { site: ["./data/uploads:/uploads"] };
+const OUTER = { backup: ["./data:/source:ro"] };
+
+test("a folder or file in a folder of data is a part of its volume, also when the outer service is gone", async () => {
+  const site = [...INNER.site, "./data/a.db:/a.db"];
+  const first = await translate(project({ site, db: ["./data:/a"] }), { "data/a.db": "" });
+  expect(mountsOf(first, "site")).toEqual(["/uploads ./data + uploads", "/a.db ./data + a.db"]);
+  expect(
+    first
+      .container("site")
+      .Mounts!.map((each) => each.VolumeOptions?.Labels?.["waggle.create-subpath"]),
+  ).toEqual(["true", undefined]);
+  const next = await translate(project({ site }), { "data/a.db": "" }, after(first));
+  expect(next.container("site").Mounts).toEqual(first.container("site").Mounts);
+});
+
+test("a folder of files has the volumes of the folders in it, also when their services are gone", async () => {
+  const files = { "app/a.js": "", "app/uploads/a": "" };
+  const web = ["./app:/app"];
+  const first = await translate(project({ web, proxy: ["./app/uploads:/a"] }), files);
+  expect(mountsOf(first, "web")).toEqual(["/app files", "/app/uploads ./app/uploads"]);
+  expect(first.sources).toContainEqual(
+    expect.objectContaining({ mounted: { volumes: ["uploads"], keepsOwners: true } }),
+  );
+  const next = await translate(project({ web }), files, after(first));
+  expect(next.container("web").Mounts![1]).toEqual(first.container("web").Mounts![1]);
+});
+
+test.each([
+  [{ deploy: { mode: "global" } }, "a global service"],
+  [{ deploy: { placement: { constraints: ["node.role==worker"] } } }, "deploy.placement"],
+  [{ image: "process", command: "a" }, "a process cannot have a volume"],
+])("a service with %j does not get the inner volume, with a notice", async (keys, reason) => {
+  const text = project({ web: { volumes: [".:/app"], ...keys }, db: ["./data:/a"] });
+  const result = await translate(text);
+  expect(mountsOf(result, "web")).toEqual(["/app files"]);
+  expect(result.notices).toContainEqual(expect.stringContaining(reason));
+});
+
+test("an outer folder that is added later has the inner volume mounted in it", async () => {
+  const text = project({ ...INNER, ...OUTER });
+  const first = await translate(project(INNER));
+  const second = await translate(text, {}, after(first));
+  expect(second.container("site").Mounts).toEqual(first.container("site").Mounts);
+  expect(mountsOf(second, "backup")).toEqual([
+    "/source ./data ro",
+    "/source/uploads ./data/uploads ro",
+  ]);
+  const removed = { ...after(first, second), services: [] };
+  expect((await translate(text, {}, removed)).stack).toEqual(second.stack);
+});
+
+test("two volumes that an earlier release made of nested folders are both kept, with a notice", async () => {
+  const [inner, outer] = [await translate(project(INNER)), await translate(project(OUTER))];
+  const deployed = after(inner, outer);
+  const next = await translate(project({ ...INNER, ...OUTER }), {}, deployed);
+  expect(next.container("site").Mounts).toEqual(inner.container("site").Mounts);
+  expect(next.container("backup").Mounts).toEqual(outer.container("backup").Mounts);
+  expect(next.notices).toContainEqual(expect.stringContaining("and both are kept"));
+});
