@@ -1,7 +1,6 @@
 import {
   chmod,
   copyFile,
-  cp,
   mkdir,
   readFile,
   realpath,
@@ -39,7 +38,7 @@ export async function writeRootFileSystem(
   await installBusybox(root, new Set(programs.map((path) => basename(path))));
   await Promise.all(programs.map((path) => installProgram(root, path)));
   for (const path of copies) {
-    await cp(path, join(root, path), { recursive: true, dereference: true });
+    await runCommand(["cp", "--recursive", "--dereference", "--parents", path, root]);
     if ((await stat(path)).isFile()) await installLibraries(root, path);
   }
   const user = (name: string, id: number): string => `${name}:x:${id}:${id}::/:/bin/sh\n`;
