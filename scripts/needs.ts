@@ -50,6 +50,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   prometheus: "prometheus",
   promtool: "prometheus",
   ps: "procps",
+  python3: "python3",
   "redis-server": "redis-server",
   runc: "runc",
   script: "bsdutils",

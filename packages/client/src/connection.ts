@@ -64,8 +64,14 @@ export class Connection {
   }
 
   /** Like `stream`, for a response without pauses: each chunk has the deadline. */
-  async *download(method: Method, path: string, options?: RequestOptions): AsyncGenerator<Buffer> {
-    const { chunks, startDeadline } = await this.open(method, path, options);
+  async *download(
+    method: Method,
+    path: string,
+    options?: RequestOptions,
+    onResponse?: (response: Streamed["response"]) => void,
+  ): AsyncGenerator<Buffer> {
+    const { response, chunks, startDeadline } = await this.open(method, path, options);
+    onResponse?.(response);
     let cancel = startDeadline();
     try {
       for await (const chunk of chunks) {

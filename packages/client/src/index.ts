@@ -93,9 +93,11 @@ export type {
   UserRightsJson,
   VolumeMoveJson,
   VolumeNodeJson,
+  WaitingTaskJson,
   WhoAmIJson,
 } from "@waggle/engine-api";
 export type {
+  VolumeExportOptions,
   VolumeImportOptions,
   VolumeMoveOptions,
   Volumes,

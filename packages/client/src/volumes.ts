@@ -20,6 +20,12 @@ export interface VolumeImportOptions extends Omit<VolumeMoveOptions, "noCopy"> {
   readonly node?: string | undefined;
 }
 
+/** How to export a volume. */
+export interface VolumeExportOptions extends CallOptions {
+  /** Called before the first part, if the node cannot keep all attributes of the files. */
+  readonly onWarning?: ((warning: string) => void) | undefined;
+}
+
 /** How to wait for a move. The deadline is that of each request, and of a manager that does not answer. */
 export interface VolumeWaitOptions extends CallOptions {
   /** Called with each state of the volume while it moves. */
@@ -33,7 +39,7 @@ export interface Volumes {
   /** Begins a move, which the managers carry out. A move to the volume's own node cancels the current one. */
   move(name: string, node: string, options?: VolumeMoveOptions): Promise<PinnedVolumeJson>;
   /** The content as a tar archive. Each part has the deadline. */
-  export(name: string, options?: CallOptions): AsyncIterable<Uint8Array>;
+  export(name: string, options?: VolumeExportOptions): AsyncIterable<Uint8Array>;
   /** Uploads a tar archive, and begins a move that makes it the content of the volume. */
   import(
     name: string,
@@ -52,7 +58,11 @@ export function createVolumes(http: Connection): Volumes {
     inspect: (name, options) => http.json("GET", path(name), options),
     move: (name, node, { replace, noCopy, ...options } = {}) =>
       http.json("POST", `${path(name)}/move`, { ...options, query: { node, replace, noCopy } }),
-    export: (name, options) => http.download("GET", `${path(name)}/export`, options),
+    export: (name, { onWarning, ...options } = {}) =>
+      http.download("GET", `${path(name)}/export`, options, ({ headers }) => {
+        const warning = headers["waggle-warning"];
+        if (typeof warning === "string") onWarning?.(decodeURIComponent(warning));
+      }),
     import: (name, content, { signal, timeoutMs = IMPORT_TIMEOUT_MS, ...query } = {}) =>
       http.json("POST", `${path(name)}/import`, { signal, timeoutMs, query, content }),
     waitForMove: (begun, options = {}) => waitForMove(http, begun, options),
@@ -89,7 +99,9 @@ async function waitForMove(
   const isElsewhere = move !== undefined && volume.Node?.ID !== move.To.ID;
   if (volume.Failure === undefined && !isElsewhere) return volume;
   const stays =
-    volume.Node === undefined ? "" : ` It stays on node ${volume.Node.Hostname || volume.Node.ID}.`;
+    volume.Node === undefined || !isElsewhere
+      ? ""
+      : ` It stays on node ${volume.Node.Hostname || volume.Node.ID}.`;
   throw new ClientError(
     "refused",
     `volume ${name} has not arrived: ${volume.Failure ?? "the move was cancelled"}.${stays}`,

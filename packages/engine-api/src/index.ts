@@ -153,5 +153,10 @@ export type {
   UserRightsJson,
   WhoAmIJson,
 } from "./types/user.ts";
-export type { PinnedVolumeJson, VolumeMoveJson, VolumeNodeJson } from "./types/volume.ts";
+export type {
+  PinnedVolumeJson,
+  VolumeMoveJson,
+  VolumeNodeJson,
+  WaitingTaskJson,
+} from "./types/volume.ts";
 export type { RouteCertificateJson, RouteJson } from "./types/route.ts";

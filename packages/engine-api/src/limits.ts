@@ -103,6 +103,12 @@ export const HALF_CLOSED_IDLE_MS = 10_000;
 /** The import of a volume ends if its upload stands still for this time. */
 export const VOLUME_UPLOAD_IDLE_MS_MAX = 300_000;
 
+/** The start of an export through an Engine that is checked before the answer begins. */
+export const VOLUME_EXPORT_HELD_BYTES: number = 4 * 1024 * 1024;
+
+/** How long the answer to a move waits to learn how its nodes copy. */
+export const VOLUME_WAY_WAIT_MS = 5_000;
+
 /** Tasks that one request for CPU and memory measures. */
 export const USAGE_TASKS_MAX = 2_000;
 

@@ -170,6 +170,7 @@ export type {
   VolumeMoveRequest,
   VolumeReads,
   VolumeView,
+  WaitingTask,
   VolumeWrites,
 } from "./control/volume-api.ts";
 export type { NewInvitation, UserReads, UserWrites } from "./users/user-api.ts";

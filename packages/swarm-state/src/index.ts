@@ -274,8 +274,11 @@ export {
 export type { VolumeUser } from "./objects/local-volumes.ts";
 export { invitedUser, ROLES, userWithKey } from "./objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
-export { volumeId, volumeNamed, VOLUMES_SINCE } from "./objects/volume.ts";
+export { volumeId, volumeNamed, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./objects/volume.ts";
 export type { Volume, VolumeMove } from "./objects/volume.ts";
+export { TAR_BLOCK_BYTES, type TarEntry } from "./tar/header.ts";
+export { type TarVisitor, wholeArchive } from "./tar/scanner.ts";
+export { VOLUME_FILES_FEATURE, type VolumeFiles, type VolumeStageOptions } from "./volume-files.ts";
 export { uploadName, VOLUMES_FEATURE } from "./volume-access.ts";
 export type { VolumeAccess, VolumeCopy, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";

@@ -111,3 +111,6 @@ export const BUNDLE_FILES_MAX = 500_000;
 
 /** Bytes of all layers of one bundle. */
 export const BUNDLE_BYTES_MAX: number = 4 * 1024 ** 3;
+
+/** The extended headers of one entry of a tar archive. They hold long names and extended attributes. */
+export const TAR_HEADER_BYTES_MAX: number = 2 * 1024 * 1024;

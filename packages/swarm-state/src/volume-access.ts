@@ -1,3 +1,5 @@
+import type { VolumeFiles } from "./volume-files.ts";
+
 /** In `engine.features` of a node that offers {@link VolumeAccess} and checks `Task.requiredVolumes`. */
 export const VOLUMES_FEATURE = "volumes";
 
@@ -22,13 +24,15 @@ export interface VolumeFacts {
 
 /** Options of {@link VolumeAccess.write}. */
 export interface VolumeWriteOptions extends VolumeCopy {
-  /** Whether to delete an existing volume. That of an earlier attempt of the move is always deleted. */
+  /** Whether to delete an existing volume. That of an earlier attempt of the move is deleted only if no task has used it. */
   readonly replaces: boolean;
   readonly labels: Readonly<Record<string, string>>;
 }
 
 /** The volumes of one node. All methods throw `TaskAccessError`; only `unavailable` is worth a retry. */
 export interface VolumeAccess {
+  /** The better way to copy. `read`, `write` and `checksums` go through the Engine, which loses attributes and refuses some links. */
+  readonly files?: VolumeFiles | undefined;
   /** `undefined` if the node has no such volume. */
   inspect(name: string): Promise<VolumeFacts | undefined>;
   /** The content as a tar archive whose first entry is `./`. */
@@ -41,11 +45,11 @@ export interface VolumeAccess {
   ): Promise<void>;
   /** Checksums of a growing part of the files, with their owners and modes. The last one covers all. */
   checksums(name: string): AsyncIterable<string>;
-  /** Deletes the volume if this move wrote it. */
+  /** Deletes the volume if this move wrote it, and no task has used it. */
   discard(name: string, moveId: string): Promise<void>;
 }
 
-/** The volume that holds the upload of an import, until the move with this id has copied it. */
+/** The volume that holds the new data of a move or an import, until they have replaced the old. */
 export function uploadName(moveId: string): string {
   return `waggle-import-${moveId}`;
 }

@@ -1,18 +1,20 @@
 import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
 import type { FullControlApi, VolumeView } from "@waggle/swarm-manager";
-import { hostnameOf, isVolumeName, uploadName } from "@waggle/swarm-state";
-import type { VolumeAccess } from "@waggle/swarm-state";
+import { hostnameOf, isVolumeName, uploadName, wholeArchive } from "@waggle/swarm-state";
+import type { Labels, Node, VolumeAccess } from "@waggle/swarm-state";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
 import { visibleText } from "../json/visible-text.ts";
-import { VOLUME_UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_WAY_WAIT_MS } from "../limits.ts";
 import { findId } from "../lookup.ts";
 import type { PinnedVolumeJson, VolumeNodeJson } from "../types/volume.ts";
 import { findById, requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
+import { importable, throughEngine, wayOf } from "./volume-ways.ts";
 
 /** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
 export function addVolumeRoutes(router: Router): void {
@@ -20,7 +22,9 @@ export function addVolumeRoutes(router: Router): void {
     const control = requireControl(ports);
     return json(await writeVolumes(control, await control.listVolumes()));
   });
-  router.on("GET", "/swarm/volumes/:name", "read", inspect);
+  router.on("GET", "/swarm/volumes/:name", "read", async (exchange) =>
+    json(await jsonOf(exchange)),
+  );
   router.on("GET", "/swarm/volumes/:name/export", "admin", exportVolume);
   router.onStrict("/swarm/volumes/:name/import", "admin", ["node", "replace"], importVolume);
   router.onStrict(
@@ -30,13 +34,16 @@ export function addVolumeRoutes(router: Router): void {
     async (exchange) => {
       const { ports, query } = exchange;
       const control = requireControl(ports);
-      await control.moveVolume({
+      const { move } = await control.moveVolume({
         name: nameOf(exchange),
         nodeId: await findId(control, "node", query.get("node") ?? ""),
         replace: strictBooleanParameter(query, "replace"),
         withoutCopy: strictBooleanParameter(query, "noCopy"),
       });
-      return inspect(exchange);
+      const volume = await jsonOf(exchange);
+      const nodeIds = move?.source === undefined ? [] : [move.source.nodeId, move.toNodeId];
+      const warnings = await Promise.all(nodeIds.map((id) => warningsOf(exchange, id)));
+      return json({ ...volume, Warnings: warnings.flat() });
     },
   );
   router.onStrict("/swarm/volumes/:name/release", "admin", [], async (exchange) => {
@@ -51,10 +58,22 @@ function nameOf({ params }: Exchange): string {
   throw new EngineApiError(400, "a volume's name has 2 to 255 letters, digits and signs _.-");
 }
 
-async function inspect(exchange: Exchange): Promise<Reply> {
+async function jsonOf(exchange: Exchange): Promise<PinnedVolumeJson | undefined> {
   const control = requireControl(exchange.ports);
   const [volume] = await writeVolumes(control, [await control.getVolume(nameOf(exchange))]);
-  return json(volume);
+  return volume;
+}
+
+/** Never rejects: the move has begun, and reports its own errors. */
+async function warningsOf(exchange: Exchange, nodeId: string): Promise<string[]> {
+  const ask = async (): Promise<string[]> => {
+    const { node, access } = await open(exchange, nodeId);
+    const { warning } = await wayOf(node, access);
+    return warning === undefined ? [] : [warning];
+  };
+  const unknown = [`Node ${nodeId} has not said whether it keeps extended attributes and ACLs.`];
+  const late = delay(VOLUME_WAY_WAIT_MS, unknown, { signal: signalOf(exchange.response) });
+  return Promise.race([ask(), late]).catch(() => unknown);
 }
 
 async function exportVolume(exchange: Exchange): Promise<Reply> {
@@ -63,11 +82,17 @@ async function exportVolume(exchange: Exchange): Promise<Reply> {
   const { name, nodeId, move } = volume;
   if (nodeId === "" || move?.toNodeId === nodeId)
     throw new EngineApiError(409, `volume ${name} was released, or is being imported`);
-  const access = await open(exchange, nodeId);
+  const { node, access } = await open(exchange, nodeId);
+  const { files, warning } =
+    (await access.inspect(name))?.isLocal === false
+      ? throughEngine(node, "a driver or a mount has the data")
+      : await wayOf(node, access);
+  if (warning !== undefined) response.setHeader("Waggle-Warning", encodeURIComponent(warning));
   // `sendError` replaces it. After the first write, an error can only close the connection.
   response.setHeader("Content-Type", "application/x-tar");
   const writer = createStreamWriter(response);
-  for await (const data of access.read(name)) await writer.write(data);
+  for await (const data of files?.pack(name) ?? importable(access.read(name)))
+    await writer.write(data);
   response.end();
   return { type: "handled" };
 }
@@ -79,7 +104,7 @@ async function importVolume(exchange: Exchange): Promise<Reply> {
   const name = nameOf(exchange);
   const replace = strictBooleanParameter(query, "replace");
   const nodeId = await targetOf(control, name, query.get("node") ?? "");
-  const access = await open(exchange, nodeId);
+  const { node, access } = await open(exchange, nodeId);
   const existing = await access.inspect(name);
   if (existing !== undefined && !replace)
     throw new EngineApiError(
@@ -87,12 +112,20 @@ async function importVolume(exchange: Exchange): Promise<Reply> {
       `the node has a volume ${name} already. Nothing changed. Add --replace to delete its data.`,
     );
   const uploadId = randomBytes(13).toString("hex").slice(1);
-  const options = { moveId: uploadId, attempt: 0, replaces: false, labels: existing?.labels ?? {} };
+  const labels = (await labelsOf(exchange, name)) ?? existing?.labels ?? {};
+  const options = { moveId: uploadId, attempt: 0, labels };
+  const { files, warning } = await wayOf(node, access);
+  const warnings = warning === undefined ? [] : [warning];
   request.setTimeout(VOLUME_UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
   // Not the request itself: after a refusal its rest is discarded, so that the client gets the answer.
   const archive = request.pipe(new PassThrough());
   try {
-    await access.write(uploadName(uploadId), archive, options);
+    if (files !== undefined) warnings.push(...(await files.stage(name, archive, options)));
+    else
+      await access.write(uploadName(uploadId), wholeArchive(archive), {
+        ...options,
+        replaces: false,
+      });
   } catch (cause) {
     const { status, message } = toApiError(cause);
     throw new EngineApiError(status, `the upload failed, so nothing changed: ${message}`, {
@@ -110,7 +143,18 @@ async function importVolume(exchange: Exchange): Promise<Reply> {
       await access.discard(uploadName(uploadId), uploadId).catch(() => undefined);
     throw error;
   }
-  return inspect(exchange);
+  return json({ ...(await jsonOf(exchange)), Warnings: warnings.map((text) => visibleText(text)) });
+}
+
+/** The labels that the volume has on its node, or else those that its services give it. `undefined` if neither is known. */
+async function labelsOf(exchange: Exchange, name: string): Promise<Labels | undefined> {
+  const views = await requireControl(exchange.ports).listVolumes();
+  const found = views.find(({ volume }) => volume.name === name);
+  if (found === undefined) return undefined;
+  const facts = await open(exchange, found.volume.nodeId)
+    .then(({ access }) => access.inspect(name))
+    .catch(() => undefined);
+  return facts?.labels ?? found.labels;
 }
 
 async function targetOf(control: FullControlApi, name: string, node: string): Promise<string> {
@@ -124,12 +168,15 @@ async function targetOf(control: FullControlApi, name: string, node: string): Pr
 }
 
 /** The access ends when the client disconnects. */
-async function open({ ports, response }: Exchange, nodeId: string): Promise<VolumeAccess> {
+async function open(
+  { ports, response }: Exchange,
+  nodeId: string,
+): Promise<{ readonly node: Node; readonly access: VolumeAccess }> {
   if (ports.volumes === undefined)
     throw unimplemented("this node cannot reach the volumes of nodes");
   const { node } = (await findById(nodeId, (id) => requireControl(ports).getNode(id))) ?? {};
   if (node !== undefined && node.status.state !== "down")
-    return ports.volumes(node, signalOf(response));
+    return { node, access: await ports.volumes(node, signalOf(response)) };
   const fate = node === undefined ? `${nodeId} was removed` : `${hostnameOf(node)} is down`;
   throw new EngineApiError(
     409,
@@ -157,18 +204,31 @@ async function writeVolumes(
     const State = node.status.state === "ready" ? node.spec.availability : node.status.state;
     return { ID, Hostname: visibleText(hostnameOf(node)), State };
   };
-  return views.map(({ volume: { name, nodeId, formerNodeIds = [], move, failure }, services }) => ({
-    Name: name,
-    Node: nodeId === "" ? undefined : nodeOf(nodeId),
-    Services: services,
-    FormerNodes: formerNodeIds.map(nodeOf),
-    Move: move && {
-      ID: move.id,
-      To: nodeOf(move.toNodeId),
-      Phase: move.phase,
-      CopiedBytes: move.copiedBytes,
-      Problem: move.problem && visibleText(move.problem.message),
-    },
-    Failure: failure && visibleText(failure),
-  }));
+  return views.map(
+    ({
+      volume: { name, nodeId, formerNodeIds = [], move, failure, partialImportId },
+      services,
+      waiting = [],
+    }) => ({
+      Name: name,
+      Node: nodeId === "" ? undefined : nodeOf(nodeId),
+      Services: services,
+      FormerNodes: formerNodeIds.map(nodeOf),
+      Move: move && {
+        ID: move.id,
+        GroupID: move.groupId,
+        To: nodeOf(move.toNodeId),
+        Phase: move.phase,
+        CopiedBytes: move.copiedBytes,
+        Problem: move.problem && visibleText(move.problem.message),
+      },
+      Failure: failure && visibleText(failure),
+      Blocked: (move === undefined && partialImportId !== undefined) || undefined,
+      Waiting: waiting.map(({ service, state, problem }) => ({
+        Service: service,
+        State: state,
+        Problem: problem && visibleText(problem),
+      })),
+    }),
+  );
 }

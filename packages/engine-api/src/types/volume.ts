@@ -10,11 +10,21 @@ export interface VolumeNodeJson {
 /** A move or an import that is under way. */
 export interface VolumeMoveJson {
   readonly ID: string;
+  /** The same for volumes that move together. */
+  readonly GroupID?: string | undefined;
   readonly To: VolumeNodeJson;
   /** `checking`, `stopping`, `copying` or `verifying`. */
   readonly Phase: string;
   readonly CopiedBytes: number;
   /** Why the last attempt failed. Another one follows. */
+  readonly Problem?: string | undefined;
+}
+
+/** A task that mounts a volume, and should run but does not. */
+export interface WaitingTaskJson {
+  readonly Service: string;
+  readonly State: string;
+  /** Why it has no node, or why it or the task before it has failed. */
   readonly Problem?: string | undefined;
 }
 
@@ -30,4 +40,10 @@ export interface PinnedVolumeJson {
   readonly Move?: VolumeMoveJson | undefined;
   /** Why the last move or import failed. */
   readonly Failure?: string | undefined;
+  /** Whether no task starts until a user has chosen the data. `Failure` says why. */
+  readonly Blocked?: boolean | undefined;
+  /** Up to ten of its tasks that should run and do not. */
+  readonly Waiting?: readonly WaitingTaskJson[] | undefined;
+  /** Only in the answer to a move or an import: what the copy does not keep. */
+  readonly Warnings?: readonly string[] | undefined;
 }

@@ -13,6 +13,7 @@ import {
   BUNDLES_FEATURE,
   executorFor,
   localVolumesOf,
+  VOLUME_FILES_FEATURE,
   VOLUMES_FEATURE,
   type Task,
 } from "@waggle/swarm-state";
@@ -129,7 +130,9 @@ export class SimulatedTasks {
       return {
         name,
         supports,
-        describe: () => ({ features: [VOLUMES_FEATURE, "process-files", BUNDLES_FEATURE] }),
+        describe: () => ({
+          features: [VOLUMES_FEATURE, VOLUME_FILES_FEATURE, "process-files", BUNDLES_FEATURE],
+        }),
         controller: (task, context) => agent.call(() => this.#controllerOf(task, agent, context)),
         reset: ({ id }) => agent.call(() => void this.#processes.delete(id)),
         volumes: () => {

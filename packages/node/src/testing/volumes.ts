@@ -1,57 +1,143 @@
-import { TaskAccessError } from "@waggle/swarm-state";
-import type { VolumeAccess, VolumeCopy } from "@waggle/swarm-state";
+import { TaskAccessError, uploadName } from "@waggle/swarm-state";
+import type { VolumeAccess, VolumeCopy, VolumeFiles } from "@waggle/swarm-state";
 
 /** Reading or writing one byte takes this long, so that a test can interrupt a small copy. */
 const BYTE_MS = 100;
 
+type Pause = (ms: number) => Promise<void>;
+
+interface Stage extends VolumeCopy {
+  readonly target: string;
+  state: "incoming" | "complete" | "swapping";
+}
+
 /** The volumes of one host. They survive its crashes. A volume's content is a text, which is also its archive. */
 export class SimulatedVolumes {
   readonly contents: Map<string, string> = new Map<string, string>();
-  readonly #copies = new Map<string, VolumeCopy>();
+  /** The copies that have not replaced their volume yet, by the id of their move. */
+  readonly staged: Map<string, string> = new Map<string, string>();
+  /** Set it to simulate a node that copies through its Engine, and so writes straight into a volume. */
+  obstacle: string | undefined = undefined;
+  /** The volumes that `write` has created. One counts as used when its content is no longer `written`. */
+  readonly #copies = new Map<string, VolumeCopy & { written: string }>();
+  readonly #stages = new Map<string, Stage>();
+  /** The move whose stage became the volume. */
+  readonly #arrivals = new Map<string, string>();
 
   /** `pause` lets virtual time pass. It does not resolve once the agent's process has ended. */
-  access(pause: (ms: number) => Promise<void>): VolumeAccess {
-    const { contents } = this;
-    const remove = (name: string): void => {
-      contents.delete(name);
-      this.#copies.delete(name);
-    };
-    async function* read(name: string): AsyncGenerator<Uint8Array> {
-      for (const byte of Buffer.from(contents.get(name) ?? "")) {
-        await pause(BYTE_MS);
-        yield Uint8Array.of(byte);
-      }
-    }
+  access(pause: Pause): VolumeAccess {
     return {
+      files: this.#files(pause),
       inspect: async (name) => {
         await pause(BYTE_MS);
         const { moveId } = this.#copies.get(name) ?? {};
-        return contents.has(name)
-          ? { identity: "", isLocal: true, labels: {}, moveId, users: [] }
-          : undefined;
+        return this.#contentOf(name) === undefined
+          ? undefined
+          : { identity: "", isLocal: true, labels: {}, moveId, users: [] };
       },
-      read,
-      write: async (name, archive, copy) => {
+      read: (name) => this.#read(name, pause),
+      write: async (name, archive, options) => {
         const before = this.#copies.get(name);
-        const mayReplace =
-          before?.moveId === copy.moveId ? copy.attempt > before.attempt : copy.replaces;
-        if (contents.has(name) && !mayReplace) throw new TaskAccessError("failed", "it exists");
+        const isRetry = before?.moveId === options.moveId;
+        if (isRetry) this.#requireUnused(name);
+        const mayReplace = isRetry ? options.attempt > before.attempt : options.replaces;
+        if (this.contents.has(name) && !mayReplace) throw failed("it exists");
+        const copy = { ...options, written: "" };
         this.#copies.set(name, copy);
-        contents.set(name, "");
+        this.contents.set(name, "");
         for await (const data of archive) {
-          if (this.#copies.get(name) !== copy)
-            throw new TaskAccessError("failed", "it was replaced");
-          contents.set(name, `${contents.get(name)}${Buffer.from(data).toString()}`);
+          if (this.#copies.get(name) !== copy) throw failed("it was replaced");
+          this.contents.set(name, (copy.written += Buffer.from(data).toString()));
         }
       },
-      async *checksums(name) {
-        await pause(BYTE_MS * (contents.get(name)?.length ?? 0));
-        yield `content: ${contents.get(name)}`;
-      },
+      checksums: (name) => this.#checksums(name, pause),
       discard: async (name, moveId) => {
         await pause(BYTE_MS);
-        if (this.#copies.get(name)?.moveId === moveId) remove(name);
+        if (name === uploadName(moveId)) this.#dropStage(moveId);
+        if (this.#copies.get(name)?.moveId !== moveId) return;
+        this.#requireUnused(name);
+        this.contents.delete(name);
+        this.#copies.delete(name);
       },
     };
   }
+
+  #files(pause: Pause): VolumeFiles {
+    return {
+      obstacle: () => Promise.resolve(this.obstacle),
+      pack: (name) => this.#read(name, pause),
+      digests: (name) => this.#checksums(name, pause),
+      stage: async (target, archive, { moveId, attempt }) => {
+        const before = this.#stages.get(moveId);
+        if (before !== undefined && (before.state === "swapping" || attempt <= before.attempt))
+          throw superseded();
+        const stage: Stage = { target, moveId, attempt, state: "incoming" };
+        this.#stages.set(moveId, stage);
+        let content = "";
+        for await (const data of archive) content += Buffer.from(data).toString();
+        if (this.#stages.get(moveId) !== stage) throw superseded();
+        this.staged.set(moveId, content);
+        stage.state = "complete";
+        return [];
+      },
+      stateOf: (moveId) => {
+        const { state } = this.#stages.get(moveId) ?? {};
+        return Promise.resolve(state === "incoming" ? undefined : state);
+      },
+      swap: async (moveId, { replaces }) => {
+        await pause(BYTE_MS);
+        this.#swap(moveId, replaces);
+        await pause(BYTE_MS);
+      },
+    };
+  }
+
+  #swap(moveId: string, replaces: boolean): void {
+    const stage = this.#stages.get(moveId);
+    if (stage === undefined || stage.state === "incoming") throw failed("the copy has vanished");
+    if (stage.state === "swapping") return;
+    const { target } = stage;
+    if (this.contents.has(target) && (!replaces || this.#arrivals.get(target) === moveId))
+      throw failed("it exists");
+    this.contents.set(target, this.staged.get(moveId) ?? "");
+    this.#arrivals.set(target, moveId);
+    this.#copies.delete(target);
+    this.staged.delete(moveId);
+    stage.state = "swapping";
+  }
+
+  #dropStage(moveId: string): void {
+    this.#stages.delete(moveId);
+    this.staged.delete(moveId);
+  }
+
+  #requireUnused(name: string): void {
+    const content = this.contents.get(name);
+    if (content !== undefined && content !== this.#copies.get(name)?.written)
+      throw failed("tasks have written to it");
+  }
+
+  #contentOf(name: string): string | undefined {
+    return this.contents.get(name) ?? [...this.staged].find(([id]) => uploadName(id) === name)?.[1];
+  }
+
+  async *#read(name: string, pause: Pause): AsyncGenerator<Uint8Array> {
+    for (const byte of Buffer.from(this.#contentOf(name) ?? "")) {
+      await pause(BYTE_MS);
+      yield Uint8Array.of(byte);
+    }
+  }
+
+  async *#checksums(name: string, pause: Pause): AsyncGenerator<string> {
+    await pause(BYTE_MS * (this.#contentOf(name)?.length ?? 0));
+    yield `content: ${this.#contentOf(name) ?? "none"}`;
+  }
+}
+
+function failed(message: string): TaskAccessError {
+  return new TaskAccessError("failed", message);
+}
+
+function superseded(): TaskAccessError {
+  return new TaskAccessError("unavailable", "another attempt has written the copy");
 }

@@ -92,26 +92,30 @@ test("a target that has the volume is refused before any task stops", async () =
   expect([run.processes(), contentOn(run, TARGET).get("data")]).toEqual([before, "foreign"]);
 });
 
-test("a damaged or cancelled copy is deleted, and the task returns to the source", async () => {
+test("a damaged or cancelled copy is deleted, replaces nothing, and the task returns to the source", async () => {
   const run = await startDatabase();
-  await move(run, TARGET);
+  contentOn(run, TARGET).set("data", "older");
+  await move(run, TARGET, { replace: true });
   await untilPhase(run, "verifying");
-  contentOn(run, TARGET).set("data", "damaged");
+  const { staged } = run.host(TARGET).tasks.volumes;
+  staged.set(volumeOf(run)!.move!.id, "damaged");
   await untilMoved(run);
   expect(volumeOf(run)?.failure).toBe("the copy differs from the original");
-  await run.timeUntil(() => !contentOn(run, TARGET).has("data"));
+  await run.timeUntil(() => staged.size === 0);
 
-  await move(run, TARGET);
-  await untilPhase(run, "copying");
+  await move(run, TARGET, { replace: true });
+  await untilPhase(run, "verifying");
   await move(run, SOURCE);
   await untilMoved(run);
-  await run.timeUntil(() => !contentOn(run, TARGET).has("data"));
-  expect(hostsWithTask(run)).toEqual([SOURCE]);
+  await run.timeUntil(() => staged.size === 0);
+  expect([hostsWithTask(run), contentOn(run, TARGET).get("data")]).toEqual([[SOURCE], "older"]);
 });
 
-test("a move to a node that stays down is given up, and the next move warns about its copy", async () => {
+test("a move to a node that stays down is given up, and the next move warns about what its Engine has kept", async () => {
   const run = await startDatabase();
-  await move(run, TARGET);
+  run.host(TARGET).tasks.volumes.obstacle = "it does not run as root";
+  const { Warnings } = await move(run, TARGET);
+  expect(Warnings).toEqual([expect.stringMatching(/host-5 .* root\. Extended attributes/)]);
   await untilPhase(run, "verifying");
   run.kill(TARGET);
   await run.timeUntil(() => volumeOf(run)?.move?.problem !== undefined);

@@ -126,6 +126,12 @@ export const VOLUME_HEAD_BYTES: number = 16 * 1024;
 /** While a volume is verified, a checksum is reported after each such part, as a sign of progress. */
 export const VOLUME_CHECKSUM_STEP_BYTES: number = 512 * 1024;
 
+/** Characters that are kept of the errors of tar. */
+export const VOLUME_TAR_OUTPUT_MAX = 500;
+
+/** A complete copy that no move has taken or discarded is deleted after this time, with the next use of volumes. */
+export const VOLUME_STAGE_KEPT_MS: number = 24 * 60 * 60 * 1000;
+
 /** Interval at which the first processes of containers with traffic are checked. */
 export const EXIT_POLL_MS = 25;
 

@@ -1,13 +1,25 @@
-import type { Volume } from "@waggle/swarm-state";
+import type { Labels, TaskState, Volume } from "@waggle/swarm-state";
+
+/** A task that mounts a volume, and should run but does not. */
+export interface WaitingTask {
+  readonly service: string;
+  readonly state: TaskState;
+  /** Why it has no node, or why it or the task before it has failed. */
+  readonly problem?: string | undefined;
+}
 
 /** A volume with its users. */
 export interface VolumeView {
   readonly volume: Volume;
   /** Names of the services that mount it. */
   readonly services: readonly string[];
+  /** At most ten. */
+  readonly waiting?: readonly WaitingTask[] | undefined;
+  /** The labels with which a service would create it. */
+  readonly labels?: Labels | undefined;
 }
 
-/** A request to bring a volume to a node. */
+/** A request to bring a volume to a node. The other volumes of its users come with it, unless `withoutCopy` is set. */
 export interface VolumeMoveRequest {
   readonly name: string;
   readonly nodeId: string;

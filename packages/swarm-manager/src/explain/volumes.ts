@@ -2,6 +2,7 @@ import { localVolumesOf, PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-st
 import type { Node, Task, View, Volume, VolumeMove } from "@waggle/swarm-state";
 import { byAge } from "../planner/replicas.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
+import { doubtOf } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
 import { placeOf, waysOut } from "../volumes/ways-out.ts";
 import { info, problem } from "./context.ts";
@@ -20,6 +21,15 @@ export function waitsForVolume(
 ): Finding | undefined {
   const volumes = pinnedVolumesOf(view, task);
   for (const { name, move } of volumes) if (move !== undefined) return moving(view, name, move);
+  for (const volume of volumes) {
+    const doubt = doubtOf(volume);
+    if (doubt === undefined) continue;
+    return problem("waits-for-volume", `It waits, because volume ${volume.name} ${doubt}.`, {
+      details: volume.failure === undefined ? [] : [`the last move failed: ${volume.failure}`],
+      advice: waysOut(view, volume),
+      atMs: task.createdAtMs,
+    });
+  }
   const [first] = volumes;
   if (first === undefined) return undefined;
   const node = view.get("node", first.nodeId);

@@ -4,6 +4,7 @@ import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { KnownManager } from "./peer-directory.ts";
 import { precondition, throwAsControlError } from "../errors.ts";
 import { requireObject } from "../require.ts";
+import { interruptMoves } from "../volumes/interrupt.ts";
 
 /**
  * The nodes that {@link recoverCluster} removes: all other managers, including those that are about to become one or a
@@ -17,7 +18,7 @@ export function otherManagers(view: View, nodeId: string): readonly Node[] {
 
 /**
  * Makes this node the only manager, after the others were lost. Their nodes are removed from the state, so they are
- * strangers if they come back, and the planners replace their tasks. Everything else stays. Use it on a store that no
+ * strangers if they come back, and the planners replace their tasks. Moves of volumes end. Everything else stays. Use it on a store that no
  * Raft group is connected to, then start a new group with the result.
  * @returns The removed nodes.
  * @throws ControlError `failed-precondition`, `not-found`: this store does not have the state of this node's swarm.
@@ -41,6 +42,7 @@ export async function recoverCluster(
         // The manager announces a higher version itself, unless it holds an upgrade.
         manager: { raftId, address, stateVersion: stateVersionOf(tx) },
       });
+      interruptMoves(tx);
       return removed;
     })
     .catch(throwAsControlError);

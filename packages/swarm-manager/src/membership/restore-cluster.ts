@@ -35,10 +35,6 @@ export async function restoreCluster(
   const view = store.view();
   const writeEach = <T>(items: readonly T[], write: (tx: Transaction, item: T) => void) =>
     writeHalved(items, (part) => store.update((tx) => part.forEach((item) => write(tx, item))));
-  // A move may have ended after the backup. Another attempt would overwrite what tasks have written since.
-  await writeEach([...view.listBy("volume", "state", "moving")], (tx, volume) =>
-    tx.update({ ...volume, move: undefined, failure: "the swarm was restored from a backup" }),
-  );
   const tasks = [...view.tasksOfNode(self.nodeId)];
   await writeEach(
     tasks.filter((task) => wasAssigned(task) && !hasEnded(task)),

@@ -1,18 +1,12 @@
 import { TaskAccessError } from "@waggle/swarm-state";
-import type {
-  Node,
-  SwarmStore,
-  Transaction,
-  Volume,
-  VolumeAccess,
-  VolumeFacts,
-  VolumeMove,
-} from "@waggle/swarm-state";
+import type { Node, SwarmStore, VolumeAccess, VolumeMove } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import { namedNode } from "../explain/words.ts";
 import { mayStillRun } from "../planner/task-facts.ts";
 import { usersOf } from "../planner/volumes/pins.ts";
 import { MOVE_PROGRESS_MS, MOVE_SILENCE_MS, MOVE_STOP_CHECK_MS } from "./limits.ts";
+import { failed, type MovingVolume, updateMoves } from "./moving.ts";
+import { Transfer } from "./transfer.ts";
 import { isInPlace, setNode, stopUsers } from "./writes.ts";
 
 /** Reaches the volumes of a node. Aborting `signal` makes all calls fail. */
@@ -23,22 +17,6 @@ export interface MoveContext {
   readonly store: SwarmStore;
   readonly clock: Clock;
   readonly open: OpenVolumes;
-}
-
-/** A volume with a move. */
-export type MovingVolume = Volume & { readonly move: VolumeMove };
-
-/** Calls `write` in a transaction, unless the move has ended. @throws TaskAccessError `failed` if it has. */
-export function updateMove<T>(
-  store: SwarmStore,
-  { id, move }: MovingVolume,
-  write: (tx: Transaction, volume: MovingVolume) => T,
-): Promise<T> {
-  return store.update((tx) => {
-    const volume = tx.get("volume", id);
-    if (volume?.move?.id !== move.id) throw failed("the move was cancelled");
-    return write(tx, { ...volume, move: volume.move });
-  });
 }
 
 /** Resolves after the time, or when `signal` is aborted. */
@@ -55,20 +33,21 @@ export function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promi
 }
 
 /**
- * One attempt to move a volume: check both nodes, stop the tasks, copy, compare, and change the node. Only that last write
- * takes effect, so an attempt can end at any point, and the next one starts over.
+ * One attempt to move volumes to one node: check the nodes, stop the tasks, copy, compare, swap, and change the pins. No
+ * task sees a copy before that last write, so an attempt can end at any point, and the next one starts over.
  */
 export class Attempt {
   readonly #context: MoveContext;
-  readonly #volume: MovingVolume;
+  readonly #volumes: readonly MovingVolume[];
   readonly #ended = new AbortController();
-  #copiedBytes = 0;
+  /** By the id of the volume. */
+  readonly #copiedBytes = new Map<string, number>();
   #progressAtMs: number;
 
   /** The number of the attempt must be stored already: the target refuses lower ones, which a former leader may send. */
-  constructor(context: MoveContext, volume: MovingVolume) {
+  constructor(context: MoveContext, volumes: readonly MovingVolume[]) {
     this.#context = context;
-    this.#volume = volume;
+    this.#volumes = volumes;
     this.#progressAtMs = context.clock.now();
   }
 
@@ -90,50 +69,47 @@ export class Attempt {
   }
 
   async #move(): Promise<void> {
-    const { name, move } = this.#volume;
-    const hasSource = (await this.#check()) !== undefined;
+    const transfers = new Map(this.#volumes.map((volume) => [volume.id, this.#transferOf(volume)]));
+    const inTurn = async (step: (transfer: Transfer) => Promise<void>): Promise<void> => {
+      for (const transfer of transfers.values()) {
+        await step(transfer);
+        this.#progressAtMs = this.#context.clock.now();
+      }
+    };
+    await inTurn((transfer) => transfer.check());
     await this.#enter("stopping");
     await this.#untilStopped();
-    // A task may have created the volume since the check.
-    const source = move.source && (await this.#check());
-    if (source !== undefined && move.source !== undefined) await this.#copy(move.source, source);
-    else if (hasSource) throw failed(`volume ${name} has vanished`);
-    const isCreated = source !== undefined || move.source === undefined;
-    await updateMove(this.#context.store, this.#volume, (tx, volume) =>
-      setNode(tx, volume, { nodeId: move.toNodeId, isCreated }),
-    );
+    // A task may have created a volume since the check.
+    await inTurn((transfer) => transfer.check());
+    await inTurn((transfer) => transfer.copy());
+    await inTurn((transfer) => transfer.finish());
+    await updateMoves(this.#context.store, this.#volumes, (tx, volume) => {
+      const isCreated = transfers.get(volume.id)?.hasData === true;
+      setNode(tx, volume, { nodeId: volume.move.toNodeId, isCreated });
+    });
   }
 
-  /** Returns the volume to copy. `undefined` if there is none. */
-  async #check(): Promise<VolumeFacts | undefined> {
-    const { name, isCreated, formerNodeIds = [], move } = this.#volume;
-    const to = this.#nameOf(move.toNodeId);
-    const existing = await this.#open(move.toNodeId).inspect(name);
-    if (move.source === undefined) {
-      if (existing === undefined) throw failed(`node ${to} has no volume ${name}`);
-      return undefined;
-    }
-    const from = this.#nameOf(move.source.nodeId);
-    const source = await this.#open(move.source.nodeId).inspect(move.source.name);
-    const isImport = move.source.name !== name;
-    if (source === undefined && (isCreated || isImport || existing !== undefined))
-      throw failed(
-        `node ${from} has no volume ${move.source.name}. To use one that ${to} has, add --no-copy`,
-      );
-    if (source?.isLocal === false || existing?.isLocal === false)
-      throw failed(
-        `a driver or a mount has the data of volume ${name}, so they are not copied. Add --no-copy`,
-      );
-    if (existing === undefined || existing.moveId === move.id) return source;
-    if (!isImport && existing.identity !== "" && existing.identity === source?.identity)
-      throw failed(`nodes ${from} and ${to} have the same Docker Engine. Add --no-copy`);
-    if (move.replaces) return source;
-    const isLeftOver = existing.moveId !== undefined && !formerNodeIds.includes(move.toNodeId);
-    const warning = isLeftOver ? ", which an earlier move left and may be incomplete" : "";
-    const keep = isImport || isLeftOver ? "" : ", or --no-copy to use it as it is";
-    throw failed(
-      `node ${to} has a volume ${name} already${warning}. Add --replace to delete that one${keep}`,
-    );
+  #transferOf(moving: MovingVolume): Transfer {
+    const { store, clock } = this.#context;
+    const { id, move } = moving;
+    const setOverwriting = async (isOverwriting: boolean): Promise<void> => {
+      if (!isInPlace(moving)) return;
+      await updateMoves(store, [moving], (tx, volume) => {
+        if ((volume.partialImportId ?? move.id) === move.id)
+          tx.update({ ...volume, partialImportId: isOverwriting ? move.id : undefined });
+      });
+    };
+    const context = {
+      open: (nodeId: string) => this.#open(nodeId),
+      nameOf: (nodeId: string) => this.#nameOf(nodeId),
+      enter: (phase: VolumeMove["phase"]) => this.#enter(phase),
+      setOverwriting,
+      progress: (bytes: number) => {
+        this.#copiedBytes.set(id, (this.#copiedBytes.get(id) ?? 0) + bytes);
+        this.#progressAtMs = clock.now();
+      },
+    };
+    return new Transfer(context, moving);
   }
 
   /** The grace period counts as progress. */
@@ -144,7 +120,9 @@ export class Attempt {
     for (;;) {
       signal.throwIfAborted();
       const view = store.view();
-      const running = usersOf(view, this.#volume.name).filter((task) => mayStillRun(view, task));
+      const running = this.#volumes
+        .flatMap(({ name }) => usersOf(view, name))
+        .filter((task) => mayStillRun(view, task));
       if (running.length === 0) return;
       if (running.some(({ spec }) => clock.now() < sinceMs + spec.container.stopGracePeriodMs))
         this.#progressAtMs = clock.now();
@@ -152,73 +130,38 @@ export class Attempt {
     }
   }
 
-  async #copy(
-    from: NonNullable<VolumeMove["source"]>,
-    { users, labels }: VolumeFacts,
-  ): Promise<void> {
-    const { name, move } = this.#volume;
-    if (users.length > 0)
-      throw failed(
-        `container ${users.join(", ")} on node ${this.#nameOf(from.nodeId)} uses the volume. Stop it first`,
-      );
-    const [source, target] = [this.#open(from.nodeId), this.#open(move.toNodeId)];
-    await this.#enter("copying");
-    const options = { moveId: move.id, attempt: move.attempt, replaces: move.replaces, labels };
-    await target.write(name, this.#counted(source.read(from.name)), options);
-    await this.#enter("verifying");
-    const [original, copy] = await Promise.all([
-      this.#lastOf(source.checksums(from.name)),
-      this.#lastOf(target.checksums(name)),
-    ]);
-    if (original !== copy) throw failed("the copy differs from the original");
-  }
-
-  async *#counted(archive: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    for await (const data of archive) {
-      this.#copiedBytes += data.length;
-      this.#progressAtMs = this.#context.clock.now();
-      yield data;
-    }
-  }
-
-  async #lastOf(checksums: AsyncIterable<string>): Promise<string> {
-    let last = "";
-    for await (last of checksums) this.#progressAtMs = this.#context.clock.now();
-    return last;
-  }
-
   /** Stores the progress, and rejects if there is none, or a node goes down. */
   async #watch(): Promise<void> {
     const { store, clock } = this.#context;
     const { signal } = this.#ended;
-    const { move } = this.#volume;
+    const nodeIds = this.#volumes.flatMap(({ move }) => [move.toNodeId, move.source?.nodeId ?? ""]);
     for (let stored = 0; ;) {
       await sleep(clock, MOVE_PROGRESS_MS, signal);
       if (signal.aborted) return;
       if (clock.now() - this.#progressAtMs > MOVE_SILENCE_MS)
         throw new TaskAccessError("unavailable", `no progress for ${MOVE_SILENCE_MS / 1_000} s`);
-      for (const nodeId of [move.toNodeId, move.source?.nodeId ?? ""])
+      for (const nodeId of nodeIds)
         if (store.view().get("node", nodeId)?.status.state === "down")
           throw new TaskAccessError("unavailable", `node ${this.#nameOf(nodeId)} is down`);
-      if (stored === this.#copiedBytes) continue;
-      const copiedBytes = (stored = this.#copiedBytes);
-      await updateMove(store, this.#volume, (tx, volume) =>
-        tx.update({ ...volume, move: { ...volume.move, copiedBytes } }),
-      );
+      const total = [...this.#copiedBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
+      if (stored === total) continue;
+      stored = total;
+      await this.#store();
     }
   }
 
   async #enter(phase: VolumeMove["phase"]): Promise<void> {
-    await updateMove(this.#context.store, this.#volume, (tx, volume) => {
-      if (phase === "stopping") stopUsers(tx, volume.name);
-      const overwrites = phase === "copying" && isInPlace(volume);
-      tx.update({
-        ...volume,
-        move: { ...volume.move, phase, copiedBytes: this.#copiedBytes },
-        partialImportId: volume.partialImportId ?? (overwrites ? volume.move.id : undefined),
-      });
-    });
+    await this.#store(phase);
     this.#progressAtMs = this.#context.clock.now();
+  }
+
+  async #store(phase?: VolumeMove["phase"]): Promise<void> {
+    await updateMoves(this.#context.store, this.#volumes, (tx, volume) => {
+      if (phase === "stopping") stopUsers(tx, volume.name);
+      const copiedBytes = this.#copiedBytes.get(volume.id) ?? 0;
+      const move = { ...volume.move, phase: phase ?? volume.move.phase, copiedBytes };
+      tx.update({ ...volume, move });
+    });
   }
 
   #open(nodeId: string): VolumeAccess {
@@ -230,8 +173,4 @@ export class Attempt {
   #nameOf(nodeId: string): string {
     return namedNode(this.#context.store.view(), nodeId).name;
   }
-}
-
-function failed(message: string): TaskAccessError {
-  return new TaskAccessError("failed", message);
 }

@@ -22,5 +22,5 @@ export const MOVE_ERROR_CHARS_MAX = 1_000;
 /** Nodes with an old copy that a volume remembers. */
 export const FORMER_NODES_MAX = 10;
 
-/** Volumes that an error names. */
+/** Volumes or waiting tasks that an answer names. */
 export const NAMED_VOLUMES_MAX = 10;

@@ -1,11 +1,13 @@
-import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
-import type { View, Volume } from "@waggle/swarm-state";
+import { TaskAccessError, uploadName, volumeNamed } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
 import { withDeadline } from "../clock.ts";
 import { namedNode } from "../explain/words.ts";
 import type { Logger } from "../logger.ts";
-import { Attempt, sleep, updateMove } from "./attempt.ts";
-import type { MoveContext, MovingVolume, OpenVolumes } from "./attempt.ts";
+import { Attempt, sleep } from "./attempt.ts";
+import type { MoveContext, OpenVolumes } from "./attempt.ts";
 import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS, MOVE_SILENCE_MS } from "./limits.ts";
+import { groupIdOf, type MovingVolume, movingVolumes, updateMoves } from "./moving.ts";
+import { isInPlace } from "./writes.ts";
 
 export interface MoverOptions extends Omit<MoveContext, "open"> {
   readonly open: OpenVolumes | undefined;
@@ -20,10 +22,10 @@ const unsupported: OpenVolumes = () => {
 export class VolumeMover {
   readonly #context: MoveContext;
   readonly #logger: Logger;
-  /** By the id of the move. */
+  /** By the id of the group. */
   readonly #running = new Map<
     string,
-    { readonly volume: MovingVolume; readonly abort: AbortController }
+    { readonly volumes: readonly MovingVolume[]; readonly abort: AbortController }
   >();
   #unsubscribe: (() => void) | undefined;
 
@@ -47,45 +49,40 @@ export class VolumeMover {
   }
 
   #follow(): void {
-    const moving = [...this.#context.store.view().listBy("volume", "state", "moving")].filter(
-      isMoving,
-    );
-    for (const [id, { volume, abort }] of this.#running) {
-      if (moving.some(({ move }) => move.id === id)) continue;
+    const moving = movingVolumes(this.#context.store.view());
+    for (const [id, { volumes, abort }] of this.#running) {
+      const ended = volumes.filter(({ move }) => !moving.some((each) => each.move.id === move.id));
+      if (ended.length === 0) continue;
       abort.abort();
       this.#running.delete(id);
-      // Only the state right after its end shows whether the move has succeeded.
-      const { nodeId, failure } = this.#context.store.view().get("volume", volume.id) ?? {};
-      const { toNodeId, source } = volume.move;
-      if (nodeId !== toNodeId || failure !== undefined) void this.#discard(volume, volume.name);
-      if (source !== undefined && source.name !== volume.name)
-        void this.#discard(volume, source.name);
+      for (const volume of ended) void this.#discard(volume);
     }
-    for (const volume of moving) {
-      if (this.#running.has(volume.move.id)) continue;
+    for (const id of moving.map(({ move }) => groupIdOf(move))) {
+      if (this.#running.has(id)) continue;
+      const volumes = moving.filter(({ move }) => groupIdOf(move) === id);
       const abort = new AbortController();
-      this.#running.set(volume.move.id, { volume, abort });
-      void this.#carryOut(volume, abort.signal);
+      this.#running.set(id, { volumes, abort });
+      void this.#carryOut(volumes, abort.signal);
     }
   }
 
   /** Never rejects. */
-  async #carryOut(volume: MovingVolume, signal: AbortSignal): Promise<void> {
+  async #carryOut(volumes: readonly MovingVolume[], signal: AbortSignal): Promise<void> {
     const { clock } = this.#context;
     // A listener of the store must not write at once.
     await sleep(clock, 0, signal);
     while (!signal.aborted) {
       try {
-        await new Attempt(this.#context, await this.#count(volume)).run(signal);
+        await new Attempt(this.#context, await this.#count(volumes)).run(signal);
       } catch (error) {
-        await this.#note(volume, error, signal).catch(() => undefined);
+        await this.#note(volumes, error, signal).catch(() => undefined);
       }
       await sleep(clock, MOVE_RETRY_MS, signal);
     }
   }
 
-  #count(moving: MovingVolume): Promise<MovingVolume> {
-    return updateMove(this.#context.store, moving, (tx, volume) => {
+  #count(volumes: readonly MovingVolume[]): Promise<MovingVolume[]> {
+    return updateMoves(this.#context.store, volumes, (tx, volume) => {
       const attempt = volume.move.attempt + 1;
       const next = {
         ...volume,
@@ -96,36 +93,46 @@ export class VolumeMover {
     });
   }
 
-  /** Stores the error, and ends the move unless another attempt may help. */
-  async #note(moving: MovingVolume, error: unknown, signal: AbortSignal): Promise<void> {
+  /** Stores the error, and ends the moves unless another attempt may help. */
+  async #note(
+    volumes: readonly MovingVolume[],
+    error: unknown,
+    signal: AbortSignal,
+  ): Promise<void> {
     if (signal.aborted) return;
     const message = (error instanceof Error ? error.message : String(error)).slice(
       0,
       MOVE_ERROR_CHARS_MAX,
     );
     const isFinal = error instanceof TaskAccessError && error.code !== "unavailable";
-    await updateMove(this.#context.store, moving, (tx, volume) => {
+    await updateMoves(this.#context.store, volumes, (tx, volume) => {
       const { sinceMs = tx.nowMs } = volume.move.problem ?? {};
       const isLate = tx.nowMs - sinceMs >= MOVE_GIVE_UP_MS;
-      const failure = isFinal ? message : message + leftoverWarning(tx, volume);
+      const failure = message + aftermathOf(tx, volume, isFinal);
       if (isFinal || isLate) tx.update({ ...volume, move: undefined, failure });
       else tx.update({ ...volume, move: { ...volume.move, problem: { message, sinceMs } } });
     });
   }
 
   /**
-   * Deletes a volume on the target, if the move has written it. Never rejects. It is tried only once, when the move ends:
-   * later, the volume may have data that a user needs.
+   * Deletes what a move has left on its target. Never rejects. Call it right after the move has ended: only that state
+   * shows whether it has succeeded. The node refuses to delete a volume that a task may have used.
    */
-  async #discard({ move }: MovingVolume, name: string): Promise<void> {
+  async #discard({ name, move }: MovingVolume): Promise<void> {
     const { store, clock, open } = this.#context;
     const node = store.view().get("node", move.toNodeId);
-    if (node === undefined) return;
+    if (node === undefined || move.source === undefined) return;
+    const { nodeId, failure, partialImportId } = volumeNamed(store.view(), name) ?? {};
     try {
-      await withDeadline(clock, MOVE_SILENCE_MS, async (signal) =>
-        open(node, signal).discard(name, move.id),
-      );
-      // The node has the old data now, or no volume, and then rejects the tasks.
+      await withDeadline(clock, MOVE_SILENCE_MS, async (signal) => {
+        const target = open(node, signal);
+        if (partialImportId !== move.id) await target.discard(uploadName(move.id), move.id);
+        if (nodeId !== move.toNodeId || failure !== undefined) await target.discard(name, move.id);
+        // This finishes a swap that was interrupted.
+        if (partialImportId === move.id) await target.inspect(name);
+      });
+      if (partialImportId !== move.id) return;
+      // The node has whole data now, or no volume, and then rejects the tasks.
       await store.update((tx) => {
         const volume = volumeNamed(tx, name);
         if (volume?.partialImportId === move.id)
@@ -140,12 +147,14 @@ export class VolumeMover {
   }
 }
 
-/** A target that cannot be reached keeps its copy. But its volume may also be an older one, so this does not advise deleting it. */
-function leftoverWarning(view: View, { nodeId, move }: MovingVolume): string {
-  if (move.source === undefined || move.toNodeId === nodeId) return "";
-  return `. An incomplete copy may have stayed on node ${namedNode(view, move.toNodeId).name}`;
-}
-
-function isMoving(volume: Volume): volume is MovingVolume {
-  return volume.move !== undefined;
+/** What a move that fails has done to its target. */
+function aftermathOf(view: View, volume: MovingVolume, isFinal: boolean): string {
+  const { move, partialImportId } = volume;
+  if (move.source === undefined) return "";
+  const { name: target } = namedNode(view, move.toNodeId);
+  if (partialImportId === move.id)
+    return `. The old data may be gone. Node ${target} keeps volume ${uploadName(move.id)}, which has the upload or the old data`;
+  if (isInPlace(volume)) return partialImportId === undefined ? ". The old data are unchanged" : "";
+  // A target that cannot be reached keeps its copy. But its volume may also be an older one, so this does not advise deleting it.
+  return isFinal ? "" : `. An incomplete copy may have stayed on node ${target}`;
 }

@@ -2,7 +2,9 @@ import type { View, Volume } from "@waggle/swarm-state";
 import { namedNode, nodeArgument } from "../explain/words.ts";
 
 /** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
-export function waysOut(view: View, { name, nodeId, partialImportId }: Volume): string[] {
+export function waysOut(view: View, volume: Volume): string[] {
+  const { name, nodeId, partialImportId, newerNodeId } = volume;
+  if (newerNodeId !== undefined) return choiceOfCopies(view, volume, newerNodeId);
   if (partialImportId !== undefined)
     return [
       `Import it again: \`swarm-node volume import ${name} FILE --node NODE --replace\`.`,
@@ -21,6 +23,16 @@ export function waysOut(view: View, { name, nodeId, partialImportId }: Volume): 
     `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
     `Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`,
   ];
+}
+
+/** What a user can do if another node may have newer data than the volume's own. */
+export function choiceOfCopies(view: View, { name, nodeId }: Volume, newerId: string): string[] {
+  const use = (id: string): string => {
+    const isRemoved = view.get("node", id) === undefined;
+    const command = `swarm-node volume move ${name} ${isRemoved ? "NODE" : nodeArgument(view, id)} --no-copy`;
+    return `of node ${namedNode(view, id).name}${isRemoved ? ", once it has joined again" : ""}: \`${command}\`.`;
+  };
+  return [`If the move had ended, use the data ${use(newerId)}`, `Or use the data ${use(nodeId)}`];
 }
 
 /** `node b, which is drained` */

@@ -36,6 +36,7 @@ export function setNode(
     formerNodeIds: [...former].slice(-FORMER_NODES_MAX),
     move: undefined,
     partialImportId: undefined,
+    newerNodeId: undefined,
     failure: undefined,
   });
 }

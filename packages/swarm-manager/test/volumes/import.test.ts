@@ -6,7 +6,7 @@ import {
   volumeNamed,
   VOLUMES_FEATURE,
 } from "@waggle/swarm-state";
-import type { VolumeAccess } from "@waggle/swarm-state";
+import type { VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { silentLogger } from "../../src/logger.ts";
 import { MOVE_GIVE_UP_MS } from "../../src/volumes/limits.ts";
@@ -54,12 +54,23 @@ async function start() {
 
 test("an import that cannot begin is given up, and the task keeps running", async () => {
   const { importWith } = await start();
-  expect(await importWith({ inspect: away })).toEqual(["the Engine is away", 1]);
+  expect(await importWith({ inspect: away })).toEqual([
+    "the Engine is away. The old data are unchanged",
+    1,
+  ]);
 });
 
 test("the task starts again when the node has deleted what a failed import wrote", async () => {
   const { importWith } = await start();
-  expect(await importWith({ write: full })).toEqual(["the disk is full", 1]);
+  const discarded: string[] = [];
+  const discard = (name: string) => Promise.resolve(void discarded.push(name));
+  expect(await importWith({ write: full, discard })).toEqual([
+    expect.stringMatching(
+      /^the disk is full\. The old data may be gone\. Node a keeps volume waggle-import-/,
+    ),
+    1,
+  ]);
+  expect(discarded).toEqual(["data"]);
 });
 
 test.each([away, full])("no task starts with a part of an import (%#)", async (write) => {
@@ -80,4 +91,26 @@ test("a user can accept the data that a failed import has left", async () => {
   await swarm.api.moveVolume({ name: "data", nodeId: idOf("a"), withoutCopy: true });
   await swarm.pass();
   expect(swarm.tasks().at(-1)?.status.state).toBe("running");
+});
+
+const staged: VolumeFiles = {
+  obstacle: () => Promise.resolve(undefined),
+  pack: () => Readable.from([]),
+  stage: full,
+  stateOf: () => Promise.resolve("complete"),
+  digests: () => Readable.from(["same"]),
+  swap: () => Promise.resolve(),
+};
+
+test("an upload that is staged is not copied again", async () => {
+  const { importWith } = await start();
+  expect(await importWith({ files: staged, write: full })).toEqual([undefined, 1]);
+});
+
+test("the task starts with its old data if the node refuses the swap", async () => {
+  const { importWith } = await start();
+  expect(await importWith({ files: { ...staged, swap: full }, discard: away })).toEqual([
+    "the disk is full. The old data are unchanged",
+    1,
+  ]);
 });

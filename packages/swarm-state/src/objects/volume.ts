@@ -10,11 +10,16 @@ import type { ObjectWithoutSpec } from "./meta.ts";
 /** The first state version with volumes. */
 export const VOLUMES_SINCE = 8;
 
+/** The first state version with `VolumeMove.groupId` and `Volume.newerNodeId`. */
+export const VOLUME_GROUPS_SINCE = 10;
+
 const MOVE_PHASES = ["checking", "stopping", "copying", "verifying"] as const;
 
 /** A move or an import that is under way. The volume's tasks get no node until it has ended. */
 export interface VolumeMove {
   readonly id: string;
+  /** The id of the move that the user asked for, if several volumes move together. All of them arrive, or none. */
+  readonly groupId?: string | undefined;
   readonly toNodeId: string;
   /** The volume to copy: this one, or the upload of an import. Absent: the target's own volume is used as it is. */
   readonly source?: { readonly nodeId: string; readonly name: string } | undefined;
@@ -43,8 +48,10 @@ export interface Volume extends ObjectWithoutSpec {
   /** Nodes that had the volume before, and kept their copy. */
   readonly formerNodeIds?: readonly string[] | undefined;
   readonly move?: VolumeMove | undefined;
-  /** The id of an import that has begun to overwrite the data, and not completed. No task starts with them. */
+  /** The id of an import that has begun to overwrite the data and not completed, or of a move that a recovery has ended. No task starts with these data. */
   readonly partialImportId?: string | undefined;
+  /** The target of the move that a recovery has ended. It may have newer data. */
+  readonly newerNodeId?: string | undefined;
   /** Why the last move failed. */
   readonly failure?: string | undefined;
 }
@@ -61,6 +68,7 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   move: optional(
     record<VolumeMove>({
       id: objectId,
+      groupId: optional(objectId, { since: VOLUME_GROUPS_SINCE }),
       toNodeId: objectId,
       source: optional(record({ nodeId: objectId, name: requiredName })),
       replaces: flag,
@@ -71,6 +79,7 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
     }),
   ),
   partialImportId: optional(objectId),
+  newerNodeId: optional(objectId, { since: VOLUME_GROUPS_SINCE }),
   failure: optional(longText),
 });
 

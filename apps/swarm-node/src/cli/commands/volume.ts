@@ -35,7 +35,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
   volume
     .command("move")
     .description(
-      "stop the tasks of a volume, copy it to another node, and start them there. The old copy stays",
+      "stop the tasks of a volume, copy it and their other volumes to another node, and start them there. The old copy stays",
     )
     .argument("<name>", NAME)
     .argument("<node>", `${NODE_NAME}; the volume's own node cancels a move`)
@@ -83,7 +83,10 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
     .option("-o, --output <file>", "a new file (default: standard output)")
     .clientAction(async (client, name: string, { output }: { readonly output?: string }) => {
       const { saveArchive } = await files();
-      await saveArchive(client.volumes.export(name), output);
+      const onWarning = (warning: string): void => {
+        io.err(`Warning: ${oneLine(warning)}\n`);
+      };
+      await saveArchive(client.volumes.export(name, { onWarning }), output);
       const { Services: services } = await client.volumes.inspect(name);
       const filters = { service: services, "desired-state": "running" };
       const tasks = services.length === 0 ? [] : await client.tasks.list({ filters });
@@ -124,7 +127,7 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
     );
 }
 
-/** Shows the progress of a move until it has ended. */
+/** Shows the progress of a move until it has ended, and its tasks run again. */
 async function follow(
   client: Client,
   begun: PinnedVolumeJson,
@@ -132,10 +135,17 @@ async function follow(
   io: CliIo,
 ): Promise<void> {
   const { Name: name } = begun;
+  for (const warning of begun.Warnings ?? []) io.err(`Warning: ${oneLine(warning)}\n`);
   if (detach) {
     io.out(`${name}\n`);
     return;
   }
+  const group = begun.Move?.GroupID;
+  const others = (group === undefined ? [] : await client.volumes.list())
+    .filter(({ Name, Move }) => Name !== name && Move?.GroupID === group)
+    .map(({ Name }) => Name);
+  if (others.length > 0)
+    io.err(`${name}: its services also mount ${others.join(", ")}, so all move together\n`);
   let shown = "";
   const onProgress = (volume: PinnedVolumeJson): void => {
     const line = `${name}: ${oneLine(statusOf(volume))}\n`;
@@ -147,9 +157,11 @@ async function follow(
       if (!io.signal.aborted) throw cause;
       throw new Error("interrupted. The managers go on: see `swarm-node volume ls`.", { cause });
     });
-  io.out(`Volume ${name} is on node ${nodeText(node)}.\n`);
+  for (const each of [name, ...others]) io.out(`Volume ${each} is on node ${nodeText(node)}.\n`);
   if (begun.Node !== undefined && begun.Node.State !== "removed" && begun.Node.ID !== node?.ID)
     io.out(`Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`);
+  const { untilUsersRun } = await import("./volume-users.ts");
+  if (begun.Move !== undefined) await untilUsersRun(client, [name, ...others], io);
 }
 
 function renderVolumes(volumes: readonly PinnedVolumeJson[]): string {
@@ -169,7 +181,7 @@ function nodeText(node: VolumeNodeJson | undefined): string {
   return node === undefined ? "" : node.Hostname || node.ID;
 }
 
-function statusOf({ Node: node, Move: move, Failure: failure }: PinnedVolumeJson): string {
+function statusOf({ Node: node, Move: move, Failure: failure, Blocked }: PinnedVolumeJson): string {
   if (move !== undefined) {
     const copied = move.CopiedBytes === 0 ? "" : `, ${(move.CopiedBytes / 1e6).toFixed(1)} MB`;
     const problem =
@@ -181,8 +193,10 @@ function statusOf({ Node: node, Move: move, Failure: failure }: PinnedVolumeJson
   const state =
     node === undefined
       ? "released"
-      : node.State === "active"
-        ? "pinned"
-        : `pinned; node: ${node.State}`;
+      : Blocked === true
+        ? "blocked"
+        : node.State === "active"
+          ? "pinned"
+          : `pinned; node: ${node.State}`;
   return failure === undefined ? state : `${state}; last move failed: ${failure}`;
 }

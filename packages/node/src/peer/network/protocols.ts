@@ -58,8 +58,15 @@ export const PROTOCOLS = {
     listeners: MEMBERS,
     sharedKeys: MANAGERS,
   },
-  /** Moves, exports and imports of volumes. */
+  /** Copies of volumes through the Docker Engine. */
   volumes: { name: "volumes/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS },
+  /** Copies of the files of volumes, with all their attributes. */
+  volumeFiles: {
+    name: "volume-files/1",
+    dialers: MANAGERS,
+    listeners: MEMBERS,
+    sharedKeys: MANAGERS,
+  },
   /** CPU and memory of tasks. */
   usage: { name: "usage/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** The probes of `doctor network`. */

@@ -1,11 +1,18 @@
-import { hostnameOf, TaskAccessError } from "@waggle/swarm-state";
-import type { Node, VolumeAccess } from "@waggle/swarm-state";
+import { hostnameOf, TaskAccessError, VOLUME_FILES_FEATURE } from "@waggle/swarm-state";
+import type { Node, VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
 import { dialNode } from "../../peer/network/dial-node.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { Channel } from "../task-access/channel.ts";
-import { answerSchema, type VolumeAnswer, type VolumeRequest } from "./messages.ts";
+import { answerSchema } from "./messages.ts";
+import type { FilesRequest, VolumeAnswer, VolumeRequest } from "./messages.ts";
+
+interface Calls<Request> {
+  readonly ask: (request: Request) => Promise<VolumeAnswer>;
+  readonly download: (request: Request) => AsyncIterable<Uint8Array>;
+  readonly send: (request: Request, archive: AsyncIterable<Uint8Array>) => Promise<VolumeAnswer>;
+}
 
 /** Reaches the volumes of a node from this manager, with a connection for each call. Aborting `signal` closes them. */
 export function connectVolumes(
@@ -13,22 +20,62 @@ export function connectVolumes(
   node: Node,
   signal: AbortSignal,
 ): VolumeAccess {
+  const { ask, download, send } = callsOf<VolumeRequest>(node, signal, () =>
+    dialNode(network, node, PROTOCOLS.volumes.name, { signal }),
+  );
+  const dialFiles = () => dialNode(network, node, PROTOCOLS.volumeFiles.name, { signal });
+  const hasFiles = node.description?.engine.features?.includes(VOLUME_FILES_FEATURE) === true;
+  return {
+    files: hasFiles ? filesOf(callsOf(node, signal, dialFiles)) : undefined,
+    inspect: async (name) => (await ask({ type: "inspect", name })).facts,
+    read: (name) => download({ type: "read", name }),
+    checksums: (name) => textsOf(download({ type: "checksums", name })),
+    write: async (name, archive, options) => {
+      await send({ type: "write", name, ...options }, archive);
+    },
+    discard: async (name, moveId) => {
+      await ask({ type: "discard", name, moveId });
+    },
+  };
+}
+
+function filesOf({ ask, download, send }: Calls<FilesRequest>): VolumeFiles {
+  return {
+    obstacle: async () => (await ask({ type: "obstacle" })).obstacle,
+    pack: (name) => download({ type: "pack", name }),
+    stage: async (name, archive, options) =>
+      (await send({ type: "stage", name, ...options }, archive)).warnings ?? [],
+    stateOf: async (moveId) => (await ask({ type: "state", moveId })).state,
+    digests: (name) => textsOf(download({ type: "digests", name })),
+    swap: async (moveId, { replaces }) => {
+      await ask({ type: "swap", moveId, replaces });
+    },
+  };
+}
+
+async function* textsOf(frames: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  for await (const data of frames) yield Buffer.from(data).toString();
+}
+
+function callsOf<Request extends VolumeRequest | FilesRequest>(
+  node: Node,
+  signal: AbortSignal,
+  dial: () => ReturnType<typeof dialNode>,
+): Calls<Request> {
   const hostname = hostnameOf(node);
   const lost = (cause: unknown): never => {
     throw new TaskAccessError("unavailable", `the connection to node ${hostname} was lost`, {
       cause,
     });
   };
-  const open = async (request: VolumeRequest): Promise<Channel> => {
-    const connection = await dialNode(network, node, PROTOCOLS.volumes.name, { signal }).catch(
-      (cause: unknown) => {
-        throw new TaskAccessError(
-          "unavailable",
-          `cannot reach node ${hostname}: ${messageOf(cause)}`,
-          { cause },
-        );
-      },
-    );
+  const open = async (request: Request): Promise<Channel> => {
+    const connection = await dial().catch((cause: unknown) => {
+      throw new TaskAccessError(
+        "unavailable",
+        `cannot reach node ${hostname}: ${messageOf(cause)}`,
+        { cause },
+      );
+    });
     const channel = new Channel(connection);
     if (signal.aborted) channel.close();
     signal.addEventListener("abort", () => channel.close(), { signal: channel.signal });
@@ -43,7 +90,7 @@ export function connectVolumes(
     if (answer.error === undefined) return answer;
     throw new TaskAccessError(answer.error.code, `node ${hostname}: ${answer.error.message}`);
   };
-  async function* download(request: VolumeRequest): AsyncGenerator<Uint8Array> {
+  async function* download(request: Request): AsyncGenerator<Uint8Array> {
     const channel = await open(request);
     try {
       try {
@@ -57,22 +104,15 @@ export function connectVolumes(
     }
   }
   return {
-    inspect: async (name) => (await answerOf(await open({ type: "inspect", name }))).facts,
-    read: (name) => download({ type: "read", name }),
-    async *checksums(name) {
-      for await (const data of download({ type: "checksums", name }))
-        yield Buffer.from(data).toString();
-    },
-    write: async (name, archive, options) => {
-      const channel = await open({ type: "write", name, ...options });
+    ask: async (request) => answerOf(await open(request)),
+    download,
+    send: async (request, archive) => {
+      const channel = await open(request);
       const answer = answerOf(channel);
       // An error of the archive says more than the end of the connection that it causes.
-      await Promise.race([answer, upload(channel, archive).then(() => answer)]).finally(() =>
-        channel.close(),
-      );
-    },
-    discard: async (name, moveId) => {
-      await answerOf(await open({ type: "discard", name, moveId }));
+      return Promise.race([answer, upload(channel, archive).then(() => answer)]).finally(() => {
+        channel.close();
+      });
     },
   };
 }

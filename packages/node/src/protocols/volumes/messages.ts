@@ -5,8 +5,8 @@ import * as z from "zod";
 /*
  * One connection carries one request, over a `Channel`:
  *
- *   manager → node   the request; for `write`, then the archive
- *   node → manager   the archive for `read`, or one frame per checksum; then the answer
+ *   manager → node   the request; for `write` and `stage`, then the archive
+ *   node → manager   the archive for `read` and `pack`, or one frame per checksum or digest; then the answer
  *
  * The manager closes the connection after the answer, or to cancel the request.
  */
@@ -28,7 +28,17 @@ export const requestSchema = z.discriminatedUnion("type", [
   }),
 ]);
 
+/** The requests of `volume-files/1`. */
+export const filesRequestSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("obstacle") }),
+  z.object({ type: z.enum(["pack", "digests"]), name }),
+  z.object({ type: z.literal("stage"), name, moveId, attempt: z.number().int(), labels }),
+  z.object({ type: z.literal("state"), moveId }),
+  z.object({ type: z.literal("swap"), moveId, replaces: z.boolean() }),
+]);
+
 export type VolumeRequest = z.output<typeof requestSchema>;
+export type FilesRequest = z.output<typeof filesRequestSchema>;
 
 const factsSchema: z.ZodType<VolumeFacts> = z.object({
   identity: z.string(),
@@ -40,6 +50,10 @@ const factsSchema: z.ZodType<VolumeFacts> = z.object({
 
 export const answerSchema = z.object({
   facts: factsSchema.optional(),
+  // These three are only in `volume-files/1`.
+  obstacle: z.string().optional(),
+  warnings: z.array(z.string()).readonly().optional(),
+  state: z.enum(["complete", "swapping"]).optional(),
   error: z
     .object({
       // A later release may have more codes.

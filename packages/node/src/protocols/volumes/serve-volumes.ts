@@ -6,9 +6,11 @@ import { PROTOCOLS } from "../../peer/network/protocols.ts";
 /** Lets managers read and write the node's volumes. Loads the server at the first request. */
 export function serveVolumes(network: NodeNetwork, agent: Agent, logger: Logger): void {
   const open = (signal: AbortSignal) => agent.volumeAccess({ signal });
-  network.serve(PROTOCOLS.volumes.name, (connection) => {
-    import("./server.ts")
-      .then(({ serveVolume }) => serveVolume(connection, { open, clock: network.clock, logger }))
-      .catch(() => connection.destroy());
-  });
+  for (const protocol of ["volumes", "volumeFiles"] as const)
+    network.serve(PROTOCOLS[protocol].name, (connection) => {
+      const options = { protocol, open, clock: network.clock, logger };
+      import("./server.ts")
+        .then(({ serveVolume }) => serveVolume(connection, options))
+        .catch(() => connection.destroy());
+    });
 }

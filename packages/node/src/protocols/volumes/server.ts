@@ -1,14 +1,16 @@
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { VolumeAccess, VolumeFacts } from "@waggle/swarm-state";
+import type { VolumeAccess, VolumeFacts, VolumeFiles } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import { Channel } from "../task-access/channel.ts";
 import { closeLater } from "../task-access/server.ts";
-import { requestSchema, type VolumeRequest } from "./messages.ts";
+import { filesRequestSchema, requestSchema } from "./messages.ts";
+import type { FilesRequest, VolumeAnswer, VolumeRequest } from "./messages.ts";
 
 export interface VolumeServerOptions {
+  readonly protocol: "volumes" | "volumeFiles";
   readonly open: (signal: AbortSignal) => Promise<VolumeAccess>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -17,16 +19,23 @@ export interface VolumeServerOptions {
 /** Serves one request of a manager for a volume of this node. Never rejects. */
 export async function serveVolume(
   connection: Connection,
-  { open, clock, logger }: VolumeServerOptions,
+  { protocol, open, clock, logger }: VolumeServerOptions,
 ): Promise<void> {
   const channel = new Channel(connection);
   let answer: object;
   try {
     const cancelTimeout = closeLater(channel, clock);
-    const request = await channel.nextMessage(requestSchema).finally(cancelTimeout);
-    if (request.type !== "inspect")
-      logger.info("volume access", { action: request.type, volume: request.name });
-    answer = { facts: await serve(channel, request, await open(channel.signal)) };
+    if (protocol === "volumes") {
+      const request = await channel.nextMessage(requestSchema).finally(cancelTimeout);
+      if (request.type !== "inspect")
+        logger.info("volume access", { action: request.type, volume: request.name });
+      answer = { facts: await serve(channel, request, await open(channel.signal)) };
+    } else {
+      const request = await channel.nextMessage(filesRequestSchema).finally(cancelTimeout);
+      if ("name" in request)
+        logger.info("volume access", { action: request.type, volume: request.name });
+      answer = await serveFiles(channel, request, (await open(channel.signal)).files);
+    }
   } catch (error) {
     const code = error instanceof TaskAccessError ? error.code : "failed";
     answer = { error: { code, message: messageOf(error) } };
@@ -59,4 +68,31 @@ async function serve(
       await volumes.discard(name, request.moveId);
   }
   return undefined;
+}
+
+async function serveFiles(
+  channel: Channel,
+  request: FilesRequest,
+  files: VolumeFiles | undefined,
+): Promise<VolumeAnswer> {
+  if (files === undefined) throw new TaskAccessError("failed", "its executor cannot copy files");
+  switch (request.type) {
+    case "obstacle":
+      return { obstacle: await files.obstacle() };
+    case "state":
+      return { state: await files.stateOf(request.moveId) };
+    case "stage":
+      return { warnings: await files.stage(request.name, channel.bytes(), request) };
+    case "pack":
+      for await (const data of files.pack(request.name)) await channel.sendData(data);
+      break;
+    case "digests":
+      // An empty frame is not sent.
+      for await (const digest of files.digests(request.name))
+        await channel.sendData(Buffer.from(digest || "-"));
+      break;
+    case "swap":
+      await files.swap(request.moveId, request);
+  }
+  return {};
 }

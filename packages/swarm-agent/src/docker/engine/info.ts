@@ -1,4 +1,9 @@
-import { HOST_ACCESS_FEATURE, TEMPLATES_FEATURE, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import {
+  HOST_ACCESS_FEATURE,
+  TEMPLATES_FEATURE,
+  VOLUME_FILES_FEATURE,
+  VOLUMES_FEATURE,
+} from "@waggle/swarm-state";
 import type { ExecutorDescription } from "../../executor.ts";
 import type { EngineClient } from "./client.ts";
 import { readGenericResources } from "./generic-resources.ts";
@@ -39,7 +44,7 @@ export async function readEngineInfo(
         listAt(answer, "Labels").map((label) => splitLabel(String(label))),
       ),
       plugins: await readPlugins(engine, answer, signal),
-      features: [HOST_ACCESS_FEATURE, TEMPLATES_FEATURE, VOLUMES_FEATURE],
+      features: [HOST_ACCESS_FEATURE, TEMPLATES_FEATURE, VOLUMES_FEATURE, VOLUME_FILES_FEATURE],
       genericResources: readGenericResources(answer),
     },
     platform: { os: textAt(answer, "OSType"), architecture: textAt(answer, "Architecture") },

@@ -1,81 +1,51 @@
-import { TaskAccessError } from "@waggle/swarm-state";
-import type {
-  VolumeAccess,
-  VolumeCopy,
-  VolumeFacts,
-  VolumeWriteOptions,
-} from "@waggle/swarm-state";
-import { forwardAbort } from "../../internal/forward-abort.ts";
+import { TaskAccessError, uploadName, wholeArchive } from "@waggle/swarm-state";
+import type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "@waggle/swarm-state";
 import { orAborted } from "../../internal/or-aborted.ts";
-import { textOf } from "../../internal/text.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { cutOff, readBody } from "../engine/connection.ts";
 import { labelsOf } from "../engine/container.ts";
-import { ignoring, listContainers, pathOf, removeContainer } from "../engine/containers.ts";
-import { isEngineAway } from "../engine/errors.ts";
+import { listContainers, pathOf } from "../engine/containers.ts";
 import { listAt, textAt } from "../engine/json.ts";
-import { TASK_LABEL } from "../labels.ts";
 import { checksumsOf, folderLike, peek } from "./archives.ts";
+import { copyOf, createVolume, deleteVolume, isLater, removeVolume } from "./engine-calls.ts";
+import { rethrow, RUNNING, withCopyLabel } from "./engine-calls.ts";
+import { FolderVolumes } from "./folder-volumes.ts";
 import { HOLDER_FOLDER, HOLDER_LABEL, Holders } from "./holders.ts";
-import { inspectVolume, isNoSuchVolume, volumePath } from "./required.ts";
+import { inspectVolume, unusedMarkOf } from "./required.ts";
+import { contentPathOf, readStage, STAGE_LABEL } from "./stage.ts";
 import { syncFolder } from "./sync-folder.ts";
+import { Turns } from "./turns.ts";
 
-/** `MOVE.ATTEMPT` of the write that created the volume. */
-const COPY_LABEL = "waggle.volume-copy";
-const RUNNING = ["running", "paused", "restarting"];
-
-interface Change {
-  readonly copy: VolumeCopy;
-  readonly abort: AbortController;
-  /** Never rejects. */
-  readonly ended: Promise<unknown>;
-}
-
-/** Reads and writes the volumes of a Docker Engine. */
+/** Reads and writes the volumes of a Docker Engine. Its own methods use the Engine's archive routes. */
 export class EngineVolumes {
   readonly #engine: EngineClient;
   readonly #holders: Holders;
-  /** The last change of each volume, until it has ended. */
-  readonly #changes = new Map<string, Change>();
+  readonly #turns = new Turns();
+  readonly #folders: FolderVolumes;
 
   constructor(engine: EngineClient, nodeId: string) {
     this.#engine = engine;
     this.#holders = new Holders(engine, nodeId);
+    this.#folders = new FolderVolumes(engine, this.#turns);
   }
 
   access(signal: AbortSignal): VolumeAccess {
     return {
-      inspect: (name) => this.#inspect(name, signal).catch(rethrow),
+      files: this.#folders.files(signal),
+      inspect: async (name) => {
+        // Each move, import and export begins here.
+        await this.#folders.settle();
+        return this.#inspect(name, signal).catch(rethrow);
+      },
       read: (name) => this.#read(name, signal),
       checksums: (name) => checksumsOf(this.#read(name, signal)),
       write: (name, archive, options) =>
-        this.#inTurn(name, options, async (own) => {
-          const release = forwardAbort(signal, own);
-          await this.#write(name, archive, options, own.signal).finally(release);
-        }),
+        this.#turns.take(name, { ...options, signal }, (own) =>
+          this.#write(name, archive, options, own),
+        ),
       discard: (name, moveId) =>
-        this.#inTurn(name, { moveId, attempt: Infinity }, async () => {
-          if (copyOf(await inspectVolume(this.#engine, name))?.moveId === moveId)
-            await this.#remove(name);
-        }),
+        this.#turns.take(name, { moveId, attempt: Infinity }, () => this.#discard(name, moveId)),
     };
-  }
-
-  /** Runs the changes of a volume one after the other. An earlier attempt of the same move is aborted. */
-  async #inTurn(
-    name: string,
-    copy: VolumeCopy,
-    work: (abort: AbortController) => Promise<void>,
-  ): Promise<void> {
-    const before = this.#changes.get(name);
-    if (before !== undefined && isLater(copy, before.copy)) before.abort.abort();
-    const abort = new AbortController();
-    const done = Promise.resolve(before?.ended).then(() => work(abort));
-    const change = { copy, abort, ended: done.catch(() => undefined) };
-    this.#changes.set(name, change);
-    await change.ended;
-    if (this.#changes.get(name) === change) this.#changes.delete(name);
-    return done.catch(rethrow);
   }
 
   async #inspect(name: string, signal: AbortSignal): Promise<VolumeFacts | undefined> {
@@ -88,18 +58,21 @@ export class EngineVolumes {
       // Cloned machines have the same id.
       identity: `${textAt(info, "ID")} ${textAt(volume, "CreatedAt")}`,
       isLocal: textAt(volume, "Driver") === "local" && textAt(volume, "Options", "type") === "",
-      labels: Object.fromEntries(labelsOf(volume, "Labels")),
+      labels: Object.fromEntries(
+        [...labelsOf(volume, "Labels")].filter(([key]) => key !== STAGE_LABEL),
+      ),
       moveId: copyOf(volume)?.moveId,
       users: listAt(users).map((user) => String(listAt(user, "Names")[0]).replace(/^\//, "")),
     };
   }
 
   async *#read(name: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    if ((await inspectVolume(this.#engine, name, signal).catch(rethrow)) === undefined)
+    const volume = await inspectVolume(this.#engine, name, signal).catch(rethrow);
+    if (volume === undefined)
       throw new TaskAccessError("not-found", `the Docker Engine has no volume ${name}`);
     const holder = await this.#holders.open(name).catch(rethrow);
     try {
-      const query = { path: `/${HOLDER_FOLDER}/.` };
+      const query = { path: `/${HOLDER_FOLDER}/${contentPathOf(volume)}` };
       const response = await this.#engine.stream("GET", `${pathOf(holder)}/archive`, {
         query,
         signal,
@@ -118,20 +91,20 @@ export class EngineVolumes {
     options: VolumeWriteOptions,
     signal: AbortSignal,
   ): Promise<void> {
-    const { first, whole } = await orAborted(peek(archive), signal);
+    const { first, whole } = await orAborted(peek(wholeArchive(archive)), signal);
     const existing = await inspectVolume(this.#engine, name, signal);
     if (existing !== undefined) {
       const copy = copyOf(existing);
+      if (copy?.moveId === options.moveId) await this.#requireUnused(name, copy.moveId);
       const mayReplace =
         copy?.moveId === options.moveId ? isLater(options, copy) : options.replaces;
       if (!mayReplace)
         throw new TaskAccessError("failed", `the target has a volume ${name} already`);
-      await this.#remove(name);
+      await removeVolume(this.#engine, name);
     }
-    const Labels = { ...options.labels, [COPY_LABEL]: `${options.moveId}.${options.attempt}` };
-    const created = await this.#engine.call("POST", "/volumes/create", {
-      body: { Name: name, Labels },
-    });
+    if (name !== uploadName(options.moveId))
+      await createVolume(this.#engine, unusedMarkOf(options.moveId), {});
+    const created = await createVolume(this.#engine, name, withCopyLabel(options.labels, options));
     try {
       const holder = await this.#holders.open(name);
       const put = async (path: string, content: AsyncIterable<Uint8Array>): Promise<unknown> =>
@@ -152,40 +125,30 @@ export class EngineVolumes {
       }
       await orAborted(syncFolder(textAt(created, "Mountpoint")), signal);
     } catch (error) {
-      await this.#remove(name).catch(() => undefined);
+      await this.#discard(name, options.moveId).catch(() => undefined);
       throw error;
     }
   }
 
-  /** The ended tasks of the history still mount it, and the Engine removes no volume that is mounted. */
-  async #remove(name: string): Promise<void> {
-    const containers = await listContainers(this.#engine, { volume: [name] });
-    const kept = containers.find(
-      ({ status, labels }) =>
-        RUNNING.includes(status) || !(labels.has(TASK_LABEL) || labels.has(HOLDER_LABEL)),
-    );
-    if (kept !== undefined)
-      throw new TaskAccessError(
-        "failed",
-        `container ${kept.id.slice(0, 12)} on the target has mounted volume ${name}. Remove it first`,
-      );
-    for (const { id } of containers) await removeContainer(this.#engine, id);
-    await this.#engine.call("DELETE", volumePath(name)).catch(ignoring(isNoSuchVolume));
+  async #discard(name: string, moveId: string): Promise<void> {
+    const volume = await inspectVolume(this.#engine, name);
+    if (copyOf(volume)?.moveId !== moveId) return;
+    const stage = await readStage(volume);
+    if (stage !== undefined) return this.#folders.remove(stage);
+    await this.#requireUnused(name, moveId);
+    await removeVolume(this.#engine, name);
+    if (name !== uploadName(moveId)) await deleteVolume(this.#engine, unusedMarkOf(moveId));
   }
-}
 
-function copyOf(volume: unknown): VolumeCopy | undefined {
-  const [moveId = "", attempt] = textAt(volume, "Labels", COPY_LABEL).split(".");
-  return moveId === "" ? undefined : { moveId, attempt: Number(attempt) };
-}
-
-function isLater(copy: VolumeCopy, other: VolumeCopy): boolean {
-  return copy.moveId === other.moveId && copy.attempt > other.attempt;
-}
-
-function rethrow(cause: unknown): never {
-  if (cause instanceof TaskAccessError) throw cause;
-  throw new TaskAccessError(isEngineAway(cause) ? "unavailable" : "failed", textOf(cause), {
-    cause,
-  });
+  /** A manager may repeat a move that has ended, if it has lost a part of its state. */
+  async #requireUnused(name: string, moveId: string): Promise<void> {
+    if (name === uploadName(moveId)) return;
+    const mark = await inspectVolume(this.#engine, unusedMarkOf(moveId));
+    const containers = await listContainers(this.#engine, { volume: [name] });
+    if (mark !== undefined && containers.every(({ labels }) => labels.has(HOLDER_LABEL))) return;
+    throw new TaskAccessError(
+      "failed",
+      `tasks may have written to volume ${name} since this move brought it, so it is not deleted`,
+    );
+  }
 }

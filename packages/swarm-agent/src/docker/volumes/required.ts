@@ -3,6 +3,15 @@ import { ExecutorError } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { ignoring } from "../engine/containers.ts";
 import { isRefusal } from "../engine/errors.ts";
+import { textAt } from "../engine/json.ts";
+
+/** `MOVE.ATTEMPT` of the write that created the volume. */
+export const COPY_LABEL = "waggle.volume-copy";
+
+/** An empty volume of this name exists until a task gets the copy that the move wrote through the Engine. */
+export function unusedMarkOf(moveId: string): string {
+  return `waggle-unused-${moveId}`;
+}
 
 /** The Engine's JSON of a volume. `undefined` if it does not exist. */
 export function inspectVolume(
@@ -28,7 +37,11 @@ export async function checkRequiredVolumes(
   signal: AbortSignal,
 ): Promise<void> {
   for (const name of requiredVolumes) {
-    if ((await inspectVolume(engine, name, signal)) !== undefined) continue;
+    const volume = await inspectVolume(engine, name, signal);
+    const [moveId = ""] = textAt(volume, "Labels", COPY_LABEL).split(".");
+    if (moveId !== "")
+      await engine.call("DELETE", volumePath(unusedMarkOf(moveId))).catch(ignoring(isNoSuchVolume));
+    if (volume !== undefined) continue;
     throw new ExecutorError(
       "start-failed",
       `the pinned volume ${name} has vanished from this node. Restore it with \`swarm-node volume import ${name} FILE\`,` +

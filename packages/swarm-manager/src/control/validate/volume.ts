@@ -1,12 +1,21 @@
+import { PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, View, Volume } from "@waggle/swarm-state";
-import { precondition } from "../../errors.ts";
+import { ControlError, precondition } from "../../errors.ts";
 import { namedNode } from "../../explain/words.ts";
-import { meetsConstraints } from "../../planner/placement.ts";
+import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
 import { isLive, mayStillRun } from "../../planner/task-facts.ts";
-import { offersVolumes } from "../../planner/volumes/filters.ts";
+import { doubtOf, offersVolumes } from "../../planner/volumes/filters.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { NAMED_VOLUMES_MAX } from "../../volumes/limits.ts";
+import { allUsersOf } from "../../volumes/users.ts";
 import { placeOf, waysOut } from "../../volumes/ways-out.ts";
+
+export function notPinned(name: string): ControlError {
+  return new ControlError(
+    "not-found",
+    `no volume ${name} is pinned. A service pins its volumes with the label ${PIN_VOLUMES_LABEL}=true.`,
+  );
+}
 
 /** Checks that no volume loses its node. @throws ControlError `failed-precondition` */
 export function requireNoVolumes(view: View, node: Node): void {
@@ -27,14 +36,15 @@ export function validateSource(view: View, volume: Volume): void {
     precondition(
       `volume ${volume.name} ${reason}. Nothing changed. The ways out: ${waysOut(view, volume).join(" ")}`,
     );
-  if (volume.partialImportId !== undefined) throw refusal("may have only a part of an import");
+  const doubt = doubtOf(volume);
+  if (doubt !== undefined) throw refusal(doubt);
   const node = view.get("node", volume.nodeId);
   if (node === undefined || node.status.state === "down")
     throw refusal(`is on ${placeOf(view, volume.nodeId)}`);
   requireSupport(view, node);
 }
 
-/** Checks that the tasks which a move stops can start on its target. @throws ControlError `failed-precondition` */
+/** Checks that all users of a volume can run on the target of its move. @throws ControlError `failed-precondition` */
 export function validateTarget(view: View, name: string, node: Node): void {
   const place = placeOf(view, node.id);
   const refusal = (reason: string, advice: string): Error =>
@@ -46,12 +56,22 @@ export function validateTarget(view: View, name: string, node: Node): void {
     const { name: service } = task.service;
     if (node.spec.availability !== "active")
       throw refusal(`: ${service} could not start there`, "Make the node active first.");
-    if (!meetsConstraints(node, task.spec))
-      throw refusal(`: it does not meet the constraints of ${service}`, "Change them first.");
+    if (task.jobIteration !== undefined)
+      throw refusal(` now: job ${service} would be stopped half way`, "Wait until it has ended.");
     if (task.spec.restart.condition === "none")
       throw refusal(
         ` now: ${service} would be stopped, and its restart condition is none`,
         "Wait until it has ended, or scale it to 0.",
+      );
+  }
+  if (volumeNamed(view, name)?.nodeId === node.id) return;
+  for (const { service, spec } of allUsersOf(view, name)) {
+    if (!meetsConstraints(node, spec))
+      throw refusal(`: it does not meet the constraints of ${service.name}`, "Change them first.");
+    if (!hasPlatform(node, spec))
+      throw refusal(
+        `: the image of ${service.name} is for other platforms`,
+        "Choose another node.",
       );
   }
 }

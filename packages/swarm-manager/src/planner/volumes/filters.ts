@@ -1,5 +1,5 @@
-import { VOLUMES_FEATURE } from "@waggle/swarm-state";
-import type { Node, Service, Task, View, VolumeUser } from "@waggle/swarm-state";
+import { volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import type { Node, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import type { NodeFilter } from "../node-filters.ts";
 import { isStopping, mayStillRun } from "../task-facts.ts";
 import type { VolumePins } from "./pins.ts";
@@ -31,11 +31,20 @@ export function volumeFilters(
   return [...filters, supported, ...sharerFilters(pins, task)];
 }
 
+/** Why no task may start with the volume's data, to follow its name. `undefined` if tasks may. */
+export function doubtOf(
+  volume: Pick<Volume, "partialImportId" | "newerNodeId">,
+): string | undefined {
+  if (volume.newerNodeId !== undefined) return "may have newer data on another node";
+  return volume.partialImportId && "may be outdated, or have only a part of an import";
+}
+
 /** Reads the home at each call: the first task of a plan chooses it for the others. */
 function atHome(pins: VolumePins, name: string): NodeFilter {
-  const { move, partialImportId } = pins.homeOf(name);
-  if (move !== undefined || partialImportId !== undefined) {
-    const state = move === undefined ? "may have only a part of an import" : "is moving";
+  const home = pins.homeOf(name);
+  if (home.move !== undefined || home.partialImportId !== undefined) {
+    const state =
+      (home.move ? undefined : doubtOf(volumeNamed(pins.view, name) ?? home)) ?? "is moving";
     return { name: "volume", passes: () => false, explain: () => `volume ${name} ${state}` };
   }
   return {

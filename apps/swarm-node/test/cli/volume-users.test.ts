@@ -1,0 +1,32 @@
+import type { WaitingTaskJson } from "@waggle/client";
+import { expect, test } from "vitest";
+import { untilUsersRun } from "../../src/cli/commands/volume-users.ts";
+
+/** Resolves to the virtual time that the command has waited. */
+async function waitWith(waitingAt: (ms: number) => WaitingTaskJson[]): Promise<number> {
+  let nowMs = 0;
+  const list = () =>
+    Promise.resolve([
+      { Name: "data", Services: ["db"], FormerNodes: [], Waiting: waitingAt(nowMs) },
+    ]);
+  const io = { err: () => undefined, signal: new AbortController().signal };
+  await untilUsersRun({ volumes: { list } }, ["data"], io, (ms) =>
+    Promise.resolve(void (nowMs += ms)),
+  );
+  return nowMs;
+}
+
+const pulling = [{ Service: "db", State: "preparing" }];
+const failed = [{ Service: "db", State: "ready", Problem: "non-zero exit (1)" }];
+
+test("a move returns when its tasks run, also after a long pull and one failure", async () => {
+  const waitedMs = await waitWith((ms) => (ms < 60_000 ? pulling : ms < 65_000 ? failed : []));
+  expect(waitedMs).toBeGreaterThan(65_000);
+});
+
+test("a move fails with the reason if a task keeps ending, or never starts", async () => {
+  await expect(waitWith((ms) => (ms % 5_000 < 500 ? [] : failed))).rejects.toThrow(
+    "db does not run: non-zero exit (1)",
+  );
+  await expect(waitWith(() => pulling)).rejects.toThrow("its task is still preparing");
+});

@@ -1,0 +1,64 @@
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { Labels, VolumeCopy } from "@waggle/swarm-state";
+import { textOf } from "../../internal/text.ts";
+import type { EngineClient } from "../engine/client.ts";
+import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";
+import { isEngineAway } from "../engine/errors.ts";
+import { textAt } from "../engine/json.ts";
+import { TASK_LABEL } from "../labels.ts";
+import { HOLDER_LABEL } from "./holders.ts";
+import { COPY_LABEL, isNoSuchVolume, volumePath } from "./required.ts";
+
+/** The states of a container that has a process. */
+export const RUNNING: readonly string[] = ["running", "paused", "restarting"];
+
+/** Resolves to the Engine's JSON of the volume. One that exists stays as it is. */
+export function createVolume(engine: EngineClient, name: string, labels: Labels): Promise<unknown> {
+  return engine.call("POST", "/volumes/create", { body: { Name: name, Labels: labels } });
+}
+
+/** Fails if a container has mounted the volume. */
+export async function deleteVolume(engine: EngineClient, name: string): Promise<void> {
+  await engine.call("DELETE", volumePath(name)).catch(ignoring(isNoSuchVolume));
+}
+
+/** The ids of the containers that have mounted the volume. @throws TaskAccessError if one runs, or is not the swarm's. */
+export async function removableUsers(engine: EngineClient, name: string): Promise<string[]> {
+  const containers = await listContainers(engine, { volume: [name] });
+  const kept = containers.find(
+    ({ status, labels }) =>
+      RUNNING.includes(status) || !(labels.has(TASK_LABEL) || labels.has(HOLDER_LABEL)),
+  );
+  if (kept === undefined) return containers.map(({ id }) => id);
+  throw new TaskAccessError(
+    "failed",
+    `container ${kept.id.slice(0, 12)} on the target has mounted volume ${name}. Remove it first`,
+  );
+}
+
+/** The ended tasks of the history still mount it, and the Engine removes no volume that is mounted. */
+export async function removeVolume(engine: EngineClient, name: string): Promise<void> {
+  for (const id of await removableUsers(engine, name)) await removeContainer(engine, id);
+  await deleteVolume(engine, name);
+}
+
+/** The write that created the volume with this JSON. */
+export function copyOf(volume: unknown): VolumeCopy | undefined {
+  const [moveId = "", attempt] = textAt(volume, "Labels", COPY_LABEL).split(".");
+  return moveId === "" ? undefined : { moveId, attempt: Number(attempt) };
+}
+
+export function withCopyLabel(labels: Labels, { moveId, attempt }: VolumeCopy): Labels {
+  return { ...labels, [COPY_LABEL]: `${moveId}.${attempt}` };
+}
+
+export function isLater(copy: VolumeCopy, other: VolumeCopy): boolean {
+  return copy.moveId === other.moveId && copy.attempt > other.attempt;
+}
+
+export function rethrow(cause: unknown): never {
+  if (cause instanceof TaskAccessError) throw cause;
+  throw new TaskAccessError(isEngineAway(cause) ? "unavailable" : "failed", textOf(cause), {
+    cause,
+  });
+}

@@ -1,0 +1,139 @@
+import { chmod, mkdir, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { TaskAccessError, uploadName } from "@waggle/swarm-state";
+import type { VolumeFiles, VolumeStageOptions } from "@waggle/swarm-state";
+import type { EngineClient } from "../engine/client.ts";
+import { listAt, textAt } from "../engine/json.ts";
+import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
+import { digestsOf } from "./digests.ts";
+import { createVolume, isLater, removeVolume, rethrow, withCopyLabel } from "./engine-calls.ts";
+import { findObstacle } from "./obstacle.ts";
+import { inspectVolume } from "./required.ts";
+import { contentPathOf, readStage, type Stage, STAGE_LABEL } from "./stage.ts";
+import { finishSwap, setState, swap } from "./swap.ts";
+import { syncFileSystem } from "./sync-folder.ts";
+import { packFolder, unpackFolder } from "./tar.ts";
+import type { Turns } from "./turns.ts";
+
+/** Reads and writes the folders of an Engine's volumes. */
+export class FolderVolumes {
+  readonly #engine: EngineClient;
+  readonly #turns: Turns;
+  #isReachable = false;
+
+  constructor(engine: EngineClient, turns: Turns) {
+    this.#engine = engine;
+    this.#turns = turns;
+  }
+
+  files(signal: AbortSignal): VolumeFiles {
+    return {
+      obstacle: () => this.#obstacle().catch(rethrow),
+      pack: (name) => this.#read(name, (folder) => packFolder(folder, signal)),
+      digests: (name) => this.#read(name, (folder) => digestsOf(folder, signal)),
+      stage: (name, archive, options) =>
+        this.#turns.take(uploadName(options.moveId), { ...options, signal }, (own) =>
+          this.#stage(name, options, (folder) => unpackFolder(folder, archive, own)),
+        ),
+      stateOf: (moveId) =>
+        this.#withStage(moveId, (stage) =>
+          Promise.resolve(stage?.state === "incoming" ? undefined : stage?.state),
+        ),
+      swap: (moveId, { replaces }) =>
+        this.#withStage(moveId, async (stage) => {
+          signal.throwIfAborted();
+          if (stage === undefined || stage.state === "incoming")
+            throw new TaskAccessError("failed", "the copy has vanished from the target");
+          if (stage.state === "complete") await swap(this.#engine, stage, replaces);
+          else if (stage.hasNew) await finishSwap(this.#engine, stage);
+        }),
+    };
+  }
+
+  /** Deletes a stage, but first finishes a swap that has begun. Call it in the stage's turn. */
+  async remove(stage: Stage): Promise<void> {
+    if (isHalfSwapped(stage)) await finishSwap(this.#engine, stage);
+    // The Engine needs room to delete a volume.
+    await rm(join(stage.mountpoint, stage.state), { recursive: true, force: true });
+    await removeVolume(this.#engine, stage.name);
+  }
+
+  /** Finishes the swaps that a crash has interrupted, and deletes the stages that no move needs. Never rejects. */
+  async settle(): Promise<void> {
+    const query = { filters: { label: [STAGE_LABEL] } };
+    const found = await this.#engine.call("GET", "/volumes", { query }).catch(() => undefined);
+    for (const volume of listAt(found, "Volumes")) {
+      const { name, copy } = (await readStage(volume).catch(() => undefined)) ?? {};
+      if (name === undefined || copy === undefined || this.#turns.isBusy(name)) continue;
+      await this.#withStage(copy.moveId, async (stage) => {
+        if (stage === undefined) return;
+        const ageMs = Date.now() - (await stat(stage.mountpoint)).mtimeMs;
+        if (isHalfSwapped(stage)) await finishSwap(this.#engine, stage);
+        else if (stage.state === "incoming" || ageMs > VOLUME_STAGE_KEPT_MS)
+          await this.remove(stage);
+      }).catch(() => undefined);
+    }
+  }
+
+  async #obstacle(): Promise<string | undefined> {
+    const obstacle = this.#isReachable ? undefined : await findObstacle(this.#engine);
+    this.#isReachable = obstacle === undefined;
+    return obstacle;
+  }
+
+  /** Waits for the changes of the stage, and ends an upload that a former attempt still runs. */
+  #withStage<T>(moveId: string, work: (stage: Stage | undefined) => Promise<T>): Promise<T> {
+    const name = uploadName(moveId);
+    return this.#turns.take(name, { moveId, attempt: Infinity }, async () =>
+      work(await readStage(await inspectVolume(this.#engine, name))),
+    );
+  }
+
+  async *#read<T>(name: string, read: (folder: string) => AsyncIterable<T>): AsyncGenerator<T> {
+    try {
+      const volume = await inspectVolume(this.#engine, name);
+      if (volume === undefined)
+        throw new TaskAccessError("not-found", `the Docker Engine has no volume ${name}`);
+      yield* read(join(textAt(volume, "Mountpoint"), contentPathOf(volume)));
+    } catch (error) {
+      rethrow(error);
+    }
+  }
+
+  async #stage(
+    target: string,
+    options: VolumeStageOptions,
+    fill: (folder: string) => Promise<string[]>,
+  ): Promise<string[]> {
+    const name = uploadName(options.moveId);
+    const earlier = await readStage(await inspectVolume(this.#engine, name));
+    if (earlier !== undefined) {
+      if (earlier.state === "swapping" || !isLater(options, earlier.copy))
+        throw new TaskAccessError("unavailable", "another attempt has written the copy");
+      await this.remove(earlier);
+    }
+    const labels = withCopyLabel({ ...options.labels, [STAGE_LABEL]: target }, options);
+    const volume = await createVolume(this.#engine, name, labels);
+    const mountpoint = textAt(volume, "Mountpoint");
+    try {
+      const folder = join(mountpoint, "incoming/new");
+      await mkdir(join(mountpoint, "incoming"), { mode: 0o700 });
+      await mkdir(folder);
+      // As a new volume has it, unless the archive has an entry for its root.
+      await chmod(folder, 0o755);
+      const warnings = await fill(folder);
+      await syncFileSystem(folder);
+      await setState({ mountpoint }, "incoming", "complete");
+      return warnings;
+    } catch (error) {
+      await readStage(volume)
+        .then((stage) => stage && this.remove(stage))
+        .catch(() => undefined);
+      throw error;
+    }
+  }
+}
+
+function isHalfSwapped({ state, hasNew }: Stage): boolean {
+  return state === "swapping" && hasNew;
+}

@@ -1,0 +1,59 @@
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import type { Labels, VolumeCopy } from "@waggle/swarm-state";
+import { labelsOf } from "../engine/container.ts";
+import { textAt } from "../engine/json.ts";
+import { copyOf } from "./engine-calls.ts";
+import { COPY_LABEL } from "./required.ts";
+
+/** Marks a stage. Its value is the name of the volume that the data are for. */
+export const STAGE_LABEL = "waggle.volume-stage";
+
+const STATES = ["incoming", "complete", "swapping"] as const;
+
+/**
+ * A volume that holds the new data of another one. It has one folder, whose name is its state, so a rename changes the
+ * state. That folder has the new data in `new`. A swap moves them out, and the old data into `old`.
+ */
+export interface Stage {
+  readonly name: string;
+  readonly copy: VolumeCopy;
+  readonly mountpoint: string;
+  readonly state: (typeof STATES)[number];
+  /** Whether the new data are still here. */
+  readonly hasNew: boolean;
+  readonly target: { readonly name: string; readonly labels: Labels };
+}
+
+/** `undefined` if the volume with this JSON is no stage. */
+export async function readStage(volume: unknown): Promise<Stage | undefined> {
+  const [name, copy] = [textAt(volume, "Labels", STAGE_LABEL), copyOf(volume)];
+  if (name === "" || copy === undefined) return undefined;
+  const mountpoint = textAt(volume, "Mountpoint");
+  const folders = await namesIn(mountpoint);
+  const state = STATES.find((each) => folders.includes(each)) ?? "incoming";
+  const hasNew = (await namesIn(join(mountpoint, state))).includes("new");
+  const target = { name, labels: ownLabelsOf(volume) };
+  return { name: textAt(volume, "Name"), copy, mountpoint, state, hasNew, target };
+}
+
+/** The labels of the volume with this JSON, without those of copies. */
+export function ownLabelsOf(volume: unknown): Labels {
+  const labels = [...labelsOf(volume, "Labels")];
+  return Object.fromEntries(labels.filter(([key]) => key !== COPY_LABEL && key !== STAGE_LABEL));
+}
+
+/** Where the volume with this JSON has its files, below its mountpoint. */
+export function contentPathOf(volume: unknown): string {
+  return textAt(volume, "Labels", STAGE_LABEL) === "" ? "." : "complete/new/.";
+}
+
+/** For `catch`. */
+export function unlessMissing(error: unknown): undefined {
+  if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+  return undefined;
+}
+
+async function namesIn(folder: string): Promise<string[]> {
+  return (await readdir(folder).catch(unlessMissing)) ?? [];
+}

@@ -1,0 +1,83 @@
+import { lstat, open, readFile, rename, rmdir, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { TaskAccessError } from "@waggle/swarm-state";
+import { textOf } from "../../internal/text.ts";
+import type { EngineClient } from "../engine/client.ts";
+import { isEngineAway } from "../engine/errors.ts";
+import { textAt } from "../engine/json.ts";
+import { createVolume, removableUsers, removeVolume } from "./engine-calls.ts";
+import { inspectVolume } from "./required.ts";
+import { ownLabelsOf, type Stage, unlessMissing } from "./stage.ts";
+
+/** A file beside the mountpoint, with the id of the move that brought the data. */
+const ARRIVAL_FILE = "waggle-move";
+
+/** Replaces the folder of a volume with that of a complete stage. It deletes no file. @throws TaskAccessError, EngineError */
+export async function swap(engine: EngineClient, stage: Stage, replaces: boolean): Promise<void> {
+  const { name } = stage.target;
+  const existing = await inspectVolume(engine, name);
+  const folder = textAt(existing, "Mountpoint");
+  if (existing !== undefined) {
+    if (!replaces) throw new TaskAccessError("failed", `the target has a volume ${name} already`);
+    const arrival = await readFile(join(dirname(folder), ARRIVAL_FILE), "utf8").catch(() => "");
+    if (arrival === stage.copy.moveId)
+      throw new TaskAccessError(
+        "failed",
+        `this move has brought volume ${name} before, and tasks may have written to it since`,
+      );
+    await removableUsers(engine, name);
+  }
+  await setState(stage, "complete", "swapping");
+  try {
+    if (existing !== undefined)
+      await rename(folder, join(stage.mountpoint, "swapping/old")).catch(unlessMissing);
+  } catch (error) {
+    await setState(stage, "swapping", "complete");
+    throw error;
+  }
+  await finishSwap(engine, stage);
+}
+
+/**
+ * Finishes a swap, also after a crash. It fills only a volume that is missing or empty. If the swap had not moved the old
+ * data yet, the stage is `complete` again, and the error is `unavailable`.
+ */
+export async function finishSwap(engine: EngineClient, stage: Stage): Promise<void> {
+  const { name, labels } = stage.target;
+  const swapping = join(stage.mountpoint, "swapping");
+  try {
+    const existing = await inspectVolume(engine, name);
+    if (existing !== undefined) {
+      await rmdir(textAt(existing, "Mountpoint")).catch(unlessMissing);
+      // The Engine cannot change labels.
+      if (!isDeepStrictEqual(ownLabelsOf(existing), labels)) await removeVolume(engine, name);
+    }
+    const folder = textAt(await createVolume(engine, name, labels), "Mountpoint");
+    await rename(join(swapping, "new"), folder);
+    await writeFile(join(dirname(folder), ARRIVAL_FILE), stage.copy.moveId).catch(() => undefined);
+    await Promise.all([dirname(folder), dirname(dirname(folder)), swapping].map(syncEntries));
+  } catch (cause) {
+    const has = (part: string) => lstat(join(swapping, part)).then(Boolean, () => false);
+    const [hasOld, hasNew] = [await has("old"), await has("new")];
+    if (hasNew && !hasOld) await setState(stage, "swapping", "complete");
+    const { code } = cause as NodeJS.ErrnoException;
+    const mayPass = isEngineAway(cause) || (code === "ENOTEMPTY" && !hasOld);
+    const kept = hasOld && hasNew ? `. The old and the new data are in ${swapping}` : "";
+    throw new TaskAccessError(mayPass ? "unavailable" : "failed", textOf(cause) + kept, { cause });
+  }
+}
+
+export async function setState(
+  { mountpoint }: Pick<Stage, "mountpoint">,
+  from: Stage["state"],
+  to: Stage["state"],
+): Promise<void> {
+  await rename(join(mountpoint, from), join(mountpoint, to));
+  await syncEntries(mountpoint);
+}
+
+async function syncEntries(folder: string): Promise<void> {
+  const handle = await open(folder);
+  await handle.sync().finally(() => handle.close());
+}

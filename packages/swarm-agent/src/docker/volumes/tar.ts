@@ -1,0 +1,109 @@
+import { spawn } from "node:child_process";
+import { pipeline } from "node:stream/promises";
+import { TaskAccessError, wholeArchive } from "@waggle/swarm-state";
+import type { TarEntry } from "@waggle/swarm-state";
+import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
+
+/**
+ * ACLs travel as the extended attributes that they are, because `--acls` writes users by name. The excluded attributes
+ * belong to one machine.
+ */
+const KEEP = [
+  "--numeric-owner",
+  "--xattrs",
+  "--xattrs-include=*",
+  ...["selinux", "ima", "evm"].map((name) => `--xattrs-exclude=security.${name}`),
+];
+const PACK = [
+  "--create",
+  "--format=posix",
+  "--pax-option=delete=atime,delete=ctime",
+  "--sparse",
+  "--sparse-version=1.0",
+  "--sort=name",
+];
+const UNPACK = [
+  "--extract",
+  "--same-owner",
+  "--same-permissions",
+  // Otherwise files inherit the default ACL of their folder.
+  "--delay-directory-restore",
+  "--warning=no-timestamp",
+  "--warning=no-unknown-keyword",
+];
+
+/** Whether `tar` is GNU tar 1.28 or later. Never rejects. */
+export async function hasGnuTar(): Promise<boolean> {
+  const { child, ended } = startTar([...PACK, ...KEEP, "--version"]);
+  let version = "";
+  child.stdout.on("data", (data: Buffer) => (version += data.toString()));
+  return (await ended).code === 0 && version.includes("GNU tar");
+}
+
+/** The folder as an archive. @throws TaskAccessError */
+export async function* packFolder(folder: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  const { child, ended } = startTar([...PACK, ...KEEP, "-f-", "-C", folder, "."], signal);
+  try {
+    yield* child.stdout as AsyncIterable<Buffer>;
+    const { code, output } = await ended;
+    // With 1, a file has changed meanwhile. Tasks may run during an export, and a move compares the files.
+    if (code !== 0 && code !== 1) throw failure(output, signal);
+  } finally {
+    child.kill("SIGKILL");
+  }
+}
+
+/**
+ * Unpacks an untrusted archive, and resolves to warnings. The folder must be new and empty: GNU tar creates links that lead
+ * outside only at the end, but it would follow one that exists already. @throws TaskAccessError
+ */
+export async function unpackFolder(
+  folder: string,
+  archive: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const { child, ended } = startTar([...UNPACK, ...KEEP, "-f-", "-C", folder], signal);
+  child.stdout.resume();
+  const warnings = new Set<string>();
+  const entry = ({ records }: TarEntry): void => {
+    const isLost = (kind: string): boolean =>
+      /(user|group):[^:]/.test(records.get(`SCHILY.acl.${kind}`) ?? "") &&
+      !records.has(`SCHILY.xattr.system.posix_acl_${kind}`);
+    if (isLost("access") || isLost("default"))
+      warnings.add("ACLs are not kept, because the archive was not made with `tar --xattrs`");
+  };
+  let refusal: Error | undefined;
+  pipeline(wholeArchive(archive, { entry }), child.stdin).catch((error: unknown) => {
+    // Other errors come from the pipe, when tar has ended.
+    if (error instanceof TaskAccessError) refusal = error;
+  });
+  const { code, output } = await ended;
+  if (refusal !== undefined) throw refusal;
+  if (code !== 0) throw failure(output, signal);
+  return [...warnings, ...(output === "" ? [] : [output])];
+}
+
+function startTar(options: readonly string[], signal?: AbortSignal) {
+  // Without `TAR_OPTIONS`, and with messages in English.
+  const env = { PATH: process.env["PATH"], LC_ALL: "C" };
+  const child = spawn("tar", options, { env, signal, killSignal: "SIGKILL" });
+  let output = "";
+  child.on("error", (error) => (output ||= error.message));
+  child.stderr.on("data", (data: Buffer) => {
+    // Otherwise tar would go on to the end of the archive.
+    if (data.includes("No space left")) child.kill("SIGKILL");
+    output = (output + data.toString()).slice(-VOLUME_TAR_OUTPUT_MAX);
+  });
+  const ended = new Promise<{ code: number | null; output: string }>((resolve) => {
+    child.on("close", (code) => {
+      resolve({ code, output: output.trim().replaceAll("\n", "; ") });
+    });
+  });
+  return { child, ended };
+}
+
+function failure(output: string, signal: AbortSignal): TaskAccessError {
+  if (signal.aborted) return new TaskAccessError("unavailable", "the copy was interrupted");
+  const isFull = /No space left|Wrote only/.test(output);
+  return new TaskAccessError("failed", isFull ? "its disk is full" : output || "tar was killed");
+}

@@ -1,0 +1,39 @@
+import type { VolumeCopy } from "@waggle/swarm-state";
+import { forwardAbort } from "../../internal/forward-abort.ts";
+import { isLater, rethrow } from "./engine-calls.ts";
+
+interface Change {
+  readonly copy: VolumeCopy;
+  readonly abort: AbortController;
+  /** Never rejects. */
+  readonly ended: Promise<unknown>;
+}
+
+/** Runs the changes of each volume one after the other. */
+export class Turns {
+  /** The last change of each volume, until it has ended. */
+  readonly #changes = new Map<string, Change>();
+
+  isBusy(name: string): boolean {
+    return this.#changes.has(name);
+  }
+
+  /** Aborts an earlier attempt of the same move. @throws TaskAccessError */
+  async take<T>(
+    name: string,
+    copy: VolumeCopy & { readonly signal?: AbortSignal },
+    work: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    const before = this.#changes.get(name);
+    if (before !== undefined && isLater(copy, before.copy)) before.abort.abort();
+    const abort = new AbortController();
+    const release = forwardAbort(copy.signal, abort);
+    const done = Promise.resolve(before?.ended).then(() => work(abort.signal));
+    const change = { copy, abort, ended: done.catch(() => undefined) };
+    this.#changes.set(name, change);
+    await change.ended;
+    release();
+    if (this.#changes.get(name) === change) this.#changes.delete(name);
+    return done.catch(rethrow);
+  }
+}

@@ -1,0 +1,83 @@
+import { isVolumeName, understoodVersion, uploadName } from "@waggle/swarm-state";
+import { VOLUME_GROUPS_SINCE, volumeId, volumeNamed } from "@waggle/swarm-state";
+import type { Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state";
+import { invalid, precondition } from "../../errors.ts";
+import { namedNode } from "../../explain/words.ts";
+import { requireObject } from "../../require.ts";
+import { MOVES_MAX } from "../../volumes/limits.ts";
+import { cancelCompanions } from "../../volumes/moving.ts";
+import { companionsOf } from "../../volumes/users.ts";
+import { isInPlace } from "../../volumes/writes.ts";
+import { notPinned, validateSource, validateTarget } from "../validate/volume.ts";
+import type { VolumeMoveRequest } from "../volume-api.ts";
+
+/** Stores the move of a volume, and of those that must come with it. @throws ControlError */
+export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: () => string): void {
+  const { name, nodeId, uploadId, replace: replaces = false, withoutCopy = false } = request;
+  if (!isVolumeName(name))
+    throw invalid("a volume's name has 2 to 255 letters, digits and signs _.-");
+  if (withoutCopy && (replaces || uploadId !== undefined))
+    throw invalid("a move without a copy replaces nothing. Nothing changed.");
+  const target = requireObject(tx, "node", nodeId);
+  const stored = volumeNamed(tx, name);
+  // To accept doubtful data is a move too: the node checks that it has them.
+  const accepts = withoutCopy && stored?.partialImportId !== undefined && !stored.move;
+  if (stored?.nodeId === nodeId && uploadId === undefined && !isInPlace(stored) && !accepts) {
+    cancelCompanions(tx, stored);
+    const failure = stored.move || !stored.partialImportId ? undefined : stored.failure;
+    tx.update({ ...stored, move: undefined, failure });
+    return;
+  }
+  requireResting(tx, stored);
+  if (tx.countBy("volume", "state", "moving") >= MOVES_MAX)
+    throw precondition(
+      `${MOVES_MAX} volumes are moving already. Nothing changed. Try again later.`,
+    );
+  let source: VolumeMove["source"];
+  if (uploadId !== undefined) source = { nodeId, name: uploadName(uploadId) };
+  else if (!withoutCopy) {
+    if (stored === undefined || stored.nodeId === "") throw notPinned(name);
+    validateSource(tx, stored);
+    source = { nodeId: stored.nodeId, name };
+  }
+  validateTarget(tx, name, target);
+  const id = uploadId ?? newId();
+  const companions = companionsFor(tx, request);
+  const isGroup = companions.length > 0 && understoodVersion(tx) >= VOLUME_GROUPS_SINCE;
+  const start = { toNodeId: nodeId, attempt: 0, phase: "checking", copiedBytes: 0 } as const;
+  const move: VolumeMove = { ...start, id, groupId: isGroup ? id : undefined, source, replaces };
+  for (const volume of companions) {
+    requireResting(tx, volume);
+    validateSource(tx, volume);
+    validateTarget(tx, volume.name, target);
+    const own = {
+      id: newId(),
+      source: { nodeId: volume.nodeId, name: volume.name },
+      // The user has not named this volume, so only its known old copy may be deleted.
+      replaces: replaces && volume.formerNodeIds?.includes(nodeId) === true,
+    };
+    tx.update({ ...volume, move: { ...move, ...own }, failure: undefined });
+  }
+  const unpinned = { kind: "volume", id: volumeId(name), name, nodeId: "" } as const;
+  if (stored === undefined) tx.create<Volume>({ ...unpinned, sinceMs: 0, isCreated: false, move });
+  else tx.update({ ...stored, move, failure: undefined });
+}
+
+/** Users choose an existing copy for each volume by itself, and import each volume of a lost node. */
+function companionsFor(view: View, request: VolumeMoveRequest): Volume[] {
+  const { name, nodeId, uploadId, withoutCopy } = request;
+  if (withoutCopy === true || volumeNamed(view, name)?.nodeId === nodeId) return [];
+  const canBeCopied = (volume: Volume): boolean =>
+    volume.partialImportId === undefined &&
+    (view.get("node", volume.nodeId)?.status.state ?? "down") !== "down";
+  const companions = companionsOf(view, name, nodeId);
+  return uploadId === undefined ? companions : companions.filter(canBeCopied);
+}
+
+function requireResting(view: View, volume: Volume | undefined): void {
+  if (volume?.move === undefined) return;
+  const { name: to } = namedNode(view, volume.move.toNodeId);
+  throw precondition(
+    `volume ${volume.name} is on its way to node ${to}. Nothing changed. Wait until that has ended.`,
+  );
+}

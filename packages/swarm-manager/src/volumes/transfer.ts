@@ -1,0 +1,143 @@
+import { uploadName } from "@waggle/swarm-state";
+import type { VolumeAccess, VolumeFacts, VolumeFiles, VolumeMove } from "@waggle/swarm-state";
+import { failed, type MovingVolume } from "./moving.ts";
+
+/** What a transfer needs of its attempt. */
+export interface TransferContext {
+  open(nodeId: string): VolumeAccess;
+  nameOf(nodeId: string): string;
+  enter(phase: VolumeMove["phase"]): Promise<void>;
+  /** Stores whether the data on the target may have changed. */
+  setOverwriting(isOverwriting: boolean): Promise<void>;
+  /** Reports a sign of life, with the bytes that were copied since the last one. */
+  progress(bytes: number): void;
+}
+
+/** The steps that bring the data of one volume to its target. */
+export class Transfer {
+  readonly #context: TransferContext;
+  readonly #volume: MovingVolume;
+  /** The volume to copy, at the last check. */
+  #source: VolumeFacts | undefined;
+  #stage: Awaited<ReturnType<VolumeFiles["stateOf"]>>;
+
+  constructor(context: TransferContext, volume: MovingVolume) {
+    this.#context = context;
+    this.#volume = volume;
+  }
+
+  /** Whether the target has the volume in the end. Not if no task has created it yet. */
+  get hasData(): boolean {
+    const hasCopy = this.#source !== undefined || this.#stage !== undefined;
+    return hasCopy || this.#volume.move.source === undefined;
+  }
+
+  /** Asks both nodes whether the move is possible. Changes nothing. */
+  async check(): Promise<void> {
+    const { name, isCreated, move } = this.#volume;
+    const to = this.#context.nameOf(move.toNodeId);
+    const target = this.#context.open(move.toNodeId);
+    const existing = await target.inspect(name);
+    if (move.source === undefined) {
+      if (existing === undefined) throw failed(`node ${to} has no volume ${name}`);
+      return;
+    }
+    this.#stage = await target.files?.stateOf(move.id);
+    // An earlier attempt has verified the copy, and no task has run since.
+    if (this.#stage === "swapping") return;
+    const from = this.#context.nameOf(move.source.nodeId);
+    const source = await this.#context.open(move.source.nodeId).inspect(move.source.name);
+    const isImport = move.source.name !== name;
+    if (source === undefined && (isCreated || isImport || this.#source || existing))
+      throw failed(
+        `node ${from} has no volume ${move.source.name}. To use one that ${to} has, add --no-copy`,
+      );
+    this.#source = source;
+    if (source?.isLocal === false || existing?.isLocal === false)
+      throw failed(
+        `a driver or a mount has the data of volume ${name}, so they are not copied. Add --no-copy`,
+      );
+    if (existing === undefined || existing.moveId === move.id) return;
+    if (!isImport && existing.identity !== "" && existing.identity === source?.identity)
+      throw failed(`nodes ${from} and ${to} have the same Docker Engine. Add --no-copy`);
+    if (!move.replaces)
+      throw failed(`node ${to} has a volume ${name} already${this.#advice(existing)}`);
+  }
+
+  /** Copies and compares. A target that has {@link VolumeFiles} keeps its old data until {@link finish}. */
+  async copy(): Promise<void> {
+    const { name, move } = this.#volume;
+    if (move.source === undefined || this.#source === undefined) return;
+    const { nodeId, name: from } = move.source;
+    if (this.#stage === "swapping" || (this.#stage === "complete" && from !== name)) return;
+    const { users, labels } = this.#source;
+    if (users.length > 0)
+      throw failed(
+        `container ${users.join(", ")} on node ${this.#context.nameOf(nodeId)} uses volume ${from}. Stop it first`,
+      );
+    const [source, target] = [this.#context.open(nodeId), this.#context.open(move.toNodeId)];
+    const writer = from === name ? await usableFiles(target) : undefined;
+    const reader = writer && (await usableFiles(source));
+    await this.#context.enter("copying");
+    const options = { moveId: move.id, attempt: move.attempt, labels };
+    const archive = this.#counted(reader?.pack(from) ?? source.read(from));
+    let warnings: readonly string[] = [];
+    if (writer === undefined) {
+      await this.#context.setOverwriting(true);
+      await target.write(name, archive, { ...options, replaces: move.replaces });
+    } else warnings = await writer.stage(name, archive, options);
+    this.#stage = writer && "complete";
+    await this.#context.enter("verifying");
+    const to = writer === undefined ? name : uploadName(move.id);
+    const [original, copy] = await Promise.all([
+      this.#lastOf(reader?.digests(from) ?? source.checksums(from)),
+      this.#lastOf((reader && writer?.digests(to)) ?? target.checksums(to)),
+    ]);
+    if (original !== copy)
+      throw failed(["the copy differs from the original", ...warnings].join(": "));
+  }
+
+  /** Replaces the old data of the target with the copy. */
+  async finish(): Promise<void> {
+    const { move } = this.#volume;
+    const { files } = this.#context.open(move.toNodeId);
+    if (this.#stage === undefined || files === undefined) return;
+    await this.#context.setOverwriting(true);
+    try {
+      await files.swap(move.id, { replaces: move.replaces });
+    } catch (error) {
+      const state = await files.stateOf(move.id).catch(() => undefined);
+      if (state === "complete") await this.#context.setOverwriting(false);
+      throw error;
+    }
+  }
+
+  #advice(existing: VolumeFacts): string {
+    const { name, formerNodeIds = [], move } = this.#volume;
+    const isFormer = formerNodeIds.includes(move.toNodeId);
+    const isLeftOver = existing.moveId !== undefined && !isFormer;
+    const warning = isLeftOver ? ", which an earlier move left and may be incomplete" : "";
+    if (!isFormer && (move.groupId ?? move.id) !== move.id)
+      return `${warning}. If you do not need it, run \`docker volume rm ${name}\` on that node`;
+    const keep =
+      move.source?.name !== name || isLeftOver ? "" : ", or --no-copy to use it as it is";
+    return `${warning}. Add --replace to delete that one${keep}`;
+  }
+
+  async *#counted(archive: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const data of archive) {
+      this.#context.progress(data.length);
+      yield data;
+    }
+  }
+
+  async #lastOf(checksums: AsyncIterable<string>): Promise<string> {
+    let last = "";
+    for await (last of checksums) this.#context.progress(0);
+    return last;
+  }
+}
+
+async function usableFiles({ files }: VolumeAccess): Promise<VolumeFiles | undefined> {
+  return (await files?.obstacle()) === undefined ? files : undefined;
+}

@@ -1,0 +1,73 @@
+import { TaskAccessError } from "../task-access.ts";
+
+/** A tar archive consists of blocks of this size. */
+export const TAR_BLOCK_BYTES = 512;
+
+/** Why data that do not begin with a header are refused. */
+export const NO_ARCHIVE = "the data are not an uncompressed tar archive with at least one entry";
+
+/** An entry of a tar archive. Its texts have one character per byte, because names need not be UTF-8. */
+export interface TarEntry {
+  readonly name: string;
+  /** As in the header: `0` is a file, `1` a hard link, `2` a symbolic link, `5` a folder. */
+  readonly type: string;
+  readonly linkName: string;
+  /** Bytes that follow the header, without padding. */
+  readonly size: number;
+  /** The extended header, which has extended attributes and describes sparse files. */
+  readonly records: ReadonlyMap<string, string>;
+}
+
+export function refusal(reason: string): TaskAccessError {
+  return new TaskAccessError("invalid-argument", reason);
+}
+
+/** One character per byte. */
+export function textOf(bytes: Uint8Array): string {
+  let text = "";
+  for (let at = 0; at < bytes.length; at += TAR_BLOCK_BYTES)
+    text += String.fromCharCode(...bytes.subarray(at, at + TAR_BLOCK_BYTES));
+  return text;
+}
+
+export function untilZero(text: string): string {
+  return text.split("\0", 1)[0] ?? "";
+}
+
+/** `undefined` if the block is no header. `records` are those of the extended headers before it. */
+export function readHeader(
+  block: Uint8Array,
+  records: ReadonlyMap<string, string>,
+): TarEntry | undefined {
+  const field = (at: number, length: number) => untilZero(textOf(block.subarray(at, at + length)));
+  // The checksum counts its own field as spaces.
+  const sum = block.reduce((total, byte, at) => total + (at >= 148 && at < 156 ? 32 : byte), 0);
+  if (Number.parseInt(field(148, 8), 8) !== sum) return undefined;
+  const type = field(156, 1) || "0";
+  const prefix = field(257, 6) === "ustar" ? field(345, 155) : "";
+  const name = prefix === "" ? field(0, 100) : `${prefix}/${field(0, 100)}`;
+  const stored =
+    block[124] === 0x80
+      ? block.subarray(125, 136).reduce((total, byte) => total * 256 + byte, 0)
+      : Number.parseInt(field(124, 12) || "0", 8);
+  const size = "xgLK".includes(type) ? stored : Number(records.get("size") ?? stored);
+  if (!Number.isSafeInteger(size) || size < 0) return undefined;
+  return {
+    name: records.get("GNU.sparse.name") ?? records.get("path") ?? name,
+    type,
+    linkName: records.get("linkpath") ?? field(157, 100),
+    size: "123456".includes(type) ? 0 : size,
+    records,
+  };
+}
+
+/** The records of an extended header, each `LENGTH KEY=VALUE\n`. */
+export function* recordsIn(text: string): Generator<[string, string]> {
+  for (let at = 0; at < text.length;) {
+    const end = at + Number.parseInt(text.slice(at, at + 12));
+    const [start, equals] = [text.indexOf(" ", at) + 1, text.indexOf("=", at)];
+    if (!(equals > at && end > equals)) throw refusal("the archive has a damaged extended header");
+    yield [text.slice(start, equals), text.slice(equals + 1, end - 1)];
+    at = end;
+  }
+}

@@ -1,0 +1,33 @@
+import type { VolumeCopy } from "./volume-access.ts";
+
+/** In `engine.features` of a node that answers the calls of {@link VolumeFiles}. */
+export const VOLUME_FILES_FEATURE = "volume-files";
+
+/** Options of {@link VolumeFiles.stage}. */
+export interface VolumeStageOptions extends VolumeCopy {
+  /** The labels that the volume gets. */
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/**
+ * Copies the files of volumes with all their attributes. New data are written beside the volume, into a _stage_: the volume
+ * {@link uploadName}, which no task mounts. `VolumeAccess` can read and discard it. Methods throw as those of `VolumeAccess` do.
+ */
+export interface VolumeFiles {
+  /** Why the node cannot use the other methods, such as `it does not run as root`. `undefined` if it can. */
+  obstacle(): Promise<string | undefined>;
+  /** The content as a tar archive whose first entry is `./`. */
+  pack(name: string): AsyncIterable<Uint8Array>;
+  /** Unpacks a whole archive into the stage of the move, and syncs it. Does not change the volume. Resolves to warnings. */
+  stage(
+    name: string,
+    archive: AsyncIterable<Uint8Array>,
+    options: VolumeStageOptions,
+  ): Promise<readonly string[]>;
+  /** `undefined` if the move has no complete stage. `swapping` also after the swap. */
+  stateOf(moveId: string): Promise<"complete" | "swapping" | undefined>;
+  /** Signs of progress, and at last a digest of the files of a volume or a stage, with their contents and attributes. */
+  digests(name: string): AsyncIterable<string>;
+  /** Makes the stage the content of its volume. A repetition only finishes that. The old data stay in the stage. */
+  swap(moveId: string, options: { readonly replaces: boolean }): Promise<void>;
+}
