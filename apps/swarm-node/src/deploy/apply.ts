@@ -46,8 +46,18 @@ export async function applyToStack(
   }
   await followRevision(client, name, revision.Number, io);
   io.out(`Revision ${revision.Number} of ${name} is deployed.\n`);
-  io.out(await repeatWhileDown(() => describeAddresses(client, name), io));
-  await printRoutes(client, name, io);
+  await printAddresses(client, name, io);
+}
+
+/** @throws Error if one of them does not answer. */
+async function printAddresses(client: Client, name: string, io: CliIo): Promise<void> {
+  const { text, idle, silent } = await repeatWhileDown(() => describeAddresses(client, name), io);
+  io.out(text);
+  const all = new Set([...silent, ...(await printRoutes(client, name, idle, io))]);
+  if (all.size === 0) return;
+  throw new Error(
+    `${name} is deployed, but there is no answer from ${[...all].join(", ")}. It was not rolled back. See \`swarm-node explain stack ${name}\`.`,
+  );
 }
 
 function authorOf({ env }: CliIo): string {

@@ -57,6 +57,12 @@ async function shipProject(
     io,
     dryRun,
     currentImages: running.map(({ Spec }) => Spec.TaskTemplate.ContainerSpec.Image),
+    running: new Map(
+      running.map(({ Spec: { Name, Labels, TaskTemplate } }) => [
+        Name,
+        { image: TaskTemplate.ContainerSpec.Image, given: Labels?.["com.docker.stack.image"] },
+      ]),
+    ),
     // They can hold secrets, and a change of them must not restart other services.
     leaveOut: [...files, ...Object.values(model.secrets ?? {}).flatMap(({ file }) => file ?? [])],
     secrets: model.secrets,

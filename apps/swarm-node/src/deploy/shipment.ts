@@ -2,6 +2,11 @@ import type { Client } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
 import type { DigestCache } from "./digest-cache.ts";
 
+export interface RunningImage {
+  readonly image: string;
+  readonly given: string | undefined;
+}
+
 /** Options of `shipSources`. */
 export interface ShipOptions {
   readonly client: Client;
@@ -10,6 +15,8 @@ export interface ShipOptions {
   readonly dryRun: boolean;
   /** The images that the stack's services have now. A tag keeps its digest while its registry does not answer. */
   readonly currentImages?: readonly string[] | undefined;
+  /** By the name of each service: its present image, and the name that its Compose file gave for that. */
+  readonly running?: ReadonlyMap<string, RunningImage> | undefined;
   /** Absolute paths that no bundle may contain, such as the files of secrets. */
   readonly leaveOut?: readonly string[] | undefined;
   /** The secrets of the Compose model, for builds that use them. */

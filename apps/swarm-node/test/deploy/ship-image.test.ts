@@ -152,6 +152,24 @@ test("a tag keeps its present digest while its registry is down", async () => {
   expect(await without.ship(WEB, { currentImages })).toMatch(/^waggle\.invalid\//);
 });
 
+test.each(["missing", "never"])("pull_policy %s keeps the service's image", async (pullPolicy) => {
+  const moved = () => Promise.resolve({ Descriptor: { digest: digestOf(Buffer.from("newer")) } });
+  const { client } = createManager(moved);
+  const kept = async (image: string, env = {}) =>
+    (await createLaptop(client, env)).ship(
+      { ...WEB, pullPolicy },
+      {
+        currentImages: [`${WEB.image}@${digestOf(Buffer.from("of another service"))}`, image],
+        running: new Map([[WEB.name, { image, given: WEB.image }]]),
+      },
+    );
+  const { env } = await startEngine("plain");
+  for (const image of [`${WEB.image}@${DIGEST}`, WEB.image])
+    expect(await kept(image, env)).toBe(image);
+  const stored = `waggle.invalid/web@${DIGEST}`;
+  expect(await kept(stored)).toBe(stored);
+});
+
 test("a lost manager is not taken for a registry that is down", async () => {
   const lost = new ClientError("interrupted", "the connection ended");
   const { ship } = await createLaptop(createManager(() => Promise.reject(lost)).client);

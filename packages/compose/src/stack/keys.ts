@@ -229,7 +229,7 @@ const SERVICE: Rows<Service> = {
   privileged: CONTAINERS,
   profiles: READ,
   provider: MODELS,
-  pull_policy: done("decides where the digest of a tag comes from"),
+  pull_policy: done("`missing` and `never` keep the image that the service runs"),
   read_only: CONTAINERS,
   restart: done("the restart policy, by default `always`; `deploy.restart_policy` wins"),
   runtime: refused("make it the default runtime of the nodes' Engines, and remove it", "runc"),

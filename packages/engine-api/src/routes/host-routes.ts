@@ -20,6 +20,7 @@ function writeRoute({
   readyTasks,
   certificate,
   problems,
+  isClosed,
 }: RouteView): RouteJson {
   const { notAfterMs, problem } = certificate ?? {};
   return {
@@ -40,5 +41,6 @@ function writeRoute({
       Problem: problem && visibleText(problem),
     },
     Problems: problems.map(visibleText),
+    IsClosed: isClosed,
   };
 }

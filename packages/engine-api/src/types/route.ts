@@ -31,4 +31,6 @@ export interface RouteJson {
   readonly Certificate?: RouteCertificateJson | undefined;
   /** Why nodes do not serve it, such as a port that they cannot open. */
   readonly Problems: readonly string[];
+  /** Whether no node serves routes, or one of them cannot open the port of `URL`. */
+  readonly IsClosed?: boolean | undefined;
 }

@@ -26,6 +26,8 @@ export interface RouteView {
   readonly certificate?: RouteCertificate | undefined;
   /** Why nodes do not serve it. */
   readonly problems: readonly string[];
+  /** Whether no node serves routes, or one of them cannot open the port of `url`. */
+  readonly isClosed?: boolean | undefined;
 }
 
 /** Reads of routes. */

@@ -41,6 +41,7 @@ export async function routeViews(
         service,
         url: route.path === "/" ? origin : origin + route.path,
         readyTasks,
+        isClosed: nodes.isClosed(scheme, port) || undefined,
         certificate: route.tls ? certificate : undefined,
         problems: nodes
           .findings(route.tls)

@@ -13,6 +13,7 @@ type Scheme = keyof RoutePorts;
 /** A port that a node has not opened. */
 interface Closed {
   readonly id: string;
+  readonly port: number;
   readonly address: string;
   readonly reason: string;
 }
@@ -25,6 +26,8 @@ export interface ServingNodes {
   readonly ports: Partial<RoutePorts>;
   /** What keeps nodes from serving a route without TLS, or with it. */
   findings(tls: boolean): readonly Finding[];
+  /** Whether no node serves routes, or one of them cannot open this port for them. */
+  isClosed(scheme: Scheme, port: number): boolean;
 }
 
 export async function surveyServingNodes({ view, pause }: ExplainContext): Promise<ServingNodes> {
@@ -47,17 +50,12 @@ export async function surveyServingNodes({ view, pause }: ExplainContext): Promi
       const reason = whyClosed(view, node, ports[scheme]);
       const address = `${hostOf(node.description.address)} ${ports[scheme]}`;
       if (reason === undefined) open.add(address);
-      else closed[scheme].push({ id: node.id, address, reason });
+      else closed[scheme].push({ id: node.id, port: ports[scheme], address, reason });
     }
   }
   // Nodes can share a machine, as in the demo. One of them then has the port.
-  const [http, https] = SCHEMES.map((scheme) =>
-    closedFindings(
-      view,
-      scheme,
-      closed[scheme].filter(({ address }) => !open.has(address)),
-    ),
-  );
+  const closedFor = (scheme: Scheme) => closed[scheme].filter(({ address }) => !open.has(address));
+  const [http, https] = SCHEMES.map((scheme) => closedFindings(view, scheme, closedFor(scheme)));
   const always = [
     ...(isServed ? [] : [unservedFinding()]),
     ...oldFindings(view, old),
@@ -70,6 +68,7 @@ export async function surveyServingNodes({ view, pause }: ExplainContext): Promi
         return first === undefined ? [] : [[scheme, first[0]]];
       }),
     ),
+    isClosed: (scheme, port) => !isServed || closedFor(scheme).some((each) => each.port === port),
     findings: (tls) => (tls ? [...always, ...(https ?? [])] : always),
   };
 }

@@ -3,6 +3,7 @@ import type { PortConfig, Route, ServiceMode, StackService, View } from "@waggle
 import { deepEqual } from "../internal/deep-equal.ts";
 import { givenName } from "./files.ts";
 import { FILE_KINDS } from "./members.ts";
+import { movedTag } from "./moved-tags.ts";
 
 /** Names for users where that of the field would be unclear. */
 const WORDS: Readonly<Record<string, string>> = {
@@ -21,7 +22,9 @@ const WORDS: Readonly<Record<string, string>> = {
 export function differences(view: View, old: StackService, next: StackService): string[] {
   const [a, b] = [shownOf(old), shownOf(next)];
   const [left, right] = [namedOf(view, old), namedOf(view, next)];
+  const tag = movedTag(old.spec, next.spec);
   return [
+    ...(tag === undefined ? [] : [`the tag ${tag} has moved to another image`]),
     ...Object.keys(b)
       .filter((key) => a[key] !== b[key])
       .map((key) => `${key} ${a[key]} → ${b[key]}`),

@@ -14,6 +14,7 @@ import { isBetweenRuns, isScheduledJob, startRun } from "../schedules/runs.ts";
 import { pinAhead } from "../volumes/writes.ts";
 import { jobWarnings } from "./earlier-jobs.ts";
 import { findStack } from "./members.ts";
+import { movedTagWarnings } from "./moved-tags.ts";
 import { propose } from "./proposal.ts";
 import { plannedRollout, rehearse } from "./rehearse.ts";
 import type { DeployRequest, StackPlan } from "./stack-api.ts";
@@ -34,6 +35,8 @@ export async function planStack(
   const warnings = new Set(
     waitsFor === undefined ? jobWarnings(plannedRollout(work, request, proposal), time.nowMs) : [],
   );
+  if (request.spec !== undefined)
+    for (const text of movedTagWarnings(view, proposal.content)) warnings.add(text);
   const simulation = new Simulation(work);
   await simulation.prepare();
   fork.update((tx) => pinAhead(tx, proposal.content));

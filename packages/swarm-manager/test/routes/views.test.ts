@@ -23,11 +23,14 @@ test("explain names the nodes that do not serve a route", async () => {
   const swarm = await startServing();
   await swarm.join("old", serving({ routePorts: undefined }));
   await swarm.deploy(routed("web", { tls: "false" }));
+  const isClosed = async () => (await swarm.api.listRoutes())[0]?.isClosed;
+  expect(await isClosed()).toBeUndefined();
   const conditions = [{ kind: "port", subject: "80/tcp", message: "in use" }] as const;
   await swarm.connect("b", serving({ address: "10.0.0.2:1", conditions }));
   const text = await swarm.explain("service");
   expect(text).toContain("not served on 1 node of an earlier release (old)");
   expect(text).toContain("The port for HTTP routes is not open on 1 node (b).\n- b: in use");
+  expect(await isClosed()).toBe(true);
 
   for (const name of ["a", "b", "old"])
     await swarm.updateNode(name, { labels: { [SERVE_ROUTES_LABEL]: "false" } });

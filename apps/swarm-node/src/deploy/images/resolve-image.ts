@@ -1,6 +1,6 @@
 import { isClientError } from "@waggle/client";
 import type { Source } from "@waggle/compose/stack";
-import { isDigest } from "@waggle/swarm-state";
+import { isDigest, storedImageDigest } from "@waggle/swarm-state";
 import { messageOf } from "../../errors.ts";
 import { REGISTRY_TIMEOUT_MS } from "../../limits.ts";
 import type { Shipment } from "../shipment.ts";
@@ -13,6 +13,12 @@ type ImageSource = Extract<Source, { kind: "image" }>;
 /** What a registry says about a tag. `isAbsent`: it has answered, and has no such image for this user. */
 type Answer = { readonly digest: string } | { readonly isAbsent: boolean; readonly why: string };
 
+const KEEPING_POLICIES: ReadonlySet<string | undefined> = new Set([
+  "missing",
+  "if_not_present",
+  "never",
+]);
+
 /** Returns a name under which all nodes get the same image, also after a rollback. */
 export async function resolveImage(
   shipment: Shipment,
@@ -20,7 +26,7 @@ export async function resolveImage(
   source: ImageSource,
 ): Promise<string> {
   const { name, image, pullPolicy } = source;
-  const { io, say, currentImages = [] } = shipment;
+  const { io, say } = shipment;
   const credentials = await credentialsFor(image, io.env);
   const registryAuth = credentials && encodeHeader(credentials);
   const pulled = (reference: string): string => {
@@ -28,15 +34,18 @@ export async function resolveImage(
     return reference;
   };
   if (image.includes("@")) return pulled(image);
-  const current = currentImages.find((each) => each.startsWith(`${image}@`));
-  if (current !== undefined && (pullPolicy === "missing" || pullPolicy === "if_not_present"))
-    return pulled(current);
+  const current = currentImageOf(shipment, source);
+  if (current !== undefined && KEEPING_POLICIES.has(pullPolicy)) {
+    if (storedImageDigest(current) === undefined) return pulled(current);
+    // It came from the user's Engine. As with Compose, a new build under that tag replaces it.
+    return (await shipLocal(shipment, builders, source)) ?? current;
+  }
   const answer =
     pullPolicy === "never"
       ? { isAbsent: true, why: "pull_policy is never" }
       : await askRegistry(shipment, image, registryAuth);
   if ("digest" in answer) return pulled(`${image}@${answer.digest}`);
-  if (answer.isAbsent || current === undefined) {
+  if (answer.isAbsent || !isFromRegistry(current)) {
     const stored = await shipLocal(shipment, builders, source);
     if (stored !== undefined) return stored;
   }
@@ -46,6 +55,27 @@ export async function resolveImage(
       : "It keeps the present one";
   say(name, `the digest of ${image} is unknown (${answer.why}). ${outcome}`);
   return pulled(current ?? image);
+}
+
+/** What the tag stands for in the stack: in the source's own service, or else in another one. */
+function currentImageOf(
+  { running, currentImages = [] }: Shipment,
+  { name, image }: ImageSource,
+): string | undefined {
+  const hasTag = (other: string): boolean => tagOf(other) === tagOf(image);
+  const own = running?.get(name);
+  if (own !== undefined && hasTag(storedImageDigest(own.image) ? (own.given ?? "") : own.image))
+    return own.image;
+  return currentImages.find((each) => each.includes("@") && hasTag(each));
+}
+
+function isFromRegistry(image: string | undefined): boolean {
+  return image?.includes("@") === true && storedImageDigest(image) === undefined;
+}
+
+function tagOf(image: string): string {
+  const name = image.replace(/@.*/, "").replace(/^(?:docker\.io\/)?(?:library\/)?/, "");
+  return /:[^/]*$/.test(name) ? name : `${name}:latest`;
 }
 
 async function askRegistry(
@@ -75,8 +105,9 @@ async function askRegistry(
 async function shipLocal(
   shipment: Shipment,
   builders: Builders,
-  { name, image, platform }: ImageSource,
+  source: ImageSource,
 ): Promise<string | undefined> {
+  const { name, image, platform } = source;
   const engine = await builders.local();
   const found = engine && (await inspectImage(engine, image).catch(() => undefined));
   if (engine === undefined || found === undefined) return undefined;
@@ -88,5 +119,9 @@ async function shipLocal(
   }
   const { shipImage } = await import("./ship-image.ts");
   // Named after the image, so that the order of the services that share it does not matter.
-  return shipImage(shipment, image.replace(/^.*\/|:[^:/]*$/g, ""), engine, found);
+  const stored = await shipImage(shipment, image.replace(/^.*\/|:[^:/]*$/g, ""), engine, found);
+  const current = currentImageOf(shipment, source);
+  if (current !== undefined && current !== stored)
+    shipment.say(name, `the tag ${image} has moved: this machine has another image than the stack`);
+  return stored;
 }

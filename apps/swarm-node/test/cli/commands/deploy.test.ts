@@ -81,6 +81,15 @@ describe("deploy", { timeout: TIMEOUT_MS }, () => {
     expect((await history()).at(-1)).toMatchObject({ Number: 5, RollbackTo: 3 });
   });
 
+  test("two deployments at once take turns", async () => {
+    const tokens = ["one", "two"];
+    const outputs = await Promise.all(tokens.map((TOKEN) => deploy(["--yes"], { env: { TOKEN } })));
+    for (const output of outputs) expect(output).toMatch(/of notes is deployed\.\n$/);
+    expect((await history()).slice(-3)).toMatchObject(
+      [5, 6, 7].map((number) => ({ Number: number, State: "deployed" })),
+    );
+  });
+
   test("stack rm removes it", async () => {
     await cli("stack rm notes");
     expect(JSON.parse(await cli("stack ls --json"))).toEqual([]);

@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { service, stack, StagedStack } from "./staged-stack.ts";
+
+const mounts = [{ type: "volume", source: "data", target: "/data", readOnly: false }] as const;
+
+const spec = (tag: string, digit: string) => {
+  const image = `${tag}@sha256:${digit.repeat(64)}`;
+  return stack([
+    service("db", "1", { container: { image, mounts } }),
+    service("tool", "1", { container: { image } }),
+  ]);
+};
+
+test("the plan says that a tag has moved, and warns for a service with data", async () => {
+  const run = await StagedStack.start();
+  await run.submit(spec("postgres:latest", "a"));
+  await run.pass(1_000);
+  const moved = async (tag: string) =>
+    (await run.plan(spec(tag, "b"))).filter((line) => line.includes("has moved"));
+  expect(await moved("postgres")).toEqual([
+    expect.stringMatching(/^update service db; the tag postgres:latest has moved to another image/),
+    expect.stringMatching(/^update service tool; the tag postgres:latest has moved/),
+    expect.stringMatching(/so db gets another image.* data in \/data\..*pull_policy: missing/),
+  ]);
+  expect(await moved("postgres:17")).toEqual([]);
+});
