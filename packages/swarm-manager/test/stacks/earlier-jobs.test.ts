@@ -166,6 +166,20 @@ describe("a job that has not begun", () => {
     expect(run.running()).toEqual(["web:1"]);
   });
 
+  test("and has a schedule starts with the restored spec", async () => {
+    const run = await StagedStack.start();
+    const labels = { "waggle.schedule": "*/60 * * * *" };
+    for (const version of ["1", "long"])
+      await run.deploy(stack([job("backup", version, { ...onB, labels })]));
+    await run.swarm.updateNode("b", { availability: "pause" });
+    await run.swarm.api.runJob({ id: run.service("backup")!.id, replace: false });
+    await run.pass(1_000);
+    await run.deploy();
+    await run.swarm.updateNode("b", { availability: "active" });
+    await run.pass(2_000);
+    expect([run.created, run.running()]).toEqual([["backup:long", "backup:1"], []]);
+  });
+
   test.each([
     ["a rollback", undefined, {}],
     ["a forced deployment", stack([service("web")]), FORCE],
