@@ -60,7 +60,7 @@ async function shipProject(
     running: new Map(
       running.map(({ Spec: { Name, Labels, TaskTemplate } }) => [
         Name,
-        { image: TaskTemplate.ContainerSpec.Image, given: Labels?.["com.docker.stack.image"] },
+        { image: TaskTemplate.ContainerSpec.Image, given: Labels["com.docker.stack.image"] },
       ]),
     ),
     // They can hold secrets, and a change of them must not restart other services.
