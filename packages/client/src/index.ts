@@ -75,6 +75,7 @@ export type {
   ServiceModeJson,
   ServiceSpecJson,
   StackChangeJson,
+  StackDataJson,
   StackDependencyJson,
   StackJson,
   StackPlanJson,
@@ -91,6 +92,7 @@ export type {
   UserJson,
   UserRequestJson,
   UserRightsJson,
+  VolumeCopyJson,
   VolumeMoveJson,
   VolumeNodeJson,
   WaitingTaskJson,
@@ -99,7 +101,9 @@ export type {
 export type {
   VolumeExportOptions,
   VolumeImportOptions,
+  VolumeListOptions,
   VolumeMoveOptions,
+  VolumeRemoveOptions,
   Volumes,
   VolumeWaitOptions,
 } from "./volumes.ts";

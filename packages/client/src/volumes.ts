@@ -4,7 +4,22 @@ import { ClientError, isClientError } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
 
 const IMPORT_TIMEOUT_MS = 86_400_000;
+const REMOVAL_TIMEOUT_MS = 300_000;
 const POLL_MS = 200;
+
+/** What a list of volumes contains. */
+export interface VolumeListOptions extends CallOptions {
+  /** Also the volumes that nodes have, but no pin names. */
+  readonly all?: boolean | undefined;
+  /** Asks the nodes for sizes, which can take some seconds. */
+  readonly size?: boolean | undefined;
+}
+
+/** What to delete of a volume. The default deadline is five minutes. */
+export interface VolumeRemoveOptions extends CallOptions {
+  /** Deletes only the old copy on this node. */
+  readonly node?: string | undefined;
+}
 
 /** How to move a volume. */
 export interface VolumeMoveOptions extends CallOptions {
@@ -34,7 +49,7 @@ export interface VolumeWaitOptions extends CallOptions {
 
 /** The local volumes that are pinned to a node. */
 export interface Volumes {
-  list(options?: CallOptions): Promise<PinnedVolumeJson[]>;
+  list(options?: VolumeListOptions): Promise<PinnedVolumeJson[]>;
   inspect(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
   /** Begins a move, which the managers carry out. A move to the volume's own node cancels the current one. */
   move(name: string, node: string, options?: VolumeMoveOptions): Promise<PinnedVolumeJson>;
@@ -50,11 +65,14 @@ export interface Volumes {
   waitForMove(begun: PinnedVolumeJson, options?: VolumeWaitOptions): Promise<PinnedVolumeJson>;
   /** Removes the pin, so that the next task chooses a node. Deletes no data. */
   release(name: string, options?: CallOptions): Promise<void>;
+  /** Deletes all copies of a volume that no service mounts, and its pin. Fails with status 503 while its tasks still stop. */
+  remove(name: string, options?: VolumeRemoveOptions): Promise<void>;
 }
 
 export function createVolumes(http: Connection): Volumes {
   return {
-    list: (options) => http.json("GET", "/swarm/volumes", options),
+    list: ({ all, size, ...options } = {}) =>
+      http.json("GET", "/swarm/volumes", { ...options, query: { all, size } }),
     inspect: (name, options) => http.json("GET", path(name), options),
     move: (name, node, { replace, noCopy, ...options } = {}) =>
       http.json("POST", `${path(name)}/move`, { ...options, query: { node, replace, noCopy } }),
@@ -67,6 +85,8 @@ export function createVolumes(http: Connection): Volumes {
       http.json("POST", `${path(name)}/import`, { signal, timeoutMs, query, content }),
     waitForMove: (begun, options = {}) => waitForMove(http, begun, options),
     release: (name, options) => http.send("POST", `${path(name)}/release`, options),
+    remove: (name, { node, signal, timeoutMs = REMOVAL_TIMEOUT_MS } = {}) =>
+      http.send("POST", `${path(name)}/remove`, { signal, timeoutMs, query: { node } }),
   };
 }
 

@@ -85,6 +85,7 @@ const fallbacks: Fallbacks = {
   getVolume: lacks("pinned volumes"),
   moveVolume: lacks("pinned volumes"),
   releaseVolume: lacks("pinned volumes"),
+  removeVolume: lacks("pinned volumes"),
   readAs: lacks("users"),
   writeAs: lacks("users"),
   recordAction: lacks("users"),

@@ -136,6 +136,7 @@ export type {
   RevisionFailureJson,
   RevisionJson,
   StackChangeJson,
+  StackDataJson,
   StackDependencyJson,
   StackJson,
   StackPlanJson,
@@ -155,6 +156,7 @@ export type {
 } from "./types/user.ts";
 export type {
   PinnedVolumeJson,
+  VolumeCopyJson,
   VolumeMoveJson,
   VolumeNodeJson,
   WaitingTaskJson,

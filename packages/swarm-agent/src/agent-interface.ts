@@ -1,4 +1,5 @@
 import type {
+  DataAccess,
   ManagerPeer,
   Task,
   TaskAccess,
@@ -56,6 +57,8 @@ export interface Agent {
   taskUsage(taskIds: readonly string[]): Promise<TaskUsage[]>;
   /** Reads and writes the node's volumes. Aborting `signal` ends all calls. @throws TaskAccessError `unavailable`. */
   volumeAccess(options: StepOptions): Promise<VolumeAccess>;
+  /** Measures the node's volumes and paths, and deletes volumes. Rejects with TaskAccessError `unavailable` without a Docker Engine. */
+  dataAccess?(options: StepOptions): Promise<DataAccess>;
   /** Sends the node's description now if it changed. The agent also does this every 20 seconds. */
   refreshDescription(): void;
   /**

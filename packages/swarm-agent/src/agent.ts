@@ -1,6 +1,7 @@
 import { hasEnded, RESTART_RECORDED } from "@waggle/swarm-state";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type {
+  DataAccess,
   ManagerPeer,
   NodeCondition,
   NodeDescription,
@@ -301,6 +302,14 @@ class NodeAgent implements Agent {
     for (const executor of this.#options.executors) {
       const volumes = await executor.volumes?.(options);
       if (volumes !== undefined) return volumes;
+    }
+    throw new TaskAccessError("unavailable", "it has no Docker Engine");
+  }
+
+  async dataAccess(options: StepOptions): Promise<DataAccess> {
+    for (const executor of this.#options.executors) {
+      const data = await executor.data?.(options);
+      if (data !== undefined) return data;
     }
     throw new TaskAccessError("unavailable", "it has no Docker Engine");
   }

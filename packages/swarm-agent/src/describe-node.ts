@@ -6,7 +6,8 @@ type LastDescriptions = Map<string, ExecutorDescription>;
 
 /**
  * Adds to a node's description what its executors report. Executors that cannot run tasks now are left out, except for
- * their last labels and platform: without these, the managers would stop running tasks whose constraints need them.
+ * their last labels, platform and volumes: without these, the managers would stop running tasks whose constraints need
+ * them, and start a task without its data.
  * @param last The last descriptions, by the name of the executor. It is updated.
  */
 export function describeNode(
@@ -28,6 +29,7 @@ export function describeNode(
   const features = [
     ...new Set([...[node.engine, ...able].flatMap((each) => each.features ?? []), ...platforms]),
   ];
+  const volumes = [...last.values()].find((each) => each.volumes !== undefined)?.volumes;
   const generic = genericOf(node, able);
   const conditions = limitConditions([
     ...(node.conditions ?? []),
@@ -48,6 +50,7 @@ export function describeNode(
       ...(plugins.length === 0 ? {} : { plugins }),
       ...(processLimits.length === 0 ? {} : { processLimits }),
       ...(features.length === 0 ? {} : { features }),
+      ...(volumes && { volumes }),
     },
   };
 }

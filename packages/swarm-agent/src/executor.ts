@@ -1,12 +1,15 @@
 import type {
   ContainerStatus,
+  DataAccess,
   EnginePlugin,
   FileContent,
   GenericResource,
+  KeptVolume,
   Labels,
   LogLine,
   Mount,
   NodeCondition,
+  NodeVolumes,
   PortConfig,
   Task,
   TaskAccess,
@@ -50,6 +53,8 @@ export interface StepOptions {
    * its program has ended, or is unhealthy. `true` takes that back.
    */
   readonly onServing?: ((isServing: boolean) => void) | undefined;
+  /** Call it with the volumes of the task that its spec does not name, as soon as they are known. */
+  readonly onVolumes?: ((volumes: readonly KeptVolume[]) => void) | undefined;
 }
 
 /** How a task ended. */
@@ -98,8 +103,8 @@ export interface Controller {
   shutdown(options: StepOptions): Promise<void>;
   /** Sends SIGKILL at once. */
   terminate(): Promise<void>;
-  /** Kills the task if it still runs, and deletes all of its data on the node, including its logs. */
-  remove(): Promise<void>;
+  /** Kills the task if it still runs, and deletes all of its data on the node, including its logs. Anonymous volumes stay with `keepsVolumes`. */
+  remove(options?: { readonly keepsVolumes?: boolean | undefined }): Promise<void>;
   /** Closes timers, files and watchers. The task continues, and another controller can take it over. Idempotent. */
   release(): Promise<void>;
   /** The last known state of the process or container. `undefined` before it was started. */
@@ -127,6 +132,8 @@ export interface ExecutorDescription {
   readonly processLimits?: readonly string[] | undefined;
   /** Added to `engine.features` of the node. */
   readonly features?: readonly string[] | undefined;
+  /** The named volumes. Tasks go to the node that has theirs. */
+  readonly volumes?: NodeVolumes | undefined;
 }
 
 /** A container that runs on this node, for a task or not. */
@@ -186,6 +193,8 @@ export interface Executor {
   conditions?(): readonly NodeCondition[];
   /** For moves, exports and imports of volumes. Aborting `signal` ends all calls. Optional. */
   volumes?(options: StepOptions): Promise<VolumeAccess | undefined>;
+  /** For the sizes and the removal of volumes. Optional. */
+  data?(options: StepOptions): Promise<DataAccess | undefined>;
   /** Called when the agent stops. Must not stop tasks. */
   close?(): Promise<void>;
 }

@@ -158,6 +158,7 @@ export { restoreCluster, type RestoreClusterOptions } from "./membership/restore
 export type {
   DeployRequest,
   StackChange,
+  StackData,
   StackPlan,
   StackReads,
   StackServiceStatus,
@@ -167,11 +168,15 @@ export type {
 } from "./stacks/stack-api.ts";
 export { revisionChanges, type RevisionChange } from "./stacks/revision-changes.ts";
 export type {
+  VolumeCopyView,
+  VolumeListRequest,
   VolumeMoveRequest,
   VolumeReads,
+  VolumeRemovals,
   VolumeView,
   WaitingTask,
   VolumeWrites,
 } from "./control/volume-api.ts";
 export type { NewInvitation, UserReads, UserWrites } from "./users/user-api.ts";
 export type { OpenVolumes } from "./volumes/attempt.ts";
+export type { OpenData } from "./volumes/measure.ts";

@@ -113,6 +113,7 @@ export {
 export type {
   ContainerStatus,
   DesiredState,
+  KeptVolume,
   LocalRestarts,
   Task,
   TaskState,
@@ -151,7 +152,14 @@ export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";
 export type { ProcessFeature } from "./objects/process-features.ts";
 export type { ExecutorName } from "./objects/executors.ts";
 export { STATE_VERSION, understoodVersion } from "./objects/state-version.ts";
-export { addressKey, jobKey, portKey, replicaKey, STACK_LABEL } from "./tables/index-keys.ts";
+export {
+  addressKey,
+  jobKey,
+  mountedKey,
+  portKey,
+  replicaKey,
+  STACK_LABEL,
+} from "./tables/index-keys.ts";
 export type { AnnotationSearch } from "./tables/annotation-index.ts";
 export {
   findFullBlock,
@@ -266,16 +274,37 @@ export {
   withTemplates,
 } from "./templates/spec-templates.ts";
 export {
+  EXTERNAL_VOLUME_LABEL,
+  externalSourcesOf,
   isVolumeName,
   localSourcesOf,
   localVolumesOf,
   PIN_VOLUMES_LABEL,
+  SHARE_VOLUMES_LABEL,
 } from "./objects/local-volumes.ts";
+export {
+  dataPathOf,
+  hostPathsOf,
+  pathOfPin,
+  pathsOverlap,
+  pinNamesOf,
+} from "./objects/host-paths.ts";
+export type { HostPath } from "./objects/host-paths.ts";
+export { NODE_VOLUMES_MAX } from "./limits.ts";
+export { isReportedVolume } from "./objects/node-volumes.ts";
+export type { NodeVolume, NodeVolumes } from "./objects/node-volumes.ts";
+export type { DataAccess, DataFacts } from "./data-access.ts";
 export type { VolumeUser } from "./objects/local-volumes.ts";
 export { invitedUser, ROLES, userWithKey } from "./objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
-export { volumeId, volumeNamed, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./objects/volume.ts";
-export type { Volume, VolumeMove } from "./objects/volume.ts";
+export {
+  OWN_DATA_SINCE,
+  volumeId,
+  volumeNamed,
+  VOLUME_GROUPS_SINCE,
+  VOLUMES_SINCE,
+} from "./objects/volume.ts";
+export type { Volume, VolumeMove, VolumeReplica } from "./objects/volume.ts";
 export { TAR_BLOCK_BYTES, type TarEntry } from "./tar/header.ts";
 export { type TarVisitor, wholeArchive } from "./tar/scanner.ts";
 export { VOLUME_FILES_FEATURE, type VolumeFiles, type VolumeStageOptions } from "./volume-files.ts";

@@ -79,6 +79,8 @@ export const FORKS_MAX = 4;
 /** Subnets and routes of its machine that a node reports. It leaves out further ones. */
 export const HOST_ROUTES_MAX = 100;
 
+/** Volumes that a node reports. With more, it counts as a node whose volumes are not all known. */
+export const NODE_VOLUMES_MAX = 1_000;
 /** Problems that a node reports at once. It leaves out further ones. */
 export const NODE_CONDITIONS_MAX = 100;
 

@@ -4,6 +4,7 @@ import type { CliIo } from "../cli/context.ts";
 import { printWarnings } from "../cli/output.ts";
 import { describeAddresses } from "./addresses.ts";
 import { followRevision } from "./follow.ts";
+import { describeNewVolumes, renderData } from "./render-data.ts";
 import { renderPlan } from "./render-plan.ts";
 import { repeatWhileDown } from "./repeat.ts";
 import { printRoutes } from "./routes.ts";
@@ -31,6 +32,7 @@ export async function applyToStack(
   const request = options.force === true ? { ...given, Force: true } : given;
   const plan = await planInTurn(client, name, request, { ...options, io });
   io.out(renderPlan(name, plan));
+  io.out(renderData(plan));
   printWarnings(plan.Warnings, io);
   if (options.dryRun === true) return;
   const mustAsk = options.yes !== true && (plan.Changes.length > 0 || options.force === true);
@@ -45,6 +47,7 @@ export async function applyToStack(
     return;
   }
   await followRevision(client, name, revision.Number, io);
+  io.out(await repeatWhileDown(() => describeNewVolumes(client, name, plan), io));
   io.out(`Revision ${revision.Number} of ${name} is deployed.\n`);
   await printAddresses(client, name, io);
 }

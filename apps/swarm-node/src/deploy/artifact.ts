@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import type { BlobReference } from "@waggle/swarm-state";
+import { sizeText } from "../cli/output.ts";
 import type { Shipment } from "./shipment.ts";
 
 const MANIFEST_TYPE = "application/vnd.oci.image.manifest.v1+json";
@@ -73,9 +74,4 @@ export class ArtifactUpload {
     await client.artifacts.create(manifest.digest, { signal });
     return manifest;
   }
-}
-
-/** Such as `41.3 MB`. */
-export function sizeText(bytes: number): string {
-  return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
 }

@@ -121,9 +121,6 @@ function volumeOf(
     );
   const { nocopy: NoCopy, subpath: Subpath, labels } = mount.volume ?? {};
   if (volume === undefined) {
-    report.notice(
-      `each new task gets an empty ${mount.target}. To keep its data, give the volume a name`,
-    );
     return {
       Type: "volume",
       VolumeOptions: mount.volume && { NoCopy, Subpath, Labels: literals(labels ?? {}) },
@@ -142,7 +139,11 @@ function volumeOf(
   return {
     Type: "volume",
     Source: literal(name),
-    VolumeOptions: { NoCopy, Subpath, ...(isExternal === true ? {} : own) },
+    VolumeOptions: {
+      NoCopy,
+      Subpath,
+      ...(isExternal === true ? { Labels: { "waggle.external": "true" } } : own),
+    },
   };
 }
 
@@ -167,7 +168,7 @@ function bindOf({ source = "", bind = {} }: Mount, report: Report): MountJson {
 function noticeNodePath(path: string, report: Report): void {
   if (!SYSTEM_PATH.test(path))
     report.notice(
-      `${path} must exist on the node of each task, and does not move with it. Choose nodes with \`deploy.placement\``,
+      `${path} is a path of the nodes, and must exist there. A task that can write to it stays on its node`,
     );
 }
 

@@ -59,6 +59,11 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
         ...(task.ContainerSpec.Mounts?.some(isLocalVolume) === true && {
           "waggle.pin-volumes": "true",
         }),
+        // Otherwise a task with an anonymous volume, or a `VOLUME` of its image, stops before the next one starts.
+        ...(!isJob &&
+          service.deploy?.update_config?.order === "start-first" && {
+            "waggle.share-volumes": "true",
+          }),
         ...(await routeLabelsOf(context)),
         ...(await folderLabelsOf(context)),
         ...service.deploy?.labels,

@@ -54,7 +54,13 @@ secrets: { token: { environment: TOKEN }, old: { external: true } }`,
   ]);
   expect(TaskTemplate.ContainerSpec.Mounts).toEqual([
     { Type: "volume", Source: "shop_data", Target: "/data", VolumeOptions: { Labels: STACK } },
-    { Type: "volume", Source: "shared", Target: "/shared", ReadOnly: true, VolumeOptions: {} },
+    {
+      Type: "volume",
+      Source: "shared",
+      Target: "/shared",
+      ReadOnly: true,
+      VolumeOptions: { Labels: { "waggle.external": "true" } },
+    },
   ]);
 });
 
@@ -251,7 +257,7 @@ test.each([
   ["build: { secrets: [{ source: s, mode: 0400 }] }", "build.secrets.mode: has no effect"],
   ['network_mode: "${UNSET}"', "network_mode: is empty, so the service is in no network"],
   ['environment: ["${UNSET}"]', "environment: an item without a name is left out"],
-  ['volumes: ["bound:/a"]', "volumes: DIR/data must exist on the node of each task"],
+  ['volumes: ["bound:/a"]', "volumes: DIR/data is a path of the nodes, and must exist there"],
   ["image: process, command: a, expose: [80, 53/udp]", "expose: 53/udp has no effect"],
 ])("%s gets a notice", async (keys, text) => {
   const rest = `secrets: { s: { file: s } }

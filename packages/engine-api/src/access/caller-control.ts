@@ -153,6 +153,7 @@ const TREATMENTS: { readonly [M in keyof FullControlApi]: Treatment<M> } = {
   runJob: "write",
   moveVolume: "write",
   releaseVolume: "write",
+  removeVolume: "write",
 };
 
 async function stackOf(

@@ -35,7 +35,13 @@ export function writeRevision({ failure, ...deployment }: Deployment): RevisionJ
   };
 }
 
-export function writeStackPlan({ version, changes, warnings, waitsFor }: StackPlan): StackPlanJson {
+export function writeStackPlan({
+  version,
+  data,
+  changes,
+  warnings,
+  waitsFor,
+}: StackPlan): StackPlanJson {
   return {
     Version: version,
     Changes: changes.map(({ kind, name, action, details, restarts }) => ({
@@ -46,6 +52,17 @@ export function writeStackPlan({ version, changes, warnings, waitsFor }: StackPl
       Restarts: restarts,
     })),
     Warnings: warnings.map(visibleText),
+    Data: data?.map((place) => ({
+      Kind: place.kind,
+      Name: visibleText(place.name),
+      Target: place.target && visibleText(place.target),
+      Services: place.services,
+      Pinned: place.isPinned,
+      Node: place.node && { ID: place.node.id, Hostname: visibleText(place.node.name) },
+      OtherNodes: place.otherNodes.map(({ name }) => visibleText(name)),
+      StartsEmpty: place.startsEmpty,
+      Bytes: place.bytes,
+    })),
     WaitsFor: waitsFor,
   };
 }

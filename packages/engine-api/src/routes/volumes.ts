@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import type { FullControlApi, VolumeView } from "@waggle/swarm-manager";
-import { hostnameOf, isVolumeName, uploadName, wholeArchive } from "@waggle/swarm-state";
+import { hostnameOf, isVolumeName, pathOfPin, uploadName, wholeArchive } from "@waggle/swarm-state";
 import type { Labels, Node, VolumeAccess } from "@waggle/swarm-state";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
@@ -18,9 +18,20 @@ import { importable, throughEngine, wayOf } from "./volume-ways.ts";
 
 /** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
 export function addVolumeRoutes(router: Router): void {
-  router.on("GET", "/swarm/volumes", "read", async ({ ports }) => {
+  router.on("GET", "/swarm/volumes", "read", async ({ ports, query }) => {
     const control = requireControl(ports);
-    return json(await writeVolumes(control, await control.listVolumes()));
+    const all = strictBooleanParameter(query, "all");
+    const withSizes = strictBooleanParameter(query, "size");
+    return json(await writeVolumes(control, await control.listVolumes({ all, withSizes })));
+  });
+  router.onStrict("/swarm/volumes/:name/remove", "admin", ["node"], async (exchange) => {
+    const control = requireControl(exchange.ports);
+    const node = exchange.query.get("node");
+    // An empty variable in a script must not delete all copies.
+    if (node === "") throw new EngineApiError(400, "the node's name is empty. Nothing changed");
+    const nodeId = node === null ? undefined : await findId(control, "node", node);
+    await control.removeVolume({ name: nameOf(exchange), nodeId });
+    return empty();
   });
   router.on("GET", "/swarm/volumes/:name", "read", async (exchange) =>
     json(await jsonOf(exchange)),
@@ -54,7 +65,7 @@ export function addVolumeRoutes(router: Router): void {
 
 function nameOf({ params }: Exchange): string {
   const { name = "" } = params;
-  if (isVolumeName(name)) return name;
+  if (isVolumeName(name) || pathOfPin(name) !== undefined) return name;
   throw new EngineApiError(400, "a volume's name has 2 to 255 letters, digits and signs _.-");
 }
 
@@ -189,7 +200,8 @@ async function writeVolumes(
   views: readonly VolumeView[],
 ): Promise<PinnedVolumeJson[]> {
   const ids = new Set(
-    views.flatMap(({ volume }) => [
+    views.flatMap(({ volume, copies = [] }) => [
+      ...copies.map(({ nodeId }) => nodeId),
       volume.nodeId,
       volume.move?.toNodeId ?? "",
       ...(volume.formerNodeIds ?? []),
@@ -206,14 +218,20 @@ async function writeVolumes(
   };
   return views.map(
     ({
-      volume: { name, nodeId, formerNodeIds = [], move, failure, partialImportId },
+      volume: { name, nodeId, formerNodeIds = [], move, failure, partialImportId, owner, replica },
       services,
+      copies,
+      isUnpinned,
       waiting = [],
     }) => ({
       Name: name,
       Node: nodeId === "" ? undefined : nodeOf(nodeId),
       Services: services,
       FormerNodes: formerNodeIds.map(nodeOf),
+      Copies: copies?.map((copy) => ({ Node: nodeOf(copy.nodeId), Bytes: copy.bytes })),
+      Stack: owner === "" ? undefined : owner,
+      Target: replica && visibleText(replica.target),
+      Unpinned: isUnpinned,
       Move: move && {
         ID: move.id,
         GroupID: move.groupId,

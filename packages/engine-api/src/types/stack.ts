@@ -60,8 +60,30 @@ export interface StackPlanJson {
   /** Empty if the stack is as wanted. */
   readonly Changes: readonly StackChangeJson[];
   readonly Warnings: readonly string[];
+  /** Each place in which the stack keeps data. Absent from earlier releases. */
+  readonly Data?: readonly StackDataJson[] | undefined;
   /** The revision that must end before the request is accepted. */
   readonly WaitsFor?: number | undefined;
+}
+
+/** A place in which a stack keeps data. */
+export interface StackDataJson {
+  /** `image`: an anonymous volume, or a `VOLUME` of the image. It is known once a task has had it. */
+  readonly Kind: "volume" | "image" | "path";
+  /** The name of the volume, or the path of the host. */
+  readonly Name: string;
+  /** Only for `image`: where the container has it. */
+  readonly Target?: string | undefined;
+  readonly Services: readonly string[];
+  /** If not, each node that runs one of the services has its own data. */
+  readonly Pinned: boolean;
+  /** Where the data is, or would be. Absent without a pin, or if no task would be placed. */
+  readonly Node?: { readonly ID: string; readonly Hostname: string } | undefined;
+  /** Host names of further nodes that have a volume of this name. */
+  readonly OtherNodes: readonly string[];
+  readonly StartsEmpty: boolean;
+  /** Absent if the node has not answered in time. */
+  readonly Bytes?: number | undefined;
 }
 
 /** The change of one object. */

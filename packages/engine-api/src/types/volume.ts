@@ -7,6 +7,13 @@ export interface VolumeNodeJson {
   readonly State: string;
 }
 
+/** A volume on one node. */
+export interface VolumeCopyJson {
+  readonly Node: VolumeNodeJson;
+  /** Only in a list with `size`, and if the node has answered in time. */
+  readonly Bytes?: number | undefined;
+}
+
 /** A move or an import that is under way. */
 export interface VolumeMoveJson {
   readonly ID: string;
@@ -28,7 +35,7 @@ export interface WaitingTaskJson {
   readonly Problem?: string | undefined;
 }
 
-/** A local volume whose tasks run only on its node. Not part of Docker's API. */
+/** A local volume whose tasks run only on its node; or a path of the host, named `SERVICE.SLOT:PATH`. Not part of Docker's API. */
 export interface PinnedVolumeJson {
   readonly Name: string;
   /** Absent if the volume was released. */
@@ -37,6 +44,14 @@ export interface PinnedVolumeJson {
   readonly Services: readonly string[];
   /** Nodes that had it before. Each keeps its copy until a user removes it. */
   readonly FormerNodes: readonly VolumeNodeJson[];
+  /** All nodes that have it now, also `Node`. Absent from earlier releases. */
+  readonly Copies?: readonly VolumeCopyJson[] | undefined;
+  /** The stack that created it. */
+  readonly Stack?: string | undefined;
+  /** Of a volume or a path that belongs to one replica: where the container has it. */
+  readonly Target?: string | undefined;
+  /** Only in a list with `all`: nodes have it, but no pin names it. */
+  readonly Unpinned?: boolean | undefined;
   readonly Move?: VolumeMoveJson | undefined;
   /** Why the last move or import failed. */
   readonly Failure?: string | undefined;

@@ -103,3 +103,6 @@ export const USAGE_ANSWER_MS = 5_000;
 
 /** Time between a manager's connections for such reports. Many handshakes at once would hold up its other work. */
 export const USAGE_DIAL_GAP_MS = 3;
+
+/** Time for a node to measure or delete a volume. The manager may set a shorter deadline. */
+export const DATA_ANSWER_MS = 300_000;

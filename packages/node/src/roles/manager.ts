@@ -55,6 +55,7 @@ import { createManagerChannels } from "../peer/rpc/manager-channels.ts";
 import { ArtifactStore } from "./artifacts/artifact-store.ts";
 import { serveManager } from "./serve-manager.ts";
 import { hadLog, logFolderOf, witnessOf } from "./member-files.ts";
+import { connectData } from "../protocols/data/calls.ts";
 import { connectVolumes } from "../protocols/volumes/client.ts";
 
 export type ManagerIdentity = Identity & {
@@ -220,6 +221,7 @@ function settingsOf(
     issuer: routeIssuer(platform),
     sharedSecret: swarmSecret && toBase64(swarmSecret),
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
+    openData: (node, signal) => connectData(options.network, node, signal),
     openVolumes: (node, signal) => connectVolumes(options.network, node, signal),
     nextTime,
     holdStateVersion: options.holdsUpgrade,

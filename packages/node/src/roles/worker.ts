@@ -25,6 +25,7 @@ import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";
 import type { NodeContext } from "../base/context.ts";
 import { serveTaskAccess } from "../protocols/task-access/serve-tasks.ts";
+import { serveData } from "../protocols/data/calls.ts";
 import { serveUsage } from "../protocols/usage/calls.ts";
 import { serveVolumes } from "../protocols/volumes/serve-volumes.ts";
 
@@ -103,6 +104,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   network.serve(PROTOCOLS.logs.name, (connection) => void logs(connection));
   serveTaskAccess(network, agent, options.logger);
   serveVolumes(network, agent, options.logger);
+  serveData(network, agent, options.logger);
   serveUsage(network, agent);
   network.serve(PROTOCOLS.doctor.name, (connection) => {
     const { host } = parseAddress(identity.current.advertiseAddress);

@@ -106,7 +106,7 @@ export class Restarter {
 
   async #restart(runner: TaskRunner, signal: AbortSignal): Promise<void> {
     const { executors, files, clock, logger, runAgain } = this.#options;
-    const { timestampMs: endedAtMs, appliedAtMs, error, localRestarts } = runner.status();
+    const { timestampMs: endedAtMs, appliedAtMs, error, localRestarts, volumes } = runner.status();
     const count = (localRestarts?.count ?? 0) + 1;
     const status: TaskStatus = {
       state: "ready",
@@ -116,6 +116,7 @@ export class Restarter {
       error: "",
       container: undefined,
       localRestarts: { count, endedAtMs, error },
+      ...(volumes && { volumes }),
     };
     const task: Task = { ...runner.task(), status };
     const executor = executors.find((each) => each.supports(task));

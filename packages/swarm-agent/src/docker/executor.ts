@@ -1,6 +1,6 @@
 import { hostname, uptime } from "node:os";
 import { resolve } from "node:path";
-import { executorFor } from "@waggle/swarm-state";
+import { executorFor, STACK_LABEL } from "@waggle/swarm-state";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
 import type { Executor } from "../executor.ts";
@@ -12,6 +12,8 @@ import { createEndedStopper } from "./container/ended-containers.ts";
 import { setContainerAside } from "./container/previous-container.ts";
 import { ExitPoll } from "./container/exit-poll.ts";
 import { createLocalProcesses } from "./container/local-processes.ts";
+import type { EngineData } from "./data/engine-data.ts";
+import { VolumeInventory } from "./data/inventory.ts";
 import { EngineClient } from "./engine/client.ts";
 import { EngineConditions } from "./engine/conditions.ts";
 import { listContainers, removeContainer } from "./engine/containers.ts";
@@ -48,11 +50,14 @@ export interface DockerExecutor extends Executor {
 export function createDockerExecutor(options: DockerExecutorOptions): DockerExecutor {
   validateDockerOptions(options);
   const parts = createParts(options);
-  const { bundles, engine, files, images, watch } = parts;
+  const { bundles, engine, images, watch } = parts;
   const ownLabel = `${NODE_LABEL}=${options.nodeId}`;
   const conditions = new EngineConditions(parts);
   const stopEnded = createEndedStopper(parts, options.nodeId);
   let volumes: EngineVolumes | undefined;
+  const inventory = new VolumeInventory(parts);
+  let data: EngineData | undefined;
+  let isOver: ((taskId: string) => boolean) | undefined;
   let opened: AbortController | undefined;
   return {
     name: "docker",
@@ -60,11 +65,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     controller: (task, context) =>
       Promise.resolve(new ContainerController({ task, context, parts })),
     reset: (task) => setContainerAside(engine, task),
-    heldTaskIds: async () => {
-      const containers = await listContainers(engine, { label: [ownLabel] });
-      const ids = containers.flatMap(({ labels }) => labels.get(TASK_LABEL) ?? []);
-      return [...new Set([...ids, ...(await files.taskIds())])];
-    },
+    heldTaskIds: () => heldTaskIds(parts, ownLabel),
     runningContainers: (step) => listRunningContainers(engine, options.nodeId, step),
     discard: (taskId) => discard(parts, ownLabel, taskId),
     removeUnused: () => parts.engineNetworks.removeUnused(),
@@ -73,29 +74,41 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       volumes ??= new EngineVolumes(engine, options.nodeId);
       return volumes.access(signal);
     },
+    data: async () => {
+      const { EngineData } = await import("./data/engine-data.ts");
+      return (data ??= new EngineData(parts, (taskId) => isOver?.(taskId) === true));
+    },
     openAttachments: async (attachmentOptions) => {
       const { Attachments } = await import("./attachments/attachments.ts");
       return new Attachments(parts, attachmentOptions);
     },
-    open: ({ onChange, hasEnded }) => {
+    open: async ({ onChange, hasEnded }) => {
+      isOver = hasEnded;
       opened?.abort();
       opened = new AbortController();
+      const { signal } = opened;
       bundles.open();
-      void conditions.watchDisk(onChange, opened.signal);
-      void conditions.watchFirewall(options.nodeId, onChange, opened.signal);
-      const hourly = {
-        clock: parts.clock,
-        intervalMs: STORED_IMAGE_CHECK_MS,
-        signal: opened.signal,
-      };
+      void conditions.watchDisk(onChange, signal);
+      void conditions.watchFirewall(options.nodeId, onChange, signal);
+      const hourly = { clock: parts.clock, intervalMs: STORED_IMAGE_CHECK_MS, signal };
       if (options.artifacts !== undefined) void repeat(hourly, () => images.stored.removeUnused());
       const onRunning = (taskId: string): void => {
         if (hasEnded?.(taskId) === true) void stopEnded(taskId);
       };
-      return watch.open({ onChange, onRunning });
+      const onEngineChange = (): void => {
+        inventory.retry();
+        onChange();
+      };
+      await Promise.all([
+        watch.open({ onChange: onEngineChange, onRunning }),
+        inventory.open(onChange, signal),
+      ]);
     },
     conditions: () => conditions.current(),
-    describe: () => describeEngine(watch.info(), bundles.features),
+    describe: () => {
+      const description = describeEngine(watch.info(), bundles.features);
+      return description && { ...description, volumes: inventory.current() };
+    },
     close: () => {
       opened?.abort();
       images.close();
@@ -106,12 +119,20 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
   };
 }
 
+async function heldTaskIds({ engine, files }: ExecutorParts, ownLabel: string): Promise<string[]> {
+  const containers = await listContainers(engine, { label: [ownLabel] });
+  const ids = containers.flatMap(({ labels }) => labels.get(TASK_LABEL) ?? []);
+  return [...new Set([...ids, ...(await files.taskIds())])];
+}
+
 async function discard(parts: ExecutorParts, ownLabel: string, taskId: string): Promise<void> {
   const { engine, files } = parts;
   try {
     const label = [ownLabel, `${TASK_LABEL}=${taskId}`];
     for (const container of await listContainers(engine, { label })) {
-      await removeContainer(engine, container.id);
+      // Without the task's record, it is unknown whether its replica keeps them.
+      const keepsVolumes = container.labels.has(STACK_LABEL);
+      await removeContainer(engine, container.id, { keepsVolumes });
       await parts.engineNetworks.release(taskId, container.networks);
     }
   } catch (error) {

@@ -137,3 +137,18 @@ export const EXIT_POLL_MS = 25;
 
 /** The interval is that much longer for each such number of them. */
 export const EXIT_POLL_PROCESSES = 100;
+
+/** How often the volumes are listed without an event. */
+export const INVENTORY_INTERVAL_MS = 60_000;
+
+/** Least time between two lists of the volumes. Each change of the list is a write of the managers. */
+export const INVENTORY_PAUSE_MS = 250;
+
+/** How long a manager's question waits for the size of a volume. Then the last known size is the answer. */
+export const MEASURE_WAIT_MS = 2_000;
+
+/** The count of a size is given up after this time. */
+export const MEASURE_MS_MAX = 300_000;
+
+/** Places whose last size is kept. */
+export const MEASURED_PLACES_MAX = 1_000;

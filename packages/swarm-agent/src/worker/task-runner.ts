@@ -129,7 +129,7 @@ export class TaskRunner {
     await this.#end();
     const controller = await this.controller().catch(() => undefined);
     try {
-      await controller?.remove();
+      await controller?.remove({ keepsVolumes: this.#task.keptVolumes !== undefined });
     } catch (error) {
       // The worker forgets this runner, and removes what is left without a controller.
       await controller?.release();
@@ -213,7 +213,11 @@ export class TaskRunner {
     const expired = new AbortController();
     deadline.begin((error) => expired.abort(error));
     try {
-      const options = { signal, onProgress: this.#showProgress(signal, deadline) };
+      const options = {
+        signal,
+        onProgress: this.#showProgress(signal, deadline),
+        onVolumes: this.#noteVolumes,
+      };
       return await orAborted(this.#execute(deadline.step, options), expired.signal);
     } finally {
       deadline.end();
@@ -225,7 +229,7 @@ export class TaskRunner {
   }
 
   async #execute(step: Step, options: StepOptions): Promise<TaskStatus> {
-    const { signal } = options;
+    const { signal, onVolumes } = options;
     const { onServing } = this.#options;
     switch (step) {
       case "accept":
@@ -242,7 +246,7 @@ export class TaskRunner {
       case "start":
         return this.#start(await this.controller(), options);
       case "wait":
-        return this.#exited(await (await this.controller()).wait({ signal, onServing }));
+        return this.#exited(await (await this.controller()).wait({ signal, onServing, onVolumes }));
       case "shutdown":
         onServing?.(false);
         await (await this.controller()).shutdown({ signal });
@@ -271,7 +275,7 @@ export class TaskRunner {
 
   #statusOf(state: TaskState, error: string, controller: Controller | undefined): TaskStatus {
     const ports = controller?.ports?.() ?? this.#status.ports;
-    const { localRestarts } = this.#status;
+    const { localRestarts, volumes } = this.#status;
     return {
       state,
       timestampMs: this.#options.clock.now(),
@@ -282,6 +286,7 @@ export class TaskRunner {
       container: controller?.status() ?? this.#status.container,
       ...(ports === undefined ? {} : { ports }),
       ...(localRestarts && { localRestarts }),
+      ...(volumes && { volumes }),
     };
   }
 
@@ -296,8 +301,13 @@ export class TaskRunner {
     };
   }
 
+  /** The volumes of a container never change. */
+  readonly #noteVolumes: StepOptions["onVolumes"] = (volumes) => {
+    if (volumes.length > 0 && this.#status.volumes === undefined) this.#note({ volumes });
+  };
+
   /** Reports news within the present state. */
-  #note(news: Pick<TaskStatus, "message"> | Pick<TaskStatus, "error">): void {
+  #note(news: Partial<Pick<TaskStatus, "message" | "error" | "volumes">>): void {
     this.#status = { ...this.#status, ...news, timestampMs: this.#options.clock.now() };
     if (!this.#silent) this.#options.onStatus(this.#status);
   }

@@ -225,7 +225,8 @@ export class Worker {
   #repeatIfBehind(task: Task, own: TaskStatus): void {
     const isAhead =
       taskStateRank(own.state) > taskStateRank(task.status.state) ||
-      own.localRestarts?.count !== task.status.localRestarts?.count;
+      own.localRestarts?.count !== task.status.localRestarts?.count ||
+      (own.volumes !== undefined && task.status.volumes === undefined);
     if (isAhead) this.#options.report(task.id, own);
   }
 

@@ -1,12 +1,14 @@
 import {
   executorFor,
   CREATE_SUBPATH_LABEL,
+  EXTERNAL_VOLUME_LABEL,
   PIN_VOLUMES_LABEL,
   STACK_LABEL,
 } from "@waggle/swarm-state";
 import type { ContainerSpec, FileReference, Labels, Mount, Privileges } from "@waggle/swarm-state";
 import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.ts";
-import { ownerText, owns, ownsStack, stackOfName, whyForeignName } from "./ownership.ts";
+import { ownerText, owns, ownsStack, stackOfName } from "./ownership.ts";
+import { volumeName } from "./volume-rules.ts";
 
 /** Containers have these anyway, unless they drop them. */
 const DEFAULT_CAPABILITIES = [
@@ -39,9 +41,6 @@ const SYSCTLS = [
   "net.ipv4.tcp_syncookies",
 ];
 
-/** A slot cannot change which stack has the name, if no `_` follows it. Other templates could give any name. */
-const VOLUME_NAME = /^[\w.-]+(?:\{\{ *\.Task\.Slot *\}\}[a-zA-Z\d.-]*)?$/;
-
 /** Engines take this for the start of the id of any image that they have. */
 const IMAGE_ID = /^(?:sha256:)?[\da-f]+$/;
 
@@ -71,20 +70,9 @@ const engineLabels: Rule<Labels> = (labels, scope) => {
   const stack = labels[STACK_LABEL];
   if (stack !== undefined && !ownsStack(scope.caller, stack)) return `the label of another stack`;
   const isReserved = (name: string): boolean =>
-    name.startsWith("waggle.") && name !== PIN_VOLUMES_LABEL && name !== CREATE_SUBPATH_LABEL;
+    name.startsWith("waggle.") &&
+    ![PIN_VOLUMES_LABEL, CREATE_SUBPATH_LABEL, EXTERNAL_VOLUME_LABEL].includes(name);
   return keys((name) => (isReserved(name) ? `the label ${name}` : undefined))(labels, scope);
-};
-
-/** Engines know a volume only by its name. */
-const volumeName: Rule<string> = (name, scope) => {
-  if (name === "") return undefined;
-  if (!VOLUME_NAME.test(name))
-    return "a template other than {{.Task.Slot}} at the end of a volume's name";
-  const why = whyForeignName(scope, name);
-  if (why !== undefined) return `the volume ${name}, which ${why}`;
-  const users = [...scope.view.listBy("service", "volume", name)].map(({ spec }) => spec);
-  const other = users.some((spec) => owns(scope.caller, spec)) ? undefined : users[0];
-  return other && `the volume ${name}, which service ${other.name} uses`;
 };
 
 const mountFields = fields<Mount>({

@@ -25,6 +25,7 @@ import {
   whyForeignName,
 } from "./ownership.ts";
 import { networkRule, serviceRule, specRule } from "./service-rules.ts";
+import { isOwnPin } from "./volume-rules.ts";
 
 /** A write of one object. At least one of the two is present. */
 interface Write<T> {
@@ -67,9 +68,8 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
   revision: any,
   artifact: any,
   volume: (scope, write) => {
-    const isPin =
-      write.before === undefined && whyForeignName(scope, write.object.name) === undefined;
-    if (!isPin) forAdministrators(scope, write);
+    const { before, after } = write;
+    if (after === undefined || !isOwnPin(scope, before, after)) forAdministrators(scope, write);
   },
 };
 

@@ -29,7 +29,7 @@ import type { JobReads, JobWrites } from "../schedules/job-api.ts";
 import type { ArtifactWrites } from "./methods/artifact.ts";
 import type { CallerReads, CallerWrites } from "./methods/caller.ts";
 import type { UserReads, UserWrites } from "../users/user-api.ts";
-import type { VolumeReads, VolumeWrites } from "./volume-api.ts";
+import type { VolumeReads, VolumeRemovals, VolumeWrites } from "./volume-api.ts";
 
 /** A node with its current role in the Raft group, which is not part of the stored state. */
 export interface NodeView {
@@ -218,6 +218,7 @@ export interface ControlWrites
     ArtifactWrites,
     StackWrites,
     UserWrites,
+    VolumeRemovals,
     VolumeWrites,
     JobWrites {
   updateCluster(request: {

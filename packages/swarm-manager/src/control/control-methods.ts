@@ -17,7 +17,7 @@ import { serviceReads, serviceWrites } from "./methods/service.ts";
 import { stackReads, stackWrites } from "./methods/stack.ts";
 import { taskReads } from "./methods/task.ts";
 import { userReads, userWrites } from "../users/methods.ts";
-import { volumeReads, volumeWrites } from "./methods/volume.ts";
+import { volumeReads, volumeRemovals, volumeWrites } from "./methods/volume.ts";
 
 /** All reads of the control API. The API and its retries are generated from this table. */
 export const READ_METHODS: ReadMethods<ControlReads> = {
@@ -60,6 +60,7 @@ export const WRITE_METHODS: WriteMethods<ControlWrites> = {
     callerWrites(() => WRITE_METHODS),
   ),
   ...since(9, userWrites),
+  ...since(10, volumeRemovals),
 };
 
 function since<T extends Partial<WriteMethods<ControlWrites>>>(stateVersion: number, writes: T): T {

@@ -9,6 +9,7 @@ import {
   FORWARD_RETRY_DELAY_MS_MIN,
   FORWARD_RETRY_FOR_MS,
 } from "./limits.ts";
+import type { CallerCall } from "./methods/caller.ts";
 
 /** Options of {@link createForwardingControlApi}. */
 export interface ForwardingOptions {
@@ -56,7 +57,7 @@ export function createForwardingControlApi(options: ForwardingOptions): ControlA
     api[name] = (request) =>
       retryWhileUndone(options, (deadlineMs) => {
         if (options.isLeader()) return call(local, name, [request]);
-        const { timeoutMs } = WRITE_METHODS[name];
+        const timeoutMs = timeoutOf(name, request);
         const leftMs = timeoutMs ?? Math.max(0, deadlineMs - options.clock.now());
         return withDeadline(options.clock, leftMs, (signal) =>
           options.call(name, request, timeoutMs === undefined ? { signal } : { signal, timeoutMs }),
@@ -110,4 +111,11 @@ function pause(
     const cancel = clock.setTimer(delayMs, end);
     const unsubscribe = onLeaderChanged?.(end);
   });
+}
+
+/** A call for a user takes as long as the method in it. */
+function timeoutOf(name: ControlWrite, request: unknown): number | undefined {
+  const { method = "" } = name === "writeAs" ? (request as Partial<CallerCall>) : {};
+  return WRITE_METHODS[Object.hasOwn(WRITE_METHODS, method) ? (method as ControlWrite) : name]
+    .timeoutMs;
 }

@@ -6,6 +6,7 @@ import type { Clock } from "../clock.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
 import type { GossipPort } from "../ports/gossip.ts";
 import type { NextTime } from "../schedules/times.ts";
+import type { OpenData } from "../volumes/measure.ts";
 import type { ManagerView } from "./control-api.ts";
 import type { MembershipPort } from "../ports/membership.ts";
 
@@ -29,6 +30,8 @@ export interface ControlContext {
   readonly systemClock?: Pick<Clock, "now"> | undefined;
   /** Checks the schedules of jobs. Default: they are refused. */
   readonly nextTime?: NextTime | undefined;
+  /** For the sizes and the removal of volumes. Default: no node can be asked. */
+  readonly openData?: OpenData | undefined;
   /** For explanations. Default: they name only suspicions that are stored in the state. */
   readonly gossip?: Pick<GossipPort, "stateOf" | "suspicionOf"> | undefined;
 }

@@ -8,6 +8,21 @@ export interface WaitingTask {
   readonly problem?: string | undefined;
 }
 
+/** A node that has a volume. */
+export interface VolumeCopyView {
+  readonly nodeId: string;
+  /** Only if sizes were asked for, and the node has answered. */
+  readonly bytes?: number | undefined;
+}
+
+/** What a list of volumes contains. */
+export interface VolumeListRequest {
+  /** Also the volumes that nodes have, but no pin names. Default: no. */
+  readonly all?: boolean | undefined;
+  /** Asks the nodes, which can take some seconds. Default: no. */
+  readonly withSizes?: boolean | undefined;
+}
+
 /** A volume with its users. */
 export interface VolumeView {
   readonly volume: Volume;
@@ -17,6 +32,10 @@ export interface VolumeView {
   readonly waiting?: readonly WaitingTask[] | undefined;
   /** The labels with which a service would create it. */
   readonly labels?: Labels | undefined;
+  /** All nodes that have it, also the one of its pin. */
+  readonly copies?: readonly VolumeCopyView[] | undefined;
+  /** No pin names it. `volume` has only its name then. */
+  readonly isUnpinned?: boolean | undefined;
 }
 
 /** A request to bring a volume to a node. The other volumes of its users come with it, unless `withoutCopy` is set. */
@@ -33,7 +52,7 @@ export interface VolumeMoveRequest {
 
 /** Reads of pinned volumes. */
 export interface VolumeReads {
-  listVolumes(): Promise<readonly VolumeView[]>;
+  listVolumes(request?: VolumeListRequest): Promise<readonly VolumeView[]>;
   getVolume(name: string): Promise<VolumeView>;
 }
 
@@ -46,4 +65,16 @@ export interface VolumeWrites {
   moveVolume(request: VolumeMoveRequest): Promise<Volume>;
   /** Removes the pin, so that the next task chooses a node. Deletes no data. Fails while a task runs with the volume. */
   releaseVolume(request: { readonly name: string }): Promise<void>;
+}
+
+/** Deletes the data of volumes. */
+export interface VolumeRemovals {
+  /**
+   * Deletes all copies of a volume that no service mounts, and its pin. With `nodeId`, deletes only the old copy on that
+   * node. Of a path of the host, it removes only the pin. Fails with `unavailable` while tasks that had it still stop.
+   */
+  removeVolume(request: {
+    readonly name: string;
+    readonly nodeId?: string | undefined;
+  }): Promise<void>;
 }

@@ -110,6 +110,7 @@ function isSameAssignment(a: Task, b: Task): boolean {
     a.isOneOfMany === b.isOneOfMany &&
     deepEqual(a.spec, b.spec) &&
     deepEqual(a.service, b.service) &&
+    deepEqual(a.keptVolumes, b.keptVolumes) &&
     deepEqual(a.addresses, b.addresses) &&
     deepEqual(a.hostPorts, b.hostPorts)
   );

@@ -1,8 +1,10 @@
-import { localVolumesOf, PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
+import { localVolumesOf, pathOfPin, PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Task, View, Volume, VolumeMove } from "@waggle/swarm-state";
+import { meetsConstraints } from "../planner/placement.ts";
 import { byAge } from "../planner/replicas.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
-import { doubtOf } from "../planner/volumes/filters.ts";
+import { mayDiffer } from "../planner/volumes/copies.ts";
+import { doubtOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
 import { placeOf, waysOut } from "../volumes/ways-out.ts";
 import { info, problem } from "./context.ts";
@@ -12,6 +14,8 @@ import { FINDINGS_MAX } from "./limits.ts";
 import type { Obstacle } from "./obstacles.ts";
 import type { Topic } from "./task-findings.ts";
 import { bytesText, namedNode, namedTask, nodeArgument, nodeNames } from "./words.ts";
+
+const UNPIN_ADVICE = `If the service can do without these files, deploy it with \`${PIN_VOLUMES_LABEL}: "false"\` in \`deploy.labels\`.`;
 
 /** Why a pending task cannot run on the node of its volumes. `undefined` if it can, or has no such volume. */
 export function waitsForVolume(
@@ -31,13 +35,15 @@ export function waitsForVolume(
     });
   }
   const [first] = volumes;
-  if (first === undefined) return undefined;
+  if (first === undefined) return withSeveralCopies(view, task);
   const node = view.get("node", first.nodeId);
   const obstacles = node && tryOn(node);
   if (obstacles?.length === 0) return undefined;
   const related = volumes.map(({ nodeId }) => namedNode(view, nodeId));
   const parts = { atMs: task.createdAtMs, related };
-  const places = volumes.map(({ name, nodeId }) => `volume ${name} on ${placeOf(view, nodeId)}`);
+  const places = volumes.map(
+    ({ name, nodeId }) => `${placeText(name)} on ${placeOf(view, nodeId)}`,
+  );
   const text = `It waits for ${places.join(", and for ")}.`;
   const apart = volumes.filter(({ nodeId }) => nodeId !== first.nodeId);
   if (node !== undefined && apart.length > 0) {
@@ -58,8 +64,35 @@ export function waitsForVolume(
     advice: [
       ...(node === undefined ? [] : [`For ${name}: ${remedies.join("; and ")}.`]),
       ...volumes.flatMap((volume) => waysOut(view, volume)),
+      ...(volumes.every(({ replica }) => replica !== undefined) ? [UNPIN_ADVICE] : []),
     ],
   });
+}
+
+function withSeveralCopies(view: View, task: Task): Finding | undefined {
+  const pins = new VolumePins(view);
+  for (const name of pins.namesOf(task, view.get("service", task.serviceId))) {
+    const copies = pins
+      .homeOf(name)
+      .copies?.filter(({ node }) => meetsConstraints(node, task.spec));
+    if (copies === undefined || !mayDiffer(copies)) continue;
+    const nodes = nodeNames(
+      view,
+      copies.map(({ node }) => node.id),
+    );
+    return problem(
+      "waits-for-volume",
+      `It waits because volume ${name} has several copies: on ${nodes}.`,
+      {
+        atMs: task.createdAtMs,
+        advice: [
+          "Compare their sizes: `swarm-node volume ls --all`.",
+          `Choose the copy that counts: \`swarm-node volume move ${name} NODE --no-copy\`.`,
+        ],
+      },
+    );
+  }
+  return undefined;
 }
 
 function moving(view: View, name: string, move: VolumeMove): Finding {
@@ -79,7 +112,8 @@ function moving(view: View, name: string, move: VolumeMove): Finding {
 export function volumeTopics(view: View, task: Task, history: readonly Task[]): Topic[] {
   if (!isLive(task) || !wasAssigned(task)) return [];
   const pinned = pinnedVolumesOf(view, task);
-  return localVolumesOf(task).map((name): Topic => {
+  const paths = pinned.map(({ name }) => name).filter((name) => pathOfPin(name) !== undefined);
+  return [...localVolumesOf(task), ...paths].map((name): Topic => {
     const volume = pinned.find((each) => each.name === name);
     if (volume?.nodeId === task.nodeId)
       return { key: `pinned/${name}`, explain: () => pinnedHere(view, task, volume) };
@@ -90,18 +124,20 @@ export function volumeTopics(view: View, task: Task, history: readonly Task[]): 
   });
 }
 
-function pinnedHere(view: View, task: Task, { name, nodeId, failure }: Volume): Finding {
+function pinnedHere(view: View, task: Task, { name, nodeId, failure, replica }: Volume): Finding {
   const node = namedNode(view, nodeId);
   const { mode, update } = view.get("service", task.serviceId)?.spec ?? {};
-  const isShared = localVolumesOf({ ...task, slot: task.slot + 1 }).includes(name);
+  const isShared =
+    replica === undefined && localVolumesOf({ ...task, slot: task.slot + 1 }).includes(name);
   const replicas = isShared && mode?.type === "replicated" ? mode.replicas : 1;
   const who = replicas > 1 ? `all ${replicas} replicas run` : "it runs";
   return info(
     "volume-pinned",
-    `Volume ${name} is pinned to node ${node.name}, so ${who} only there.`,
+    `${subjectOf(name)} is pinned to node ${node.name}, so ${who} only there.`,
     {
       details: [
-        ...(update?.order === "start-first"
+        ...(replica === undefined ? [] : [`it has the data of ${replica.target}`]),
+        ...(update?.order === "start-first" && replica === undefined
           ? ["with the update order start-first, the old and the new task use it at once"]
           : []),
         ...(failure === undefined ? [] : [`the last move failed: ${failure}`]),
@@ -186,7 +222,7 @@ export function volumesOfNode(view: View, node: Node): readonly Finding[] {
   const findings: Finding[] = [];
   for (const volume of view.listBy("volume", "node", node.id)) {
     if (findings.length === FINDINGS_MAX) break;
-    const text = `Volume ${volume.name} is pinned to it, so tasks with that volume run nowhere else.`;
+    const text = `${subjectOf(volume.name)} is pinned to it, so tasks with that volume run nowhere else.`;
     findings.push(
       isAway
         ? problem("volume-pinned", text, { advice: waysOut(view, volume) })
@@ -194,4 +230,8 @@ export function volumesOfNode(view: View, node: Node): readonly Finding[] {
     );
   }
   return findings;
+}
+
+function subjectOf(name: string): string {
+  return placeText(name).replace(/^./, (first) => first.toUpperCase());
 }

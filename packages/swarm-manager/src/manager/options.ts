@@ -13,6 +13,7 @@ import type { KnownManager, PeerDirectory } from "../membership/peer-directory.t
 import type { RaftPort } from "../ports/raft.ts";
 import type { NextTime } from "../schedules/times.ts";
 import type { OpenVolumes } from "../volumes/attempt.ts";
+import type { OpenData } from "../volumes/measure.ts";
 
 /** Options of {@link createManager}. */
 export interface ManagerOptions {
@@ -58,6 +59,8 @@ export interface ManagerOptions {
   readonly onPlannerRun?: ((run: PlannerRun) => void) | undefined;
   /** Reaches the volumes of a node, for moves. Default: moves fail. */
   readonly openVolumes?: OpenVolumes | undefined;
+  /** Reaches the data of a node, for sizes and removals. Default: no node can be asked. */
+  readonly openData?: OpenData | undefined;
   /** Computes the times of scheduled jobs. Default: schedules are refused, and this manager starts no runs. */
   readonly nextTime?: NextTime | undefined;
   /** Called when this node stops being a manager. Default: nothing. */

@@ -50,9 +50,9 @@ export function createServices(
   peers: PeerDirectory,
 ): Services {
   const { self, store, raft, gossip, channels, crypto, newId, logger = silentLogger } = options;
-  const { admitWrite, sharedSecret, issuer, nextTime, clock: systemClock } = options;
+  const { admitWrite, sharedSecret, issuer, nextTime, openData, clock: systemClock } = options;
   const barrier = (): Promise<void> => passBarrier(raft);
-  const shared = { store, newId, clock, systemClock, issuer, nextTime, logger, barrier };
+  const shared = { store, newId, clock, systemClock, issuer, nextTime, openData, logger, barrier };
   const stateVersion = (): number =>
     options.holdStateVersion === true ? stateVersionOf(store.view()) : STATE_VERSION;
   const membership = createRaftMembership(raft, peers);

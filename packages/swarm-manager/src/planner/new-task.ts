@@ -12,6 +12,7 @@ import { ifStorable } from "./causes.ts";
 import { hostPortsForTask } from "./host-ports.ts";
 import { startsInTwoSteps } from "./job-start.ts";
 import type { ReplicaName } from "./replicas.ts";
+import { keptVolumesFor } from "./volumes/own-data.ts";
 
 /** Options of {@link newTask}. */
 export interface NewTaskOptions {
@@ -30,6 +31,8 @@ export interface NewTaskOptions {
 /** Creates the first version of a task, in state `new`. Only tasks of global services have a node already. */
 export function newTask(view: View, service: Service, options: NewTaskOptions): ObjectDraft<Task> {
   const { id, replica, desiredState, startAfterMs, nowMs, like, movedFrom } = options;
+  const spec = like?.spec ?? taskSpecOf(service);
+  const keptVolumes = keptVolumesFor(view, service, { ...replica, spec });
   return {
     kind: "task",
     id,
@@ -37,7 +40,7 @@ export function newTask(view: View, service: Service, options: NewTaskOptions): 
     service: annotationsOf(service.spec),
     slot: replica.slot,
     nodeId: replica.nodeId,
-    spec: like?.spec ?? taskSpecOf(service),
+    spec,
     specVersion: like?.specVersion ?? service.specVersion,
     status: {
       state: "new",
@@ -52,6 +55,7 @@ export function newTask(view: View, service: Service, options: NewTaskOptions): 
     restarts: options.restarts,
     jobIteration: service.jobStatus?.iteration,
     hostPorts: like === undefined ? hostPortsForTask(view, service) : like.hostPorts,
+    ...(keptVolumes && { keptVolumes }),
     ...(movedFrom && { movedFrom: ifStorable(view, movedFrom) }),
   };
 }

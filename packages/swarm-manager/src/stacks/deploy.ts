@@ -10,7 +10,9 @@ import type { ControlContext } from "../control/method.ts";
 import { withFork } from "../control/methods/explain.ts";
 import { ControlError, precondition } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { pinAhead } from "../volumes/writes.ts";
+import type { Pin } from "../planner/volumes/pins.ts";
+import { locateData } from "./data/locate.ts";
+import { pinAhead } from "./data/pin-ahead.ts";
 import { beginDeployment } from "./deployments.ts";
 import { writeFile } from "./files.ts";
 import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
@@ -54,10 +56,11 @@ export async function deployStack(
   if (proposal === undefined) return checked.latest;
   const version = latest?.number ?? 0;
   requireVersion(name, version, request.version);
+  const { pins } = await locateData(context, store.view(), proposal.content);
   for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));
   return store.update((tx) => {
     requireVersion(name, findStack(tx, name)?.deployment.number ?? 0, version);
-    return writeDeployment(tx, { request, proposal, newId, caller });
+    return writeDeployment(tx, { request, proposal, newId, caller, pins });
   });
 }
 
@@ -71,6 +74,7 @@ function requireVersion(name: string, present: number, seen: number | undefined)
 interface Submission {
   readonly request: DeployRequest;
   readonly proposal: Proposal;
+  readonly pins: readonly Pin[];
   readonly newId: () => string;
   readonly caller: Caller | undefined;
 }
@@ -100,7 +104,7 @@ function writeDeployment(tx: Transaction, submission: Submission): Deployment {
     });
   }
   const { content, restores } = proposal;
-  pinAhead(tx, content);
+  pinAhead(tx, content, submission.pins);
   const revisionId = restores?.revisionId ?? create(content);
   const begun = beginDeployment(
     tx,

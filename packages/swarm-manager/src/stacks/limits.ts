@@ -54,3 +54,6 @@ export const RECONCILE_REST_FACTOR = 4;
 
 /** Delay before the leader looks at a stack again after an error. */
 export const RECONCILE_RETRY_MS = 1_000;
+
+/** Time for the leader to accept a deployment. It may first ask nodes where the data is. */
+export const DEPLOY_ANSWER_MS = 20_000;

@@ -1,5 +1,5 @@
 import { artifactIdOf, artifactsOf, findArtifact } from "@waggle/swarm-state";
-import type { RevisionSpec, Service, Transaction } from "@waggle/swarm-state";
+import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/swarm-state";
 import type { ForkWork } from "../control/methods/explain.ts";
 import { hostnameWarnings } from "../control/methods/hostname-warnings.ts";
 import { networkWarnings } from "../control/methods/network-warnings.ts";
@@ -11,8 +11,10 @@ import { Simulation } from "../explain/simulation.ts";
 import { wouldLeaveData } from "../explain/volumes.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../schedules/runs.ts";
-import { pinAhead } from "../volumes/writes.ts";
 import { jobWarnings } from "./earlier-jobs.ts";
+import { describeData } from "./data/describe.ts";
+import { locateData } from "./data/locate.ts";
+import { pinAhead } from "./data/pin-ahead.ts";
 import { findStack } from "./members.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { propose } from "./proposal.ts";
@@ -22,7 +24,7 @@ import { awaitedDeployment } from "./turns.ts";
 
 /** Rehearses the deployment, and then runs the planners on the fork to see which tasks would not fit. */
 export async function planStack(
-  work: ForkWork & { readonly newId: () => string },
+  work: ForkWork & { readonly newId: () => string; readonly stored: () => View },
   request: DeployRequest,
 ): Promise<StackPlan> {
   const { fork, time, pause } = work;
@@ -39,8 +41,13 @@ export async function planStack(
     for (const text of movedTagWarnings(view, proposal.content)) warnings.add(text);
   const simulation = new Simulation(work);
   await simulation.prepare();
-  fork.update((tx) => pinAhead(tx, proposal.content));
   const changes = await rehearse(work, request.name, proposal);
+  // After the rehearsal, which refuses paths that the user may not mount.
+  const located = await locateData(work, work.stored(), proposal.content);
+  fork.update((tx) => {
+    pinAhead(tx, proposal.content, located.pins);
+    if (latest === undefined) assumeStack(tx, request.name, work.newId());
+  });
   const written = changes
     .filter(({ kind }) => kind === "service" || kind === "job")
     .flatMap(({ name }) => view.byName("service", name) ?? []);
@@ -48,6 +55,12 @@ export async function planStack(
   for (const job of written.filter(isScheduledJob).filter(isBetweenRuns))
     fork.update((tx) => tx.update(startRun(job, { nowMs: tx.nowMs, systemMs: tx.nowMs })));
   await simulation.run();
+  const section = await describeData(
+    work,
+    { before: work.stored(), after: view },
+    proposal.content,
+  );
+  for (const text of [...located.warnings, ...section.warnings]) warnings.add(text);
   if (latest?.state === "deploying" && changes.length > 0)
     warnings.add(
       `Revision ${latest.number} is still being deployed, and would ${waitsFor === undefined ? "be replaced" : "end first"}.`,
@@ -58,7 +71,26 @@ export async function planStack(
     if (warnings.size < FINDINGS_MAX)
       for (const text of await warningsOf({ view, nowMs: time.nowMs, pause }, service, simulation))
         warnings.add(text);
-  return { version: latest?.number ?? 0, changes, warnings: [...warnings], waitsFor };
+  return {
+    version: latest?.number ?? 0,
+    changes,
+    warnings: [...warnings],
+    waitsFor,
+    data: section.data,
+  };
+}
+
+/** The planners keep the data of a service only if its stack exists. */
+function assumeStack(tx: Transaction, name: string, id: string): void {
+  const settings = { author: "", onFailure: "stop", timeoutMs: 0 } as const;
+  const deployment = {
+    ...settings,
+    number: 1,
+    revisionId: id,
+    createdAtMs: tx.nowMs,
+    state: "deployed",
+  } as const;
+  tx.create<Stack>({ kind: "stack", id, name, deployment, history: [], progress: [] });
 }
 
 /** A dry run uploads nothing. */

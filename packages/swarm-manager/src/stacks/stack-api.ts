@@ -5,7 +5,7 @@ import type {
   ServiceProgress,
   StackService,
 } from "@waggle/swarm-state";
-import type { Explanation } from "../explain/explanation.ts";
+import type { Explanation, NamedObject } from "../explain/explanation.ts";
 
 /** What a user wants a stack to be. Networks, secrets and configs that it names but does not list must exist. */
 export interface StackSpec {
@@ -45,12 +45,32 @@ export interface StackChange {
   readonly restarts: number;
 }
 
+/** A place in which a stack keeps data. */
+export interface StackData {
+  /** `image`: an anonymous volume, or a `VOLUME` of the image. */
+  readonly kind: "volume" | "image" | "path";
+  /** The name of the volume, or the path of the host. */
+  readonly name: string;
+  /** Only for `image`: where the container has it. */
+  readonly target?: string | undefined;
+  readonly services: readonly string[];
+  /** If not, each node that runs one of the services has its own data. */
+  readonly isPinned: boolean;
+  /** Where the data are, or would be. Absent without a pin, or if no task would be placed. */
+  readonly node?: NamedObject | undefined;
+  /** Further nodes that have a volume of this name. */
+  readonly otherNodes: readonly NamedObject[];
+  readonly startsEmpty: boolean;
+  readonly bytes?: number | undefined;
+}
+
 /** What a deployment would do. */
 export interface StackPlan {
   /** The number of the latest deployment, or 0. */
   readonly version: number;
   readonly changes: readonly StackChange[];
   readonly warnings: readonly string[];
+  readonly data?: readonly StackData[] | undefined;
   /** The number of a deployment that must end before the request is accepted. */
   readonly waitsFor?: number | undefined;
 }

@@ -24,3 +24,18 @@ export const FORMER_NODES_MAX = 10;
 
 /** Volumes or waiting tasks that an answer names. */
 export const NAMED_VOLUMES_MAX = 10;
+
+/** A node that does not say within this time what a volume or path contains counts as one that cannot be asked. */
+export const ASK_MS_MAX = 4_000;
+
+/** Questions to nodes at the same time. */
+export const ASKS_AT_ONCE_MAX = 32;
+
+/** After this time, a plan or a list asks no further node. */
+export const ASKING_MS_MAX = 4_000;
+
+/** Time for a node to delete a volume. */
+export const REMOVAL_MS_MAX = 300_000;
+
+/** Replicas of one service whose data a plan looks at. The scheduler keeps all of them with their data. */
+export const PLANNED_REPLICAS_MAX = 20;

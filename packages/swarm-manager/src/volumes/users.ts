@@ -1,14 +1,17 @@
-import { localSourcesOf } from "@waggle/swarm-state";
+import { localSourcesOf, volumeNamed } from "@waggle/swarm-state";
 import type { Service, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { isLive } from "../planner/task-facts.ts";
+import { keptVolumesFor } from "../planner/volumes/own-data.ts";
 import { followsPins, pinnedVolumesOf, usersOf } from "../planner/volumes/pins.ts";
 
 /** The live tasks that mount the volume, and those that its services would create: later runs, and replicas after scaling up. */
 export function allUsersOf(view: View, name: string): VolumeUser[] {
   const tasks = usersOf(view, name);
+  const owner = view.byName("service", volumeNamed(view, name)?.replica?.service ?? "");
   const services = new Set([
     ...view.listBy("service", "volume", name),
     ...tasks.flatMap(({ serviceId }) => view.get("service", serviceId) ?? []),
+    ...(owner === undefined ? [] : [owner]),
     // No index has the names that a template gives.
     ...[...view.list("service")].filter(({ spec }) =>
       localSourcesOf(spec.task).some((source) => source.includes("{{")),
@@ -25,7 +28,8 @@ function* comingUsers(view: View, service: Service, name: string): Generator<Vol
   const replicas = spec.mode.type === "replicated" ? spec.mode.replicas : 1;
   const known = new Set<string>();
   for (let slot = 1; ; slot++) {
-    const user = { serviceId, service: spec, spec: spec.task, slot };
+    const keptVolumes = keptVolumesFor(view, service, { slot, nodeId: "", spec: spec.task });
+    const user = { serviceId, service: spec, spec: spec.task, slot, keptVolumes };
     const names = pinnedVolumesOf(view, user).map((volume) => volume.name);
     const isNew = names.some((each) => !known.has(each));
     if (!isNew && slot > replicas) return;

@@ -1,9 +1,10 @@
-import type { View, Volume } from "@waggle/swarm-state";
-import { namedNode, nodeArgument } from "../explain/words.ts";
+import { pathOfPin, type View, type Volume } from "@waggle/swarm-state";
+import { namedNode, nodeArgument, quoted } from "../explain/words.ts";
 
 /** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
 export function waysOut(view: View, volume: Volume): string[] {
   const { name, nodeId, partialImportId, newerNodeId } = volume;
+  if (pathOfPin(name) !== undefined) return [waysOfPath(name)];
   if (newerNodeId !== undefined) return choiceOfCopies(view, volume, newerNodeId);
   if (partialImportId !== undefined)
     return [
@@ -33,6 +34,11 @@ export function choiceOfCopies(view: View, { name, nodeId }: Volume, newerId: st
     return `of node ${namedNode(view, id).name}${isRemoved ? ", once it has joined again" : ""}: \`${command}\`.`;
   };
   return [`If the move had ended, use the data ${use(newerId)}`, `Or use the data ${use(nodeId)}`];
+}
+
+/** Waggle does not copy a path of the host. */
+export function waysOfPath(name: string): string {
+  return `To use another node, stop the service, copy the files, run \`swarm-node volume release ${quoted(name)}\`, and deploy with a constraint for that node.`;
 }
 
 /** `node b, which is drained` */

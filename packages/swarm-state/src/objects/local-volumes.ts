@@ -2,10 +2,17 @@ import type { TemplateTask } from "../templates/context.ts";
 import { TemplateError } from "../templates/errors.ts";
 import { createExpander, SOME_NODE } from "../templates/spec-templates.ts";
 import type { Mount } from "./mount.ts";
+import type { Task } from "./task.ts";
 import type { TaskSpec } from "./task-spec.ts";
 
 /** On a service, `true` pins its local volumes and `false` ignores pins. On the volume of a mount, `false` exempts it. */
 export const PIN_VOLUMES_LABEL = "waggle.pin-volumes";
+
+/** On the volume of a mount, `true` says that the volume must exist. No node creates it. */
+export const EXTERNAL_VOLUME_LABEL = "waggle.external";
+
+/** On a service, `true` lets the update order start-first share the volumes of a replica between two tasks. */
+export const SHARE_VOLUMES_LABEL = "waggle.share-volumes";
 
 const NONE: readonly string[] = Object.freeze([]);
 const OTHER_NODE = { hostname: "other", os: "other", architecture: "other" };
@@ -21,28 +28,40 @@ export function localSourcesOf({ container: { mounts } }: TaskSpec): readonly st
   return [...new Set(mounts.filter(isLocalVolume).map(({ source }) => source))];
 }
 
-/** With the option `type`, the driver `local` mounts something else, such as NFS. */
-function isLocalVolume({ type, source, volume }: Mount): boolean {
-  if (type !== "volume" || source === "") return false;
-  if (volume?.labels?.[PIN_VOLUMES_LABEL] === "false") return false;
+/** The names of the spec's volumes that must exist. */
+export function externalSourcesOf({ container: { mounts } }: TaskSpec): readonly string[] {
+  const isExternal = ({ source, volume }: Mount): boolean =>
+    volume?.labels?.[EXTERNAL_VOLUME_LABEL] === "true" && isVolumeName(source);
+  return mounts?.filter(isExternal).map(({ source }) => source) ?? NONE;
+}
+
+function isLocalVolume(mount: Mount): boolean {
+  if (mount.type !== "volume" || mount.source === "") return false;
+  return mount.volume?.labels?.[PIN_VOLUMES_LABEL] !== "false" && !isMountedVolume(mount);
+}
+
+/** Whether a driver has the volume's data. With the option `type`, the driver `local` mounts something too, such as NFS. */
+export function isMountedVolume({ volume }: Mount): boolean {
   const { name = "", options = {} } = volume?.driver ?? {};
-  return (name === "" || name === "local") && options["type"] === undefined;
+  return (name !== "" && name !== "local") || options["type"] !== undefined;
 }
 
 /** What {@link localVolumesOf} reads of a task. */
-export type VolumeUser = Omit<TemplateTask, "id" | "nodeId">;
+export type VolumeUser = Omit<TemplateTask, "id" | "nodeId"> & Pick<Task, "keptVolumes">;
 
 /**
  * The names of the task's volumes that can be pinned. Global services have none, since each of their nodes has its own
  * data. A name such as `data-{{.Task.Slot}}` is expanded. One that differs for each task or node is left out.
  */
 export function localVolumesOf(task: VolumeUser): readonly string[] {
-  const sources = task.slot === 0 ? NONE : localSourcesOf(task.spec);
-  if (sources.length === 0) return NONE;
+  if (task.slot === 0) return NONE;
+  const sources = localSourcesOf(task.spec);
+  const { keptVolumes = [] } = task;
+  if (sources.length + keptVolumes.length === 0) return NONE;
   const names = sources.map((source) =>
     source.includes("{{") ? steadyName(task, source) : source,
   );
-  return [...new Set(names.filter(isVolumeName))];
+  return [...new Set([...names, ...keptVolumes.map(({ name }) => name)].filter(isVolumeName))];
 }
 
 function steadyName(task: VolumeUser, source: string): string {

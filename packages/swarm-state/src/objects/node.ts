@@ -25,6 +25,7 @@ import { networkAddressSchema } from "./network-address.ts";
 import type { NetworkAddress } from "./network-address.ts";
 import { nodeConditionsSchema } from "./node-condition.ts";
 import type { NodeCondition } from "./node-condition.ts";
+import { type NodeVolumes, nodeVolumesSchema } from "./node-volumes.ts";
 
 /** What a node does: run tasks, and as a manager also keep the swarm's state. */
 export type NodeRole = "worker" | "manager";
@@ -100,6 +101,8 @@ export interface NodeDescription {
     readonly processLimits?: readonly string[] | undefined;
     /** What the node can do that some others cannot, e.g. each `ProcessFeature`. Absent: nothing. */
     readonly features?: readonly string[] | undefined;
+    /** What its Docker Engine had when it last answered. Absent without an Engine, and in earlier releases. */
+    readonly volumes?: NodeVolumes | undefined;
   };
   /** Address of the node's transport: `host:port`. */
   readonly address: string;
@@ -235,6 +238,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
     relay: optional(record<{ readonly port: number }>({ port: portNumber })),
     processLimits: optional(longTexts),
     features: optional(longTexts),
+    volumes: optional(nodeVolumesSchema),
     plugins: optional(
       list(record<EnginePlugin>({ type: shortText, name: shortText }), LIST_ITEMS_MAX),
     ),

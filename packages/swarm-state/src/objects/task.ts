@@ -69,6 +69,13 @@ export interface LocalRestarts {
   readonly error: string;
 }
 
+/** A volume of one replica: an anonymous volume, or a `VOLUME` of the image. */
+export interface KeptVolume {
+  readonly name: string;
+  /** Where the container has it. */
+  readonly target: string;
+}
+
 /** The last observed state. Agents write it; before a node is assigned, managers do. */
 export interface TaskStatus {
   readonly state: TaskState;
@@ -82,6 +89,8 @@ export interface TaskStatus {
   /** Ports in mode `host`, with the port numbers that the node chose. */
   readonly ports?: readonly PortConfig[] | undefined;
   readonly localRestarts?: LocalRestarts | undefined;
+  /** The volumes of its container that the spec does not name. Only tasks of stacks report them. */
+  readonly volumes?: readonly KeptVolume[] | undefined;
 }
 
 /** The state that a task should reach. */
@@ -140,6 +149,11 @@ export interface Task extends ObjectMeta {
   readonly keptUntilMs?: number | undefined;
   /** Pinned volumes that its node has had. If one is missing, the agent rejects the task. */
   readonly requiredVolumes?: readonly string[] | undefined;
+  /**
+   * Present if the replica keeps the volumes that its spec does not name. The list has those that earlier tasks reported.
+   * The node gives further ones a name.
+   */
+  readonly keptVolumes?: readonly KeptVolume[] | undefined;
   /** Only in assignments, never in the state: the service has more than one replica. */
   readonly isOneOfMany?: boolean | undefined;
 }
@@ -178,6 +192,8 @@ export function shownDesiredState({
   return jobIteration !== undefined && shouldComplete ? "complete" : desiredState;
 }
 
+const keptVolumes = list(record<KeptVolume>({ name: shortText, target: longText }), LIST_ITEMS_MAX);
+
 /** Schema of {@link TaskStatus}. */
 export const taskStatusSchema: Schema<TaskStatus> = record<TaskStatus>({
   state: oneOf(TASK_STATES),
@@ -195,6 +211,7 @@ export const taskStatusSchema: Schema<TaskStatus> = record<TaskStatus>({
   // These fields need no new state version: managers that do not know them keep them unchanged.
   ports: optional(list(portSchema, LIST_ITEMS_MAX)),
   localRestarts: optional(record<LocalRestarts>({ count, endedAtMs: number(), error: longText })),
+  volumes: optional(keptVolumes),
 });
 
 /** Schema of {@link Task}. */
@@ -225,6 +242,7 @@ export const taskSchema: Schema<Task> = record<Task>({
   movedFrom: cause(taskOriginSchema),
   keptUntilMs: optional(number(), { since: 8 }),
   requiredVolumes: optional(list(shortText, LIST_ITEMS_MAX), { since: 8 }),
+  keptVolumes: optional(keptVolumes, { since: 10 }),
   isOneOfMany: optional(flag),
 });
 

@@ -13,6 +13,9 @@ export const VOLUMES_SINCE = 8;
 /** The first state version with `VolumeMove.groupId` and `Volume.newerNodeId`. */
 export const VOLUME_GROUPS_SINCE = 10;
 
+/** The first state version in which volumes have owners, and replicas keep their own data. */
+export const OWN_DATA_SINCE = 10;
+
 const MOVE_PHASES = ["checking", "stopping", "copying", "verifying"] as const;
 
 /** A move or an import that is under way. The volume's tasks get no node until it has ended. */
@@ -34,10 +37,18 @@ export interface VolumeMove {
   readonly problem?: { readonly message: string; readonly sinceMs: number } | undefined;
 }
 
-/** Says which node has the data of a local volume. Tasks that mount it run only there. It outlives its services. */
+/** The replica that a volume or a path of the host belongs to. It is known by name, so it outlives its service. */
+export interface VolumeReplica {
+  readonly service: string;
+  readonly slot: number;
+  /** Where the container has the data. */
+  readonly target: string;
+}
+
+/** Says which node has the data of a local volume, or of a writable path of the host. Tasks that mount it run only there. It outlives its services. */
 export interface Volume extends ObjectWithoutSpec {
   readonly kind: "volume";
-  /** As in the Docker Engine. The id follows from it; see {@link volumeId}. */
+  /** As in the Docker Engine; `SERVICE.SLOT:PATH` for a path of the host. The id follows from it; see {@link volumeId}. */
   readonly name: string;
   /** Empty if the volume was released: its next task chooses a node. The node may have been removed. */
   readonly nodeId: string;
@@ -52,6 +63,10 @@ export interface Volume extends ObjectWithoutSpec {
   readonly partialImportId?: string | undefined;
   /** The target of the move that a recovery has ended. It may have newer data. */
   readonly newerNodeId?: string | undefined;
+  /** The stack that created it. Empty: a service outside of stacks did. Absent: unknown, as for an external volume. */
+  readonly owner?: string | undefined;
+  /** Absent for a volume that a spec names. */
+  readonly replica?: VolumeReplica | undefined;
   /** Why the last move failed. */
   readonly failure?: string | undefined;
 }
@@ -80,6 +95,10 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   ),
   partialImportId: optional(objectId),
   newerNodeId: optional(objectId, { since: VOLUME_GROUPS_SINCE }),
+  owner: optional(shortText, { since: OWN_DATA_SINCE }),
+  replica: optional(record<VolumeReplica>({ service: shortText, slot: count, target: longText }), {
+    since: OWN_DATA_SINCE,
+  }),
   failure: optional(longText),
 });
 

@@ -1,5 +1,6 @@
 import { artifactsOf } from "../objects/artifact.ts";
-import { localSourcesOf, localVolumesOf } from "../objects/local-volumes.ts";
+import { pinNamesOf } from "../objects/host-paths.ts";
+import { isMountedVolume, localSourcesOf } from "../objects/local-volumes.ts";
 import type { Network } from "../objects/network.ts";
 import { offersOverlay } from "../objects/node.ts";
 import type { Node } from "../objects/node.ts";
@@ -9,6 +10,7 @@ import { secretsOfRoute } from "../objects/route.ts";
 import type { Service } from "../objects/service.ts";
 import { shownDesiredState } from "../objects/task.ts";
 import type { Task, TaskState } from "../objects/task.ts";
+import type { Volume } from "../objects/volume.ts";
 import { networkSubnetKeys, subnetKeys } from "./subnet-index.ts";
 import { textKeys } from "./text-index.ts";
 
@@ -18,7 +20,7 @@ import { textKeys } from "./text-index.ts";
  * | index | key | finds |
  * | --- | --- | --- |
  * | `service`, `node` | an id | tasks of the service or node; volumes of the node |
- * | `replica` | {@link replicaKey} | tasks of the replica, including ended ones |
+ * | `replica` | {@link replicaKey}; `SERVICE.SLOT` | tasks of the replica, including ended ones; its own volumes and paths |
  * | `state` | `new`, `pending`; `down`; `moving` | tasks that wait for the scheduler; nodes that are down; volumes with a move |
  * | `desired` | a value of {@link shownDesiredState} | tasks with the desired state |
  * | `role` | `manager`, `worker`; `member` | nodes with the desired role; nodes in the Raft group |
@@ -34,10 +36,10 @@ import { textKeys } from "./text-index.ts";
  * | `secret`, `config` | an id | services that use it, in tasks or routes |
  * | `artifact` | a digest | tasks, services and revisions that name the artifact, also in a previous spec |
  * | `blob` | a digest | artifacts with the blob |
- * | `label` | `NAME`, `NAME=VALUE` | nodes, services, networks, secrets and configs with the label |
+ * | `label` | `NAME`, `NAME=VALUE` | nodes, services, networks, secrets and configs with the label; volumes by their owner, as `STACK_LABEL=OWNER` |
  * | `engine-label` | `NAME`, `NAME=VALUE` | nodes whose Engine has the label |
  * | `id-part`, `name-part` | one of {@link textKeys} | networks whose id or name contains the key |
- * | `volume` | a name | tasks with the local volume; services that name it, perhaps as a template |
+ * | `volume` | a name; {@link mountedKey} | tasks with the local volume or path; nodes that have it; services that name it, perhaps as a template; services that give it a driver |
  * | `vxlan` | a VXLAN id | the network with this VXLAN id |
  */
 export type IndexName =
@@ -73,6 +75,11 @@ export const STACK_LABEL = "com.docker.stack.namespace";
 /** Identifies a replica by its slot, or in a global service (slot 0) by its node. */
 export function replicaKey(task: Pick<Task, "serviceId" | "slot" | "nodeId">): string {
   return `${task.serviceId}/${task.slot === 0 ? task.nodeId : task.slot}`;
+}
+
+/** Key of a volume that a driver or a mount provides. */
+export function mountedKey(name: string): string {
+  return `mounted/${name}`;
 }
 
 /** Identifies a run of a job. */
@@ -116,10 +123,7 @@ export function indexEntries(object: SwarmObject): readonly string[] {
     case "artifact":
       return object.blobs.map(({ digest }) => indexEntry("blob", digest));
     case "volume":
-      return [
-        indexEntry("node", object.nodeId),
-        ...(object.move ? [indexEntry("state", "moving")] : []),
-      ];
+      return entriesOfVolume(object);
     case "secret":
     case "config":
       return entriesOfLabels(object.spec.labels);
@@ -138,12 +142,21 @@ function entriesOfLabels(
     .flatMap(([name, value]) => [indexEntry(index, name), indexEntry(index, `${name}=${value}`)]);
 }
 
+function entriesOfVolume({ nodeId, move, owner, replica }: Volume): string[] {
+  const entries = [indexEntry("node", nodeId)];
+  if (move !== undefined) entries.push(indexEntry("state", "moving"));
+  if (owner !== undefined) entries.push(indexEntry("label", `${STACK_LABEL}=${owner}`));
+  if (replica !== undefined)
+    entries.push(indexEntry("replica", `${replica.service}.${replica.slot}`));
+  return entries;
+}
+
 function entriesOfTask(task: Task): string[] {
   const entries = entriesOfAddresses(task.addresses);
   for (const id of task.relayNetworkIds ?? []) entries.push(indexEntry("network", id));
   for (const digest of artifactsOf(task.spec.container))
     entries.push(indexEntry("artifact", digest));
-  for (const name of localVolumesOf(task)) entries.push(indexEntry("volume", name));
+  for (const name of pinNamesOf(task)) entries.push(indexEntry("volume", name));
   entries.push(indexEntry("replica", replicaKey(task)));
   if (task.serviceId !== "") entries.push(indexEntry("service", task.serviceId));
   entries.push(indexEntry("desired", shownDesiredState(task)), ...entriesOfProgress(task));
@@ -176,6 +189,8 @@ function entriesOfNode(node: Node): string[] {
   if (mode !== undefined) entries.push(indexEntry("mode", mode));
   if (description?.engine.networks?.includes("overlay") === true)
     entries.push(indexEntry("mode", "overlay-over-ipv4"));
+  for (const name of new Set(description?.engine.volumes?.items.map((volume) => volume.name)))
+    entries.push(indexEntry("volume", name));
   entries.push(indexEntry("role", spec.role));
   if (node.manager !== undefined) entries.push(indexEntry("role", "member"));
   return [
@@ -221,6 +236,8 @@ function* entriesOfService({ spec, previousSpec, endpoint }: Service): Generator
   for (const { task } of previousSpec === undefined ? [spec] : [spec, previousSpec])
     for (const digest of artifactsOf(task.container)) yield indexEntry("artifact", digest);
   for (const source of localSourcesOf(spec.task)) yield indexEntry("volume", source);
+  for (const { source } of container.mounts?.filter(isMountedVolume) ?? [])
+    yield indexEntry("volume", mountedKey(source));
   for (const { networkId } of networks) yield indexEntry("network", networkId);
   yield* entriesOfAddresses(endpoint?.virtualAddresses);
   for (const port of endpoint?.ports ?? spec.endpoint?.ports ?? [])
@@ -254,6 +271,7 @@ function differInProgressOnly(before: Task, after: Task): boolean {
     before.spec === after.spec &&
     // The labels of the service can be part of a volume's name.
     before.service === after.service &&
+    before.keptVolumes?.map(nameOf).join() === after.keptVolumes?.map(nameOf).join() &&
     before.slot === after.slot &&
     (before.slot !== 0 || before.nodeId === after.nodeId) &&
     before.serviceId === after.serviceId &&
@@ -261,6 +279,10 @@ function differInProgressOnly(before: Task, after: Task): boolean {
     before.desiredState === after.desiredState &&
     shownDesiredState(before) === shownDesiredState(after)
   );
+}
+
+function nameOf({ name }: { readonly name: string }): string {
+  return name;
 }
 
 function hasSameEntries(before: Node, after: Node): boolean {

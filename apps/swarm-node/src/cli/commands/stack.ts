@@ -11,6 +11,7 @@ import { type LogOptions, printLogs, withLogOptions } from "./service-logs.ts";
 import { addStackConfigCommand } from "./stack-config.ts";
 import { listStacks, renderHistory, renderStacks } from "./stack-tables.ts";
 import { printTasks } from "./task-table.ts";
+import { removeStackWithVolumes } from "./volume-removal.ts";
 
 const STACK = ["[stack]", "its name (default: the Compose project of this folder)"] as const;
 
@@ -70,10 +71,16 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
   stack
     .command("rm")
     .alias("remove")
-    .description("remove the services, networks, secrets and configs of stacks. Volumes stay")
+    .description("remove the services, networks, secrets and configs of stacks")
     .argument("<stack...>", "its name")
-    .clientAction((client, names: string[]) =>
-      removeEach(names, io, (name) => client.stacks.remove(name)),
+    .option(
+      "--volumes",
+      "also delete the volumes that it has created, on all nodes (default: they stay)",
+    )
+    .clientAction((client, names: string[], { volumes }: { readonly volumes?: boolean }) =>
+      removeEach(names, io, (name) =>
+        volumes === true ? removeStackWithVolumes(client, name, io) : client.stacks.remove(name),
+      ),
     );
   addStackConfigCommand(stack, io);
 }

@@ -1,7 +1,7 @@
-import type { Client, PinnedVolumeJson, VolumeNodeJson } from "@waggle/client";
+import type { Client, PinnedVolumeJson, VolumeCopyJson, VolumeNodeJson } from "@waggle/client";
 import { Option } from "commander";
 import type { CliCommand, CliIo } from "../context.ts";
-import { NODE_NAME, resolveSelf } from "../objects.ts";
+import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
 import {
   byName,
   type FormatOptions,
@@ -9,7 +9,9 @@ import {
   oneLine,
   print,
   renderTable,
+  sizeText,
 } from "../output.ts";
+import { removeVolume } from "./volume-removal.ts";
 
 interface MoveOptions {
   readonly replace: boolean;
@@ -19,7 +21,7 @@ interface MoveOptions {
 const NAME = "name of the volume";
 const DETACH = "do not wait; the managers go on, and `volume ls` shows how far they are";
 
-/** `volume ls | move | export | import | release` */
+/** `volume ls | rm | move | export | import | release` */
 export function addVolumeCommands(program: CliCommand, io: CliIo): void {
   const volume = program
     .command("volume")
@@ -27,11 +29,24 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
   volume
     .command("ls")
     .alias("list")
-    .description("list pinned volumes with their nodes")
+    .description("list pinned volumes with their nodes, sizes and old copies")
+    .option("-a, --all", "also list the volumes of nodes that have no pin")
     .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions) =>
-      print((await client.volumes.list()).sort(byName), renderVolumes, options, io),
-    );
+    .clientAction(async (client, options: FormatOptions & { readonly all?: boolean }) => {
+      const volumes = await client.volumes.list({ all: options.all, size: true });
+      print(volumes.sort(byName), renderVolumes, options, io);
+    });
+  volume
+    .command("rm")
+    .alias("remove")
+    .description("delete volumes that no service mounts, on all nodes")
+    .argument("<name...>", NAME)
+    .option("--node <node>", `delete only the old copy on this node: ${NODE_NAME}`)
+    .clientAction(async (client, names: string[], options: { readonly node?: string }) => {
+      if (options.node === "") throw new Error("the node's name is empty. Nothing changed.");
+      const node = options.node && (await resolveSelf(client, options.node));
+      await removeEach(names, io, (name) => removeVolume(client, { name, node }, io));
+    });
   volume
     .command("move")
     .description(
@@ -165,16 +180,27 @@ async function follow(
 }
 
 function renderVolumes(volumes: readonly PinnedVolumeJson[]): string {
-  const rows = volumes.map((volume) => [
-    volume.Name,
-    nodeText(volume.Node),
-    volume.Services.join(", "),
-    volume.FormerNodes.filter(({ State }) => State !== "removed")
-      .map(nodeText)
-      .join(", "),
-    statusOf(volume),
-  ]);
-  return renderTable(["NAME", "NODE", "SERVICES", "FORMER NODES", "STATUS"], rows);
+  const rows = volumes.map((volume) => {
+    // Managers of earlier releases know only where a volume has been.
+    const former = volume.FormerNodes.filter(({ State }) => State !== "removed");
+    const copies: readonly VolumeCopyJson[] = volume.Copies ?? former.map((Node) => ({ Node }));
+    const own = copies.find(({ Node }) => Node.ID === volume.Node?.ID);
+    return [
+      volume.Name,
+      nodeText(volume.Node),
+      own?.Bytes === undefined ? "" : sizeText(own.Bytes),
+      volume.Services.join(", "),
+      copies
+        .filter((copy) => copy !== own)
+        .map(
+          ({ Node, Bytes }) =>
+            nodeText(Node) + (Bytes === undefined ? "" : ` (${sizeText(Bytes)})`),
+        )
+        .join(", "),
+      volume.Unpinned === true ? "not pinned" : statusOf(volume),
+    ];
+  });
+  return renderTable(["NAME", "NODE", "SIZE", "SERVICES", "OTHER COPIES", "STATUS"], rows);
 }
 
 function nodeText(node: VolumeNodeJson | undefined): string {

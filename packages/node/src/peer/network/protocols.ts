@@ -67,6 +67,8 @@ export const PROTOCOLS = {
     listeners: MEMBERS,
     sharedKeys: MANAGERS,
   },
+  /** Sizes of volumes and paths, and the removal of volumes. */
+  data: { name: "data/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS },
   /** CPU and memory of tasks. */
   usage: { name: "usage/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** The probes of `doctor network`. */

@@ -13,6 +13,7 @@ import { orAborted } from "../../internal/or-aborted.ts";
 import { repeat } from "../../internal/repeat.ts";
 import { taskNameOf } from "../../internal/templates.ts";
 import { textOf } from "../../internal/text.ts";
+import { unnamedVolumesOf } from "../data/kept-volumes.ts";
 import { pruneIfWanted } from "../engine/conditions.ts";
 import type { Container } from "../engine/container.ts";
 import {
@@ -75,6 +76,8 @@ export class ContainerController implements Controller {
       await orAborted(this.#change, options.signal);
       const hasImage = (await this.#look(options.signal)) !== undefined;
       await this.#create({ ...options, hasImage });
+      if (this.#preparation.task.keptVolumes !== undefined)
+        this.#reportVolumes(await this.#look(options.signal), options);
     } catch (error) {
       options.signal.throwIfAborted();
       if (isDiskFull(error)) await pruneIfWanted(this.#preparation.parts);
@@ -153,16 +156,16 @@ export class ContainerController implements Controller {
     await this.#removeFiles();
   }
 
-  async remove(): Promise<void> {
+  async remove(options?: { readonly keepsVolumes?: boolean | undefined }): Promise<void> {
     if (this.#removed) return;
     const { task, parts } = this.#preparation;
     await this.#change;
     try {
       const container = await inspectContainer(parts.engine, this.#name);
       if (container?.labels.get(TASK_LABEL) === task.id) {
-        await removeContainer(parts.engine, this.#name);
+        await removeContainer(parts.engine, this.#name, options);
       }
-      await removeContainer(parts.engine, previousNameOf(task));
+      await removeContainer(parts.engine, previousNameOf(task), options);
       // A user or an earlier agent may have removed the container.
       await parts.engineNetworks.release(task.id, container?.networks ?? networkNamesOf(task));
     } catch (error) {
@@ -248,6 +251,7 @@ export class ContainerController implements Controller {
       (container.pid > 0 &&
         (container.pid !== this.#connectedPid || lostBy(container) !== undefined));
     const isOver = (container: Container): boolean => {
+      this.#reportVolumes(container, options);
       if (needsAction(container)) return true;
       if (this.#wasStopping) options.onServing?.(true);
       this.#wasStopping = false;
@@ -270,6 +274,12 @@ export class ContainerController implements Controller {
       await this.#reconnect(container, options.signal);
       options.onServing?.(true);
     }
+  }
+
+  #reportVolumes(container: Container | undefined, { onVolumes }: StepOptions): void {
+    const { task, parts } = this.#preparation;
+    if (container !== undefined && container.volumes.length > 0)
+      onVolumes?.(unnamedVolumesOf(task, parts.node, container));
   }
 
   /** Waits for the result of the health check. The image may define it, so only the Engine knows how long that may take. */

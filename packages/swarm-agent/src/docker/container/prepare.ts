@@ -3,6 +3,7 @@ import type { StepOptions, TaskContext } from "../../executor.ts";
 import { withoutOverlay, withoutRelay } from "../../internal/task-networks.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
 import type { LocalPort } from "../../task-relay.ts";
+import { withKeptVolumes, withVolumeOwner } from "../data/kept-volumes.ts";
 import { readEngineInfo } from "../engine/info.ts";
 import type { MountedFile } from "../files/task-files.ts";
 import type { ExecutorParts } from "../parts.ts";
@@ -33,8 +34,11 @@ export async function planContainer(
   const networks = await joinNetworks(preparation, options);
   const files = await writeFiles(preparation, options);
   const localPorts = await reservePorts(preparation, options);
+  const kept = await withKeptVolumes(parts.engine, task, parts.node, options.signal);
   const forEngine = await withoutNdots(
-    await parts.sockets.provide(parts.bundles.withLocalMounts(await provideSubpaths(parts, task))),
+    await parts.sockets.provide(
+      parts.bundles.withLocalMounts(await provideSubpaths(parts, withVolumeOwner(kept))),
+    ),
   );
   return { task: forEngine, node: parts.node, networks, localPorts, files, apiMinor };
 }

@@ -20,7 +20,9 @@ export async function setContainerAside(engine: EngineClient, task: Task): Promi
     assertOwn(container, task.id);
     if (container.isRunning) throw new ExecutorError("temporary", "its container still runs");
     const hasOutput = container.status !== "created";
-    await removeContainer(engine, hasOutput ? name : container.id);
+    await removeContainer(engine, hasOutput ? name : container.id, {
+      keepsVolumes: task.keptVolumes !== undefined,
+    });
     if (hasOutput) await engine.call("POST", `${pathOf(container.id)}/rename`, { query: { name } });
   } catch (error) {
     throw toStepError(error, "start-failed", "renaming container failed: ");

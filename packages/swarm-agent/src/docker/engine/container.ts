@@ -1,3 +1,4 @@
+import type { KeptVolume } from "@waggle/swarm-state";
 import { EngineError } from "./errors.ts";
 import { at, entriesAt, listAt, numberAt, textAt } from "./json.ts";
 
@@ -27,6 +28,8 @@ export interface Container {
   readonly networks: readonly string[];
   /** What its creator asked to mount. */
   readonly mountSources: readonly string[];
+  /** All of its volumes, also anonymous ones. */
+  readonly volumes: readonly KeptVolume[];
   /** Port numbers on this host, by container port, e.g. `80/tcp`. */
   readonly ports: ReadonlyMap<string, readonly number[]>;
 }
@@ -59,6 +62,10 @@ export function readContainer(answer: unknown): Container {
     labels: labelsOf(answer, "Config", "Labels"),
     networks: entriesAt(answer, "NetworkSettings", "Networks").map(([name]) => name),
     mountSources: listAt(answer, "HostConfig", "Mounts").map((mount) => textAt(mount, "Source")),
+    volumes: listAt(answer, "Mounts")
+      .filter((mount) => textAt(mount, "Type") === "volume")
+      .map((mount) => ({ name: textAt(mount, "Name"), target: textAt(mount, "Destination") }))
+      .sort((a, b) => (a.target < b.target ? -1 : 1)),
     ports: new Map(entriesAt(answer, "NetworkSettings", "Ports").map(readBindings)),
   };
 }

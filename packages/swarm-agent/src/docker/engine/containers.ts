@@ -72,11 +72,17 @@ export async function killContainer(engine: EngineClient, name: string): Promise
     .catch(ignoring(hasEnded));
 }
 
-/** Kills and removes the container with its anonymous volumes. Does nothing if it does not exist. */
-export async function removeContainer(engine: EngineClient, name: string): Promise<void> {
+/** Kills and removes the container with its anonymous volumes, unless it keeps them. Does nothing if it does not exist. */
+export async function removeContainer(
+  engine: EngineClient,
+  name: string,
+  { keepsVolumes = false }: { readonly keepsVolumes?: boolean | undefined } = {},
+): Promise<void> {
   const isGone = (error: unknown): boolean =>
     isNoSuchContainer(error) || isRefusal(error, 409, /already in progress/i);
-  await engine.call("DELETE", pathOf(name), { query: { force: 1, v: 1 } }).catch(ignoring(isGone));
+  await engine
+    .call("DELETE", pathOf(name), { query: { force: 1, v: keepsVolumes ? 0 : 1 } })
+    .catch(ignoring(isGone));
 }
 
 export function pathOf(container: string): string {

@@ -1,4 +1,4 @@
-import type { Task } from "@waggle/swarm-state";
+import { externalSourcesOf, type Task } from "@waggle/swarm-state";
 import { ExecutorError } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { ignoring } from "../engine/containers.ts";
@@ -33,15 +33,21 @@ export function isNoSuchVolume(error: unknown): boolean {
 /** The Engine would create a missing volume without a word. @throws ExecutorError `start-failed`; EngineError. */
 export async function checkRequiredVolumes(
   engine: EngineClient,
-  { requiredVolumes = [] }: Task,
+  { requiredVolumes = [], spec }: Task,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const name of requiredVolumes) {
+  const external = externalSourcesOf(spec);
+  for (const name of new Set([...requiredVolumes, ...external])) {
     const volume = await inspectVolume(engine, name, signal);
     const [moveId = ""] = textAt(volume, "Labels", COPY_LABEL).split(".");
     if (moveId !== "")
       await engine.call("DELETE", volumePath(unusedMarkOf(moveId))).catch(ignoring(isNoSuchVolume));
     if (volume !== undefined) continue;
+    if (external.includes(name))
+      throw new ExecutorError(
+        "start-failed",
+        `this node does not have the external volume ${name}. Create it there, or restore it with \`swarm-node volume import ${name} FILE\``,
+      );
     throw new ExecutorError(
       "start-failed",
       `the pinned volume ${name} has vanished from this node. Restore it with \`swarm-node volume import ${name} FILE\`,` +

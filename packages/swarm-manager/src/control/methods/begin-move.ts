@@ -1,4 +1,4 @@
-import { isVolumeName, understoodVersion, uploadName } from "@waggle/swarm-state";
+import { isVolumeName, pathOfPin, understoodVersion, uploadName } from "@waggle/swarm-state";
 import { VOLUME_GROUPS_SINCE, volumeId, volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state";
 import { invalid, precondition } from "../../errors.ts";
@@ -7,6 +7,7 @@ import { requireObject } from "../../require.ts";
 import { MOVES_MAX } from "../../volumes/limits.ts";
 import { cancelCompanions } from "../../volumes/moving.ts";
 import { companionsOf } from "../../volumes/users.ts";
+import { waysOfPath } from "../../volumes/ways-out.ts";
 import { isInPlace } from "../../volumes/writes.ts";
 import { notPinned, validateSource, validateTarget } from "../validate/volume.ts";
 import type { VolumeMoveRequest } from "../volume-api.ts";
@@ -14,6 +15,10 @@ import type { VolumeMoveRequest } from "../volume-api.ts";
 /** Stores the move of a volume, and of those that must come with it. @throws ControlError */
 export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: () => string): void {
   const { name, nodeId, uploadId, replace: replaces = false, withoutCopy = false } = request;
+  if (pathOfPin(name) !== undefined)
+    throw invalid(
+      `${name} is a path of the host, which Waggle does not copy. Nothing changed. ${waysOfPath(name)}`,
+    );
   if (!isVolumeName(name))
     throw invalid("a volume's name has 2 to 255 letters, digits and signs _.-");
   if (withoutCopy && (replaces || uploadId !== undefined))
@@ -47,6 +52,10 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
   const start = { toNodeId: nodeId, attempt: 0, phase: "checking", copiedBytes: 0 } as const;
   const move: VolumeMove = { ...start, id, groupId: isGroup ? id : undefined, source, replaces };
   for (const volume of companions) {
+    if (pathOfPin(volume.name) !== undefined)
+      throw precondition(
+        `a user of volume ${name} also has data in a path of its node, which Waggle does not copy: ${volume.name}. Nothing changed. ${waysOfPath(volume.name)}`,
+      );
     requireResting(tx, volume);
     validateSource(tx, volume);
     validateTarget(tx, volume.name, target);

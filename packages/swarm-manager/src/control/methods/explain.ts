@@ -45,7 +45,7 @@ export const explainReads: ReadMethods<Pick<ControlReads, "explain" | "previewCh
     }),
 };
 
-export interface ForkWork extends Pick<ControlContext, "nextTime"> {
+export interface ForkWork extends Pick<ControlContext, "nextTime" | "clock" | "openData"> {
   readonly fork: StateFork;
   /** The user whose change is tried. */
   readonly caller?: Caller | undefined;
@@ -61,7 +61,7 @@ export async function withFork<T>(
   context: ControlContext,
   use: (work: ForkWork) => Promise<T>,
 ): Promise<T> {
-  const { store, clock, caller, nextTime } = context;
+  const { store, clock, caller, nextTime, openData } = context;
   if (store.fork === undefined)
     throw new ControlError("unimplemented", "explanations and plans need a store that can fork");
   const time = { nowMs: Math.max(nowOf(context), (store.latestMs ?? -Infinity) + 1) };
@@ -76,7 +76,16 @@ export async function withFork<T>(
   const endMs = nowOf(context) + PREVIEW_MS_MAX;
   const isLate = (): boolean => nowOf(context) > endMs;
   try {
-    return await use({ fork, caller, time, pause: () => turns?.pause(), isLate, nextTime });
+    return await use({
+      fork,
+      caller,
+      time,
+      pause: () => turns?.pause(),
+      isLate,
+      nextTime,
+      clock,
+      openData,
+    });
   } catch (error) {
     throw controlErrorOf(error);
   } finally {

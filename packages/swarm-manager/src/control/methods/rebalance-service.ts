@@ -6,6 +6,7 @@ import { planMoves } from "../../planner/rebalance.ts";
 import type { TaskMove } from "../../planner/rebalance.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
+import { placeText } from "../../planner/volumes/filters.ts";
 import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import { requestId } from "../../requests.ts";
 import type { ControlWrites, Rebalance } from "../control-api.ts";
@@ -108,7 +109,7 @@ function whyNot(view: View, { id, spec, updateStatus }: Service): string | undef
     if (!isLive(task)) continue;
     if (task.mustMove === true) return "its tasks are being moved already";
     const [volume] = pinnedVolumesOf(view, task);
-    if (volume !== undefined) return `its volume ${volume.name} is pinned to a node`;
+    if (volume !== undefined) return `its ${placeText(volume.name)} is pinned to a node`;
   }
   return undefined;
 }

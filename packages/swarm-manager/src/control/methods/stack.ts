@@ -16,7 +16,12 @@ import { requireStackAccess } from "../../access/ownership.ts";
 import { nextTurn } from "../../clock.ts";
 import { checkParameters } from "../../requests.ts";
 import { deployStack } from "../../stacks/deploy.ts";
-import { STACK_OBJECTS_MAX, STACK_SERVICES_MAX, STACK_TEXT_MAX } from "../../stacks/limits.ts";
+import {
+  DEPLOY_ANSWER_MS,
+  STACK_OBJECTS_MAX,
+  STACK_SERVICES_MAX,
+  STACK_TEXT_MAX,
+} from "../../stacks/limits.ts";
 import { deploymentsOf, requireStack } from "../../stacks/members.ts";
 import { removeStack } from "../../stacks/remove.ts";
 import type {
@@ -73,7 +78,10 @@ export const stackReads: ReadMethods<StackReads> = {
     withFork(context, async (work) => {
       checkParameters(deployRequest, "request", request);
       const { planStack } = await import("../../stacks/plan.ts");
-      return planStack({ ...work, newId: context.newId }, request);
+      return planStack(
+        { ...work, newId: context.newId, stored: () => context.store.view() },
+        request,
+      );
     }),
   explainStack: (_view, name, context) =>
     withFork(context, async ({ fork, time, pause }) => {
@@ -87,6 +95,7 @@ export const stackWrites: WriteMethods<StackWrites> = {
   deployStack: {
     request: deployRequest,
     answer: deploymentSchema,
+    timeoutMs: DEPLOY_ANSWER_MS,
     run: (context, request) => {
       checkParameters(deployRequest, "request", request);
       return deployStack(context, request);

@@ -1,22 +1,29 @@
-import { isVolumeName, volumeNamed } from "@waggle/swarm-state";
+import { isVolumeName, pathOfPin, volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume } from "@waggle/swarm-state";
 import { flag, optional, record, text, volumeSchema } from "@waggle/swarm-state/schema";
 import { precondition } from "../../errors.ts";
-import { isLive, mayStillRun } from "../../planner/task-facts.ts";
+import { mayStillRun } from "../../planner/task-facts.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { requestId } from "../../requests.ts";
+import { REMOVAL_MS_MAX } from "../../volumes/limits.ts";
 import { cancelCompanions } from "../../volumes/moving.ts";
-import { waitingTasksOf } from "../../volumes/waiting.ts";
+import { removeVolume } from "../../volumes/remove.ts";
+import { listVolumes, nodesWith, volumeView } from "../../volumes/views.ts";
 import { setNode, stopUsers } from "../../volumes/writes.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { notPinned } from "../validate/volume.ts";
-import type { VolumeMoveRequest, VolumeReads, VolumeView, VolumeWrites } from "../volume-api.ts";
+import type {
+  VolumeMoveRequest,
+  VolumeReads,
+  VolumeRemovals,
+  VolumeWrites,
+} from "../volume-api.ts";
 import { beginMove } from "./begin-move.ts";
 
 const anyName = text(Infinity);
 
 export const volumeReads: ReadMethods<VolumeReads> = {
-  listVolumes: (view) => Array.from(view.list("volume"), (volume) => volumeView(view, volume)),
+  listVolumes: (view, request, context) => listVolumes(context, view, request),
   getVolume: (view, name) => volumeView(view, requireVolume(view, name)),
 };
 
@@ -43,29 +50,22 @@ export const volumeWrites: WriteMethods<VolumeWrites> = {
   },
 };
 
-function volumeView(view: View, volume: Volume): VolumeView {
-  const services = new Set(view.listBy("service", "volume", volume.name));
-  // Only its tasks show that a template in a service gives this name.
-  for (const task of view.listBy("task", "volume", volume.name)) {
-    const service = view.get("service", task.serviceId);
-    if (service !== undefined && isLive(task)) services.add(service);
-  }
-  const mounts = [...services].flatMap(({ spec }) => spec.task.container.mounts ?? []);
-  return {
-    volume,
-    services: Array.from(services, ({ spec }) => spec.name).sort(),
-    waiting: waitingTasksOf(view, volume),
-    labels: mounts.find(({ source }) => source === volume.name)?.volume?.labels,
-  };
-}
+export const volumeRemovals: WriteMethods<VolumeRemovals> = {
+  removeVolume: {
+    request: record({ name: anyName, nodeId: optional(requestId) }),
+    timeoutMs: REMOVAL_MS_MAX,
+    run: removeVolume,
+  },
+};
 
 function requireVolume(view: View, name: string): Volume {
-  const volume = isVolumeName(name) ? volumeNamed(view, name) : undefined;
+  const isName = isVolumeName(name) || pathOfPin(name) !== undefined;
+  const volume = isName ? volumeNamed(view, name) : undefined;
   if (volume === undefined) throw notPinned(name);
   return volume;
 }
 
-/** While tasks name the volume, its object stays. Otherwise they would pin it again where they last ran. */
+/** While tasks or nodes name the volume, its object stays. Otherwise they would pin it again where it was. */
 function release(tx: Transaction, volume: Volume): void {
   const { name } = volume;
   const users = usersOf(tx, name);
@@ -79,6 +79,6 @@ function release(tx: Transaction, volume: Volume): void {
     );
   stopUsers(tx, name);
   cancelCompanions(tx, volume);
-  if (users.length === 0) tx.delete("volume", volume.id);
+  if (users.length + nodesWith(tx, name).length === 0) tx.delete("volume", volume.id);
   else setNode(tx, volume, { nodeId: "", isCreated: false });
 }

@@ -1,6 +1,7 @@
 import type { Task } from "@waggle/swarm-state";
 import { addCount } from "../../internal/add-count.ts";
 import { isLive } from "../task-facts.ts";
+import { hasOwnData } from "../volumes/own-data.ts";
 
 /** A rank is the slot, plus this number if the task does not run. */
 const NOT_RUNNING = 2 ** 32;
@@ -19,6 +20,7 @@ export class LiveReplicas {
   /** Tasks without a node have the empty id. */
   readonly #byNode = new Map<string, NodeTasks>();
   readonly #waiting = new Set<Task>();
+  #withOwnData = 0;
   /** All lower slots are in use. */
   #firstFree = 1;
 
@@ -73,6 +75,8 @@ export class LiveReplicas {
 
   /** The slots that come last in the order of `orderForScaleDown`. */
   surplusSlots(count: number): number[] {
+    if (this.#withOwnData > 0)
+      return [...this.#tasksPerSlot.keys()].sort((a, b) => b - a).slice(0, count);
     const unplaced = this.#byNode.get("");
     const ranks = unplaced === undefined ? [] : [...sortedRanks(unplaced).slice(-count)];
     const nodes = [...this.#byNode.values()].filter((node) => node !== unplaced);
@@ -90,7 +94,9 @@ export class LiveReplicas {
     return ranks.map((rank) => rank % NOT_RUNNING);
   }
 
-  #count({ slot }: Task, change: 1 | -1): void {
+  #count(task: Task, change: 1 | -1): void {
+    const { slot } = task;
+    if (hasOwnData(task)) this.#withOwnData += change;
     addCount(this.#tasksPerSlot, slot, change);
     if (!this.#tasksPerSlot.has(slot)) this.#firstFree = Math.min(this.#firstFree, slot);
   }

@@ -4,6 +4,7 @@ import { NO_FREE_ADDRESS } from "../address-book.ts";
 import { versionKey } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";
 import { isLive, isUnassigned } from "../task-facts.ts";
+import { hasOwnData } from "../volumes/own-data.ts";
 import { WaitingGroup } from "./waiting-group.ts";
 
 /**
@@ -110,7 +111,7 @@ export class WaitingTasks {
 /** Replicas with volumes of their own do not fit on the same nodes. */
 function groupKey(task: Task): string {
   const hasOwnVolume = localSourcesOf(task.spec).some((source) => source.includes("{{"));
-  return hasOwnVolume ? `${versionKey(task)}/${task.slot}` : versionKey(task);
+  return hasOwnVolume || hasOwnData(task) ? `${versionKey(task)}/${task.slot}` : versionKey(task);
 }
 
 function needsNode(task: Task): boolean {

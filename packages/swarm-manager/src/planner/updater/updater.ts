@@ -21,6 +21,7 @@ import { prepareRollback } from "./rollback.ts";
 import type { ServiceContext } from "../service-context.ts";
 import { hasSameSpec, isOutdated } from "../task-dirt.ts";
 import { isLive, mayStillRun } from "../task-facts.ts";
+import { mustStopFirst } from "../volumes/own-data.ts";
 import { phaseOf, settledAtMs, verifiedAtMs } from "./update-progress.ts";
 import type { UpdatedReplica, UpdatePhase } from "./update-progress.ts";
 import { TURNS, UpdateTracker } from "./update-tracker.ts";
@@ -288,7 +289,9 @@ function advance(context: ServiceContext, tracker: UpdateTracker): void {
 function replace(context: ServiceContext, updated: UpdatedReplica, config: UpdateConfig): void {
   const { replica } = updated;
   const { view, service, newId, out } = context;
-  const startFirst = config.order === "start-first";
+  const startFirst =
+    config.order === "start-first" &&
+    !replica.tasks.some((task) => mustStopFirst(view, service, task));
   const stopping = replica.tasks.some((task) => mayStillRun(view, task));
   for (const task of replica.live)
     if (!startFirst || task.status.state !== "running")

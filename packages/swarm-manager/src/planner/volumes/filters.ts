@@ -1,7 +1,16 @@
-import { volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import {
+  externalSourcesOf,
+  hostPathsOf,
+  pathOfPin,
+  STACK_LABEL,
+  volumeNamed,
+  VOLUMES_FEATURE,
+} from "@waggle/swarm-state";
 import type { Node, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import type { NodeFilter } from "../node-filters.ts";
+import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-facts.ts";
+import { copiesOf, mayDiffer, wouldReport } from "./copies.ts";
 import type { VolumePins } from "./pins.ts";
 import { sharerFilters } from "./sharers.ts";
 
@@ -17,9 +26,15 @@ export function volumeFilters(
   service: Service | undefined,
 ): NodeFilter[] {
   const names = pins.namesOf(task, service);
-  if (names.length === 0) return [];
-  const filters = names.flatMap((name) => [atHome(pins, name), ...afterFormerUsers(pins, name)]);
-  if (names.every((name) => pins.homeOf(name).nodeIds.length > 0)) return filters;
+  const filters = [
+    ...names.flatMap((name) => [atHome(pins, task, name), ...afterFormerUsers(pins, name)]),
+    ...externalSourcesOf(task.spec).map((name) => withExternal(pins, name)),
+    ...withSharersOfPaths(pins, task, names),
+    ...((task.keptVolumes ?? []).length > 0 ? [keepsVolumes] : []),
+  ];
+  const isPlaced = (name: string): boolean =>
+    pathOfPin(name) !== undefined || pins.homeOf(name).nodeIds.length > 0;
+  if (names.every(isPlaced)) return filters;
   const supported: NodeFilter = {
     name: "capability",
     // A node without an Engine fails a later filter, which says so.
@@ -40,19 +55,72 @@ export function doubtOf(
 }
 
 /** Reads the home at each call: the first task of a plan chooses it for the others. */
-function atHome(pins: VolumePins, name: string): NodeFilter {
+function atHome(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
   const home = pins.homeOf(name);
   if (home.move !== undefined || home.partialImportId !== undefined) {
     const state =
       (home.move ? undefined : doubtOf(volumeNamed(pins.view, name) ?? home)) ?? "is moving";
     return { name: "volume", passes: () => false, explain: () => `volume ${name} ${state}` };
   }
+  const { copies = [] } = home;
+  if (mayDiffer(copies.filter(({ node }) => meetsConstraints(node, task.spec))))
+    return {
+      name: "volume",
+      passes: () => false,
+      explain: () => `volume ${name} has several copies`,
+    };
   return {
     name: "volume",
     passes: ({ node }) => pins.allows(name, node.id),
-    explain: (nodes) => `volume ${name} not on ${nodes}`,
+    explain: (nodes) => `${placeText(name)} not on ${nodes}`,
   };
 }
+
+/** `volume shop_data`, `path /srv/shop` */
+export function placeText(name: string): string {
+  const path = pathOfPin(name);
+  return path === undefined ? `volume ${name}` : `path ${path}`;
+}
+
+/** A node that does not report its volumes rejects the task itself. */
+function withExternal({ view }: VolumePins, name: string): NodeFilter {
+  const nodeIds = new Set(copiesOf(view, name).map(({ node }) => node.id));
+  return {
+    name: "volume",
+    passes: ({ node }) => nodeIds.has(node.id) || !wouldReport(node, name),
+    explain: (nodes) => `external volume ${name} not on ${nodes}`,
+  };
+}
+
+/** Services of a stack that use one path get the same node, as under Compose, unless their constraints part them. */
+function withSharersOfPaths(
+  pins: VolumePins,
+  task: VolumeUser,
+  names: readonly string[],
+): NodeFilter[] {
+  if (names.some((name) => pins.homeOf(name).nodeIds.length > 0)) return [];
+  const stack = task.service.labels[STACK_LABEL] ?? "";
+  const nodeIds = hostPathsOf(task)
+    .filter(({ name, replica }) => replica.slot === 1 && names.includes(name))
+    .flatMap((path) => pins.nodesSharing(path, stack))
+    .filter((id) => {
+      const node = pins.view.get("node", id);
+      return node !== undefined && meetsConstraints(node, task.spec);
+    });
+  if (nodeIds.length === 0) return [];
+  const explain = (nodes: string): string => `the other users of its path are not on ${nodes}`;
+  return [{ name: "volume", passes: ({ node }) => nodeIds.includes(node.id), explain }];
+}
+
+/** Earlier releases would give the task an empty volume instead. */
+const keepsVolumes: NodeFilter = {
+  name: "capability",
+  passes: ({ node }) =>
+    node.description?.engine.volumes !== undefined ||
+    node.description?.engine.executors.includes("docker") !== true,
+  explain: (nodes) => `missing plugin on ${nodes}`,
+  details: "no support for the volumes of images: update the node",
+};
 
 function afterFormerUsers({ view }: VolumePins, name: string): NodeFilter[] {
   const nodeIds = new Set(formerUsersOf(view, name).map(({ nodeId }) => nodeId));

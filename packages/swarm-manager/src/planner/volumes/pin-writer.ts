@@ -1,9 +1,19 @@
-import { localSourcesOf, localVolumesOf, volumeId, volumeNamed } from "@waggle/swarm-state";
-import type { Node, Service, Task, View } from "@waggle/swarm-state";
+import {
+  externalSourcesOf,
+  hostPathsOf,
+  isVolumeName,
+  localSourcesOf,
+  pinNamesOf,
+  volumeId,
+  volumeNamed,
+} from "@waggle/swarm-state";
+import type { KeptVolume, Node, Service, Task, View } from "@waggle/swarm-state";
 import type { PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds } from "../planner.ts";
-import { wasAssigned } from "../task-facts.ts";
-import { ranAtMs, type VolumePins } from "./pins.ts";
+import { isLive, wasAssigned } from "../task-facts.ts";
+import { keepsOwnData } from "./own-data.ts";
+import { ownershipOf } from "./ownership.ts";
+import { type Pin, ranAtMs, type VolumePins } from "./pins.ts";
 
 /** What the assignment of a task means for its volumes. */
 export interface Claim {
@@ -19,6 +29,8 @@ export interface Claim {
 export class PinWriter {
   readonly #pins: VolumePins;
   readonly #out: PlanBuilder;
+  /** Ids of the tasks that `observe` has read. */
+  readonly #seen = new Set<string>();
 
   constructor(pins: VolumePins, out: PlanBuilder) {
     this.#pins = pins;
@@ -37,8 +49,7 @@ export class PinWriter {
       : view.list("service");
     for (const service of services) {
       if (service === undefined) continue;
-      const isSettled = (source: string): boolean => volumeNamed(view, source)?.isCreated === true;
-      if (localSourcesOf(service.spec.task).every(isSettled)) continue;
+      if (isSettled(view, service)) continue;
       for (const task of view.tasksOfService(service.id)) this.#observeTask(task);
     }
   }
@@ -47,9 +58,11 @@ export class PinWriter {
   claim(task: Task, service: Service | undefined, { id: nodeId }: Node): Claim | undefined {
     const pins = this.#pins;
     const names = pins.namesOf(task, service);
-    if (names.length === 0) return undefined;
+    const external = externalSourcesOf(task.spec);
+    if (names.length + external.length === 0) return undefined;
     const pinned = names.filter((name) => pins.homeOf(name).isPinned);
-    const required = names.filter((name) => pins.homeOf(name).isCreated);
+    const created = names.filter((name) => pins.homeOf(name).isCreated);
+    const required = [...new Set([...created, ...external])].filter(isVolumeName);
     return {
       required: required.length > 0 ? required : undefined,
       holds: (view) =>
@@ -60,30 +73,82 @@ export class PinWriter {
       write: () => {
         for (const name of names)
           if (!pinned.includes(name))
-            this.#write(task.id, { name, nodeId, isCreated: required.includes(name) });
+            this.#write(task.id, task, { name, nodeId, isCreated: created.includes(name) });
       },
     };
   }
 
-  #observeTask(task: Task): void {
-    if (localVolumesOf(task).length === 0 || !wasAssigned(task)) return;
+  #observeTask(stored: Task): void {
+    if (!wasAssigned(stored) || this.#seen.has(stored.id)) return;
+    if (stored.status.volumes === undefined && pinNamesOf(stored).length === 0) return;
+    this.#seen.add(stored.id);
     const pins = this.#pins;
-    for (const name of pins.namesOf(task, pins.view.get("service", task.serviceId))) {
+    const service = pins.view.get("service", stored.serviceId);
+    const task = this.#adoptVolumes(stored, service);
+    for (const name of pins.namesOf(task, service)) {
       const { nodeIds, isPinned, isCreated, move } = pins.homeOf(name);
       const [nodeId] = nodeIds;
-      if (nodeId === undefined || move !== undefined) continue;
-      const { sinceMs = this.#out.nowMs } = volumeNamed(pins.view, name) ?? {};
+      if (nodeId === undefined || move !== undefined || pins.isPlanned(name)) continue;
+      const { sinceMs = this.#out.nowMs, owner } = volumeNamed(pins.view, name) ?? {};
       const isNews = !isCreated && task.nodeId === nodeId && (ranAtMs(task) ?? -1) >= sinceMs;
-      if (!isPinned || isNews) this.#write(name, { name, nodeId, isCreated: isCreated || isNews });
+      const getsOwner =
+        owner === undefined &&
+        isLive(task) &&
+        ownershipOf(pins.view, task, name).owner !== undefined;
+      if (!isPinned || isNews || getsOwner)
+        this.#write(name, task, { name, nodeId, isCreated: isCreated || isNews });
     }
   }
 
-  #write(group: string, pin: Parameters<VolumePins["plan"]>[0]): void {
-    const stored = volumeNamed(this.#pins.view, pin.name);
+  /** Pins the volumes that the task has reported and did not get from the managers. Returns the task with them. */
+  #adoptVolumes(stored: Task, service: Service | undefined): Task {
+    const { view } = this.#pins;
+    const added = unknownVolumesOf(stored);
+    if (added.length === 0 || stored.jobIteration !== undefined || !keepsOwnData(view, service))
+      return stored;
+    const { id, nodeId, keptVolumes = [] } = stored;
+    const task = { ...stored, keptVolumes: [...keptVolumes, ...added] };
+    this.#out.update(id, task);
+    // The live task has the data that count, also if an earlier one has reported first.
+    if (task.slot !== 0 && (isLive(task) || isNewest(view, task)))
+      for (const { name } of added)
+        if (!this.#pins.isPlanned(name))
+          this.#write(id, task, { name, nodeId, isCreated: ranAtMs(task) !== undefined });
+    return task;
+  }
+
+  #write(group: string, task: Task, place: Pin): void {
+    const { view } = this.#pins;
+    const stored = volumeNamed(view, place.name);
+    const ownership = stored?.owner === undefined ? ownershipOf(view, task, place.name) : {};
+    const pin = { ...place, ...ownership };
     const sinceMs = stored?.nodeId === pin.nodeId ? stored.sinceMs : this.#out.nowMs;
     if (stored === undefined)
       this.#out.create(group, { kind: "volume", id: volumeId(pin.name), ...pin, sinceMs });
     else this.#out.update(group, { ...stored, ...pin, sinceMs });
-    this.#pins.plan(pin);
+    this.#pins.plan({ ...stored, ...pin });
   }
+}
+
+/** Whether the service's tasks show no data that lack a pin. One running task stands for the others. */
+function isSettled(view: View, service: Service): boolean {
+  const isCreated = (name: string): boolean => volumeNamed(view, name)?.isCreated === true;
+  if (!localSourcesOf(service.spec.task).every(isCreated)) return false;
+  if (!keepsOwnData(view, service)) return true;
+  const [task] = view.listBy("task", "running", service.id);
+  if (task === undefined) return true;
+  return (
+    unknownVolumesOf(task).length === 0 && hostPathsOf(task).every(({ name }) => isCreated(name))
+  );
+}
+
+function unknownVolumesOf({ status: { volumes = [] }, keptVolumes = [] }: Task): KeptVolume[] {
+  return volumes.filter(({ name }) => !keptVolumes.some((kept) => kept.name === name));
+}
+
+/** Whether no later task of its replica has reported volumes. */
+function isNewest(view: View, task: Task): boolean {
+  return [...view.tasksOfReplica(task)].every(
+    ({ createdAtMs, status }) => createdAtMs <= task.createdAtMs || status.volumes === undefined,
+  );
 }

@@ -1,15 +1,20 @@
 import {
   clusterOf,
   hasEnded,
-  localVolumesOf,
+  pathOfPin,
+  pathsOverlap,
   PIN_VOLUMES_LABEL,
+  pinNamesOf,
   replicaKey,
+  STACK_LABEL,
   understoodVersion,
   volumeNamed,
   VOLUMES_SINCE,
 } from "@waggle/swarm-state";
-import type { Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import type { HostPath, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { isLive, wasAssigned } from "../task-facts.ts";
+import { copiesOf, type Copy } from "./copies.ts";
+import { keepsOwnData } from "./own-data.ts";
 
 type WithSpec = Pick<Service, "spec">;
 
@@ -27,11 +32,11 @@ export function followsPins(service: WithSpec | undefined): boolean {
 
 /** The stored volumes that decide where and when the task runs. */
 export function pinnedVolumesOf(view: View, task: VolumeUser): readonly Volume[] {
-  const names = localVolumesOf(task);
+  const names = pinNamesOf(task);
   if (names.length === 0 || !followsPins(view.get("service", task.serviceId))) return [];
   return names
     .flatMap((name) => volumeNamed(view, name) ?? [])
-    .filter(({ nodeId, move }) => nodeId !== "" || move !== undefined);
+    .filter((volume) => holds(view, volume) || volume.move !== undefined);
 }
 
 /** The tasks that obey the pin of this volume, including ended ones. */
@@ -47,18 +52,24 @@ export function ranAtMs({ runningSinceMs, status }: Task): number | undefined {
   return runningSinceMs ?? (hasRun ? status.appliedAtMs : undefined);
 }
 
-/** Where the data of a volume are. */
+/** Where the data of a volume or path are. */
 export interface Home extends Pick<Volume, "isCreated" | "move" | "partialImportId"> {
   /** One node; none for a new volume; several if it has no pin, and its replicas have data of their own. */
   readonly nodeIds: readonly string[];
-  /** If not, `nodeIds` follows from the tasks. */
+  /** If not, `nodeIds` follows from the tasks, or from the reports of the nodes. */
   readonly isPinned: boolean;
+  /** If several nodes report the volume, and nothing shows which copy counts. `nodeIds` is empty then. */
+  readonly copies?: readonly Copy[] | undefined;
 }
+
+/** A pin that a plan writes. */
+export type Pin = Pick<Volume, "name" | "nodeId" | "isCreated" | "owner" | "replica">;
 
 /** The homes of volumes in one state, with the pins of the current plan. */
 export class VolumePins {
   readonly view: View;
   readonly #homes = new Map<string, Home>();
+  readonly #planned = new Map<string, Pin>();
 
   constructor(view: View) {
     this.view = view;
@@ -72,32 +83,57 @@ export class VolumePins {
 
   /** Whether a task on this node would have the volume's data, or there are none to stay with. */
   allows(name: string, nodeId: string): boolean {
-    const { nodeIds } = this.homeOf(name);
+    const { nodeIds, copies } = this.homeOf(name);
+    if (copies !== undefined) return copies.some(({ node }) => node.id === nodeId);
     return nodeIds.length !== 1 || nodeIds[0] === nodeId;
   }
 
   /** Records a pin that the current plan writes. */
-  plan({ name, nodeId, isCreated }: Pick<Volume, "name" | "nodeId" | "isCreated">): void {
-    this.#homes.set(name, { nodeIds: [nodeId], isCreated, isPinned: true });
+  plan(pin: Pin): void {
+    this.#homes.set(pin.name, { nodeIds: [pin.nodeId], isCreated: pin.isCreated, isPinned: true });
+    this.#planned.set(pin.name, pin);
   }
 
-  /** The volumes of the task that have a pin, or get one when it is placed. */
+  isPlanned(name: string): boolean {
+    return this.#planned.has(name);
+  }
+
+  /** The volumes and paths of the task that have a pin, or get one when it is placed. */
   namesOf(task: VolumeUser, service: WithSpec | undefined): readonly string[] {
-    const names = localVolumesOf(task);
+    const names = pinNamesOf(task);
     if (names.length === 0 || !followsPins(service)) return [];
-    const wants = wantsPins(this.view, service);
+    const wantsVolumes = wantsPins(this.view, service);
+    const keepsOwn = keepsOwnData(this.view, service);
     return names.filter((name) => {
+      const isOwn =
+        pathOfPin(name) !== undefined || task.keptVolumes?.some((each) => each.name === name);
+      const wants = isOwn === true ? keepsOwn : wantsVolumes;
       if (!wants && !this.#homes.has(name) && !volumeNamed(this.view, name)) return false;
       const { isPinned, move, nodeIds } = this.homeOf(name);
       return isPinned || move !== undefined || (wants && nodeIds.length <= 1);
     });
+  }
+
+  /** The nodes on which the first replicas of the stack's other services use the path, or one above or below it. */
+  nodesSharing({ path, replica }: HostPath, stack: string): readonly string[] {
+    const stored = this.view.listBy("volume", "label", `${STACK_LABEL}=${stack}`);
+    const sharers = [...stored, ...this.#planned.values()].filter(
+      ({ name, owner, replica: other }) => {
+        const otherPath = pathOfPin(name);
+        if (otherPath === undefined || owner !== stack || other?.service === replica.service)
+          return false;
+        return other?.slot === 1 && pathsOverlap(path, otherPath);
+      },
+    );
+    return [...new Set(sharers.flatMap(({ name }) => this.homeOf(name).nodeIds))];
   }
 }
 
 function readHome(view: View, name: string): Home {
   const volume = volumeNamed(view, name);
   const { nodeId = "", isCreated = false, sinceMs = 0, move, partialImportId } = volume ?? {};
-  if (nodeId !== "") return { nodeIds: [nodeId], isCreated, isPinned: true, move, partialImportId };
+  if (volume !== undefined && holds(view, volume))
+    return { nodeIds: [nodeId], isCreated, isPinned: true, move, partialImportId };
   const users = usersOf(view, name).filter(wasAssigned);
   const ran = users.filter((task) => (ranAtMs(task) ?? -1) >= sinceMs);
   // A job may have run beside an empty volume. What counts is where the lasting services wrote.
@@ -106,7 +142,29 @@ function readHome(view: View, name: string): Home {
     ran,
     users.filter((task) => isLive(task) && !hasEnded(task)),
   ].find((tasks) => tasks.length > 0);
-  return { nodeIds: lastNodesOf(telling ?? []), isCreated: ran.length > 0, isPinned: false, move };
+  const home = { isPinned: false, move };
+  if (telling !== undefined)
+    return { ...home, nodeIds: lastNodesOf(telling), isCreated: ran.length > 0 };
+  const copies = presentCopiesOf(view, name, volume);
+  if (copies.length > 1) return { ...home, nodeIds: [], isCreated: true, copies };
+  return { ...home, nodeIds: copies.map(({ node }) => node.id), isCreated: copies.length > 0 };
+}
+
+/** A pin without data gives way if no task has it, and the data may be elsewhere: a node can lack a path. */
+function holds(view: View, volume: Volume): boolean {
+  const { name, nodeId, isCreated, move, replica } = volume;
+  if (nodeId === "" || isCreated || move !== undefined) return nodeId !== "";
+  const isUsed = (task: Task): boolean => task.nodeId === nodeId && isLive(task) && !hasEnded(task);
+  if (usersOf(view, name).some(isUsed)) return true;
+  return (
+    replica === undefined &&
+    presentCopiesOf(view, name, volume).every(({ node }) => node.id === nodeId)
+  );
+}
+
+/** Without the copies that a move or a release has left behind. */
+function presentCopiesOf(view: View, name: string, volume: Volume | undefined): Copy[] {
+  return copiesOf(view, name).filter(({ node }) => !volume?.formerNodeIds?.includes(node.id));
 }
 
 /** The node of the newest task of each replica. */

@@ -1,0 +1,53 @@
+import type { Client, StackDataJson, StackPlanJson } from "@waggle/client";
+import { oneLine, sizeText } from "../cli/output.ts";
+
+/** The plan's section on data: each place, its node, and whether it starts empty. */
+export function renderData({ Data: data = [] }: StackPlanJson): string {
+  if (data.length === 0) return "";
+  const lines = data.map((place) => `  ${subjectOf(place)}: ${factsOf(place).join(", ")}`);
+  return ["Data:", ...lines].map((line) => `${oneLine(line)}\n`).join("");
+}
+
+function subjectOf({ Kind, Name, Target, Services }: StackDataJson): string {
+  const users = Services.join(", ");
+  if (Kind === "image") return `volume ${Name} (${Target ?? ""} of ${users})`;
+  return `${Kind} ${Name} (${users})`;
+}
+
+function factsOf({ Pinned, Node, OtherNodes, StartsEmpty, Bytes }: StackDataJson): string[] {
+  const node = Pinned ? "no node yet" : "each node has its own";
+  const others = Node === undefined ? "exists on" : "not used: the copy on";
+  return [
+    Node === undefined ? node : `on ${Node.Hostname}`,
+    ...(StartsEmpty ? ["starts empty"] : Bytes === undefined ? [] : [sizeText(Bytes)]),
+    ...(OtherNodes.length === 0 ? [] : [`${others} ${OtherNodes.join(", ")}`]),
+  ];
+}
+
+/** Names the volumes that the plan could not know: only a node sees the `VOLUME`s of an image. */
+export async function describeNewVolumes(
+  client: Client,
+  stack: string,
+  { Data: planned }: StackPlanJson,
+): Promise<string> {
+  if (planned === undefined) return "";
+  const known = new Set(planned.map(({ Name }) => Name));
+  const lines = new Set<string>();
+  for (const { Name, Stack, Target, Services } of await client.volumes.list()) {
+    const [service] = Services;
+    const isVolume = !Name.includes(":");
+    if (
+      Stack === stack &&
+      Target !== undefined &&
+      service !== undefined &&
+      isVolume &&
+      !known.has(Name)
+    )
+      lines.add(`Each replica of ${service} keeps ${Target} in a volume, and stays on its node.`);
+  }
+  if (lines.size > 0)
+    lines.add(
+      'If a service can do without these files, give it `waggle.pin-volumes: "false"` in `deploy.labels`.',
+    );
+  return [...lines].map((line) => `${oneLine(line)}\n`).join("");
+}

@@ -1,0 +1,79 @@
+import type { Agent } from "@waggle/swarm-agent";
+import { type DataAccess, isVolumeName, type Node, TaskAccessError } from "@waggle/swarm-state";
+import { createServer } from "@waggle/swarm-state/calls";
+import * as z from "zod";
+import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
+import type { Logger } from "../../base/logger.ts";
+import { dialNode } from "../../peer/network/dial-node.ts";
+import type { NodeNetwork } from "../../peer/network/node-network.ts";
+import { PROTOCOLS } from "../../peer/network/protocols.ts";
+import { clientOf, overNewConnection } from "../../peer/rpc/calls.ts";
+import { serveRpcFor } from "../../peer/rpc/server.ts";
+import { DATA_ANSWER_MS } from "../limits.ts";
+
+const name = z.string().refine(isVolumeName);
+
+/** The calls of `data/1`. */
+const DATA_CALLS = {
+  measure: {
+    request: z.object({ place: z.union([name, z.string().startsWith("/")]) }),
+    answer: z.object({
+      facts: z
+        .object({ isEmpty: z.boolean().optional(), bytes: z.number().nonnegative().optional() })
+        .optional(),
+    }),
+  },
+  remove: { request: z.object({ name }), answer: z.object({}) },
+};
+
+/** Lets managers measure the volumes and paths of this node, and delete its volumes. */
+export function serveData(
+  network: Pick<NodeNetwork, "serve" | "clock">,
+  agent: Pick<Agent, "dataAccess">,
+  logger: Logger,
+): void {
+  const open = async (): Promise<DataAccess> => {
+    const data = await agent.dataAccess?.({ signal: new AbortController().signal });
+    if (data === undefined) throw new TaskAccessError("unavailable", "it has no Docker Engine");
+    return data;
+  };
+  const server = createServer(
+    DATA_CALLS,
+    {
+      measure: async ({ place }) => ({ facts: await (await open()).measure(place) }),
+      remove: async (request) => {
+        logger.info("volume access", { action: "remove", volume: request.name });
+        await (await open()).remove(request.name);
+        return {};
+      },
+    },
+    NodeError,
+  );
+  network.serve(PROTOCOLS.data.name, (connection) =>
+    serveRpcFor(connection, network.clock, DATA_ANSWER_MS, server),
+  );
+}
+
+/** Reaches the data of a node from this manager, with a connection for each call. */
+export function connectData(
+  network: Pick<NodeNetwork, "dial" | "clock">,
+  node: Node,
+  signal: AbortSignal,
+): DataAccess {
+  const dial = () => dialNode(network, node, PROTOCOLS.data.name, { signal });
+  const send = overNewConnection(dial, network.clock, { signal, timeoutMs: DATA_ANSWER_MS });
+  const client = clientOf(DATA_CALLS, send);
+  return {
+    measure: async (place) => (await client.measure({ place }).catch(rethrow)).facts,
+    remove: async (name) => {
+      await client.remove({ name }).catch(rethrow);
+    },
+  };
+}
+
+function rethrow(cause: unknown): never {
+  const code = codeOf(cause);
+  if (code === "refused")
+    throw new TaskAccessError("unimplemented", "it runs an earlier release", { cause });
+  throw new TaskAccessError(code === "failed" ? code : "unavailable", messageOf(cause), { cause });
+}

@@ -1,0 +1,134 @@
+import { execFile } from "node:child_process";
+import { opendir } from "node:fs/promises";
+import { promisify } from "node:util";
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { DataAccess, DataFacts } from "@waggle/swarm-state";
+import { orTimeout } from "../../internal/or-timeout.ts";
+import { systemCodeOf, textOf } from "../../internal/text.ts";
+import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";
+import { isEngineAway } from "../engine/errors.ts";
+import { at, listAt, textAt } from "../engine/json.ts";
+import { TASK_LABEL } from "../labels.ts";
+import { MEASURE_MS_MAX, MEASURE_WAIT_MS, MEASURED_PLACES_MAX } from "../limits.ts";
+import type { ExecutorParts } from "../parts.ts";
+import { inspectVolume, isNoSuchVolume, volumePath } from "../volumes/required.ts";
+
+const run = promisify(execFile);
+
+type Parts = Pick<ExecutorParts, "engine" | "clock">;
+
+/** Measures the volumes of a Docker Engine and the paths of its machine, and deletes volumes. */
+export class EngineData implements DataAccess {
+  readonly #parts: Parts;
+  readonly #hasEnded: (taskId: string) => boolean;
+  readonly #counting = new Map<string, Promise<number | undefined>>();
+  /** The last size of the places that take too long to count, oldest first. */
+  readonly #lastBytes = new Map<string, number | undefined>();
+  #engineUsage: Promise<unknown> | undefined;
+
+  constructor(parts: Parts, hasEnded: (taskId: string) => boolean) {
+    this.#parts = parts;
+    this.#hasEnded = hasEnded;
+  }
+
+  async measure(place: string): Promise<DataFacts | undefined> {
+    if (place.startsWith("/")) {
+      const isEmpty = await isEmptyFolder(place);
+      if (isEmpty === "missing") return undefined;
+      return { isEmpty, bytes: await this.#bytes(place, () => diskUsage(place)) };
+    }
+    const volume = await inspectVolume(this.#parts.engine, place).catch(rethrow);
+    if (volume === undefined) return undefined;
+    // Such a volume shows its files only while a container has it.
+    if (textAt(volume, "Driver") !== "local" || textAt(volume, "Options", "type") !== "") return {};
+    const folder = textAt(volume, "Mountpoint");
+    const isEmpty = await isEmptyFolder(folder);
+    if (typeof isEmpty === "boolean")
+      return { isEmpty, bytes: await this.#bytes(place, () => diskUsage(folder)) };
+    return { bytes: await this.#bytes(place, () => this.#usageByEngine(place)) };
+  }
+
+  /** The ended tasks of the history still mount the volume, and the Engine removes none that is mounted. */
+  async remove(name: string): Promise<void> {
+    const { engine } = this.#parts;
+    const containers = await listContainers(engine, { volume: [name] }).catch(rethrow);
+    for (const { id, status, labels } of containers) {
+      const taskId = labels.get(TASK_LABEL);
+      if (taskId === undefined)
+        throw new TaskAccessError(
+          "failed",
+          `container ${id.slice(0, 12)} mounts it. Remove that first`,
+        );
+      const isOver = ["exited", "dead", "removing"].includes(status);
+      if (!isOver && !(status === "created" && this.#hasEnded(taskId)))
+        throw new TaskAccessError("unavailable", `task ${taskId} still uses it`);
+    }
+    for (const { id } of containers)
+      await removeContainer(engine, id, { keepsVolumes: true }).catch(rethrow);
+    await engine.call("DELETE", volumePath(name)).catch(ignoring(isNoSuchVolume)).catch(rethrow);
+  }
+
+  /** A count that takes long goes on, and the next call has its result. */
+  async #bytes(
+    place: string,
+    count: () => Promise<number | undefined>,
+  ): Promise<number | undefined> {
+    const counting =
+      this.#counting.get(place) ??
+      count()
+        .catch(() => undefined)
+        .then((bytes) => {
+          this.#counting.delete(place);
+          this.#lastBytes.delete(place);
+          this.#lastBytes.set(place, bytes);
+          const [oldest = ""] = this.#lastBytes.keys();
+          if (this.#lastBytes.size > MEASURED_PLACES_MAX) this.#lastBytes.delete(oldest);
+          return bytes;
+        });
+    this.#counting.set(place, counting);
+    const bytes = await orTimeout(this.#parts.clock, MEASURE_WAIT_MS, counting);
+    return bytes === "timeout" ? this.#lastBytes.get(place) : bytes;
+  }
+
+  /** For a node that cannot see the Engine's files. The Engine counts all volumes at once. */
+  async #usageByEngine(name: string): Promise<number | undefined> {
+    const options = { query: { type: "volume" }, timeoutMs: MEASURE_MS_MAX };
+    this.#engineUsage ??= this.#parts.engine
+      .call("GET", "/system/df", options)
+      .finally(() => (this.#engineUsage = undefined));
+    const volumes = listAt(await this.#engineUsage, "Volumes");
+    const bytes = at(
+      volumes.find((each) => textAt(each, "Name") === name),
+      "UsageData",
+      "Size",
+    );
+    return typeof bytes === "number" && bytes >= 0 ? bytes : undefined;
+  }
+}
+
+/** A file is never empty in this sense. `undefined` if this process may not look. */
+async function isEmptyFolder(path: string): Promise<boolean | "missing" | undefined> {
+  try {
+    // A new file system has this folder.
+    for await (const { name } of await opendir(path)) if (name !== "lost+found") return false;
+    return true;
+  } catch (error) {
+    const code = systemCodeOf(error);
+    return code === "ENOENT" ? "missing" : code === "ENOTDIR" ? false : undefined;
+  }
+}
+
+/** `du` fails if a file vanishes meanwhile, and still prints the sum. */
+async function diskUsage(path: string): Promise<number | undefined> {
+  const { stdout } = await run("du", ["-skxH", path], { timeout: MEASURE_MS_MAX }).catch(
+    (error: unknown) => ({ stdout: textAt(error, "stdout") }),
+  );
+  const kibibytes = Number.parseInt(stdout, 10);
+  return Number.isNaN(kibibytes) ? undefined : kibibytes * 1024;
+}
+
+function rethrow(cause: unknown): never {
+  throw new TaskAccessError(isEngineAway(cause) ? "unavailable" : "failed", textOf(cause), {
+    cause,
+  });
+}

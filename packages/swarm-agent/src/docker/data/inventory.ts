@@ -1,0 +1,116 @@
+import { createHash } from "node:crypto";
+import { isReportedVolume, NODE_VOLUMES_MAX, STACK_LABEL } from "@waggle/swarm-state";
+import type { NodeVolume, NodeVolumes } from "@waggle/swarm-state";
+import { delay } from "../../internal/delay.ts";
+import { forwardAbort } from "../../internal/forward-abort.ts";
+import { repeat } from "../../internal/repeat.ts";
+import { labelsOf } from "../engine/container.ts";
+import { jsonLines } from "../engine/json-lines.ts";
+import { listAt, textAt } from "../engine/json.ts";
+import {
+  FIRST_CONTACT_MS,
+  INVENTORY_INTERVAL_MS,
+  INVENTORY_PAUSE_MS,
+  RECONNECT_MS_MAX,
+} from "../limits.ts";
+import type { ExecutorParts } from "../parts.ts";
+
+const COMPOSE_PROJECT_LABEL = "com.docker.compose.project";
+const NAME_LENGTH_MAX = 255;
+
+/** The named volumes of the Engine. They are listed again when one is created or removed. */
+export class VolumeInventory {
+  readonly #parts: Pick<ExecutorParts, "engine" | "clock">;
+  #volumes: NodeVolumes | undefined;
+  #onChange: () => void = () => undefined;
+  #listing: Promise<void> = Promise.resolve();
+  #isQueued = false;
+  #reconnect = new AbortController();
+
+  constructor(parts: Pick<ExecutorParts, "engine" | "clock">) {
+    this.#parts = parts;
+  }
+
+  /** The last list. `undefined` until the Engine has answered once. */
+  current(): NodeVolumes | undefined {
+    return this.#volumes;
+  }
+
+  /** Follows the Engine until `signal` is aborted. Resolves after the first attempt to list, or after a few seconds. */
+  async open(onChange: () => void, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#parts;
+    const tried = new AbortController();
+    this.#onChange = onChange;
+    void this.#follow(signal, () => tried.abort());
+    // An event can be lost, and a volume plugin sends none.
+    void repeat({ clock, intervalMs: INVENTORY_INTERVAL_MS, signal }, () => this.#list(signal));
+    await delay(clock, FIRST_CONTACT_MS, tried.signal);
+  }
+
+  /** Call it when the Engine may have returned. */
+  retry(): void {
+    this.#reconnect.abort();
+  }
+
+  async #follow(signal: AbortSignal, onTried: () => void): Promise<void> {
+    const { engine, clock } = this.#parts;
+    const filters = { type: ["volume"], event: ["create", "destroy"] };
+    while (!signal.aborted) {
+      try {
+        const events = await engine.stream("GET", "/events", { query: { filters }, signal });
+        void this.#list(signal).then(onTried);
+        for await (const event of jsonLines(events))
+          if (isReportedVolume(textAt(event, "Actor", "ID"))) void this.#list(signal);
+      } catch {
+        // The watch of the containers reports an Engine that is away.
+      }
+      onTried();
+      this.#reconnect = new AbortController();
+      const release = forwardAbort(signal, this.#reconnect);
+      await delay(clock, RECONNECT_MS_MAX, this.#reconnect.signal).finally(release);
+    }
+  }
+
+  /** One list runs at a time, and one more waits. Never rejects. */
+  #list(signal: AbortSignal): Promise<void> {
+    if (this.#isQueued) return Promise.resolve();
+    this.#isQueued = true;
+    const done = this.#listing.then(async () => {
+      this.#isQueued = false;
+      await this.#read(signal).catch(() => undefined);
+    });
+    this.#listing = done.then(() => delay(this.#parts.clock, INVENTORY_PAUSE_MS, signal));
+    return done;
+  }
+
+  async #read(signal: AbortSignal): Promise<void> {
+    const { engine } = this.#parts;
+    const all = listAt(await engine.call("GET", "/volumes", { signal }), "Volumes")
+      .filter((volume) => isReportedVolume(textAt(volume, "Name")))
+      .filter((volume) => textAt(volume, "Name").length <= NAME_LENGTH_MAX)
+      .sort((a, b) => (textAt(a, "Name") < textAt(b, "Name") ? -1 : 1));
+    const engineId = all.length > 0 && textAt(await engine.call("GET", "/info", { signal }), "ID");
+    const volumes: NodeVolumes = {
+      items: all.slice(0, NODE_VOLUMES_MAX).map((volume) => itemOf(volume, String(engineId))),
+      ...(all.length > NODE_VOLUMES_MAX && { isPartial: true }),
+    };
+    if (JSON.stringify(volumes) === JSON.stringify(this.#volumes)) return;
+    this.#volumes = volumes;
+    this.#onChange();
+  }
+}
+
+function itemOf(volume: unknown, engineId: string): NodeVolume {
+  const labels = labelsOf(volume, "Labels");
+  const stack = labels.get(STACK_LABEL) ?? labels.get(COMPOSE_PROJECT_LABEL);
+  const isMounted =
+    textAt(volume, "Driver") !== "local" || textAt(volume, "Options", "type") !== "";
+  // Cloned machines have the same id.
+  const origin = `${engineId} ${textAt(volume, "CreatedAt")}`;
+  return {
+    name: textAt(volume, "Name"),
+    identity: createHash("sha256").update(origin).digest("base64url").slice(0, 8),
+    ...(stack !== undefined && { stack: stack.slice(0, NAME_LENGTH_MAX) }),
+    ...(isMounted && { isMounted }),
+  };
+}

@@ -1,0 +1,92 @@
+// An anonymous volume ends with its container. A replica of a stack keeps it, as Compose does, because it gets a name.
+import { createHash } from "node:crypto";
+import { posix } from "node:path";
+import { STACK_LABEL } from "@waggle/swarm-state";
+import type { KeptVolume, Mount, Task } from "@waggle/swarm-state";
+import { referencedFiles } from "../../files/file-references.ts";
+import { expanderOf, type TemplateNode } from "../../internal/templates.ts";
+import type { EngineClient } from "../engine/client.ts";
+import type { Container } from "../engine/container.ts";
+import { entriesAt } from "../engine/json.ts";
+import { imagePath } from "../images/image-name.ts";
+import { engineImageName } from "../images/stored-images.ts";
+
+const SLUG_LENGTH_MAX = 40;
+
+/** The task with a name for each anonymous volume and each `VOLUME` of its image, if it keeps them. @throws EngineError */
+export async function withKeptVolumes(
+  engine: EngineClient,
+  task: Task,
+  node: TemplateNode,
+  signal: AbortSignal,
+): Promise<Task> {
+  if (task.keptVolumes === undefined) return task;
+  const { container } = task.spec;
+  const { mounts = [] } = container;
+  const path = `${imagePath(engineImageName(container.image))}/json`;
+  const image = await engine.call("GET", path, { signal });
+  const targetOf = targetsOf(task, node);
+  const taken = new Set([
+    ...mounts.map(targetOf),
+    ...referencedFiles(container).map(({ target }) => target),
+  ]);
+  const ofImage = entriesAt(image, "Config", "Volumes").map(([target]) =>
+    posix.resolve("/", target),
+  );
+  const added = [...new Set(ofImage)]
+    .filter((target) => !taken.has(target))
+    .map((target): Mount => ({ type: "volume", source: "", target, readOnly: false }));
+  const named = [...mounts, ...added].map((mount) =>
+    isAnonymous(mount) ? { ...mount, source: nameOf(task, targetOf(mount)) } : mount,
+  );
+  return { ...task, spec: { ...task.spec, container: { ...container, mounts: named } } };
+}
+
+/** The volumes of the container that the spec does not name. Tasks outside of stacks have none that matter. */
+export function unnamedVolumesOf(
+  task: Task,
+  node: TemplateNode,
+  { volumes }: Container,
+): readonly KeptVolume[] {
+  if (task.service.labels[STACK_LABEL] === undefined) return [];
+  const { mounts = [] } = task.spec.container;
+  const named = new Set(mounts.filter((mount) => !isAnonymous(mount)).map(targetsOf(task, node)));
+  // The agent may have added mounts of named volumes.
+  const isOwn = (name: string): boolean =>
+    /^[\da-f]{64}$/.test(name) || name.startsWith(`${task.service.name}.${task.slot}.`);
+  return volumes.filter(({ name, target }) => !named.has(target) && isOwn(name));
+}
+
+/**
+ * The task with the label of its stack on the volumes that it creates. So they have an owner after the stack is removed.
+ * Only a name with `_` can be taken for that of a stack.
+ */
+export function withVolumeOwner(task: Task): Task {
+  const { container } = task.spec;
+  if (container.mounts === undefined) return task;
+  const owner = { [STACK_LABEL]: task.service.labels[STACK_LABEL] ?? "" };
+  const mounts = container.mounts.map((mount) =>
+    mount.type === "volume" && mount.source.includes("_")
+      ? { ...mount, volume: { ...mount.volume, labels: { ...owner, ...mount.volume?.labels } } }
+      : mount,
+  );
+  return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
+}
+
+/** Such as `shop_db.1.var-lib-redis-5f2c9a`. A volume that an earlier release created keeps its name. */
+function nameOf({ keptVolumes = [], status, service, slot }: Task, target: string): string {
+  const known = [...keptVolumes, ...(status.volumes ?? [])].find((each) => each.target === target);
+  const slug = (target.match(/\w+/g) ?? []).join("-").slice(-SLUG_LENGTH_MAX);
+  const hash = createHash("sha256").update(target).digest("hex").slice(0, 6);
+  return known?.name ?? `${service.name}.${slot}.${slug}-${hash}`;
+}
+
+function isAnonymous({ type, source }: Mount): boolean {
+  return type === "volume" && source === "";
+}
+
+/** The target of a mount as the Engine shows it. */
+function targetsOf(task: Task, node: TemplateNode): (mount: Mount) => string {
+  const expand = expanderOf(task, node);
+  return ({ target }) => posix.resolve("/", expand(target));
+}

@@ -1,0 +1,35 @@
+import {
+  externalSourcesOf,
+  hostPathsOf,
+  localVolumesOf,
+  OWN_DATA_SINCE,
+  STACK_LABEL,
+  understoodVersion,
+} from "@waggle/swarm-state";
+import type { View, Volume, VolumeUser } from "@waggle/swarm-state";
+
+/**
+ * Who the task's volume or path belongs to. A stack owns a named volume only if it has put its label on the mount: otherwise
+ * the volume may be external, and must outlive `stack rm --volumes`.
+ */
+export function ownershipOf(
+  view: View,
+  task: VolumeUser,
+  name: string,
+): Pick<Volume, "owner" | "replica"> {
+  if (understoodVersion(view) < OWN_DATA_SINCE || externalSourcesOf(task.spec).includes(name))
+    return {};
+  const { service, slot, spec } = task;
+  const stack = service.labels[STACK_LABEL];
+  const kept = task.keptVolumes?.find((each) => each.name === name);
+  const replica = kept
+    ? { service: service.name, slot, target: kept.target }
+    : hostPathsOf(task).find((each) => each.name === name)?.replica;
+  if (replica !== undefined) return { owner: stack, replica };
+  const mount = spec.container.mounts?.find((each) => {
+    const alone = { ...spec, container: { ...spec.container, mounts: [each] } };
+    return localVolumesOf({ ...task, spec: alone, keptVolumes: undefined }).includes(name);
+  });
+  const owner = mount?.volume?.labels?.[STACK_LABEL] ?? (stack === undefined ? "" : undefined);
+  return owner === undefined ? {} : { owner };
+}

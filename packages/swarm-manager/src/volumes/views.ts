@@ -1,0 +1,99 @@
+import { mountedKey, pathOfPin, volumeId, volumeNamed } from "@waggle/swarm-state";
+import type { Node, Service, View, Volume } from "@waggle/swarm-state";
+import type { VolumeListRequest, VolumeView } from "../control/volume-api.ts";
+import { isLive } from "../planner/task-facts.ts";
+import { copiesOf, wouldReport } from "../planner/volumes/copies.ts";
+import { type Asker, bytesOf, measure } from "./measure.ts";
+import { waitingTasksOf } from "./waiting.ts";
+
+export async function listVolumes(
+  asker: Asker,
+  view: View,
+  { all = false, withSizes = false }: VolumeListRequest = {},
+): Promise<VolumeView[]> {
+  const views = [
+    ...Array.from(view.list("volume"), (volume) => volumeView(view, volume)).filter(isWorthListing),
+    ...(all ? unpinnedVolumes(view) : []),
+  ];
+  if (!withSizes) return views;
+  const questions = views.flatMap(({ volume: { name }, copies = [] }) =>
+    copies.flatMap(({ nodeId }) => {
+      const node = view.get("node", nodeId);
+      return node === undefined ? [] : [{ node, name, place: pathOfPin(name) ?? name }];
+    }),
+  );
+  const answers = new Map(
+    (await measure(asker, questions)).map(({ node, name, answer }) => [
+      `${node.id}/${name}`,
+      answer,
+    ]),
+  );
+  return views.map((each) => ({
+    ...each,
+    copies: each.copies?.map(({ nodeId }) => ({
+      nodeId,
+      bytes: bytesOf(answers.get(`${nodeId}/${each.volume.name}`)),
+    })),
+  }));
+}
+
+export function volumeView(view: View, volume: Volume): VolumeView {
+  const services = servicesOf(view, volume.name);
+  const mounts = services.flatMap(({ spec }) => spec.task.container.mounts ?? []);
+  return {
+    volume,
+    waiting: waitingTasksOf(view, volume),
+    labels: mounts.find(({ source }) => source === volume.name)?.volume?.labels,
+    services: services.map(({ spec }) => spec.name).sort(),
+    copies: nodesWith(view, volume.name).map(({ id }) => ({ nodeId: id })),
+  };
+}
+
+/** The services that mount the volume. */
+export function servicesOf(view: View, name: string): Service[] {
+  const services = new Set(
+    [name, mountedKey(name)].flatMap((key) => [...view.listBy("service", "volume", key)]),
+  );
+  // Only its tasks show that a template or an image gives this name.
+  for (const task of view.listBy("task", "volume", name)) {
+    const service = view.get("service", task.serviceId);
+    if (service !== undefined && (isLive(task) || service.jobStatus !== undefined))
+      services.add(service);
+  }
+  return [...services];
+}
+
+/** The nodes that report the volume. For those that cannot, the pin says whether they have it. */
+export function nodesWith(view: View, name: string): Node[] {
+  const { nodeId = "", isCreated = false, formerNodeIds = [] } = volumeNamed(view, name) ?? {};
+  const silent = [...(isCreated ? [nodeId] : []), ...formerNodeIds]
+    .flatMap((id) => view.get("node", id) ?? [])
+    .filter((node) => pathOfPin(name) !== undefined || !wouldReport(node, name));
+  return [...new Set([...copiesOf(view, name).map(({ node }) => node), ...silent])];
+}
+
+/** A removed volume keeps its object while ended tasks name it. */
+function isWorthListing({ volume, services, copies = [] }: VolumeView): boolean {
+  const { nodeId, move, failure } = volume;
+  return nodeId !== "" || (move ?? failure) !== undefined || services.length + copies.length > 0;
+}
+
+function unpinnedVolumes(view: View): VolumeView[] {
+  const names = new Set<string>();
+  for (const { description } of view.list("node"))
+    for (const { name } of description?.engine.volumes?.items ?? []) names.add(name);
+  const meta = { kind: "volume", version: 0, createdAtMs: 0, updatedAtMs: 0 } as const;
+  return [...names]
+    .filter((name) => volumeNamed(view, name) === undefined)
+    .map((name) => {
+      const volume = {
+        ...meta,
+        id: volumeId(name),
+        name,
+        nodeId: "",
+        sinceMs: 0,
+        isCreated: false,
+      };
+      return { ...volumeView(view, volume), isUnpinned: true };
+    });
+}

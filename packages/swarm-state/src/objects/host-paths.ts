@@ -1,0 +1,62 @@
+import { SHORT_TEXT_MAX } from "../limits.ts";
+import { localVolumesOf, type VolumeUser } from "./local-volumes.ts";
+import type { Mount } from "./mount.ts";
+import type { VolumeReplica } from "./volume.ts";
+
+/** Tasks mount these to reach the system, not to keep data. */
+const SYSTEM_PATH =
+  /^\/(?:(?:proc|sys|dev|run|var\/run|lib\/modules|var\/lib\/docker|tmp\/\.X11-unix)(?:\/.*)?|etc(?:\/(?:localtime|timezone|hosts|resolv\.conf))?|tmp|var|var\/log|.*\.sock(?:et)?|)$/;
+
+/** A writable path of the host, as one replica uses it. */
+export interface HostPath {
+  /** The name of its pin: `SERVICE.SLOT:PATH`. */
+  readonly name: string;
+  readonly path: string;
+  readonly replica: VolumeReplica;
+}
+
+/** The path of the host behind a mount, if a task can keep data there. It may contain templates. */
+export function dataPathOf(mount: Omit<Mount, "target">): string | undefined {
+  const { o = "", device = "" } = mount.volume?.driver?.options ?? {};
+  // With these options, a volume is another name for a folder of the host.
+  const source = mount.type === "bind" ? mount.source : /\br?bind\b/.test(o) ? device : "";
+  if (mount.readOnly || !source.startsWith("/")) return undefined;
+  const path = `/${source
+    .split("/")
+    .filter((part) => part !== "" && part !== ".")
+    .join("/")}`;
+  return SYSTEM_PATH.test(path) ? undefined : path;
+}
+
+/** Whether one path is the other, or lies in it. */
+export function pathsOverlap(one: string, other: string): boolean {
+  return `${one}/`.startsWith(`${other}/`) || `${other}/`.startsWith(`${one}/`);
+}
+
+/**
+ * The writable paths of the host that can be pinned. Each replica has its own pins, because the same path is another
+ * folder on each node. All tasks of a job count as one replica.
+ */
+export function hostPathsOf({ spec, service, slot, jobIteration }: VolumeUser): HostPath[] {
+  if (slot === 0) return [];
+  const own = { service: service.name, slot: jobIteration === undefined ? slot : 1 };
+  return (spec.container.mounts ?? []).flatMap((mount) => {
+    const path = dataPathOf(mount);
+    if (path === undefined) return [];
+    const name = `${own.service}.${own.slot}:${path}`;
+    const replica = { ...own, target: mount.target };
+    return name.length > SHORT_TEXT_MAX ? [] : [{ name, path, replica }];
+  });
+}
+
+/** The path in the name of a pin. `undefined` for a volume. */
+export function pathOfPin(name: string): string | undefined {
+  return /^[\w.-]+:(\/.*)$/s.exec(name)?.[1];
+}
+
+/** The names of all pins that the task can have: those of its volumes and of its paths. */
+export function pinNamesOf(task: VolumeUser): readonly string[] {
+  const volumes = localVolumesOf(task);
+  if (task.spec.container.mounts === undefined) return volumes;
+  return [...new Set([...volumes, ...hostPathsOf(task).map(({ name }) => name)])];
+}

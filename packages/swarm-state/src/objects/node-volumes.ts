@@ -1,0 +1,41 @@
+import { NODE_VOLUMES_MAX } from "../limits.ts";
+import { list, optional, record } from "../schema/composites.ts";
+import { flag } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { shortText } from "./fields.ts";
+
+/** A volume in the Docker Engine of a node. */
+export interface NodeVolume {
+  readonly name: string;
+  /** The same on nodes that share an Engine. */
+  readonly identity: string;
+  /** The stack or Compose project that created it. Empty: a service outside of stacks did. Absent: unknown. */
+  readonly stack?: string | undefined;
+  /** A driver or a mount has its data, such as NFS or a folder of the host. */
+  readonly isMounted?: boolean | undefined;
+}
+
+/** The named volumes of a node. Sizes change all the time, so managers ask for them; see `DataAccess`. */
+export interface NodeVolumes {
+  readonly items: readonly NodeVolume[];
+  /** The node has more volumes than it may report. */
+  readonly isPartial?: boolean | undefined;
+}
+
+export const nodeVolumesSchema: Schema<NodeVolumes> = record<NodeVolumes>({
+  items: list(
+    record<NodeVolume>({
+      name: shortText,
+      identity: shortText,
+      stack: optional(shortText),
+      isMounted: optional(flag),
+    }),
+    NODE_VOLUMES_MAX,
+  ),
+  isPartial: optional(flag),
+});
+
+/** Whether nodes report a volume of this name. They leave out anonymous volumes, and the temporary ones of a copy. */
+export function isReportedVolume(name: string): boolean {
+  return !/^(?:[\da-f]{64}|waggle-[^_]*)$/.test(name);
+}
