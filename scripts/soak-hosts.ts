@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
 import { messageOf } from "../apps/swarm-node/src/errors.ts";
 import { abortWithNpm } from "../apps/swarm-node/src/processes/abort-with-npm.ts";
-import { missingForHosts } from "../packages/test-hosts/src/index.ts";
+import { findPostgres, missingForHosts } from "../packages/test-hosts/src/index.ts";
 import { type CampaignOptions, runCampaign } from "./soak-hosts/campaign.ts";
 import { FAULTS } from "./soak-hosts/faults.ts";
 
@@ -14,6 +14,7 @@ faults: ${NAMES.join(", ")}`;
 const PROGRAMS = {
   busybox: "busybox-static",
   conntrack: "conntrack",
+  curl: "curl",
   flock: "util-linux",
   "mkfs.ext4": "e2fsprogs",
   nft: "nftables",
@@ -57,7 +58,9 @@ async function main(): Promise<number> {
   }
   // Some shells of root do not have these folders in their PATH, but `ip` and others are there.
   process.env["PATH"] = `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`;
-  const missing = missingForHosts({ engines: true, programs: PROGRAMS });
+  const missing =
+    missingForHosts({ engines: true, programs: PROGRAMS }) ??
+    (findPostgres() === undefined ? "it needs PostgreSQL: apt-get install postgresql" : undefined);
   if (missing !== undefined) {
     console.error(`the campaign cannot run here: ${missing}`);
     return 2;

@@ -6,13 +6,15 @@ import { removeWireGuardSockets } from "../../packages/local-swarm/src/testing/i
 import { createRandom, type Random } from "../../packages/simkit/src/index.ts";
 import { createHosts, type Hosts } from "../../packages/test-hosts/src/index.ts";
 import { checkSwarm, checkWrites } from "./checks.ts";
+import { checkStack } from "./data/checks.ts";
+import { Stack } from "./data/stack.ts";
 import { saveEvidence } from "./evidence.ts";
-import { type Fault, FAULTS } from "./faults.ts";
+import { type Fault, FAULTS, type Scene } from "./faults.ts";
 import { findNamespaces, recordHost } from "./leftovers.ts";
 import { leave } from "./operator.ts";
 import { playFaults } from "./round.ts";
 import { refuse, Run } from "./run.ts";
-import { Swarm } from "./swarm.ts";
+import { LAPTOP, Swarm } from "./swarm.ts";
 import { watchTraffic } from "./traffic.ts";
 import { Users } from "./users.ts";
 
@@ -37,7 +39,8 @@ export async function runCampaign(
   run.say(`hosts seed ${seed}: building the program, and starting ${count} hosts`);
   let hosts: Hosts | undefined;
   try {
-    hosts = await createHosts({ count, engines: true });
+    const names = [...Array.from({ length: count }, (_, at) => `h${at + 1}`), LAPTOP];
+    hosts = await createHosts({ count: names.length, names, engines: true });
     await swarm.install(hosts, earlier);
     await playRounds(swarm, options);
   } catch (error) {
@@ -64,18 +67,34 @@ async function playRounds(swarm: Swarm, { seed, minutes, faults }: CampaignOptio
   const { run } = swarm;
   const random = createRandom(seed);
   const users = new Users(swarm);
+  const stack = new Stack(swarm);
   const records = await Promise.all(swarm.machines.map(recordHost));
   await swarm.form();
   await users.deploy(random.fork("deploy"));
+  await stack.create();
   await checkSwarm(swarm, users);
-  let rounds = 0;
-  do {
-    const { confirmed, unconfirmed } = users.ledger;
-    run.say(`round ${++rounds} (writes so far: ${confirmed} confirmed, ${unconfirmed} not)`);
-    await playRound(swarm, users, faults, random.fork(`round ${rounds}`));
-  } while (run.minutes < minutes);
+  await checkStack(swarm, stack);
+  const { database, deployments } = stack;
+  let [rounds, isOver] = [0, false];
+  const playAll = async (): Promise<void> => {
+    do {
+      const { confirmed, unconfirmed } = users.ledger;
+      const writes = `${confirmed} confirmed, ${unconfirmed} not; ${database.rows.confirmed} rows`;
+      run.say(`round ${++rounds} (writes so far: ${writes})`);
+      await playRound({ swarm, users, stack }, faults, random.fork(`round ${rounds}`));
+    } while (run.minutes < minutes);
+    isOver = true;
+  };
+  await run.all([
+    playAll(),
+    database.write(() => isOver),
+    database.watch(() => isOver),
+    stack.watchMigrations(() => isOver),
+  ]);
+  await run.until("the rows", () => database.checkRows());
 
   run.say("removing all objects, and leaving the swarm");
+  await stack.remove();
   await run.until("all objects to be removed", async () => {
     await checkWrites(swarm, users);
     await users.removeAll();
@@ -89,22 +108,24 @@ async function playRounds(swarm: Swarm, { seed, minutes, faults }: CampaignOptio
   for (const machine of swarm.machines) await machine.end("SIGTERM");
   run.signal.throwIfAborted();
   run.say(
-    `hosts seed ${seed}: ${rounds} rounds and ${users.ledger.confirmed} confirmed writes, nothing found`,
+    `hosts seed ${seed}: ${rounds} rounds, ${users.ledger.confirmed} confirmed writes, ${database.rows.confirmed} rows,` +
+      ` ${deployments.count("deployed")} deployments and ${deployments.count("rolled back")} rollbacks, nothing found`,
   );
 }
 
 async function playRound(
-  swarm: Swarm,
-  users: Users,
+  parts: Pick<Scene, "swarm" | "users" | "stack">,
   faults: readonly Fault[],
   random: Random,
 ): Promise<void> {
+  const { swarm, users, stack } = parts;
   const { run } = swarm;
   let isChecked = false;
   const playAndCheck = async (): Promise<void> => {
-    await playFaults(swarm, users, faults, random.fork("faults"));
+    await playFaults(parts, faults, random.fork("faults"));
     const healedAt = run.minutes;
     await checkSwarm(swarm, users);
+    await checkStack(swarm, stack);
     run.say(`  all checks passed ${Math.round((run.minutes - healedAt) * 60)} s after the faults`);
     isChecked = true;
   };

@@ -1,4 +1,5 @@
 import type { ServiceJson, TaskJson } from "../../packages/client/src/index.ts";
+import { STACK } from "./data/project.ts";
 import { type Kind, KINDS } from "./ledger.ts";
 import { type Machine, RELAY_HOST } from "./machine.ts";
 import { findReplicas } from "./replicas.ts";
@@ -74,10 +75,16 @@ async function listRevisions({ node }: Machine, kind: Kind): Promise<Map<string,
 
 /** Compares the specs with the tasks, and the tasks with the servers on the hosts. */
 async function checkReplicas(swarm: Swarm, users: Users): Promise<void> {
-  const services = await swarm.ask((client) => client.services.list());
+  const all = await swarm.ask((client) => client.services.list());
+  const ofStack = new Set(
+    all.filter(({ Spec }) => Spec.Name.startsWith(`${STACK}_`)).map(({ ID }) => ID),
+  );
+  const services = all.filter(({ ID }) => !ofStack.has(ID));
   const allTasks = await swarm.ask((client) => client.tasks.list());
   for (const { ID: id } of allTasks) swarm.taskIds.add(id);
-  const tasks = allTasks.filter((task) => task.DesiredState === "running");
+  const tasks = allTasks.filter(
+    ({ DesiredState: state, ServiceID: id }) => state === "running" && !ofStack.has(id),
+  );
   const hostOf = ({ NodeID: id = "" }: TaskJson): string =>
     swarm.machines.find(({ nodeIds }) => nodeIds.has(id))?.name ?? "no node";
   const problems = services.flatMap((service) => {

@@ -1,4 +1,7 @@
 import type { Random } from "../../packages/simkit/src/index.ts";
+import { DATA_FAULTS } from "./data/faults.ts";
+import { VOLUME } from "./data/project.ts";
+import type { Stack } from "./data/stack.ts";
 import type { Machine } from "./machine.ts";
 import { join, leave, removeNode, rotateRoot, setAutolock, setRole } from "./operator.ts";
 import { playOutage } from "./outage.ts";
@@ -8,6 +11,7 @@ import type { Users } from "./users.ts";
 export interface Scene {
   readonly swarm: Swarm;
   readonly users: Users;
+  readonly stack: Stack;
   /** No other fault of the round has this machine. */
   readonly machine: Machine;
   /** The id and the role of its node before the round. */
@@ -18,8 +22,10 @@ export interface Scene {
   readonly hold: () => Promise<void>;
 }
 
-export interface Fault {
+export type Fault = {
   readonly name: string;
+  /** How often it is drawn, compared with others. Default: 1. */
+  readonly weight?: number;
   /** The role that the machine must have. */
   readonly role?: Machine["role"];
   /** It changes the members, or loses a manager's data. A round has one of these at most: two can end the quorum. */
@@ -28,9 +34,18 @@ export interface Fault {
   readonly isFirst?: true;
   /** It concerns all machines. Its round has no other fault, and users change nothing. */
   readonly hasOwnRound?: true;
-  /** Causes the fault and heals it. */
-  readonly play: (scene: Scene) => Promise<void>;
-}
+  /** It concerns the stack, and not its machine. A round has it once at most. */
+  readonly isOfStack?: true;
+} & (
+  | {
+      /** Causes the fault and heals it. */
+      readonly play: (scene: Scene) => Promise<void>;
+    }
+  | {
+      /** Runs before the faults of the round. Resolves to the function that causes the fault and heals it. */
+      readonly prepare: (scene: Scene) => Promise<() => Promise<void>>;
+    }
+);
 
 /** A fault that begins, lasts and ends. */
 function lasting(
@@ -105,9 +120,12 @@ const PROCESS_FAULTS: readonly Fault[] = [
   {
     name: "prune",
     play: async ({ machine, hold }) => {
-      await machine.host.docker(["system", "prune", "--force", "--volumes"], {
-        timeoutMs: 120_000,
-      });
+      const docker = (...args: string[]) => machine.host.docker(args, { timeoutMs: 120_000 });
+      await docker("system", "prune", "--force");
+      // With `--volumes`, the operator would delete the data of a database that is just being restarted.
+      const unused = await docker("volume", "ls", "--quiet", "--filter=dangling=true");
+      for (const name of unused.split("\n").filter((each) => each !== "" && each !== VOLUME))
+        await docker("volume", "rm", name).catch(() => undefined);
       await hold();
     },
   },
@@ -221,5 +239,6 @@ export const FAULTS: readonly Fault[] = [
   ...NETWORK_FAULTS,
   ...DISK_FAULTS,
   ...OPERATIONS,
+  ...DATA_FAULTS,
   { name: "outage", hasOwnRound: true, play: playOutage },
 ];

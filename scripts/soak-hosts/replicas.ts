@@ -12,18 +12,23 @@ export interface Replica {
 
 /** Asks the kernel, not the nodes or their Engines. */
 export function findReplicas(): Replica[] {
-  const servers = readdirSync("/proc").filter(
-    (pid) =>
-      /^\d+$/.test(pid) &&
-      read(pid, "cmdline").startsWith(`/bin/busybox\0httpd\0-f\0-r\0${MARK}\0`),
+  return findProcesses(["/bin/busybox", "httpd", "-f", "-r", MARK]).flatMap(({ pid, env }) => {
+    const [service = "", taskId = "", hostName] = env.get("REPLICA")?.split(" ") ?? [];
+    return hostName === undefined ? [] : [{ pid, service, taskId, hostName, env }];
+  });
+}
+
+/** The processes whose command line begins with these words, without their forks. */
+export function findProcesses(words: readonly string[]): Pick<Replica, "pid" | "env">[] {
+  const start = `${words.join("\0")}\0`;
+  const all = readdirSync("/proc").filter(
+    (pid) => /^\d+$/.test(pid) && read(pid, "cmdline").startsWith(start),
   );
-  return servers.flatMap((pid) => {
-    // A server forks for each connection.
-    if (servers.includes(/^PPid:\s*(\d+)/m.exec(read(pid, "status"))?.[1] ?? pid)) return [];
+  return all.flatMap((pid) => {
+    if (all.includes(/^PPid:\s*(\d+)/m.exec(read(pid, "status"))?.[1] ?? pid)) return [];
     const variables = read(pid, "environ").split("\0");
     const env = new Map(variables.map((line) => line.split("=", 2) as [string, string]));
-    const [service = "", taskId = "", hostName] = env.get("REPLICA")?.split(" ") ?? [];
-    return hostName === undefined ? [] : [{ pid: Number(pid), service, taskId, hostName, env }];
+    return [{ pid: Number(pid), env }];
   });
 }
 

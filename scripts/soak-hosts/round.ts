@@ -1,8 +1,6 @@
 import type { Random } from "../../packages/simkit/src/index.ts";
-import type { Fault } from "./faults.ts";
+import type { Fault, Scene } from "./faults.ts";
 import type { Machine } from "./machine.ts";
-import type { Swarm } from "./swarm.ts";
-import type { Users } from "./users.ts";
 
 const FAULTS_MAX = 3;
 /** The faults of a round begin within this time. */
@@ -17,8 +15,7 @@ interface Drawn {
 
 /** Causes up to three faults that overlap, each on another machine, while users work. Resolves when all are healed. */
 export async function playFaults(
-  swarm: Swarm,
-  users: Users,
+  { swarm, users, stack }: Pick<Scene, "swarm" | "users" | "stack">,
   faults: readonly Fault[],
   random: Random,
 ): Promise<void> {
@@ -29,50 +26,70 @@ export async function playFaults(
     const { NodeID: id } = await run.until(`the id of ${machine.name}`, () => machine.info());
     nodeIds.set(machine, id);
   }
-  const play = async ({ fault, machine }: Drawn): Promise<void> => {
+  /** Resolves to the function that plays it. */
+  const prepare = async ({ fault, machine }: Drawn): Promise<() => Promise<void>> => {
     const own = random.fork(machine.name);
     const durationMs = own.pick(DURATIONS_MS);
-    if (fault.isFirst !== true) await run.sleep(own.range(0, SPREAD_MS));
-    const target = `${machine.name} (${machine === leader ? "leader" : machine.role})`;
-    run.say(`  ${fault.name}: ${fault.hasOwnRound ? "all managers" : target}`);
     const hold = (): Promise<void> => run.sleep(durationMs);
-    await fault.play({
+    const { role } = machine;
+    const scene = {
       swarm,
       users,
+      stack,
       machine,
       nodeId: nodeIds.get(machine)!,
-      role: machine.role,
+      role,
       random: own,
       hold,
-    });
-    run.note(`  ${fault.name}: ${machine.name} is done`);
+    };
+    const play = "prepare" in fault ? await fault.prepare(scene) : () => fault.play(scene);
+    return async () => {
+      if (fault.isFirst !== true) await run.sleep(own.range(0, SPREAD_MS));
+      const target = fault.isOfStack
+        ? "the stack"
+        : `${machine.name} (${machine === leader ? "leader" : role})`;
+      run.say(`  ${fault.name}: ${fault.hasOwnRound ? "all managers" : target}`);
+      await play();
+      run.note(`  ${fault.name}: ${machine.name} is done`);
+    };
   };
   const machines = random.shuffle(swarm.machines);
   const drawn = draw(faults, random.chance(0.3) ? [leader, ...machines] : machines, random);
   const only = drawn.find(({ fault }) => fault.hasOwnRound);
-  if (only !== undefined) return play(only);
+  if (only !== undefined) return (await prepare(only))();
+  const plays = await Promise.all(drawn.map(prepare));
+  const playThose = (isFirst: true | undefined): Promise<void> =>
+    run.all(plays.filter((_, at) => drawn[at]!.fault.isFirst === isFirst).map((play) => play()));
   let isHealed = false;
   const playAll = async (): Promise<void> => {
-    await run.all(drawn.filter(({ fault }) => fault.isFirst === true).map(play));
-    await run.all(drawn.filter(({ fault }) => fault.isFirst !== true).map(play));
+    await playThose(true);
+    await playThose(undefined);
     isHealed = true;
   };
-  await run.all([playAll(), users.work(random.fork("users"), () => isHealed)]);
+  await run.all([
+    playAll(),
+    users.work(random.fork("users"), () => isHealed),
+    stack.work(random.fork("stack")),
+  ]);
 }
 
 /** Each fault gets the first of the machines that fits it and is free. A fault without one is left out. */
 function draw(faults: readonly Fault[], machines: readonly Machine[], random: Random): Drawn[] {
   const drawn: Drawn[] = [];
+  const weighted = faults.flatMap((fault) => Array<Fault>(fault.weight ?? 1).fill(fault));
   for (let left = 1 + random.integer(FAULTS_MAX); left > 0; left--) {
-    const fault = random.pick(faults);
+    const fault = random.pick(weighted);
     const machine = machines.find(
       (each) =>
         (fault.role ?? each.role) === each.role &&
         !(fault.name === "promote" && each.isEarlier) &&
         !drawn.some((other) => other.machine === each),
     );
-    const isSecond = fault.changesMembers && drawn.some((other) => other.fault.changesMembers);
-    if (machine !== undefined && isSecond !== true) drawn.push({ fault, machine });
+    const isSecond = drawn.some(
+      ({ fault: other }) =>
+        (fault.changesMembers && other.changesMembers) ?? (fault.isOfStack && other === fault),
+    );
+    if (machine !== undefined && !isSecond) drawn.push({ fault, machine });
   }
   return drawn;
 }

@@ -3,13 +3,21 @@ import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import type { Client, NodeJson } from "../../packages/client/src/index.ts";
 import { formSwarm } from "../../packages/local-swarm/src/testing/index.ts";
-import { type Hosts, loadTestImage, mountDisk } from "../../packages/test-hosts/src/index.ts";
+import {
+  type Hosts,
+  loadPostgresImage,
+  loadTestImage,
+  mountDisk,
+} from "../../packages/test-hosts/src/index.ts";
+import { Laptop } from "./data/laptop.ts";
 import { Machine } from "./machine.ts";
 import type { Run } from "./run.ts";
 
 /** With fewer, the loss of one manager's data is the loss of the quorum. */
 export const MANAGERS_MIN = 3;
-const DISK_MEGABYTES = 512;
+/** A manager stores images only while 1 GB stays free. */
+const DISK_MEGABYTES = 1_536;
+export const LAPTOP = "laptop";
 
 /** The machines of a campaign, and the way to their managers. */
 export class Swarm {
@@ -19,6 +27,7 @@ export class Swarm {
   /** All tasks that a check has seen. */
   readonly taskIds = new Set<string>();
   #requests = 0;
+  #laptop: Laptop | undefined;
 
   constructor(run: Run) {
     this.run = run;
@@ -28,14 +37,25 @@ export class Swarm {
     return this.machines.filter(({ role }) => role === "manager");
   }
 
-  /** Installs the program, the image and a disk on each host. The last one gets the program of the commit `earlier`. */
+  get laptop(): Laptop {
+    if (this.#laptop === undefined) throw new Error("the swarm is not installed");
+    return this.#laptop;
+  }
+
+  /**
+   * Installs the program, the image and a disk on each host. The last one gets the program of the commit `earlier`. Only
+   * the laptop has the image of the database, so the managers store it.
+   */
   async install(hosts: Hosts, earlier: string | undefined): Promise<void> {
     const { run, unlockKeys } = this;
     const current = await buildCopy(hosts.get("h1").directory);
     await loadTestImage(hosts.all);
-    for (const host of hosts.all) {
+    this.#laptop = new Laptop(run, hosts.get(LAPTOP), current);
+    await loadPostgresImage(this.laptop.host);
+    const servers = hosts.all.filter(({ name }) => name !== LAPTOP);
+    for (const host of servers) {
       const disk = await mountDisk(host, host.name, DISK_MEGABYTES);
-      const isEarlier = earlier !== undefined && host === hosts.all.at(-1);
+      const isEarlier = earlier !== undefined && host === servers.at(-1);
       const program = isEarlier ? await buildCommit(earlier, host.directory) : current;
       this.machines.push(new Machine({ run, host, disk, program, isEarlier, unlockKeys }));
     }
@@ -48,12 +68,14 @@ export class Swarm {
     await formSwarm(nodes.slice(0, MANAGERS_MIN), nodes.slice(MANAGERS_MIN));
   }
 
-  /** Each call uses the next manager whose node has a process. That one may be frozen or cut off. */
-  ask<T>(request: (client: Client) => Promise<T>): Promise<T> {
+  /** The next manager whose node has a process. That one may be frozen or cut off. Without one, any manager. */
+  nextManager(): Machine {
     const running = this.managers.filter(({ node }) => node.pid !== undefined);
-    const manager = running[this.#requests++ % running.length];
-    if (manager === undefined) return Promise.reject(new Error("no manager runs"));
-    return this.run.limit(request(manager.node.client));
+    return running[this.#requests++ % running.length] ?? this.managers[0]!;
+  }
+
+  ask<T>(request: (client: Client) => Promise<T>): Promise<T> {
+    return this.nextManager().ask(request);
   }
 
   nodes(): Promise<NodeJson[]> {

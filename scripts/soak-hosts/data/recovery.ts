@@ -1,0 +1,76 @@
+// The loss of most or all managers, and the steps of docs/OPERATING.md after it. The state that is left may be from the
+// middle of a move that has ended since.
+import type { Scene } from "../faults.ts";
+import type { Machine } from "../machine.ts";
+import { join, leave } from "../operator.ts";
+import { findVolume, pinVolume } from "./checks.ts";
+import { on } from "./laptop.ts";
+import { VOLUME } from "./project.ts";
+
+interface Recovery {
+  /** Ends the changes of the state that will be left. */
+  readonly keepState: () => Promise<unknown>;
+  /** Makes the scene's machine the only manager, with that state. The nodes of all managers have ended. */
+  readonly recover: () => Promise<unknown>;
+}
+
+export function playRestore(scene: Scene): Promise<void> {
+  const { machine, swarm } = scene;
+  const { laptop } = swarm;
+  const files = [laptop.pathOf(`backup-${Date.now()}`), "--key-file", laptop.pathOf("backup.key")];
+  return playRecovery(scene, {
+    keepState: () => laptop.run(on(machine, "backup", "--with-layers", ...files)),
+    recover: async () => {
+      await machine.delete(/./);
+      await machine.start();
+      await laptop.run(on(machine, "restore", ...files));
+    },
+  });
+}
+
+export function playForcedCluster(scene: Scene): Promise<void> {
+  const { machine, swarm } = scene;
+  return playRecovery(scene, {
+    keepState: () => machine.end("SIGKILL"),
+    recover: async () => {
+      await machine.start();
+      await swarm.laptop.run(on(machine, "init", "--force-new-cluster"));
+    },
+  });
+}
+
+async function playRecovery(scene: Scene, { keepState, recover }: Recovery): Promise<void> {
+  const { machine, swarm, stack, random, hold } = scene;
+  const { run, managers } = swarm;
+  const source = await findVolume(swarm);
+  // A move needs its two nodes.
+  const targets = stack.machines.filter((each) => each !== source && each !== machine);
+  const moves = source !== machine && random.chance(0.6);
+  if (moves) {
+    const { name } = random.pick(targets);
+    run.say(`    the state is from a move from ${source.name} to ${name}`);
+    await machine.ask(({ volumes }) => volumes.move(VOLUME, name, { replace: true }));
+    await run.sleep(random.range(0, 3_000));
+  }
+  await keepState();
+  const holder = await findVolume(swarm);
+  await run.until("a row that is newer than the state", () => stack.database.writeRow(holder));
+
+  stack.database.mayUseOldCopy = moves;
+  const lost = managers.filter((each) => each !== machine);
+  await run.all(lost.map((each) => (random.chance(0.5) ? each.powerOff() : each.end("SIGKILL"))));
+  await machine.end("SIGKILL");
+  for (const each of lost) each.role = "worker";
+  await recover();
+  await hold();
+  // One after the other: together, they could be a second swarm.
+  for (const each of lost) await joinAgain(scene, each);
+  await pinVolume(swarm, holder);
+  stack.database.mayUseOldCopy = false;
+}
+
+async function joinAgain({ swarm }: Scene, machine: Machine): Promise<void> {
+  await (machine.hasPower ? machine.start() : machine.powerOn());
+  await leave(swarm, machine, true);
+  await join(swarm, machine, "manager");
+}
