@@ -60,11 +60,11 @@ function whyOwnedByOthers({ view, caller }: Scope, name: string): string | undef
   return `belongs to ${other === "" ? "a service outside of stacks" : `stack ${other}`}`;
 }
 
-/** Whether a deployment of the user may write this pin: it gives a volume of the stack its node, or gives up its ownership. */
+/** Whether a deployment of the user may write this pin: it gives a volume of the stack its node, or its owner. */
 export function isOwnPin(scope: Scope, before: Volume | undefined, after: Volume): boolean {
   if (whyForeignName(scope, after.replica?.service ?? after.name) !== undefined) return false;
   if (before === undefined) return true;
-  if (whyOwnedByOthers(scope, before.name) !== undefined || after.move !== undefined) return false;
-  const hasNoNode = !new VolumePins(scope.view).homeOf(before.name).isPinned;
-  return hasNoNode || deepEqual({ ...before, owner: undefined }, after);
+  if (before.owner !== undefined && !ownsStack(scope.caller, before.owner)) return false;
+  if (deepEqual({ ...before, owner: after.owner }, after)) return true;
+  return after.move === undefined && !new VolumePins(scope.view).homeOf(before.name).isPinned;
 }

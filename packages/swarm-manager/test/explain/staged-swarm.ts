@@ -17,6 +17,7 @@ import type {
   Explanation,
   GossipPort,
   GossipState,
+  OpenData,
   Suspicion,
 } from "../../src/index.ts";
 import { createNodeMonitor } from "../../src/liveness/node-monitor.ts";
@@ -54,6 +55,10 @@ export class StagedSwarm {
   readonly store: SwarmStore = openStore(() => this.clock.now());
   readonly api: FullControlApi = this.#controlOf(this.store);
   behaviour: Behaviour = () => ({ state: "running" });
+  /** Plays the nodes when a manager asks them for their data. */
+  openData: OpenData = () => {
+    throw new Error("no node answers");
+  };
   /** Whether agents stop tasks. */
   stops = true;
   /** Whether agents prepare the tasks of jobs that must not start yet. */
@@ -202,6 +207,7 @@ export class StagedSwarm {
       membership: { canRemoveManager: () => true },
       newId: createIds(),
       nextTime: everyMinutes,
+      openData: (...call) => this.openData(...call),
       gossip: {
         stateOf: (id) => this.#gossip.stateOf(id),
         suspicionOf: (id) => this.#gossip.suspicionOf?.(id),

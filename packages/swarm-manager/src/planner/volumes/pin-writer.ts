@@ -89,13 +89,9 @@ export class PinWriter {
       const { nodeIds, isPinned, isCreated, move } = pins.homeOf(name);
       const [nodeId] = nodeIds;
       if (nodeId === undefined || move !== undefined || pins.isPlanned(name)) continue;
-      const { sinceMs = this.#out.nowMs, owner } = volumeNamed(pins.view, name) ?? {};
+      const { sinceMs = this.#out.nowMs } = volumeNamed(pins.view, name) ?? {};
       const isNews = !isCreated && task.nodeId === nodeId && (ranAtMs(task) ?? -1) >= sinceMs;
-      const getsOwner =
-        owner === undefined &&
-        isLive(task) &&
-        ownershipOf(pins.view, task, name).owner !== undefined;
-      if (!isPinned || isNews || getsOwner)
+      if (!isPinned || isNews)
         this.#write(name, task, { name, nodeId, isCreated: isCreated || isNews });
     }
   }

@@ -1,4 +1,4 @@
-import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
+import { pathsOverlap, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { HostPath, Node, RevisionSpec, View } from "@waggle/swarm-state";
 import { precondition } from "../../errors.ts";
 import { bytesText, namedNode, nodeNames } from "../../explain/words.ts";
@@ -136,10 +136,25 @@ function choosePath(
     warnings.push(
       `${path.path} has files on ${sizesText(view, full)}. Check the node of ${service} in the plan.`,
     );
-  const best = full.length > 0 ? full : present;
+  const best = suitingSharers(places, path, full.length > 0 ? full : present);
   if (isBound || (best.length === findings.length && best.length > 1)) return undefined;
   const taken = nodesOf((other) => other !== slot);
   return best.find(({ node }) => !taken.includes(node.id))?.node;
+}
+
+/** The nodes on which all services with this path can run, if there are any. */
+function suitingSharers(
+  places: readonly Place[],
+  { path, replica }: HostPath,
+  findings: readonly Finding[],
+): readonly Finding[] {
+  const sharers = places
+    .filter((other) => other.path !== undefined && pathsOverlap(path, other.path.path))
+    .flatMap(({ users }) => users);
+  const suiting = findings.filter(({ node }) =>
+    sharers.every(({ spec }) => meetsConstraints(node, spec)),
+  );
+  return replica.slot === 1 && suiting.length > 0 ? suiting : findings;
 }
 
 /** `a (41 MiB), b (size unknown)` */

@@ -1,0 +1,176 @@
+import { DEFAULT_UPDATE_CONFIG, STACK_LABEL } from "@waggle/swarm-state";
+import { beforeEach, describe, expect, test } from "vitest";
+import { idOf } from "../support/samples.ts";
+import { app, bound, named, on, StagedData } from "./staged-data.ts";
+import { after, job, replicas, stack, type StagedStack } from "./staged-stack.ts";
+
+let data: StagedData;
+let staged: StagedStack;
+
+beforeEach(async () => {
+  data = await StagedData.start();
+  ({ staged } = data);
+});
+
+/** Makes the node the worst choice for a new task. */
+const crowd = (node: string) =>
+  staged.swarm.deploy(app("crowd", "1", [], { ...replicas(5), ...on(node) }).spec);
+
+describe("a VOLUME of the image", () => {
+  const update = { ...DEFAULT_UPDATE_CONFIG, order: "start-first" } as const;
+  const redis = (version: string, more = {}) =>
+    app("db", version, [], { image: "redis", update, ...more });
+  const last = () => staged.swarm.tasks("db").at(-1);
+
+  test("stays with its replica through an update, a rollback and a removal of the stack", async () => {
+    await staged.deploy(stack([redis("1")]));
+    await crowd("a");
+    const kept = {
+      nodeId: idOf("a"),
+      keptVolumes: [{ name: "db.1.data", target: "/data" }],
+      requiredVolumes: ["db.1.data"],
+    };
+    expect((await data.plan(stack([redis("2")]))).data).toMatchObject([
+      { kind: "image", target: "/data", node: { name: "a" }, startsEmpty: false },
+    ]);
+    await staged.deploy(stack([redis("2")]));
+    expect(last()).toMatchObject(kept);
+    await staged.deploy();
+    expect(last()).toMatchObject(kept);
+    await staged.swarm.api.removeStack({ name: "shop" });
+    await staged.pass(120_000);
+    await staged.deploy(stack([redis("3")]));
+    expect(last()).toMatchObject(kept);
+  });
+
+  test.each([
+    [{}, ["db:1"]],
+    [{ "waggle.share-volumes": "true" }, ["db:1", "db:2"]],
+  ])("with the labels %o has the writers %o during an update", async (labels, writers) => {
+    await staged.deploy(stack([redis("1", { labels })]));
+    staged.swarm.stops = false;
+    await staged.submit(stack([redis("2", { labels })]));
+    await staged.pass(3_000);
+    expect(staged.running()).toEqual(writers);
+  });
+
+  test("leaves replicas spread, and scaling down keeps the first one", async () => {
+    await staged.deploy(stack([redis("1", replicas(3))]));
+    await staged.deploy(stack([redis("2", replicas(3))]));
+    expect(data.nodesOf("db")).toEqual(["a", "b", "c"]);
+    await staged.swarm.updateNode("a", { availability: "drain" });
+    await staged.submit(stack([redis("2")]));
+    await staged.pass(3_000);
+    await staged.swarm.updateNode("a", { availability: "active" });
+    expect(data.nodesOf("db")).toEqual(["a"]);
+  });
+
+  test("makes its replica wait for a lost node, unless the service opts out", async () => {
+    await staged.deploy(stack([redis("1", on("b"))]));
+    await staged.deploy(stack([redis("1")]));
+    await data.kill("b");
+    expect(data.nodesOf("db")).toEqual(["waiting"]);
+    expect(await staged.swarm.explain("service", "db")).toContain('waggle.pin-volumes: "false"');
+    await staged.deploy(stack([redis("1", { labels: { "waggle.pin-volumes": "false" } })]));
+    expect(staged.running()).toContain("db:1");
+    expect(data.nodesOf("db")).toEqual(["a"]);
+  });
+
+  test("is taken over from a task that has it as an anonymous volume", async () => {
+    await staged.swarm.deploy(redis("1", { labels: { [STACK_LABEL]: "shop" } }).spec);
+    const before = last()!;
+    expect(before.keptVolumes).toBeUndefined();
+    await crowd("a");
+    await staged.deploy(stack([redis("2")]));
+    const kept = { nodeId: idOf("a"), keptVolumes: before.status.volumes };
+    expect(staged.swarm.tasks("db")).toMatchObject([kept, kept]);
+  });
+
+  test("is named by a plan that mounts an empty volume in its place", async () => {
+    await staged.deploy(stack([redis("1")]));
+    const { warnings } = await data.plan(
+      stack([app("db", "1", [named("rows")], { image: "redis" })]),
+    );
+    expect(warnings).toEqual([expect.stringContaining("data of /data in volume db.1.data")]);
+  });
+});
+
+describe("a path of the host", () => {
+  const db = (version: string, more = {}) => app("db", version, [bound("/srv/db")], more);
+
+  test("keeps its replica on the node, also when that is lost", async () => {
+    await data.put("/srv/db", { a: 0, b: 0, c: 0 });
+    await staged.deploy(stack([db("1", replicas(2))]));
+    await crowd("b");
+    await staged.deploy(stack([db("2", replicas(2))]));
+    expect(data.nodesOf("db")).toEqual(["a", "b"]);
+    await data.kill("b");
+    expect(data.nodesOf("db")).toEqual(["a", "waiting"]);
+    expect(await staged.swarm.explain("service", "db")).toContain("volume release db.2:/srv/db");
+  });
+
+  test.each([
+    [{ a: 0, b: 0, c: 3 }, "c"],
+    [{ b: 0 }, "b"],
+  ])("with the sizes %o gets its first task on %s", async (sizes, node) => {
+    await data.put("/srv/db", sizes);
+    expect((await data.plan(stack([db("1")]))).data).toMatchObject([
+      { kind: "path", name: "/srv/db", node: { name: node }, startsEmpty: node === "b" },
+    ]);
+    await staged.deploy(stack([db("1")]));
+    expect(staged.swarm.tasks("db")).toMatchObject([{ nodeId: idOf(node) }]);
+  });
+
+  test("is named with its sizes if several nodes have files there", async () => {
+    await data.put("/srv/db", { b: 1, c: 3 });
+    expect((await data.plan(stack([db("1")]))).warnings).toEqual([
+      expect.stringContaining("/srv/db has files on b (1 MiB), c (3 MiB)"),
+    ]);
+  });
+
+  test("does not bind a replica to a node that has rejected it", async () => {
+    await staged.submit(stack([db("1")]));
+    await data.put("/srv/db", { c: 0 });
+    await staged.pass(120_000);
+    await staged.pass(120_000);
+    expect(data.nodesOf("db")).toEqual(["c"]);
+  });
+
+  test("brings the services that use it to one node, unless constraints part them", async () => {
+    for (const path of ["/srv/db", "/srv/db/dumps"]) await data.put(path, { a: 0, b: 0, c: 0 });
+    const backup = job("backup", "1", {
+      container: { image: "app", mounts: [bound("/srv/db/dumps")] },
+    });
+    const mirror = app("mirror", "1", [bound("/srv/db")], {
+      ...on("c"),
+      ...after("db", "healthy"),
+    });
+    expect((await data.plan(stack([db("1", on("a")), mirror]))).warnings).toEqual([
+      expect.stringContaining("Tasks use /srv/db on a, c"),
+    ]);
+    await staged.deploy(stack([db("1"), mirror]));
+    await staged.deploy(stack([db("1"), mirror, backup]));
+    const nodes = ["db", "mirror", "backup"].flatMap((name) =>
+      staged.swarm.tasks(name).map(({ nodeId }) => data.nameOf(nodeId)),
+    );
+    expect(nodes).toEqual(["c", "c", "c"]);
+  });
+
+  test("prevents a move of the service's volume, which would strand it", async () => {
+    await data.put("/srv/db", { a: 1 });
+    await staged.deploy(
+      stack([app("db", "1", [bound("/srv/db"), { ...named("rows"), target: "/rows" }])]),
+    );
+    await expect(staged.swarm.api.moveVolume({ name: "rows", nodeId: idOf("b") })).rejects.toThrow(
+      "also has data in a path of its node",
+    );
+  });
+
+  test("gets no pin if it is read-only, belongs to the system, or its service is of no stack", async () => {
+    for (const path of ["/srv/db", "/var/run/docker.sock"]) await data.put(path, { a: 1 });
+    await staged.swarm.deploy(app("plain", "1", [bound("/srv/db")], on("a")).spec);
+    const mounts = [bound("/srv/db", true), { ...bound("/var/run/docker.sock"), target: "/s" }];
+    expect(await staged.deploy(stack([app("db", "1", mounts, on("a"))]))).toEqual(["1 deployed"]);
+    expect(await staged.swarm.api.listVolumes()).toEqual([]);
+  });
+});
