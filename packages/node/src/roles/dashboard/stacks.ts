@@ -54,14 +54,15 @@ export async function readStorage(store: Store, serviceId: string): Promise<Stor
   return { volumes, secrets: files("secrets"), configs: files("configs") };
 }
 
-/** Only tasks have the result of a template, such as `data-{{.Task.Slot}}`. */
+/** Only tasks have the result of a template, such as `data-{{.Task.Slot}}`, and the volumes of an image. */
 function volumesOf(view: View, { id, spec }: Service): string[] {
   const { mounts = [] } = spec.task.container;
   const sources = mounts
     .filter(({ type, source }) => type === "volume" && source !== "")
     .map(({ source }) => source);
   const plain = sources.filter((source) => !source.includes("{{"));
-  if (plain.length === sources.length) return plain;
+  const [sample] = view.tasksOfService(id);
+  if (plain.length === sources.length && !sample?.keptVolumes?.length) return plain;
   return [...plain, ...[...view.tasksOfService(id)].flatMap(localVolumesOf)];
 }
 
