@@ -3,6 +3,7 @@ import type { Client, DeployRequestJson } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
 import { printWarnings } from "../cli/output.ts";
 import { describeAddresses } from "./addresses.ts";
+import type { ProjectData } from "./folders/project-data.ts";
 import { followRevision } from "./follow.ts";
 import { describeNewVolumes, renderData } from "./render-data.ts";
 import { renderPlan } from "./render-plan.ts";
@@ -26,18 +27,25 @@ export async function applyToStack(
   client: Client,
   name: string,
   given: DeployRequestJson,
-  { io, ...options }: ApplyOptions & { readonly io: CliIo },
+  { io, ...options }: ApplyOptions & { readonly io: CliIo; readonly data?: ProjectData },
 ): Promise<void> {
   // Managers of earlier releases refuse the field.
   const request = options.force === true ? { ...given, Force: true } : given;
   const plan = await planInTurn(client, name, request, { ...options, io });
   io.out(renderPlan(name, plan));
-  io.out(renderData(plan));
+  const folders = await options.data?.plan(plan).catch((error: unknown) => {
+    // They say why a volume has no node.
+    printWarnings(plan.Warnings, io);
+    throw error;
+  });
+  io.out(renderData(plan, folders));
   printWarnings(plan.Warnings, io);
   if (options.dryRun === true) return;
-  const mustAsk = options.yes !== true && (plan.Changes.length > 0 || options.force === true);
+  const hasChanges = plan.Changes.length + (folders?.fills.size ?? 0) > 0;
+  const mustAsk = options.yes !== true && (hasChanges || options.force === true);
   if (mustAsk && (await io.confirm?.("Apply this plan?")) !== true)
     throw new Error("the plan was not applied. Nothing changed.");
+  await folders?.carryOut();
   // With the version, the request is safe to repeat.
   const submitted = { ...request, Version: plan.Version, Author: authorOf(io) };
   const revision = await submitInTurn(client, name, submitted, io);

@@ -5,6 +5,7 @@ import type { CliIo } from "../cli/context.ts";
 import { printNotices } from "../cli/project.ts";
 import { type ApplyOptions, applyToStack } from "./apply.ts";
 import { readDeployed } from "./deployed.ts";
+import { ProjectData } from "./folders/project-data.ts";
 import { repeatWhileDown } from "./repeat.ts";
 import { requireSchedules } from "./schedules.ts";
 import { shipSources } from "./ship.ts";
@@ -41,7 +42,13 @@ export async function deployProject(
 ): Promise<void> {
   const spec = await shipProject(client, project, options);
   await repeatWhileDown(() => requireSchedules(client, spec), options.io);
-  await applyToStack(client, spec.Name, { ...request, Spec: spec }, options);
+  const data = new ProjectData(client, project, options.io);
+  try {
+    await data.settle();
+    await applyToStack(client, spec.Name, { ...request, Spec: spec }, { ...options, data });
+  } finally {
+    await data.close();
+  }
 }
 
 async function shipProject(

@@ -1,10 +1,17 @@
 import type { Client, StackDataJson, StackPlanJson } from "@waggle/client";
 import { oneLine, sizeText } from "../cli/output.ts";
+import type { FolderPlan } from "./folders/project-data.ts";
 
 /** The plan's section on data: each place, its node, and whether it starts empty. */
-export function renderData({ Data: data = [] }: StackPlanJson): string {
-  if (data.length === 0) return "";
-  const lines = data.map((place) => `  ${subjectOf(place)}: ${factsOf(place).join(", ")}`);
+export function renderData({ Data: data = [] }: StackPlanJson, folders?: FolderPlan): string {
+  const lines = [
+    ...data.map(
+      (place) =>
+        `${subjectOf(place)}: ${factsOf(place, folders?.fills.get(place.Name)).join(", ")}`,
+    ),
+    ...(folders?.lines ?? []),
+  ].map((line) => `  ${line}`);
+  if (lines.length === 0) return "";
   return ["Data:", ...lines].map((line) => `${oneLine(line)}\n`).join("");
 }
 
@@ -14,12 +21,15 @@ function subjectOf({ Kind, Name, Target, Services }: StackDataJson): string {
   return `${Kind} ${Name} (${users})`;
 }
 
-function factsOf({ Pinned, Node, OtherNodes, StartsEmpty, Bytes }: StackDataJson): string[] {
+function factsOf(
+  { Pinned, Node, OtherNodes, StartsEmpty, Bytes }: StackDataJson,
+  start = "starts empty",
+): string[] {
   const node = Pinned ? "no node yet" : "each node has its own";
   const others = Node === undefined ? "exists on" : "not used: the copy on";
   return [
     Node === undefined ? node : `on ${Node.Hostname}`,
-    ...(StartsEmpty ? ["starts empty"] : Bytes === undefined ? [] : [sizeText(Bytes)]),
+    ...(StartsEmpty ? [start] : Bytes === undefined ? [] : [sizeText(Bytes)]),
     ...(OtherNodes.length === 0 ? [] : [`${others} ${OtherNodes.join(", ")}`]),
   ];
 }

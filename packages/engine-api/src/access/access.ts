@@ -56,3 +56,12 @@ export function requireOwnService(
     `user ${caller?.name} may not ${what} service ${name}, which belongs to ${owner}. Nothing changed. An administrator can do this`,
   );
 }
+
+/** Spares a node an upload that the leader would refuse. The leader's check is the exact one. @throws EngineApiError 403 */
+export function requireOwnVolume(caller: Caller | undefined, name: string): void {
+  if (!isRestricted(caller) || caller.stacks.some((stack) => name.startsWith(`${stack}_`))) return;
+  throw new EngineApiError(
+    403,
+    `user ${caller.name} may not import volume ${name}, which is outside of the user's stacks. Nothing changed. An administrator can do this`,
+  );
+}

@@ -1,4 +1,4 @@
-import type { Caller } from "@waggle/swarm-state";
+import type { Caller, VolumeAccess } from "@waggle/swarm-state";
 import type { EnginePorts } from "../ports.ts";
 import { controlOf } from "../routes/control.ts";
 import { isRestricted, refusal, requireOwnService } from "./access.ts";
@@ -21,6 +21,7 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
   const refuse = (): Promise<never> =>
     Promise.reject(refusal(caller, "admin", "change the membership of a node"));
   const { tasks } = ports;
+  const volumes = ports.volumes?.bind(ports);
   const restricted: EveryPort = {
     control,
     swarm: {
@@ -42,6 +43,7 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
         return await tasks.access(task, options);
       },
     },
+    volumes: volumes && (async (node, signal) => uploadsOnly(await volumes(node, signal), caller)),
     system: ports.system,
     now: () => ports.now(),
     events: ports.events?.bind(ports),
@@ -52,10 +54,32 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
     // To these users, the node has no Docker Engine.
     engine: undefined,
     attachments: undefined,
-    volumes: undefined,
     localTasks: undefined,
     checkPath: undefined,
     logRequest: undefined,
   };
   return restricted as EnginePorts;
+}
+
+/** Enough to upload the first data of a volume. The leader's move puts them in place. */
+function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
+  const refuse = (): never => {
+    throw refusal(caller, "admin", "read or replace a volume");
+  };
+  const { files } = access;
+  return {
+    inspect: (name) => access.inspect(name),
+    write: (name, archive, options) => access.write(name, archive, { ...options, replaces: false }),
+    discard: (name, moveId) => access.discard(name, moveId),
+    read: refuse,
+    checksums: refuse,
+    files: files && {
+      obstacle: () => files.obstacle(),
+      stage: (name, archive, options) => files.stage(name, archive, options),
+      stateOf: refuse,
+      pack: refuse,
+      digests: refuse,
+      swap: refuse,
+    },
+  };
 }

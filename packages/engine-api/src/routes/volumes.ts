@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { FullControlApi, VolumeView } from "@waggle/swarm-manager";
 import { hostnameOf, isVolumeName, pathOfPin, uploadName, wholeArchive } from "@waggle/swarm-state";
 import type { Labels, Node, VolumeAccess } from "@waggle/swarm-state";
+import { requireAccess, requireOwnVolume } from "../access/access.ts";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
@@ -37,7 +38,7 @@ export function addVolumeRoutes(router: Router): void {
     json(await jsonOf(exchange)),
   );
   router.on("GET", "/swarm/volumes/:name/export", "admin", exportVolume);
-  router.onStrict("/swarm/volumes/:name/import", "admin", ["node", "replace"], importVolume);
+  router.onStrict("/swarm/volumes/:name/import", "deploy", ["node", "replace"], importVolume);
   router.onStrict(
     "/swarm/volumes/:name/move",
     "admin",
@@ -110,10 +111,12 @@ async function exportVolume(exchange: Exchange): Promise<Reply> {
 
 /** The archive goes into a volume of its own first. So a broken upload stops no task, and replaces nothing. */
 async function importVolume(exchange: Exchange): Promise<Reply> {
-  const { ports, request, query } = exchange;
+  const { ports, request, query, caller } = exchange;
   const control = requireControl(ports);
   const name = nameOf(exchange);
   const replace = strictBooleanParameter(query, "replace");
+  if (replace) requireAccess(caller, "admin", "replace a volume");
+  requireOwnVolume(caller, name);
   const nodeId = await targetOf(control, name, query.get("node") ?? "");
   const { node, access } = await open(exchange, nodeId);
   const existing = await access.inspect(name);

@@ -44,6 +44,7 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
   "DELETE /configs/:id": ["/configs/shop_file"],
   "POST /stacks/:id/plan": ["/stacks/shop/plan", STACK],
   "POST /stacks/:id/deploy": ["/stacks/shop/deploy", STACK],
+  "POST /swarm/volumes/:name/import": ["/swarm/volumes/shop_data/import"],
   "DELETE /stacks/:id": ["/stacks/shop"],
   "POST /containers/:id/exec": [`/containers/${TASK.slice(0, 12)}/exec`, { Cmd: ["sh"] }],
   "HEAD /containers/:id/archive": ["/containers/shop_web.1/archive?path=/"],
@@ -151,6 +152,14 @@ test("no route of the role deploy reaches another stack", async () => {
       expect(text).toMatch(/user bloggers may not .+\. Nothing changed\. .*administrator/);
   }
   expect(changes).toBe(0);
+});
+
+test("only administrators replace a volume", async () => {
+  const { status, text } = await users.call(
+    "deploy",
+    "POST /swarm/volumes/shop_data/import?replace=true",
+  );
+  expect([status, text]).toEqual([403, expect.stringContaining("may not replace a volume")]);
 });
 
 test("only administrators reach the Docker Engine", async () => {

@@ -1,4 +1,4 @@
-import { mountedKey, volumeNamed } from "@waggle/swarm-state";
+import { mountedKey, uploadName, volumeNamed } from "@waggle/swarm-state";
 import type { Volume } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { copiesOf } from "../planner/volumes/copies.ts";
@@ -60,11 +60,21 @@ function whyOwnedByOthers({ view, caller }: Scope, name: string): string | undef
   return `belongs to ${other === "" ? "a service outside of stacks" : `stack ${other}`}`;
 }
 
-/** Whether a deployment of the user may write this pin: it gives a volume of the stack its node, or its owner. */
+/** Whether a deployment of the user may write this pin: it gives a volume of the stack its node, its owner or its first data. */
 export function isOwnPin(scope: Scope, before: Volume | undefined, after: Volume): boolean {
   if (whyForeignName(scope, after.replica?.service ?? after.name) !== undefined) return false;
+  if (after.move !== undefined && before?.move === undefined) return isFirstImport(scope, after);
   if (before === undefined) return true;
   if (before.owner !== undefined && !ownsStack(scope.caller, before.owner)) return false;
   if (deepEqual({ ...before, owner: after.owner }, after)) return true;
   return after.move === undefined && !new VolumePins(scope.view).homeOf(before.name).isPinned;
+}
+
+/** Whether the move imports a volume that the user may mount, and of which no node has data. */
+function isFirstImport(scope: Scope, { name, move }: Volume): boolean {
+  if (move === undefined || move.replaces || move.source?.name !== uploadName(move.id))
+    return false;
+  const { isCreated } = new VolumePins(scope.view).homeOf(name);
+  const isNew = !isCreated && copiesOf(scope.view, name).length === 0;
+  return isNew && volumeName(name, scope) === undefined;
 }

@@ -1,0 +1,62 @@
+import { chmod, chown, mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { HostSwarm, startCommand, swarmNodeProgram } from "@waggle/local-swarm/testing";
+import { loadTestImage } from "@waggle/test-hosts";
+import { expect, onTestFinished, test } from "vitest";
+
+const COMPOSE = `
+name: shop
+x-service: &service
+  image: waggle-test:1
+  command: sleep 1000
+  stop_signal: SIGKILL
+  deploy: { update_config: { monitor: 1s } }
+services:
+  db: { <<: *service, volumes: ["./data:/data"] }
+  site: { <<: *service, volumes: ["./data/new/uploads:/uploads", "./data/rows:/rows:ro"] }
+`;
+
+test(
+  "a folder fills its volume once, and the mounts of its parts share the files",
+  { tags: ["engines"] },
+  async () => {
+    const swarm = await HostSwarm.create({ managers: 1, workers: 0 });
+    onTestFinished(() => swarm.close());
+    await Promise.all([swarm.start(), loadTestImage(swarm.hosts.all)]);
+    const { host, node } = swarm.machines[0]!;
+    const cwd = join(host.directory, "shop");
+    const data = join(cwd, "data");
+    await mkdir(data, { recursive: true });
+    await writeFile(join(cwd, "compose.yaml"), COMPOSE);
+    await writeFile(join(data, "rows"), "old\n");
+    await Promise.all([chown(data, 999, 998), chmod(data, 0o700)]);
+    const deploy = async (): Promise<string> => {
+      const [command, ...program] = swarmNodeProgram();
+      const line = [...program, `--data-dir=${node.dataDirectory}`, "deploy", "--yes"];
+      const env = { DOCKER_HOST: `unix://${host.engineSocket}`, XDG_CACHE_HOME: cwd };
+      const { code, stdout, stderr } = await startCommand(command, line, { cwd, env }).result;
+      expect(code, stderr).toBe(0);
+      return stdout + stderr;
+    };
+    const inTask = async (service: string, script: string): Promise<string> => {
+      const id = await host.docker(["ps", "-q", "-f", `name=shop_${service}`]);
+      return host.docker(["exec", id.trim(), "sh", "-c", script]);
+    };
+
+    expect(await deploy()).toContain("filled from ./data, 1 kB");
+    await inTask("site", "echo photo >/uploads/a");
+    expect(
+      await inTask(
+        "db",
+        "stat -c '%a %u:%g' /data; cat /data/new/uploads/a; echo new >>/data/rows",
+      ),
+    ).toBe("700 999:998\nphoto\n");
+
+    await writeFile(join(data, "rows"), "local\n");
+    expect(await deploy()).toMatch(/No changes[^]*volume import shop_data-\w+ --replace/);
+    expect(await inTask("site", "cat /rows")).toBe("old\nnew\n");
+
+    await node.client.stacks.remove("shop");
+    await expect.poll(() => host.run(["cat", "/proc/mounts"])).not.toContain("waggle-subpaths");
+  },
+);
