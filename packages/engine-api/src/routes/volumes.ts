@@ -70,6 +70,15 @@ function nameOf({ params }: Exchange): string {
   throw new EngineApiError(400, "a volume's name has 2 to 255 letters, digits and signs _.-");
 }
 
+function copyableNameOf(exchange: Exchange): string {
+  const path = pathOfPin(nameOf(exchange));
+  if (path === undefined) return nameOf(exchange);
+  throw new EngineApiError(
+    400,
+    `${path} is a path of the host, not a volume. Nothing changed. Copy its files on the node.`,
+  );
+}
+
 async function jsonOf(exchange: Exchange): Promise<PinnedVolumeJson | undefined> {
   const control = requireControl(exchange.ports);
   const [volume] = await writeVolumes(control, [await control.getVolume(nameOf(exchange))]);
@@ -90,7 +99,7 @@ async function warningsOf(exchange: Exchange, nodeId: string): Promise<string[]>
 
 async function exportVolume(exchange: Exchange): Promise<Reply> {
   const { ports, response } = exchange;
-  const { volume } = await requireControl(ports).getVolume(nameOf(exchange));
+  const { volume } = await requireControl(ports).getVolume(copyableNameOf(exchange));
   const { name, nodeId, move } = volume;
   if (nodeId === "" || move?.toNodeId === nodeId)
     throw new EngineApiError(409, `volume ${name} was released, or is being imported`);
@@ -113,7 +122,7 @@ async function exportVolume(exchange: Exchange): Promise<Reply> {
 async function importVolume(exchange: Exchange): Promise<Reply> {
   const { ports, request, query, caller } = exchange;
   const control = requireControl(ports);
-  const name = nameOf(exchange);
+  const name = copyableNameOf(exchange);
   const replace = strictBooleanParameter(query, "replace");
   if (replace) requireAccess(caller, "admin", "replace a volume");
   requireOwnVolume(caller, name);

@@ -6,7 +6,7 @@ import type { DataAccess, DataFacts } from "@waggle/swarm-state";
 import { orTimeout } from "../../internal/or-timeout.ts";
 import { systemCodeOf, textOf } from "../../internal/text.ts";
 import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";
-import { isEngineAway } from "../engine/errors.ts";
+import { isEngineAway, isRefusal } from "../engine/errors.ts";
 import { at, listAt, textAt } from "../engine/json.ts";
 import { TASK_LABEL } from "../labels.ts";
 import { MEASURE_MS_MAX, MEASURE_WAIT_MS, MEASURED_PLACES_MAX } from "../limits.ts";
@@ -128,7 +128,9 @@ async function diskUsage(path: string): Promise<number | undefined> {
 }
 
 function rethrow(cause: unknown): never {
-  throw new TaskAccessError(isEngineAway(cause) ? "unavailable" : "failed", textOf(cause), {
+  // A container that the agent is removing just now still has its volumes.
+  const mayPass = isEngineAway(cause) || isRefusal(cause, 409, /in use|being used/i);
+  throw new TaskAccessError(mayPass ? "unavailable" : "failed", textOf(cause), {
     cause,
   });
 }
