@@ -307,7 +307,12 @@ export {
 export type { Volume, VolumeMove, VolumeReplica } from "./objects/volume.ts";
 export { TAR_BLOCK_BYTES, type TarEntry } from "./tar/header.ts";
 export { type TarVisitor, wholeArchive } from "./tar/scanner.ts";
-export { VOLUME_FILES_FEATURE, type VolumeFiles, type VolumeStageOptions } from "./volume-files.ts";
+export {
+  VOLUME_FILES_FEATURE,
+  type VolumeDeparture,
+  type VolumeFiles,
+  type VolumeStageOptions,
+} from "./volume-files.ts";
 export { uploadName, VOLUMES_FEATURE } from "./volume-access.ts";
 export type { VolumeAccess, VolumeCopy, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";

@@ -9,6 +9,14 @@ export interface VolumeStageOptions extends VolumeCopy {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+/** The end of a pin. */
+export interface VolumeDeparture {
+  /** `Volume.sinceMs` while the volume was on this node. */
+  readonly sinceMs: number;
+  /** The name of its next node. */
+  readonly to: string;
+}
+
 /**
  * Copies the files of volumes with all their attributes. New data are written beside the volume, into a _stage_: the volume
  * {@link uploadName}, which no task mounts. `VolumeAccess` can read and discard it. Methods throw as those of `VolumeAccess` do.
@@ -30,4 +38,6 @@ export interface VolumeFiles {
   digests(name: string): AsyncIterable<string>;
   /** Makes the stage the content of its volume. A repetition only finishes that. The old data stay in the stage. */
   swap(moveId: string, options: { readonly replaces: boolean }): Promise<void>;
+  /** Marks the volume as an old copy. The node then rejects tasks with that pin, which a recovery may bring back. */
+  leave(name: string, departure: VolumeDeparture): Promise<void>;
 }

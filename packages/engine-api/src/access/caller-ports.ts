@@ -80,6 +80,7 @@ function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
       pack: refuse,
       digests: refuse,
       swap: refuse,
+      leave: refuse,
     },
   };
 }

@@ -229,6 +229,8 @@ export class SimulatedTasks {
     const { contents } = this.volumes;
     if (task.requiredVolumes?.some((name) => !contents.has(name)) === true)
       throw new ExecutorError("start-failed", "simulated: a pinned volume has vanished");
+    if (this.volumes.hasLeft(task))
+      throw new ExecutorError("start-failed", "simulated: a pinned volume has moved away");
     for (const name of localVolumesOf(task)) contents.set(name, contents.get(name) ?? "");
     this.#prepared.set(task.id, task);
   }

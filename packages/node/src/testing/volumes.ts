@@ -1,5 +1,5 @@
 import { TaskAccessError, uploadName } from "@waggle/swarm-state";
-import type { VolumeAccess, VolumeCopy, VolumeFiles } from "@waggle/swarm-state";
+import type { Task, VolumeAccess, VolumeCopy, VolumeFiles } from "@waggle/swarm-state";
 
 /** Reading or writing one byte takes this long, so that a test can interrupt a small copy. */
 const BYTE_MS = 100;
@@ -23,6 +23,13 @@ export class SimulatedVolumes {
   readonly #stages = new Map<string, Stage>();
   /** The move whose stage became the volume. */
   readonly #arrivals = new Map<string, string>();
+  /** `NAME SINCE` of the pins that have ended. */
+  readonly #departures = new Set<string>();
+
+  /** Whether the task comes with a pin that has ended. The node rejects it then. */
+  hasLeft({ pins = [] }: Pick<Task, "pins">): boolean {
+    return pins.some(({ name, sinceMs }) => this.#departures.has(`${name} ${sinceMs}`));
+  }
 
   /** `pause` lets virtual time pass. It does not resolve once the agent's process has ended. */
   access(pause: Pause): VolumeAccess {
@@ -84,6 +91,8 @@ export class SimulatedVolumes {
         const { state } = this.#stages.get(moveId) ?? {};
         return Promise.resolve(state === "incoming" ? undefined : state);
       },
+      leave: (name, { sinceMs }) =>
+        Promise.resolve(void this.#departures.add(`${name} ${sinceMs}`)),
       swap: async (moveId, { replaces }) => {
         await pause(BYTE_MS);
         this.#swap(moveId, replaces);

@@ -129,3 +129,23 @@ test("a move to a node that stays down is given up, and the next move warns abou
   await run.timeUntil(() => volumeOf(run)?.failure?.includes("already") === true);
   expect(volumeOf(run)?.failure).toMatch(/may be incomplete\. Add --replace to delete that one$/);
 });
+
+test.each([SOURCE, TARGET])(
+  "after a recovery that has lost a whole move, the task waits until host %i is chosen",
+  async (chosen) => {
+    const run = await startDatabase();
+    run.kill(3);
+    await run.advance(5_000);
+    await move(run, TARGET);
+    await untilMoved(run);
+    await run.advance(1_000);
+    for (const manager of [1, 2]) run.kill(manager);
+    await run.start(3);
+    await run.call(3, ({ swarm }) => swarm.recover());
+    await run.advance(90_000);
+    expect(hostsWithTask(run)).toEqual([]);
+    await run.call(3, ({ volumes }) => volumes.move("data", `host-${chosen}`, { noCopy: true }));
+    await untilMoved(run);
+    expect(hostsWithTask(run)).toEqual([chosen]);
+  },
+);

@@ -189,6 +189,18 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     expect(await namesIn("used")).toEqual(["attempt2"]);
   });
 
+  test("a task is rejected if its pin has ended", async () => {
+    const { executor, files } = await start("left");
+    await files.leave("left", { sinceMs: 1, to: "h2" });
+    const container = { image: await loadTestImage(host), command: ["true"] };
+    const prepare = async (sinceMs: number) => {
+      const task = { requiredVolumes: ["left"], pins: [{ name: "left", sinceMs }] };
+      await (await openTask(executor, { container, task })).prepare({ signal: never });
+    };
+    await expect(prepare(1)).rejects.toThrow("swarm-node volume move left h2 --no-copy");
+    await expect(prepare(10)).resolves.toBeUndefined();
+  });
+
   test("a stage can be filled, compared and read through the Engine, as earlier releases do", async () => {
     const { access, files, options, stage } = await start("mixed");
     await files.stage("mixed", access.read("mixed"), options);

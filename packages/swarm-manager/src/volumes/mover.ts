@@ -1,12 +1,13 @@
 import { TaskAccessError, uploadName, volumeNamed } from "@waggle/swarm-state";
 import type { View } from "@waggle/swarm-state";
 import { withDeadline } from "../clock.ts";
-import { namedNode } from "../explain/words.ts";
+import { namedNode, nodeArgument } from "../explain/words.ts";
 import type { Logger } from "../logger.ts";
 import { Attempt, sleep } from "./attempt.ts";
 import type { MoveContext, OpenVolumes } from "./attempt.ts";
 import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS, MOVE_SILENCE_MS } from "./limits.ts";
 import { groupIdOf, type MovingVolume, movingVolumes, updateMoves } from "./moving.ts";
+import { usableFiles } from "./transfer.ts";
 import { isInPlace } from "./writes.ts";
 
 export interface MoverOptions extends Omit<MoveContext, "open"> {
@@ -55,7 +56,10 @@ export class VolumeMover {
       if (ended.length === 0) continue;
       abort.abort();
       this.#running.delete(id);
-      for (const volume of ended) void this.#discard(volume);
+      for (const volume of ended) {
+        void this.#discard(volume);
+        void this.#leave(volume);
+      }
     }
     for (const id of moving.map(({ move }) => groupIdOf(move))) {
       if (this.#running.has(id)) continue;
@@ -111,6 +115,22 @@ export class VolumeMover {
       const failure = message + aftermathOf(tx, volume, isFinal);
       if (isFinal || isLate) tx.update({ ...volume, move: undefined, failure });
       else tx.update({ ...volume, move: { ...volume.move, problem: { message, sinceMs } } });
+    });
+  }
+
+  /** Tells the former node of a volume that has moved. Never rejects. */
+  async #leave({ name, nodeId, sinceMs, move }: MovingVolume): Promise<void> {
+    const { store, clock, open } = this.#context;
+    const view = store.view();
+    const node = view.get("node", nodeId);
+    const hasMoved = nodeId !== move.toNodeId && volumeNamed(view, name)?.nodeId === move.toNodeId;
+    if (node === undefined || !hasMoved) return;
+    const departure = { sinceMs, to: nodeArgument(view, move.toNodeId) };
+    await withDeadline(clock, MOVE_SILENCE_MS, async (signal) => {
+      const files = await usableFiles(open(node, signal));
+      await files?.leave(name, departure);
+    }).catch((error: unknown) => {
+      this.#logger.warn({ volume: name, nodeId, error }, "could not mark the old copy of a volume");
     });
   }
 

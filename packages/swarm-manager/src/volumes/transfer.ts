@@ -138,6 +138,7 @@ export class Transfer {
   }
 }
 
-async function usableFiles({ files }: VolumeAccess): Promise<VolumeFiles | undefined> {
+/** `undefined` if the node copies only through its Engine. */
+export async function usableFiles({ files }: VolumeAccess): Promise<VolumeFiles | undefined> {
   return (await files?.obstacle()) === undefined ? files : undefined;
 }

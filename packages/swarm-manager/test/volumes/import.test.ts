@@ -100,6 +100,7 @@ const staged: VolumeFiles = {
   stateOf: () => Promise.resolve("complete"),
   digests: () => Readable.from(["same"]),
   swap: () => Promise.resolve(),
+  leave: () => Promise.resolve(),
 };
 
 test("an upload that is staged is not copied again", async () => {

@@ -147,6 +147,8 @@ export interface Task extends ObjectMeta {
   readonly movedFrom?: TaskOrigin | undefined;
   /** The task made a deployment fail. Until this time it keeps its output, even if its service is removed. */
   readonly keptUntilMs?: number | undefined;
+  /** `Volume.sinceMs` of its required volumes. The agent rejects the task if it knows that such a pin has ended. */
+  readonly pins?: readonly { readonly name: string; readonly sinceMs: number }[] | undefined;
   /** Pinned volumes that its node has had. If one is missing, the agent rejects the task. */
   readonly requiredVolumes?: readonly string[] | undefined;
   /**
@@ -239,6 +241,9 @@ export const taskSchema: Schema<Task> = record<Task>({
   genericResources: optional(genericResources, { since: 3 }),
   stopCause: cause(stopCauseSchema),
   mayStay: optional(flag, { since: 6 }),
+  pins: optional(list(record({ name: shortText, sinceMs: number() }), LIST_ITEMS_MAX), {
+    since: 10,
+  }),
   movedFrom: cause(taskOriginSchema),
   keptUntilMs: optional(number(), { since: 8 }),
   requiredVolumes: optional(list(shortText, LIST_ITEMS_MAX), { since: 8 }),

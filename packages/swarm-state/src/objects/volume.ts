@@ -10,7 +10,7 @@ import type { ObjectWithoutSpec } from "./meta.ts";
 /** The first state version with volumes. */
 export const VOLUMES_SINCE = 8;
 
-/** The first state version with `VolumeMove.groupId` and `Volume.newerNodeId`. */
+/** The first state version with `VolumeMove.groupId`, `Volume.newerNodeId` and `Task.pins`. */
 export const VOLUME_GROUPS_SINCE = 10;
 
 /** The first state version in which volumes have owners, and replicas keep their own data. */

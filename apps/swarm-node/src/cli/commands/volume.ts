@@ -207,7 +207,13 @@ function nodeText(node: VolumeNodeJson | undefined): string {
   return node === undefined ? "" : node.Hostname || node.ID;
 }
 
-function statusOf({ Node: node, Move: move, Failure: failure, Blocked }: PinnedVolumeJson): string {
+function statusOf({
+  Node: node,
+  Move: move,
+  Failure: failure,
+  Blocked,
+  Waiting = [],
+}: PinnedVolumeJson): string {
   if (move !== undefined) {
     const copied = move.CopiedBytes === 0 ? "" : `, ${(move.CopiedBytes / 1e6).toFixed(1)} MB`;
     const problem =
@@ -224,5 +230,9 @@ function statusOf({ Node: node, Move: move, Failure: failure, Blocked }: PinnedV
         : node.State === "active"
           ? "pinned"
           : `pinned; node: ${node.State}`;
-  return failure === undefined ? state : `${state}; last move failed: ${failure}`;
+  if (failure !== undefined) return `${state}; last move failed: ${failure}`;
+  const stuck = Waiting.find(({ Problem }) => Problem !== undefined);
+  return stuck?.Problem === undefined
+    ? state
+    : `${state}; ${stuck.Service} does not run: ${stuck.Problem}`;
 }

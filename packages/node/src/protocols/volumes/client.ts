@@ -47,6 +47,9 @@ function filesOf({ ask, download, send }: Calls<FilesRequest>): VolumeFiles {
       (await send({ type: "stage", name, ...options }, archive)).warnings ?? [],
     stateOf: async (moveId) => (await ask({ type: "state", moveId })).state,
     digests: (name) => textsOf(download({ type: "digests", name })),
+    leave: async (name, departure) => {
+      await ask({ type: "leave", name, ...departure });
+    },
     swap: async (moveId, { replaces }) => {
       await ask({ type: "swap", moveId, replaces });
     },

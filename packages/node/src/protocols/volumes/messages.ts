@@ -33,6 +33,7 @@ export const filesRequestSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("obstacle") }),
   z.object({ type: z.enum(["pack", "digests"]), name }),
   z.object({ type: z.literal("stage"), name, moveId, attempt: z.number().int(), labels }),
+  z.object({ type: z.literal("leave"), name, sinceMs: z.number(), to: z.string() }),
   z.object({ type: z.literal("state"), moveId }),
   z.object({ type: z.literal("swap"), moveId, replaces: z.boolean() }),
 ]);

@@ -91,6 +91,9 @@ async function serveFiles(
       for await (const digest of files.digests(request.name))
         await channel.sendData(Buffer.from(digest || "-"));
       break;
+    case "leave":
+      await files.leave(request.name, request);
+      break;
     case "swap":
       await files.swap(request.moveId, request);
   }

@@ -5,6 +5,7 @@ import type { VolumeFiles, VolumeStageOptions } from "@waggle/swarm-state";
 import type { EngineClient } from "../engine/client.ts";
 import { listAt, textAt } from "../engine/json.ts";
 import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
+import { noteDeparture } from "./departures.ts";
 import { digestsOf } from "./digests.ts";
 import { createVolume, isLater, removeVolume, rethrow, withCopyLabel } from "./engine-calls.ts";
 import { findObstacle } from "./obstacle.ts";
@@ -39,6 +40,10 @@ export class FolderVolumes {
         this.#withStage(moveId, (stage) =>
           Promise.resolve(stage?.state === "incoming" ? undefined : stage?.state),
         ),
+      leave: async (name, departure) => {
+        const volume = await inspectVolume(this.#engine, name).catch(rethrow);
+        if (volume !== undefined) await noteDeparture(volume, departure).catch(rethrow);
+      },
       swap: (moveId, { replaces }) =>
         this.#withStage(moveId, async (stage) => {
           signal.throwIfAborted();

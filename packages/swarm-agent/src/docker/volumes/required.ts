@@ -4,6 +4,7 @@ import type { EngineClient } from "../engine/client.ts";
 import { ignoring } from "../engine/containers.ts";
 import { isRefusal } from "../engine/errors.ts";
 import { textAt } from "../engine/json.ts";
+import { requireCurrentPin } from "./departures.ts";
 
 /** `MOVE.ATTEMPT` of the write that created the volume. */
 export const COPY_LABEL = "waggle.volume-copy";
@@ -33,12 +34,14 @@ export function isNoSuchVolume(error: unknown): boolean {
 /** The Engine would create a missing volume without a word. @throws ExecutorError `start-failed`; EngineError. */
 export async function checkRequiredVolumes(
   engine: EngineClient,
-  { requiredVolumes = [], spec }: Task,
+  task: Task,
   signal: AbortSignal,
 ): Promise<void> {
+  const { requiredVolumes = [], spec } = task;
   const external = externalSourcesOf(spec);
   for (const name of new Set([...requiredVolumes, ...external])) {
     const volume = await inspectVolume(engine, name, signal);
+    await requireCurrentPin(volume, task);
     const [moveId = ""] = textAt(volume, "Labels", COPY_LABEL).split(".");
     if (moveId !== "")
       await engine.call("DELETE", volumePath(unusedMarkOf(moveId))).catch(ignoring(isNoSuchVolume));

@@ -1,8 +1,16 @@
-import { isVolumeName, pathOfPin, understoodVersion, uploadName } from "@waggle/swarm-state";
+import {
+  hasEnded,
+  isVolumeName,
+  pathOfPin,
+  understoodVersion,
+  uploadName,
+} from "@waggle/swarm-state";
 import { VOLUME_GROUPS_SINCE, volumeId, volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state";
 import { invalid, precondition } from "../../errors.ts";
 import { namedNode } from "../../explain/words.ts";
+import { byAge } from "../../planner/replicas.ts";
+import { usersOf } from "../../planner/volumes/pins.ts";
 import { requireObject } from "../../require.ts";
 import { MOVES_MAX } from "../../volumes/limits.ts";
 import { cancelCompanions } from "../../volumes/moving.ts";
@@ -25,8 +33,7 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
     throw invalid("a move without a copy replaces nothing. Nothing changed.");
   const target = requireObject(tx, "node", nodeId);
   const stored = volumeNamed(tx, name);
-  // To accept doubtful data is a move too: the node checks that it has them.
-  const accepts = withoutCopy && stored?.partialImportId !== undefined && !stored.move;
+  const accepts = withoutCopy && stored !== undefined && mayBeInDoubt(tx, stored);
   if (stored?.nodeId === nodeId && uploadId === undefined && !isInPlace(stored) && !accepts) {
     cancelCompanions(tx, stored);
     const failure = stored.move || !stored.partialImportId ? undefined : stored.failure;
@@ -70,6 +77,15 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
   const unpinned = { kind: "volume", id: volumeId(name), name, nodeId: "" } as const;
   if (stored === undefined) tx.create<Volume>({ ...unpinned, sinceMs: 0, isCreated: false, move });
   else tx.update({ ...stored, move, failure: undefined });
+}
+
+/** To accept such data is a move to their own node: the node checks that it has them, and the pin begins anew. */
+function mayBeInDoubt(view: View, volume: Volume): boolean {
+  if (volume.move !== undefined) return false;
+  if (volume.partialImportId !== undefined) return true;
+  const [last] = usersOf(view, volume.name).filter(hasEnded).toSorted(byAge).slice(-1);
+  const runs = usersOf(view, volume.name).some(({ status }) => status.state === "running");
+  return !runs && last?.status.state === "rejected";
 }
 
 /** Users choose an existing copy for each volume by itself, and import each volume of a lost node. */

@@ -25,6 +25,7 @@ import { isLive, isUnassigned } from "../task-facts.ts";
 import { hasOverlay, isInNetwork, networksOf } from "../task-networks.ts";
 import { relayFieldsOf } from "../task-relay.ts";
 import { VolumePins } from "../volumes/pins.ts";
+import { requiredFieldsOf } from "../volumes/required.ts";
 import { PinWriter } from "../volumes/pin-writer.ts";
 import { UsageTable } from "./usage-table.ts";
 import type { WaitingGroup } from "./waiting-group.ts";
@@ -313,7 +314,7 @@ function assign(
     addresses: addresses.length > 0 ? addresses : undefined,
     ...relayFieldsOf(context.view, task, { node, service }),
     genericResources: claimUnits(usage.node, usage.generic, task.spec),
-    ...(claim?.required && { requiredVolumes: claim.required }),
+    ...(claim?.required && requiredFieldsOf(context.view, claim.required)),
   };
   // This plan may also assign an address to the node; that change is written first.
   const isNodeReady = (view: View): boolean =>
