@@ -7,6 +7,8 @@ import { packFolder } from "./tar.ts";
 
 /** File systems differ in the times that they can store. */
 const SECONDS_MAX = 2 ** 31 - 1;
+/** Files whose metadata are read at the same time. */
+const BATCH = 64;
 
 /**
  * Empty texts as signs of progress, and then a digest of the files. Names and metadata are read without tar, so a file
@@ -37,19 +39,24 @@ export async function* digestsOf(folder: string, signal: AbortSignal): AsyncGene
 async function* metadataOf(root: string): AsyncGenerator<string> {
   const pathOf = (name: string) => Buffer.from(`${root}/${name}`, "latin1");
   const folders: string[] = [];
-  async function* describe(name: string): AsyncGenerator<string> {
+  async function describe(name: string): Promise<string[]> {
     const stats = await lstat(pathOf(name));
-    if (stats.isSocket()) return;
+    if (stats.isSocket()) return [];
     if (stats.isDirectory()) folders.push(name);
     const target = stats.isSymbolicLink() ? await readlink(pathOf(name), "latin1") : "";
     const { mode, uid, gid, rdev, size, mtimeMs } = stats;
     const seconds = Math.min(Math.max(Math.floor(mtimeMs / 1_000), 0), SECONDS_MAX);
-    yield JSON.stringify([name, mode, uid, gid, rdev, seconds, target, stats.isFile() && size]);
+    return [JSON.stringify([name, mode, uid, gid, rdev, seconds, target, stats.isFile() && size])];
   }
-  yield* describe(".");
-  for (let folder = folders.pop(); folder !== undefined; folder = folders.pop())
-    for await (const { name } of await opendir(pathOf(folder), { encoding: "latin1" }))
-      yield* describe(`${folder}/${name}`);
+  const names = ["."];
+  const flush = async () => (await Promise.all(names.splice(0).map(describe))).flat();
+  const options = { encoding: "latin1", bufferSize: BATCH } as const;
+  yield* await flush();
+  for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
+    for await (const { name } of await opendir(pathOf(folder), options))
+      if (names.push(`${folder}/${name}`) === BATCH) yield* await flush();
+    yield* await flush();
+  }
 }
 
 /** Hashes hard links, attributes, and the blocks that are not zero. So it does not matter where a file system has holes. */

@@ -26,7 +26,7 @@ export class EngineVolumes {
   constructor(engine: EngineClient, nodeId: string) {
     this.#engine = engine;
     this.#holders = new Holders(engine, nodeId);
-    this.#folders = new FolderVolumes(engine, this.#turns);
+    this.#folders = new FolderVolumes(engine, nodeId, this.#turns);
   }
 
   access(signal: AbortSignal): VolumeAccess {

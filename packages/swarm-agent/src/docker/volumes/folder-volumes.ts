@@ -20,9 +20,12 @@ import type { Turns } from "./turns.ts";
 export class FolderVolumes {
   readonly #engine: EngineClient;
   readonly #turns: Turns;
-  #isReachable = false;
+  readonly #nodeId: string;
+  /** The check that runs, or has found no obstacle. */
+  #check: Promise<string | undefined> | undefined;
 
-  constructor(engine: EngineClient, turns: Turns) {
+  constructor(engine: EngineClient, nodeId: string, turns: Turns) {
+    this.#nodeId = nodeId;
     this.#engine = engine;
     this.#turns = turns;
   }
@@ -81,9 +84,9 @@ export class FolderVolumes {
   }
 
   async #obstacle(): Promise<string | undefined> {
-    const obstacle = this.#isReachable ? undefined : await findObstacle(this.#engine);
-    this.#isReachable = obstacle === undefined;
-    return obstacle;
+    const check = (this.#check ??= findObstacle(this.#engine, this.#nodeId));
+    if (await check.then(Boolean, () => true)) this.#check = undefined;
+    return check;
   }
 
   /** Waits for the changes of the stage, and ends an upload that a former attempt still runs. */
