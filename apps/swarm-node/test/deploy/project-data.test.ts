@@ -2,11 +2,12 @@ import { chmod, link, symlink, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import type { Client, PinnedVolumeJson, StackDataJson, StackPlanJson } from "@waggle/client";
+import type { Client, StackDataJson, StackPlanJson } from "@waggle/client";
 import { loadProject } from "@waggle/compose";
 import { translateProject } from "@waggle/compose/stack";
 import { extract } from "tar-stream";
 import { expect, onTestFinished, test } from "vitest";
+import { FolderReader } from "../../src/deploy/folders/folder-reader.ts";
 import { ProjectData } from "../../src/deploy/folders/project-data.ts";
 import { folderWith } from "./shipping.ts";
 
@@ -20,14 +21,13 @@ async function setup(files: Record<string, string> = { "data/rows": "old" }) {
   const env = { HOME: home, PATH: process.env["PATH"], DOCKER_HOST: `unix://${home}/engine.sock` };
   const err = (text: string): void => void printed.push(text);
   const io = { out: err, err, env, signal: new AbortController().signal };
-  const known: PinnedVolumeJson[] = [];
   const services = { list: () => Promise.resolve([]) };
   const volumes: Partial<Client["volumes"]> = {
     import: async (name, archive, options) => {
       imports.push({ name, options, entries: await list(await buffer(archive)) });
       return { Name: name, Services: [], FormerNodes: [] };
     },
-    list: () => Promise.resolve(known),
+    list: () => Promise.resolve([]),
     waitForMove: (begun) => Promise.resolve(begun),
   };
   /** Plans with this place for the volume. `null`: the managers say nothing about data. */
@@ -58,7 +58,7 @@ async function setup(files: Record<string, string> = { "data/rows": "old" }) {
     await new Promise<void>((resolve) => server.listen(join(home, "engine.sock"), resolve));
     onTestFinished(() => void server.close());
   };
-  return { data: join(directory, "data"), env, known, printed, imports, plan, startEngine };
+  return { data: join(directory, "data"), env, io, printed, imports, plan, startEngine };
 }
 
 async function list(archive: Buffer): Promise<string[]> {
@@ -145,4 +145,12 @@ test("an archive is not completed if tar reports that a file has changed", async
   env.PATH = await folderWith({ tar: script });
   await expect((await plan()).carryOut()).rejects.toThrow("rows: file changed");
   expect(imports).toEqual([]);
+});
+
+test("a folder that this user may not read stops the deployment without an Engine", async () => {
+  const { data, io } = await setup();
+  const reader = new FolderReader(data, io);
+  const folder = { name: "a", path: data, shown: "./data", isNew: true, isFilled: true };
+  const survey = { bytes: 0, hasFiles: true, closed: data, fingerprint: "" };
+  await expect(reader.measure(folder, survey)).rejects.toThrow(/you may not read .*deploy as root/);
 });

@@ -2,7 +2,7 @@ import type { Client } from "@waggle/client";
 import type { FolderVolume } from "@waggle/compose/stack";
 import type { CliIo } from "../../cli/context.ts";
 import { findLocalEngine } from "../images/engines.ts";
-import { packWithEngine, writersOf } from "./local-engine.ts";
+import { createHolder, packHolder, removeHolder, writersOf } from "./local-engine.ts";
 import { packWithTar } from "./pack-with-tar.ts";
 import type { Survey } from "./survey.ts";
 
@@ -13,6 +13,8 @@ const HELD_BYTES = 32 * 1024;
 export class FolderReader {
   readonly #project: string;
   readonly #io: CliIo;
+  readonly #holders: string[] = [];
+  readonly #closed = new AbortController();
   #engine: Promise<Client | undefined> | undefined;
 
   /** @param project - The folder of the project. */
@@ -25,7 +27,6 @@ export class FolderReader {
   async measure(folder: FolderVolume, survey: Survey): Promise<number> {
     await this.#requireNoWriter(folder);
     if (survey.closed === undefined) return survey.bytes;
-    this.#io.err(`${folder.shown}: reading through the Docker Engine of this machine\n`);
     let bytes = 0;
     for await (const part of await this.#pack(folder, survey)) bytes += part.length;
     return bytes;
@@ -45,7 +46,12 @@ export class FolderReader {
   }
 
   async close(): Promise<void> {
-    (await this.#engine)?.close();
+    // The Engine removes no container while it packs its files.
+    this.#closed.abort();
+    const engine = await this.#engine;
+    if (engine === undefined) return;
+    for (const id of this.#holders) await removeHolder(engine, id);
+    engine.close();
   }
 
   async #pack(
@@ -54,7 +60,12 @@ export class FolderReader {
   ): Promise<AsyncIterable<Uint8Array>> {
     if (closed === undefined) return packWithTar(path, this.#io);
     const engine = await this.#localEngine();
-    if (engine !== undefined) return packWithEngine(engine, path, this.#io.signal);
+    if (engine !== undefined) {
+      this.#io.err(`${shown}: reading through the Docker Engine of this machine\n`);
+      const id = await createHolder(engine, path);
+      this.#holders.push(id);
+      return packHolder(engine, id, AbortSignal.any([this.#io.signal, this.#closed.signal]));
+    }
     throw new Error(
       `you may not read ${closed}, and no Docker Engine of this machine answers that could. Start the Engine, or deploy as root.` +
         ` To leave these data behind, write \`x-folders: { ${shown}: empty }\``,

@@ -2,7 +2,7 @@ import type { FolderVolume } from "@waggle/compose/stack";
 import type { CliIo } from "../../cli/context.ts";
 import { FOLDER_COMPARED_ENTRIES_MAX } from "../../limits.ts";
 import { type DigestCache, openDigestCache } from "../digest-cache.ts";
-import { surveyFolder } from "./survey.ts";
+import { type Survey, surveyFolder } from "./survey.ts";
 
 /** Notices folders whose files the volume did not get. This user's cache has the states that filled a volume, or were named. */
 export class LocalChanges {
@@ -14,11 +14,11 @@ export class LocalChanges {
   }
 
   /** Notes the present state of a folder that fills its volume. */
-  async note({ name, path }: FolderVolume): Promise<string | undefined> {
+  async note({ name, path }: FolderVolume): Promise<Survey | undefined> {
     const survey = await surveyFolder(path, this.#io.signal, FOLDER_COMPARED_ENTRIES_MAX);
     if (survey?.hasFiles !== true) return undefined;
     this.#seen.set(keyOf(name, survey.fingerprint), survey.fingerprint);
-    return survey.fingerprint;
+    return survey;
   }
 
   /** Prints a notice for each folder that is not in a known state. */
@@ -26,13 +26,13 @@ export class LocalChanges {
     let cache: DigestCache | undefined;
     for (const folder of folders) {
       const { name, shown, path } = folder;
-      const fingerprint = await this.note(folder);
-      if (fingerprint === undefined) continue;
+      const survey = await this.note(folder);
+      if (survey === undefined) continue;
       cache ??= await openDigestCache(this.#io.env);
-      if (cache.get(keyOf(name, fingerprint)) !== undefined) continue;
+      if (cache.get(keyOf(name, survey.fingerprint)) !== undefined) continue;
       this.#io.err(
         `${shown} has changed, or did not fill the volume ${name} from this machine. Its files are not sent. To replace all data of the volume with them, run:\n` +
-          `  tar -C ${quoted(path)} -cf - . | swarm-node volume import ${name} --replace\n`,
+          `  ${survey.closed === undefined ? "" : "sudo "}tar --numeric-owner -C ${quoted(path)} -cf - . | swarm-node volume import ${name} --replace\n`,
       );
     }
   }

@@ -40,12 +40,8 @@ export async function writersOf(
   return writers;
 }
 
-/** Packs a folder through a container that is never started. The archive has no extended attributes. */
-export async function* packWithEngine(
-  engine: Client,
-  folder: string,
-  signal: AbortSignal,
-): AsyncGenerator<Uint8Array> {
+/** Creates a container that only mounts the folder, and is never started. Resolves to its id. */
+export async function createHolder(engine: Client, folder: string): Promise<string> {
   const Mounts = [{ Type: "bind", Source: folder, Target: "/folder", ReadOnly: true }];
   const body = { Image: EMPTY_IMAGE, Cmd: ["none"], HostConfig: { NetworkMode: "none", Mounts } };
   const create = () => engine.request("POST", "/containers/create", { body });
@@ -56,12 +52,25 @@ export async function* packWithEngine(
     await engine.request("POST", "/images/create", { query, content });
     return create();
   })) as { readonly Id: string };
-  try {
-    const query = { path: "/folder/." };
-    yield* engine.stream("GET", `/containers/${Id}/archive`, { query, signal });
-  } finally {
-    await engine.request("DELETE", `/containers/${Id}`).catch(() => undefined);
-  }
+  return Id;
+}
+
+/** Packs the folder of a holder. The archive has no extended attributes. */
+export function packHolder(
+  engine: Client,
+  id: string,
+  signal: AbortSignal,
+): AsyncIterable<Uint8Array> {
+  return engine.stream("GET", `/containers/${id}/archive`, {
+    query: { path: "/folder/." },
+    signal,
+  });
+}
+
+/** Never rejects. */
+export async function removeHolder(engine: Client, id: string): Promise<void> {
+  const options = { timeoutMs: DOCKER_ANSWER_TIMEOUT_MS };
+  await engine.request("DELETE", `/containers/${id}`, options).catch(() => undefined);
 }
 
 function resolved(path: string): Promise<string> {
