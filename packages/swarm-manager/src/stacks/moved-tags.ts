@@ -1,6 +1,7 @@
 import { storedImageDigest } from "@waggle/swarm-state";
 import type { RevisionSpec, ServiceSpec, View } from "@waggle/swarm-state";
 import { isJob } from "../control/methods/service.ts";
+import { ownVolumesOf } from "../planner/volumes/own-data.ts";
 
 /** The label with the image as the Compose file names it. */
 const IMAGE_LABEL = "com.docker.stack.image";
@@ -18,9 +19,13 @@ export function movedTagWarnings(view: View, { services }: RevisionSpec): string
   return services.flatMap(({ spec }) => {
     const old = view.byName("service", spec.name)?.spec;
     const tag = old && movedTag(old, spec);
-    const places = (spec.task.container.mounts ?? [])
+    const mounted = (spec.task.container.mounts ?? [])
       .filter(({ type, readOnly }) => (type === "volume" || type === "bind") && !readOnly)
       .map(({ target }) => target);
+    const ofImage = ownVolumesOf(view, spec.name, 1).flatMap(
+      ({ replica }) => replica?.target ?? [],
+    );
+    const places = [...new Set([...mounted, ...ofImage])];
     if (tag === undefined || places.length === 0 || isJob(spec)) return [];
     return `The tag ${tag} has moved, so ${spec.name} gets another image, perhaps a new version. It has data in ${places.join(", ")}. A rollback does not undo what that image does with them. To keep the present image, set pull_policy: missing.`;
   });

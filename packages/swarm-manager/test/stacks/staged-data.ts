@@ -64,7 +64,7 @@ export class StagedData {
       if (mounts.some(lacks))
         return { state: "rejected", error: "bind source path does not exist" };
       const status = behaviour(task);
-      if (image !== "redis" || mounts.length > 0) return status;
+      if (!image.startsWith("redis") || mounts.length > 0) return status;
       const name = task.keptVolumes
         ? `${task.service.name}.${task.slot}.data`
         : task.id.padEnd(64, "f");
