@@ -63,6 +63,6 @@ export const DATA_FAULTS: readonly Fault[] = [
   { name: "move", weight: 4, isOfStack: true, play: move },
   { name: "import", weight: 3, isOfStack: true, prepare: prepareImport },
   { name: "two-deployments", weight: 2, isOfStack: true, play: deployTwice },
-  { name: "restore", role: "manager", hasOwnRound: true, play: playRestore },
-  { name: "force-new-cluster", role: "manager", hasOwnRound: true, play: playForcedCluster },
+  { name: "restore", hasOwnRound: true, play: playRestore },
+  { name: "force-new-cluster", hasOwnRound: true, play: playForcedCluster },
 ];

@@ -9,18 +9,17 @@ import { VOLUME } from "./project.ts";
 
 interface Recovery {
   /** Ends the changes of the state that will be left. */
-  readonly keepState: () => Promise<unknown>;
-  /** Makes the scene's machine the only manager, with that state. The nodes of all managers have ended. */
-  readonly recover: () => Promise<unknown>;
+  readonly keepState: (machine: Machine) => Promise<unknown>;
+  /** Makes the machine the only manager, with that state. The nodes of all managers have ended. */
+  readonly recover: (machine: Machine) => Promise<unknown>;
 }
 
 export function playRestore(scene: Scene): Promise<void> {
-  const { machine, swarm } = scene;
-  const { laptop } = swarm;
+  const { laptop } = scene.swarm;
   const files = [laptop.pathOf(`backup-${Date.now()}`), "--key-file", laptop.pathOf("backup.key")];
   return playRecovery(scene, {
-    keepState: () => laptop.run(on(machine, "backup", "--with-layers", ...files)),
-    recover: async () => {
+    keepState: (machine) => laptop.run(on(machine, "backup", "--with-layers", ...files)),
+    recover: async (machine) => {
       await machine.delete(/./);
       await machine.start();
       await laptop.run(on(machine, "restore", ...files));
@@ -29,10 +28,10 @@ export function playRestore(scene: Scene): Promise<void> {
 }
 
 export function playForcedCluster(scene: Scene): Promise<void> {
-  const { machine, swarm } = scene;
+  const { swarm } = scene;
   return playRecovery(scene, {
-    keepState: () => machine.end("SIGKILL"),
-    recover: async () => {
+    keepState: (machine) => machine.end("SIGKILL"),
+    recover: async (machine) => {
       await machine.start();
       await swarm.laptop.run(on(machine, "init", "--force-new-cluster"));
     },
@@ -40,19 +39,20 @@ export function playForcedCluster(scene: Scene): Promise<void> {
 }
 
 async function playRecovery(scene: Scene, { keepState, recover }: Recovery): Promise<void> {
-  const { machine, swarm, stack, random, hold } = scene;
+  const { swarm, stack, random, hold } = scene;
   const { run, managers } = swarm;
   const source = await findVolume(swarm);
-  // A move needs its two nodes.
+  // This manager is left. A move needs its two nodes, so it is neither of them.
+  const machine = random.pick(managers.filter((each) => each !== source));
   const targets = stack.machines.filter((each) => each !== source && each !== machine);
-  const moves = source !== machine && random.chance(0.6);
+  const moves = random.chance(0.7);
   if (moves) {
     const { name } = random.pick(targets);
     run.say(`    the state is from a move from ${source.name} to ${name}`);
     await machine.ask(({ volumes }) => volumes.move(VOLUME, name, { replace: true }));
     await run.sleep(random.range(0, 3_000));
   }
-  await keepState();
+  await keepState(machine);
   const holder = await findVolume(swarm);
   await run.until("a row that is newer than the state", () => stack.database.writeRow(holder));
 
@@ -61,7 +61,7 @@ async function playRecovery(scene: Scene, { keepState, recover }: Recovery): Pro
   await run.all(lost.map((each) => (random.chance(0.5) ? each.powerOff() : each.end("SIGKILL"))));
   await machine.end("SIGKILL");
   for (const each of lost) each.role = "worker";
-  await recover();
+  await recover(machine);
   await hold();
   // One after the other: together, they could be a second swarm.
   for (const each of lost) await joinAgain(scene, each);
