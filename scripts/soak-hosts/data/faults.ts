@@ -8,14 +8,19 @@ import { VOLUME } from "./project.ts";
 import { playForcedCluster, playRestore } from "./recovery.ts";
 
 const TAR_BLOCK_BYTES = 512;
+const MOVE_ATTEMPTS = 3;
 
-/** The move may fail, and then the volume stays. */
-async function move({ swarm, stack, random }: Scene): Promise<void> {
+/** A move may fail, and then the volume stays. It is refused while the scheduled job runs. */
+async function move({ swarm, stack, random, hold }: Scene): Promise<void> {
   const { name } = random.pick(stack.machines);
-  const { code } = await swarm.laptop.try(
-    on(swarm.nextManager(), "volume", "move", VOLUME, name, "--replace"),
-  );
-  swarm.run.say(`    the move to ${name} ended with ${code}`);
+  for (let left = MOVE_ATTEMPTS; left > 0; left--) {
+    const { code } = await swarm.laptop.try(
+      on(swarm.nextManager(), "volume", "move", VOLUME, name, "--replace"),
+    );
+    swarm.run.say(`    the move to ${name} ended with ${code}`);
+    if (code === 0) return;
+    await hold();
+  }
 }
 
 /** Stops the database for an export. Resolves to the rest of the fault: the import of that file. */

@@ -49,7 +49,10 @@ async function playRecovery(scene: Scene, { keepState, recover }: Recovery): Pro
   if (moves) {
     const { name } = random.pick(targets);
     run.say(`    the state is from a move from ${source.name} to ${name}`);
-    await machine.ask(({ volumes }) => volumes.move(VOLUME, name, { replace: true }));
+    // It is refused while the scheduled job runs.
+    await run.until("the move to begin", () =>
+      machine.ask(({ volumes }) => volumes.move(VOLUME, name, { replace: true })),
+    );
     await run.sleep(random.range(0, 3_000));
   }
   await keepState(machine);
