@@ -91,7 +91,7 @@ export class Transfer {
     const to = writer === undefined ? name : uploadName(move.id);
     const [original, copy] = await Promise.all([
       this.#lastOf(reader?.digests(from) ?? source.checksums(from)),
-      this.#lastOf((reader && writer?.digests(to)) ?? target.checksums(to)),
+      this.#lastOf((reader && writer.digests(to)) ?? target.checksums(to)),
     ]);
     if (original !== copy)
       throw failed(["the copy differs from the original", ...warnings].join(": "));

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { textOf } from "../../internal/text.ts";
 import type { EngineClient } from "../engine/client.ts";
+import { removeContainer } from "../engine/containers.ts";
 import { isEngineAway } from "../engine/errors.ts";
 import { textAt } from "../engine/json.ts";
 import { createVolume, removableUsers, removeVolume } from "./engine-calls.ts";
@@ -26,7 +27,8 @@ export async function swap(engine: EngineClient, stage: Stage, replaces: boolean
         "failed",
         `this move has brought volume ${name} before, and tasks may have written to it since`,
       );
-    await removableUsers(engine, name);
+    // They have ended or not begun, and belong to the old data.
+    for (const id of await removableUsers(engine, name)) await removeContainer(engine, id);
   }
   await setState(stage, "complete", "swapping");
   try {
