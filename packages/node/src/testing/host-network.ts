@@ -6,7 +6,7 @@ import type {
   NetworkService,
   OverlayNetwork,
 } from "@waggle/host-network";
-import type { Relay } from "@waggle/relay";
+import type { Relay, RelayChange, Route } from "@waggle/relay";
 import type { HostNetworkPort } from "../base/platform.ts";
 import { LOCAL_PORT_MIN } from "../task-networks/limits.ts";
 import type { SimulatedProcess } from "./process.ts";
@@ -20,6 +20,8 @@ export class NetworkTables {
   readonly services = new Map<string, NetworkService>();
   /** Addresses of hosts whose tasks get no connections. */
   readonly lostHosts = new Set<string>();
+  /** The routes of its relay, by id. */
+  readonly routes = new Map<string, Route>();
 
   clear(): void {
     for (const table of [this.networks, this.members, this.services]) table.clear();
@@ -32,7 +34,7 @@ export class NetworkTables {
       open: () => process.call(() => this.#open(process)),
       routes: () => ({}),
       startNameStandIn: ignore,
-      openRelay: () => Promise.resolve(idleRelay),
+      openRelay: () => Promise.resolve(this.#relayOf(process)),
       claimPorts: () => ({
         claimFree: () => Promise.resolve((lastPort += 2)),
         keep: ignore,
@@ -40,6 +42,21 @@ export class NetworkTables {
         close: ignore,
       }),
     };
+  }
+
+  #relayOf(process: SimulatedProcess): Relay {
+    const apply = ({ routes: { put = [], remove = [] } = {} }: RelayChange): Promise<void> =>
+      process.call(() => {
+        for (const id of remove) this.routes.delete(id);
+        for (const route of put) this.routes.set(route.id, route);
+      });
+    const replaceAll: Relay["replaceAll"] = ({ routes = [] }) =>
+      apply({ routes: { put: routes, remove: [...this.routes.keys()] } });
+    const close: Relay["close"] = ({ keep }) =>
+      process.call(() => {
+        if (!keep) this.routes.clear();
+      });
+    return { ...idleRelay, apply, replaceAll, close };
   }
 
   #open(process: SimulatedProcess): HostNetwork {
@@ -98,12 +115,10 @@ function done(): Promise<void> {
 }
 
 /** All simulated hosts have overlay networks, so no traffic needs a relay. */
-const idleRelay: Relay = {
+const idleRelay: Omit<Relay, "apply" | "replaceAll" | "close"> = {
   peerPort: undefined,
   problems: [],
   portOf: () => undefined,
-  apply: done,
-  replaceAll: done,
   setCredentials: done,
   subscribe: () => ignore,
   stats: () =>
@@ -114,5 +129,4 @@ const idleRelay: Relay = {
       connectionsOpen: 0,
       targetFailuresTotal: 0,
     }),
-  close: done,
 };

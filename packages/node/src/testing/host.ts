@@ -14,6 +14,7 @@ import { SimulatedDisk } from "./disk.ts";
 import { NetworkTables } from "./host-network.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import { SimulatedProcess } from "./process.ts";
+import type { ProgramEvent } from "./programs.ts";
 import { seededRandom } from "./random.ts";
 import { SimulatedTasks } from "./tasks.ts";
 import type { VirtualTime } from "./time.ts";
@@ -41,6 +42,7 @@ export interface HostParts {
   readonly skippedMs: () => number;
   readonly isTroubled: () => boolean;
   readonly onApplied: (event: ChangeEvent, view: View) => void;
+  readonly onProgram: (host: SimulatedHost, event: ProgramEvent) => void;
 }
 
 /** A machine that runs the real node. Its disk and its tasks survive the node's processes. */
@@ -76,7 +78,7 @@ export class SimulatedHost {
     this.#parts = parts;
     this.#random = random;
     this.disk = new SimulatedDisk(random.fork("disk"));
-    this.tasks = new SimulatedTasks({ random: random.fork("tasks"), setTimer, isTroubled });
+    this.tasks = new SimulatedTasks({ random: random.fork("tasks"), setTimer, isTroubled, onProgram: (event) => { parts.onProgram(this, event); } });
     this.client = createClient({
       connect: () => this.#running().api.connect(),
       clock: { now: () => time.nowMs, setTimer },
@@ -162,6 +164,7 @@ export class SimulatedHost {
     this.disk.powerLoss();
     this.tasks.powerLoss();
     this.tables.clear();
+    this.tables.routes.clear();
   }
 
   /** Halts the node for this time, as SIGSTOP does. Its tasks continue. */

@@ -4,4 +4,5 @@
  */
 export { DATA_DIRECTORY, type SimulatedHost } from "./host.ts";
 export type { SentFrame, SimulatedNetwork } from "./network.ts";
+export type { ProgramEvent } from "./programs.ts";
 export { createSimulatedSwarm, type SimulatedSwarm, type SimulatedSwarmOptions } from "./swarm.ts";

@@ -3,6 +3,7 @@ import type { ChangeEvent, NodeRole, View } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
 import { type HostParts, SimulatedHost } from "./host.ts";
 import { SimulatedNetwork } from "./network.ts";
+import type { ProgramEvent } from "./programs.ts";
 import { VirtualTime } from "./time.ts";
 
 /** `skip` wakes the hosts after each hour, but at most this often, and lets them run for this time. */
@@ -25,6 +26,8 @@ export interface SimulatedSwarmOptions {
   readonly isTroubled?: () => boolean;
   /** Called for each entry that a manager applies, with the state after it. */
   readonly onApplied?: (event: ChangeEvent, view: View) => void;
+  /** Called when the program of a task starts or ends. It can then read and write `host.tasks.volumes.contents`. */
+  readonly onProgram?: (host: SimulatedHost, event: ProgramEvent) => void;
 }
 
 /** Hosts with real nodes in virtual time. Time passes only in `advance`, `settle` and `skip`. */
@@ -40,12 +43,13 @@ export class SimulatedSwarm extends VirtualTime {
     seed = 1,
     isTroubled = () => false,
     onApplied = () => undefined,
+    onProgram = () => undefined,
   }: SimulatedSwarmOptions) {
     super();
     this.#random = createRandom(seed);
     this.network = new SimulatedNetwork(this, this.#random.fork("network"));
     const skippedMs = (): number => this.#skippedMs;
-    this.#parts = { time: this, network: this.network, skippedMs, isTroubled, onApplied };
+    this.#parts = { time: this, network: this.network, skippedMs, isTroubled, onApplied, onProgram };
   }
 
   /** The running manager that leads in the highest term. */

@@ -3,6 +3,7 @@ import type {
   Controller,
   Executor,
   FileContents,
+  RunningContainer,
   TaskContext,
 } from "@waggle/swarm-agent";
 import { ExecutorError } from "@waggle/swarm-agent";
@@ -12,25 +13,19 @@ import {
   artifactsOf,
   BUNDLES_FEATURE,
   executorFor,
-  localVolumesOf,
   VOLUME_FILES_FEATURE,
+  taskName,
   VOLUMES_FEATURE,
   type Task,
 } from "@waggle/swarm-state";
 import { messageOf } from "../base/errors.ts";
+import { drawFate, type Fate, type MountedVolume, type ProgramEvent, volumesOf } from "./programs.ts";
 import { SimulatedVolumes } from "./volumes.ts";
-
-/** How a task behaves, decided when it starts. */
-interface Fate {
-  /** When it ends by itself, or never. */
-  readonly endsAfterMs: number;
-  readonly exitCode: number;
-  readonly ignoresStop: boolean;
-}
 
 interface Process {
   readonly task: Task;
   readonly fate: Fate;
+  readonly volumes: readonly MountedVolume[];
   /** `undefined` while it runs. */
   end: { readonly exitCode: number } | "interrupted" | undefined;
   readonly waiting: Set<() => void>;
@@ -41,6 +36,7 @@ export interface TasksOptions {
   readonly setTimer: (delayMs: number, run: () => void) => () => void;
   /** Whether tasks fail, hang and ignore signals now. */
   readonly isTroubled: () => boolean;
+  readonly onProgram: (event: ProgramEvent) => void;
 }
 
 /** The agent that uses the executors. */
@@ -50,8 +46,6 @@ export interface AgentSide {
   /** Does the work, unless the agent's process has ended. */
   readonly call: <T>(work: () => T) => Promise<T>;
 }
-
-const HEALTHY: Fate = { endsAfterMs: Infinity, exitCode: 0, ignoresStop: false };
 
 /** Runs the tasks of one host. They go on while the agent is restarted, and end with the power. */
 export class SimulatedTasks {
@@ -96,11 +90,11 @@ export class SimulatedTasks {
   /** Ends a task as SIGKILL does. */
   kill(taskId: string): void {
     const process = this.#processes.get(taskId);
-    if (process !== undefined) finish(process, { exitCode: 137 });
+    if (process !== undefined) this.#finish(process, { exitCode: 137 });
   }
 
   powerLoss(): void {
-    for (const process of this.#processes.values()) finish(process, "interrupted");
+    for (const process of this.#processes.values()) this.#finish(process, "interrupted");
   }
 
   /** The Docker Engine does not answer for this time. After `kill`, it ends all containers when it starts again. */
@@ -110,7 +104,7 @@ export class SimulatedTasks {
       this.#isEngineDown = false;
       if (kind === "freeze") return;
       for (const process of this.#processes.values())
-        if (!isProcess(process.task)) finish(process, { exitCode: 255 });
+        if (!isProcess(process.task)) this.#finish(process, { exitCode: 255 });
     });
   }
 
@@ -141,6 +135,12 @@ export class SimulatedTasks {
         },
         heldTaskIds: () =>
           Promise.resolve([...this.#prepared.values()].filter(supports).map(({ id }) => id)),
+        ...(name === "docker" && {
+          runningContainers: async ({ signal }) => {
+            await this.#untilEngineAnswers(signal);
+            return agent.call(() => this.#containers());
+          },
+        }),
         discard: async (taskId) => {
           await this.#sleep(5);
           await agent.call(() => this.#remove(taskId));
@@ -155,7 +155,7 @@ export class SimulatedTasks {
     const killed = { exitCode: 137 };
     const work = async (ms: number, signal: AbortSignal): Promise<void> => {
       await this.#sleep(ms, signal);
-      while (this.#isEngineDown && !isProcess(task)) await this.#sleep(100, signal);
+      if (!isProcess(task)) await this.#untilEngineAnswers(signal);
     };
     return {
       prepare: async ({ signal }) => {
@@ -187,15 +187,14 @@ export class SimulatedTasks {
         if (process?.end !== undefined || process === undefined) return;
         await networks?.leave(task, { signal });
         const { stopGracePeriodMs } = task.spec.container;
-        const { ignoresStop } = process.fate;
-        const delayMs = ignoresStop ? stopGracePeriodMs : this.#options.random.range(1, 500);
-        await work(delayMs, signal);
-        finish(process, ignoresStop ? killed : { exitCode: 0 });
+        const { stopMs } = process.fate;
+        await work(Math.min(stopMs, stopGracePeriodMs), signal);
+        this.#finish(process, stopMs > stopGracePeriodMs ? killed : { exitCode: 0 });
       },
       terminate: () =>
         call(() => {
           const process = this.#processes.get(id);
-          if (process !== undefined) finish(process, killed);
+          if (process !== undefined) this.#finish(process, killed);
         }),
       remove: () => call(() => this.#remove(id)),
       release: () => Promise.resolve(),
@@ -231,43 +230,51 @@ export class SimulatedTasks {
       throw new ExecutorError("start-failed", "simulated: a pinned volume has vanished");
     if (this.volumes.hasLeft(task))
       throw new ExecutorError("start-failed", "simulated: a pinned volume has moved away");
-    for (const name of localVolumesOf(task)) contents.set(name, contents.get(name) ?? "");
+    for (const { name } of volumesOf(task)) contents.set(name, contents.get(name) ?? "");
     this.#prepared.set(task.id, task);
   }
 
   #start(task: Task): void {
-    const process: Process = {
-      task,
-      fate: this.#drawFate(task),
-      end: undefined,
-      waiting: new Set(),
-    };
+    const { random, isTroubled, setTimer, onProgram } = this.#options;
+    const fate = drawFate(task, random, isTroubled());
+    const volumes = volumesOf(task);
+    const process: Process = { task, fate, volumes, end: undefined, waiting: new Set() };
     this.#processes.set(task.id, process);
-    const { endsAfterMs, exitCode } = process.fate;
-    if (endsAfterMs === Infinity) return;
-    this.#options.setTimer(endsAfterMs, () => {
-      if (isJob(task)) finish(process, { exitCode: this.#options.isTroubled() ? exitCode : 0 });
-      else if (this.#options.isTroubled()) finish(process, { exitCode });
+    onProgram({ type: "start", task, volumes });
+    if (fate.endsAfterMs === Infinity) return;
+    setTimer(fate.endsAfterMs, () => {
+      if (fate.isBroken || isTroubled()) this.#finish(process, { exitCode: fate.exitCode });
+      else if (isJob(task)) this.#finish(process, { exitCode: 0 });
     });
   }
 
-  #drawFate(task: Task): Fate {
-    const { random } = this.#options;
-    if (isJob(task)) {
-      const exitCode = random.chance(0.7) ? 0 : 1;
-      return { endsAfterMs: random.range(10, 3_000), exitCode, ignoresStop: random.chance(0.1) };
-    }
-    if (!this.#options.isTroubled()) return HEALTHY;
-    return {
-      endsAfterMs: random.chance(0.2) ? random.range(0, 20_000) : Infinity,
-      exitCode: random.chance(0.7) ? 1 : 0,
-      ignoresStop: random.chance(0.1),
-    };
+  #finish(process: Process, end: NonNullable<Process["end"]>): void {
+    if (process.end !== undefined) return;
+    process.end = end;
+    const { task, volumes } = process;
+    const isKilled = end === "interrupted" || end.exitCode > 128;
+    this.#options.onProgram({ type: isKilled ? "kill" : "exit", task, volumes });
+    for (const resume of [...process.waiting]) resume();
+  }
+
+  #containers(): RunningContainer[] {
+    return [...this.#processes.values()]
+      .filter(({ task, end }) => end === undefined && !isProcess(task))
+      .map(({ task, volumes }) => ({
+        name: taskName(task),
+        taskId: task.id,
+        labels: {},
+        mounts: volumes.map(({ name, readOnly }) => ({ type: "volume", source: name, readOnly })),
+      }));
+  }
+
+  async #untilEngineAnswers(signal: AbortSignal): Promise<void> {
+    while (this.#isEngineDown) await this.#sleep(100, signal);
   }
 
   #remove(taskId: string): void {
     const process = this.#processes.get(taskId);
-    if (process !== undefined) finish(process, { exitCode: 137 });
+    if (process !== undefined) this.#finish(process, { exitCode: 137 });
     this.#processes.delete(taskId);
     this.#prepared.delete(taskId);
   }
@@ -301,11 +308,6 @@ function isProcess({ spec }: Task): boolean {
 /** Tasks of jobs end by themselves. */
 function isJob({ jobIteration }: Task): boolean {
   return jobIteration !== undefined;
-}
-
-function finish(process: Process, end: NonNullable<Process["end"]>): void {
-  process.end ??= end;
-  for (const resume of [...process.waiting]) resume();
 }
 
 function endOf(process: Process, signal: AbortSignal): Promise<NonNullable<Process["end"]>> {

@@ -14,7 +14,9 @@ import {
   updated,
   withSecret,
 } from "./service-specs.ts";
-import type { SimulatedSwarm } from "../../src/testing/index.ts";
+import type { VolumeKeeper } from "./volume-keeper.ts";
+import { codeOf } from "../../src/base/errors.ts";
+import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 
 const SERVICES_MAX = 4;
 
@@ -35,6 +37,7 @@ export interface AdministratorOptions {
   readonly swarm: SimulatedSwarm;
   readonly random: Random;
   readonly deployer: Deployer;
+  readonly keeper: VolumeKeeper;
   readonly count: (what: string) => void;
   readonly fail: (text: string) => void;
 }
@@ -62,7 +65,7 @@ export class Administrator {
   /** Does something to services or nodes. Never rejects. */
   async act(): Promise<void> {
     const { random } = this.#options;
-    const control = this.#control();
+    const control = this.#host()?.manager?.control;
     if (control === undefined) return;
     await this.#try(control, async () => {
       if (random.chance(0.2)) await this.#changeNode(control);
@@ -73,8 +76,15 @@ export class Administrator {
 
   /** Does something to the stack. Never rejects. */
   async deploy(): Promise<void> {
-    const control = this.#control();
-    if (control !== undefined) await this.#try(control, () => this.#options.deployer.act(control));
+    const { manager } = this.#host() ?? {};
+    if (manager) await this.#try(manager.control, () => this.#options.deployer.act(manager));
+  }
+
+  /** Begins to move or import a volume. Never rejects. */
+  async moveVolume({ mayImport = true } = {}): Promise<void> {
+    const host = this.#host();
+    if (host?.manager)
+      await this.#try(host.manager.control, () => this.#options.keeper.act(host, mayImport));
   }
 
   /**
@@ -82,8 +92,10 @@ export class Administrator {
    * services have no limits that could prevent it. Returns whether nothing had to be changed.
    */
   async repair(): Promise<boolean> {
-    const control = this.#control();
-    if (control === undefined) return false;
+    const host = this.#host();
+    if (host?.manager === undefined) return false;
+    const { manager } = host;
+    const { control } = manager;
     const writes = { count: 0 };
     const isDone = await this.#try(control, async () => {
       const hosts = new Set(this.#options.swarm.hosts.map(({ nodeId }) => nodeId));
@@ -103,7 +115,8 @@ export class Administrator {
         const labels = { zone: "a" };
         await this.#updateNode(control, node, { availability: "active", labels });
       }
-      if (!(await this.#options.deployer.repair(control))) writes.count += 1;
+      const { keeper, deployer } = this.#options;
+      if (!(await keeper.repair(host)) || !(await deployer.repair(manager))) writes.count += 1;
       for (const { service } of await control.listServices()) {
         if (STACK_LABEL in service.spec.labels) continue;
         const isPaused = service.updateStatus?.state.endsWith("paused") === true;
@@ -136,9 +149,10 @@ export class Administrator {
     }
   }
 
-  #control(): FullControlApi | undefined {
-    const managers = this.#options.swarm.hosts.flatMap(({ manager }) => manager ?? []);
-    return managers.length === 0 ? undefined : this.#options.random.pick(managers).control;
+  /** That of any manager. */
+  #host(): SimulatedHost | undefined {
+    const hosts = this.#options.swarm.hosts.filter(({ manager }) => manager !== undefined);
+    return hosts.length === 0 ? undefined : this.#options.random.pick(hosts);
   }
 
   /** Returns whether no request was refused. */
@@ -149,8 +163,8 @@ export class Administrator {
       await run();
       return true;
     } catch (error) {
-      if (!isControlError(error)) throw error;
-      this.#options.count(`refused: ${error.code}`);
+      if (codeOf(error) === "internal") throw error;
+      this.#options.count(`refused: ${codeOf(error)}`);
       return false;
     } finally {
       this.#waiting.delete(request);

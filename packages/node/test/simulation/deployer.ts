@@ -1,82 +1,88 @@
+import { Readable } from "node:stream";
 import type { Random } from "@waggle/simkit";
-import type { FullControlApi, StackSpec } from "@waggle/swarm-manager";
-import {
-  DEFAULT_UPDATE_CONFIG,
-  defaultServiceSpec,
-  defaultTaskSpec,
-  STACK_LABEL,
-  type StackService,
-  type View,
-} from "@waggle/swarm-state";
-import { networkSpec } from "./service-specs.ts";
+import type { DeployRequest, FullControlApi } from "@waggle/swarm-manager";
+import { type Caller, type Deployment, STACK_LABEL, type View } from "@waggle/swarm-state";
+import type { RunningManager } from "../../src/roles/manager.ts";
+import type { SimulatedSwarm } from "../../src/testing/index.ts";
+import { IMAGE, MIGRATION, SHOP as name, specOf, type Wish } from "./shop.ts";
 
-const name = "shop";
 const TIMEOUT_MS = 30_000;
+const ADA: Caller = { name: "ada", role: "deploy", stacks: [name] };
 
-interface Wish {
-  readonly version: number;
-  readonly password: string;
-  readonly hasWorker: boolean;
-  readonly order: "stop-first" | "start-first";
-}
-
-/** A user with one stack. */
+/** A team with one stack. */
 export class Deployer {
+  readonly #swarm: SimulatedSwarm;
   readonly #random: Random;
   readonly #count: (what: string) => void;
+  /** Whether a user with the role `deploy` does it, and not an administrator. */
+  readonly #isAda: boolean;
   #wish: Wish | undefined;
 
-  constructor(random: Random, count: (what: string) => void) {
+  constructor(swarm: SimulatedSwarm, random: Random, count: (what: string) => void) {
+    this.#swarm = swarm;
     this.#random = random;
     this.#count = count;
+    this.#isAda = random.chance(0.3);
   }
 
-  async act(control: FullControlApi): Promise<void> {
+  /** Deploys the first revision. */
+  async begin(manager: RunningManager): Promise<void> {
+    const invitation = { secretHash: "0".repeat(64), validityMs: 60_000 };
+    if (this.#isAda) await manager.control.createUser({ ...ADA, invitation });
+    await this.#deploy(manager, { ...this.#nextWish(), flaw: undefined, migrationMs: 100 });
+  }
+
+  async act(manager: RunningManager): Promise<void> {
+    const { control } = manager;
     const random = this.#random;
-    const before = this.#wish;
-    if (before !== undefined && random.chance(0.3)) {
-      const isRemoval = random.chance(0.25);
-      this.#count(isRemoval ? "remove a stack" : "roll back a stack");
-      await (isRemoval ? control.removeStack({ name }) : control.deployStack({ name }));
-      return;
-    }
-    const version = (before?.version ?? 0) + 1;
-    this.#wish = {
-      version,
-      password: before && random.chance(0.5) ? before.password : `the password ${version}.`,
-      hasWorker: random.chance(0.5),
-      order: random.pick(["stop-first", "start-first"]),
-    };
-    this.#count("deploy a stack");
-    await control.deployStack({ name, spec: specOf(this.#wish), timeoutMs: TIMEOUT_MS });
+    const deploy = () => this.#deploy(manager, this.#nextWish(), random.chance(0.15));
+    const [what, run] = random.pick<readonly [string, () => Promise<unknown>]>([
+      ["deploy a stack", deploy],
+      ["deploy a stack", deploy],
+      ["deploy a stack", deploy],
+      ["two deployments at once", () => Promise.all([deploy(), deploy()])],
+      ["roll back a stack", () => this.#submit(control, { name })],
+      ["deploy, and roll back", () => this.#regret(control, deploy())],
+      ["scale the database to 0 and 1", () => this.#bounce(control)],
+      random.chance(0.5)
+        ? ["remove a stack", () => control.removeStack({ name })]
+        : ["run the backup", () => this.runBackup(control)],
+    ]);
+    this.#count(what);
+    await run();
   }
 
-  /** Lets a deployment end, and then deploys the last spec again. Returns whether that was not necessary. */
-  async repair(control: FullControlApi): Promise<boolean> {
+  /** Lets a deployment end, and then deploys the last spec without its flaw. Returns whether that was not necessary. */
+  async repair(manager: RunningManager): Promise<boolean> {
     if (this.#wish === undefined) return true;
-    const [stack] = await control.listStacks();
+    const [stack] = await manager.control.listStacks();
     if (stack?.deployment.state === "deploying") return false;
     if (stack?.deployment.rollbackTo !== undefined) this.#count("rolled back");
-    const spec = specOf(this.#wish);
-    return (await control.deployStack({ name, spec, timeoutMs: TIMEOUT_MS })).state === "deployed";
+    return (await this.#deploy(manager, { ...this.#wish, flaw: undefined })).state === "deployed";
+  }
+
+  async runBackup(control: FullControlApi): Promise<void> {
+    const [id] = await control.findIds({ kind: "service", text: "shop_backup" });
+    if (id !== undefined) await control.runJob({ id, replace: false });
   }
 
   /** How the services differ from the last spec. */
   findDifference(view: View): string | undefined {
     if (this.#wish === undefined) return undefined;
-    const { version, password, hasWorker } = this.#wish;
+    const { version, password, database, hasBackup, hasWorker } = this.#wish;
     const found = [...view.listBy("service", "label", STACK_LABEL)].map(({ spec }) => {
       const { env, secrets = [] } = spec.task.container;
       const contents = secrets.map(({ id }) => atob(view.get("secret", id)?.spec.data ?? ""));
-      return [spec.name, ...env, ...contents].join(" ");
+      return [spec.name, ...env.filter((each) => each.startsWith("VERSION")), ...contents].join(" ");
     });
     const wanted = [
       `shop_api VERSION=${version}`,
-      "shop_api-pre-start-1",
-      `shop_db ${password}`,
+      `${MIGRATION} VERSION=${version}`,
+      `${database} ${password}`,
+      ...(hasBackup ? ["shop_backup"] : []),
       ...(hasWorker ? [`shop_worker VERSION=${version}`] : []),
     ];
-    const [is, should] = [found.sort().join(), wanted.join()];
+    const [is, should] = [found.sort().join(), wanted.sort().join()];
     return is === should ? undefined : `the stack has ${is}, not ${should}`;
   }
 
@@ -90,37 +96,62 @@ export class Deployer {
       labelled ?? (["stack", "revision"] as const).find((kind) => view().count(kind) > 0);
     return left && `a ${left} of the removed stack is left`;
   }
-}
 
-function specOf({ version, password, hasWorker, order }: Wish): StackSpec {
-  const service = (short: string, env: readonly string[], replicas = 1): StackService => ({
-    spec: defaultServiceSpec({
-      name: `shop_${short}`,
-      task: defaultTaskSpec({ image: "nginx", env, stopGracePeriodMs: 1_000 }),
-      mode: { type: "replicated", replicas },
-      update: { ...DEFAULT_UPDATE_CONFIG, monitorMs: 500, order },
-    }),
-    networks: [{ name: "shop_default", aliases: [] }],
-    secrets: [],
-    configs: [],
-    dependsOn: [],
-  });
-  const env = [`VERSION=${version}`];
-  const file = { name: "password", uid: "0", gid: "0", mode: 0o444 };
-  const db = {
-    service: "shop_db",
-    condition: "healthy",
-    isRequired: true,
-    restarts: false,
-  } as const;
-  return {
-    services: [
-      { ...service("db", []), secrets: [{ name: "shop_password", file }], preStart: [] },
-      { ...service("api", env, 2), dependsOn: [db], preStart: [service("job", [])] },
-      ...(hasWorker ? [{ ...service("worker", env), preStart: [] }] : []),
-    ],
-    networks: [networkSpec("shop_default")],
-    secrets: [{ name: "shop_password", labels: {}, data: btoa(password) }],
-    configs: [],
-  };
+  #nextWish(): Wish {
+    const random = this.#random;
+    const before = this.#wish;
+    const version = (before?.version ?? 0) + 1;
+    return {
+      database: "shop_db",
+      stopMs: random.pick([500, 3_000, 6_000]),
+      hasBackup: random.chance(0.5),
+      hasUploads: random.chance(0.3),
+      hasRoute: random.chance(0.3),
+      hasStoredImage: random.chance(0.3),
+      ...before,
+      ...(random.chance(0.15) && { database: random.pick(["shop_db", "shop_postgres"] as const) }),
+      version,
+      password: before && random.chance(0.5) ? before.password : `the password ${version}.`,
+      hasWorker: random.chance(0.5),
+      order: random.pick(["stop-first", "start-first"]),
+      migrationMs: random.pick([100, 1_000, 4_000]),
+      flaw: random.chance(0.25) ? random.pick(["migration", "api"] as const) : undefined,
+    };
+  }
+
+  async #deploy({ artifacts, control }: RunningManager, wish: Wish, force = false) {
+    this.#wish = wish;
+    if (wish.hasStoredImage && !(await artifacts.has(IMAGE.digest))) {
+      this.#count("store an image");
+      for (const blob of IMAGE.blobs) await artifacts.upload(blob, Readable.from([blob.bytes]));
+      await artifacts.create(IMAGE.digest);
+    }
+    const request = { digest: IMAGE.digest };
+    if (wish.hasStoredImage && this.#isAda)
+      await control.writeAs({ caller: ADA, method: "shareArtifact", request });
+    return this.#submit(control, { name, spec: specOf(wish), force });
+  }
+
+  async #submit(control: FullControlApi, order: DeployRequest): Promise<Deployment> {
+    const request = { ...order, timeoutMs: TIMEOUT_MS };
+    if (!this.#isAda) return control.deployStack(request);
+    return (await control.writeAs({ caller: ADA, method: "deployStack", request })) as Deployment;
+  }
+
+  async #regret(control: FullControlApi, deployment: Promise<unknown>): Promise<void> {
+    await deployment;
+    await this.#swarm.sleep(this.#random.range(0, this.#random.pick([300, 3_000])));
+    await this.#submit(control, { name });
+  }
+
+  async #bounce(control: FullControlApi): Promise<void> {
+    const [id] = await control.findIds({ kind: "service", text: this.#wish?.database ?? "" });
+    if (id === undefined) return;
+    for (const replicas of [0, 1]) {
+      const { version, spec } = (await control.getService(id)).service;
+      const mode = { type: "replicated", replicas } as const;
+      await control.updateService({ id, version, spec: { ...spec, mode } });
+      await this.#swarm.sleep(this.#random.range(0, 1_000));
+    }
+  }
 }

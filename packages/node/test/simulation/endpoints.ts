@@ -2,7 +2,7 @@ import type { View } from "@waggle/swarm-state";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import { hasEnded, isWanted } from "./facts.ts";
 
-/** Each host must balance over exactly the running tasks of its networks. Independent of the dispatcher. */
+/** Each host must balance over exactly the running tasks of its networks, and have all routes. Independent of the dispatcher. */
 export function findEndpointDifference(swarm: SimulatedSwarm, view: View): string | undefined {
   for (const host of swarm.hosts) {
     const [wanted, found] = [endpointsInState(swarm, view, host), endpointsOnHost(host)];
@@ -40,7 +40,8 @@ function endpointsInState(
       .filter(({ networkId }) => networks.has(networkId))
       .map(({ address }) => `service ${id} at ${address}`),
   );
-  return [...ofTasks, ...ofServices];
+  const ofRoutes = [...view.list("service")].flatMap(({ spec }) => spec.labels["waggle.route.host"] ?? []);
+  return [...ofTasks, ...ofServices, ...ofRoutes.map((name) => `the route ${name}`)];
 }
 
 function endpointsOnHost({ ip, tables }: SimulatedHost): string[] {
@@ -59,5 +60,6 @@ function endpointsOnHost({ ip, tables }: SimulatedHost): string[] {
         virtualIp === undefined ? [] : [`service ${id} at ${virtualIp}`],
       ),
   );
-  return [...ofTasks, ...ofServices];
+  const ofRoutes = Array.from(tables.routes.values(), ({ host }) => `the route ${host}`);
+  return [...ofTasks, ...ofServices, ...ofRoutes];
 }

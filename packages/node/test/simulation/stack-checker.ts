@@ -1,4 +1,5 @@
 import { type ChangeEvent, STACK_LABEL, type Service, type View } from "@waggle/swarm-state";
+import { MIGRATION, SHOP } from "./shop.ts";
 
 /** Checks in every committed entry what a deployment does with the job and the service `shop_api` after it. */
 export class StackChecker {
@@ -15,10 +16,11 @@ export class StackChecker {
     this.#fail = fail;
   }
 
-  onApplied({ index, changes }: ChangeEvent, view: View): void {
+  onApplied({ index, changes, restored }: ChangeEvent, view: View): void {
     if (index <= this.#index) return;
     this.#index = index;
-    for (const { type, object } of changes) {
+    if (restored) this.#restart(view);
+    for (const { type, object } of restored ? [] : changes) {
       if (object.kind !== "service" || !(STACK_LABEL in object.spec.labels)) continue;
       if (type === "delete" || this.#versions.get(object.id) === object.specVersion) continue;
       this.#versions.set(object.id, object.specVersion);
@@ -26,15 +28,22 @@ export class StackChecker {
     }
   }
 
-  #checkNewTasks(view: View, { spec, jobStatus }: Service): void {
-    const stack = view.byName("stack", "shop");
+  /** A recovery and a restore can bring back an earlier state. */
+  #restart(view: View): void {
+    this.#runs.clear();
+    this.#preparedFor = undefined;
+    for (const { id, specVersion } of view.list("service")) this.#versions.set(id, specVersion);
+  }
+
+  #checkNewTasks(view: View, { spec }: Service): void {
+    const stack = view.byName("stack", SHOP);
     if (stack === undefined) {
       this.#fail(`${spec.name} was written after its stack was removed`);
       return;
     }
     const { number, rollbackTo, revisionId } = stack.deployment;
     const run = `${stack.id} ${number}`;
-    if (jobStatus !== undefined) {
+    if (spec.name === MIGRATION) {
       if (rollbackTo !== undefined) this.#fail(`rollback ${number} has started a job`);
       if (this.#runs.has(run)) this.#fail(`deployment ${number} has started its job twice`);
       this.#runs.add(run);
@@ -45,7 +54,7 @@ export class StackChecker {
       const isPrepared = this.#preparedFor === spec.task.container.env.join();
       this.#preparedFor = undefined;
       if (rollbackTo !== undefined) return;
-      const job = view.byName("service", "shop_api-pre-start-1");
+      const job = view.byName("service", MIGRATION);
       const isDone = [...view.tasksOfService(job?.id ?? "")].some(
         (task) => task.status.state === "complete" && task.specVersion === job?.specVersion,
       );

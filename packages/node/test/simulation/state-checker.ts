@@ -83,8 +83,7 @@ export class StateChecker {
       this.#followUpdate(before, object);
     }
     if (object.kind === "task") return;
-    const details = object.kind === "node" ? `: ${describeNode(object)}` : "";
-    this.#record(`${type} ${object.kind} ${object.id}${details}`);
+    this.#record(`${type} ${object.kind} ${object.id}${detailsOf(object)}`);
   }
 
   #checkProgress(before: Task, after: Task): void {
@@ -229,6 +228,14 @@ function keep<T extends { readonly id: string }>(
 ): void {
   if (isDeleted) objects.delete(object.id);
   else objects.set(object.id, object);
+}
+
+function detailsOf(object: Change["object"]): string {
+  if (object.kind === "node") return `: ${describeNode(object)}`;
+  if (object.kind === "stack") return `: ${JSON.stringify(object.deployment)}`;
+  if (object.kind !== "volume") return "";
+  const { name, nodeId, move, failure } = object;
+  return `: ${name} on ${nodeId.slice(0, 6)} ${JSON.stringify({ move, failure })}`;
 }
 
 function describeNode({ spec, status }: Node): string {

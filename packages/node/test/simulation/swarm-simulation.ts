@@ -1,6 +1,10 @@
 import { createRandom, type Random, type SeedOutcome } from "@waggle/simkit";
 import { Administrator } from "./administrator.ts";
 import { findDifference, findSurplusSecret } from "./convergence.ts";
+import { DataLedger } from "./data-ledger.ts";
+import { loseManagers } from "./disaster.ts";
+import { MigrationChecker } from "./migration-checker.ts";
+import { VolumeKeeper } from "./volume-keeper.ts";
 import { Deployer } from "./deployer.ts";
 import { StackChecker } from "./stack-checker.ts";
 import { Operator } from "./operator.ts";
@@ -57,14 +61,15 @@ class Run {
       swarm.record("run", what);
     };
     this.#count = count;
-    const { fail } = state;
-    const deployer = new Deployer(random.fork("stack"), count);
+    const { fail, ledger } = state;
+    const deployer = new Deployer(swarm, random.fork("stack"), count);
     this.#deployer = deployer;
     this.#administrator = new Administrator({
       swarm,
       count,
       fail,
       deployer,
+      keeper: new VolumeKeeper({ swarm, count, ledger, random: random.fork("volumes") }),
       random: random.fork("users"),
     });
     this.#troublemaker = new Troublemaker({ swarm, count, random: random.fork("trouble") });
@@ -72,9 +77,15 @@ class Run {
   }
 
   async go(): Promise<void> {
+    const hasStack = this.#random.chance(0.5);
+    if (hasStack) await this.#openShop();
     this.#state.isTroubled = true;
     void this.#repeat(1_500, () => this.#administrator.act());
-    if (this.#random.chance(0.4)) void this.#repeat(4_000, () => this.#administrator.deploy());
+    if (hasStack) {
+      void this.#repeat(4_000, () => this.#administrator.deploy());
+      void this.#repeat(5_000, () => Promise.resolve().then(() => { this.#state.ledger.work(); }));
+      if (this.#random.chance(0.5)) void this.#repeat(6_000, () => this.#administrator.moveVolume());
+    }
     void this.#repeat(2_500, () => this.#troublemaker.act());
     void this.#repeat(4_000, () => this.#operator.act());
     void this.#repeat(3_000, () => this.#operator.unlock());
@@ -95,9 +106,23 @@ class Run {
     const surplus = await findSurplusSecret(this.#swarm);
     if (surplus !== undefined) throw new Violation(surplus);
     this.#administrator.check([...this.#swarm.leader!.manager!.store.view().list("service")]);
-    if (this.#random.chance(0.25)) await this.#checkOutage();
-    await this.#checkStack();
+    if (hasStack && this.#random.chance(0.25)) await this.#checkDisaster();
+    else if (this.#random.chance(0.25)) await this.#checkOutage();
+    if (hasStack) await this.#checkStack();
     await this.#advance(0);
+  }
+
+  /** The trouble finds a stack that has data, or one that is still being deployed. */
+  async #openShop(): Promise<void> {
+    await this.#swarm.settle(this.#deployer.begin(this.#swarm.leader!.manager!));
+    await this.#advance(this.#random.pick([0, 3_000, 3_000]));
+  }
+
+  async #checkDisaster(): Promise<void> {
+    const { ledger } = this.#state;
+    const parts = { swarm: this.#swarm, administrator: this.#administrator, count: this.#count };
+    await loseManagers({ ...parts, ledger, random: this.#random.fork("disaster") });
+    await this.#converge();
   }
 
   async #checkOutage(): Promise<void> {
@@ -113,7 +138,12 @@ class Run {
 
   async #checkStack(): Promise<void> {
     const { control, store } = this.#swarm.leader!.manager!;
+    // It runs only if all its volumes are on one node.
+    await this.#swarm.settle(this.#deployer.runBackup(control));
+    await this.#converge();
+    this.#state.ledger.work();
     const difference =
+      this.#state.ledger.findLoss(this.#swarm.hosts) ??
       this.#deployer.findDifference(store.view()) ??
       (await this.#swarm.settle(this.#deployer.remove(control, () => store.view())));
     if (difference !== undefined) throw new Violation(difference);
@@ -178,6 +208,7 @@ class Run {
 interface RunState {
   isTroubled: boolean;
   readonly checker: StateChecker;
+  readonly ledger: DataLedger;
   readonly unlockKeys: Set<string>;
   readonly violations: string[];
   readonly fail: (text: string) => void;
@@ -193,7 +224,9 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
   };
   let record: (what: string) => void = () => undefined;
   const checker = new StateChecker({ record: (what) => record(what), fail });
-  const state: RunState = { isTroubled: false, checker, unlockKeys: new Set(), violations, fail };
+  const ledger = new DataLedger(fail);
+  const migrations = new MigrationChecker(fail);
+  const state: RunState = { isTroubled: false, checker, ledger, unlockKeys: new Set(), violations, fail };
   const wiretap = new Wiretap(fail);
   const stacks = new StackChecker(fail);
   const swarm = await createSimulatedSwarm({
@@ -201,10 +234,16 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     managers: random.pick([1, 1, 3, 3, 3, 3, 3, 5]),
     workers: 1 + random.integer(3),
     isTroubled: () => state.isTroubled,
+    onProgram: (host, program) => {
+      const { type, task, volumes } = program;
+      if (volumes.length > 0) record(`${host.name}: ${type} of ${task.service.name} ${task.id}`);
+      ledger.onProgram(host, program);
+      migrations.onProgram(program);
+    },
     onApplied: (event, view) => {
       checker.onApplied(event, view);
       wiretap.onApplied(event);
-      stacks.onApplied(event, view);
+      for (const each of [stacks, ledger, migrations]) each.onApplied(event, view);
       for (const { object } of event.changes) {
         if (object.kind === "cluster" && object.keys?.unlock !== undefined)
           state.unlockKeys.add(object.keys.unlock);

@@ -1,5 +1,5 @@
 import type { Random } from "@waggle/simkit";
-import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
+import { DATA_DIRECTORY, type SimulatedHost, type SimulatedSwarm } from "../../src/testing/index.ts";
 
 const MINUTE_MS = 60_000;
 const CLOCK_JUMPS_MS = [1, -1, 10, -10, 60, -60, 24 * 60, -24 * 60, 5 * 24 * 60].map(
@@ -25,6 +25,7 @@ export class Troublemaker {
       ["crash", () => this.#crash(this.#pick(), "process")],
       ["power loss", () => this.#crash(this.#pick(), "power")],
       ["power loss of all managers", () => this.#powerLossOfManagers()],
+      ["lost task records", () => this.#loseRecords(this.#pick())],
       ["restart", () => this.#restart(this.#pick())],
       ["partition", () => this.#partition()],
       ["one-way partition", () => this.#cutOneWay()],
@@ -73,6 +74,13 @@ export class Troublemaker {
   async #crash(host: SimulatedHost, kind: "process" | "power"): Promise<void> {
     if (!host.isRunning) return;
     host.crash(kind);
+    await this.#startLater(host);
+  }
+
+  async #loseRecords(host: SimulatedHost): Promise<void> {
+    if (!host.isRunning || host.disk.isReadOnly) return;
+    host.crash("process");
+    await host.disk.byHand().remove(`${DATA_DIRECTORY}/agent/tasks`);
     await this.#startLater(host);
   }
 

@@ -1,0 +1,52 @@
+import type { Random } from "@waggle/simkit";
+import { localVolumesOf, type Task } from "@waggle/swarm-state";
+
+/** How a task behaves, decided when it starts. */
+export interface Fate {
+  /** When it ends by itself, or never. */
+  readonly endsAfterMs: number;
+  readonly exitCode: number;
+  /** Whether it also fails while the swarm has no trouble. */
+  readonly isBroken: boolean;
+  /** The time from the stop signal to its end. It is killed after its grace period. */
+  readonly stopMs: number;
+}
+
+/** A volume as one task has it. */
+export interface MountedVolume {
+  readonly name: string;
+  readonly readOnly: boolean;
+}
+
+/** The program of a task has started, has ended by itself or after the stop signal, or was killed. */
+export interface ProgramEvent {
+  readonly type: "start" | "exit" | "kill";
+  readonly task: Task;
+  readonly volumes: readonly MountedVolume[];
+}
+
+/** Chance decides what the task's variables `SIMULATED_RUN_MS`, `SIMULATED_EXIT_CODE` and `SIMULATED_STOP_MS` do not. */
+export function drawFate(task: Task, random: Random, isTroubled: boolean): Fate {
+  const given = (name: string): number | undefined => {
+    const entry = task.spec.container.env.find((each) => each.startsWith(`SIMULATED_${name}=`));
+    return entry === undefined ? undefined : Number(entry.split("=")[1]);
+  };
+  const isJob = task.jobIteration !== undefined;
+  const crashesAfterMs = isTroubled && random.chance(0.2) ? random.range(0, 20_000) : Infinity;
+  const ignoresStop = (isJob || isTroubled) && random.chance(0.1);
+  return {
+    endsAfterMs: given("RUN_MS") ?? (isJob ? random.range(10, 3_000) : crashesAfterMs),
+    exitCode: given("EXIT_CODE") ?? Number(random.chance(isJob ? 0.3 : 0.7)),
+    isBroken: given("EXIT_CODE") !== undefined,
+    stopMs: ignoresStop ? Infinity : (given("STOP_MS") ?? random.range(1, 500)),
+  };
+}
+
+/** The local volumes of the task. */
+export function volumesOf(task: Task): readonly MountedVolume[] {
+  const { mounts = [] } = task.spec.container;
+  return localVolumesOf(task).map((name) => ({
+    name,
+    readOnly: mounts.find(({ source }) => source === name)?.readOnly === true,
+  }));
+}

@@ -1,0 +1,152 @@
+import type { ChangeEvent, View, Volume } from "@waggle/swarm-state";
+import type { ProgramEvent, SimulatedHost } from "../../src/testing/index.ts";
+import { SHARED_VOLUME } from "./shop.ts";
+
+const LETTERS = "abcdefghijklmnopqrstuvwxyz";
+
+/** What is known of the data of one volume, wherever they are. */
+interface Account {
+  /** Each confirmed write has added a letter. */
+  text: string;
+  /** The contents of imports by the id of their move. One without a result may have replaced the data. */
+  readonly imports: Map<string, string>;
+  /** By node: the index at which a user gave up its copy. Its earlier tasks may not know that yet. */
+  readonly givenUp: Map<string, number>;
+  /** The volume moved after the state that a recovery brought back. Tasks may get the old copy, but `text` must survive. */
+  isAstray: boolean;
+  stored: Volume | undefined;
+  /** The index of the entry that last gave it another node. */
+  movedAt: number;
+}
+
+/** Plays the programs that use volumes. Each must be the only writer, and must find all writes that were confirmed before. */
+export class DataLedger {
+  readonly #fail: (text: string) => void;
+  readonly #accounts = new Map<string, Account>();
+  readonly #running = new Map<string, { host: SimulatedHost; program: ProgramEvent }>();
+  /** The index of the entry that created each task. */
+  readonly #createdAt = new Map<string, number>();
+  #index = 0;
+  #writes = 0;
+
+  constructor(fail: (text: string) => void) {
+    this.#fail = fail;
+  }
+
+  /** The latest data of the volume. */
+  textOf(name: string): string {
+    return this.#accountOf(name).text;
+  }
+
+  /** Whether a program has the volume now, on any host. */
+  isInUse(name: string): boolean {
+    return [...this.#running.values()].some(({ program }) =>
+      program.volumes.some((volume) => volume.name === name),
+    );
+  }
+
+  expectImport(name: string, moveId: string, text: string): void {
+    this.#accountOf(name).imports.set(moveId, text);
+  }
+
+  /** Call it when the entries after this index are lost. */
+  rewind(index: number): void {
+    for (const account of this.#accounts.values()) account.isAstray ||= account.movedAt > index;
+  }
+
+  /** A program writes when it starts, and at the end of its shutdown. */
+  onProgram(host: SimulatedHost, program: ProgramEvent): void {
+    const { type, task, volumes } = program;
+    if (volumes.length === 0) return;
+    this.#running.delete(task.id);
+    if (type === "start") {
+      this.#checkAlone(host, program);
+      this.#running.set(task.id, { host, program });
+    }
+    if (type !== "kill") this.#write(host, program);
+  }
+
+  /** Lets all programs write. */
+  work(): void {
+    for (const { host, program } of this.#running.values()) this.#write(host, program);
+  }
+
+  onApplied({ index, changes, restored }: ChangeEvent, view: View): void {
+    if (index <= this.#index) return;
+    this.#index = index;
+    if (restored)
+      for (const volume of view.list("volume")) this.#accountOf(volume.name).stored = volume;
+    else
+      for (const { type, object } of changes) {
+        if (object.kind === "task" && type === "create") this.#createdAt.set(object.id, index);
+        if (object.kind === "volume" && type !== "delete") this.#follow(object, view);
+      }
+  }
+
+  /** The volume whose latest data no host has. */
+  findLoss(hosts: readonly SimulatedHost[], names = [...this.#accounts.keys()]): string | undefined {
+    for (const name of names) {
+      const { text, imports } = this.#accountOf(name);
+      const isLatest = (found = ""): boolean =>
+        found.startsWith(text) || [...imports.values()].includes(found);
+      if (!hosts.some(({ tasks }) => isLatest(tasks.volumes.contents.get(name))))
+        return `no host has the confirmed writes "${text}" of volume ${name}`;
+    }
+    return undefined;
+  }
+
+  #follow(volume: Volume, view: View): void {
+    const account = this.#accountOf(volume.name);
+    const { nodeId = "", move } = account.stored ?? {};
+    account.stored = volume;
+    if (nodeId !== volume.nodeId) {
+      account.movedAt = this.#index;
+      const isLost = view.get("node", nodeId)?.status.state !== "ready";
+      if (isLost && move?.source?.nodeId !== nodeId) account.givenUp.set(nodeId, this.#index);
+    }
+    const hasArrived = !volume.move && !volume.failure && volume.nodeId === move?.toNodeId;
+    const imported = hasArrived ? account.imports.get(move.id) : undefined;
+    if (imported !== undefined && !account.isAstray) account.text = imported;
+  }
+
+  #checkAlone(host: SimulatedHost, { task, volumes }: ProgramEvent): void {
+    for (const { name, readOnly } of volumes) {
+      if (readOnly || name === SHARED_VOLUME) continue;
+      for (const [id, other] of this.#running) {
+        const writes = other.program.volumes.some((each) => each.name === name && !each.readOnly);
+        if (writes && other.host === host)
+          this.#fail(`two writers of volume ${name} on ${host.name}: tasks ${id} and ${task.id}`);
+      }
+    }
+  }
+
+  #write({ name: where, tasks }: SimulatedHost, { task, volumes }: ProgramEvent): void {
+    for (const { name, readOnly } of volumes) {
+      const account = this.#accountOf(name);
+      const isGivenUp = (this.#createdAt.get(task.id) ?? 0) < (account.givenUp.get(task.nodeId) ?? 0);
+      if (isGivenUp || account.isAstray) continue;
+      const found = tasks.volumes.contents.get(name);
+      if (found === undefined || (found !== account.text && ![...account.imports.values()].includes(found))) {
+        const what = `task ${task.id} on ${where} finds "${found}" in volume ${name}`;
+        this.#fail(`${what}, but "${account.text}" was confirmed`);
+        continue;
+      }
+      if (readOnly) continue;
+      account.text = found + LETTERS.charAt(this.#writes++ % LETTERS.length);
+      tasks.volumes.contents.set(name, account.text);
+    }
+  }
+
+  #accountOf(name: string): Account {
+    const account = this.#accounts.get(name) ?? {
+      text: "",
+      imports: new Map(),
+      givenUp: new Map(),
+      isAstray: false,
+      stored: undefined,
+      movedAt: 0,
+    };
+    this.#accounts.set(name, account);
+    return account;
+  }
+}

@@ -1,0 +1,138 @@
+import { createHash } from "node:crypto";
+import type { StackSpec } from "@waggle/swarm-manager";
+import {
+  type ContainerSpec,
+  DEFAULT_UPDATE_CONFIG,
+  defaultServiceSpec,
+  defaultTaskSpec,
+  type Mount,
+  PIN_VOLUMES_LABEL,
+  SCHEDULE_LABEL,
+  type StackService,
+  storedImageName,
+} from "@waggle/swarm-state";
+import { networkSpec } from "./service-specs.ts";
+
+export const SHOP = "shop";
+export const MIGRATION = "shop_api-pre-start-1";
+/** The replicas of the API use it at once. Each other volume has one writer. */
+export const SHARED_VOLUME = "shop_uploads";
+
+/** One revision of the stack. */
+export interface Wish {
+  readonly version: number;
+  readonly password: string;
+  readonly order: "stop-first" | "start-first";
+  /** The name of the database. Its volume stays the same. */
+  readonly database: "shop_db" | "shop_postgres";
+  /** The time that the database needs to shut down. */
+  readonly stopMs: number;
+  readonly migrationMs: number;
+  readonly hasWorker: boolean;
+  readonly hasBackup: boolean;
+  readonly hasUploads: boolean;
+  readonly hasRoute: boolean;
+  readonly hasStoredImage: boolean;
+  /** What always fails in this revision. */
+  readonly flaw: "migration" | "api" | undefined;
+}
+
+function blobOf(text: string) {
+  const bytes = Buffer.from(text);
+  const digest = `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
+  return { digest, size: bytes.length, bytes };
+}
+
+const [config, layer] = [blobOf("{}"), blobOf("the program")];
+const manifest = blobOf(
+  JSON.stringify({ config, layers: [layer] }, ["config", "layers", "digest", "size"]),
+);
+
+/** The image of the API, if the managers store it. */
+export const IMAGE = { digest: manifest.digest, blobs: [config, layer, manifest] };
+
+export function specOf(wish: Wish): StackSpec {
+  const { database, flaw, password, stopMs } = wish;
+  const env = [`VERSION=${wish.version}`];
+  const image = wish.hasStoredImage ? storedImageName("api", IMAGE.digest) : "nginx";
+  const file = { name: "password", uid: "0", gid: "0", mode: 0o444 };
+  const db = serviceOf(database, {
+    env: [`SIMULATED_STOP_MS=${stopMs}`],
+    mounts: [volume("shop_data")],
+    stopGracePeriodMs: 10_000,
+  });
+  const migration = serviceOf("shop_job", {
+    image,
+    env: [...env, `SIMULATED_RUN_MS=${wish.migrationMs}`, ...(flaw === "migration" ? [FAILS] : [])],
+  });
+  const api = serviceOf(
+    "shop_api",
+    {
+      image,
+      env: flaw === "api" ? [...env, "SIMULATED_RUN_MS=100", FAILS] : env,
+      mounts: wish.hasUploads ? [volume(SHARED_VOLUME)] : undefined,
+    },
+    {
+      mode: { type: "replicated", replicas: 2 },
+      update: { ...UPDATE, order: wish.order },
+      labels: wish.hasRoute ? ROUTE : {},
+    },
+  );
+  const backup = serviceOf(
+    "shop_backup",
+    { mounts: [{ ...volume("shop_data"), readOnly: true }, volume("shop_backups")] },
+    {
+      mode: { type: "replicated-job", maxConcurrent: 1, totalCompletions: 1 },
+      update: undefined,
+      labels: { [SCHEDULE_LABEL]: "@yearly" },
+    },
+  );
+  const dependsOn = [
+    { service: database, condition: "healthy", isRequired: true, restarts: false } as const,
+  ];
+  return {
+    services: [
+      { ...db, secrets: [{ name: "shop_password", file }], preStart: [] },
+      { ...api, dependsOn, preStart: [migration] },
+      ...(wish.hasBackup ? [{ ...backup, preStart: [] }] : []),
+      ...(wish.hasWorker ? [{ ...serviceOf("shop_worker", { env }), preStart: [] }] : []),
+    ],
+    networks: [networkSpec("shop_default")],
+    secrets: [{ name: "shop_password", labels: {}, data: btoa(password) }],
+    configs: [],
+  };
+}
+
+const FAILS = "SIMULATED_EXIT_CODE=1";
+const UPDATE = { ...DEFAULT_UPDATE_CONFIG, monitorMs: 500 };
+const ROUTE = {
+  "waggle.route.host": "shop.example.com",
+  "waggle.route.port": "80",
+  "waggle.route.tls": "false",
+};
+
+function volume(source: string): Mount {
+  return { type: "volume", source, target: `/${source}`, readOnly: false };
+}
+
+function serviceOf(
+  name: string,
+  container: Partial<ContainerSpec>,
+  { labels, ...rest }: Partial<StackService["spec"]> = {},
+): StackService {
+  const task = defaultTaskSpec({ image: "nginx", stopGracePeriodMs: 1_000, ...container });
+  const condition = rest.mode?.type === "replicated-job" ? "on-failure" : "any";
+  return {
+    spec: defaultServiceSpec({
+      name,
+      labels: { [PIN_VOLUMES_LABEL]: "true", ...labels },
+      task: { ...task, restart: { ...task.restart, condition, delayMs: 1_000 } },
+      update: UPDATE,
+      ...rest,
+    }),
+    networks: [{ name: "shop_default", aliases: [] }],
+    secrets: [],
+    configs: [],
+    dependsOn: [],
+  };
+}

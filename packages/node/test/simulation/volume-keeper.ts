@@ -1,0 +1,100 @@
+import { Readable } from "node:stream";
+import type { Random } from "@waggle/simkit";
+import type { FullControlApi } from "@waggle/swarm-manager";
+import { type Node, uploadName, type Volume } from "@waggle/swarm-state";
+import { connectVolumes } from "../../src/protocols/volumes/client.ts";
+import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
+import type { DataLedger } from "./data-ledger.ts";
+
+const UPLOAD_TIMEOUT_MS = 20_000;
+
+export interface VolumeKeeperOptions {
+  readonly swarm: SimulatedSwarm;
+  readonly random: Random;
+  readonly ledger: DataLedger;
+  readonly count: (what: string) => void;
+}
+
+/** An administrator who moves and imports volumes. The argument `via` is the host of any manager. */
+export class VolumeKeeper {
+  readonly #options: VolumeKeeperOptions;
+  #imports = 0;
+
+  constructor(options: VolumeKeeperOptions) {
+    this.#options = options;
+    const { swarm, random } = options;
+    if (random.chance(0.3))
+      for (const { tasks } of swarm.hosts)
+        if (random.chance(0.5)) tasks.volumes.obstacle = "it has no GNU tar";
+  }
+
+  /** A move to the volume's own node cancels the one in progress. */
+  async act(via: SimulatedHost, mayImport = true): Promise<void> {
+    const { random, count } = this.#options;
+    const { control } = via.manager!;
+    const volumes = await control.listVolumes();
+    if (volumes.length === 0) return;
+    const { name, nodeId, move } = random.pick(volumes).volume;
+    const nodes = (await control.listNodes()).map(({ node }) => node);
+    const others = nodes.filter(({ id }) => id !== nodeId || move !== undefined);
+    if (mayImport && random.chance(0.3)) {
+      count("import a volume");
+      const own = random.chance(0.7) ? nodes.find(({ id }) => id === nodeId) : undefined;
+      await this.#import(via, name, own ?? random.pick(nodes), `IMPORT${this.#imports}`);
+    } else if (others.length > 0) {
+      count("move a volume");
+      await control.moveVolume({ name, nodeId: random.pick(others).id, replace: true });
+    }
+  }
+
+  /** Takes the documented ways out for volumes whose node is gone. Returns whether no volume needs that, or moves. */
+  async repair(via: SimulatedHost): Promise<boolean> {
+    if (via.manager === undefined) return false;
+    const { control } = via.manager;
+    const nodes = (await control.listNodes()).map(({ node }) => node);
+    const isHome = ({ nodeId }: Volume): boolean => nodes.some(({ id }) => id === nodeId);
+    const open = (await control.listVolumes())
+      .map(({ volume }) => volume)
+      .filter((volume) => volume.move ?? volume.partialImportId ?? !isHome(volume));
+    for (const volume of open) if (!volume.move) await this.#rescue(via, control, volume, nodes);
+    return open.length === 0;
+  }
+
+  async #rescue(
+    via: SimulatedHost,
+    control: FullControlApi,
+    { name, nodeId, partialImportId }: Volume,
+    nodes: readonly Node[],
+  ): Promise<void> {
+    const { swarm, ledger, count } = this.#options;
+    if (ledger.isInUse(name)) return;
+    const text = ledger.textOf(name);
+    const hosts = swarm.hosts.filter(({ tasks }) => tasks.volumes.contents.get(name) === text);
+    // Otherwise the import would hide a loss.
+    const loss = partialImportId === undefined ? ledger.findLoss(swarm.hosts, [name]) : undefined;
+    if (loss !== undefined) throw new Error(loss);
+    const holder = nodes.find(({ id }) => hosts.some((host) => host.nodeId === id));
+    count(holder === undefined ? "import a lost volume" : "use a volume of a rejoined node");
+    if (holder === undefined)
+      await this.#import(via, name, nodes.find(({ id }) => id === nodeId) ?? nodes[0]!, text);
+    else await control.moveVolume({ name, nodeId: holder.id, withoutCopy: true });
+  }
+
+  /** Does what the route does. HTTP would wait for real time. */
+  async #import(via: SimulatedHost, name: string, node: Node, text: string): Promise<void> {
+    const { swarm, ledger } = this.#options;
+    const { member, manager } = via;
+    if (member === undefined || manager === undefined) return;
+    const uploadId = `import${this.#imports++}`.padEnd(25, "x");
+    const timeout = new AbortController();
+    swarm.setTimer(UPLOAD_TIMEOUT_MS, () => timeout.abort());
+    const access = connectVolumes(member.network, node, timeout.signal);
+    const options = { moveId: uploadId, attempt: 0, labels: {} };
+    const archive = Readable.from([Buffer.from(text)]);
+    if (access.files && !(await access.files.obstacle()))
+      await access.files.stage(name, archive, options);
+    else await access.write(uploadName(uploadId), archive, { ...options, replaces: false });
+    ledger.expectImport(name, uploadId, text);
+    await manager.control.moveVolume({ name, nodeId: node.id, replace: true, uploadId });
+  }
+}
