@@ -78,7 +78,14 @@ export class SimulatedHost {
     this.#parts = parts;
     this.#random = random;
     this.disk = new SimulatedDisk(random.fork("disk"));
-    this.tasks = new SimulatedTasks({ random: random.fork("tasks"), setTimer, isTroubled, onProgram: (event) => { parts.onProgram(this, event); } });
+    this.tasks = new SimulatedTasks({
+      random: random.fork("tasks"),
+      setTimer,
+      isTroubled,
+      onProgram: (event) => {
+        parts.onProgram(this, event);
+      },
+    });
     this.client = createClient({
       connect: () => this.#running().api.connect(),
       clock: { now: () => time.nowMs, setTimer },

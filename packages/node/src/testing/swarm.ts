@@ -49,7 +49,14 @@ export class SimulatedSwarm extends VirtualTime {
     this.#random = createRandom(seed);
     this.network = new SimulatedNetwork(this, this.#random.fork("network"));
     const skippedMs = (): number => this.#skippedMs;
-    this.#parts = { time: this, network: this.network, skippedMs, isTroubled, onApplied, onProgram };
+    this.#parts = {
+      time: this,
+      network: this.network,
+      skippedMs,
+      isTroubled,
+      onApplied,
+      onProgram,
+    };
   }
 
   /** The running manager that leads in the highest term. */

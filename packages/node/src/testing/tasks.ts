@@ -19,7 +19,13 @@ import {
   type Task,
 } from "@waggle/swarm-state";
 import { messageOf } from "../base/errors.ts";
-import { drawFate, type Fate, type MountedVolume, type ProgramEvent, volumesOf } from "./programs.ts";
+import {
+  drawFate,
+  type Fate,
+  type MountedVolume,
+  type ProgramEvent,
+  volumesOf,
+} from "./programs.ts";
 import { SimulatedVolumes } from "./volumes.ts";
 
 interface Process {

@@ -84,7 +84,10 @@ export class DataLedger {
   }
 
   /** The volume whose latest data no host has. */
-  findLoss(hosts: readonly SimulatedHost[], names = [...this.#accounts.keys()]): string | undefined {
+  findLoss(
+    hosts: readonly SimulatedHost[],
+    names = [...this.#accounts.keys()],
+  ): string | undefined {
     for (const name of names) {
       const { text, imports } = this.#accountOf(name);
       const isLatest = (found = ""): boolean =>
@@ -123,10 +126,14 @@ export class DataLedger {
   #write({ name: where, tasks }: SimulatedHost, { task, volumes }: ProgramEvent): void {
     for (const { name, readOnly } of volumes) {
       const account = this.#accountOf(name);
-      const isGivenUp = (this.#createdAt.get(task.id) ?? 0) < (account.givenUp.get(task.nodeId) ?? 0);
+      const isGivenUp =
+        (this.#createdAt.get(task.id) ?? 0) < (account.givenUp.get(task.nodeId) ?? 0);
       if (isGivenUp || account.isAstray) continue;
       const found = tasks.volumes.contents.get(name);
-      if (found === undefined || (found !== account.text && ![...account.imports.values()].includes(found))) {
+      if (
+        found === undefined ||
+        (found !== account.text && ![...account.imports.values()].includes(found))
+      ) {
         const what = `task ${task.id} on ${where} finds "${found}" in volume ${name}`;
         this.#fail(`${what}, but "${account.text}" was confirmed`);
         continue;

@@ -73,7 +73,9 @@ export class Deployer {
     const found = [...view.listBy("service", "label", STACK_LABEL)].map(({ spec }) => {
       const { env, secrets = [] } = spec.task.container;
       const contents = secrets.map(({ id }) => atob(view.get("secret", id)?.spec.data ?? ""));
-      return [spec.name, ...env.filter((each) => each.startsWith("VERSION")), ...contents].join(" ");
+      return [spec.name, ...env.filter((each) => each.startsWith("VERSION")), ...contents].join(
+        " ",
+      );
     });
     const wanted = [
       `shop_api VERSION=${version}`,

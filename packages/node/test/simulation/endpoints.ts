@@ -40,7 +40,9 @@ function endpointsInState(
       .filter(({ networkId }) => networks.has(networkId))
       .map(({ address }) => `service ${id} at ${address}`),
   );
-  const ofRoutes = [...view.list("service")].flatMap(({ spec }) => spec.labels["waggle.route.host"] ?? []);
+  const ofRoutes = [...view.list("service")].flatMap(
+    ({ spec }) => spec.labels["waggle.route.host"] ?? [],
+  );
   return [...ofTasks, ...ofServices, ...ofRoutes.map((name) => `the route ${name}`)];
 }
 

@@ -83,8 +83,13 @@ class Run {
     void this.#repeat(1_500, () => this.#administrator.act());
     if (hasStack) {
       void this.#repeat(4_000, () => this.#administrator.deploy());
-      void this.#repeat(5_000, () => Promise.resolve().then(() => { this.#state.ledger.work(); }));
-      if (this.#random.chance(0.5)) void this.#repeat(6_000, () => this.#administrator.moveVolume());
+      void this.#repeat(5_000, () =>
+        Promise.resolve().then(() => {
+          this.#state.ledger.work();
+        }),
+      );
+      if (this.#random.chance(0.5))
+        void this.#repeat(6_000, () => this.#administrator.moveVolume());
     }
     void this.#repeat(2_500, () => this.#troublemaker.act());
     void this.#repeat(4_000, () => this.#operator.act());
@@ -226,7 +231,14 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
   const checker = new StateChecker({ record: (what) => record(what), fail });
   const ledger = new DataLedger(fail);
   const migrations = new MigrationChecker(fail);
-  const state: RunState = { isTroubled: false, checker, ledger, unlockKeys: new Set(), violations, fail };
+  const state: RunState = {
+    isTroubled: false,
+    checker,
+    ledger,
+    unlockKeys: new Set(),
+    violations,
+    fail,
+  };
   const wiretap = new Wiretap(fail);
   const stacks = new StackChecker(fail);
   const swarm = await createSimulatedSwarm({

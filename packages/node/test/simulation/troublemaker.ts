@@ -1,5 +1,9 @@
 import type { Random } from "@waggle/simkit";
-import { DATA_DIRECTORY, type SimulatedHost, type SimulatedSwarm } from "../../src/testing/index.ts";
+import {
+  DATA_DIRECTORY,
+  type SimulatedHost,
+  type SimulatedSwarm,
+} from "../../src/testing/index.ts";
 
 const MINUTE_MS = 60_000;
 const CLOCK_JUMPS_MS = [1, -1, 10, -10, 60, -60, 24 * 60, -24 * 60, 5 * 24 * 60].map(
