@@ -79,6 +79,7 @@ export class SimulatedHost {
     this.#random = random;
     this.disk = new SimulatedDisk(random.fork("disk"));
     this.tasks = new SimulatedTasks({
+      hostname: this.name,
       random: random.fork("tasks"),
       setTimer,
       isTroubled,

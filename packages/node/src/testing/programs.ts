@@ -1,5 +1,5 @@
 import type { Random } from "@waggle/simkit";
-import { localVolumesOf, type Task } from "@waggle/swarm-state";
+import { localVolumesOf, type KeptVolume, type Task } from "@waggle/swarm-state";
 
 /** How a task behaves, decided when it starts. */
 export interface Fate {
@@ -42,10 +42,16 @@ export function drawFate(task: Task, random: Random, isTroubled: boolean): Fate 
   };
 }
 
-/** The local volumes of the task. */
+/** The image `redis` has a `VOLUME`. A replica that keeps it gives it a name. */
+export function keptVolumesOf({ keptVolumes, service, slot, spec }: Task): readonly KeptVolume[] {
+  if (keptVolumes === undefined || spec.container.image !== "redis") return [];
+  return [keptVolumes[0] ?? { name: `${service.name}.${slot}.data`, target: "/data" }];
+}
+
+/** The local volumes that outlive the task. */
 export function volumesOf(task: Task): readonly MountedVolume[] {
   const { mounts = [] } = task.spec.container;
-  return localVolumesOf(task).map((name) => ({
+  return localVolumesOf({ ...task, keptVolumes: keptVolumesOf(task) }).map((name) => ({
     name,
     readOnly: mounts.find(({ source }) => source === name)?.readOnly === true,
   }));

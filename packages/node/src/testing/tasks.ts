@@ -21,6 +21,7 @@ import {
 import { messageOf } from "../base/errors.ts";
 import {
   drawFate,
+  keptVolumesOf,
   type Fate,
   type MountedVolume,
   type ProgramEvent,
@@ -38,6 +39,7 @@ interface Process {
 }
 
 export interface TasksOptions {
+  readonly hostname: string;
   readonly random: Random;
   readonly setTimer: (delayMs: number, run: () => void) => () => void;
   /** Whether tasks fail, hang and ignore signals now. */
@@ -52,6 +54,9 @@ export interface AgentSide {
   /** Does the work, unless the agent's process has ended. */
   readonly call: <T>(work: () => T) => Promise<T>;
 }
+
+/** The time until an agent hears of a new volume. */
+const EVENT_MS = 20;
 
 /** Runs the tasks of one host. They go on while the agent is restarted, and end with the power. */
 export class SimulatedTasks {
@@ -132,6 +137,7 @@ export class SimulatedTasks {
         supports,
         describe: () => ({
           features: [VOLUMES_FEATURE, VOLUME_FILES_FEATURE, "process-files", BUNDLES_FEATURE],
+          ...(name === "docker" && { volumes: this.volumes.inventory(this.#options.hostname) }),
         }),
         controller: (task, context) => agent.call(() => this.#controllerOf(task, agent, context)),
         reset: ({ id }) => agent.call(() => void this.#processes.delete(id)),
@@ -142,6 +148,12 @@ export class SimulatedTasks {
         heldTaskIds: () =>
           Promise.resolve([...this.#prepared.values()].filter(supports).map(({ id }) => id)),
         ...(name === "docker" && {
+          open: ({ onChange }) => {
+            this.volumes.watch(() =>
+              this.#options.setTimer(EVENT_MS, () => void agent.call(onChange)),
+            );
+            return Promise.resolve();
+          },
           runningContainers: async ({ signal }) => {
             await this.#untilEngineAnswers(signal);
             return agent.call(() => this.#containers());
@@ -164,7 +176,7 @@ export class SimulatedTasks {
       if (!isProcess(task)) await this.#untilEngineAnswers(signal);
     };
     return {
-      prepare: async ({ signal }) => {
+      prepare: async ({ signal, onVolumes }) => {
         await work(this.#options.random.range(1, 300), signal);
         this.#maybeFail("image-unavailable", 0.03);
         this.#maybeFail("temporary", 0.1);
@@ -174,6 +186,7 @@ export class SimulatedTasks {
         for (const digest of artifactsOf(task.spec.container)) await this.#download(digest, signal);
         await networks?.join(task, { signal });
         await call(() => this.#prepare(task));
+        onVolumes?.(keptVolumesOf(task));
       },
       start: async ({ signal }) => {
         if (this.#processes.has(id)) return;
@@ -181,7 +194,8 @@ export class SimulatedTasks {
         this.#maybeFail("start-failed", 0.05);
         await call(() => this.#start(task));
       },
-      wait: async ({ signal }) => {
+      wait: async ({ signal, onVolumes }) => {
+        onVolumes?.(keptVolumesOf(task));
         const process = this.#processes.get(id);
         if (process === undefined) throw new ExecutorError("exit-unknown", "the task is not known");
         const end = await endOf(process, signal);

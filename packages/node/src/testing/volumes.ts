@@ -1,5 +1,5 @@
-import { TaskAccessError, uploadName } from "@waggle/swarm-state";
-import type { Task, VolumeAccess, VolumeCopy, VolumeFiles } from "@waggle/swarm-state";
+import { isReportedVolume, TaskAccessError, uploadName } from "@waggle/swarm-state";
+import type { NodeVolumes, Task, VolumeAccess, VolumeCopy, VolumeFiles } from "@waggle/swarm-state";
 
 /** Reading or writing one byte takes this long, so that a test can interrupt a small copy. */
 const BYTE_MS = 100;
@@ -11,9 +11,28 @@ interface Stage extends VolumeCopy {
   state: "incoming" | "complete" | "swapping";
 }
 
+/** Tells when a volume is created or removed, also by a test. */
+class Contents extends Map<string, string> {
+  onChange: (() => void) | undefined;
+
+  override set(name: string, content: string): this {
+    const isNew = !this.has(name);
+    super.set(name, content);
+    if (isNew) this.onChange?.();
+    return this;
+  }
+
+  override delete(name: string): boolean {
+    const wasThere = super.delete(name);
+    if (wasThere) this.onChange?.();
+    return wasThere;
+  }
+}
+
 /** The volumes of one host. They survive its crashes. A volume's content is a text, which is also its archive. */
 export class SimulatedVolumes {
-  readonly contents: Map<string, string> = new Map<string, string>();
+  readonly #contents = new Contents();
+  readonly contents: Map<string, string> = this.#contents;
   /** The copies that have not replaced their volume yet, by the id of their move. */
   readonly staged: Map<string, string> = new Map<string, string>();
   /** Set it to simulate a node that copies through its Engine, and so writes straight into a volume. */
@@ -29,6 +48,17 @@ export class SimulatedVolumes {
   /** Whether the task comes with a pin that has ended. The node rejects it then. */
   hasLeft({ pins = [] }: Pick<Task, "pins">): boolean {
     return pins.some(({ name, sinceMs }) => this.#departures.has(`${name} ${sinceMs}`));
+  }
+
+  /** Replaces the listener for changes of the inventory. */
+  watch(onChange: () => void): void {
+    this.#contents.onChange = onChange;
+  }
+
+  /** What the node reports. The part of a name before `_` is taken for the stack that created the volume. */
+  inventory(identity: string): NodeVolumes {
+    const names = [...this.contents.keys()].filter(isReportedVolume).sort();
+    return { items: names.map((name) => ({ name, identity, stack: /^(.+?)_/.exec(name)?.[1] })) };
   }
 
   /** `pause` lets virtual time pass. It does not resolve once the agent's process has ended. */

@@ -1,6 +1,6 @@
 import type { ChangeEvent, View, Volume } from "@waggle/swarm-state";
 import type { ProgramEvent, SimulatedHost } from "../../src/testing/index.ts";
-import { SHARED_VOLUME } from "./shop.ts";
+import { CACHE, SHARED_VOLUME } from "./shop.ts";
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyz";
 
@@ -45,6 +45,12 @@ export class DataLedger {
     );
   }
 
+  /** Gives the host a volume with data, as `docker compose up` does. */
+  plant({ tasks }: SimulatedHost, name: string, text: string): void {
+    this.#accountOf(name).text = text;
+    tasks.volumes.contents.set(name, text);
+  }
+
   expectImport(name: string, moveId: string, text: string): void {
     this.#accountOf(name).imports.set(moveId, text);
   }
@@ -57,7 +63,10 @@ export class DataLedger {
   /** A program writes when it starts, and at the end of its shutdown. */
   onProgram(host: SimulatedHost, program: ProgramEvent): void {
     const { type, task, volumes } = program;
-    if (volumes.length === 0) return;
+    if (volumes.length === 0) {
+      if (task.service.name === CACHE) this.#fail(`task ${task.id} does not keep its VOLUME`);
+      return;
+    }
     this.#running.delete(task.id);
     if (type === "start") {
       this.#checkAlone(host, program);
@@ -129,6 +138,8 @@ export class DataLedger {
       const isGivenUp =
         (this.#createdAt.get(task.id) ?? 0) < (account.givenUp.get(task.nodeId) ?? 0);
       if (isGivenUp || account.isAstray) continue;
+      // Only the node knows the image. If it fails before its first report, the managers know of no data.
+      if (task.service.name === CACHE && account.stored?.isCreated !== true) continue;
       const found = tasks.volumes.contents.get(name);
       if (
         found === undefined ||

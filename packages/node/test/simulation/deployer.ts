@@ -4,7 +4,7 @@ import type { DeployRequest, FullControlApi } from "@waggle/swarm-manager";
 import { type Caller, type Deployment, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { RunningManager } from "../../src/roles/manager.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
-import { IMAGE, MIGRATION, SHOP as name, specOf, type Wish } from "./shop.ts";
+import { CACHE, IMAGE, MIGRATION, SHOP as name, specOf, type Wish } from "./shop.ts";
 
 const TIMEOUT_MS = 30_000;
 const ADA: Caller = { name: "ada", role: "deploy", stacks: [name] };
@@ -69,7 +69,7 @@ export class Deployer {
   /** How the services differ from the last spec. */
   findDifference(view: View): string | undefined {
     if (this.#wish === undefined) return undefined;
-    const { version, password, database, hasBackup, hasWorker } = this.#wish;
+    const { version, password, database, hasBackup, hasCache, hasWorker } = this.#wish;
     const found = [...view.listBy("service", "label", STACK_LABEL)].map(({ spec }) => {
       const { env, secrets = [] } = spec.task.container;
       const contents = secrets.map(({ id }) => atob(view.get("secret", id)?.spec.data ?? ""));
@@ -81,6 +81,7 @@ export class Deployer {
       `shop_api VERSION=${version}`,
       `${MIGRATION} VERSION=${version}`,
       `${database} ${password}`,
+      ...(hasCache ? [CACHE] : []),
       ...(hasBackup ? ["shop_backup"] : []),
       ...(hasWorker ? [`shop_worker VERSION=${version}`] : []),
     ];
@@ -107,6 +108,7 @@ export class Deployer {
       database: "shop_db",
       stopMs: random.pick([500, 3_000, 6_000]),
       hasBackup: random.chance(0.5),
+      hasCache: random.chance(0.4),
       hasUploads: random.chance(0.3),
       hasRoute: random.chance(0.3),
       hasStoredImage: random.chance(0.3),

@@ -14,6 +14,7 @@ import {
 import { networkSpec } from "./service-specs.ts";
 
 export const SHOP = "shop";
+export const CACHE = "shop_cache";
 export const MIGRATION = "shop_api-pre-start-1";
 /** The replicas of the API use it at once. Each other volume has one writer. */
 export const SHARED_VOLUME = "shop_uploads";
@@ -29,6 +30,8 @@ export interface Wish {
   readonly stopMs: number;
   readonly migrationMs: number;
   readonly hasWorker: boolean;
+  /** Its image has a `VOLUME`, so each replica has data of its own. */
+  readonly hasCache: boolean;
   readonly hasBackup: boolean;
   readonly hasUploads: boolean;
   readonly hasRoute: boolean;
@@ -87,6 +90,11 @@ export function specOf(wish: Wish): StackSpec {
       labels: { [SCHEDULE_LABEL]: "@yearly" },
     },
   );
+  const cache = serviceOf(
+    CACHE,
+    { image: "redis", env: [`PASSWORD=${password}`] },
+    { mode: { type: "replicated", replicas: 2 }, update: { ...UPDATE, order: wish.order } },
+  );
   const dependsOn = [
     { service: database, condition: "healthy", isRequired: true, restarts: false } as const,
   ];
@@ -94,6 +102,7 @@ export function specOf(wish: Wish): StackSpec {
     services: [
       { ...db, secrets: [{ name: "shop_password", file }], preStart: [] },
       { ...api, dependsOn, preStart: [migration] },
+      ...(wish.hasCache ? [{ ...cache, preStart: [] }] : []),
       ...(wish.hasBackup ? [{ ...backup, preStart: [] }] : []),
       ...(wish.hasWorker ? [{ ...serviceOf("shop_worker", { env }), preStart: [] }] : []),
     ],

@@ -119,6 +119,11 @@ class Run {
 
   /** The trouble finds a stack that has data, or one that is still being deployed. */
   async #openShop(): Promise<void> {
+    if (this.#random.chance(0.3)) {
+      this.#count("a node has the data before the first deployment");
+      this.#state.ledger.plant(this.#random.pick(this.#swarm.hosts), "shop_data", "OLD");
+      await this.#advance(500);
+    }
     await this.#swarm.settle(this.#deployer.begin(this.#swarm.leader!.manager!));
     await this.#advance(this.#random.pick([0, 3_000, 3_000]));
   }
