@@ -182,7 +182,7 @@ export class StateChecker {
     }
     if (before?.status.state !== "running" || !isWanted(before) || task.desiredState !== "shutdown")
       return;
-    if (hasEnded(task) || !this.#isGood(task)) return;
+    if (hasEnded(task) || task.stopCause === "volume" || !this.#isGood(task)) return;
     const hasSuccessor = [...this.#tasks.values()].some(
       (other) =>
         isSameReplica(other, task) && hasSpecOf(other, service) && other.status.state === "running",
