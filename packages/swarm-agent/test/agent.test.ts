@@ -42,6 +42,14 @@ test("a complete set in several messages is applied after the last one", async (
   expect(agent.taskStatuses().map(({ taskId }) => taskId)).toEqual([a.id, c.id]);
 });
 
+test("listeners learn of a running task whose record was lost", async () => {
+  const { events, session } = await setup();
+  const status = { ...testTask().status, state: "running" } as const;
+  (await session(0)).accept([testTask({ status })]);
+  await settle();
+  expect(events).toContainEqual({ type: "task:status", taskId: id("task1"), status });
+});
+
 test("an image without an executor is rejected", async () => {
   const { agent, session } = await setup();
   (await session(0)).accept([testTask({}, { image: "nginx" })]);

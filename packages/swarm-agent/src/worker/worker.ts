@@ -219,6 +219,9 @@ export class Worker {
     }
     void this.#options.records.putTask(task);
     this.#run(task, task.status);
+    // Its record was lost. Its state may never change, but listeners must learn that it runs.
+    if (task.status.state === "running")
+      this.#options.emit({ type: "task:status", taskId: task.id, status: task.status });
   }
 
   // If the managers have an earlier state than this node, an acknowledged report was lost: send the status again.
