@@ -103,7 +103,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   );
   network.serve(PROTOCOLS.logs.name, (connection) => void logs(connection));
   serveTaskAccess(network, agent, options.logger);
-  serveVolumes(network, agent, options.logger);
+  serveVolumes(network, agent, options);
   serveData(network, agent, options.logger);
   serveUsage(network, agent);
   network.serve(PROTOCOLS.doctor.name, (connection) => {

@@ -38,6 +38,11 @@ export class DataLedger {
     return this.#accountOf(name).text;
   }
 
+  /** Whether a recovery has pinned the volume to an old copy. */
+  isAstray(name: string): boolean {
+    return this.#accountOf(name).isAstray;
+  }
+
   /** Whether a program has the volume now, on any host. */
   isInUse(name: string): boolean {
     return [...this.#running.values()].some(({ program }) =>

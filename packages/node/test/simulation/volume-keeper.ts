@@ -18,6 +18,8 @@ export interface VolumeKeeperOptions {
 /** An administrator who moves and imports volumes. The argument `via` is the host of any manager. */
 export class VolumeKeeper {
   readonly #options: VolumeKeeperOptions;
+  /** The volumes for which a copy was chosen after a recovery. */
+  readonly #rescued = new Set<string>();
   #imports = 0;
 
   constructor(options: VolumeKeeperOptions) {
@@ -52,7 +54,10 @@ export class VolumeKeeper {
     if (via.manager === undefined) return false;
     const { control } = via.manager;
     const nodes = (await control.listNodes()).map(({ node }) => node);
-    const isHome = ({ nodeId }: Volume): boolean => nodes.some(({ id }) => id === nodeId);
+    const { ledger } = this.#options;
+    const isHome = ({ name, nodeId }: Volume): boolean =>
+      nodes.some(({ id }) => id === nodeId) &&
+      (!ledger.isAstray(name) || ledger.isInUse(name) || this.#rescued.has(name));
     const open = (await control.listVolumes())
       .map(({ volume }) => volume)
       .filter((volume) => volume.move ?? volume.partialImportId ?? !isHome(volume));
@@ -78,6 +83,7 @@ export class VolumeKeeper {
     if (holder === undefined)
       await this.#import(via, name, nodes.find(({ id }) => id === nodeId) ?? nodes[0]!, text);
     else await control.moveVolume({ name, nodeId: holder.id, withoutCopy: true });
+    if (ledger.isAstray(name)) this.#rescued.add(name);
   }
 
   /** Does what the route does. HTTP would wait for real time. */

@@ -1,13 +1,10 @@
 // Moves of volumes, with a crash at each step.
 import { volumeNamed } from "@waggle/swarm-state";
-import { beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { type Scenario, startScenario } from "./scenario.ts";
 
 const ORDERS = "all orders";
 const [SOURCE, TARGET] = [4, 5];
-
-// Nodes load it on demand, and virtual time would pass meanwhile.
-beforeAll(() => import("../../src/protocols/volumes/server.ts"));
 
 const volumeOf = (run: Scenario) => {
   const view = run.swarm.leader?.manager?.store.view();
