@@ -58,15 +58,22 @@ export async function deployStack(
   requireVersion(name, version, request.version);
   const { pins } = await locateData(context, store.view(), proposal.content);
   for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));
-  return store.update((tx) => {
-    requireVersion(name, findStack(tx, name)?.deployment.number ?? 0, version);
+  const written = await store.update((tx) => {
+    const present = findStack(tx, name)?.deployment.number ?? 0;
+    if (present !== version) return undefined;
     return writeDeployment(tx, { request, proposal, newId, caller, pins });
   });
+  // Not thrown in the transaction, which would answer before the other revision is committed and can be read.
+  if (written === undefined) throw changedMeanwhile(name);
+  return written;
 }
 
 function requireVersion(name: string, present: number, seen: number | undefined): void {
-  if (seen === undefined || seen === present) return;
-  throw precondition(
+  if (seen !== undefined && seen !== present) throw changedMeanwhile(name);
+}
+
+function changedMeanwhile(name: string): ControlError {
+  return precondition(
     `stack ${name} was deployed or removed in the meantime. Nothing was changed. Look at the new plan, and try again.`,
   );
 }

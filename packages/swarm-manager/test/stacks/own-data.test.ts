@@ -90,6 +90,7 @@ describe("a VOLUME of the image", () => {
     const at = (digit: string) =>
       stack([redis("1", { image: `redis@sha256:${digit.repeat(64)}` })]);
     await staged.deploy(at("1"));
+    await data.put("db.1.data", { a: 1 });
     expect((await data.plan(at("2"))).warnings).toEqual([
       expect.stringContaining("It has data in /data"),
     ]);
