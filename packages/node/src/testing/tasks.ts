@@ -183,7 +183,9 @@ export class SimulatedTasks {
         if (this.#isUnlucky(0.03)) await this.#sleep(20_000, signal);
         for (const { id: secretId } of task.spec.container.secrets ?? [])
           await context?.files.get("secret", secretId, { signal });
-        for (const digest of artifactsOf(task.spec.container)) await this.#download(digest, signal);
+        // The Engine keeps the image of a container.
+        for (const digest of this.#prepared.has(id) ? [] : artifactsOf(task.spec.container))
+          await this.#download(digest, signal);
         await networks?.join(task, { signal });
         await call(() => this.#prepare(task));
         onVolumes?.(keptVolumesOf(task));
