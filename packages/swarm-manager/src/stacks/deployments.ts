@@ -1,4 +1,4 @@
-import { understoodVersion } from "@waggle/swarm-state";
+import { STACK_LABEL, understoodVersion } from "@waggle/swarm-state";
 import type { Deployment, Stack, Transaction } from "@waggle/swarm-state";
 import { cancelJobs } from "./earlier-jobs.ts";
 import { firstProgress } from "./first-progress.ts";
@@ -42,9 +42,12 @@ export function beginDeployment(
 
 /** Deletes the stack and its revisions, but not what they describe. Its failed tasks are no longer kept. */
 export function deleteStack(tx: Transaction, stack: Stack): void {
-  for (const { failure } of deploymentsOf(stack)) {
-    const task = tx.get("task", failure?.taskId ?? "");
-    if (task !== undefined) tx.update({ ...task, keptUntilMs: undefined });
+  // The history may no longer name such a task. Its container would keep its volumes from being removed.
+  for (const id of tx.servicesOfTasks({ label: `${STACK_LABEL}=${stack.name}` })) {
+    for (const task of tx.tasksOfService(id)) {
+      if (task.keptUntilMs !== undefined && task.service.labels[STACK_LABEL] === stack.name)
+        tx.update({ ...task, keptUntilMs: undefined });
+    }
   }
   deleteRevisions(tx, deploymentsOf(stack), []);
   tx.delete("stack", stack.id);

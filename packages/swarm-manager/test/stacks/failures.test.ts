@@ -1,6 +1,6 @@
 import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
-import { FAILED_TASK_KEPT_MS } from "../../src/stacks/limits.ts";
+import { DEPLOYMENTS_KEPT, FAILED_TASK_KEPT_MS } from "../../src/stacks/limits.ts";
 import { description, idOf } from "../support/samples.ts";
 import {
   after,
@@ -77,6 +77,18 @@ describe("a failure", () => {
     expect(run.names("service")).toEqual(["web"]);
     expect(run.swarm.tasks("seed").map(({ id }) => id)).toEqual([(await run.failure())?.taskId]);
     await run.pass(FAILED_TASK_KEPT_MS);
+    expect(run.swarm.tasks("seed")).toEqual([]);
+  });
+
+  test("keeps no task after the removal of the stack, also if its revision has left the history", async () => {
+    const run = await StagedStack.start();
+    await run.deploy(stack([service("web")]));
+    await run.deploy(stack([service("web"), job("seed", "crash")]));
+    for (let count = 0; count < DEPLOYMENTS_KEPT; count++)
+      await run.deploy(stack([service("web", `v${count}`)]));
+    expect(run.swarm.tasks("seed")).toHaveLength(1);
+    await run.swarm.api.removeStack({ name: "shop" });
+    await run.pass(1_000);
     expect(run.swarm.tasks("seed")).toEqual([]);
   });
 
