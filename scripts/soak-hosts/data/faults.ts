@@ -1,5 +1,5 @@
 // What operators do to the stack and its volume. Other faults overlap with it.
-import { copyFile, stat, truncate } from "node:fs/promises";
+import { copyFile, rm, stat, truncate } from "node:fs/promises";
 import type { Fault, Scene } from "../faults.ts";
 import { refuse } from "../run.ts";
 import { findVolume, pinVolume } from "./checks.ts";
@@ -34,6 +34,7 @@ async function prepareImport({ swarm, stack, random }: Scene): Promise<() => Pro
     return Promise.resolve();
   });
   const exported = database.rows.last;
+  await rm(whole, { force: true });
   await laptop.run(on(swarm.nextManager(), "volume", "export", VOLUME, "--output", whole));
   await stack.scale(1);
   await run.until("a row that the export lacks", () => database.writeRow());
