@@ -18,8 +18,8 @@ type OptionalMethod = {
 type Fallbacks = {
   readonly [Name in OptionalMethod]: (
     this: FullControlApi,
-    ...args: Parameters<FullControlApi[Name]>
-  ) => ReturnType<FullControlApi[Name]>;
+    ...args: Parameters<Required<FullControlApi>[Name]>
+  ) => ReturnType<Required<FullControlApi>[Name]>;
 };
 
 const none = (): Promise<readonly never[]> => Promise.resolve([]);
@@ -99,9 +99,9 @@ const fallbacks: Fallbacks = {
 const OPTIONAL_METHODS = Object.keys(fallbacks) as OptionalMethod[];
 
 /** Adds the optional methods that a user's control API lacks. Such an API may ignore selections, so they are applied here. */
-export function completeControlApi(api: ControlApi): FullControlApi {
+export function completeControlApi(api: ControlApi): Required<FullControlApi> {
   const offered = OPTIONAL_METHODS.filter((name) => api[name] !== undefined);
-  if (offered.length === OPTIONAL_METHODS.length) return api as FullControlApi;
+  if (offered.length === OPTIONAL_METHODS.length) return api as Required<FullControlApi>;
   return {
     ...fallbacks,
     ...Object.fromEntries(offered.map((name) => [name, api[name]?.bind(api)])),

@@ -40,7 +40,10 @@ type Treatment<M extends keyof FullControlApi> =
   | "plan"
   | "public"
   | "admin"
-  | Filter<Parameters<FullControlApi[M]>[0], Awaited<ReturnType<FullControlApi[M]>>>;
+  | Filter<
+      Parameters<Required<FullControlApi>[M]>[0],
+      Awaited<ReturnType<Required<FullControlApi>[M]>>
+    >;
 
 function filtersOf<T>(annotationsOf: (object: T) => Annotations, hide: (object: T) => T) {
   const one = (object: T, { caller }: Pick<Reading<never>, "caller">): T =>
@@ -65,7 +68,7 @@ const secrets = filtersOf<Secret>(({ spec }) => spec, publicFile);
 const configs = filtersOf<Config>(({ spec }) => spec, publicFile);
 
 /** Has every method, so that a new one does not compile without a decision. */
-const TREATMENTS: { readonly [M in keyof FullControlApi]: Treatment<M> } = {
+const TREATMENTS: { readonly [M in keyof FullControlApi]-?: Treatment<M> } = {
   findIds: "public",
   getCluster: (cluster) => ({
     ...cluster,

@@ -10,7 +10,7 @@ const NO_MANAGER =
   " the current node to a manager.";
 
 /** The swarm's control API with all methods. `undefined` if this node is not a manager. */
-export function controlOf(ports: EnginePorts): FullControlApi | undefined {
+export function controlOf(ports: EnginePorts): Required<FullControlApi> | undefined {
   const control = ports.control();
   return control && completeControlApi(control);
 }
@@ -20,7 +20,7 @@ export function controlOf(ports: EnginePorts): FullControlApi | undefined {
  * leader returns its API too, which waits for the next leader.
  * @throws EngineApiError `status`, 503 by default.
  */
-export function requireControl(ports: EnginePorts, status = 503): FullControlApi {
+export function requireControl(ports: EnginePorts, status = 503): Required<FullControlApi> {
   const control = controlOf(ports);
   if (control !== undefined) return control;
   const { state, error } = ports.swarm.status();

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
-import type { FullControlApi, VolumeView } from "@waggle/swarm-manager";
+import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, isVolumeName, pathOfPin, uploadName, wholeArchive } from "@waggle/swarm-state";
 import type { Labels, Node, VolumeAccess } from "@waggle/swarm-state";
 import { requireAccess, requireOwnVolume } from "../access/access.ts";
@@ -9,10 +9,10 @@ import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
-import { visibleText } from "../json/visible-text.ts";
 import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_WAY_WAIT_MS } from "../limits.ts";
 import { findId } from "../lookup.ts";
-import type { PinnedVolumeJson, VolumeNodeJson } from "../types/volume.ts";
+import { writeVolumes } from "../objects/volume.ts";
+import type { PinnedVolumeJson } from "../types/volume.ts";
 import { findById, requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 import { importable, throughEngine, wayOf } from "./volume-ways.ts";
@@ -204,61 +204,5 @@ async function open(
   throw new EngineApiError(
     409,
     `node ${fate}. Nothing changed. An import can go to another one, with --node.`,
-  );
-}
-
-async function writeVolumes(
-  control: FullControlApi,
-  views: readonly VolumeView[],
-): Promise<PinnedVolumeJson[]> {
-  const ids = new Set(
-    views.flatMap(({ volume, copies = [] }) => [
-      ...copies.map(({ nodeId }) => nodeId),
-      volume.nodeId,
-      volume.move?.toNodeId ?? "",
-      ...(volume.formerNodeIds ?? []),
-    ]),
-  );
-  ids.delete("");
-  const found = ids.size === 0 ? [] : await control.listNodes({ idPrefixes: [...ids] });
-  const nodes = new Map(found.map(({ node }) => [node.id, node]));
-  const nodeOf = (ID: string): VolumeNodeJson => {
-    const node = nodes.get(ID);
-    if (node === undefined) return { ID, Hostname: "", State: "removed" };
-    const State = node.status.state === "ready" ? node.spec.availability : node.status.state;
-    return { ID, Hostname: visibleText(hostnameOf(node)), State };
-  };
-  return views.map(
-    ({
-      volume: { name, nodeId, formerNodeIds = [], move, failure, partialImportId, owner, replica },
-      services,
-      copies,
-      isUnpinned,
-      waiting = [],
-    }) => ({
-      Name: name,
-      Node: nodeId === "" ? undefined : nodeOf(nodeId),
-      Services: services,
-      FormerNodes: formerNodeIds.map(nodeOf),
-      Copies: copies?.map((copy) => ({ Node: nodeOf(copy.nodeId), Bytes: copy.bytes })),
-      Stack: owner === "" ? undefined : owner,
-      Target: replica && visibleText(replica.target),
-      Unpinned: isUnpinned,
-      Move: move && {
-        ID: move.id,
-        GroupID: move.groupId,
-        To: nodeOf(move.toNodeId),
-        Phase: move.phase,
-        CopiedBytes: move.copiedBytes,
-        Problem: move.problem && visibleText(move.problem.message),
-      },
-      Failure: failure && visibleText(failure),
-      Blocked: (move === undefined && partialImportId !== undefined) || undefined,
-      Waiting: waiting.map(({ service, state, problem }) => ({
-        Service: service,
-        State: state,
-        Problem: problem && visibleText(problem),
-      })),
-    }),
   );
 }

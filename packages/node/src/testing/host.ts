@@ -42,7 +42,7 @@ export interface HostParts {
   readonly skippedMs: () => number;
   readonly isTroubled: () => boolean;
   readonly onApplied: (event: ChangeEvent, view: View) => void;
-  readonly onProgram: (host: SimulatedHost, event: ProgramEvent) => void;
+  readonly onProgram?: ((host: SimulatedHost, event: ProgramEvent) => void) | undefined;
 }
 
 /** A machine that runs the real node. Its disk and its tasks survive the node's processes. */
@@ -84,7 +84,7 @@ export class SimulatedHost {
       setTimer,
       isTroubled,
       onProgram: (event) => {
-        parts.onProgram(this, event);
+        parts.onProgram?.(this, event);
       },
     });
     this.client = createClient({

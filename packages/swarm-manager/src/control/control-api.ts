@@ -312,8 +312,11 @@ export interface ControlWrites
  * @throws ControlError on every method. Nothing changed, and the same call fails again: `invalid-argument`, `not-found`,
  * `already-exists`, `out-of-sequence`, `failed-precondition`, `permission-denied`, `unimplemented`. Nothing changed, retry: `no-leader`,
  * `unavailable`. The change may have happened: `unknown-outcome`.
+ *
+ * Users pass this type in too, so methods that were added after its release are optional. The packages always return them.
  */
-export interface FullControlApi extends ControlReads, ControlWrites {}
+export interface FullControlApi
+  extends ControlReads, Omit<ControlWrites, keyof VolumeRemovals>, Partial<VolumeRemovals> {}
 
 /** The methods that every control API has. This list never grows. */
 type BasicMethod =

@@ -15,5 +15,5 @@ export function dispatchControlCall(
   params: unknown,
 ): Promise<unknown> {
   // The server refuses methods that `api` lacks.
-  return createServer(WRITE_METHODS, api as FullControlApi, ControlError)(method, params);
+  return createServer(WRITE_METHODS, api as Required<FullControlApi>, ControlError)(method, params);
 }
