@@ -124,8 +124,12 @@ class Run {
       this.#state.ledger.plant(this.#random.pick(this.#swarm.hosts), "shop_data", "OLD");
       await this.#advance(500);
     }
-    await this.#swarm.settle(this.#deployer.begin(this.#swarm.leader!.manager!));
-    await this.#advance(this.#random.pick([0, 3_000, 3_000]));
+    const manager = this.#swarm.leader!.manager!;
+    await this.#swarm.settle(this.#deployer.begin(manager));
+    if (this.#random.chance(0.3)) return;
+    await this.#advance(500);
+    await this.#swarm.settle(this.#deployer.runBackup(manager.control));
+    await this.#advance(2_500);
   }
 
   async #checkDisaster(): Promise<void> {
