@@ -1,4 +1,7 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { createSimulatedSwarm } from "../../src/testing/index.ts";
 import { runSwarmSeed, traceSwarmSeed } from "./swarm-simulation.ts";
 
 test("a seed gives the same run twice, however fast the machine is", async () => {
@@ -16,3 +19,14 @@ test("a seed gives the same run twice, however fast the machine is", async () =>
   }
   expect((await traceSwarmSeed(1)).length).toBeGreaterThan(100);
 }, 120_000);
+
+test("a swarm that nobody stops leaves the memory", async () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc") as () => void;
+  const swarm = await createSimulatedSwarm().then((created) => new WeakRef(created));
+  const isCollected = (): boolean => {
+    collect();
+    return swarm.deref() === undefined;
+  };
+  await expect.poll(isCollected).toBe(true);
+});

@@ -40,13 +40,21 @@ export class RaftRecorder {
     raft.subscribe((event) => {
       if (event.type === "role") this.#sawLeader(event.term, event.leader);
     });
+    return RaftRecorder.#followSnapshots(new WeakRef(this), raft.id);
+  }
+
+  /** The channel is global. It must not keep a node in memory that nobody stops, as in a simulation. */
+  static #followSnapshots(weak: WeakRef<RaftRecorder>, raftId: number): () => void {
+    const stop = (): void => void unsubscribe(SNAPSHOT_CHANNEL, onSnapshot);
     const onSnapshot = (message: unknown): void => {
       const snapshot = message as SnapshotDiagnostics;
-      if (snapshot.node === raft.id && snapshot.type === "taken")
-        this.#snapshotIndex = snapshot.index;
+      const recorder = weak.deref();
+      if (recorder === undefined) stop();
+      else if (snapshot.node === raftId && snapshot.type === "taken")
+        recorder.#snapshotIndex = snapshot.index;
     };
     subscribe(SNAPSHOT_CHANNEL, onSnapshot);
-    return () => void unsubscribe(SNAPSHOT_CHANNEL, onSnapshot);
+    return stop;
   }
 
   report(raft: Pick<RaftNode, "status">, nodeIdOf: (raftId: number) => string): RaftJson {
