@@ -9,6 +9,7 @@ import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
+import { visibleText } from "../json/visible-text.ts";
 import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_WAY_WAIT_MS } from "../limits.ts";
 import { findId } from "../lookup.ts";
 import { writeVolumes } from "../objects/volume.ts";
