@@ -109,16 +109,9 @@ export class Stack {
 
   /** Also deletes the data, and the user. */
   async remove(): Promise<void> {
-    const { laptop, managers, machines, run } = this.#swarm;
-    await laptop.run(["stack", "rm", STACK]);
+    const { laptop, managers } = this.#swarm;
+    await laptop.run(on(managers[0]!, "stack", "rm", "--volumes", STACK));
     await laptop.run(on(managers[0]!, "user", "rm", USER));
-    for (const { host, name } of machines) {
-      await run.until(`the volumes of ${name} to be removed`, async () => {
-        const volumes = await host.docker(["volume", "ls", "--quiet", `--filter=name=^${STACK}_`]);
-        for (const volume of volumes.split("\n").filter(Boolean))
-          await host.docker(["volume", "rm", volume]);
-      });
-    }
   }
 
   #findUnreachableTasks(): Promise<string[]> {
