@@ -62,7 +62,13 @@ function optionsOf({ nodeId, managers, description, dial }: FleetNode, seed: num
     const timer = setTimeout(run, delayMs);
     return () => clearTimeout(timer);
   };
-  const tasks = new SimulatedTasks({ random, setTimer, isTroubled: () => false });
+  const tasks = new SimulatedTasks({
+    hostname: description.hostname,
+    random,
+    setTimer,
+    isTroubled: () => false,
+    onProgram: () => undefined,
+  });
   const call = <T>(work: () => T): Promise<T> => Promise.resolve(work());
   return {
     nodeId,
