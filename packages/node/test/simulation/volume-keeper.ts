@@ -20,6 +20,8 @@ export class VolumeKeeper {
   readonly #options: VolumeKeeperOptions;
   /** The volumes for which a copy was chosen after a recovery. */
   readonly #rescued = new Set<string>();
+  /** Whether it has chosen the node of a single volume. Only that may part the volumes of a service. */
+  #hasChosen = false;
   #imports = 0;
 
   constructor(options: VolumeKeeperOptions) {
@@ -42,6 +44,7 @@ export class VolumeKeeper {
     if (mayImport && random.chance(0.3)) {
       count("import a volume");
       const own = random.chance(0.7) ? nodes.find(({ id }) => id === nodeId) : undefined;
+      this.#hasChosen ||= own === undefined;
       await this.#import(via, name, own ?? random.pick(nodes), `IMPORT${this.#imports}`);
     } else if (others.length > 0) {
       count("move a volume");
@@ -58,11 +61,22 @@ export class VolumeKeeper {
     const isHome = ({ name, nodeId }: Volume): boolean =>
       nodes.some(({ id }) => id === nodeId) &&
       (!ledger.isAstray(name) || ledger.isInUse(name) || this.#rescued.has(name));
-    const open = (await control.listVolumes())
-      .map(({ volume }) => volume)
-      .filter((volume) => volume.move ?? volume.partialImportId ?? !isHome(volume));
+    const volumes = (await control.listVolumes()).map(({ volume }) => volume);
+    const open = volumes.filter(
+      (volume) => volume.move ?? volume.partialImportId ?? !isHome(volume),
+    );
     for (const volume of open) if (!volume.move) await this.#rescue(via, control, volume, nodes);
-    return open.length === 0;
+    return open.length === 0 && (await this.#reunite(control, volumes));
+  }
+
+  /** The backup needs both of its volumes on one node. Returns whether they were not moved for that. */
+  async #reunite(control: FullControlApi, volumes: readonly Volume[]): Promise<boolean> {
+    const [data, backups] = ["shop_data", "shop_backups"].map((name) =>
+      volumes.find((volume) => volume.name === name),
+    );
+    if (!this.#hasChosen || !data || !backups || data.nodeId === backups.nodeId) return true;
+    await control.moveVolume({ name: backups.name, nodeId: data.nodeId, replace: true });
+    return false;
   }
 
   async #rescue(
@@ -73,6 +87,7 @@ export class VolumeKeeper {
   ): Promise<void> {
     const { swarm, ledger, count } = this.#options;
     if (ledger.isInUse(name)) return;
+    this.#hasChosen = true;
     const text = ledger.textOf(name);
     const hosts = swarm.hosts.filter(({ tasks }) => tasks.volumes.contents.get(name) === text);
     // Otherwise the import would hide a loss.
