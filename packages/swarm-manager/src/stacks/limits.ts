@@ -22,6 +22,9 @@ export const FAILING_DEPENDENT_MS_MAX = 30_000;
 /** A service has failed if a new task fits on no node for this long, and no node that could run it is away. */
 export const UNPLACED_MS_MAX = 20_000;
 
+/** Time for the scheduler to place a task that has waited longer, after what it waited for has changed. */
+export const SCHEDULER_TURN_MS = 3_000;
+
 /** How long a deployment waits for the node of a task that may run only once, before it starts another task. */
 export const LOST_TASK_WAIT_MS = 30_000;
 

@@ -1,11 +1,11 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG, hasEnded } from "@waggle/swarm-state";
 import type { Service, ServiceProgress, Task, TaskSpec, View } from "@waggle/swarm-state";
 import { durationText, errorText, namedNode, namedTask } from "../explain/words.ts";
 import { meetsConstraints } from "../planner/placement.ts";
 import { phaseOf } from "../planner/updater/update-progress.ts";
 import { formerUsersOf } from "../planner/volumes/filters.ts";
-import { pinnedVolumesOf } from "../planner/volumes/pins.ts";
-import { LOST_TASK_WAIT_MS, UNPLACED_MS_MAX } from "./limits.ts";
+import { pinnedVolumesOf, usersOf } from "../planner/volumes/pins.ts";
+import { LOST_TASK_WAIT_MS, SCHEDULER_TURN_MS, UNPLACED_MS_MAX } from "./limits.ts";
 import { hasReached, progressText } from "./survey.ts";
 import type { Survey } from "./survey.ts";
 
@@ -121,7 +121,10 @@ function deadlineOf(watched: Watched): { readonly atMs: number; verdict(): Verdi
     ? !mayGetRoom(view, misfit)
     : survey.hasNoNode && !hasNodeAway(view, service.spec.task);
   const misfitAtMs = fitsNowhere
-    ? Math.max(misfit?.status.appliedAtMs ?? 0, progress.sinceMs) + UNPLACED_MS_MAX
+    ? Math.max(
+        Math.max(misfit?.status.appliedAtMs ?? 0, progress.sinceMs) + UNPLACED_MS_MAX,
+        lastChanceAtMs(view, misfit) + SCHEDULER_TURN_MS,
+      )
     : Infinity;
   return {
     atMs: Math.max(graceUntilMs, Math.min(lateAtMs, misfitAtMs)),
@@ -145,6 +148,16 @@ function mayGetRoom(view: View, task: Task): boolean {
   for (const { name, move } of pinnedVolumesOf(view, task))
     if (move !== undefined || formerUsersOf(view, name).length > 0) return true;
   return hasNodeAway(view, task.spec);
+}
+
+/** When a move may have ended, an earlier user of a volume stopped, or a node returned. */
+function lastChanceAtMs(view: View, task: Task | undefined): number {
+  const volumes = task === undefined ? [] : pinnedVolumesOf(view, task);
+  const users = volumes.flatMap(({ name }) => usersOf(view, name)).filter(hasEnded);
+  return [...volumes, ...users, ...view.list("node")].reduce(
+    (atMs, { updatedAtMs }) => Math.max(atMs, updatedAtMs),
+    0,
+  );
 }
 
 function hasNodeAway(view: View, spec: TaskSpec): boolean {

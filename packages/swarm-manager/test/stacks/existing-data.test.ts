@@ -1,4 +1,6 @@
 import { beforeEach, describe, expect, test } from "vitest";
+import { advance } from "../../src/stacks/advance.ts";
+import { setNode } from "../../src/volumes/writes.ts";
 import { idOf } from "../support/samples.ts";
 import { app, named, on, StagedData } from "./staged-data.ts";
 import { stack, type StagedStack } from "./staged-stack.ts";
@@ -95,6 +97,29 @@ test("a volume that becomes external no longer belongs to its stack", async () =
   expect((await api.getVolume("rows")).volume.owner).toBe("shop");
   await staged.deploy(external);
   expect((await api.getVolume("rows")).volume.owner).toBeUndefined();
+});
+
+test("a task that has waited long for a move gets time for the scheduler when the move ends", async () => {
+  await staged.deploy(shop());
+  const { api, store } = staged.swarm;
+  await api.moveVolume({ name: "rows", nodeId: idOf("b") });
+  await staged.submit(stack([app("db", "2", [named("rows")])]));
+  await staged.pass(60_000);
+  const [task] = staged.swarm.tasks("db").slice(-1);
+  const { volume } = await api.getVolume("rows");
+  const fork = store.fork!({ now: () => staged.swarm.clock.now() });
+  fork.update((tx) => {
+    setNode(tx, volume, { nodeId: idOf("b"), isCreated: true });
+  });
+  // The leader looks at the deployment before the scheduler has run.
+  fork.update((tx) =>
+    advance(tx, tx.byName("stack", "shop")!, { newId: () => idOf("new"), graceUntilMs: 0 }),
+  );
+  expect(task?.status.state).toBe("pending");
+  expect(fork.view().byName("stack", "shop")).toMatchObject({
+    deployment: { number: 2 },
+    progress: [{ state: "updating" }],
+  });
 });
 
 describe("removal", () => {
