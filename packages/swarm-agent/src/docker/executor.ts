@@ -105,10 +105,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       ]);
     },
     conditions: () => conditions.current(),
-    describe: () => {
-      const description = describeEngine(watch.info(), bundles.features);
-      return description && { ...description, volumes: inventory.current() };
-    },
+    describe: () => describeEngine(watch.info(), bundles.features, inventory.current()),
     close: () => {
       opened?.abort();
       images.close();

@@ -49,7 +49,9 @@ describe("data on a real Engine", { tags: ["engines"] }, () => {
     const first = await append(executor, { slot: 1, keptVolumes: [] }, above);
     expect(first).toEqual({
       rows: 1,
-      volumes: [{ name: expect.stringMatching(/^shop_db\.1\.store-db-/), target: "/store/db" }],
+      volumes: [
+        { name: expect.stringMatching(/^shop_db\.1\.store-db-/) as string, target: "/store/db" },
+      ],
     });
     expect(await append(executor, { slot: 1, keptVolumes: [] }, above)).toEqual({
       ...first,
@@ -64,7 +66,9 @@ describe("data on a real Engine", { tags: ["engines"] }, () => {
   test("a task takes over the anonymous volume of one that did not keep it", async () => {
     const executor = await openExecutor(host);
     const { volumes } = await append(executor, { slot: 3 });
-    expect(volumes).toEqual([{ name: expect.stringMatching(/^\w{64}$/), target: "/store/db" }]);
+    expect(volumes).toEqual([
+      { name: expect.stringMatching(/^\w{64}$/) as string, target: "/store/db" },
+    ]);
     expect(await append(executor, { slot: 3, keptVolumes: volumes })).toEqual({ rows: 2, volumes });
   });
 

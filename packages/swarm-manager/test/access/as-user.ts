@@ -9,7 +9,7 @@ export const inStack = (name: string) => ({ labels: { [STACK_LABEL]: name } });
 export function asUser<M extends keyof FullControlApi>(
   api: FullControlApi,
   method: M,
-  request: Parameters<FullControlApi[M]>[0],
+  request: Parameters<Required<FullControlApi>[M]>[0],
   caller = CI,
 ): Promise<unknown> {
   const isPlan = method === "planStack" || method === "previewChange";

@@ -124,7 +124,7 @@ test("a task that has waited long for a move gets time for the scheduler when th
 
 describe("removal", () => {
   const remove = (node?: string) =>
-    staged.swarm.api.removeVolume({ name: "rows", nodeId: node && idOf(node) });
+    staged.swarm.api.removeVolume!({ name: "rows", nodeId: node && idOf(node) });
   const holders = () => ["a", "b", "c"].filter((node) => data.placesOf(node).has("rows"));
 
   beforeEach(async () => {

@@ -30,10 +30,12 @@ beforeEach(async () => {
 });
 afterEach(() => sessions.close());
 
-const change = (more: Partial<User>) =>
+type Rights = Partial<Pick<User, "role" | "stacks" | "keys">>;
+
+const change = (more: Rights) =>
   store.update((tx) => tx.update({ ...tx.get("user", credential.userId)!, ...more }));
 
-test.each<[string, Partial<User>]>([
+test.each<[string, Rights]>([
   ["its role", { role: "read", stacks: [] }],
   ["a stack", { stacks: ["blog"] }],
   ["its key", { keys: [] }],

@@ -1,5 +1,5 @@
 import { machine, platform } from "node:os";
-import { ENGINE_PLATFORM_FEATURE } from "@waggle/swarm-state";
+import { ENGINE_PLATFORM_FEATURE, type NodeVolumes } from "@waggle/swarm-state";
 import type { ExecutorDescription } from "../../executor.ts";
 import type { EngineInfo } from "./info.ts";
 
@@ -14,11 +14,12 @@ export function platformOf(info: EngineInfo | undefined): EngineInfo["platform"]
 export function describeEngine(
   info: EngineInfo | undefined,
   added: readonly string[] = [],
+  volumes?: NodeVolumes,
 ): ExecutorDescription | undefined {
   if (info === undefined) return undefined;
   const { os, architecture } = platformOf(info);
   const features = [...(info.description.features ?? []), ...added];
   if (os !== platform() || architecture !== machine())
     features.push(`${ENGINE_PLATFORM_FEATURE}${os}/${architecture}`);
-  return { ...info.description, features };
+  return { ...info.description, features, ...(volumes && { volumes }) };
 }
