@@ -143,7 +143,7 @@ export class SimulatedTasks {
         reset: ({ id }) => agent.call(() => void this.#processes.delete(id)),
         volumes: () => {
           const pause = (ms: number) => this.#sleep(ms).then(() => agent.call(() => undefined));
-          return Promise.resolve(this.volumes.access(pause));
+          return Promise.resolve(this.volumes.access(pause, (volume) => this.#usersOf(volume)));
         },
         heldTaskIds: () =>
           Promise.resolve([...this.#prepared.values()].filter(supports).map(({ id }) => id)),
@@ -288,6 +288,12 @@ export class SimulatedTasks {
         labels: {},
         mounts: volumes.map(({ name, readOnly }) => ({ type: "volume", source: name, readOnly })),
       }));
+  }
+
+  #usersOf(volume: string): string[] {
+    return this.#containers()
+      .filter(({ mounts }) => mounts.some(({ source }) => source === volume))
+      .map(({ name }) => name);
   }
 
   async #untilEngineAnswers(signal: AbortSignal): Promise<void> {

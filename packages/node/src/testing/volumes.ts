@@ -62,7 +62,7 @@ export class SimulatedVolumes {
   }
 
   /** `pause` lets virtual time pass. It does not resolve once the agent's process has ended. */
-  access(pause: Pause): VolumeAccess {
+  access(pause: Pause, usersOf: (name: string) => readonly string[]): VolumeAccess {
     return {
       files: this.#files(pause),
       inspect: async (name) => {
@@ -70,7 +70,7 @@ export class SimulatedVolumes {
         const { moveId } = this.#copies.get(name) ?? {};
         return this.#contentOf(name) === undefined
           ? undefined
-          : { identity: "", isLocal: true, labels: {}, moveId, users: [] };
+          : { identity: "", isLocal: true, labels: {}, moveId, users: usersOf(name) };
       },
       read: (name) => this.#read(name, pause),
       write: async (name, archive, options) => {
