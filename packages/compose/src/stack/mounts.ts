@@ -19,6 +19,8 @@ export type Storage = Pick<ContainerSpecJson, "Mounts" | "Secrets" | "Configs" |
 const SYSTEM_PATH =
   /^\/(?:$|(?:dev|proc|sys|run|var\/run|lib\/modules|etc\/(?:localtime|timezone))(?:\/|$))/;
 
+const DEPENDENCIES = /\/(?:node_modules|vendor|\.?venv|\.next|\.nuxt)\/?$/;
+
 const RECURSION: Readonly<Record<string, MountJson["BindOptions"]>> = {
   disabled: { NonRecursive: true },
   writable: { ReadOnlyNonRecursive: true },
@@ -38,7 +40,9 @@ export async function storageOf(context: Context): Promise<Storage> {
       items.push(await files.use(kind, reference, report.at(`${kind}s`, index)));
   }
   const uses = items.filter((item) => item !== undefined && "kind" in item);
-  const mounts = items.filter((item): item is MountJson => item !== undefined && !("kind" in item));
+  const mounts = items
+    .filter((item): item is MountJson => item !== undefined && !("kind" in item))
+    .filter((mount, _at, all) => !shieldsDependencies(context, mount, all));
   mounts.push(...(await innerMounts(context, mounts)));
   if (service.shm_size !== undefined && !mounts.some(({ Target }) => Target === "/dev/shm"))
     mounts.push({
@@ -55,6 +59,24 @@ export async function storageOf(context: Context): Promise<Storage> {
       .filter(({ kind }) => kind === "config")
       .map(({ name, file }) => ({ ConfigID: "", ConfigName: name, File: file })),
   };
+}
+
+/**
+ * Such an anonymous volume only shields the image's dependencies from a folder that is mounted for development. If that folder
+ * is left out, the volume would keep the dependencies of the first build for ever.
+ */
+function shieldsDependencies(
+  { service }: Context,
+  { Type, Source, Target = "" }: MountJson,
+  mounts: readonly MountJson[],
+): boolean {
+  if (Type !== "volume" || Source !== undefined || !DEPENDENCIES.test(Target)) return false;
+  return (service.volumes ?? []).some(
+    ({ type, target = "" }) =>
+      type === "bind" &&
+      pathWithin(target, Target) !== undefined &&
+      !mounts.some((other) => other.Target === literal(target)),
+  );
 }
 
 /** A process starts in its bundle. That needs no mount, and so no root. */

@@ -79,11 +79,11 @@ test("paths are relative also in files that are included or extended", async () 
     ]);
 });
 
-test("a mount for a development server is left out", async () => {
+test("a mount for a development server is left out, with the volume that would keep old dependencies", async () => {
   const { container, notices } = await translate(
-    web('build: ., volumes: [".:/app", /app/node_modules]'),
+    web('build: ., volumes: [".:/app", /app/node_modules, /app/uploads]'),
   );
-  expect(container("web").Mounts).toMatchObject([{ Type: "volume", Target: "/app/node_modules" }]);
+  expect(container("web").Mounts).toMatchObject([{ Type: "volume", Target: "/app/uploads" }]);
   expect(notices[0]).toContain("./ seems to be mounted for development, and is left out");
 });
 

@@ -24,26 +24,27 @@ export async function measure<T extends Question>(
   { openData, clock }: Asker,
   questions: readonly T[],
 ): Promise<(T & { answer: Answer })[]> {
-  const results = questions.map((question): T & { answer: Answer } => ({
-    ...question,
-    answer: "unknown",
-  }));
-  if (openData === undefined || clock === undefined) return results;
-  const endMs = clock.now() + ASKING_MS_MAX;
-  const open = results.filter(({ node }) => node.status.state === "ready").values();
+  const answers = new Map<string, Answer>();
+  const keyOf = ({ node, place }: Question): string => `${node.id}/${place}`;
+  const endMs = (clock?.now() ?? 0) + ASKING_MS_MAX;
+  const open = questions.values();
   const ask = async (): Promise<void> => {
-    for (const result of open) {
-      if (clock.now() > endMs) return;
-      result.answer = await withDeadline(clock, ASK_MS_MAX, async (signal) =>
-        openData(result.node, signal).measure(result.place),
-      ).then(
-        (facts) => facts ?? "missing",
-        () => "unknown" as const,
-      );
+    for (const { node, place } of open) {
+      if (openData === undefined || clock === undefined || clock.now() > endMs) return;
+      const key = keyOf({ node, place });
+      // The replicas of a service ask for the same path.
+      if (node.status.state !== "ready" || answers.has(key)) continue;
+      answers.set(key, "unknown");
+      await withDeadline(clock, ASK_MS_MAX, async (signal) => {
+        answers.set(key, (await openData(node, signal).measure(place)) ?? "missing");
+      }).catch(() => undefined);
     }
   };
   await Promise.all(Array.from({ length: ASKS_AT_ONCE_MAX }, ask));
-  return results;
+  return questions.map((question) => ({
+    ...question,
+    answer: answers.get(keyOf(question)) ?? "unknown",
+  }));
 }
 
 /** Whether the place is known to have no files. */
