@@ -206,12 +206,9 @@ function startLoad(shop: Shop, machines: readonly Machine[]) {
 async function expectAlone({ host, node }: Machine, task: ShopTask): Promise<void> {
   const cli = (...args: string[]): Promise<string> =>
     host.run([...swarmNodeProgram(), `--socket=${node.socketPath}`, ...args]);
-  const [info, list, log] = await Promise.all([
-    cli("info"),
-    cli("node", "ps"),
-    cli("service", "logs", "shop_worker"),
-  ]);
-  expect(info).toMatch(/^Alone: +since \d{4}-/m);
+  // A node that has just restarted is alone only after ten seconds.
+  await expect.poll(() => cli("info")).toMatch(/^Alone: +since \d{4}-/m);
+  const [list, log] = await Promise.all([cli("node", "ps"), cli("service", "logs", "shop_worker")]);
   expect(list).toMatch(new RegExp(`^${task.id.slice(0, 12)} +shop_worker\\.1 .* running `, "m"));
   expect(log).toContain(`@${host.name} | order `);
 }
