@@ -62,7 +62,7 @@ export class SimulatedVolumes {
   }
 
   /** `pause` lets virtual time pass. It does not resolve once the agent's process has ended. */
-  access(pause: Pause, usersOf: (name: string) => readonly string[]): VolumeAccess {
+  access(pause: Pause, usersOf: (name: string) => readonly string[] = () => []): VolumeAccess {
     return {
       files: this.#files(pause),
       inspect: async (name) => {

@@ -124,8 +124,9 @@ function applyGroups(tx: Transaction, groups: readonly Group[]): readonly Planne
 
 function isCurrent(tx: Transaction, change: PlannedChange): boolean {
   const stored = tx.get(change.object.kind, change.object.id);
-  if (change.type === "create") return stored === undefined;
-  return stored?.version === change.object.version && change.condition?.(tx) !== false;
+  const isAsRead =
+    change.type === "create" ? stored === undefined : stored?.version === change.object.version;
+  return isAsRead && change.condition?.(tx) !== false;
 }
 
 function applyChange(tx: Transaction, change: PlannedChange): void {

@@ -5,7 +5,11 @@ import type { Plan, PlannedChange, Reason, Wake } from "./planner.ts";
 /** Collects the changes of one plan. */
 export interface PlanBuilder {
   readonly nowMs: number;
-  create(group: string, object: ObjectDraft<Task | Volume>): void;
+  create(
+    group: string,
+    object: ObjectDraft<Task | Volume>,
+    condition?: (view: View) => boolean,
+  ): void;
   update(group: string, object: SwarmObject, condition?: (view: View) => boolean): void;
   /** An update that must be written before all others. */
   updateFirst(group: string, object: SwarmObject): void;
@@ -32,8 +36,8 @@ export function createPlanBuilder(planner: string, nowMs: number): PlanBuilder {
   };
   return {
     nowMs,
-    create(group, object) {
-      changes.push({ type: "create", group, object });
+    create(group, object, condition) {
+      changes.push({ type: "create", group, object, ...(condition && { condition }) });
     },
     update(group, object, condition) {
       changes.push({ type: "update", group, object, condition });
@@ -63,6 +67,21 @@ export function createPlanBuilder(planner: string, nowMs: number): PlanBuilder {
         wakes: [...wakes.values()],
         reasons,
       };
+    },
+  };
+}
+
+/** A builder whose creations and updates are dropped unless `holds` is true when they are written. */
+export function onlyIf(out: PlanBuilder, holds: (view: View) => boolean): PlanBuilder {
+  const both = (own: typeof holds | undefined) => (view: View) =>
+    holds(view) && own?.(view) !== false;
+  return {
+    ...out,
+    create: (group, object, condition) => {
+      out.create(group, object, both(condition));
+    },
+    update: (group, object, condition) => {
+      out.update(group, object, both(condition));
     },
   };
 }

@@ -5,7 +5,12 @@ import type { ObjectDraft, SwarmObject, Task, View, Volume } from "@waggle/swarm
  * not at all. If one of their objects has changed since the planner read it, the group is dropped and planned again.
  */
 export type PlannedChange =
-  | { readonly type: "create"; readonly group: string; readonly object: ObjectDraft<Task | Volume> }
+  | {
+      readonly type: "create";
+      readonly group: string;
+      readonly object: ObjectDraft<Task | Volume>;
+      readonly condition?: ((view: View) => boolean) | undefined;
+    }
   | {
       readonly type: "update" | "delete";
       readonly group: string;

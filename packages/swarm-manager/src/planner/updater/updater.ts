@@ -12,7 +12,7 @@ import { failureOf, ifStorable, originOf } from "../causes.ts";
 import { START_FIRST_WAIT_MS, UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { newTask } from "../new-task.ts";
 import { isCrowdedOut } from "../node-filters.ts";
-import { createPlanBuilder } from "../plan-builder.ts";
+import { createPlanBuilder, onlyIf } from "../plan-builder.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { shutDown } from "../replica-tasks.ts";
 import { describeReplica, replicaGroup, replicaOf } from "../replicas.ts";
@@ -400,7 +400,10 @@ function rollBack(
   // Another transaction may remove a secret or take a port meanwhile.
   out.update(service.id, restored, (view) => deepEqual(prepareRollback(view, service), previous));
   out.addReason(service.id, why.message);
-  const rolling = { ...context, service: restored };
+  // A user's update may come first, and get the same version. Tasks of this plan would then pass for up to date.
+  const isRestored = (view: View): boolean =>
+    deepEqual(view.get("service", service.id)?.spec, restored.spec);
+  const rolling = { ...context, service: restored, out: onlyIf(out, isRestored) };
   const tracker = new UpdateTracker(restored);
   // The next plan reads the rest of a large service, and continues.
   if (!tracker.read(context.view)) return;

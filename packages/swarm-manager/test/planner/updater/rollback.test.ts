@@ -1,6 +1,8 @@
 import { DEFAULT_RESTART_POLICY, DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import type { ServiceSpec, TaskSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
+import { createUpdater } from "../../../src/index.ts";
+import { writePlan } from "../../../src/loop/plan-writer.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
 import { file, network, port } from "../../support/network-samples.ts";
 import { create } from "../../support/open-store.ts";
@@ -37,6 +39,25 @@ async function updated(task: Partial<TaskSpec>, rest: Partial<ServiceSpec> = {},
 }
 
 describe("an automatic rollback", () => {
+  it("creates no task if an update by a user is written first", async () => {
+    const { swarm, service, running } = await updated({}, {}, 2);
+    const fork = swarm.store.fork!({ now: () => swarm.clock.now() });
+    const crashed = running().find(({ specVersion }) => specVersion === 2)!;
+    const { id } = service();
+    fork.update((tx) => {
+      const status = { ...crashed.status, state: "failed", appliedAtMs: tx.nowMs } as const;
+      tx.update({ ...crashed, status });
+    });
+    const updater = createUpdater({ newId: () => idOf("restored") });
+    const { changes } = updater.plan(fork.view(), swarm.clock.now());
+    expect(changes.filter(({ type }) => type === "create")).toHaveLength(1);
+    fork.update((tx) => {
+      tx.update({ ...tx.get("service", id)!, spec: spec(2, { forceUpdate: 2 }), specVersion: 3 });
+    });
+    await writePlan({ update: (write) => Promise.resolve(fork.update(write)) }, changes);
+    expect(fork.view().get("task", idOf("restored"))).toBeUndefined();
+  });
+
   it.each([
     ["secret", { container: { ...container, secrets: OLD } }, "old", "secret not found: old"],
     ["config", { container: { ...container, configs: OLD } }, "old", "config not found: old"],
