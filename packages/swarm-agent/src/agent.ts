@@ -28,6 +28,7 @@ import type {
   StepOptions,
 } from "./executor.ts";
 import { delay } from "./internal/delay.ts";
+import { orTimeout } from "./internal/or-timeout.ts";
 import { repeat } from "./internal/repeat.ts";
 import { readBootId } from "./internal/system.ts";
 import { textOf } from "./internal/text.ts";
@@ -53,6 +54,9 @@ export function createAgent(options: AgentOptions): Agent {
 
 /** How long a stop waits until the leader has stored the restart. */
 const RESTART_ANNOUNCEMENT_MS_MAX = 3_000;
+
+/** How long a stop waits for the end of tasks that have no record. */
+const DISCARD_MS_MAX = 10_000;
 
 const silent: AgentLogger = { info: () => undefined, warn: () => undefined };
 
@@ -236,7 +240,10 @@ class NodeAgent implements Agent {
     if (tasks === "leave-running" && announcesRestart && isKnown) await this.#announceRestart();
     // Send `bye` first, so that the managers replace the tasks while they are still stopping.
     await this.#session.stop({ bye: tasks === "stop" });
-    if (tasks === "stop") await this.#worker?.stopAll();
+    if (tasks === "stop" && this.#worker !== undefined) {
+      await this.#worker.stopAll();
+      await orTimeout(this.#clock, DISCARD_MS_MAX, this.#worker.discardUnknown());
+    }
     await this.#worker?.release();
     await this.#dependencies.close({ keepsMemory: tasks === "leave-running" });
     await this.#forExecutors((executor) => executor.close?.());

@@ -120,3 +120,17 @@ test.each([
     expect([...held]).toEqual(left);
   },
 );
+
+test("an agent that stops its tasks also ends one without a record, before any assignment", async () => {
+  const held = new Set([id("unrecorded")]);
+  const executor: Executor = {
+    name: "process",
+    supports: () => true,
+    controller: () => Promise.resolve(createScriptedController()),
+    heldTaskIds: () => Promise.resolve([...held]),
+    discard: (taskId) => Promise.resolve(void held.delete(taskId)),
+  };
+  const { agent } = await setup({ executors: [executor] });
+  await agent.stop({ tasks: "stop" });
+  expect([...held]).toEqual([]);
+});

@@ -179,6 +179,11 @@ export class Worker {
     await Promise.all(this.#allRunners().map((runner) => runner.stop()));
   }
 
+  /** Ends the tasks whose record was lost, without waiting for assignments. Never rejects. */
+  async discardUnknown(): Promise<void> {
+    await Promise.all(this.#options.executors.map((executor) => this.#clearLeftoversOf(executor)));
+  }
+
   /** Closes all controllers. The tasks continue. */
   async release(): Promise<void> {
     this.#closed = true;

@@ -1,4 +1,9 @@
-import { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "@waggle/swarm-state";
+import {
+  STATE_VERSION,
+  IDENTITY_IN_USE,
+  CERTIFICATE_NOT_ACCEPTED,
+  RESTART_RECORDED,
+} from "@waggle/swarm-state";
 import type {
   ChangeEvent,
   ManagerPeer,
@@ -262,6 +267,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
         const previous = change.type === "update" ? change.previous : undefined;
         if (previous?.kind === "node" && !isSameHolder(previous.description, object.description))
           this.#checkHolder(object);
+        else if (previous?.kind === "node") this.#checkDescription(previous, object);
         managersChanged ||= this.#isManager(object);
         if (type === "delete") this.#byNode.get(object.id)?.refuse(true, "node not found");
         // The leader marked the node down. If it is still alive, it opens a new session.
@@ -304,6 +310,18 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   #checkHolder({ id, description }: Node): void {
     const session = this.#byNode.get(id);
     if (session !== undefined && !isSameHolder(session.description, description)) session.drop();
+  }
+
+  /**
+   * Ends the session if another one has overwritten its description. That may be a late message of a session that the agent
+   * has left. The agent reconnects, and sends its present description.
+   */
+  #checkDescription({ description: before }: Node, { id, description }: Node): void {
+    // A leader of an earlier release leaves out new fields.
+    if (this.#stateVersion < STATE_VERSION) return;
+    const session = before === description ? undefined : this.#byNode.get(id);
+    if (session === undefined || deepEqual(session.description, description)) return;
+    if (deepEqual(session.description, before)) session.drop();
   }
 
   /** TLS checks a peer only once. If its key was replaced since, the agent reconnects with the new one. */

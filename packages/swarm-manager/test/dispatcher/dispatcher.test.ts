@@ -1,4 +1,4 @@
-import { dependencyKey } from "@waggle/swarm-state";
+import { defaultClusterSpec, dependencyKey, STATE_VERSION } from "@waggle/swarm-state";
 import type { DispatcherMessage } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
 import { settle } from "../support/manual-clock.ts";
@@ -50,6 +50,25 @@ describe("a session", () => {
       status: { state: "ready", address: "10.0.0.1:4000" },
       description: { hostname: "host" },
     });
+  });
+
+  test("ends if a late report of another session overwrites its description", async () => {
+    const settings = { spec: defaultClusterSpec(), joinSecrets: { worker: "w", manager: "m" } };
+    await create(rig.store, {
+      kind: "cluster",
+      id: idOf("cluster"),
+      ...settings,
+      stateVersion: STATE_VERSION,
+    });
+    const channel = await rig.connected();
+    channel.say({ type: "description", description: description("renamed") });
+    await settle();
+    expect(channel.state).toBe("open");
+    await rig.store.update((tx) => {
+      tx.update({ ...tx.get("node", N1)!, description: description() });
+    });
+    await settle();
+    expect(channel.state).not.toBe("open");
   });
 
   test("is refused permanently for an unknown node, and temporarily without the leader", async () => {
