@@ -48,6 +48,8 @@ export class VolumeKeeper {
       await this.#import(via, name, own ?? random.pick(nodes), `IMPORT${this.#imports}`);
     } else if (others.length > 0) {
       count("move a volume");
+      // Without the job, nothing tells the managers that its volumes belong together.
+      this.#hasChosen ||= !volumes.some(({ services }) => services.includes("shop_backup"));
       await control.moveVolume({ name, nodeId: random.pick(others).id, replace: true });
     }
   }
