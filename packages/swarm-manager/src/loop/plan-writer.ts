@@ -1,4 +1,4 @@
-import type { SwarmStore, Transaction } from "@waggle/swarm-state";
+import type { ObjectDraft, SwarmStore, Task, Transaction, Volume } from "@waggle/swarm-state";
 import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
 import type { PlannedChange } from "../planner/planner.ts";
 import { CHANGES_PER_TRANSACTION_MAX, TRANSACTIONS_IN_FLIGHT_MAX } from "./limits.ts";
@@ -8,7 +8,8 @@ type Group = readonly PlannedChange[];
 
 /**
  * Writes planned changes in transactions of limited size, and waits until they are applied. A group is dropped
- * completely if one of its objects has changed since the planner read it, or if one of its new addresses is in use.
+ * completely if one of its objects has changed since the planner read it, if one of its new addresses is in use, or if
+ * the service of a new task was removed.
  *
  * @returns the dropped changes.
  * @throws errors of `store.update`, after waiting for the transactions in flight. If the store refuses a single group, the others
@@ -125,8 +126,14 @@ function applyGroups(tx: Transaction, groups: readonly Group[]): readonly Planne
 function isCurrent(tx: Transaction, change: PlannedChange): boolean {
   const stored = tx.get(change.object.kind, change.object.id);
   const isAsRead =
-    change.type === "create" ? stored === undefined : stored?.version === change.object.version;
+    change.type === "create"
+      ? stored === undefined && !hasLostService(tx, change.object)
+      : stored?.version === change.object.version;
   return isAsRead && change.condition?.(tx) !== false;
+}
+
+function hasLostService(tx: Transaction, draft: ObjectDraft<Task | Volume>): boolean {
+  return draft.kind === "task" && tx.get("service", draft.serviceId) === undefined;
 }
 
 function applyChange(tx: Transaction, change: PlannedChange): void {

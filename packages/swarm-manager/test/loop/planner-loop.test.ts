@@ -31,6 +31,12 @@ function setup(...planners: Planner[]) {
   return { clock, store, loop, warnings };
 }
 
+function setupWithService(...planners: Planner[]) {
+  const parts = setup(...planners);
+  parts.store.put(makeService("web", 1));
+  return parts;
+}
+
 describe("planner loop", () => {
   it("starts a service, logs the reasons, and then sleeps without a timer", async () => {
     const { clock, store, loop } = setup(
@@ -48,6 +54,24 @@ describe("planner loop", () => {
     ]);
     expect(loop.explain("t000002").map((reason) => reason.text)).toEqual(["created for slot 2"]);
     expect(loop.explain("unknown")).toEqual([]);
+    await loop.stop();
+  });
+
+  it("creates no task for a service that was removed after the plan", async () => {
+    const orchestrator = createOrchestrator({ newId: createIds() });
+    const web = makeService("web", 3);
+    const { clock, store, loop } = setup({
+      name: "overtaken",
+      plan(...given) {
+        const plan = orchestrator.plan(...given);
+        if (plan.changes.length > 0) store.commit([{ type: "delete", object: web }]);
+        return plan;
+      },
+    });
+    store.put(web);
+    loop.start();
+    while (clock.timers.size > 0) await clock.fire();
+    expect(store.state.summary()).toEqual([]);
     await loop.stop();
   });
 
@@ -112,7 +136,7 @@ describe("planner loop", () => {
       return { ...nothing, changes: [{ type: "create", group: "a", object: makeTask("a", 1) }] };
     });
     const next = createProbe();
-    const { clock, store, loop } = setup(slow.planner, next.planner);
+    const { clock, store, loop } = setupWithService(slow.planner, next.planner);
     const progress = () => [store.state.count("task"), next.asked.length];
     loop.start();
     await clock.fire();
@@ -133,7 +157,7 @@ describe("planner loop", () => {
         ? { ...nothing, changes: [{ type: "create", group: "a", object: makeTask("a", 1) }] }
         : nothing,
     );
-    const { clock, store, loop } = setup(planner);
+    const { clock, store, loop } = setupWithService(planner);
     store.hold = true;
     loop.start();
     await clock.fire();
@@ -155,7 +179,7 @@ describe("planner loop", () => {
       object: makeTask(`t${at}`, at),
     }));
     const { planner } = createProbe((times) => (times === 1 ? { ...nothing, changes } : nothing));
-    const { clock, store, loop } = setup(planner);
+    const { clock, store, loop } = setupWithService(planner);
     store.changesMax = 150;
     loop.start();
     await clock.fire();
@@ -175,7 +199,7 @@ describe("planner loop", () => {
     const { planner, asked } = createProbe((times) =>
       times === 1 ? { ...nothing, changes } : nothing,
     );
-    const { clock, store, loop } = setup(planner);
+    const { clock, store, loop } = setupWithService(planner);
     store.changesMax = 2;
     loop.start();
     await clock.fire();
@@ -191,7 +215,7 @@ describe("planner loop", () => {
       const change = { type: "create", group: "web/1", object: makeTask("a", 1) } as const;
       return times > 1 ? nothing : { ...nothing, changes: [change] };
     });
-    const { clock, store, loop } = setup(planner);
+    const { clock, store, loop } = setupWithService(planner);
     store.put(makeTask("a", 1));
     loop.start();
     await clock.fire();
@@ -216,7 +240,7 @@ describe("planner loop", () => {
         ],
       };
     });
-    const { clock, store, loop } = setup(planner);
+    const { clock, store, loop } = setupWithService(planner);
     store.put(makeTask("a", 1));
     loop.start();
     await clock.fire();
