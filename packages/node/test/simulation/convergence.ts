@@ -47,7 +47,8 @@ function findJobDifference(
 /** Tasks that should not run must have ended, and removed ones must be deleted. */
 function findLeftover(view: View): string | undefined {
   for (const task of view.list("task")) {
-    if (task.keptUntilMs !== undefined && hasEnded(task)) continue;
+    // A task that made a deployment fail is kept for a while, also one that never got a node.
+    if (task.keptUntilMs !== undefined && (hasEnded(task) || task.nodeId === "")) continue;
     const isRemoved = task.desiredState === "remove" || !view.get("service", task.serviceId);
     if (isRemoved || (!isWanted(task) && !hasEnded(task))) {
       return `task ${task.id} is still there: ${task.status.state}, should be ${task.desiredState}`;
