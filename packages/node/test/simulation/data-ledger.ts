@@ -1,6 +1,6 @@
 import type { ChangeEvent, View, Volume } from "@waggle/swarm-state";
 import type { ProgramEvent, SimulatedHost } from "../../src/testing/index.ts";
-import { CACHE, SHARED_VOLUME } from "./shop.ts";
+import { BACKUP, CACHE, SHARED_VOLUME } from "./shop.ts";
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyz";
 
@@ -28,6 +28,8 @@ export class DataLedger {
   readonly #createdAt = new Map<string, number>();
   #index = 0;
   #writes = 0;
+  /** Whether a volume has begun to move while there was no job to show that it belongs with another. */
+  hasMovedAlone = false;
 
   constructor(fail: (text: string) => void) {
     this.#fail = fail;
@@ -116,6 +118,7 @@ export class DataLedger {
     const account = this.#accountOf(volume.name);
     const { nodeId = "", move } = account.stored ?? {};
     account.stored = volume;
+    if (volume.move && !move && !view.byName("service", BACKUP)) this.hasMovedAlone = true;
     if (nodeId !== volume.nodeId) {
       account.movedAt = this.#index;
       const isLost = view.get("node", nodeId)?.status.state !== "ready";

@@ -4,7 +4,7 @@ import type { DeployRequest, FullControlApi } from "@waggle/swarm-manager";
 import { type Caller, type Deployment, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { RunningManager } from "../../src/roles/manager.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
-import { CACHE, IMAGE, MIGRATION, SHOP as name, specOf, type Wish } from "./shop.ts";
+import { BACKUP, CACHE, IMAGE, MIGRATION, SHOP as name, specOf, type Wish } from "./shop.ts";
 
 const TIMEOUT_MS = 30_000;
 const ADA: Caller = { name: "ada", role: "deploy", stacks: [name] };
@@ -62,7 +62,7 @@ export class Deployer {
   }
 
   async runBackup(control: FullControlApi): Promise<void> {
-    const [id] = await control.findIds({ kind: "service", text: "shop_backup" });
+    const [id] = await control.findIds({ kind: "service", text: BACKUP });
     if (id !== undefined) await control.runJob({ id, replace: false });
   }
 
@@ -82,7 +82,7 @@ export class Deployer {
       `${MIGRATION} VERSION=${version}`,
       `${database} ${password}`,
       ...(hasCache ? [CACHE] : []),
-      ...(hasBackup ? ["shop_backup"] : []),
+      ...(hasBackup ? [BACKUP] : []),
       ...(hasWorker ? [`shop_worker VERSION=${version}`] : []),
     ];
     const [is, should] = [found.sort().join(), wanted.sort().join()];

@@ -14,6 +14,7 @@ import {
 import { networkSpec } from "./service-specs.ts";
 
 export const SHOP = "shop";
+export const BACKUP = "shop_backup";
 export const CACHE = "shop_cache";
 export const MIGRATION = "shop_api-pre-start-1";
 /** The replicas of the API use it at once. Each other volume has one writer. */
@@ -82,7 +83,7 @@ export function specOf(wish: Wish): StackSpec {
     },
   );
   const backup = serviceOf(
-    "shop_backup",
+    BACKUP,
     { mounts: [{ ...volume("shop_data"), readOnly: true }, volume("shop_backups")] },
     {
       mode: { type: "replicated-job", maxConcurrent: 1, totalCompletions: 1 },

@@ -20,7 +20,7 @@ export class VolumeKeeper {
   readonly #options: VolumeKeeperOptions;
   /** The volumes for which a copy was chosen after a recovery. */
   readonly #rescued = new Set<string>();
-  /** Whether it has chosen the node of a single volume. Only that may part the volumes of a service. */
+  /** Whether it has chosen the node of a single volume. That may part the volumes of a service. */
   #hasChosen = false;
   #imports = 0;
 
@@ -48,8 +48,6 @@ export class VolumeKeeper {
       await this.#import(via, name, own ?? random.pick(nodes), `IMPORT${this.#imports}`);
     } else if (others.length > 0) {
       count("move a volume");
-      // Without the job, nothing tells the managers that its volumes belong together.
-      this.#hasChosen ||= !volumes.some(({ services }) => services.includes("shop_backup"));
       await control.moveVolume({ name, nodeId: random.pick(others).id, replace: true });
     }
   }
@@ -76,7 +74,8 @@ export class VolumeKeeper {
     const [data, backups] = ["shop_data", "shop_backups"].map((name) =>
       volumes.find((volume) => volume.name === name),
     );
-    if (!this.#hasChosen || !data || !backups || data.nodeId === backups.nodeId) return true;
+    const mayBeApart = this.#hasChosen || this.#options.ledger.hasMovedAlone;
+    if (!mayBeApart || !data || !backups || data.nodeId === backups.nodeId) return true;
     await control.moveVolume({ name: backups.name, nodeId: data.nodeId, replace: true });
     return false;
   }

@@ -3,12 +3,15 @@ import type { Service, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { isLive } from "../planner/task-facts.ts";
 import { keptVolumesFor } from "../planner/volumes/own-data.ts";
 import { followsPins, pinnedVolumesOf, usersOf } from "../planner/volumes/pins.ts";
+import { comingServices } from "../planner/volumes/sharers.ts";
+
+type Planned = Pick<Service, "id" | "spec">;
 
 /** The live tasks that mount the volume, and those that its services would create: later runs, and replicas after scaling up. */
 export function allUsersOf(view: View, name: string): VolumeUser[] {
   const tasks = usersOf(view, name);
   const owner = view.byName("service", volumeNamed(view, name)?.replica?.service ?? "");
-  const services = new Set([
+  const services = new Set<Planned>([
     ...view.listBy("service", "volume", name),
     ...tasks.flatMap(({ serviceId }) => view.get("service", serviceId) ?? []),
     ...(owner === undefined ? [] : [owner]),
@@ -16,13 +19,21 @@ export function allUsersOf(view: View, name: string): VolumeUser[] {
     ...[...view.list("service")].filter(({ spec }) =>
       localSourcesOf(spec.task).some((source) => source.includes("{{")),
     ),
+    ...unwrittenServices(view, name),
   ]);
   const coming = [...services].flatMap((service) => [...comingUsers(view, service, name)]);
   return [...tasks.filter(isLive), ...coming];
 }
 
+/** The services that mount the volume in a revision that is being deployed. */
+function* unwrittenServices(view: View, name: string): Generator<Planned> {
+  for (const stack of view.list("stack"))
+    for (const spec of comingServices(view, stack).get(name) ?? [])
+      yield { id: view.byName("service", spec.name)?.id ?? "", spec };
+}
+
 /** Slots beyond the replicas count as long as they have volumes of their own. */
-function* comingUsers(view: View, service: Service, name: string): Generator<VolumeUser> {
+function* comingUsers(view: View, service: Planned, name: string): Generator<VolumeUser> {
   const { id: serviceId, spec } = service;
   if (spec.mode.type.startsWith("global") || !followsPins(service)) return;
   const replicas = spec.mode.type === "replicated" ? spec.mode.replicas : 1;

@@ -3,7 +3,7 @@ import { advance } from "../../src/stacks/advance.ts";
 import { setNode } from "../../src/volumes/writes.ts";
 import { idOf } from "../support/samples.ts";
 import { app, named, on, StagedData } from "./staged-data.ts";
-import { stack, type StagedStack } from "./staged-stack.ts";
+import { after, job, service, stack, type StagedStack } from "./staged-stack.ts";
 
 let data: StagedData;
 let staged: StagedStack;
@@ -80,6 +80,35 @@ test("the plan says that a new volume starts empty, and names the nodes that may
   expect((await data.plan(shop())).warnings).toEqual([
     expect.stringContaining("cannot be asked: b runs an earlier release; c is not ready"),
   ]);
+});
+
+describe("a scheduled job with two volumes", () => {
+  const mounts = [named("rows"), { ...named("dumps"), target: "/dumps" }];
+  const backup = (more = {}) =>
+    job("backup", "1", {
+      labels: { "waggle.schedule": "*/60 * * * *", "waggle.pin-volumes": "true" },
+      container: { image: "app", mounts },
+      ...more,
+    });
+
+  test("is refused if they are on two nodes", async () => {
+    await data.put("rows", { a: 5 });
+    await data.put("dumps", { b: 7 });
+    const refusal =
+      "service backup can run on no node: it needs volume rows on a and volume dumps on b. Nothing changed." +
+      " Bring them to one node: `swarm-node volume move dumps a`.";
+    await expect(data.plan(stack([backup()]))).rejects.toThrow(refusal);
+    await expect(staged.submit(stack([backup()]))).rejects.toThrow(refusal);
+  });
+
+  test("counts for a move before its deployment has written it", async () => {
+    await data.put("rows", { a: 5 });
+    await data.put("dumps", { a: 7 });
+    await staged.submit(stack([service("db", "slow"), backup(after("db", "healthy"))]));
+    expect(staged.service("backup")).toBeUndefined();
+    await staged.swarm.api.moveVolume({ name: "rows", nodeId: idOf("b") });
+    expect((await staged.swarm.api.getVolume("dumps")).volume.move?.toNodeId).toBe(idOf("b"));
+  });
 });
 
 test("an external volume must exist, and its node is told so", async () => {

@@ -1,5 +1,5 @@
 import { localSourcesOf, NO_RESOURCES, STACK_LABEL } from "@waggle/swarm-state";
-import type { Revision, ServiceSpec, View, VolumeUser } from "@waggle/swarm-state";
+import type { Revision, ServiceSpec, Stack, View, VolumeUser } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
 import type { NodeFilter } from "../node-filters.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
@@ -14,7 +14,7 @@ export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] 
   const { view } = pins;
   const isNew = (name: string): boolean => pins.homeOf(name).nodeIds.length === 0;
   const sources = new Set(localSourcesOf(task.spec).filter(isNew));
-  const coming = comingServices(view, task);
+  const coming = comingServices(view, view.byName("stack", task.service.labels[STACK_LABEL] ?? ""));
   const specs = new Map([[task.service.name, task.spec]]);
   const filters: NodeFilter[] = [];
   // The set grows while it is read.
@@ -60,8 +60,8 @@ type UsersByVolume = ReadonlyMap<string, readonly ServiceSpec[]>;
 const usersInRevision = new WeakMap<Revision, UsersByVolume>();
 
 /** A deployment writes its services one after the other, so some do not exist yet. */
-function comingServices(view: View, { service }: VolumeUser): UsersByVolume {
-  const { deployment } = view.byName("stack", service.labels[STACK_LABEL] ?? "") ?? {};
+export function comingServices(view: View, stack: Stack | undefined): UsersByVolume {
+  const deployment = stack?.deployment;
   const revision =
     deployment?.state === "deploying" ? view.get("revision", deployment.revisionId) : undefined;
   if (revision === undefined) return new Map();

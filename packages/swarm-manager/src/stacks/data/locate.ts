@@ -9,6 +9,7 @@ import { type Pin, VolumePins } from "../../planner/volumes/pins.ts";
 import { NAMED_NODES_MAX } from "../../explain/limits.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
 import { type Place, placesOf } from "./places.ts";
+import { requireTogether } from "./together.ts";
 
 /** What the nodes said about data that has no pin yet. */
 export interface Located {
@@ -23,7 +24,8 @@ interface Finding {
 
 /**
  * Finds the node of each place that the state leaves open: a volume with several copies, and a path of the host.
- * @throws ControlError `failed-precondition` if an external volume is missing, or several copies have data.
+ * @throws ControlError `failed-precondition` if an external volume is missing, several copies have data, or a replica's
+ * data are on several nodes.
  */
 export async function locateData(
   asker: Asker,
@@ -55,6 +57,7 @@ export async function locateData(
     homes.plan(pin);
     pins.push(pin);
   }
+  requireTogether(homes, places);
   return { pins, warnings };
 }
 

@@ -11,6 +11,11 @@ import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
 import { followsPins, wantsPins } from "../../planner/volumes/pins.ts";
 import { PLANNED_REPLICAS_MAX } from "../../volumes/limits.ts";
 
+/** A stand-in for a task that a revision will have. */
+export interface Replica extends VolumeUser {
+  readonly service: ServiceSpec;
+}
+
 /** A volume or a path of the host in which a revision keeps data. */
 export interface Place {
   /** The name of its pin. */
@@ -21,7 +26,7 @@ export interface Place {
   /** Not if its services are global, or have opted out. */
   readonly getsPin: boolean;
   /** One replica of each service that mounts it. */
-  readonly users: readonly [VolumeUser, ...VolumeUser[]];
+  readonly users: readonly [Replica, ...Replica[]];
 }
 
 /** The places of a revision, in the order of its services. The volumes of an image are known once a task has had them. */
@@ -29,7 +34,7 @@ export function placesOf(view: View, { services }: RevisionSpec): Place[] {
   const places = new Map<string, Place>();
   for (const { spec } of services)
     for (const replica of replicasOf(view, spec))
-      for (const place of placesOfReplica(view, spec, replica)) {
+      for (const place of placesOfReplica(view, replica)) {
         const known = places.get(place.name);
         if (known?.users.some(({ service }) => service.name === spec.name) === true) continue;
         places.set(place.name, {
@@ -41,8 +46,14 @@ export function placesOf(view: View, { services }: RevisionSpec): Place[] {
   return [...places.values()];
 }
 
-function placesOfReplica(view: View, spec: ServiceSpec, replica: VolumeUser): Place[] {
-  const follows = !spec.mode.type.startsWith("global") && followsPins({ spec });
+/** Whether pins decide where the tasks of the service run. */
+export function isPlacedByPins(spec: ServiceSpec): boolean {
+  return !spec.mode.type.startsWith("global") && followsPins({ spec });
+}
+
+function placesOfReplica(view: View, replica: Replica): Place[] {
+  const { service: spec } = replica;
+  const follows = isPlacedByPins(spec);
   const external = externalSourcesOf(spec.task);
   const kept = (replica.keptVolumes ?? []).map(({ name }) => name);
   const users = [replica] as const;
@@ -69,8 +80,8 @@ function placesOfReplica(view: View, spec: ServiceSpec, replica: VolumeUser): Pl
   return [...volumes, ...paths];
 }
 
-/** Stand-ins for the tasks that the service will have. A service without replicas has the data of its first one. */
-function replicasOf(view: View, spec: ServiceSpec): VolumeUser[] {
+/** A service without replicas has the data of its first one. */
+function replicasOf(view: View, spec: ServiceSpec): Replica[] {
   const { mode, task } = spec;
   const live = view.byName("service", spec.name);
   const isReplicated = mode.type === "replicated";
