@@ -99,6 +99,9 @@ describe("a scheduled job with two volumes", () => {
       " Bring them to one node: `swarm-node volume move dumps a`.";
     await expect(data.plan(stack([backup()]))).rejects.toThrow(refusal);
     await expect(staged.submit(stack([backup()]))).rejects.toThrow(refusal);
+    const moved = await staged.swarm.api.moveVolume({ name: "dumps", nodeId: idOf("a") });
+    expect(moved.move).toMatchObject({ source: { nodeId: idOf("b") }, toNodeId: idOf("a") });
+    expect(await staged.deploy(stack([backup()]))).toEqual(["1 deployed"]);
   });
 
   test("counts for a move before its deployment has written it", async () => {
@@ -109,6 +112,13 @@ describe("a scheduled job with two volumes", () => {
     await staged.swarm.api.moveVolume({ name: "rows", nodeId: idOf("b") });
     expect((await staged.swarm.api.getVolume("dumps")).volume.move?.toNodeId).toBe(idOf("b"));
   });
+});
+
+test("a volume without a pin is not moved if two nodes have it", async () => {
+  await data.put("rows", { b: 5, c: 7 });
+  await expect(staged.swarm.api.moveVolume({ name: "rows", nodeId: idOf("a") })).rejects.toThrow(
+    "run `swarm-node volume move rows NODE --no-copy`",
+  );
 });
 
 test("an external volume must exist, and its node is told so", async () => {

@@ -10,6 +10,8 @@ import type { Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state"
 import { invalid, precondition } from "../../errors.ts";
 import { namedNode } from "../../explain/words.ts";
 import { byAge } from "../../planner/replicas.ts";
+import { isLive } from "../../planner/task-facts.ts";
+import { copiesOf } from "../../planner/volumes/copies.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { requireObject } from "../../require.ts";
 import { MOVES_MAX } from "../../volumes/limits.ts";
@@ -32,6 +34,7 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
   if (withoutCopy && (replaces || uploadId !== undefined))
     throw invalid("a move without a copy replaces nothing. Nothing changed.");
   const target = requireObject(tx, "node", nodeId);
+  if (uploadId === undefined && !withoutCopy) pinWhereFound(tx, name);
   const stored = volumeNamed(tx, name);
   const accepts = withoutCopy && stored !== undefined && mayBeInDoubt(tx, stored);
   if (stored?.nodeId === nodeId && uploadId === undefined && !isInPlace(stored) && !accepts) {
@@ -77,6 +80,15 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
   const unpinned = { kind: "volume", id: volumeId(name), name, nodeId: "" } as const;
   if (stored === undefined) tx.create<Volume>({ ...unpinned, sinceMs: 0, isCreated: false, move });
   else tx.update({ ...stored, move, failure: undefined });
+}
+
+/** Pins a volume that was made outside of the swarm, if only one node has it and no task uses it. */
+function pinWhereFound(tx: Transaction, name: string): void {
+  const [copy, ...others] = copiesOf(tx, name);
+  if (copy === undefined || others.length > 0 || volumeNamed(tx, name) !== undefined) return;
+  if ([...tx.listBy("task", "volume", name)].some(isLive)) return;
+  const pin = { name, nodeId: copy.node.id, sinceMs: tx.nowMs, isCreated: true };
+  tx.create<Volume>({ kind: "volume", id: volumeId(name), ...pin });
 }
 
 /** To accept such data is a move to their own node: the node checks that it has them, and the pin begins anew. */

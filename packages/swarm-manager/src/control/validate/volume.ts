@@ -13,7 +13,8 @@ import { placeOf, waysOut } from "../../volumes/ways-out.ts";
 export function notPinned(name: string): ControlError {
   return new ControlError(
     "not-found",
-    `no volume ${name} is pinned. A service pins its volumes with the label ${PIN_VOLUMES_LABEL}=true.`,
+    `no volume ${name} is pinned. A service pins its volumes with the label ${PIN_VOLUMES_LABEL}=true.` +
+      ` To pin the copy of a node yourself, run \`swarm-node volume move ${name} NODE --no-copy\`.`,
   );
 }
 
