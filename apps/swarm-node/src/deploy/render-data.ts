@@ -22,13 +22,16 @@ function subjectOf({ Kind, Name, Target, Services }: StackDataJson): string {
 }
 
 function factsOf(
-  { Pinned, Node, OtherNodes, StartsEmpty, Bytes }: StackDataJson,
-  start = "starts empty",
+  { Pinned, Node, Forecast, OtherNodes, StartsEmpty, Bytes }: StackDataJson,
+  fill: string | undefined,
 ): string[] {
+  // A fill pins the volume to the node of the plan.
+  const on = Forecast === true && fill === undefined ? "probably on" : "on";
+  const start = fill ?? "starts empty";
   const node = Pinned ? "no node yet" : "each node has its own";
   const others = Node === undefined ? "exists on" : "not used: the copy on";
   return [
-    Node === undefined ? node : `on ${Node.Hostname}`,
+    Node === undefined ? node : `${on} ${Node.Hostname}`,
     ...(StartsEmpty ? [start] : Bytes === undefined ? [] : [sizeText(Bytes)]),
     ...(OtherNodes.length === 0 ? [] : [`${others} ${OtherNodes.join(", ")}`]),
   ];

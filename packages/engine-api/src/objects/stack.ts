@@ -59,6 +59,7 @@ export function writeStackPlan({
       Services: place.services,
       Pinned: place.isPinned,
       Node: place.node && { ID: place.node.id, Hostname: visibleText(place.node.name) },
+      Forecast: place.isForecast,
       OtherNodes: place.otherNodes.map(({ name }) => visibleText(name)),
       StartsEmpty: place.startsEmpty,
       Bytes: place.bytes,

@@ -79,6 +79,8 @@ export interface StackDataJson {
   readonly Pinned: boolean;
   /** Where the data is, or would be. Absent without a pin, or if no task would be placed. */
   readonly Node?: { readonly ID: string; readonly Hostname: string } | undefined;
+  /** Whether nothing binds the data to `Node` yet, so that the scheduler may choose another one. */
+  readonly Forecast?: boolean | undefined;
   /** Host names of further nodes that have a volume of this name. */
   readonly OtherNodes: readonly string[];
   readonly StartsEmpty: boolean;

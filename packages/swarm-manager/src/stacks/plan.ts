@@ -10,11 +10,13 @@ import { explainMisfits, explainNoTask } from "../explain/preview-change.ts";
 import { Simulation } from "../explain/simulation.ts";
 import { wouldLeaveData } from "../explain/volumes.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
+import { formerUsersOf } from "../planner/volumes/filters.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../schedules/runs.ts";
 import { jobWarnings } from "./earlier-jobs.ts";
 import { describeData } from "./data/describe.ts";
 import { locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
+import { placesOf } from "./data/places.ts";
 import { findStack } from "./members.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { propose } from "./proposal.ts";
@@ -54,12 +56,12 @@ export async function planStack(
   // A trial run shows whether the tasks of a scheduled job would fit.
   for (const job of written.filter(isScheduledJob).filter(isBetweenRuns))
     fork.update((tx) => tx.update(startRun(job, { nowMs: tx.nowMs, systemMs: tx.nowMs })));
+  // Tasks that still stop with the data only delay the new ones.
+  for (const { name } of placesOf(view, proposal.content))
+    for (const task of formerUsersOf(view, name)) simulation.include(task);
   await simulation.run();
-  const section = await describeData(
-    work,
-    { before: work.stored(), after: view },
-    proposal.content,
-  );
+  const views = { before: work.stored(), after: view };
+  const section = await describeData(work, views, proposal.content, located.pins);
   for (const text of [...located.warnings, ...section.warnings]) warnings.add(text);
   if (latest?.state === "deploying" && changes.length > 0)
     warnings.add(

@@ -58,6 +58,8 @@ export interface StackData {
   readonly isPinned: boolean;
   /** Where the data are, or would be. Absent without a pin, or if no task would be placed. */
   readonly node?: NamedObject | undefined;
+  /** Whether nothing binds the data to `node` yet, so that the scheduler may choose another one. */
+  readonly isForecast?: boolean | undefined;
   /** Further nodes that have a volume of this name. */
   readonly otherNodes: readonly NamedObject[];
   readonly startsEmpty: boolean;

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from "vitest";
+import type { StackSpec } from "../../src/index.ts";
 import { advance } from "../../src/stacks/advance.ts";
 import { setNode } from "../../src/volumes/writes.ts";
 import { idOf } from "../support/samples.ts";
@@ -80,6 +81,25 @@ test("the plan says that a new volume starts empty, and names the nodes that may
   expect((await data.plan(shop())).warnings).toEqual([
     expect.stringContaining("cannot be asked: b runs an earlier release; c is not ready"),
   ]);
+});
+
+test("the node of a new volume is a forecast, unless a constraint or other data decide it", async () => {
+  const forecasts = async (spec: StackSpec) =>
+    (await data.plan(spec)).data?.map(({ isForecast }) => isForecast);
+  expect(await forecasts(shop())).toEqual([true]);
+  expect(await forecasts(shop(on("b")))).toEqual([false]);
+  await data.put("rows", { c: 5 });
+  const mounts = [named("rows"), { ...named("dumps"), target: "/dumps" }];
+  expect(await forecasts(stack([app("db", "1", mounts)]))).toEqual([false, false]);
+});
+
+test("the plan does not warn of tasks that only wait for those of a removed stack", async () => {
+  await staged.deploy(shop());
+  await data.put("rows", { a: 5 });
+  staged.swarm.stops = false;
+  await staged.swarm.api.removeStack({ name: "shop" });
+  await staged.pass(1_000);
+  expect((await data.plan(shop())).warnings).toEqual([]);
 });
 
 describe("a scheduled job with two volumes", () => {

@@ -76,6 +76,16 @@ describe("a VOLUME of the image", () => {
     expect(data.nodesOf("db")).toEqual(["a"]);
   });
 
+  test("of a global service is in the plan", async () => {
+    const at = (version: string) => stack([redis(version, { mode: { type: "global" } })]);
+    await staged.deploy(at("1"));
+    await data.put("db.0.data", { a: 1, b: 1, c: 1 });
+    expect(await data.plan(at("2"))).toMatchObject({
+      data: [{ kind: "image", target: "/data", isPinned: false, startsEmpty: false }],
+      warnings: [],
+    });
+  });
+
   test("is taken over from a task that has it as an anonymous volume", async () => {
     await staged.swarm.deploy(redis("1", { labels: { [STACK_LABEL]: "shop" } }).spec);
     const before = last()!;

@@ -1,9 +1,10 @@
-import { volumeNamed } from "@waggle/swarm-state";
+import { pinNamesOf, volumeNamed } from "@waggle/swarm-state";
 import type { RevisionSpec, View } from "@waggle/swarm-state";
 import { namedNode, nodeNames } from "../../explain/words.ts";
+import { meetsConstraints } from "../../planner/placement.ts";
 import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
 import { ownVolumesOf } from "../../planner/volumes/own-data.ts";
-import { VolumePins } from "../../planner/volumes/pins.ts";
+import { type Pin, VolumePins } from "../../planner/volumes/pins.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
 import type { StackData } from "../stack-api.ts";
 import { unknownNodesText } from "./locate.ts";
@@ -18,13 +19,17 @@ export interface DataSection {
 /**
  * Says where each place of the revision is, and what it contains.
  * @param views The state before the deployment, and after the planners have placed its tasks.
+ * @param located The pins that the deployment writes before it starts a task.
  */
 export async function describeData(
   asker: Asker,
   { before, after }: { readonly before: View; readonly after: View },
   content: RevisionSpec,
+  located: readonly Pin[],
 ): Promise<DataSection> {
   const [homesBefore, homes] = [new VolumePins(before), new VolumePins(after)];
+  const isBound = (name: string): boolean =>
+    homesBefore.homeOf(name).nodeIds.length > 0 || located.some((pin) => pin.name === name);
   const places = placesOf(after, content).map((place) => {
     const { nodeIds } = homes.homeOf(place.name);
     const nodeId = place.getsPin && nodeIds.length === 1 ? nodeIds[0] : undefined;
@@ -59,6 +64,7 @@ export async function describeData(
       services: users.map(({ service }) => service.name),
       isPinned: place.getsPin,
       node: nodeId === undefined ? undefined : namedNode(after, nodeId),
+      isForecast: nodeId !== undefined && !isBound(name) && hasChoice(after, place, isBound),
       otherNodes: others.map(({ node }) => namedNode(after, node.id)),
       startsEmpty,
       bytes: bytesOf(answer),
@@ -71,6 +77,15 @@ export async function describeData(
       `${unknown} If one of them has data of ${empty.map(({ name }) => name).join(" or ")}, do not apply this plan.`,
     );
   return { data, warnings: [...warnings, ...partedPaths(after, places)] };
+}
+
+/** Whether the first task of the place could get more than one node. */
+function hasChoice(view: View, { users }: Place, isBound: (name: string) => boolean): boolean {
+  if (users.some((user) => pinNamesOf(user).some(isBound))) return false;
+  const suitable = [...view.list("node")].filter((node) =>
+    users.every(({ spec }) => meetsConstraints(node, spec)),
+  );
+  return suitable.length > 1;
 }
 
 function problemsOf(

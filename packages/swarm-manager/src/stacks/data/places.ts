@@ -6,6 +6,7 @@ import {
   understoodVersion,
 } from "@waggle/swarm-state";
 import type { HostPath, RevisionSpec, ServiceSpec, View, VolumeUser } from "@waggle/swarm-state";
+import type { ReplicaName } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
 import { followsPins, wantsPins } from "../../planner/volumes/pins.ts";
@@ -96,10 +97,15 @@ function replicasOf(view: View, spec: ServiceSpec): Replica[] {
     .slice(0, count)
     .map((slot) => {
       const service = { id: live?.id ?? "", spec };
-      const keptVolumes = isReplicated
-        ? keptVolumesFor(view, service, { slot, nodeId: "", spec: task })
-        : undefined;
+      const replica = isReplicated ? { slot, nodeId: "" } : anyGlobalReplica(view, service.id);
+      const keptVolumes = keptVolumesFor(view, service, { ...replica, spec: task });
       const jobIteration = mode.type.endsWith("job") ? 0 : undefined;
       return { serviceId: service.id, service: spec, spec: task, slot, jobIteration, keptVolumes };
     });
+}
+
+/** The volumes of its image have the same names on all nodes. */
+function anyGlobalReplica(view: View, serviceId: string): ReplicaName {
+  const [task] = view.listBy("task", "running", serviceId);
+  return { slot: 0, nodeId: task?.nodeId ?? "" };
 }
