@@ -288,6 +288,7 @@ export {
   pathOfPin,
   pathsOverlap,
   pinNamesOf,
+  READ_PATHS_LABEL,
 } from "./objects/host-paths.ts";
 export type { HostPath } from "./objects/host-paths.ts";
 export { NODE_VOLUMES_MAX } from "./limits.ts";

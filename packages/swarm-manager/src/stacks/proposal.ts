@@ -10,6 +10,7 @@ import { ControlError, controlErrorOf, invalid, isControlError, precondition } f
 import { deepEqual } from "../internal/deep-equal.ts";
 import { checkParameters, readParameters } from "../requests.ts";
 import { validateTimes } from "../schedules/times.ts";
+import { withReadPaths } from "./data/readers.ts";
 import { fileFinder } from "./files.ts";
 import type { StackFile } from "./files.ts";
 import { STACK_SERVICES_MAX } from "./limits.ts";
@@ -71,7 +72,7 @@ async function fromSpec(context: Context, stack: string, spec: StackSpec): Promi
     checkParameters(stackServiceSchema, path, service);
     checkParameters(jobsSchema, `${path}.preStart`, service.preStart);
   }
-  const ordered = servicesInOrder(spec);
+  const ordered = withReadPaths(servicesInOrder(spec));
   for (const { spec: each } of ordered) about(`service ${each.name}`, () => routeSpecsOf(each));
   validateRoutesFit(ordered.map((service) => service.spec));
   const files: StackFile[] = [];

@@ -176,6 +176,30 @@ describe("a path of the host", () => {
     expect(nodes).toEqual(["c", "c", "c"]);
   });
 
+  test.each(["backup", "viewer"])(
+    "brings %s, which only reads it, to its writer and keeps it there",
+    async (name) => {
+      for (const path of ["/srv/db", "/srv/db/dumps"]) await data.put(path, { a: 0, b: 0, c: 0 });
+      const reader = (version: string) => app(name, version, [bound("/srv/db/dumps", true)]);
+      await staged.deploy(stack([db("1"), reader("1")]));
+      const [node = ""] = data.nodesOf("db");
+      expect(data.nodesOf(name)).toEqual([node]);
+      await crowd(node);
+      await staged.deploy(stack([db("1"), reader("2")]));
+      expect(data.nodesOf(name)).toEqual([node]);
+    },
+  );
+
+  test("leaves the replicas of a reader spread, with a warning", async () => {
+    await data.put("/srv/db", { a: 0, b: 0, c: 0 });
+    const spec = stack([db("1"), app("web", "1", [bound("/srv/db", true)], replicas(3))]);
+    expect((await data.plan(spec)).warnings).toEqual([
+      expect.stringContaining("The replicas of web read /srv/db, which another service writes"),
+    ]);
+    await staged.deploy(spec);
+    expect(data.nodesOf("web").sort()).toEqual(["a", "b", "c"]);
+  });
+
   test("prevents a move of the service's volume, which would strand it", async () => {
     await data.put("/srv/db", { a: 1 });
     await staged.deploy(

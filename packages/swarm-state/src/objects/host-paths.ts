@@ -7,7 +7,10 @@ import type { VolumeReplica } from "./volume.ts";
 const SYSTEM_PATH =
   /^\/(?:(?:proc|sys|dev|run|var\/run|lib\/modules|var\/lib\/docker|tmp\/\.X11-unix)(?:\/.*)?|etc(?:\/(?:localtime|timezone|hosts|resolv\.conf))?|tmp|var|var\/log|.*\.sock(?:et)?|)$/;
 
-/** A writable path of the host, as one replica uses it. */
+/** On a service: the read-only paths that count as its data because another service writes there, as a JSON list. */
+export const READ_PATHS_LABEL = "waggle.read-paths";
+
+/** A path of the host with data, as one replica uses it. */
 export interface HostPath {
   /** The name of its pin: `SERVICE.SLOT:PATH`. */
   readonly name: string;
@@ -34,15 +37,17 @@ export function pathsOverlap(one: string, other: string): boolean {
 }
 
 /**
- * The writable paths of the host that can be pinned. Each replica has its own pins, because the same path is another
+ * The paths of the host that can be pinned. Each replica has its own pins, because the same path is another
  * folder on each node. All tasks of a job count as one replica.
  */
 export function hostPathsOf({ spec, service, slot, jobIteration }: VolumeUser): HostPath[] {
   if (slot === 0) return [];
   const own = { service: service.name, slot: jobIteration === undefined ? slot : 1 };
   return (spec.container.mounts ?? []).flatMap((mount) => {
-    const path = dataPathOf(mount);
+    const path = dataPathOf(mount.readOnly ? { ...mount, readOnly: false } : mount);
     if (path === undefined) return [];
+    if (mount.readOnly && service.labels[READ_PATHS_LABEL]?.includes(JSON.stringify(path)) !== true)
+      return [];
     const name = `${own.service}.${own.slot}:${path}`;
     const replica = { ...own, target: mount.target };
     return name.length > SHORT_TEXT_MAX ? [] : [{ name, path, replica }];

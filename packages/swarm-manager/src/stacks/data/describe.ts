@@ -9,6 +9,7 @@ import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volume
 import type { StackData } from "../stack-api.ts";
 import { unknownNodesText } from "./locate.ts";
 import { type Place, placesOf } from "./places.ts";
+import { spreadReaderWarnings } from "./readers.ts";
 
 /** The section of a plan on data. */
 export interface DataSection {
@@ -76,7 +77,9 @@ export async function describeData(
     warnings.push(
       `${unknown} If one of them has data of ${empty.map(({ name }) => name).join(" or ")}, do not apply this plan.`,
     );
-  return { data, warnings: [...warnings, ...partedPaths(after, places)] };
+  warnings.push(...partedPaths(after, places));
+  if (after.count("node") > 1) warnings.push(...spreadReaderWarnings(content.services));
+  return { data, warnings };
 }
 
 /** Whether the first task of the place could get more than one node. */
