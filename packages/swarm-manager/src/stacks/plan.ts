@@ -13,7 +13,7 @@ import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { formerUsersOf } from "../planner/volumes/filters.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../schedules/runs.ts";
 import { jobWarnings } from "./earlier-jobs.ts";
-import { describeData } from "./data/describe.ts";
+import { describeData, leftVolumeWarnings } from "./data/describe.ts";
 import { locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
 import { placesOf } from "./data/places.ts";
@@ -62,7 +62,12 @@ export async function planStack(
   await simulation.run();
   const views = { before: work.stored(), after: view };
   const section = await describeData(work, views, proposal.content, located.pins);
-  for (const text of [...located.warnings, ...section.warnings]) warnings.add(text);
+  const removed = changes.filter(({ kind, action }) => kind === "service" && action === "remove");
+  const left = leftVolumeWarnings(
+    view,
+    removed.map(({ name }) => name),
+  );
+  for (const text of [...located.warnings, ...section.warnings, ...left]) warnings.add(text);
   if (latest?.state === "deploying" && changes.length > 0)
     warnings.add(
       `Revision ${latest.number} is still being deployed, and would ${waitsFor === undefined ? "be replaced" : "end first"}.`,

@@ -1,8 +1,10 @@
 import { mountedKey, pathOfPin, volumeId, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Service, View, Volume } from "@waggle/swarm-state";
 import type { VolumeListRequest, VolumeView } from "../control/volume-api.ts";
+import type { ReplicaName } from "../planner/replicas.ts";
 import { isLive } from "../planner/task-facts.ts";
 import { copiesOf, wouldReport } from "../planner/volumes/copies.ts";
+import { keptVolumesFor } from "../planner/volumes/own-data.ts";
 import { type Asker, bytesOf, measure } from "./measure.ts";
 import { waitingTasksOf } from "./waiting.ts";
 
@@ -60,7 +62,23 @@ export function servicesOf(view: View, name: string): Service[] {
     if (service !== undefined && (isLive(task) || service.jobStatus !== undefined))
       services.add(service);
   }
+  const keeper = keeperOf(view, name);
+  if (keeper !== undefined) services.add(keeper);
   return [...services];
+}
+
+/** The service whose next task gets this volume of its image, if it is global or scaled to 0. No task is indexed for those. */
+function keeperOf(view: View, name: string): Service | undefined {
+  const { replica } = volumeNamed(view, name) ?? {};
+  const service = view.byName("service", replica?.service ?? name.split(".0.")[0] ?? "");
+  if (service === undefined || (replica?.slot ?? 1) > 1) return undefined;
+  const { task: spec, mode } = service.spec;
+  const replicas =
+    mode.type === "global" ? [...view.tasksOfService(service.id)] : [{ slot: 1, nodeId: "" }];
+  const keeps = ({ slot, nodeId }: ReplicaName): boolean =>
+    keptVolumesFor(view, service, { slot, nodeId, spec })?.some((each) => each.name === name) ===
+    true;
+  return replicas.some(keeps) ? service : undefined;
 }
 
 /** The nodes that report the volume. For those that cannot, the pin says whether they have it. */

@@ -86,6 +86,33 @@ describe("a VOLUME of the image", () => {
     });
   });
 
+  test.each([
+    ["is scaled to 0", replicas(0), "db.1.data"],
+    ["is global", { mode: { type: "global" } }, "db.0.data"],
+  ] as const)("is listed with its service, and not deleted, if that %s", async (_, more, name) => {
+    await staged.deploy(stack([redis("1", more.mode.type === "global" ? more : {})]));
+    await data.put(name, { a: 1 });
+    await staged.deploy(stack([redis("1", more)]));
+    const { api } = staged.swarm;
+    expect(await api.listVolumes({ all: true })).toMatchObject([{ services: ["db"] }]);
+    await expect(api.removeVolume({ name })).rejects.toThrow("is mounted by db. Nothing changed");
+  });
+
+  test("of a replica that scaling down has removed can be deleted", async () => {
+    await staged.deploy(stack([redis("1", replicas(2))]));
+    await data.put("db.2.data", { b: 1 });
+    await staged.deploy(stack([redis("1")]));
+    await staged.swarm.api.removeVolume({ name: "db.2.data" });
+    expect(data.placesOf("b").size).toBe(0);
+  });
+
+  test("is named by a plan that gives its service another name", async () => {
+    await staged.deploy(stack([redis("1")]));
+    expect((await data.plan(stack([app("cache", "1", [], { image: "redis" })]))).warnings).toEqual([
+      "No service gets the data that db has in /data. They stay in volume db.1.data on a.",
+    ]);
+  });
+
   test("is taken over from a task that has it as an anonymous volume", async () => {
     await staged.swarm.deploy(redis("1", { labels: { [STACK_LABEL]: "shop" } }).spec);
     const before = last()!;

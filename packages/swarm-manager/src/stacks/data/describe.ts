@@ -122,6 +122,18 @@ function replacedVolumes(view: View, { name, path, users }: Place): string[] {
   });
 }
 
+/** A service that gets another name does not take the volumes of its image along. */
+export function leftVolumeWarnings(view: View, removed: readonly string[]): string[] {
+  return removed
+    .flatMap((service) => ownVolumesOf(view, service, 1))
+    .filter(({ isCreated }) => isCreated)
+    .map(
+      ({ name, nodeId, replica }) =>
+        `No service gets the data that ${replica?.service ?? ""} has in ${replica?.target ?? ""}.` +
+        ` They stay in volume ${name} on ${namedNode(view, nodeId).name}.`,
+    );
+}
+
 /** Under Compose, these services would see the same files. */
 function partedPaths(
   view: View,
