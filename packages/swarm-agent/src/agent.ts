@@ -355,6 +355,7 @@ class NodeAgent implements Agent {
     });
     // Tasks without a record may run too, and no assignments will come that reveal them.
     this.#worker?.expectNoOthers();
+    this.#worker?.giveUpAll();
     await this.#worker?.stopAll();
     if (this.#isRemoved && !this.#isStopping())
       this.#dependencies.apply({ type: "assignments", mode: "complete", tasks: [] });

@@ -17,6 +17,17 @@ function lastConditions(messages: readonly AgentMessage[]): readonly NodeConditi
   return described.at(-1)!.description.conditions ?? [];
 }
 
+/** An executor that has these tasks, with or without a record. */
+function holding(held: Set<string>): Executor {
+  return {
+    name: "process",
+    supports: () => true,
+    controller: () => Promise.resolve(createScriptedController()),
+    heldTaskIds: () => Promise.resolve([...held]),
+    discard: (taskId) => Promise.resolve(void held.delete(taskId)),
+  };
+}
+
 test("on a full disk, the agent has a condition, reports and stops tasks, and writes their records later", async () => {
   let isFull = false;
   const recordFiles: RecordFiles = {
@@ -80,10 +91,7 @@ test.each([
 test("leftovers are searched for repeatedly, and one that stays does not block the others", async () => {
   const held = new Set<string>();
   const executor: Executor = {
-    name: "process",
-    supports: () => true,
-    controller: () => Promise.resolve(createScriptedController()),
-    heldTaskIds: () => Promise.resolve([...held]),
+    ...holding(held),
     discard: (taskId) => {
       if (taskId === id("stuck")) return Promise.reject(new Error("EROFS"));
       held.delete(taskId);
@@ -105,14 +113,7 @@ test.each([
   "a node that was removed while it was away treats a task without a record as the others: %s",
   async (tasksWhenRemoved, left) => {
     const held = new Set([id("unrecorded")]);
-    const executor: Executor = {
-      name: "process",
-      supports: () => true,
-      controller: () => Promise.resolve(createScriptedController()),
-      heldTaskIds: () => Promise.resolve([...held]),
-      discard: (taskId) => Promise.resolve(void held.delete(taskId)),
-    };
-    const { session } = await setup({ executors: [executor], tasksWhenRemoved });
+    const { session } = await setup({ executors: [holding(held)], tasksWhenRemoved });
     const manager = await session(0);
     expect(held.size).toBe(1);
     manager.send({ type: "refused", fatal: true, reason: "node not found" });
@@ -123,14 +124,19 @@ test.each([
 
 test("an agent that stops its tasks also ends one without a record, before any assignment", async () => {
   const held = new Set([id("unrecorded")]);
-  const executor: Executor = {
-    name: "process",
-    supports: () => true,
-    controller: () => Promise.resolve(createScriptedController()),
-    heldTaskIds: () => Promise.resolve([...held]),
-    discard: (taskId) => Promise.resolve(void held.delete(taskId)),
-  };
-  const { agent } = await setup({ executors: [executor] });
+  const { agent } = await setup({ executors: [holding(held)] });
   await agent.stop({ tasks: "stop" });
   expect([...held]).toEqual([]);
+});
+
+test("a removed node records that a failed task is not wanted, so no later agent restarts it", async () => {
+  const { agent, directory, session } = await setup();
+  const manager = await session(0);
+  const task = testTask();
+  manager.accept([{ ...task, status: { ...task.status, state: "failed" } }]);
+  await untilState(agent, task.id, "failed");
+  manager.send({ type: "refused", fatal: true, reason: "node not found" });
+  await expect
+    .poll(() => readFile(join(directory, "tasks", task.id, "task.json"), "utf8"))
+    .toContain('"desiredState":"shutdown"');
 });

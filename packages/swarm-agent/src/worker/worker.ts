@@ -179,6 +179,13 @@ export class Worker {
     await Promise.all(this.#allRunners().map((runner) => runner.stop()));
   }
 
+  /** Records that no task is wanted. Otherwise a later agent without managers would restart those that had failed. */
+  giveUpAll(): void {
+    for (const runner of this.#runners.values())
+      if (runner.isWanted())
+        void this.#options.records.putTask({ ...runner.task(), desiredState: "shutdown" });
+  }
+
   /** Ends the tasks whose record was lost, without waiting for assignments. Never rejects. */
   async discardUnknown(): Promise<void> {
     await Promise.all(this.#options.executors.map((executor) => this.#clearLeftoversOf(executor)));
