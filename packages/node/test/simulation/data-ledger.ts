@@ -17,6 +17,8 @@ interface Account {
   stored: Volume | undefined;
   /** The index of the entry that last gave it another node. */
   movedAt: number;
+  /** The entry that gave it its first node. */
+  firstPin?: { readonly index: number; readonly nodeId: string };
 }
 
 /** Plays the programs that use volumes. Each must be the only writer, and must find all writes that were confirmed before. */
@@ -118,6 +120,7 @@ export class DataLedger {
     const account = this.#accountOf(volume.name);
     const { nodeId = "", move } = account.stored ?? {};
     account.stored = volume;
+    account.firstPin ??= { index: this.#index, nodeId: volume.nodeId };
     if (volume.move && !move && !view.byName("service", BACKUP)) this.hasMovedAlone = true;
     if (nodeId !== volume.nodeId) {
       account.movedAt = this.#index;
@@ -146,8 +149,7 @@ export class DataLedger {
       const isGivenUp =
         (this.#createdAt.get(task.id) ?? 0) < (account.givenUp.get(task.nodeId) ?? 0);
       if (isGivenUp || account.isAstray) continue;
-      // Only the node knows the image. If it fails before its first report, the managers know of no data.
-      if (task.service.name === CACHE && account.stored?.isCreated !== true) continue;
+      if (task.service.name === CACHE && this.#isUnreported(account, task)) continue;
       const found = tasks.volumes.contents.get(name);
       if (
         found === undefined ||
@@ -161,6 +163,12 @@ export class DataLedger {
       account.text = found + LETTERS.charAt(this.#writes++ % LETTERS.length);
       tasks.volumes.contents.set(name, account.text);
     }
+  }
+
+  /** Only the node knows the image. If it is lost before its first report, the managers know of no data, and choose another node. */
+  #isUnreported({ stored, firstPin }: Account, task: ProgramEvent["task"]): boolean {
+    if (stored?.isCreated !== true || firstPin === undefined) return true;
+    return task.nodeId !== firstPin.nodeId && (this.#createdAt.get(task.id) ?? 0) < firstPin.index;
   }
 
   #accountOf(name: string): Account {
