@@ -1,4 +1,4 @@
-// Whether a folder holds data, when neither the file nor the swarm says so. A wrong guess drops no file, and has a notice.
+// Guesses whether a folder holds data, if neither `x-folders` nor an earlier deployment decides it. A wrong guess drops no file, and has a notice.
 import type { Stats } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { basename } from "node:path";
@@ -7,7 +7,7 @@ import type { Mount } from "../../model/service.ts";
 const DATA_NAME =
   /(?:(?<!meta|test)data|\b(?:db|database|storage|state|volumes?|uploads?|downloads|media|logs?|cache|tmp|backups?|letsencrypt))$/i;
 
-/** People edit the files of such a folder, whoever owns it, and wherever it is mounted. */
+/** People edit the files of such a folder. Its owner and the target of its mount do not matter. */
 const CODE_NAME =
   /\b(?:src|site|static|public|dist|templates|scripts|migrations|dashboards|provisioning|conf\.d)$/i;
 

@@ -43,7 +43,7 @@ export class RaftRecorder {
     return RaftRecorder.#followSnapshots(new WeakRef(this), raft.id);
   }
 
-  /** The channel is global. It must not keep a node in memory that nobody stops, as in a simulation. */
+  /** The channel is global. It must not keep a node in memory that is never stopped, as in a simulation. */
   static #followSnapshots(weak: WeakRef<RaftRecorder>, raftId: number): () => void {
     const stop = (): void => void unsubscribe(SNAPSHOT_CHANNEL, onSnapshot);
     const onSnapshot = (message: unknown): void => {
