@@ -46,8 +46,9 @@ export async function runWithoutManagers(options: OutageOptions): Promise<string
   await swarm.advance(RECOVERY_MS);
   for (const [at, host] of workers.entries()) {
     for (const task of before[at]!) {
-      if (mustRun(task, host, stopped.has(host), rebooted.has(host)) && !runs(host, task))
-        fail(`without managers, task ${task.id} did not return`);
+      if (!mustRun(task, host, stopped.has(host), rebooted.has(host)) || runs(host, task)) continue;
+      const why = tasksOf(host).find(({ id }) => id === task.id)?.status.message ?? "no record";
+      fail(`without managers, task ${task.id} did not return: ${why}`);
     }
   }
   return workers.flatMap((host) => tasksOf(host).flatMap((t) => (runs(host, t) ? [t.id] : [])));

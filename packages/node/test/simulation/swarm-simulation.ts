@@ -23,6 +23,8 @@ const CONVERGENCE_MS = 240_000;
 /** After that, the state must come to rest for this time, within the time for new keys. */
 const QUIET_MS = 10_000;
 const NEW_KEYS_MS = 120_000;
+/** A node whose disk was full stores its networks again only after this time. A reboot needs them. */
+const STORE_RETRY_MS = 30_000;
 const POLL_MS = 500;
 const REPAIR_INTERVAL_MS = 2_000;
 /** After that, users try another manager: one that has crashed or stopped never answers. */
@@ -140,6 +142,7 @@ class Run {
   }
 
   async #checkOutage(): Promise<void> {
+    if (this.coverage.has("full disk")) await this.#advance(STORE_RETRY_MS);
     const options = { swarm: this.#swarm, random: this.#random.fork("outage"), count: this.#count };
     const running = await runWithoutManagers({ ...options, fail: this.#state.fail });
     await this.#swarm.settle(this.#troublemaker.mend());
