@@ -15,7 +15,7 @@ it("returns the output of a program, and throws all of it if the program fails",
   const print = "echo printed; echo warned >&2";
   expect(await commands.run("sh", ["-c", print], { cwd })).toBe("printed\n");
   await expect(commands.run("sh", ["-c", `${print}; exit 3`], { cwd })).rejects.toThrow(/warned/);
-  await expect(commands.run("waggle-no-such-program", [], { cwd })).rejects.toThrow(/ENOENT/);
+  await expect(commands.run("./waggle-no-such-program", [], { cwd })).rejects.toThrow(/ENOENT/);
 });
 
 it("ends programs with all processes that they started", async () => {
