@@ -2,12 +2,10 @@
  * A typed client for the API of a Waggle node.
  * @packageDocumentation
  */
-export { createClient } from "./client.ts";
-export { ClientError, isClientError } from "./errors.ts";
+export { type Client, createClient } from "./client.ts";
+export { ClientError, type ClientErrorCode, isClientError } from "./errors.ts";
 export type { Artifacts, BlobUpload } from "./artifacts.ts";
-export type { Client } from "./client.ts";
 export type { Clock } from "./clock.ts";
-export type { ClientErrorCode } from "./errors.ts";
 export type { Exec } from "./exec.ts";
 export type { Output } from "./frames.ts";
 export type { JobRunOptions, Jobs, JobWaitOptions } from "./jobs.ts";

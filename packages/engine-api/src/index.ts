@@ -2,11 +2,11 @@
  * The Docker Engine API for a swarm, so that the `docker` command and other clients can manage it.
  * @packageDocumentation
  */
-export { createEngineApi } from "./engine-api.ts";
+export { createEngineApi, type EngineApi } from "./engine-api.ts";
 export { hasStack } from "./access/access.ts";
 export { publicError, withoutCause } from "./access/public-texts.ts";
 export { EngineApiError, isEngineApiError } from "./errors.ts";
-export { createEventHistory } from "./events/event-history.ts";
+export { createEventHistory, type EventHistory, type EventKinds } from "./events/event-history.ts";
 export { API_VERSION, API_VERSION_MIN } from "./http/api-version.ts";
 export {
   CONNECTIONS_CHECK_INTERVAL_MS,
@@ -26,9 +26,7 @@ export {
   REQUEST_TIMEOUT_MS,
   URL_LENGTH_MAX,
 } from "./limits.ts";
-export type { EngineApi } from "./engine-api.ts";
-export type { HttpListeners } from "./http/server.ts";
-export type { EventHistory, EventKinds } from "./events/event-history.ts";
+export type { HttpListeners, UpgradeListener } from "./http/server.ts";
 export type { SwarmEvent } from "./events/swarm-event.ts";
 export type {
   GossipJson,
@@ -38,7 +36,6 @@ export type {
   RaftJson,
   SeriesJson,
 } from "./objects/monitoring.ts";
-export type { UpgradeListener } from "./http/server.ts";
 export type {
   ArtifactsPort,
   AttachmentsPort,

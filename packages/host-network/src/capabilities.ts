@@ -1,5 +1,4 @@
-import { ipv4Table, tableCommands } from "./core/table.ts";
-import type { TableOptions } from "./core/table.ts";
+import { ipv4Table, tableCommands, type TableOptions } from "./core/table.ts";
 import { HostNetworkError } from "./errors.ts";
 import type { HostSystem } from "./system.ts";
 import type { OverlayNetwork } from "./types.ts";

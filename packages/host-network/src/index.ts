@@ -19,8 +19,7 @@ export type { HostNetworkLogger, HostNetworkOptions, NameStandInOptions } from "
 export type { HostNetworkClock } from "./clock.ts";
 export type { HostCapabilities } from "./capabilities.ts";
 export type { HostSystem, ProgramResult, RunningProgram } from "./system.ts";
-export type { HostNetworkErrorCode } from "./errors.ts";
-export { HostNetworkError, isHostNetworkError } from "./errors.ts";
+export { HostNetworkError, type HostNetworkErrorCode, isHostNetworkError } from "./errors.ts";
 export { isDnsName, isIpAddress } from "./core/check-values.ts";
 export { createHostNetwork } from "./driver/create-host-network.ts";
 export { startNameStandIn } from "./dns/stand-in.ts";

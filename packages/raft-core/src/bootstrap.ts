@@ -1,6 +1,5 @@
 import { RaftOptionsError } from "./errors.ts";
-import { NO_NODE, logIndex, term } from "./ids.ts";
-import type { NodeId } from "./ids.ts";
+import { logIndex, NO_NODE, type NodeId, term } from "./ids.ts";
 import { ascending } from "./membership/configuration.ts";
 import { confStateFault } from "./membership/restore.ts";
 import type { InitialState } from "./raft.ts";

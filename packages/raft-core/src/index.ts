@@ -22,10 +22,9 @@ export {
   HEARTBEAT_TICKS_DEFAULT,
   INFLIGHT_APPENDS_MAX_DEFAULT,
   INFLIGHT_BYTES_MAX_DEFAULT,
+  type RaftOptions,
   UNCOMMITTED_BYTES_MAX_DEFAULT,
 } from "./options.ts";
-
-export type { RaftOptions } from "./options.ts";
 export type {
   RaftErrorCode,
   RaftErrorDetails,

@@ -5,14 +5,12 @@ import { installConfiguration } from "./consensus/switch-configuration.ts";
 import { drawElectionTimeout } from "./consensus/transitions.ts";
 import { changesFault } from "./consensus/validate.ts";
 import { RaftOptionsError, isRaftError } from "./errors.ts";
-import { NO_NODE } from "./ids.ts";
-import type { LogIndex } from "./ids.ts";
+import { type LogIndex, NO_NODE } from "./ids.ts";
 import { openLog, openVote } from "./log/open.ts";
 import { applyChange } from "./membership/changer.ts";
 import { EMPTY_CONFIGURATION, confStateOf, votersOf } from "./membership/configuration.ts";
 import { configurationOf } from "./membership/restore.ts";
-import { resolveOptions } from "./options.ts";
-import type { RaftOptions } from "./options.ts";
+import { type RaftOptions, resolveOptions } from "./options.ts";
 
 /** Creates the state of a follower from its store. @throws RaftOptionsError. */
 export function openState(options: RaftOptions): CoreState {

@@ -1,9 +1,7 @@
-import { STANDARD } from "./codec/format.ts";
-import type { WireFormat } from "./codec/format.ts";
+import { STANDARD, type WireFormat } from "./codec/format.ts";
 import type { WideIds } from "./codec/wide-ids.ts";
 import { RaftOptionsError } from "./errors.ts";
-import { isMemberId } from "./ids.ts";
-import type { LogIndex, NodeId } from "./ids.ts";
+import { isMemberId, type LogIndex, type NodeId } from "./ids.ts";
 import { PRIORITY_MAX } from "./limits.ts";
 import type { InitialState } from "./raft.ts";
 import type { RaftTracer } from "./trace.ts";

@@ -1,6 +1,5 @@
 import type { CoreState } from "./consensus/state.ts";
-import { APPEND_THREAD, APPLY_THREAD } from "./ids.ts";
-import type { LogIndex, Term } from "./ids.ts";
+import { APPEND_THREAD, APPLY_THREAD, type LogIndex, type Term } from "./ids.ts";
 import type { Message } from "./messages.ts";
 import type { Ready } from "./ready.ts";
 import type { StorageAppendResponse, StorageRequest } from "./storage-messages.ts";

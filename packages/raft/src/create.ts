@@ -1,9 +1,7 @@
-import type { InitialState } from "@waggle/raft-core";
+import { bootstrapState, createRaftCore, type InitialState, NO_NODE } from "@waggle/raft-core";
 import type { RaftNode } from "./node.ts";
 import type { RaftStore } from "@waggle/raft-storage";
-import type { RaftNodeOptions, ResolvedOptions } from "./options.ts";
-import { bootstrapState, createRaftCore, NO_NODE } from "@waggle/raft-core";
-import { resolveOptions } from "./options.ts";
+import { type RaftNodeOptions, type ResolvedOptions, resolveOptions } from "./options.ts";
 import { restoreNewest } from "./replica/applier.ts";
 import { checkLogComplete } from "./replica/lost-log.ts";
 import { Replica } from "./replica/replica.ts";

@@ -4,10 +4,15 @@
  */
 export { createRaftNode } from "./create.ts";
 export { recoverGroup, restoreGroup } from "./recovery.ts";
-export { systemClock } from "./clock.ts";
+export { type Clock, systemClock } from "./clock.ts";
 export { RaftNodeError, isRaftNodeError } from "./errors.ts";
-export { createPeerTransport } from "./network/peer-transport.ts";
-export { createAddressBook } from "./network/address-book.ts";
+export {
+  type BookTransportOptions,
+  createPeerTransport,
+  type PeerTransport,
+  type PeerTransportOptions,
+} from "./network/peer-transport.ts";
+export { type AddressBook, createAddressBook } from "./network/address-book.ts";
 export { FORWARD_PROTOCOL, RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "./network/connection.ts";
 export { NO_NODE, nodeId } from "@waggle/raft-core";
 export {
@@ -40,8 +45,6 @@ export {
   STOP_TRANSFER_MS,
   TURN_BYTES_MAX_LIMIT,
 } from "./limits.ts";
-
-export type { Clock } from "./clock.ts";
 export type {
   RaftCoreSettings,
   RaftLogger,
@@ -57,12 +60,6 @@ export type {
   RestoreGroupOptions,
 } from "./recovery.ts";
 export type { Dial, RaftTransport } from "./transport.ts";
-export type { AddressBook } from "./network/address-book.ts";
-export type {
-  BookTransportOptions,
-  PeerTransport,
-  PeerTransportOptions,
-} from "./network/peer-transport.ts";
 export type { PeerConnection } from "./network/connection.ts";
 export type { AppliedEntry, ResultOf, StateMachine } from "./state-machine.ts";
 export type { Applied } from "./replica/proposals.ts";

@@ -1,11 +1,10 @@
-import type { Clock } from "./clock.ts";
+import { type Clock, systemClock } from "./clock.ts";
 import type { NodeId, RaftTracer } from "@waggle/raft-core";
 import type { ElectionSettings } from "./node.ts";
 import type { Dial, RaftTransport } from "./transport.ts";
 import type { Metrics } from "./metrics.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { StateMachine } from "./state-machine.ts";
-import { systemClock } from "./clock.ts";
 import { RaftNodeError } from "./errors.ts";
 import {
   APPLY_QUEUE_BYTES_MAX_DEFAULT,

@@ -10,14 +10,13 @@ import type {
   StaleRead,
 } from "./node.ts";
 import type { ConfState, NodeId } from "@waggle/raft-core";
-import type { ProposalPlace } from "./errors.ts";
+import { type ProposalPlace, RaftNodeError } from "./errors.ts";
 import type { PeerConnection } from "./network/connection.ts";
 import type { RaftNodeListener } from "./events.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { RaftTransport } from "./transport.ts";
 import type { Replica } from "./replica/replica.ts";
 import { atMost } from "./clock.ts";
-import { RaftNodeError } from "./errors.ts";
 import {
   FAREWELL_ELECTIONS,
   LEADER_TIMEOUT_MS_DEFAULT,

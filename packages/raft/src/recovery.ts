@@ -1,11 +1,9 @@
-import type { NodeId } from "@waggle/raft-core";
+import { logIndex, NO_NODE, type NodeId, term } from "@waggle/raft-core";
 import type { RaftStore, StoredState } from "@waggle/raft-storage";
-import type { Clock } from "./clock.ts";
+import { type Clock, systemClock } from "./clock.ts";
 import type { Applied } from "./replica/proposals.ts";
 import type { AppliedEntry, StateMachine } from "./state-machine.ts";
-import { logIndex, NO_NODE, term } from "@waggle/raft-core";
 import { confChangeOf } from "@waggle/raft-core/codec";
-import { systemClock } from "./clock.ts";
 import { isRaftNodeError, RaftNodeError } from "./errors.ts";
 import { RECOVERY_GAP_DEFAULT, RECOVERY_TURN_MS } from "./limits.ts";
 import { checkInteger } from "./options.ts";

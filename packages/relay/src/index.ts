@@ -3,7 +3,7 @@
  * restarts.
  * @packageDocumentation
  */
-export type { RelayErrorCode } from "./errors.ts";
+export { isRelayError, RelayError, type RelayErrorCode } from "./errors.ts";
 export type { HostCertificate, Route, RouteStats } from "./http-types.ts";
 export type { RelayLogger, RelayOptions } from "./options.ts";
 export type { Relay } from "./relay.ts";
@@ -22,5 +22,4 @@ export type {
 } from "./types.ts";
 
 export { createRelay } from "./control/controller.ts";
-export { isRelayError, RelayError } from "./errors.ts";
 export { LATENCY_BOUNDS_MS } from "./http-types.ts";

@@ -3,9 +3,9 @@
  * histories. No platform and no imports. The same seed gives exactly the same history.
  * @packageDocumentation
  */
-export { createSimulatedDisk } from "./disk.ts";
+export { createSimulatedDisk, type SimulatedDisk, type SimulatedDiskOptions } from "./disk.ts";
 export { drawFaultPlan, noFaults, noNetworkFaults } from "./fault-plan.ts";
-export { createHistory } from "./history.ts";
+export { createHistory, type History } from "./history.ts";
 export { InvariantError } from "./internal/assert.ts";
 export {
   eventsMaxDefault,
@@ -14,15 +14,13 @@ export {
   historyLinesMaxDefault,
   linearizationStatesMaxDefault,
 } from "./limits.ts";
-export { checkLinearizable } from "./linearizability/check.ts";
+export { checkLinearizable, type Verdict } from "./linearizability/check.ts";
 export { mapModel, registerModel, versionedStoreModel } from "./linearizability/models.ts";
 export { createPacketSimulator } from "./packet-simulator.ts";
-export { createRandom } from "./prng.ts";
+export { createRandom, type Random } from "./prng.ts";
 export { runSeeds } from "./runner.ts";
-export { createScheduler } from "./scheduler.ts";
-export { createVirtualClock } from "./virtual-clock.ts";
-
-export type { SimulatedDisk, SimulatedDiskOptions } from "./disk.ts";
+export { createScheduler, type Scheduler, type SchedulerOptions } from "./scheduler.ts";
+export { createVirtualClock, type VirtualClock } from "./virtual-clock.ts";
 export type {
   DiskFaults,
   FaultPlan,
@@ -30,8 +28,6 @@ export type {
   NetworkFaults,
   ProcessFaults,
 } from "./fault-plan.ts";
-export type { History } from "./history.ts";
-export type { Verdict } from "./linearizability/check.ts";
 export type {
   MapInput,
   RegisterInput,
@@ -42,7 +38,4 @@ export type {
 } from "./linearizability/models.ts";
 export type { Operation, SequentialModel } from "./linearizability/operation.ts";
 export type { PacketCounts, PacketSimulator, PacketSimulatorOptions } from "./packet-simulator.ts";
-export type { Random } from "./prng.ts";
 export type { RunSeedsOptions, RunSummary, SeedFailure, SeedOutcome } from "./runner.ts";
-export type { Scheduler, SchedulerOptions } from "./scheduler.ts";
-export type { VirtualClock } from "./virtual-clock.ts";

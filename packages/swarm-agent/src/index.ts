@@ -1,12 +1,11 @@
 export { createAgent } from "./agent.ts";
-export { createSystemClock } from "./clock.ts";
+export { type AgentClock, type AgentTimer, createSystemClock } from "./clock.ts";
 export { removeAgentMemory } from "./dependencies/memory-files.ts";
 export { AgentError, ExecutorError, isAgentError, isExecutorError } from "./errors.ts";
 
 export type { Agent, AgentStopOptions } from "./agent-interface.ts";
 export type { ResumeTasks } from "./alone/restart-rules.ts";
 export type { ArtifactSource } from "./artifacts.ts";
-export type { AgentClock, AgentTimer } from "./clock.ts";
 export type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 export type { SecretsOnDisk } from "./dependencies/secrets-on-disk.ts";
 export type { AgentErrorCode, ExecutorErrorCode } from "./errors.ts";

@@ -5,17 +5,24 @@
  */
 export type { Authority, AuthorityDetails } from "./authority.ts";
 export type { CertificateRequest, RequestedKey } from "./certificate-request.ts";
-export type { Entropy } from "./entropy.ts";
-export type { IdentityErrorCode } from "./errors.ts";
+export { type Entropy, systemEntropy } from "./entropy.ts";
+export { IdentityError, type IdentityErrorCode, isIdentityError } from "./errors.ts";
 export type { HostCertificate, HostOptions } from "./host-certificate.ts";
-export type { RandomBytes } from "./ids.ts";
-export type { Invitation } from "./invitation.ts";
-export type { JoinToken } from "./join-token.ts";
+export { createObjectId, createRaftId, type RandomBytes } from "./ids.ts";
+export { formatInvitation, type Invitation, parseInvitation } from "./invitation.ts";
+export {
+  createJoinSecret,
+  equalJoinSecrets,
+  formatJoinToken,
+  joinKey,
+  type JoinToken,
+  parseJoinToken,
+} from "./join-token.ts";
 export type { IssueOptions, NodeCertificate, NodeIdentity, NodeRole } from "./node-certificate.ts";
 export type { KeyPurpose } from "./secret.ts";
-export type { TlsCredentials } from "./tls-options.ts";
-export type { CertifiedKey } from "./user-key.ts";
-export type { VerifyOptions } from "./verify.ts";
+export { type TlsCredentials, tlsOptions } from "./tls-options.ts";
+export { type CertifiedKey, createUserKey, keyHashOf } from "./user-key.ts";
+export { peerChain, type VerifyOptions, verifyPeer } from "./verify.ts";
 export {
   authorityFingerprint,
   createAuthority,
@@ -24,22 +31,11 @@ export {
   readAuthority,
 } from "./authority.ts";
 export { createCertificateRequest, readCertificateRequest } from "./certificate-request.ts";
-export { systemEntropy } from "./entropy.ts";
-export { IdentityError, isIdentityError } from "./errors.ts";
 export {
   createHostAuthority,
   issueHostCertificate,
   readHostCertificate,
 } from "./host-certificate.ts";
-export { formatInvitation, parseInvitation } from "./invitation.ts";
-export { createObjectId, createRaftId } from "./ids.ts";
-export {
-  createJoinSecret,
-  equalJoinSecrets,
-  formatJoinToken,
-  joinKey,
-  parseJoinToken,
-} from "./join-token.ts";
 export {
   AUTHORITY_BACKDATING_MS,
   AUTHORITY_VALIDITY_LEFT_MIN_MS,
@@ -61,6 +57,3 @@ export {
 export { issueCertificate, readCertificate } from "./node-certificate.ts";
 export { renewalTime } from "./renewal.ts";
 export { createSwarmSecret, deriveKey, equalSecrets, swarmFingerprint } from "./secret.ts";
-export { tlsOptions } from "./tls-options.ts";
-export { createUserKey, keyHashOf } from "./user-key.ts";
-export { peerChain, verifyPeer } from "./verify.ts";

@@ -26,27 +26,24 @@ export type {
 } from "./control/control-api.ts";
 export { createOrchestrator } from "./planner/orchestrator/orchestrator.ts";
 export type { OrchestratorOptions } from "./planner/orchestrator/orchestrator.ts";
-export { createUpdater } from "./planner/updater/updater.ts";
-export type { UpdaterOptions } from "./planner/updater/updater.ts";
+export { createUpdater, type UpdaterOptions } from "./planner/updater/updater.ts";
 export { createNodeAddressPlanner } from "./planner/node-addresses.ts";
 export { createPlanners } from "./planner/create-planners.ts";
 export { createScheduler } from "./planner/scheduler/scheduler.ts";
 export { createReaper } from "./planner/reaper.ts";
 export { isTaskDirty } from "./planner/task-dirt.ts";
-export { parseConstraint } from "./planner/constraints.ts";
-export type { Constraint } from "./planner/constraints.ts";
+export { type Constraint, parseConstraint } from "./planner/constraints.ts";
 export type { ChangedIds, Plan, PlannedChange, Planner, Reason, Wake } from "./planner/planner.ts";
-export { createPlannerLoop } from "./loop/planner-loop.ts";
-export type {
-  PlannerLoop,
-  PlannerLoopOptions,
-  PlannerRun,
-  PlannerStore,
+export {
+  createPlannerLoop,
+  type PlannerLoop,
+  type PlannerLoopOptions,
+  type PlannerRun,
+  type PlannerStore,
 } from "./loop/planner-loop.ts";
 export type { CallerCall } from "./control/methods/caller.ts";
 export type { ArtifactWrites } from "./control/methods/artifact.ts";
-export { describeCertificate } from "./certificates/describe.ts";
-export type { CertificateView } from "./certificates/describe.ts";
+export { type CertificateView, describeCertificate } from "./certificates/describe.ts";
 export type {
   AcmeRequest,
   CertificateReads,
@@ -55,10 +52,8 @@ export type {
 } from "./certificates/certificate-api.ts";
 export type { AcmeAccess, AcmePort, IssuerPort } from "./ports/issuer.ts";
 export type { RouteCertificate, RouteReads, RouteView } from "./routes/route-api.ts";
-export { ownCertificateOf } from "./routes/sites.ts";
-export type { OwnCertificate } from "./routes/sites.ts";
-export { createManager } from "./manager/manager.ts";
-export type { Manager } from "./manager/manager.ts";
+export { type OwnCertificate, ownCertificateOf } from "./routes/sites.ts";
+export { createManager, type Manager } from "./manager/manager.ts";
 export type { ManagerOptions } from "./manager/options.ts";
 export type { Grant, Promotion } from "./membership/certificate-calls.ts";
 export type { CertificateService } from "./membership/certificate-service.ts";
@@ -70,18 +65,17 @@ export type {
   SignedCertificate,
 } from "./ports/crypto.ts";
 export type { Applicant, NodeChain } from "./authority/issue.ts";
-export { isKeyOfNode } from "./authority/node-key.ts";
-export type { ProvenKey } from "./authority/node-key.ts";
+export { isKeyOfNode, type ProvenKey } from "./authority/node-key.ts";
 export type { RootRequest } from "./authority/root-rotation.ts";
 export type { EndReason } from "./manager/follow-raft.ts";
 export type { Joiner, JoinService } from "./membership/join-service.ts";
 export { createLocalRaft } from "./manager/local-raft.ts";
 export type { ManagerChannels } from "./ports/manager-channels.ts";
-export { createPeerDirectory } from "./membership/peer-directory.ts";
-export type {
-  KnownManager,
-  PeerDirectory,
-  PeerDirectoryOptions,
+export {
+  createPeerDirectory,
+  type KnownManager,
+  type PeerDirectory,
+  type PeerDirectoryOptions,
 } from "./membership/peer-directory.ts";
 export type { RaftPort, RaftPortEvent, RaftPortStatus } from "./ports/raft.ts";
 export type { JobReads, JobView, JobWrites, RunView } from "./schedules/job-api.ts";
@@ -91,17 +85,13 @@ export type { Logger } from "./logger.ts";
 export { ControlError, isControlError } from "./errors.ts";
 export type { ControlErrorCode, ControlErrorData } from "./errors.ts";
 export type { MembershipPort } from "./ports/membership.ts";
-export { createControlApi } from "./control/create-control-api.ts";
-export type { ControlApiOptions } from "./control/create-control-api.ts";
-export { createForwardingControlApi } from "./control/forwarding.ts";
-export type { ForwardingOptions } from "./control/forwarding.ts";
+export { type ControlApiOptions, createControlApi } from "./control/create-control-api.ts";
+export { createForwardingControlApi, type ForwardingOptions } from "./control/forwarding.ts";
 export { dispatchControlCall } from "./control/dispatch-call.ts";
-export { CONTROL_WRITES } from "./control/control-methods.ts";
-export type { ControlWrite } from "./control/control-methods.ts";
+export { CONTROL_WRITES, type ControlWrite } from "./control/control-methods.ts";
 export { initialiseCluster } from "./membership/initialise-cluster.ts";
 export type { InitialiseClusterOptions } from "./membership/initialise-cluster.ts";
-export { validateNewCluster } from "./control/validate/cluster.ts";
-export type { NewClusterSettings } from "./control/validate/cluster.ts";
+export { type NewClusterSettings, validateNewCluster } from "./control/validate/cluster.ts";
 export { addNode, setManagerMembership, withdrawNode } from "./membership/joining.ts";
 export { otherManagers, recoverCluster } from "./membership/recover-cluster.ts";
 export { createRoleReconciler } from "./membership/role-reconciler.ts";
@@ -139,8 +129,7 @@ export type { NodeFacts, Verdict } from "./liveness/decide.ts";
 export type { GossipPort, GossipState, Silence, Suspicion } from "./ports/gossip.ts";
 export { createNodeMonitor } from "./liveness/node-monitor.ts";
 export type { NodeMonitor, NodeMonitorOptions } from "./liveness/node-monitor.ts";
-export { LIVENESS_DEFAULTS } from "./liveness/options.ts";
-export type { LivenessOptions } from "./liveness/options.ts";
+export { LIVENESS_DEFAULTS, type LivenessOptions } from "./liveness/options.ts";
 
 /** @deprecated Renamed to {@link ChangedIds}. */
 export type Dirty = ChangedIds;

@@ -1,6 +1,5 @@
 import { assert } from "./internal/assert.ts";
-import { OBJECT_KINDS } from "./objects/object.ts";
-import type { ObjectKind, SwarmObject } from "./objects/object.ts";
+import { OBJECT_KINDS, type ObjectKind, type SwarmObject } from "./objects/object.ts";
 import type { Table } from "./tables/table.ts";
 import type { TablesOf } from "./tables/tables.ts";
 

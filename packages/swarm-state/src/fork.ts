@@ -3,8 +3,7 @@ import type { ObjectKind } from "./objects/object.ts";
 import type { Change, ChangeEvent, StateFork, Transaction, View } from "./store.ts";
 import type { Overlay } from "./tables/overlay.ts";
 import type { TableReader } from "./tables/table.ts";
-import { overlayTables } from "./tables/tables.ts";
-import type { TablesOf } from "./tables/tables.ts";
+import { overlayTables, type TablesOf } from "./tables/tables.ts";
 import { OpenTransaction } from "./transaction.ts";
 import { TablesView } from "./view.ts";
 

@@ -1,7 +1,6 @@
 import type { Change } from "./store.ts";
 import type { Overlay } from "./tables/overlay.ts";
-import { overlayTables } from "./tables/tables.ts";
-import type { TablesOf } from "./tables/tables.ts";
+import { overlayTables, type TablesOf } from "./tables/tables.ts";
 import type { TableReader } from "./tables/table.ts";
 
 /** The speculative state: the committed tables plus all transactions in flight. */

@@ -1,31 +1,29 @@
 export type { ObjectMeta, Labels, Annotations } from "./objects/meta.ts";
-export type {
-  GossipKey,
-  GossipKeyRing,
-  IssuedCertificate,
-  Issuer,
-  ManagerKey,
-  RetiredRoot,
-  Root,
-  RootRotation,
-  SwarmAuthority,
-  SwarmKeys,
-  UpgradeStage,
+export {
+  type GossipKey,
+  type GossipKeyRing,
+  type IssuedCertificate,
+  type Issuer,
+  type ManagerKey,
+  type RetiredRoot,
+  type Root,
+  type RootRotation,
+  signingRoot,
+  type SwarmAuthority,
+  type SwarmKeys,
+  type UpgradeStage,
 } from "./objects/authority.ts";
-export { signingRoot } from "./objects/authority.ts";
 export { CAUSES_SINCE } from "./objects/causes.ts";
 export type { NodeOutage, StopCause, TaskOrigin, UpdateFailure } from "./objects/causes.ts";
-export { certificateOf } from "./objects/certificate.ts";
-export type {
-  Certificate,
-  CertificateOrder,
-  CertificateProblem,
-  KeyedCertificate,
+export {
+  type Certificate,
+  certificateOf,
+  type CertificateOrder,
+  type CertificateProblem,
+  type KeyedCertificate,
 } from "./objects/certificate.ts";
-export { issuersOf } from "./objects/issuers.ts";
-export type { AcmeAccount, Issuers } from "./objects/issuers.ts";
-export { clusterOf } from "./objects/cluster.ts";
-export type { AddressPool, Cluster, ClusterSpec } from "./objects/cluster.ts";
+export { type AcmeAccount, type Issuers, issuersOf } from "./objects/issuers.ts";
+export { type AddressPool, type Cluster, clusterOf, type ClusterSpec } from "./objects/cluster.ts";
 export type {
   Availability,
   EnginePlugin,
@@ -56,14 +54,15 @@ export type {
   UpdateConfig,
   UpdateStatus,
 } from "./objects/service.ts";
-export type {
-  ContainerSpec,
-  Device,
-  FileReference,
-  FileTarget,
-  HealthCheck,
-  Privileges,
-  ResourceLimit,
+export {
+  CHOSEN_SIGTERM,
+  type ContainerSpec,
+  type Device,
+  type FileReference,
+  type FileTarget,
+  type HealthCheck,
+  type Privileges,
+  type ResourceLimit,
 } from "./objects/container-spec.ts";
 export type { AttachedContainer, Attachment } from "./objects/attachment.ts";
 export {
@@ -80,9 +79,8 @@ export type { LabelledRoutes, RouteSpec } from "./objects/route-labels.ts";
 export { routePortsOf, ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "./objects/node.ts";
 export type { RoutePorts } from "./objects/node.ts";
 export type { Site, SiteRoute } from "./session/site.ts";
-export { targetPortsOf } from "./objects/target-ports.ts";
+export { type TargetPort, targetPortsOf } from "./objects/target-ports.ts";
 export { HOST_ACCESS_FEATURE, needsHostAccess } from "./objects/host-access.ts";
-export type { TargetPort } from "./objects/target-ports.ts";
 export { CLIENT_ADDRESS_LABEL, directNetworkOf } from "./objects/client-address.ts";
 export { isScaledToZero, openRunOf, SCHEDULE_LABEL, SCHEDULES_SINCE } from "./objects/schedule.ts";
 export type { JobRun, Schedule, ScheduleSpec, SkippedTimes, TimeSpan } from "./objects/schedule.ts";
@@ -103,21 +101,19 @@ export type {
 } from "./objects/task-spec.ts";
 export {
   annotationsOf,
+  type ContainerStatus,
+  type DesiredState,
   hasEnded,
+  type KeptVolume,
+  type LocalRestarts,
   replicaNumber,
   shownDesiredState,
+  type Task,
   TASK_STATES,
   taskName,
+  type TaskState,
   taskStateRank,
-} from "./objects/task.ts";
-export type {
-  ContainerStatus,
-  DesiredState,
-  KeptVolume,
-  LocalRestarts,
-  Task,
-  TaskState,
-  TaskStatus,
+  type TaskStatus,
 } from "./objects/task.ts";
 export type { ObjectDraft, ObjectKind, ObjectOf, SwarmObject } from "./objects/object.ts";
 export type {
@@ -144,7 +140,27 @@ export {
   storedImageName,
 } from "./objects/artifact.ts";
 export type { Artifact, BlobReference } from "./objects/artifact.ts";
-export { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX } from "./limits.ts";
+export {
+  ACCUSERS_MAX,
+  BUNDLE_BYTES_MAX,
+  BUNDLE_FILES_MAX,
+  FORKS_MAX,
+  HANDLED_SPANS_MAX,
+  HOST_ROUTES_MAX,
+  IN_FLIGHT_BYTES_MAX,
+  KEPT_RUNS_MAX,
+  NODE_CONDITIONS_MAX,
+  NODE_VOLUMES_MAX,
+  OBJECT_BYTES_MAX,
+  SESSION_ITEMS_MAX,
+  SESSION_MESSAGE_BYTES_MAX,
+  SNAPSHOT_CHUNK_BYTES_MAX,
+  SNAPSHOT_OBJECTS_MAX,
+  TRANSACTION_BYTES_MAX,
+  TRANSACTION_CHANGES_MAX,
+  TRANSACTIONS_IN_FLIGHT_MAX,
+  WATCH_EVENTS_MAX,
+} from "./limits.ts";
 export { BUNDLE_MEDIA_TYPE, BUNDLES_FEATURE, bundlesOf } from "./objects/bundle.ts";
 export { ENGINE_PLATFORM_FEATURE, platformFor } from "./objects/engine-platform.ts";
 export { executorFor, imageRepository, PROCESS_IMAGE } from "./objects/executors.ts";
@@ -154,6 +170,7 @@ export type { ExecutorName } from "./objects/executors.ts";
 export { STATE_VERSION, understoodVersion } from "./objects/state-version.ts";
 export {
   addressKey,
+  type IndexName,
   jobKey,
   mountedKey,
   portKey,
@@ -166,16 +183,14 @@ export {
   findHostRoute,
   findNetworkIn,
   hasNodeAddressIn,
+  type HostRouteSearch,
 } from "./tables/subnet-index.ts";
 export { indexedView } from "./indexed-view.ts";
 export { textKeys } from "./tables/text-index.ts";
-export type { HostRouteSearch } from "./tables/subnet-index.ts";
 export type { HostRoute } from "./objects/node.ts";
 export { conditionsOf } from "./objects/node.ts";
 export { conditionConcerns, limitConditions } from "./objects/node-condition.ts";
 export type { NodeCondition, NodeConditionKind } from "./objects/node-condition.ts";
-export { HOST_ROUTES_MAX, NODE_CONDITIONS_MAX } from "./limits.ts";
-export type { IndexName } from "./tables/index-keys.ts";
 export { dependencyKey } from "./session/dependencies.ts";
 export type { Dependency, NetworkMember, NetworkService } from "./session/dependencies.ts";
 export type {
@@ -196,8 +211,7 @@ export type {
   TrustChanged,
 } from "./session/messages.ts";
 export { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
-export type { Trust } from "./session/trust.ts";
-export { isSameTrust } from "./session/trust.ts";
+export { isSameTrust, type Trust } from "./session/trust.ts";
 export { createSwarmStore } from "./create-store.ts";
 export { createLocalProposer } from "./local-proposer.ts";
 export type { LocalProposer, LocalProposerOptions } from "./local-proposer.ts";
@@ -205,22 +219,6 @@ export type { SwarmStoreOptions } from "./options.ts";
 export { isSessionCodecError, isStoreError, SessionCodecError, StoreError } from "./errors.ts";
 export type { SessionCodecErrorCode, StoreErrorCode, StoreErrorOptions } from "./errors.ts";
 export { isObjectId } from "./objects/fields.ts";
-export {
-  ACCUSERS_MAX,
-  FORKS_MAX,
-  IN_FLIGHT_BYTES_MAX,
-  OBJECT_BYTES_MAX,
-  SESSION_ITEMS_MAX,
-  SESSION_MESSAGE_BYTES_MAX,
-  SNAPSHOT_CHUNK_BYTES_MAX,
-  SNAPSHOT_OBJECTS_MAX,
-  TRANSACTION_BYTES_MAX,
-  TRANSACTION_CHANGES_MAX,
-  TRANSACTIONS_IN_FLIGHT_MAX,
-  WATCH_EVENTS_MAX,
-  HANDLED_SPANS_MAX,
-  KEPT_RUNS_MAX,
-} from "./limits.ts";
 export {
   DEFAULT_ADDRESS_POOL,
   DEFAULT_CLUSTER_NAME,
@@ -247,22 +245,20 @@ export {
 } from "./session/codec.ts";
 export { formatIpv4, macOf, parseIpv4 } from "./objects/ipv4.ts";
 export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./objects/ipv6.ts";
-export { TaskAccessError } from "./task-access.ts";
-export type {
-  ArchiveOptions,
-  Exec,
-  ExecCommand,
-  ExecOutput,
-  LogLine,
-  PathStat,
-  TaskAccess,
-  TaskAccessErrorCode,
-  TerminalSize,
+export {
+  type ArchiveOptions,
+  type Exec,
+  type ExecCommand,
+  type ExecOutput,
+  type LogLine,
+  type PathStat,
+  type TaskAccess,
+  TaskAccessError,
+  type TaskAccessErrorCode,
+  type TerminalSize,
 } from "./task-access.ts";
-export { CHOSEN_SIGTERM } from "./objects/container-spec.ts";
 export type { TemplateNode, TemplateTask } from "./templates/context.ts";
-export { TemplateError } from "./templates/errors.ts";
-export type { TemplateErrorCode } from "./templates/errors.ts";
+export { TemplateError, type TemplateErrorCode } from "./templates/errors.ts";
 export { checkFileTemplate, expandFileTemplate } from "./templates/file-templates.ts";
 export type { FileTemplateOptions } from "./templates/file-templates.ts";
 export { expandPlaceholders } from "./templates/placeholders.ts";
@@ -281,21 +277,19 @@ export {
   localVolumesOf,
   PIN_VOLUMES_LABEL,
   SHARE_VOLUMES_LABEL,
+  type VolumeUser,
 } from "./objects/local-volumes.ts";
 export {
   dataPathOf,
+  type HostPath,
   hostPathsOf,
   pathOfPin,
   pathsOverlap,
   pinNamesOf,
   READ_PATHS_LABEL,
 } from "./objects/host-paths.ts";
-export type { HostPath } from "./objects/host-paths.ts";
-export { NODE_VOLUMES_MAX } from "./limits.ts";
-export { isReportedVolume } from "./objects/node-volumes.ts";
-export type { NodeVolume, NodeVolumes } from "./objects/node-volumes.ts";
+export { isReportedVolume, type NodeVolume, type NodeVolumes } from "./objects/node-volumes.ts";
 export type { DataAccess, DataFacts } from "./data-access.ts";
-export type { VolumeUser } from "./objects/local-volumes.ts";
 export { invitedUser, ROLES, userWithKey } from "./objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
 export {
@@ -316,5 +310,4 @@ export {
 } from "./volume-files.ts";
 export { uploadName, VOLUMES_FEATURE } from "./volume-access.ts";
 export type { VolumeAccess, VolumeCopy, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
-export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
-export type { TaskUsage, UsagePoint } from "./task-usage.ts";
+export { type TaskUsage, USAGE_POINTS_MAX, USAGE_STEP_MS, type UsagePoint } from "./task-usage.ts";

@@ -1,5 +1,4 @@
-import { KINDS, OBJECT_KINDS } from "./objects/object.ts";
-import type { ObjectKind, SwarmObject } from "./objects/object.ts";
+import { KINDS, OBJECT_KINDS, type ObjectKind, type SwarmObject } from "./objects/object.ts";
 import type { View } from "./store.ts";
 import { createTables } from "./tables/tables.ts";
 import { TablesView } from "./view.ts";

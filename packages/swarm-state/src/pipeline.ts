@@ -1,5 +1,4 @@
-import { encodeEntry, eventCount } from "./codec/entry.ts";
-import type { Attribution, LogEntry } from "./codec/entry.ts";
+import { type Attribution, encodeEntry, eventCount, type LogEntry } from "./codec/entry.ts";
 import { COMPACT_SINCE, compactChange, wholeChange } from "./codec/logged-change.ts";
 import type { LoggedChange } from "./codec/logged-change.ts";
 import { StoreError } from "./errors.ts";

@@ -4,8 +4,7 @@ import { SnapshotReader } from "./codec/snapshot-reader.ts";
 import { encodeSnapshot } from "./codec/snapshot-writer.ts";
 import { StoreError } from "./errors.ts";
 import type { Table } from "./tables/table.ts";
-import { createTables } from "./tables/tables.ts";
-import type { TablesOf } from "./tables/tables.ts";
+import { createTables, type TablesOf } from "./tables/tables.ts";
 
 /** The state in a snapshot. */
 export interface RestoredState {

@@ -1,7 +1,6 @@
 import { ACTIONS_SINCE, actionSchema, type Attribution } from "./codec/entry.ts";
 import { StoreError } from "./errors.ts";
-import { jsonBytes } from "./internal/plain.ts";
-import type { PlainSize } from "./internal/plain.ts";
+import { jsonBytes, type PlainSize } from "./internal/plain.ts";
 import { OBJECT_BYTES_MAX } from "./limits.ts";
 import { isObjectKind, KINDS } from "./objects/object.ts";
 import type { ObjectDraft, ObjectKind, SwarmObject } from "./objects/object.ts";
@@ -11,8 +10,7 @@ import { validateAndMeasure } from "./objects/validate-object.ts";
 import type { Change, Transaction, UserAction } from "./store.ts";
 import { addressKey } from "./tables/index-keys.ts";
 import { nameOf } from "./tables/name-index.ts";
-import { overlayTables } from "./tables/tables.ts";
-import type { TablesOf } from "./tables/tables.ts";
+import { overlayTables, type TablesOf } from "./tables/tables.ts";
 import type { TableReader } from "./tables/table.ts";
 import { TablesView } from "./view.ts";
 

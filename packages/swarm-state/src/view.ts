@@ -1,11 +1,8 @@
 import type { ObjectKind, ObjectOf, SwarmObject } from "./objects/object.ts";
-import { taskName } from "./objects/task.ts";
-import type { Task } from "./objects/task.ts";
+import { type Task, taskName } from "./objects/task.ts";
 import type { View } from "./store.ts";
-import { searchAnnotations } from "./tables/annotation-index.ts";
-import type { AnnotationSearch } from "./tables/annotation-index.ts";
-import { replicaKey } from "./tables/index-keys.ts";
-import type { IndexName } from "./tables/index-keys.ts";
+import { type AnnotationSearch, searchAnnotations } from "./tables/annotation-index.ts";
+import { type IndexName, replicaKey } from "./tables/index-keys.ts";
 import { foldName } from "./tables/name-index.ts";
 import type { IdCursor } from "./tables/sorted-ids.ts";
 import type { TableReader } from "./tables/table.ts";

@@ -15,7 +15,7 @@ export type {
   DatagramSocket,
 } from "./transport.ts";
 export type { TransportErrorCode, TransportErrorDetails } from "./errors.ts";
-export type { TransportLimits } from "./options.ts";
+export { resolveLimits, type TransportLimits } from "./options.ts";
 export type {
   BoundPort,
   /** @deprecated Use `BoundPort`. */
@@ -24,7 +24,6 @@ export type {
 } from "./listen-and-bind.ts";
 export type { Frame, FrameDecoder, FrameDecoderLimits } from "./framing/decode.ts";
 export { TransportError, isTransportError } from "./errors.ts";
-export { resolveLimits } from "./options.ts";
 export { formatAddress, parseAddress } from "./address.ts";
 export { listenAndBind } from "./listen-and-bind.ts";
 export { isProtocolName } from "./protocol-name.ts";

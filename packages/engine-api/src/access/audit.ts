@@ -1,6 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import type { Task } from "@waggle/swarm-state";
-import { taskName } from "@waggle/swarm-state";
+import { type Task, taskName } from "@waggle/swarm-state";
 import type { EngineApiError } from "../errors.ts";
 import { shortened } from "../events/swarm-event.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";

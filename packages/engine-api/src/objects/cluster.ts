@@ -1,5 +1,4 @@
-import { DEFAULT_ADDRESS_POOL, signingRoot } from "@waggle/swarm-state";
-import type { Cluster, NodeTls } from "@waggle/swarm-state";
+import { type Cluster, DEFAULT_ADDRESS_POOL, type NodeTls, signingRoot } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { ROOT_WARNING_MS } from "../limits.ts";
 import type { TlsInfoJson } from "../types/common.ts";

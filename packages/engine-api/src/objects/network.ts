@@ -1,5 +1,4 @@
-import { ipv6AddressOf } from "@waggle/swarm-state";
-import type { Network, NetworkAddress } from "@waggle/swarm-state";
+import { ipv6AddressOf, type Network, type NetworkAddress } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import type { TextMap } from "../types/common.ts";
 import type { NetworkJson, SubnetJson, TaskNetworkJson } from "../types/objects.ts";

@@ -1,6 +1,5 @@
 // Docker's clients update a service by sending back the fields that they know. So they drop those that only Waggle has.
-import { executorFor } from "@waggle/swarm-state";
-import type { PortConfig, ServiceSpec } from "@waggle/swarm-state";
+import { executorFor, type PortConfig, type ServiceSpec } from "@waggle/swarm-state";
 
 /**
  * Restores what a posted spec has lost of the stored one. A port keeps its address with every client, because it would

@@ -1,5 +1,4 @@
-import { localSourcesOf, PIN_VOLUMES_LABEL } from "@waggle/swarm-state";
-import type { ServiceSpec } from "@waggle/swarm-state";
+import { localSourcesOf, PIN_VOLUMES_LABEL, type ServiceSpec } from "@waggle/swarm-state";
 
 /**
  * Warnings for a valid service that may not do what the user expects. Null if there are none.

@@ -1,7 +1,6 @@
 import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL, executorFor } from "@waggle/swarm-state";
 import type { ServiceSpec } from "@waggle/swarm-state";
-import { convert } from "../json/codec.ts";
-import type { Codec } from "../json/codec.ts";
+import { type Codec, convert } from "../json/codec.ts";
 import { text } from "../json/values.ts";
 
 export const stopSignal: Codec<string> = convert<string, string>(text, {

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { DEFAULT_ADDRESS_POOL, defaultClusterSpec } from "@waggle/swarm-state";
-import type { ClusterSpec } from "@waggle/swarm-state";
+import { type ClusterSpec, DEFAULT_ADDRESS_POOL, defaultClusterSpec } from "@waggle/swarm-state";
 import { unimplemented } from "../errors.ts";
 import type { Codec, Reader } from "../json/codec.ts";
 import { field, record } from "../json/record.ts";

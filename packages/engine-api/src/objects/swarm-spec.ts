@@ -1,11 +1,11 @@
 import type { CertificateAndKey } from "@waggle/swarm-manager";
 import {
+  type ClusterSpec,
   DEFAULT_NODE_CERTIFICATE_MS,
   DEFAULT_NODE_DOWN_MS,
   DEFAULT_NODE_RESTART_MS,
   DEFAULT_TASK_HISTORY_LIMIT,
 } from "@waggle/swarm-state";
-import type { ClusterSpec } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { field, record, shown } from "../json/record.ts";
 import {

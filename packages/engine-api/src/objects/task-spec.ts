@@ -1,5 +1,4 @@
-import { DEFAULT_RESTART_POLICY } from "@waggle/swarm-state";
-import type { NetworkReference, TaskSpec } from "@waggle/swarm-state";
+import { DEFAULT_RESTART_POLICY, type NetworkReference, type TaskSpec } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { type Codec, convert, isAbsent } from "../json/codec.ts";
 import { field, record, shown } from "../json/record.ts";

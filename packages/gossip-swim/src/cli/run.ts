@@ -1,5 +1,5 @@
 import type { Address } from "../address.ts";
-import type { AgentMember } from "./start-member.ts";
+import { type AgentMember, startMember } from "./start-member.ts";
 import { isSwimError } from "../errors.ts";
 import { isSocketError, type SocketErrorCode } from "../node/errors.ts";
 import { isSecurityError } from "../security/errors.ts";
@@ -7,7 +7,6 @@ import { parseArguments } from "./arguments.ts";
 import { parseCommand } from "./command.ts";
 import { eventLine, memberLine } from "./event-line.ts";
 import { HELP } from "./help.ts";
-import { startMember } from "./start-member.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** Input and output of the program. */

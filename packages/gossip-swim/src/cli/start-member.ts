@@ -1,12 +1,11 @@
 import type { AgentArguments } from "./arguments.ts";
 import type { CoreEvent, MemberEvent } from "../events.ts";
 import type { SerfEvent } from "../serf/core/member.ts";
-import type { SerfMember } from "../serf/member.ts";
+import { type SerfMember, startSerfMember } from "../serf/member.ts";
 import { addressText } from "../address.ts";
 import { startSwimMember } from "../node/member.ts";
 import { createKeyRing } from "../security/key-ring.ts";
 import { encodeTags } from "../serf/core/tags.ts";
-import { startSerfMember } from "../serf/member.ts";
 
 /** A member of either kind of cluster. */
 export interface AgentMember extends Pick<

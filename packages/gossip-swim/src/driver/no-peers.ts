@@ -1,7 +1,6 @@
-import type { Seed } from "../address.ts";
+import { addressText, type Seed } from "../address.ts";
 import type { StreamMessage } from "../codec/wire-messages.ts";
 import type { NoAnswer } from "./exchange.ts";
-import { addressText } from "../address.ts";
 import { SwimError } from "../errors.ts";
 
 const QUOTED_MAX = 200;

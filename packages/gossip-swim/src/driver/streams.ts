@@ -1,9 +1,8 @@
-import type { CodecError } from "../errors.ts";
+import { type CodecError, isCodecError } from "../errors.ts";
 import type { StreamMessage } from "../codec/wire-messages.ts";
 import type { Effect, StreamId } from "../core/effects.ts";
 import type { SwimCore } from "../swim.ts";
 import type { ClockPort, StreamConnection, StreamPort } from "./ports.ts";
-import { isCodecError } from "../errors.ts";
 import { acceptedStreamsMax } from "../limits.ts";
 import { type NoAnswer, requestOnce, serveOnce } from "./exchange.ts";
 

@@ -1,6 +1,6 @@
 import type { MemberEvent } from "../events.ts";
 import type { Member } from "../member.ts";
-import type { TableEntry } from "../table/entry.ts";
+import { isNewer, placeOf, type TableEntry } from "../table/entry.ts";
 import type { SwimDriverStatus } from "./driver.ts";
 import type { ClockPort } from "./ports.ts";
 import { isCodecError, isSwimError, SwimError } from "../errors.ts";
@@ -14,7 +14,6 @@ import { noBytes } from "../codec/bytes.ts";
 import { encodeText } from "../codec/text.ts";
 import { isInParts } from "../internal/parts-digest.ts";
 import { decodeEntries, encodeEntries, ENTRY_BYTES_MAX } from "../table/codec.ts";
-import { isNewer, placeOf } from "../table/entry.ts";
 import { hashOfPlace, TABLE_PARTS, TableStore } from "../table/store.ts";
 import { type TableChange, type TableValue, TableWatcher } from "../table/watcher.ts";
 import { createSystemClock } from "./system-clock.ts";

@@ -2,7 +2,7 @@ import type { Address } from "../address.ts";
 import type { SwimDriver } from "../driver/driver.ts";
 import type { SwimDriverOptions } from "../driver/options.ts";
 import type { SwimSocketsCounts } from "./counts.ts";
-import type { SwimSockets } from "./sockets.ts";
+import { createSwimSockets, type SwimSockets } from "./sockets.ts";
 import { createSwimDriver } from "../driver/create-driver.ts";
 import { SwimError } from "../errors.ts";
 import { ipBytes } from "../ip.ts";
@@ -11,7 +11,6 @@ import { encryptedStreamBytesMax } from "../security/limits.ts";
 import { openPacket, packetOverheadBytes, sealPacket } from "../security/packet.ts";
 import { createSecurity, type Security, type SecurityOptions } from "../security/security.ts";
 import { sealedConnection } from "./sealed-connection.ts";
-import { createSwimSockets } from "./sockets.ts";
 
 /** Options of a member of a memberlist cluster. */
 export interface SwimMemberOptions

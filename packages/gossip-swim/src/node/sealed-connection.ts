@@ -1,10 +1,9 @@
 import type { StreamConnection } from "../driver/ports.ts";
 import type { Security } from "../security/security.ts";
-import type { StreamSide } from "../security/stream.ts";
+import { sealStream, type StreamSide } from "../security/stream.ts";
 import { encodeStream } from "../codec/stream/encode-stream.ts";
 import { isSecurityError } from "../security/errors.ts";
 import { StreamOpener } from "../security/stream-opener.ts";
-import { sealStream } from "../security/stream.ts";
 
 /**
  * Adds label and encryption to a stream, for the dialer or the acceptor. If the acceptor rejects the dialer's message,

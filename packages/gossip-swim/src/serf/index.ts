@@ -2,12 +2,11 @@
  * A member of a HashiCorp Serf cluster on Node.js: tags, graceful leaves, failures, events, queries and keys.
  * @packageDocumentation
  */
-export { startSerfMember } from "./member.ts";
+export { type SerfMember, startSerfMember } from "./member.ts";
 
 export type { SerfEvent, SerfUserEvent, TaggedMember, TaggedMemberEvent } from "./core/member.ts";
 export type { SerfQuery } from "./core/queries.ts";
 export type { SerfAnswer } from "./core/questions.ts";
 export type { SerfStatus } from "./core/statuses.ts";
 export type { Tags } from "./core/tags.ts";
-export type { SerfMember } from "./member.ts";
 export type { SerfMemberOptions, SerfQueryOptions } from "./options.ts";

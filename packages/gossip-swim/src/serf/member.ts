@@ -1,7 +1,7 @@
 import type { Address } from "../address.ts";
 import type { CallOptions, SwimDriver } from "../driver/driver.ts";
 import type { CoreEvent } from "../events.ts";
-import type { SwimMember } from "../node/member.ts";
+import { startSwimMember, type SwimMember } from "../node/member.ts";
 import type { SerfEvent, TaggedMember } from "./core/member.ts";
 import type { SerfAnswer } from "./core/questions.ts";
 import type { SerfMemberOptions, SerfQueryOptions } from "./options.ts";
@@ -9,7 +9,6 @@ import { noBytes } from "../codec/bytes.ts";
 import { Listeners } from "../driver/listeners.ts";
 import { orAborted } from "../driver/or-aborted.ts";
 import { isCodecError, SwimError } from "../errors.ts";
-import { startSwimMember } from "../node/member.ts";
 import { resolveConfig } from "../options.ts";
 import { memberRetentionMs } from "./core/limits.ts";
 import { Serf } from "./core/serf.ts";

@@ -1,8 +1,7 @@
-import type { TableEntry } from "./entry.ts";
+import { isNewer, placeOf, type TableEntry } from "./entry.ts";
 import { hashOfBytes, hashOfText, mix32 } from "../internal/hash.ts";
 import { PartsDigest } from "../internal/parts-digest.ts";
 import { tableEntriesMax, tableTimeLeadMax } from "../limits.ts";
-import { isNewer, placeOf } from "./entry.ts";
 
 /** Number of groups into which keys fall by their hash. Digests compare groups. */
 export const TABLE_PARTS = 256;

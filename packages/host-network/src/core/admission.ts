@@ -6,8 +6,7 @@ import type {
   NetworkService,
   OverlayNetwork,
 } from "../types.ts";
-import type { Affected, NetworkModel } from "./model.ts";
-import { nothingAffected } from "./model.ts";
+import { type Affected, type NetworkModel, nothingAffected } from "./model.ts";
 import type { Steps } from "./steps.ts";
 
 type Item =

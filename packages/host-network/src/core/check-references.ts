@@ -1,7 +1,6 @@
 import type { Changes, NetworkChange, OverlayNetwork } from "../types.ts";
 import { invalid } from "./check-values.ts";
-import type { Subnet } from "./ipv4.ts";
-import { isHostAddress, overlap, parseIpv4, parseSubnet } from "./ipv4.ts";
+import { isHostAddress, overlap, parseIpv4, parseSubnet, type Subnet } from "./ipv4.ts";
 import { overlapIpv6, parseIpv6Subnet } from "./ipv6.ts";
 import type { NetworkModel } from "./model.ts";
 import type { Steps } from "./steps.ts";

@@ -1,5 +1,4 @@
-import type { Resource } from "./resource.ts";
-import { differsInMtu, identityOf, isSame } from "./resource.ts";
+import { differsInMtu, identityOf, isSame, type Resource } from "./resource.ts";
 import type { ResourceChange, ResourceSet } from "./resource-set.ts";
 import type { Steps } from "./steps.ts";
 

@@ -1,11 +1,9 @@
 import type { OverlayNetwork } from "../types.ts";
-import type { HostConfig } from "./config.ts";
-import { bridgeName, tunnelName } from "./config.ts";
+import { bridgeName, type HostConfig, tunnelName } from "./config.ts";
 import { endpointOf, tunnelAddress, wireGuardDevice, wireGuardName } from "./encryption.ts";
 import { canonical, isIpv6 } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
-import type { Resource } from "./resource.ts";
-import { element } from "./resource.ts";
+import { element, type Resource } from "./resource.ts";
 
 /** The resources that carry a network's frames to other hosts. */
 export function tunnelResources(network: OverlayNetwork, config: HostConfig): Resource[] {

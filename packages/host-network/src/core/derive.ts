@@ -1,13 +1,11 @@
 import type { Member, NetworkService, OverlayNetwork, PublishedPort } from "../types.ts";
-import type { HostConfig } from "./config.ts";
-import { bridgeName } from "./config.ts";
+import { bridgeName, type HostConfig } from "./config.ts";
 import { ipv6MemberResources, ipv6NetworkResources, ipv6ServiceResources } from "./derive-ipv6.ts";
 import { pathResources, tunnelResources } from "./derive-tunnels.ts";
 import { macOf } from "./ipv4.ts";
 import { isIpv6 } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
-import type { Resource } from "./resource.ts";
-import { balancerResources, element } from "./resource.ts";
+import { balancerResources, element, type Resource } from "./resource.ts";
 
 /** The resources of a network without members and services. */
 export function networkResources(network: OverlayNetwork, config: HostConfig): Resource[] {

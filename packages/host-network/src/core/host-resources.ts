@@ -1,6 +1,5 @@
 import type { Member } from "../types.ts";
-import type { Arrangements } from "./arrange.ts";
-import { arrange, arrangementsOf } from "./arrange.ts";
+import { arrange, type Arrangements, arrangementsOf } from "./arrange.ts";
 import type { HostConfig } from "./config.ts";
 import type { ServiceContext } from "./derive.ts";
 import { memberResources, networkResources, serviceResources } from "./derive.ts";

@@ -1,6 +1,5 @@
 import { isIpv6 } from "./ipv6.ts";
-import type { Resource, TableSet } from "./resource.ts";
-import { differsInMtu, isDevice } from "./resource.ts";
+import { differsInMtu, isDevice, type Resource, type TableSet } from "./resource.ts";
 import type { ResourceChange } from "./resource-set.ts";
 import type { Steps } from "./steps.ts";
 import { balancerRule, familyOf } from "./table.ts";

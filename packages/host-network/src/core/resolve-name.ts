@@ -1,10 +1,8 @@
 import type { Member, OverlayNetwork } from "../types.ts";
-import type { Asker } from "./asker.ts";
-import { networkAt } from "./asker.ts";
+import { type Asker, networkAt } from "./asker.ts";
 import { addressClaim } from "./claims.ts";
 import { mappingOf } from "./ipv6.ts";
-import type { NetworkModel } from "./model.ts";
-import { nameKey } from "./model.ts";
+import { nameKey, type NetworkModel } from "./model.ts";
 
 /** The result of a lookup. */
 export type Answer =

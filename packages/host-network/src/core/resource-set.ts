@@ -1,5 +1,4 @@
-import type { Resource } from "./resource.ts";
-import { identityOf, isSame } from "./resource.ts";
+import { identityOf, isSame, type Resource } from "./resource.ts";
 import type { Steps } from "./steps.ts";
 
 /** A resource that is added, removed or changed. */

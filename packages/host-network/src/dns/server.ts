@@ -1,11 +1,8 @@
-import { createSocket } from "node:dgram";
-import type { Socket as DatagramSocket, SocketOptions } from "node:dgram";
+import { createSocket, type Socket as DatagramSocket, type SocketOptions } from "node:dgram";
 import { once } from "node:events";
-import { createServer } from "node:net";
-import type { Server, Socket } from "node:net";
+import { createServer, type Server, type Socket } from "node:net";
 import { askerOf, mayAsk } from "../core/asker.ts";
-import type { Directory } from "../core/resolve-name.ts";
-import { resolveName } from "../core/resolve-name.ts";
+import { type Directory, resolveName } from "../core/resolve-name.ts";
 import {
   DNS_CONNECTIONS_MAX,
   DNS_CONNECTION_IDLE_MS,
@@ -14,8 +11,7 @@ import {
 } from "../limits.ts";
 import type { Forwarder } from "./forwarder.ts";
 import { frame, readFrames } from "./frames.ts";
-import type { Query } from "./message.ts";
-import { decodeQuery, encodeAnswer, encodeFailure } from "./message.ts";
+import { decodeQuery, encodeAnswer, encodeFailure, type Query } from "./message.ts";
 import { ResponseCache } from "./response-cache.ts";
 
 /** Only this host can reach this address. nftables redirects queries to the host's addresses in the networks there. */

@@ -1,5 +1,4 @@
-import { spawn } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { readFile, readdir, readlink, rm } from "node:fs/promises";
 import type { HostNetworkClock } from "../clock.ts";

@@ -1,10 +1,8 @@
-import type { HostCapabilities } from "../capabilities.ts";
-import { mustBeSupported } from "../capabilities.ts";
+import { type HostCapabilities, mustBeSupported } from "../capabilities.ts";
 import type { HostNetworkClock } from "../clock.ts";
 import { Admission } from "../core/admission.ts";
 import { invalid } from "../core/check-values.ts";
-import { bridgeName } from "../core/config.ts";
-import type { HostConfig } from "../core/config.ts";
+import { bridgeName, type HostConfig } from "../core/config.ts";
 import { obstaclesOf } from "../core/failures.ts";
 import { HostResources } from "../core/host-resources.ts";
 import { mappingOf } from "../core/ipv6.ts";

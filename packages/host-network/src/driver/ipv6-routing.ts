@@ -1,12 +1,10 @@
 import type { HostConfig } from "../core/config.ts";
-import type { Resource } from "../core/resource.ts";
-import { element } from "../core/resource.ts";
+import { element, type Resource } from "../core/resource.ts";
 import type { ResourceSet } from "../core/resource-set.ts";
 import type { HostSystem } from "../system.ts";
 import { Firewall } from "./firewall.ts";
 import { startForwarding, stopForwarding } from "./forwarding.ts";
-import type { Underlay } from "./underlay.ts";
-import { findUplinks } from "./underlay.ts";
+import { findUplinks, type Underlay } from "./underlay.ts";
 
 const FORWARDING = "net/ipv6/conf/all/forwarding";
 

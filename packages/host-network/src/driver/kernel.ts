@@ -1,14 +1,10 @@
 import { portLines } from "../core/bridge-ports.ts";
 import type { HostConfig } from "../core/config.ts";
 import { wireGuardPrefix } from "../core/encryption.ts";
-import type { Plan } from "../core/plan.ts";
-import { planOf } from "../core/plan.ts";
-import type { Link } from "../core/read-links.ts";
-import { parseLinks, readLinks } from "../core/read-links.ts";
-import type { FoundTable } from "../core/read-table.ts";
-import { readTable } from "../core/read-table.ts";
-import type { Resource } from "../core/resource.ts";
-import { isDevice } from "../core/resource.ts";
+import { type Plan, planOf } from "../core/plan.ts";
+import { type Link, parseLinks, readLinks } from "../core/read-links.ts";
+import { type FoundTable, readTable } from "../core/read-table.ts";
+import { isDevice, type Resource } from "../core/resource.ts";
 import type { TableDefinition, TableOptions } from "../core/table.ts";
 import { ipv4Table, tableCommands } from "../core/table.ts";
 import { ipv6Table } from "../core/table6.ts";

@@ -3,8 +3,7 @@ import type { HostConfig } from "../core/config.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { planOf } from "../core/plan.ts";
 import type { Link } from "../core/read-links.ts";
-import { element, identityOf } from "../core/resource.ts";
-import type { Resource } from "../core/resource.ts";
+import { element, identityOf, type Resource } from "../core/resource.ts";
 import type { ResourceChange, ResourceSet } from "../core/resource-set.ts";
 import { HostNetworkError } from "../errors.ts";
 import { ATTEMPTS_MAX, FAILURES_NAMED_MAX } from "../limits.ts";
@@ -19,8 +18,7 @@ import { Ipv6Routing } from "./ipv6-routing.ts";
 import type { Kernel } from "./kernel.ts";
 import { findMissingPrograms } from "./missing-programs.ts";
 import { runInSlices } from "./run-in-slices.ts";
-import type { Underlay } from "./underlay.ts";
-import { findUplinks } from "./underlay.ts";
+import { findUplinks, type Underlay } from "./underlay.ts";
 
 /** What a reconciler needs. */
 export interface ReconcilerParts {

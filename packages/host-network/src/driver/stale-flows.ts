@@ -1,6 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { findStaleFlows, flowsOf, readFlows } from "../core/flows.ts";
-import type { Flow } from "../core/flows.ts";
+import { findStaleFlows, type Flow, flowsOf, readFlows } from "../core/flows.ts";
 import type { Directory } from "../core/resolve-name.ts";
 import { UDP_FLOW_MARK } from "../core/table.ts";
 import { CONNTRACK_AT_ONCE_MAX } from "../limits.ts";

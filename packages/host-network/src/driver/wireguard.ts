@@ -5,8 +5,7 @@ import type { ResourceChange } from "../core/resource-set.ts";
 import { parseLinks } from "../core/read-links.ts";
 import { WIREGUARD_KEEPALIVE_SECONDS, WIREGUARD_PEERS_AT_ONCE_MAX } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
-import type { KeyPair } from "./wireguard-key.ts";
-import { keyPairOf } from "./wireguard-key.ts";
+import { type KeyPair, keyPairOf } from "./wireguard-key.ts";
 
 type Device = Extract<Resource, { readonly kind: "wireguard" }>;
 type Peer = Extract<Resource, { readonly kind: "peer" }>;

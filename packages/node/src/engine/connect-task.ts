@@ -1,5 +1,4 @@
-import { TaskAccessError } from "@waggle/swarm-state";
-import type { Task, TaskAccess } from "@waggle/swarm-state";
+import { type Task, type TaskAccess, TaskAccessError } from "@waggle/swarm-state";
 import { messageOf } from "../base/errors.ts";
 import { dialNode } from "../peer/network/dial-node.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";

@@ -1,6 +1,5 @@
 import type { EnginePorts, LogLine, LogOptions } from "@waggle/engine-api";
-import type { Task } from "@waggle/swarm-state";
-import { hasEnded, taskStateRank } from "@waggle/swarm-state";
+import { hasEnded, type Task, taskStateRank } from "@waggle/swarm-state";
 import type { Clock } from "../base/clock.ts";
 import { NodeError } from "../base/errors.ts";
 import { dialNode } from "../peer/network/dial-node.ts";

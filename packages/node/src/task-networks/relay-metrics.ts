@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { LATENCY_BOUNDS_MS } from "@waggle/relay";
-import type { Relay, RouteStats } from "@waggle/relay";
+import { LATENCY_BOUNDS_MS, type Relay, type RouteStats } from "@waggle/relay";
 import { METRICS_ANSWER_MS } from "./limits.ts";
 import { counter, type Family, gauge, type Sample } from "../base/registry.ts";
 import { routeOfId } from "./relay/sites.ts";

@@ -1,12 +1,12 @@
-import type {
-  ArtifactSource,
-  Controller,
-  Executor,
-  FileContents,
-  RunningContainer,
-  TaskContext,
+import {
+  type ArtifactSource,
+  type Controller,
+  type Executor,
+  ExecutorError,
+  type FileContents,
+  type RunningContainer,
+  type TaskContext,
 } from "@waggle/swarm-agent";
-import { ExecutorError } from "@waggle/swarm-agent";
 import type { TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { Random } from "@waggle/simkit";
 import {

@@ -1,8 +1,7 @@
 import type { ConfChangeSingle } from "../conf-change.ts";
 import { NO_NODE } from "../ids.ts";
 import { TYPES, oneOf } from "./change-type.ts";
-import { STANDARD } from "./format.ts";
-import type { WireFormat } from "./format.ts";
+import { STANDARD, type WireFormat } from "./format.ts";
 import { WireReader } from "./reader.ts";
 import { idSize, readId, readWide, wireId, writeId } from "./wide-ids.ts";
 import { EMPTY, bytesSize, writeBytes, writeUint } from "./write.ts";

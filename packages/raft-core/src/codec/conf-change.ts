@@ -1,15 +1,12 @@
 import type { ConfChange, ConfChangeSingle } from "../conf-change.ts";
 import type { Entry } from "../entry.ts";
-import { NO_NODE } from "../ids.ts";
-import type { NodeId } from "../ids.ts";
+import { NO_NODE, type NodeId } from "../ids.ts";
 import { TYPES, oneOf } from "./change-type.ts";
 import { decodeConfChangeV1 } from "./conf-change-v1.ts";
-import { STANDARD } from "./format.ts";
-import type { WireFormat } from "./format.ts";
+import { STANDARD, type WireFormat } from "./format.ts";
 import { LIST_ELEMENTS_MAX } from "./limits.ts";
 import { WireReader, checkRoom } from "./reader.ts";
-import { idSize, readId, wireId, writeId } from "./wide-ids.ts";
-import type { WideIds } from "./wide-ids.ts";
+import { idSize, readId, type WideIds, wireId, writeId } from "./wide-ids.ts";
 import { EMPTY, blockSize, bytesSize, writeBytes, writeUint } from "./write.ts";
 
 const TRANSITION = 0x08;

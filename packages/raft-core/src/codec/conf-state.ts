@@ -1,11 +1,9 @@
 import type { ConfState } from "../entry.ts";
 import type { NodeId } from "../ids.ts";
-import { STANDARD } from "./format.ts";
-import type { WireFormat } from "./format.ts";
+import { STANDARD, type WireFormat } from "./format.ts";
 import { LIST_ELEMENTS_MAX } from "./limits.ts";
 import { WireReader, checkRoom } from "./reader.ts";
-import { idSize, readId, wireId, writeId } from "./wide-ids.ts";
-import type { WideIds } from "./wide-ids.ts";
+import { idSize, readId, type WideIds, wireId, writeId } from "./wide-ids.ts";
 import { writeUint } from "./write.ts";
 
 /** Tags of the id lists when every id is a field of its own. Packed lists have wire type 2 instead. */

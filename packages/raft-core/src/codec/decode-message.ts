@@ -1,19 +1,15 @@
 import type { Entry, EntryDraft, Snapshot } from "../entry.ts";
-import { NO_NODE } from "../ids.ts";
-import type { LogIndex, Term } from "../ids.ts";
+import { type LogIndex, NO_NODE, type Term } from "../ids.ts";
 import { PRIORITY_MAX } from "../limits.ts";
 import type { Message } from "../messages.ts";
 import { readEntry } from "./entry.ts";
 import { CodecError } from "./errors.ts";
-import { STANDARD } from "./format.ts";
-import type { WireFormat } from "./format.ts";
+import { STANDARD, type WireFormat } from "./format.ts";
 import { ENTRIES_PER_MESSAGE_MAX } from "./limits.ts";
 import { MESSAGE_TYPES, TAG, TRANSFER } from "./message-fields.ts";
 import { WireReader, checkRoom } from "./reader.ts";
-import { readSnapshot, snapshotDraft } from "./snapshot.ts";
-import type { SnapshotDraft } from "./snapshot.ts";
-import { readId } from "./wide-ids.ts";
-import type { WideIds } from "./wide-ids.ts";
+import { readSnapshot, snapshotDraft, type SnapshotDraft } from "./snapshot.ts";
+import { readId, type WideIds } from "./wide-ids.ts";
 import { EMPTY } from "./write.ts";
 
 /**

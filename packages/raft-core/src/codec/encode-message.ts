@@ -1,13 +1,11 @@
 import type { AppendMessage, Message, VoteMessage } from "../messages.ts";
 import { draftsSize, writeDrafts } from "./entry-draft.ts";
 import { ENTRY_TAG, entriesSize, writeEntries } from "./entry.ts";
-import { STANDARD } from "./format.ts";
-import type { WireFormat } from "./format.ts";
+import { STANDARD, type WireFormat } from "./format.ts";
 import { fullMessageSize, writeFullMessage } from "./full-message.ts";
 import { MESSAGE_NUMBERS, TAG, TRANSFER, prioritySize, writePriority } from "./message-fields.ts";
 import { snapshotSize, writeSnapshot } from "./snapshot.ts";
-import { idSize, wireId, writeId } from "./wide-ids.ts";
-import type { WideIds } from "./wide-ids.ts";
+import { idSize, type WideIds, wireId, writeId } from "./wide-ids.ts";
 import { blockSize, bytesSize, varintSize, writeBytes, writeUint } from "./write.ts";
 
 /** Encodes a message as raftpb, into a new buffer. */

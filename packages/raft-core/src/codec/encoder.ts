@@ -1,7 +1,6 @@
 import type { Message } from "../messages.ts";
 import { encodeMessageInto, encodedMessageSize } from "./encode-message.ts";
-import { STANDARD } from "./format.ts";
-import type { WireFormat } from "./format.ts";
+import { STANDARD, type WireFormat } from "./format.ts";
 import { ENCODER_BLOCK_BYTES } from "./limits.ts";
 
 /** Encodes many small messages faster: allocating a buffer takes longer than filling it. */

@@ -1,8 +1,7 @@
 import type { Entry, EntryKind } from "../entry.ts";
 import type { LogIndex, Term } from "../ids.ts";
 import { CodecError } from "./errors.ts";
-import { STANDARD } from "./format.ts";
-import type { WireFormat } from "./format.ts";
+import { STANDARD, type WireFormat } from "./format.ts";
 import { TAG } from "./message-fields.ts";
 import { WireReader } from "./reader.ts";
 import { EMPTY, blockSize, bytesSize, varintSize, writeBytes, writeUint } from "./write.ts";

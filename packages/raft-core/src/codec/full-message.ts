@@ -4,8 +4,7 @@ import type { Message } from "../messages.ts";
 import { entriesSize, writeEntries } from "./entry.ts";
 import { MESSAGE_NUMBERS, TAG, TRANSFER, prioritySize, writePriority } from "./message-fields.ts";
 import { snapshotSize, writeSnapshot } from "./snapshot.ts";
-import { idSize, wireId, writeId } from "./wide-ids.ts";
-import type { WideIds } from "./wide-ids.ts";
+import { idSize, type WideIds, wireId, writeId } from "./wide-ids.ts";
 import { EMPTY, blockSize, bytesSize, varintSize, writeBytes, writeUint } from "./write.ts";
 
 /** All fields of a message in profile `gogo`, which also writes fields that have no meaning for the kind of message. */

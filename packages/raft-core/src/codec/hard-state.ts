@@ -1,8 +1,6 @@
 import type { HardState } from "../entry.ts";
-import type { LogIndex, Term } from "../ids.ts";
-import { NO_NODE } from "../ids.ts";
-import { STANDARD } from "./format.ts";
-import type { WireFormat } from "./format.ts";
+import { type LogIndex, NO_NODE, type Term } from "../ids.ts";
+import { STANDARD, type WireFormat } from "./format.ts";
 import { WireReader } from "./reader.ts";
 import { idSize, readId, wireId, writeId } from "./wide-ids.ts";
 import { varintSize, writeUint } from "./write.ts";

@@ -1,5 +1,4 @@
-export { CodecError, isCodecError } from "./errors.ts";
-export type { CodecErrorCode } from "./errors.ts";
+export { CodecError, type CodecErrorCode, isCodecError } from "./errors.ts";
 export {
   ENCODER_BLOCK_BYTES,
   ENTRIES_PER_MESSAGE_MAX,
@@ -7,12 +6,10 @@ export {
   LIST_ELEMENTS_MAX,
 } from "./limits.ts";
 export type { WireFormat } from "./format.ts";
-export { createWideIdTable } from "./wide-ids.ts";
-export type { WideIdTable, WideIds } from "./wide-ids.ts";
+export { createWideIdTable, type WideIds, type WideIdTable } from "./wide-ids.ts";
 export { PRESENT_EMPTY } from "./write.ts";
 export { encodeMessage, encodeMessageInto, encodedMessageSize } from "./encode-message.ts";
-export { createMessageEncoder } from "./encoder.ts";
-export type { MessageEncoder } from "./encoder.ts";
+export { createMessageEncoder, type MessageEncoder } from "./encoder.ts";
 export { decodeMessage } from "./decode-message.ts";
 export { decodeEntry, encodeEntry, encodedEntrySize } from "./entry.ts";
 export { decodeHardState, encodeHardState } from "./hard-state.ts";
@@ -24,5 +21,4 @@ export {
   encodeSnapshotMetadata,
 } from "./snapshot.ts";
 export { confChangeOf, decodeConfChange, encodeConfChange } from "./conf-change.ts";
-export { decodeConfChangeV1, encodeConfChangeV1 } from "./conf-change-v1.ts";
-export type { ConfChangeV1 } from "./conf-change-v1.ts";
+export { type ConfChangeV1, decodeConfChangeV1, encodeConfChangeV1 } from "./conf-change-v1.ts";

@@ -1,5 +1,4 @@
-import { NO_NODE } from "../ids.ts";
-import type { NodeId } from "../ids.ts";
+import { NO_NODE, type NodeId } from "../ids.ts";
 import { CodecError } from "./errors.ts";
 import type { WireReader } from "./reader.ts";
 import { varintSize, writeUint } from "./write.ts";

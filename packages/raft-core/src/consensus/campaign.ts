@@ -3,8 +3,7 @@ import { COUNTER_MAX } from "../limits.ts";
 import { votersOf } from "../membership/configuration.ts";
 import type { RaftTrace } from "../trace.ts";
 import { envelope, send } from "./outbox.ts";
-import { isPromotable } from "./state.ts";
-import type { CoreState } from "./state.ts";
+import { type CoreState, isPromotable } from "./state.ts";
 import { becomeCandidate, becomePreCandidate } from "./transitions.ts";
 
 /**

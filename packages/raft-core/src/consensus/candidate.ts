@@ -1,13 +1,11 @@
-import { NO_NODE } from "../ids.ts";
-import type { NodeId } from "../ids.ts";
+import { NO_NODE, type NodeId } from "../ids.ts";
 import type { Message, VoteResponse } from "../messages.ts";
 import { jointVote } from "../quorum/joint.ts";
 import { campaign } from "./campaign.ts";
 import { stepFollower, traceTimeoutNow } from "./follower.ts";
 import { forwardProposal, forwardRead } from "./forward.ts";
 import { broadcastAppend } from "./replicate.ts";
-import { isPromotable } from "./state.ts";
-import type { CoreState } from "./state.ts";
+import { type CoreState, isPromotable } from "./state.ts";
 import { becomeFollower, becomeLeader } from "./transitions.ts";
 
 /** Handles messages of the current term, or without a term, as a candidate or pre-candidate. */

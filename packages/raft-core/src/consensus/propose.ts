@@ -1,10 +1,8 @@
 import { confChangeOf } from "../codec/conf-change.ts";
 import type { ConfChange } from "../conf-change.ts";
 import type { EntryDraft } from "../entry.ts";
-import { RaftError, isRaftError } from "../errors.ts";
-import type { RaftErrorDetails } from "../errors.ts";
-import { NO_NODE } from "../ids.ts";
-import type { LogIndex } from "../ids.ts";
+import { isRaftError, RaftError, type RaftErrorDetails } from "../errors.ts";
+import { type LogIndex, NO_NODE } from "../ids.ts";
 import { InvariantError } from "../internal/assert.ts";
 import { entriesBytes } from "../log/entry-size.ts";
 import { applyChange } from "../membership/changer.ts";

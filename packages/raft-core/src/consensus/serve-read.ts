@@ -1,5 +1,4 @@
-import { NO_NODE } from "../ids.ts";
-import type { LogIndex } from "../ids.ts";
+import { type LogIndex, NO_NODE } from "../ids.ts";
 import { jointIndex } from "../quorum/joint.ts";
 import { envelope, send } from "./outbox.ts";
 import { isQuorumActive } from "./quorum-active.ts";

@@ -1,5 +1,4 @@
-import { NO_NODE } from "../ids.ts";
-import type { NodeId } from "../ids.ts";
+import { NO_NODE, type NodeId } from "../ids.ts";
 import type { Message, VoteMessage } from "../messages.ts";
 import { stepCandidate } from "./candidate.ts";
 import { stepFollower } from "./follower.ts";

@@ -1,5 +1,4 @@
-import { NO_NODE } from "../ids.ts";
-import type { LogIndex } from "../ids.ts";
+import { type LogIndex, NO_NODE } from "../ids.ts";
 import { confStateOf, isVoter, membersOf } from "../membership/configuration.ts";
 import type { Configuration } from "../membership/configuration.ts";
 import { advanceCommit } from "./commit.ts";

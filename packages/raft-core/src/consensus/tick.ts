@@ -2,8 +2,7 @@ import { NO_NODE } from "../ids.ts";
 import { startElection } from "./campaign.ts";
 import { isQuorumActive } from "./quorum-active.ts";
 import { broadcastHeartbeat } from "./replicate.ts";
-import { isPromotable } from "./state.ts";
-import type { CoreState } from "./state.ts";
+import { type CoreState, isPromotable } from "./state.ts";
 import { abortTransfer } from "./transfer.ts";
 import { becomeFollower } from "./transitions.ts";
 

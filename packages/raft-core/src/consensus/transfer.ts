@@ -1,6 +1,5 @@
 import type { UnsupportedTransfer } from "../errors.ts";
-import { NO_NODE } from "../ids.ts";
-import type { NodeId } from "../ids.ts";
+import { NO_NODE, type NodeId } from "../ids.ts";
 import { isVoter } from "../membership/configuration.ts";
 import type { Progress } from "../progress/progress.ts";
 import { envelope, send } from "./outbox.ts";

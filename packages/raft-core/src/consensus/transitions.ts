@@ -1,5 +1,4 @@
-import { NO_NODE } from "../ids.ts";
-import type { LogIndex, NodeId, Term } from "../ids.ts";
+import { type LogIndex, NO_NODE, type NodeId, type Term } from "../ids.ts";
 import { assert } from "../internal/assert.ts";
 import { Inflights } from "../progress/inflights.ts";
 import { Progress } from "../progress/progress.ts";

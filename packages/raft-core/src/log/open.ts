@@ -1,12 +1,10 @@
 import type { Entry } from "../entry.ts";
 import { RaftOptionsError } from "../errors.ts";
-import { NO_NODE } from "../ids.ts";
-import type { LogIndex, NodeId, Term } from "../ids.ts";
+import { type LogIndex, NO_NODE, type NodeId, type Term } from "../ids.ts";
 import { COUNTER_MAX } from "../limits.ts";
 import { confStateFault } from "../membership/restore.ts";
 import type { InitialState } from "../raft.ts";
-import { RaftLog } from "./raft-log.ts";
-import type { Anchor, LogSettings } from "./raft-log.ts";
+import { type Anchor, type LogSettings, RaftLog } from "./raft-log.ts";
 
 function damaged(why: string): RaftOptionsError {
   return new RaftOptionsError("invalid-initial-state", "initial", why);

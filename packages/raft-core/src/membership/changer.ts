@@ -1,11 +1,8 @@
 import type { ConfChange, ConfChangeSingle } from "../conf-change.ts";
-import { RaftError } from "../errors.ts";
-import type { UnsupportedChange } from "../errors.ts";
-import { NO_NODE, isMemberId } from "../ids.ts";
-import type { NodeId } from "../ids.ts";
+import { RaftError, type UnsupportedChange } from "../errors.ts";
+import { isMemberId, NO_NODE, type NodeId } from "../ids.ts";
 import { CHANGES_MAX, MEMBERS_MAX } from "../limits.ts";
-import { configurationFault, isJoint, membersOf } from "./configuration.ts";
-import type { Configuration } from "./configuration.ts";
+import { type Configuration, configurationFault, isJoint, membersOf } from "./configuration.ts";
 
 /** How a change takes effect: in one step, by entering a joint configuration, or by leaving it. */
 export type ChangeKind = "simple" | "enter-joint" | "leave-joint";

@@ -1,9 +1,7 @@
 import type { ConfState } from "../entry.ts";
 import { MEMBERS_MAX } from "../limits.ts";
-import { isMemberId } from "../ids.ts";
-import type { NodeId } from "../ids.ts";
-import { configurationFault } from "./configuration.ts";
-import type { Configuration } from "./configuration.ts";
+import { isMemberId, type NodeId } from "../ids.ts";
+import { type Configuration, configurationFault } from "./configuration.ts";
 
 function idsFault(ids: readonly NodeId[]): string | undefined {
   if (ids.length > MEMBERS_MAX) return `${ids.length} members, at most ${MEMBERS_MAX}`;

@@ -1,6 +1,5 @@
 import type { NodeId } from "../ids.ts";
-import { majorityIndex, majorityVote } from "./majority.ts";
-import type { VoteOutcome } from "./majority.ts";
+import { majorityIndex, majorityVote, type VoteOutcome } from "./majority.ts";
 
 /** The voters of both halves of a joint configuration; `outgoing` is empty in a simple one. */
 export interface JointVoters {

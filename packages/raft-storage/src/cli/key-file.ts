@@ -1,9 +1,8 @@
 import type { LogPlace } from "../file/segment/walk.ts";
 import type { RaftLogArguments, RaftLogPorts } from "./run.ts";
-import type { Vfs } from "../file/vfs/vfs.ts";
+import { readFully, type Vfs } from "../file/vfs/vfs.ts";
 import { KeyRing } from "../file/keys/key-ring.ts";
 import { createKeyProvider, type KeyProvider } from "../file/keys/provider.ts";
-import { readFully } from "../file/vfs/vfs.ts";
 import { KEY_FILE_BYTES_MAX } from "../limits.ts";
 import { UsageError } from "./usage-error.ts";
 

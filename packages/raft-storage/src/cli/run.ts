@@ -1,8 +1,7 @@
 import type { KeyProvider } from "../file/keys/provider.ts";
-import type { Vfs } from "../file/vfs/vfs.ts";
+import { systemCode, type Vfs } from "../file/vfs/vfs.ts";
 import { parseArgs } from "node:util";
 import { isRaftStoreError, type RaftStoreErrorCode } from "../errors.ts";
-import { systemCode } from "../file/vfs/vfs.ts";
 import { dump } from "./dump.ts";
 import { readKeyFile } from "./key-file.ts";
 import { HELP } from "./help.ts";

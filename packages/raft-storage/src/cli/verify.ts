@@ -1,6 +1,5 @@
 import type { RaftLogArguments, RaftLogPorts } from "./run.ts";
-import type { Recovered } from "../file/recovery.ts";
-import { recover } from "../file/recovery.ts";
+import { recover, type Recovered } from "../file/recovery.ts";
 import { openPlace } from "./key-file.ts";
 import { openSnapshotFile } from "../file/snapshot/read.ts";
 

@@ -1,5 +1,4 @@
-import type { SnapshotMetadata } from "@waggle/raft-core";
-import { logIndex, term } from "@waggle/raft-core";
+import { logIndex, type SnapshotMetadata, term } from "@waggle/raft-core";
 
 /** Type of a file in the store's directory, according to its name. */
 export type NamedFile =

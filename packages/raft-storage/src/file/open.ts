@@ -1,12 +1,10 @@
-import type { FileStoreOptions, ResolvedOptions } from "./options.ts";
+import { type FileStoreOptions, type ResolvedOptions, resolveOptions } from "./options.ts";
 import type { LogEnd } from "./segment/walk.ts";
-import type { Recovered, SegmentSummary } from "./recovery.ts";
-import type { Vfs } from "./vfs/vfs.ts";
+import { recover, type Recovered, type SegmentSummary } from "./recovery.ts";
+import { fillWithZeros, isNoRoom, reasonOf, systemCode, type Vfs, writeAgain } from "./vfs/vfs.ts";
 import { join } from "node:path";
 import { isRaftStoreError, RaftStoreError } from "../errors.ts";
 import { classify } from "./names.ts";
-import { resolveOptions } from "./options.ts";
-import { recover } from "./recovery.ts";
 import { KeyRing } from "./keys/key-ring.ts";
 import { MARK_BODY, startBody } from "./segment/items.ts";
 import { SegmentLog } from "./segment/log.ts";
@@ -17,7 +15,6 @@ import { superseded } from "./snapshot/retention.ts";
 import { SnapshotShelf } from "./snapshot/shelf.ts";
 import { type FileRaftStore, FileStore } from "./store.ts";
 import { Pace } from "./vfs/pace.ts";
-import { fillWithZeros, isNoRoom, reasonOf, systemCode, writeAgain } from "./vfs/vfs.ts";
 import { checkReached, type LogPoint, readWitness, Witness } from "./witness.ts";
 
 /**

@@ -1,10 +1,9 @@
 import type { LogEnd, LogPlace } from "./segment/walk.ts";
 import type { SnapshotFile } from "./snapshot/retention.ts";
-import type { IntactPart } from "../errors.ts";
+import { corrupt, type IntactPart, isRaftStoreError, RaftStoreError } from "../errors.ts";
 import type { SnapshotMetadata } from "@waggle/raft-core";
 import type { StoredState } from "../store.ts";
 import { join } from "node:path";
-import { corrupt, isRaftStoreError, RaftStoreError } from "../errors.ts";
 import { classify, type NamedFile, snapshotName } from "./names.ts";
 import { SEGMENT_HEADER_BYTES } from "./segment/format.ts";
 import { isEntry } from "./segment/items.ts";

@@ -6,7 +6,7 @@ import type {
   StoredState,
 } from "../store.ts";
 import type { HardState, LogIndex, SnapshotMetadata } from "@waggle/raft-core";
-import type { Body } from "./segment/items.ts";
+import { batchBytes, batchesBody, type Body, snapshotBody, startBody } from "./segment/items.ts";
 import type { KeyRing } from "./keys/key-ring.ts";
 import type { ResolvedOptions } from "./options.ts";
 import type { SegmentLog } from "./segment/log.ts";
@@ -29,7 +29,6 @@ import { Staging } from "../internal/staging.ts";
 import { BATCH_BYTES_MAX } from "../limits.ts";
 import { CommitQueue, type QueuedBatch } from "./commit-queue.ts";
 import { snapshotName } from "./names.ts";
-import { batchBytes, batchesBody, snapshotBody, startBody } from "./segment/items.ts";
 import { type SnapshotPlace, SnapshotWriter } from "./snapshot/writer.ts";
 import { isNoRoom, reasonOf } from "./vfs/vfs.ts";
 

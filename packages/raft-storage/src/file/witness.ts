@@ -1,10 +1,9 @@
-import type { Vfs, VfsFile } from "./vfs/vfs.ts";
+import { readFully, systemCode, type Vfs, type VfsFile, writeFully } from "./vfs/vfs.ts";
 import { dirname } from "node:path";
 import { RaftStoreError } from "../errors.ts";
 import { readU32, readU64, writeU32, writeU64 } from "../internal/integers.ts";
 import { crc32 } from "./crc32.ts";
 import { segmentName } from "./names.ts";
-import { readFully, systemCode, writeFully } from "./vfs/vfs.ts";
 
 /** The file: u64 sequence, u64 offset, u32 crc32 of both. Little-endian, and within one sector. */
 const WITNESS_BYTES = 20;

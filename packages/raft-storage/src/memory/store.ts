@@ -6,7 +6,7 @@ import type {
   StoredState,
 } from "../store.ts";
 import type { Entry, LogIndex, SnapshotMetadata } from "@waggle/raft-core";
-import type { MemoryStoreOptions } from "./options.ts";
+import { memoryBytesMax, type MemoryStoreOptions } from "./options.ts";
 import { RaftStoreError } from "../errors.ts";
 import {
   checkBatch,
@@ -21,7 +21,6 @@ import {
 import { readSource } from "../internal/snapshot-source.ts";
 import { Staging } from "../internal/staging.ts";
 import { BATCH_BYTES_MAX, QUEUE_LENGTH_MAX, SNAPSHOT_CHUNK_BYTES } from "../limits.ts";
-import { memoryBytesMax } from "./options.ts";
 import { SnapshotBuffer } from "./snapshot-buffer.ts";
 
 /** Creates a store in memory. It behaves like a durable store, but loses everything when the process ends. */

@@ -1,6 +1,5 @@
-import type { Entry } from "@waggle/raft-core";
+import { type Entry, logIndex, nodeId, term } from "@waggle/raft-core";
 import type { RaftStore } from "../store.ts";
-import { logIndex, nodeId, term } from "@waggle/raft-core";
 
 /** What to measure. */
 export interface AppendBenchOptions {

@@ -1,6 +1,5 @@
 import type { RaftStore, StoredState } from "../store.ts";
-import type { Entry, SnapshotMetadata } from "@waggle/raft-core";
-import { logIndex, nodeId, term } from "@waggle/raft-core";
+import { type Entry, logIndex, nodeId, type SnapshotMetadata, term } from "@waggle/raft-core";
 import { isRaftStoreError, type RaftStoreErrorCode } from "../errors.ts";
 import { assert } from "../internal/assert.ts";
 

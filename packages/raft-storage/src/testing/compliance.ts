@@ -1,7 +1,6 @@
 import type { ComplianceCase, StoreUnderTest } from "./case.ts";
-import type { HardState } from "@waggle/raft-core";
+import { type HardState, logIndex, nodeId, term } from "@waggle/raft-core";
 import type { RaftStore } from "../store.ts";
-import { logIndex, nodeId, term } from "@waggle/raft-core";
 import { assert } from "../internal/assert.ts";
 import { crc32 } from "../internal/crc32.ts";
 import { chunksOf, entriesOf, entryAt, holds, metadataAt, refuses, snapshotBytes } from "./case.ts";

@@ -1,6 +1,5 @@
 import type { AppendBatch, RaftStore } from "../store.ts";
-import type { Entry, HardState } from "@waggle/raft-core";
-import { logIndex, nodeId, term } from "@waggle/raft-core";
+import { type Entry, type HardState, logIndex, nodeId, term } from "@waggle/raft-core";
 import { crc32 } from "../internal/crc32.ts";
 import { chunksOf, entriesOf, entryAt, holds, metadataAt, snapshotBytes } from "./case.ts";
 

@@ -1,4 +1,4 @@
-import type { FaultVfs, VfsFault, VfsOperation } from "./fault-vfs.ts";
+import { createFaultVfs, type FaultVfs, type VfsFault, type VfsOperation } from "./fault-vfs.ts";
 import type { RaftStore } from "../store.ts";
 import type { Vfs } from "../file/vfs/vfs.ts";
 import { assert } from "../internal/assert.ts";
@@ -12,7 +12,6 @@ import {
   randomSteps,
   type StoreModel,
 } from "./crash-steps.ts";
-import { createFaultVfs } from "./fault-vfs.ts";
 import { randomOf } from "./seeded.ts";
 
 /** How the cases access a store that uses a {@link Vfs}. */

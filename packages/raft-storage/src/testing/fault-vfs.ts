@@ -1,6 +1,5 @@
-import type { Vfs, VfsFile } from "../file/vfs/vfs.ts";
+import { failedSync, type Vfs, type VfsFile } from "../file/vfs/vfs.ts";
 import { RaftStoreError } from "../errors.ts";
-import { failedSync } from "../file/vfs/vfs.ts";
 import { SystemError } from "./system-error.ts";
 import { Disk, type DiskFile, type Losses } from "./fault-disk.ts";
 

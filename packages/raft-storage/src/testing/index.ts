@@ -5,9 +5,8 @@
  */
 export type { AppendBenchOptions, AppendBenchResult } from "./bench.ts";
 export type { ComplianceCase, StoreUnderTest } from "./case.ts";
-export type { CrashCase, CrashSubject } from "./crash.ts";
+export { type CrashCase, crashCases, type CrashSubject, runCrashSeed } from "./crash.ts";
 export type { FaultVfs, FaultVfsOptions, VfsFault, VfsOperation } from "./fault-vfs.ts";
 export { benchAppends, fillStore } from "./bench.ts";
 export { complianceCases } from "./compliance.ts";
-export { crashCases, runCrashSeed } from "./crash.ts";
 export { createFaultVfs } from "./fault-vfs.ts";

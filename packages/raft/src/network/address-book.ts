@@ -1,6 +1,5 @@
-import type { NodeId } from "@waggle/raft-core";
+import { type NodeId, nodeId } from "@waggle/raft-core";
 import type { Address } from "@waggle/transport";
-import { nodeId } from "@waggle/raft-core";
 import { ADDRESSES_MAX } from "../limits.ts";
 
 /** The addresses of members, as one member knows them. Pass it to `createPeerTransport`. */

@@ -1,10 +1,8 @@
 import type { NodeId } from "@waggle/raft-core";
-import type { PeerConnection } from "./connection.ts";
-import type { LinkPorts } from "./peer-link.ts";
+import { FORWARD_PROTOCOL, type PeerConnection } from "./connection.ts";
+import { dialPeer, firstFrame, type LinkPorts } from "./peer-link.ts";
 import { PROPOSAL_BYTES_MAX } from "../limits.ts";
-import { FORWARD_PROTOCOL } from "./connection.ts";
 import { encodeMessages, getU64, malformed, setU64, splitFrame, viewOf } from "./frames.ts";
-import { dialPeer, firstFrame } from "./peer-link.ts";
 
 /**
  * Frames of `raft-forward/1`, after the hello frame. All numbers are little-endian.

@@ -1,8 +1,7 @@
-import type { LinkPorts } from "./peer-link.ts";
+import { type LinkPorts, PeerLink } from "./peer-link.ts";
 import type { Message, NodeId } from "@waggle/raft-core";
 import { CommitNotices } from "./commit-notices.ts";
 import { type Lane, laneOf } from "./lanes.ts";
-import { PeerLink } from "./peer-link.ts";
 
 type PeerLanes = Readonly<Record<Lane, PeerLink>>;
 

@@ -1,6 +1,6 @@
 import type { Message, NodeId } from "@waggle/raft-core";
 import type { Clock } from "../clock.ts";
-import type { PeerConnection } from "./connection.ts";
+import { type PeerConnection, RAFT_PROTOCOL } from "./connection.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { createMessageEncoder, encodedMessageSize } from "@waggle/raft-core/codec";
 import { RaftNodeError } from "../errors.ts";
@@ -13,7 +13,6 @@ import {
   REDIAL_MS_MAX,
   REDIAL_MS_MIN,
 } from "../limits.ts";
-import { RAFT_PROTOCOL } from "./connection.ts";
 import { decodeVerdict, encodeHello, encodeMessages, type Verdict } from "./frames.ts";
 
 /** What a link needs from its node. */

@@ -1,6 +1,6 @@
-import type { LinkPorts } from "./peer-link.ts";
+import { dialPeer, type LinkPorts } from "./peer-link.ts";
 import type { NodeId, SnapshotMessage } from "@waggle/raft-core";
-import type { PeerConnection } from "./connection.ts";
+import { type PeerConnection, SNAPSHOT_PROTOCOL } from "./connection.ts";
 import type { RaftStore, SnapshotReader } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
 import { RaftNodeError } from "../errors.ts";
@@ -9,8 +9,6 @@ import { forwardAbort } from "../internal/forward-abort.ts";
 import { isCode } from "../internal/is-code.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import { FRAME_BYTES_TARGET, SNAPSHOT_REFUSED_RETRY_MS, SNAPSHOT_SENDS_MAX } from "../limits.ts";
-import { SNAPSHOT_PROTOCOL } from "./connection.ts";
-import { dialPeer } from "./peer-link.ts";
 import {
   decodeSnapshotAnswer,
   encodeSnapshotDigest,

@@ -1,15 +1,15 @@
-import type {
-  ConfChange,
-  ConfState,
-  LogIndex,
-  NodeId,
-  Ready,
-  SnapshotMetadata,
-  StorageAppend,
+import {
+  type ConfChange,
+  type ConfState,
+  isRaftError,
+  type LogIndex,
+  type NodeId,
+  type Ready,
+  type SnapshotMetadata,
+  type StorageAppend,
 } from "@waggle/raft-core";
 import type { Verdict } from "../network/frames.ts";
 import type { Replica } from "./replica.ts";
-import { isRaftError } from "@waggle/raft-core";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import { DurableMembers } from "./durable-members.ts";
 import { membersOf } from "./members.ts";

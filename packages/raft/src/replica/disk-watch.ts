@@ -1,8 +1,7 @@
 import type { EventHub } from "../events.ts";
-import type { RaftCore } from "@waggle/raft-core";
+import { isRaftError, NO_NODE, type RaftCore } from "@waggle/raft-core";
 import type { ResolvedOptions } from "../options.ts";
 import type { StorageWriter } from "./storage-writer.ts";
-import { isRaftError, NO_NODE } from "@waggle/raft-core";
 
 /** What the disk watch needs from the node. */
 export interface DiskWatchPorts {

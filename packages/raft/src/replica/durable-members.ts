@@ -1,6 +1,5 @@
 import type { RaftCore, StorageAppend } from "@waggle/raft-core";
-import type { StorageWriter } from "./storage-writer.ts";
-import { hardStateWrite } from "./storage-writer.ts";
+import { hardStateWrite, type StorageWriter } from "./storage-writer.ts";
 
 /** What {@link DurableMembers} needs from the node. */
 export interface DurableMembersPorts {

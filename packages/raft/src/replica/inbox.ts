@@ -1,7 +1,6 @@
-import type { Message, NodeId } from "@waggle/raft-core";
+import { isRaftError, type Message, type NodeId } from "@waggle/raft-core";
 import type { InboundFrame } from "../network/inbound.ts";
 import type { Replica } from "./replica.ts";
-import { isRaftError } from "@waggle/raft-core";
 import { FOLLOWER_WRITES_MAX } from "../limits.ts";
 import { laneOf } from "../network/lanes.ts";
 import { findLostLog } from "./lost-log.ts";

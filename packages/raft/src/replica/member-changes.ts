@@ -1,7 +1,6 @@
 import type { CallOptions, NewMember } from "../node.ts";
-import type { ConfChange, ConfState, NodeId } from "@waggle/raft-core";
+import { type ConfChange, type ConfState, isRaftError, type NodeId } from "@waggle/raft-core";
 import type { Replica } from "./replica.ts";
-import { isRaftError } from "@waggle/raft-core";
 import { RaftNodeError } from "../errors.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import { CHANGE_TIMEOUT_MS } from "../limits.ts";

@@ -1,8 +1,7 @@
-import type { Clock } from "../clock.ts";
+import { atMost, type Clock } from "../clock.ts";
 import type { Message, RaftCore, SnapshotMessage, SnapshotMetadata } from "@waggle/raft-core";
 import type { RaftLogger } from "../options.ts";
 import type { RaftStore, SnapshotStage } from "@waggle/raft-storage";
-import { atMost } from "../clock.ts";
 import { assert } from "../internal/assert.ts";
 import { isCode } from "../internal/is-code.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";

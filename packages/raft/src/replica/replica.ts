@@ -1,16 +1,16 @@
-import type {
-  ConfState,
-  LocalMessage,
-  Message,
-  NodeId,
-  RaftCore,
-  Ready,
-  SnapshotMetadata,
-  StorageAppend,
+import {
+  type ConfState,
+  isRaftError,
+  type LocalMessage,
+  type Message,
+  type NodeId,
+  type RaftCore,
+  type Ready,
+  type SnapshotMetadata,
+  type StorageAppend,
 } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
-import { isRaftError } from "@waggle/raft-core";
 import { EventHub } from "../events.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { Inbound } from "../network/inbound.ts";

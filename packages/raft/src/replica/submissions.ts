@@ -1,18 +1,14 @@
-import type { NodeId, RaftCore } from "@waggle/raft-core";
-import type { RaftNodeErrorCode } from "../errors.ts";
-import type { Offer } from "../network/forwarding.ts";
+import { NO_NODE, type NodeId, type RaftCore } from "@waggle/raft-core";
+import { RaftNodeError, type RaftNodeErrorCode } from "../errors.ts";
+import { ForwardLink, type Offer } from "../network/forwarding.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { AppliedBatch, Applier } from "./applier.ts";
-import type { Attempt, AttemptOutcome } from "./attempts.ts";
+import { type Attempt, type AttemptOutcome, Attempts } from "./attempts.ts";
 import type { Applied } from "./proposals.ts";
 import type { ReadRequest } from "./reads.ts";
-import { NO_NODE } from "@waggle/raft-core";
-import { RaftNodeError } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { FORWARD_REDIAL_MS, FRAME_BYTES_TARGET } from "../limits.ts";
 import { FORWARD_PROTOCOL } from "../network/connection.ts";
-import { ForwardLink } from "../network/forwarding.ts";
-import { Attempts } from "./attempts.ts";
 
 /** What {@link Submissions} needs from the node. */
 export interface SubmissionsPorts {

@@ -1,19 +1,16 @@
-import type { CrashKind, DiskTrouble } from "./member.ts";
+import { type CrashKind, type DiskTrouble, TestMember } from "./member.ts";
 import type { History, Random, Scheduler } from "#simkit";
-import type { NodeId } from "@waggle/raft-core";
+import { type NodeId, nodeId } from "@waggle/raft-core";
 import type { Clock } from "../clock.ts";
 import type { RaftNodeEvent } from "../events.ts";
 import type { RaftCoreSettings, RaftLogger, RaftNodeLimits, SnapshotSettings } from "../options.ts";
 import type { StateMachine } from "../state-machine.ts";
-import type { TestNetworkOptions } from "./network.ts";
-import { nodeId } from "@waggle/raft-core";
+import { TestNetwork, type TestNetworkOptions } from "./network.ts";
 import { createHistory, createRandom, createScheduler } from "#simkit";
 import { assert } from "../internal/assert.ts";
 import { AppliedChecker } from "./checked-machine.ts";
 import { Drive } from "./drive.ts";
 import { TestClusterError } from "./errors.ts";
-import { TestMember } from "./member.ts";
-import { TestNetwork } from "./network.ts";
 
 /** Default timeout of `until` and `settle` in virtual milliseconds. */
 const TIMEOUT_MS = 60_000;

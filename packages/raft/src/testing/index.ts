@@ -6,11 +6,10 @@
  */
 export { ClientHistory } from "./client-history.ts";
 export { createTestCluster } from "./cluster.ts";
-export { TestClusterError } from "./errors.ts";
+export { TestClusterError, type TestClusterErrorCode } from "./errors.ts";
 export { checkLinearizable, createRandom, mapModel, registerModel } from "#simkit";
 
 export type { CrashKind, DiskTrouble, TestMember } from "./member.ts";
 export type { TestCluster, TestClusterOptions, WaitOptions } from "./cluster.ts";
-export type { TestClusterErrorCode } from "./errors.ts";
 export type { TestNetwork, TestNetworkOptions } from "./network.ts";
 export type { Operation, SequentialModel, Verdict } from "#simkit";

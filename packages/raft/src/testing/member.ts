@@ -1,10 +1,11 @@
 import type { AppliedChecker } from "./checked-machine.ts";
 import type { Clock } from "../clock.ts";
-import type {
-  FaultVfs,
-  FaultVfsOptions,
-  VfsFault,
-  VfsOperation,
+import {
+  createFaultVfs,
+  type FaultVfs,
+  type FaultVfsOptions,
+  type VfsFault,
+  type VfsOperation,
 } from "@waggle/raft-storage/testing";
 import type { NodeId } from "@waggle/raft-core";
 import type { RaftNode } from "../node.ts";
@@ -14,7 +15,6 @@ import type { Random, Scheduler } from "#simkit";
 import type { ResultOf, StateMachine } from "../state-machine.ts";
 import type { TestNetwork } from "./network.ts";
 import { openFileStore } from "@waggle/raft-storage/file";
-import { createFaultVfs } from "@waggle/raft-storage/testing";
 import { createRaftNode } from "../create.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { TestClusterError } from "./errors.ts";

@@ -1,6 +1,5 @@
 import type { Operation, SequentialModel } from "./operation.ts";
-import { timelineOf } from "./timeline.ts";
-import type { TimelineEvent } from "./timeline.ts";
+import { type TimelineEvent, timelineOf } from "./timeline.ts";
 
 interface Choice<State, Input, Output> {
   readonly call: TimelineEvent<Input, Output>;

@@ -1,5 +1,4 @@
-import { localVolumesOf } from "@waggle/swarm-state";
-import type { Task, TaskStatus } from "@waggle/swarm-state";
+import { localVolumesOf, type Task, type TaskStatus } from "@waggle/swarm-state";
 
 /**
  * Which tasks start again after a reboot, while no manager can be reached:

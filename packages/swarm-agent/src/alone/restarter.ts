@@ -1,5 +1,4 @@
-import { hasEnded } from "@waggle/swarm-state";
-import type { Task, TaskStatus } from "@waggle/swarm-state";
+import { hasEnded, type Task, type TaskStatus } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import type { Executor, FileContents, StepOptions } from "../executor.ts";

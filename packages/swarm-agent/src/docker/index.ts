@@ -1,10 +1,9 @@
 export { endAbandonedContainers } from "./abandoned.ts";
-export { createDockerExecutor } from "./executor.ts";
+export { createDockerExecutor, type DockerExecutor } from "./executor.ts";
 export { provideSteadySocket } from "./socket/steady-socket.ts";
 
 export type { TaskNetwork, TaskNetworks } from "../task-networks.ts";
 export type { DockerExecutorOptions } from "./options.ts";
-export type { DockerExecutor } from "./executor.ts";
 export type {
   AttachmentOptions,
   AttachmentStore,

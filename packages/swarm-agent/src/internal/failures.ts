@@ -1,5 +1,4 @@
-import { ExecutorError } from "../errors.ts";
-import type { ExecutorErrorCode } from "../errors.ts";
+import { ExecutorError, type ExecutorErrorCode } from "../errors.ts";
 import type { TaskExit } from "../executor.ts";
 import { HEALTH_OUTPUT_CHARS_MAX } from "../limits.ts";
 import { textOf } from "./text.ts";

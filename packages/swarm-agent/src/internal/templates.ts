@@ -1,9 +1,7 @@
-import { createExpander, TemplateError } from "@waggle/swarm-state";
-import type { Task, TemplateNode } from "@waggle/swarm-state";
+import { createExpander, type Task, TemplateError, type TemplateNode } from "@waggle/swarm-state";
 import { unsupported } from "./failures.ts";
 
-export { taskName as taskNameOf } from "@waggle/swarm-state";
-export type { TemplateNode } from "@waggle/swarm-state";
+export { taskName as taskNameOf, type TemplateNode } from "@waggle/swarm-state";
 
 /** Returns a function that expands the texts of a task's spec. It throws ExecutorError `spec-unsupported`. */
 export function expanderOf(task: Task, node: TemplateNode): (text: string) => string {

@@ -1,9 +1,7 @@
-import { replicaNumber } from "@waggle/swarm-state";
-import type { Task } from "@waggle/swarm-state";
+import { replicaNumber, type Task } from "@waggle/swarm-state";
 import { unsupported } from "../internal/failures.ts";
 import { resourceVariables } from "../internal/resource-variables.ts";
-import { expanderOf } from "../internal/templates.ts";
-import type { TemplateNode } from "../internal/templates.ts";
+import { expanderOf, type TemplateNode } from "../internal/templates.ts";
 
 /** Variables that tasks inherit from the node unless their spec sets them. No others are passed on. */
 export const INHERITED_VARIABLES: readonly string[] = [

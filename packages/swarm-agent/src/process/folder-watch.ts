@@ -1,5 +1,4 @@
-import { watch } from "node:fs";
-import type { FSWatcher } from "node:fs";
+import { type FSWatcher, watch } from "node:fs";
 import type { AgentClock, AgentTimer } from "../clock.ts";
 import type { ProcessTable } from "./identity.ts";
 import { LIVENESS_POLL_MS } from "./limits.ts";

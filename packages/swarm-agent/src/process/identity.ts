@@ -1,5 +1,4 @@
-import { execFile } from "node:child_process";
-import type { ExecFileException } from "node:child_process";
+import { execFile, type ExecFileException } from "node:child_process";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
 import { readBootId, readProc } from "../internal/system.ts";

@@ -30,8 +30,7 @@ import { AppliedIndex } from "./applied-index.ts";
 import { backoffMs } from "./backoff.ts";
 import type { DialManager } from "./connection.ts";
 import type { ManagerList } from "./manager-list.ts";
-import { runSession } from "./session.ts";
-import type { Session, SessionMessage, SessionOutcome } from "./session.ts";
+import { runSession, type Session, type SessionMessage, type SessionOutcome } from "./session.ts";
 import type { StatusReporter } from "./status-reporter.ts";
 
 export interface SessionLoopOptions {

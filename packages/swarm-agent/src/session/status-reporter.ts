@@ -1,5 +1,4 @@
-import { hasEnded, taskStateRank } from "@waggle/swarm-state";
-import type { StatusReport, TaskStatus } from "@waggle/swarm-state";
+import { hasEnded, type StatusReport, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
 import { assert } from "../internal/assert.ts";
 import {

@@ -1,5 +1,4 @@
-import { PROCESS_IMAGE } from "@waggle/swarm-state";
-import type { ExecutorName, Task } from "@waggle/swarm-state";
+import { type ExecutorName, PROCESS_IMAGE, type Task } from "@waggle/swarm-state";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
 import { unsupported } from "../internal/failures.ts";
 

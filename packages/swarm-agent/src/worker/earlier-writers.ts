@@ -1,5 +1,4 @@
-import { hasEnded, STACK_LABEL, taskName } from "@waggle/swarm-state";
-import type { Task } from "@waggle/swarm-state";
+import { hasEnded, STACK_LABEL, type Task, taskName } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import type { Executor, RunningContainer, StepOptions } from "../executor.ts";
 import { delay } from "../internal/delay.ts";

@@ -1,5 +1,4 @@
-import { conditionConcerns } from "@waggle/swarm-state";
-import type { NodeCondition, Task } from "@waggle/swarm-state";
+import { conditionConcerns, type NodeCondition, type Task } from "@waggle/swarm-state";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import { textOf } from "../internal/text.ts";

@@ -1,5 +1,4 @@
-import { taskStateRank } from "@waggle/swarm-state";
-import type { DesiredState, TaskState } from "@waggle/swarm-state";
+import { type DesiredState, type TaskState, taskStateRank } from "@waggle/swarm-state";
 
 /** The next action for a task. */
 export type Step =

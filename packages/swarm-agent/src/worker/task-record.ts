@@ -1,6 +1,5 @@
 import type { Task, TaskStatus } from "@waggle/swarm-state";
-import { taskSchema, taskStatusSchema } from "@waggle/swarm-state/schema";
-import type { Schema } from "@waggle/swarm-state/schema";
+import { type Schema, taskSchema, taskStatusSchema } from "@waggle/swarm-state/schema";
 import { AgentError } from "../errors.ts";
 import { textOf } from "../internal/text.ts";
 

@@ -17,8 +17,7 @@ import {
   TERMINATE_TIMEOUT_MS,
 } from "../limits.ts";
 import { StepDeadline } from "./step-deadline.ts";
-import { laterDesired, nextStep } from "./step.ts";
-import type { Step } from "./step.ts";
+import { laterDesired, nextStep, type Step } from "./step.ts";
 import { untilReady } from "./until-ready.ts";
 
 export interface TaskRunnerOptions {

@@ -4,8 +4,7 @@ import { AgentError } from "../errors.ts";
 import { ignoreMissing } from "../internal/system.ts";
 import { textOf } from "../internal/text.ts";
 import { RECORDS_AT_ONCE_MAX } from "../limits.ts";
-import { nodeRecordFiles } from "./record-files.ts";
-import type { RecordFiles } from "./record-files.ts";
+import { nodeRecordFiles, type RecordFiles } from "./record-files.ts";
 import { isTaskId } from "./task-id.ts";
 import { parseStatusRecord, parseTaskRecord, statusRecord, taskRecord } from "./task-record.ts";
 

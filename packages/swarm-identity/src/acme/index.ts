@@ -4,15 +4,14 @@
  * @packageDocumentation
  */
 export { ACME_ANSWER_BYTES_MAX } from "../limits.ts";
-export { createAcmeClient } from "./client.ts";
-export type {
-  AcmeClient,
-  AcmeOrder,
-  OrderProgress,
-  Registration,
-  RenewalWindow,
+export {
+  type AcmeClient,
+  type AcmeOrder,
+  createAcmeClient,
+  type OrderProgress,
+  type Registration,
+  type RenewalWindow,
 } from "./client.ts";
-export { AcmeError, isAcmeError } from "./errors.ts";
-export type { AcmeErrorCode } from "./errors.ts";
+export { AcmeError, type AcmeErrorCode, isAcmeError } from "./errors.ts";
 export { accountThumbprint } from "./jws.ts";
 export type { AcmeAnswer, AcmeHttp, AcmeOptions, AcmeRequest } from "./session.ts";

@@ -1,14 +1,14 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
-import type {
-  Annotations,
-  Caller,
-  FileContent,
-  ObjectKind,
-  ObjectOf,
-  Service,
-  SwarmObject,
-  SwarmStore,
-  Transaction,
+import {
+  type Annotations,
+  type Caller,
+  type FileContent,
+  type ObjectKind,
+  type ObjectOf,
+  type Service,
+  STACK_LABEL,
+  type SwarmObject,
+  type SwarmStore,
+  type Transaction,
 } from "@waggle/swarm-state";
 import { DEFAULT_INGRESS } from "../control/methods/network.ts";
 import { hasReferences } from "../control/validate/references.ts";

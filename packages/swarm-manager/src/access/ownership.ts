@@ -1,5 +1,4 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
-import type { Annotations, Caller, View } from "@waggle/swarm-state";
+import { type Annotations, type Caller, STACK_LABEL, type View } from "@waggle/swarm-state";
 import { ControlError } from "../errors.ts";
 import { hasMembers } from "../stacks/members.ts";
 

@@ -1,22 +1,20 @@
 import {
   artifactsOf,
   clusterOf,
+  type EndpointSpec,
   findArtifact,
+  type LogDriver,
+  type NetworkReference,
+  type NetworkSpec,
+  type PortConfig,
+  type ResourceAmounts,
+  type Route,
   routesOf,
   secretsOfRoute,
-} from "@waggle/swarm-state";
-import type {
-  EndpointSpec,
-  LogDriver,
-  NetworkReference,
-  NetworkSpec,
-  PortConfig,
-  ResourceAmounts,
-  Route,
-  Service,
-  ServiceSpec,
-  TaskSpec,
-  View,
+  type Service,
+  type ServiceSpec,
+  type TaskSpec,
+  type View,
 } from "@waggle/swarm-state";
 import { deploymentsOf, findStack } from "../stacks/members.ts";
 import { containerRule, ownObject } from "./container-rules.ts";

@@ -1,5 +1,4 @@
-import { mountedKey, uploadName, volumeNamed } from "@waggle/swarm-state";
-import type { Volume } from "@waggle/swarm-state";
+import { mountedKey, uploadName, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { copiesOf } from "../planner/volumes/copies.ts";
 import { VolumePins } from "../planner/volumes/pins.ts";

@@ -1,7 +1,5 @@
-import { formatIpv4, holdsAddresses, type Network } from "@waggle/swarm-state";
-import type { View } from "@waggle/swarm-state";
-import { contains, parseSubnet } from "./ipv4.ts";
-import type { Subnet } from "./ipv4.ts";
+import { formatIpv4, holdsAddresses, type Network, type View } from "@waggle/swarm-state";
+import { contains, parseSubnet, type Subnet } from "./ipv4.ts";
 
 /** Which addresses {@link chooseAddress} must not or should not choose. */
 export interface AddressChoice {

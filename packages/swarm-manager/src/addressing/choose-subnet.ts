@@ -1,6 +1,5 @@
 import type { AddressPool } from "@waggle/swarm-state";
-import { parseSubnet } from "./ipv4.ts";
-import type { Subnet } from "./ipv4.ts";
+import { parseSubnet, type Subnet } from "./ipv4.ts";
 
 /**
  * The first subnet of the pool without an obstacle, or undefined if there is none.

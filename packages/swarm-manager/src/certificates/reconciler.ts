@@ -1,5 +1,4 @@
-import { certificateOf, issuersOf } from "@waggle/swarm-state";
-import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
+import { certificateOf, type ChangeEvent, issuersOf, type SwarmStore } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { IssuerPort } from "../ports/issuer.ts";

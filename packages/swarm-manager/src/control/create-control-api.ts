@@ -1,5 +1,4 @@
-import { isStoreError } from "@waggle/swarm-state";
-import type { View } from "@waggle/swarm-state";
+import { isStoreError, type View } from "@waggle/swarm-state";
 import type { FullControlApi, ReadOptions } from "./control-api.ts";
 import { READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
 import { ControlError, controlErrorOf, isControlError } from "../errors.ts";

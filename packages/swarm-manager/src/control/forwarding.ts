@@ -1,5 +1,4 @@
-import { withDeadline } from "../clock.ts";
-import type { Clock } from "../clock.ts";
+import { type Clock, withDeadline } from "../clock.ts";
 import type { ControlApi, FullControlApi } from "./control-api.ts";
 import { CONTROL_WRITES, READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
 import type { ControlWrite } from "./control-methods.ts";

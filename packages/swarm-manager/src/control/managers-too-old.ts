@@ -1,5 +1,4 @@
-import { hostnameOf } from "@waggle/swarm-state";
-import type { StoreErrorOptions, View } from "@waggle/swarm-state";
+import { hostnameOf, type StoreErrorOptions, type View } from "@waggle/swarm-state";
 import { type ControlError, precondition } from "../errors.ts";
 
 /** What a manager of an earlier release does not understand. */

@@ -1,5 +1,4 @@
-import { hostnameOf } from "@waggle/swarm-state";
-import type { ServiceSpec, View } from "@waggle/swarm-state";
+import { hostnameOf, type ServiceSpec, type View } from "@waggle/swarm-state";
 import { invalid, precondition } from "../errors.ts";
 
 const LABEL = "waggle.proxy-protocol";

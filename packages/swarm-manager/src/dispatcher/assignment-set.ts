@@ -1,11 +1,11 @@
-import { routePortsOf } from "@waggle/swarm-state";
-import type {
-  Assignments,
-  Dependency,
-  Node,
-  NodeDescription,
-  Task,
-  View,
+import {
+  type Assignments,
+  type Dependency,
+  type Node,
+  type NodeDescription,
+  routePortsOf,
+  type Task,
+  type View,
 } from "@waggle/swarm-state";
 import { canJoin } from "../planner/network-needs.ts";
 import { hasRoutes } from "../routes/sites.ts";

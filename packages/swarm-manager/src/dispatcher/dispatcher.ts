@@ -1,17 +1,15 @@
 import {
-  STATE_VERSION,
-  IDENTITY_IN_USE,
   CERTIFICATE_NOT_ACCEPTED,
+  type ChangeEvent,
+  IDENTITY_IN_USE,
+  type ManagerPeer,
+  type Node,
+  type NodeDescription,
   RESTART_RECORDED,
-} from "@waggle/swarm-state";
-import type {
-  ChangeEvent,
-  ManagerPeer,
-  Node,
-  NodeDescription,
-  SessionHello,
-  SwarmStore,
-  Trust,
+  type SessionHello,
+  STATE_VERSION,
+  type SwarmStore,
+  type Trust,
 } from "@waggle/swarm-state";
 import type { Turns } from "@waggle/swarm-state/turns";
 import { isKeyOfNode } from "../authority/node-key.ts";
@@ -28,8 +26,7 @@ import type { SessionChannel, SessionPeer } from "./session-channel.ts";
 import { SessionReporter } from "./session-reporter.ts";
 import { Session, type SessionHooks } from "./session.ts";
 import { spread } from "./spread.ts";
-import { StatusBatcher } from "./status-batcher.ts";
-import type { PendingReport } from "./status-batcher.ts";
+import { type PendingReport, StatusBatcher } from "./status-batcher.ts";
 
 /** Options of {@link createDispatcher}. */
 export interface DispatcherOptions {

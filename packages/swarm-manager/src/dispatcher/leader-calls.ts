@@ -1,15 +1,15 @@
 import { createServer } from "@waggle/swarm-state/calls";
 import {
-  list,
   integer,
+  list,
   nodeDescriptionSchema,
   oneOf,
   optional,
   record,
+  type Schema,
   taskStatusSchema,
   text,
 } from "@waggle/swarm-state/schema";
-import type { Schema } from "@waggle/swarm-state/schema";
 import { ControlError } from "../errors.ts";
 import { requestId } from "../requests.ts";
 import type {

@@ -1,6 +1,5 @@
 import type { Clock } from "../clock.ts";
-import { isControlError } from "../errors.ts";
-import type { ControlErrorCode } from "../errors.ts";
+import { type ControlErrorCode, isControlError } from "../errors.ts";
 import { REPORT_RETRY_DELAY_MS_MAX, REPORT_RETRY_DELAY_MS_MIN } from "./limits.ts";
 
 /** Repeats reports to the leader, with exponential backoff. */

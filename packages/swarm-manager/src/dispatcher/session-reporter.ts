@@ -1,5 +1,4 @@
-import { STATE_VERSION } from "@waggle/swarm-state";
-import type { NodeDescription } from "@waggle/swarm-state";
+import { type NodeDescription, STATE_VERSION } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import type { LeaderPort, SessionClosed } from "./leader-port.ts";
 import { CLOSE_REPORT_ATTEMPTS_MAX } from "./limits.ts";

@@ -1,7 +1,6 @@
 import { conditionsOf } from "@waggle/swarm-state";
 import type { Node, NodeCondition, Service, View } from "@waggle/swarm-state";
-import { problem } from "./context.ts";
-import type { ExplainContext } from "./context.ts";
+import { type ExplainContext, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { NAMED_NODES_MAX } from "./limits.ts";
 import { counted, namedNode, nodeNames } from "./words.ts";

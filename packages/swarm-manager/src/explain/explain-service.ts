@@ -7,16 +7,13 @@ import { isBetweenRuns, isScheduledJob } from "../schedules/runs.ts";
 import { lostArtifacts } from "./artifacts.ts";
 import { readsNodeKeys } from "./bundles.ts";
 import { closedPorts } from "./conditions.ts";
-import { info, problem, ranked } from "./context.ts";
-import type { ExplainContext } from "./context.ts";
+import { type ExplainContext, info, problem, ranked } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 import { createTrial, TurnedAway } from "./placement.ts";
 import { explainSchedule, scheduleSummary } from "./schedule.ts";
-import { topicsOf } from "./task-findings.ts";
-import type { Topic } from "./task-findings.ts";
-import { explainUpdate } from "./update.ts";
-import type { UpdateCounts } from "./update.ts";
+import { type Topic, topicsOf } from "./task-findings.ts";
+import { explainUpdate, type UpdateCounts } from "./update.ts";
 import { counted, namedTask } from "./words.ts";
 
 /** Tasks for which the same is true. */

@@ -1,7 +1,6 @@
 import type { Task } from "@waggle/swarm-state";
 import { byAge } from "../planner/replicas.ts";
-import { ranked } from "./context.ts";
-import type { ExplainContext } from "./context.ts";
+import { type ExplainContext, ranked } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { topicsOf } from "./task-findings.ts";
 import { namedNode, namedTask } from "./words.ts";

@@ -1,5 +1,4 @@
-import { NO_RESOURCES, portKey } from "@waggle/swarm-state";
-import type { Node, View } from "@waggle/swarm-state";
+import { NO_RESOURCES, type Node, portKey, type View } from "@waggle/swarm-state";
 import { createConstraintMatcher, parseConstraint } from "../planner/constraints.ts";
 import { nodeFor } from "../planner/placement.ts";
 import { freeUnits, unitsOf } from "../planner/generic-resources.ts";

@@ -1,17 +1,13 @@
 import type { Node, Service, Task } from "@waggle/swarm-state";
 import { AddressBook } from "../planner/address-book.ts";
-import { createNodeFilters } from "../planner/node-filters.ts";
-import type { FilteredTask, NodeFilter } from "../planner/node-filters.ts";
-import { countTask, emptyUsage } from "../planner/node-usage.ts";
-import type { UsedNode } from "../planner/node-usage.ts";
+import { createNodeFilters, type FilteredTask, type NodeFilter } from "../planner/node-filters.ts";
+import { countTask, emptyUsage, type UsedNode } from "../planner/node-usage.ts";
 import { isLive } from "../planner/task-facts.ts";
 import { networksOf } from "../planner/task-networks.ts";
-import { info, problem } from "./context.ts";
-import type { ExplainContext } from "./context.ts";
+import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { OBSTACLES_MAX } from "./limits.ts";
-import { obstaclesOf } from "./obstacles.ts";
-import type { Obstacle } from "./obstacles.ts";
+import { type Obstacle, obstaclesOf } from "./obstacles.ts";
 import { waitsForVolume } from "./volumes.ts";
 import { counted, namedNode, nodeNames } from "./words.ts";
 

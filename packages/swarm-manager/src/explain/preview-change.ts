@@ -20,8 +20,7 @@ import type {
 } from "./explanation.ts";
 import { FINDINGS_MAX, PREVIEWED_TASKS_MAX } from "./limits.ts";
 import { explainPending } from "./placement.ts";
-import { Simulation } from "./simulation.ts";
-import type { SimulationOptions } from "./simulation.ts";
+import { Simulation, type SimulationOptions } from "./simulation.ts";
 import { wouldLeaveData } from "./volumes.ts";
 import { counted, durationText, namedNode, namedTask, serviceOf } from "./words.ts";
 

@@ -12,8 +12,7 @@ import { isHeld, isLive, isStopping, isUnassigned } from "../planner/task-facts.
 import { LOST_TASK_WAIT_MS } from "../stacks/limits.ts";
 import { findStack } from "../stacks/members.ts";
 import { impairedFinding } from "./conditions.ts";
-import { info, problem } from "./context.ts";
-import type { ExplainContext } from "./context.ts";
+import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { RECENT_RESTART_MS, SHOWN_ERROR_CHARS_MAX, USUAL_WRITER_WAIT_MS } from "./limits.ts";
 import { heldFinding, outageAt } from "./outage.ts";

@@ -1,5 +1,4 @@
-import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
-import type { NodeState } from "@waggle/swarm-state";
+import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS, type NodeState } from "@waggle/swarm-state";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
 import type { GossipState } from "../ports/gossip.ts";
 import type { LivenessOptions } from "./options.ts";

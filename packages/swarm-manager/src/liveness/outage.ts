@@ -1,5 +1,4 @@
-import { ACCUSERS_MAX } from "@waggle/swarm-state";
-import type { NodeOutage } from "@waggle/swarm-state";
+import { ACCUSERS_MAX, type NodeOutage } from "@waggle/swarm-state";
 import type { Suspicion } from "../ports/gossip.ts";
 
 /** The nodes that took part in a suspicion, as an outage stores them. Nothing if the node refuted it or left. */

@@ -1,7 +1,6 @@
 import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
 import { type Clock, nextTurn } from "../clock.ts";
-import { silentLogger } from "../logger.ts";
-import type { Logger } from "../logger.ts";
+import { type Logger, silentLogger } from "../logger.ts";
 import type { Planner, Reason } from "../planner/planner.ts";
 import { OVERTAKEN_RETRY_MS, PLANNING_TURN_MS, RUN_SPACING_MS, TIMER_MS_MAX } from "./limits.ts";
 import { writePlan } from "./plan-writer.ts";

@@ -1,7 +1,5 @@
-import { STATE_VERSION } from "@waggle/swarm-state";
-import type { ManagerMembership, SwarmStore } from "@waggle/swarm-state";
-import { withDeadline } from "../clock.ts";
-import type { Clock } from "../clock.ts";
+import { type ManagerMembership, STATE_VERSION, type SwarmStore } from "@waggle/swarm-state";
+import { type Clock, withDeadline } from "../clock.ts";
 import { isControlError } from "../errors.ts";
 import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";

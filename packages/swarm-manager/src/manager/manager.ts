@@ -9,8 +9,7 @@ import type { SessionChannel, SessionPeer } from "../dispatcher/session-channel.
 import { silentLogger } from "../logger.ts";
 import { managerClient } from "../requests.ts";
 import { createSteadyClock } from "../steady-clock.ts";
-import { askStateVersions, findQuorum } from "./ask-peers.ts";
-import type { AskPeersOptions } from "./ask-peers.ts";
+import { type AskPeersOptions, askStateVersions, findQuorum } from "./ask-peers.ts";
 import { type EndReason, followRaft } from "./follow-raft.ts";
 import type { JoinService } from "../membership/join-service.ts";
 import type { LeaderRoute } from "./leader-route.ts";

@@ -1,6 +1,5 @@
 import type { ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
-import { withDeadline } from "../clock.ts";
-import type { Clock } from "../clock.ts";
+import { type Clock, withDeadline } from "../clock.ts";
 import type { JoinRequest } from "../control/control-api.ts";
 import { ControlError, invalid, isControlError } from "../errors.ts";
 import { addNode, setManagerMembership, withdrawNode } from "./joining.ts";

@@ -6,8 +6,7 @@ import {
   type Transaction,
 } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
-import type { ControlError } from "../errors.ts";
-import { invalid } from "../errors.ts";
+import { type ControlError, invalid } from "../errors.ts";
 import type { Logger } from "../logger.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { STATE_VERSION_RETRY_MS } from "./limits.ts";

@@ -3,23 +3,21 @@ import {
   bundlesOf,
   CLIENT_ADDRESS_LABEL,
   executorFor,
-  offersOverlay,
-  ROUTES_FEATURE,
   HOST_ACCESS_FEATURE,
   needsHostAccess,
+  type Node,
+  type NodeDescription,
+  offersOverlay,
+  type ProcessFeature,
   processFeaturesOf,
+  ROUTES_FEATURE,
+  type Service,
   STORED_IMAGES_FEATURE,
   storedImageDigest,
+  type Task,
+  type TaskSpec,
   TEMPLATES_FEATURE,
-} from "@waggle/swarm-state";
-import type {
-  Node,
-  NodeDescription,
-  ProcessFeature,
-  Service,
-  Task,
-  TaskSpec,
-  View,
+  type View,
 } from "@waggle/swarm-state";
 import { networkNeeds } from "./network-needs.ts";
 import { networksOf } from "./task-networks.ts";

@@ -1,6 +1,5 @@
 import { createNodeAddressPlanner } from "./node-addresses.ts";
-import { createOrchestrator } from "./orchestrator/orchestrator.ts";
-import type { OrchestratorOptions } from "./orchestrator/orchestrator.ts";
+import { createOrchestrator, type OrchestratorOptions } from "./orchestrator/orchestrator.ts";
 import type { Planner } from "./planner.ts";
 import { createReaper } from "./reaper.ts";
 import { createScheduler } from "./scheduler/scheduler.ts";

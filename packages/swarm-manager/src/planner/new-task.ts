@@ -1,11 +1,11 @@
-import { annotationsOf } from "@waggle/swarm-state";
-import type {
-  DesiredState,
-  ObjectDraft,
-  Service,
-  Task,
-  TaskOrigin,
-  View,
+import {
+  annotationsOf,
+  type DesiredState,
+  type ObjectDraft,
+  type Service,
+  type Task,
+  type TaskOrigin,
+  type View,
 } from "@waggle/swarm-state";
 import { taskSpecOf } from "../schedules/task-spec.ts";
 import { ifStorable } from "./causes.ts";

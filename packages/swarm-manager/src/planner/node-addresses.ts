@@ -3,8 +3,7 @@ import type { Network, NetworkAddress, Node, View } from "@waggle/swarm-state";
 import { AddressBook } from "./address-book.ts";
 import { NODE_ADDRESS_RETRY_MS } from "./limits.ts";
 import { canJoin } from "./network-needs.ts";
-import { createPlanBuilder } from "./plan-builder.ts";
-import type { PlanBuilder } from "./plan-builder.ts";
+import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";
 import { hasOverlay, isInNetwork } from "./task-networks.ts";
 

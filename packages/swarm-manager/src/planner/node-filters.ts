@@ -1,11 +1,9 @@
-import { NO_RESOURCES } from "@waggle/swarm-state";
-import type { Service, Task, VolumeUser } from "@waggle/swarm-state";
+import { NO_RESOURCES, type Service, type Task, type VolumeUser } from "@waggle/swarm-state";
 import type { AddressBook } from "./address-book.ts";
 import { capabilitiesFor, isCapable } from "./capabilities.ts";
 import { freeUnits, unitsOf } from "./generic-resources.ts";
 import { hindranceOn } from "./hindrance.ts";
-import { portsOnNode } from "./node-usage.ts";
-import type { UsedNode } from "./node-usage.ts";
+import { portsOnNode, type UsedNode } from "./node-usage.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
 import { hasOverlay, networksOf } from "./task-networks.ts";
 import { volumeFilters } from "./volumes/filters.ts";

@@ -1,8 +1,6 @@
-import { hasEnded, portKey } from "@waggle/swarm-state";
-import type { Node, Task } from "@waggle/swarm-state";
+import { hasEnded, type Node, portKey, type Task } from "@waggle/swarm-state";
 import { addCount } from "../internal/add-count.ts";
-import { countUnits } from "./generic-resources.ts";
-import type { UsedUnits } from "./generic-resources.ts";
+import { countUnits, type UsedUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_WINDOW_MS } from "./limits.ts";
 import { isLive, wasAssigned } from "./task-facts.ts";
 

@@ -1,5 +1,4 @@
-import { platformFor } from "@waggle/swarm-state";
-import type { Node, TaskSpec } from "@waggle/swarm-state";
+import { type Node, platformFor, type TaskSpec } from "@waggle/swarm-state";
 import { commonArchitecture } from "./architecture.ts";
 import { createConstraintMatcher } from "./constraints.ts";
 

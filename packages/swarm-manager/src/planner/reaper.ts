@@ -8,8 +8,7 @@ import {
 } from "@waggle/swarm-state";
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { NODE_FORGOTTEN_AFTER_MS } from "./limits.ts";
-import { createPlanBuilder } from "./plan-builder.ts";
-import type { PlanBuilder } from "./plan-builder.ts";
+import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";
 import { byAge, isResult, replicaGroup, replicaOf } from "./replicas.ts";
 import { endedByItself } from "./restart-policy.ts";

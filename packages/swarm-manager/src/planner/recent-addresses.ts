@@ -1,5 +1,4 @@
-import { addressKey } from "@waggle/swarm-state";
-import type { Task } from "@waggle/swarm-state";
+import { addressKey, type Task } from "@waggle/swarm-state";
 import { ADDRESS_REST_MS, RECENT_ADDRESSES_MAX } from "./limits.ts";
 
 /**

@@ -1,5 +1,4 @@
-import { replicaKey } from "@waggle/swarm-state";
-import type { Service, Task, View } from "@waggle/swarm-state";
+import { replicaKey, type Service, type Task, type View } from "@waggle/swarm-state";
 import { isFinished } from "./restart-policy.ts";
 import { isLive } from "./task-facts.ts";
 

@@ -1,5 +1,4 @@
-import { taskStateRank } from "@waggle/swarm-state";
-import type { Task, TaskState } from "@waggle/swarm-state";
+import { type Task, type TaskState, taskStateRank } from "@waggle/swarm-state";
 import { failsOnLoss, isScheduled } from "../schedules/labels.ts";
 import { wasAssigned } from "./task-facts.ts";
 

@@ -1,5 +1,4 @@
-import { hostnameOf } from "@waggle/swarm-state";
-import type { Node, Service } from "@waggle/swarm-state";
+import { hostnameOf, type Node, type Service } from "@waggle/swarm-state";
 import { attributeOf } from "./constraints.ts";
 import type { UsedNode } from "./node-usage.ts";
 

@@ -1,14 +1,11 @@
-import { readRouteLabels, routesOf } from "@waggle/swarm-state";
-import type { Service, View } from "@waggle/swarm-state";
+import { readRouteLabels, routesOf, type Service, type View } from "@waggle/swarm-state";
 import { describeCertificate, timeText } from "../certificates/describe.ts";
-import { info, problem } from "../explain/context.ts";
-import type { ExplainContext } from "../explain/context.ts";
+import { type ExplainContext, info, problem } from "../explain/context.ts";
 import type { Finding } from "../explain/explanation.ts";
 import { OWN_CERTIFICATE_WARNING_MS } from "../explain/limits.ts";
 import { counted } from "../explain/words.ts";
 import type { RouteCertificate, RouteView } from "./route-api.ts";
-import { surveyServingNodes } from "./serving-nodes.ts";
-import type { ServingNodes } from "./serving-nodes.ts";
+import { type ServingNodes, surveyServingNodes } from "./serving-nodes.ts";
 import { type OwnCertificate, ownCertificateOf, routesOfHost } from "./sites.ts";
 
 const STANDARD_PORTS = { http: 80, https: 443 };

@@ -1,8 +1,7 @@
 import { conditionsOf, portKey, routePortsOf, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
 import type { Node, RoutePorts, View } from "@waggle/swarm-state";
 import { hostOf } from "../addressing/host-of.ts";
-import { problem } from "../explain/context.ts";
-import type { ExplainContext } from "../explain/context.ts";
+import { type ExplainContext, problem } from "../explain/context.ts";
 import type { Finding } from "../explain/explanation.ts";
 import { NAMED_NODES_MAX } from "../explain/limits.ts";
 import { counted, namedNode, nodeNames } from "../explain/words.ts";

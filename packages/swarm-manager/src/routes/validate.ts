@@ -1,5 +1,4 @@
-import { routePortsOf } from "@waggle/swarm-state";
-import type { ServiceSpec, View } from "@waggle/swarm-state";
+import { routePortsOf, type ServiceSpec, type View } from "@waggle/swarm-state";
 import { addedRoutes, otherRouted, resolveRoutes, validateRoutesFree } from "../control/routes.ts";
 import type { RouteHolder } from "../control/routes.ts";
 import { precondition } from "../errors.ts";

@@ -1,11 +1,9 @@
-import { isScaledToZero, openRunOf } from "@waggle/swarm-state";
-import type { View } from "@waggle/swarm-state";
+import { isScaledToZero, openRunOf, type View } from "@waggle/swarm-state";
 import { SHOWN_ERROR_CHARS_MAX } from "../explain/limits.ts";
 import { outcomeOf } from "./outcome.ts";
 import { endRun, skipTimes, startRun, withSchedule } from "./runs.ts";
 import type { Moment, ScheduledJob } from "./runs.ts";
-import { needsTimes, takeTimes } from "./times.ts";
-import type { NextTime, TakenTimes } from "./times.ts";
+import { needsTimes, type NextTime, type TakenTimes, takeTimes } from "./times.ts";
 
 /**
  * Brings a job up to date: ends its run if that is over, and starts the one that is due. The new run and the following time

@@ -1,11 +1,9 @@
-import { isScaledToZero, jobKey } from "@waggle/swarm-state";
-import type { Task, View } from "@waggle/swarm-state";
+import { isScaledToZero, jobKey, type Task, type View } from "@waggle/swarm-state";
 import { durationText, errorText, namedNode, namedTask, stopText } from "../explain/words.ts";
 import { modeOf } from "../planner/modes/mode-of.ts";
 import { groupReplicas, isInCurrentRun, isPresent, isResult } from "../planner/replicas.ts";
 import { endedByItself } from "../planner/restart-policy.ts";
-import { timeLimitOf } from "./runs.ts";
-import type { RunEnd, ScheduledJob } from "./runs.ts";
+import { type RunEnd, type ScheduledJob, timeLimitOf } from "./runs.ts";
 
 /** How the job's run under way has ended. `undefined` if it goes on. */
 export function outcomeOf(view: View, job: ScheduledJob, nowMs: number): RunEnd | undefined {

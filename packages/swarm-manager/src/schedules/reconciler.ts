@@ -1,14 +1,11 @@
-import { openRunOf } from "@waggle/swarm-state";
-import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
+import { type ChangeEvent, openRunOf, type SwarmStore } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import { isLive } from "../planner/task-facts.ts";
 import { advanceJob } from "./advance.ts";
 import { CLOCK_CHECK_MS, JOBS_IN_FLIGHT_MAX, SCHEDULE_RETRY_MS } from "./limits.ts";
-import { isScheduledJob, timeLimitOf } from "./runs.ts";
-import type { ScheduledJob } from "./runs.ts";
-import { needsTimes } from "./times.ts";
-import type { NextTime } from "./times.ts";
+import { isScheduledJob, type ScheduledJob, timeLimitOf } from "./runs.ts";
+import { needsTimes, type NextTime } from "./times.ts";
 
 /** Options of {@link ScheduleReconciler}. */
 export interface ScheduleReconcilerOptions {

@@ -1,5 +1,4 @@
-import { openRunOf } from "@waggle/swarm-state";
-import type { Service, TaskSpec } from "@waggle/swarm-state";
+import { openRunOf, type Service, type TaskSpec } from "@waggle/swarm-state";
 import { RUN_RESTARTS_MAX } from "./limits.ts";
 
 const TIME_VARIABLE = "WAGGLE_SCHEDULED_TIME";

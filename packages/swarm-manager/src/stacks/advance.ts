@@ -13,13 +13,11 @@ import {
   STEPS_PER_TRANSACTION_MAX,
 } from "./limits.ts";
 import { deploymentsOf, lastGoodOf } from "./members.ts";
-import { nextSteps } from "./next-steps.ts";
-import type { Step } from "./next-steps.ts";
+import { nextSteps, type Step } from "./next-steps.ts";
 import { about } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
-import { update, writeService } from "./write-service.ts";
-import type { Writing } from "./write-service.ts";
+import { update, writeService, type Writing } from "./write-service.ts";
 
 type End = Extract<Step, { type: "end" }>;
 

@@ -1,6 +1,5 @@
 // Jobs that a deployment finds, and has not started. One that has begun ends first. One that has not begun is cancelled.
-import { hasEnded } from "@waggle/swarm-state";
-import type { Service, Task, Transaction } from "@waggle/swarm-state";
+import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
 import { isJob } from "../control/methods/service.ts";
 import { isControlError } from "../errors.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";

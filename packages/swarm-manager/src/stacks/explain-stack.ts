@@ -1,7 +1,6 @@
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Deployment, Service, Stack, View } from "@waggle/swarm-state";
-import { info, problem, ranked } from "../explain/context.ts";
-import type { ExplainContext } from "../explain/context.ts";
+import { type ExplainContext, info, problem, ranked } from "../explain/context.ts";
 import { explainService } from "../explain/explain-service.ts";
 import type { Explanation, Finding } from "../explain/explanation.ts";
 import { FINDINGS_MAX } from "../explain/limits.ts";

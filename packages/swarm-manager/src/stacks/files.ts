@@ -2,8 +2,7 @@ import type { Config, FileContent, Secret, Transaction, View } from "@waggle/swa
 import { FILE_NAME_LENGTH_MAX } from "../control/limits.ts";
 import { validateFileContent } from "../control/validate/file-content.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { FILE_LABEL, membersOf } from "./members.ts";
-import type { FileKind } from "./members.ts";
+import { FILE_LABEL, type FileKind, membersOf } from "./members.ts";
 import { withStackLabel } from "./normalise.ts";
 
 const SUFFIX_LENGTH = 8;

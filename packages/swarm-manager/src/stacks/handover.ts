@@ -1,5 +1,4 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
-import type { Service, ServiceSpec, TaskSpec } from "@waggle/swarm-state";
+import { type Service, type ServiceSpec, STACK_LABEL, type TaskSpec } from "@waggle/swarm-state";
 import { isJob } from "../control/methods/service.ts";
 import { mayStillRun } from "../planner/task-facts.ts";
 import { membersOf } from "./members.ts";

@@ -12,10 +12,10 @@ import {
   findStack,
   hasMembers,
   MEMBER_KINDS,
+  type MemberKind,
   membersOf,
   requireStack,
 } from "./members.ts";
-import type { MemberKind } from "./members.ts";
 import type { Rollout } from "./rollout.ts";
 
 /**

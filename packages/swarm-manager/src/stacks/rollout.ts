@@ -7,8 +7,7 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { contentOf } from "./members.ts";
-import { hasReached, surveyService } from "./survey.ts";
-import type { Survey } from "./survey.ts";
+import { hasReached, type Survey, surveyService } from "./survey.ts";
 
 /** A revision on its way into the state. */
 export class Rollout {

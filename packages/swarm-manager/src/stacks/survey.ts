@@ -1,8 +1,6 @@
-import { hasEnded } from "@waggle/swarm-state";
-import type { Service, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
 import { modeOf } from "../planner/modes/mode-of.ts";
-import { groupReplicas } from "../planner/replicas.ts";
-import type { Replica } from "../planner/replicas.ts";
+import { groupReplicas, type Replica } from "../planner/replicas.ts";
 import { endedByItself } from "../planner/restart-policy.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
 import { isStopping, mayStillRun } from "../planner/task-facts.ts";

@@ -6,8 +6,7 @@ import { phaseOf } from "../planner/updater/update-progress.ts";
 import { formerUsersOf } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, usersOf } from "../planner/volumes/pins.ts";
 import { LOST_TASK_WAIT_MS, SCHEDULER_TURN_MS, UNPLACED_MS_MAX } from "./limits.ts";
-import { hasReached, progressText } from "./survey.ts";
-import type { Survey } from "./survey.ts";
+import { hasReached, progressText, type Survey } from "./survey.ts";
 
 /** A service that a deployment has written, and now watches. */
 export interface Watched {

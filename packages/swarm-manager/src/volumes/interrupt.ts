@@ -1,5 +1,4 @@
-import { understoodVersion, VOLUME_GROUPS_SINCE } from "@waggle/swarm-state";
-import type { Transaction } from "@waggle/swarm-state";
+import { type Transaction, understoodVersion, VOLUME_GROUPS_SINCE } from "@waggle/swarm-state";
 import { namedNode } from "../explain/words.ts";
 import { movingVolumes } from "./moving.ts";
 import { choiceOfCopies } from "./ways-out.ts";

@@ -1,10 +1,8 @@
-import { TaskAccessError, uploadName, volumeNamed } from "@waggle/swarm-state";
-import type { View } from "@waggle/swarm-state";
+import { TaskAccessError, uploadName, type View, volumeNamed } from "@waggle/swarm-state";
 import { withDeadline } from "../clock.ts";
 import { namedNode, nodeArgument } from "../explain/words.ts";
 import type { Logger } from "../logger.ts";
-import { Attempt, sleep } from "./attempt.ts";
-import type { MoveContext, OpenVolumes } from "./attempt.ts";
+import { Attempt, type MoveContext, type OpenVolumes, sleep } from "./attempt.ts";
 import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS, MOVE_SILENCE_MS } from "./limits.ts";
 import { groupIdOf, type MovingVolume, movingVolumes, updateMoves } from "./moving.ts";
 import { usableFiles } from "./transfer.ts";

@@ -1,5 +1,4 @@
-import { hasEnded, replicaKey } from "@waggle/swarm-state";
-import type { Task, View, Volume } from "@waggle/swarm-state";
+import { hasEnded, replicaKey, type Task, type View, type Volume } from "@waggle/swarm-state";
 import type { WaitingTask } from "../control/volume-api.ts";
 import { byAge } from "../planner/replicas.ts";
 import { isLive } from "../planner/task-facts.ts";

@@ -1,5 +1,4 @@
-import { hasEnded } from "@waggle/swarm-state";
-import type { Transaction, Volume } from "@waggle/swarm-state";
+import { hasEnded, type Transaction, type Volume } from "@waggle/swarm-state";
 import { causeToLeave, isLive, wasAssigned } from "../planner/task-facts.ts";
 import { offersVolumes } from "../planner/volumes/filters.ts";
 import { usersOf } from "../planner/volumes/pins.ts";

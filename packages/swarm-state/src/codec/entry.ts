@@ -6,8 +6,7 @@ import type { ChangeEvent, UserAction } from "../store.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from "../limits.ts";
 import { isObjectId, labels, shortText } from "../objects/fields.ts";
 import { isObjectKind } from "../objects/object.ts";
-import { isCompact } from "./logged-change.ts";
-import type { LoggedChange } from "./logged-change.ts";
+import { isCompact, type LoggedChange } from "./logged-change.ts";
 
 /**
  * First byte of an entry: its format. Version 2 has changes that leave out what every manager has; see {@link

@@ -2,12 +2,10 @@ import { Crc32 } from "../internal/crc32.ts";
 import { isPlain, ShapeError } from "../schema/schema.ts";
 import { decodeUtf8 } from "../internal/utf8.ts";
 import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "../limits.ts";
-import { OBJECT_KINDS } from "../objects/object.ts";
-import type { SwarmObject } from "../objects/object.ts";
+import { OBJECT_KINDS, type SwarmObject } from "../objects/object.ts";
 import { validateObject } from "../objects/validate-object.ts";
 import { isToken } from "./entry.ts";
-import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION } from "./snapshot-format.ts";
-import type { SnapshotHeader } from "./snapshot-format.ts";
+import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";
 
 /** Allows more than OBJECT_BYTES_MAX: snapshots add the version, and a later release may escape more characters. */
 const RECORD_BYTES_MAX = OBJECT_BYTES_MAX + 1_024;

@@ -2,8 +2,7 @@ import { Crc32 } from "../internal/crc32.ts";
 import { encodeUtf8, writeAscii } from "../internal/utf8.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "../limits.ts";
 import type { SwarmObject } from "../objects/object.ts";
-import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION } from "./snapshot-format.ts";
-import type { SnapshotHeader } from "./snapshot-format.ts";
+import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";
 
 type Chunks = Generator<Uint8Array, void, undefined>;
 

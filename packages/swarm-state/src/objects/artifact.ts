@@ -6,8 +6,7 @@ import type { View } from "../store.ts";
 import { bundlesOf } from "./bundle.ts";
 import type { ContainerSpec } from "./container-spec.ts";
 import { amount, count, objectId, requiredName } from "./fields.ts";
-import { metaFields } from "./meta.ts";
-import type { ObjectWithoutSpec } from "./meta.ts";
+import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
 /** A file in the managers' store: a manifest, the configuration of an image, or a layer. */
 export interface BlobReference {

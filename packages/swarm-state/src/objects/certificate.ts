@@ -4,8 +4,7 @@ import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import type { View } from "../store.ts";
 import { count, longText, requiredName, shortText } from "./fields.ts";
-import { metaFields } from "./meta.ts";
-import type { ObjectWithoutSpec } from "./meta.ts";
+import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
 /** A certificate with its private key. Its times are those of the issuer's clock, in Unix milliseconds. */
 export interface KeyedCertificate {

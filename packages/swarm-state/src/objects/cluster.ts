@@ -5,8 +5,7 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import type { View } from "../store.ts";
 import { swarmAuthoritySchema, swarmKeysSchema } from "./authority.ts";
 import type { SwarmAuthority, SwarmKeys } from "./authority.ts";
-import { annotationFields, metaFields } from "./meta.ts";
-import type { Annotations, ObjectMeta } from "./meta.ts";
+import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 import { amount, count, requiredName, shortText } from "./fields.ts";
 
 /** Settings of the swarm. */

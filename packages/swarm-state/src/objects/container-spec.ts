@@ -4,8 +4,7 @@ import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { amount, count, labels, longText, longTexts, objectId, shortText } from "./fields.ts";
 import type { Labels } from "./meta.ts";
-import { mountSchema } from "./mount.ts";
-import type { Mount } from "./mount.ts";
+import { type Mount, mountSchema } from "./mount.ts";
 import { firstFieldWithFeature } from "./process-features.ts";
 
 /** How the Engine checks that a container works. */

@@ -3,8 +3,7 @@ import { oneOf, text } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { DATA_TEXT_MAX } from "../limits.ts";
 import { requiredName } from "./fields.ts";
-import { annotationFields, metaFields } from "./meta.ts";
-import type { Annotations, ObjectMeta } from "./meta.ts";
+import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 
 /** The content of a secret or config. */
 export interface FileContent extends Annotations {

@@ -3,8 +3,7 @@ import { number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import type { View } from "../store.ts";
 import { longText, shortText } from "./fields.ts";
-import { metaFields } from "./meta.ts";
-import type { ObjectWithoutSpec } from "./meta.ts";
+import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
 /** The swarm's account at an ACME authority. */
 export interface AcmeAccount {

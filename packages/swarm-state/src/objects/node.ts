@@ -2,12 +2,10 @@ import { list, optional, record } from "../schema/composites.ts";
 import { flag, integer, matching, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { HOST_ROUTES_MAX, LIST_ITEMS_MAX } from "../limits.ts";
-import { attachmentSchema } from "./attachment.ts";
-import type { Attachment } from "./attachment.ts";
+import { type Attachment, attachmentSchema } from "./attachment.ts";
 import { issuedCertificateSchema, issuerSchema } from "./authority.ts";
 import type { IssuedCertificate, Issuer } from "./authority.ts";
-import { cause, nodeOutageSchema } from "./causes.ts";
-import type { NodeOutage } from "./causes.ts";
+import { cause, type NodeOutage, nodeOutageSchema } from "./causes.ts";
 import {
   amount,
   labels,
@@ -17,14 +15,11 @@ import {
   shortText,
   wireGuardKey,
 } from "./fields.ts";
-import { genericResources } from "./generic-resource.ts";
-import type { GenericResource } from "./generic-resource.ts";
+import { type GenericResource, genericResources } from "./generic-resource.ts";
 import { annotationFields, metaFields } from "./meta.ts";
 import type { Annotations, Labels, ObjectMeta } from "./meta.ts";
-import { networkAddressSchema } from "./network-address.ts";
-import type { NetworkAddress } from "./network-address.ts";
-import { nodeConditionsSchema } from "./node-condition.ts";
-import type { NodeCondition } from "./node-condition.ts";
+import { type NetworkAddress, networkAddressSchema } from "./network-address.ts";
+import { type NodeCondition, nodeConditionsSchema } from "./node-condition.ts";
 import { type NodeVolumes, nodeVolumesSchema } from "./node-volumes.ts";
 
 /** What a node does: run tasks, and as a manager also keep the swarm's state. */

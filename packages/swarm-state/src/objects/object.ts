@@ -1,30 +1,17 @@
 import type { Schema } from "../schema/schema.ts";
-import { artifactSchema } from "./artifact.ts";
-import type { Artifact } from "./artifact.ts";
-import { certificateSchema } from "./certificate.ts";
-import type { Certificate } from "./certificate.ts";
-import { clusterSchema } from "./cluster.ts";
-import type { Cluster } from "./cluster.ts";
-import { configSchema, secretSchema } from "./file-content.ts";
-import type { Config, Secret } from "./file-content.ts";
-import { issuersSchema } from "./issuers.ts";
-import type { Issuers } from "./issuers.ts";
-import { networkSchema } from "./network.ts";
-import type { Network } from "./network.ts";
-import { nodeSchema } from "./node.ts";
-import type { Node } from "./node.ts";
-import { revisionSchema } from "./revision.ts";
-import type { Revision } from "./revision.ts";
-import { serviceSchema } from "./service.ts";
-import type { Service } from "./service.ts";
-import { stackSchema } from "./stack.ts";
-import type { Stack } from "./stack.ts";
-import { taskSchema } from "./task.ts";
-import type { Task } from "./task.ts";
-import { userSchema } from "./user.ts";
-import type { User } from "./user.ts";
-import { volumeSchema } from "./volume.ts";
-import type { Volume } from "./volume.ts";
+import { type Artifact, artifactSchema } from "./artifact.ts";
+import { type Certificate, certificateSchema } from "./certificate.ts";
+import { type Cluster, clusterSchema } from "./cluster.ts";
+import { type Config, configSchema, type Secret, secretSchema } from "./file-content.ts";
+import { type Issuers, issuersSchema } from "./issuers.ts";
+import { type Network, networkSchema } from "./network.ts";
+import { type Node, nodeSchema } from "./node.ts";
+import { type Revision, revisionSchema } from "./revision.ts";
+import { type Service, serviceSchema } from "./service.ts";
+import { type Stack, stackSchema } from "./stack.ts";
+import { type Task, taskSchema } from "./task.ts";
+import { type User, userSchema } from "./user.ts";
+import { type Volume, volumeSchema } from "./volume.ts";
 
 /** Any object of a swarm's state; `kind` says which. */
 export type SwarmObject =

@@ -4,12 +4,9 @@ import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import type { FileReference, FileTarget } from "./container-spec.ts";
 import { count, labels, longText, longTexts, shortText } from "./fields.ts";
-import { metaFields } from "./meta.ts";
-import type { ObjectMeta } from "./meta.ts";
-import { networkSpecSchema } from "./network.ts";
-import type { NetworkSpec } from "./network.ts";
-import { serviceSpecSchema } from "./service.ts";
-import type { ServiceSpec } from "./service.ts";
+import { metaFields, type ObjectMeta } from "./meta.ts";
+import { type NetworkSpec, networkSpecSchema } from "./network.ts";
+import { type ServiceSpec, serviceSpecSchema } from "./service.ts";
 import type { NetworkReference } from "./task-spec.ts";
 
 /** What a deployment waits for before it writes a service. */

@@ -1,6 +1,5 @@
 import type { Labels } from "./meta.ts";
-import { ROUTE_LABEL, ROUTE_SECRETS } from "./route.ts";
-import type { Route } from "./route.ts";
+import { type Route, ROUTE_LABEL, ROUTE_SECRETS } from "./route.ts";
 
 type SecretKey = (typeof ROUTE_SECRETS)[number];
 

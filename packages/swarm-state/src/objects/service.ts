@@ -2,19 +2,13 @@ import { list, optional, record, variants } from "../schema/composites.ts";
 import { flag, integer, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
-import { cause, updateFailureSchema } from "./causes.ts";
-import type { UpdateFailure } from "./causes.ts";
+import { cause, type UpdateFailure, updateFailureSchema } from "./causes.ts";
 import { amount, count, longText, portNumber, requiredName, shortText } from "./fields.ts";
-import { annotationFields, metaFields } from "./meta.ts";
-import type { Annotations, ObjectMeta } from "./meta.ts";
-import { networkAddressSchema } from "./network-address.ts";
-import type { NetworkAddress } from "./network-address.ts";
-import { routeSchema, ROUTES_SINCE } from "./route.ts";
-import type { Route } from "./route.ts";
-import { SCHEDULES_SINCE, scheduleSchema } from "./schedule.ts";
-import type { Schedule } from "./schedule.ts";
-import { taskSpecSchema } from "./task-spec.ts";
-import type { TaskSpec } from "./task-spec.ts";
+import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
+import { type NetworkAddress, networkAddressSchema } from "./network-address.ts";
+import { type Route, ROUTES_SINCE, routeSchema } from "./route.ts";
+import { type Schedule, SCHEDULES_SINCE, scheduleSchema } from "./schedule.ts";
+import { type TaskSpec, taskSpecSchema } from "./task-spec.ts";
 
 /** Runs a fixed number of tasks. */
 export interface ReplicatedMode {

@@ -3,8 +3,7 @@ import { list, optional, record } from "../schema/composites.ts";
 import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { amount, count, longText, objectId, requiredName, shortText } from "./fields.ts";
-import { metaFields } from "./meta.ts";
-import type { ObjectWithoutSpec } from "./meta.ts";
+import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 import { type Caller, callerSchema } from "./user.ts";
 
 /** Why a service did not become ready. */

@@ -1,8 +1,7 @@
 import type { NewContent, Schema } from "../schema/schema.ts";
 import type { View } from "../store.ts";
 import { clusterOf } from "./cluster.ts";
-import { KINDS } from "./object.ts";
-import type { SwarmObject } from "./object.ts";
+import { KINDS, type SwarmObject } from "./object.ts";
 
 /**
  * The state version that this release understands. It increases when a release adds a kind of object, a field of a spec

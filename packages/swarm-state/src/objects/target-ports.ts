@@ -3,8 +3,7 @@ import { oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { portNumber } from "./fields.ts";
-import { routedPortsOf } from "./route.ts";
-import type { Route } from "./route.ts";
+import { type Route, routedPortsOf } from "./route.ts";
 import type { EndpointSpec } from "./service.ts";
 import type { TaskSpec } from "./task-spec.ts";
 

@@ -2,11 +2,9 @@ import { list, optional, record } from "../schema/composites.ts";
 import { oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
-import { containerSpecSchema } from "./container-spec.ts";
-import type { ContainerSpec } from "./container-spec.ts";
+import { type ContainerSpec, containerSpecSchema } from "./container-spec.ts";
 import { amount, count, labels, longTexts, objectId, shortText } from "./fields.ts";
-import { genericResources } from "./generic-resource.ts";
-import type { GenericResource } from "./generic-resource.ts";
+import { type GenericResource, genericResources } from "./generic-resource.ts";
 import type { Labels } from "./meta.ts";
 
 /** What a task reserves, or what it may use at most. */

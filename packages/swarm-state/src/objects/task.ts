@@ -5,18 +5,12 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import { cause, stopCauseSchema, taskOriginSchema } from "./causes.ts";
 import type { StopCause, TaskOrigin } from "./causes.ts";
 import { count, longText, objectId, shortText } from "./fields.ts";
-import { genericResources } from "./generic-resource.ts";
-import type { GenericResource } from "./generic-resource.ts";
-import { annotationFields, metaFields } from "./meta.ts";
-import type { Annotations, ObjectMeta } from "./meta.ts";
-import { networkAddressSchema } from "./network-address.ts";
-import type { NetworkAddress } from "./network-address.ts";
-import { portSchema } from "./service.ts";
-import type { PortConfig } from "./service.ts";
-import { targetPortsSchema } from "./target-ports.ts";
-import type { TargetPort } from "./target-ports.ts";
-import { taskSpecSchema } from "./task-spec.ts";
-import type { TaskSpec } from "./task-spec.ts";
+import { type GenericResource, genericResources } from "./generic-resource.ts";
+import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
+import { type NetworkAddress, networkAddressSchema } from "./network-address.ts";
+import { type PortConfig, portSchema } from "./service.ts";
+import { type TargetPort, targetPortsSchema } from "./target-ports.ts";
+import { type TaskSpec, taskSpecSchema } from "./task-spec.ts";
 
 /** All task states in order. A task only moves to later ones. */
 export const TASK_STATES = [

@@ -4,8 +4,7 @@ import { matching, number, oneOf } from "../schema/scalars.ts";
 import type { Fields, Schema } from "../schema/schema.ts";
 import type { View } from "../store.ts";
 import { requiredName } from "./fields.ts";
-import { metaFields } from "./meta.ts";
-import type { ObjectWithoutSpec } from "./meta.ts";
+import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
 /** The roles of users, from the fewest rights to the most. */
 export const ROLES = ["read", "deploy", "admin"] as const;

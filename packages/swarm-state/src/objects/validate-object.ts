@@ -1,9 +1,7 @@
-import { freezePlain, freezeSharedPart } from "../internal/plain.ts";
-import type { PlainSize } from "../internal/plain.ts";
+import { freezePlain, freezeSharedPart, type PlainSize } from "../internal/plain.ts";
 import { PLAIN_VALUES_MAX } from "../limits.ts";
 import { isPlain, ShapeError } from "../schema/schema.ts";
-import { isObjectKind, KINDS } from "./object.ts";
-import type { SwarmObject } from "./object.ts";
+import { isObjectKind, KINDS, type SwarmObject } from "./object.ts";
 
 /**
  * Checks all fields that this release knows, then deeply freezes the object. Unknown fields are kept. Throws a {@link

@@ -4,8 +4,7 @@ import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import type { View } from "../store.ts";
 import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
-import { metaFields } from "./meta.ts";
-import type { ObjectWithoutSpec } from "./meta.ts";
+import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
 /** The first state version with volumes. */
 export const VOLUMES_SINCE = 8;

@@ -1,7 +1,6 @@
 import { freezeSharedPart, isSharedPart, measureSharedPart } from "../internal/plain.ts";
 import { PLAIN_VALUES_MAX } from "../limits.ts";
-import { fail, isPlain } from "./schema.ts";
-import type { Fields, NewContent, Schema } from "./schema.ts";
+import { fail, type Fields, isPlain, type NewContent, type Schema } from "./schema.ts";
 import { text } from "./scalars.ts";
 
 /** An object with the given fields. */

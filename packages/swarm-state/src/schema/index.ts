@@ -3,11 +3,9 @@
  * names the invalid field in its error.
  * @packageDocumentation
  */
-export { list, optional, record, textMap, variants } from "./composites.ts";
-export type { Variants } from "./composites.ts";
+export { list, optional, record, textMap, variants, type Variants } from "./composites.ts";
 export { flag, integer, matching, number, oneOf, text } from "./scalars.ts";
-export { ShapeError } from "./schema.ts";
-export type { Fields, NewContent, Schema } from "./schema.ts";
+export { type Fields, type NewContent, type Schema, ShapeError } from "./schema.ts";
 export { artifactSchema, blobReferenceSchema, digestSchema } from "../objects/artifact.ts";
 export { issuerSchema } from "../objects/authority.ts";
 export { clusterSchema, clusterSpecSchema } from "../objects/cluster.ts";

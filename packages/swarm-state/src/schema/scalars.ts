@@ -1,5 +1,4 @@
-import { fail } from "./schema.ts";
-import type { Schema } from "./schema.ts";
+import { fail, type Schema } from "./schema.ts";
 
 function scalar<T>(accepts: (value: unknown) => boolean, expected: string): Schema<T> {
   const check = (value: unknown, path: string): void => {

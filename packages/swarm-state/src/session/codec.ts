@@ -1,7 +1,6 @@
 import { SessionCodecError } from "../errors.ts";
 import { assertPlain } from "../internal/plain.ts";
-import { fail, ShapeError } from "../schema/schema.ts";
-import type { Schema } from "../schema/schema.ts";
+import { fail, type Schema, ShapeError } from "../schema/schema.ts";
 import { decodeUtf8, encodeUtf8 } from "../internal/utf8.ts";
 import { SESSION_ITEMS_MAX, SESSION_MESSAGE_BYTES_MAX, SESSION_VALUES_MAX } from "../limits.ts";
 import type { Dependency } from "./dependencies.ts";

@@ -10,18 +10,12 @@ import {
   shortText,
   wireGuardKey,
 } from "../objects/fields.ts";
-import type { Config, Secret } from "../objects/file-content.ts";
-import { configSchema, secretSchema } from "../objects/file-content.ts";
-import { networkAddressSchema } from "../objects/network-address.ts";
-import type { NetworkAddress } from "../objects/network-address.ts";
-import { networkSchema } from "../objects/network.ts";
-import type { Network } from "../objects/network.ts";
-import { portSchema } from "../objects/service.ts";
-import type { PortConfig } from "../objects/service.ts";
-import { targetPortsSchema } from "../objects/target-ports.ts";
-import type { TargetPort } from "../objects/target-ports.ts";
-import { siteSchema } from "./site.ts";
-import type { Site } from "./site.ts";
+import { type Config, configSchema, type Secret, secretSchema } from "../objects/file-content.ts";
+import { type NetworkAddress, networkAddressSchema } from "../objects/network-address.ts";
+import { type Network, networkSchema } from "../objects/network.ts";
+import { type PortConfig, portSchema } from "../objects/service.ts";
+import { type TargetPort, targetPortsSchema } from "../objects/target-ports.ts";
+import { type Site, siteSchema } from "./site.ts";
 
 /** A task, node or attachment in one of this node's networks. */
 export interface NetworkMember {

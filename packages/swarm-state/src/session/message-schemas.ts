@@ -5,10 +5,8 @@ import { SESSION_ITEMS_MAX } from "../limits.ts";
 import { count, longText, objectId, shortText } from "../objects/fields.ts";
 import type { ObjectMeta } from "../objects/meta.ts";
 import { nodeDescriptionSchema } from "../objects/node.ts";
-import { taskSchema, taskStatusSchema } from "../objects/task.ts";
-import type { Task } from "../objects/task.ts";
-import { dependencySchemas } from "./dependencies.ts";
-import type { Dependency } from "./dependencies.ts";
+import { type Task, taskSchema, taskStatusSchema } from "../objects/task.ts";
+import { type Dependency, dependencySchemas } from "./dependencies.ts";
 import type {
   AgentMessage,
   Assignments,

@@ -3,8 +3,7 @@ import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { longText, objectId, shortText } from "../objects/fields.ts";
-import { routeFields } from "../objects/route.ts";
-import type { Route } from "../objects/route.ts";
+import { type Route, routeFields } from "../objects/route.ts";
 
 /** A route as nodes get it. */
 export interface SiteRoute extends Omit<Route, "host" | "password" | "certificate" | "key"> {

@@ -2,8 +2,7 @@ import { assert } from "../internal/assert.ts";
 import type { Annotations } from "../objects/meta.ts";
 import type { SwarmObject } from "../objects/object.ts";
 import type { Task } from "../objects/task.ts";
-import { SortedIds } from "./sorted-ids.ts";
-import type { IdCursor } from "./sorted-ids.ts";
+import { type IdCursor, SortedIds } from "./sorted-ids.ts";
 
 /** What {@link View.servicesOfTasks} looks for in `Task.service`. */
 export type AnnotationSearch =

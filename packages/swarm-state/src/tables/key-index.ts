@@ -1,6 +1,5 @@
 import { assert } from "../internal/assert.ts";
-import { NO_IDS, SortedIds } from "./sorted-ids.ts";
-import type { IdCursor } from "./sorted-ids.ts";
+import { type IdCursor, NO_IDS, SortedIds } from "./sorted-ids.ts";
 
 /** Maps a key to the sorted ids of the objects that have it. */
 export class KeyIndex {

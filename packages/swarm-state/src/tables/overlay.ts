@@ -1,9 +1,7 @@
 import type { SwarmObject } from "../objects/object.ts";
-import { indexEntries, indexEntry } from "./index-keys.ts";
-import type { IndexName } from "./index-keys.ts";
+import { indexEntries, indexEntry, type IndexName } from "./index-keys.ts";
 import type { IdCursor } from "./sorted-ids.ts";
-import { Table } from "./table.ts";
-import type { TableReader } from "./table.ts";
+import { Table, type TableReader } from "./table.ts";
 
 /** Uncommitted writes on top of a table. Reads see both. The table below may change in the meantime. */
 export class Overlay implements TableReader {

@@ -1,11 +1,9 @@
 import type { SwarmObject } from "../objects/object.ts";
 import { AnnotationIndex } from "./annotation-index.ts";
-import { entriesToCompare, indexEntries, indexEntry } from "./index-keys.ts";
-import type { IndexName } from "./index-keys.ts";
+import { entriesToCompare, indexEntries, indexEntry, type IndexName } from "./index-keys.ts";
 import { KeyIndex } from "./key-index.ts";
 import { nameOf } from "./name-index.ts";
-import { SortedIds } from "./sorted-ids.ts";
-import type { IdCursor } from "./sorted-ids.ts";
+import { type IdCursor, SortedIds } from "./sorted-ids.ts";
 
 /** Read access to the objects of one kind. */
 export interface TableReader {

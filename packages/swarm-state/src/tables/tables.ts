@@ -1,8 +1,6 @@
-import { OBJECT_KINDS } from "../objects/object.ts";
-import type { ObjectKind } from "../objects/object.ts";
+import { OBJECT_KINDS, type ObjectKind } from "../objects/object.ts";
 import { Overlay } from "./overlay.ts";
-import { Table } from "./table.ts";
-import type { TableReader } from "./table.ts";
+import { Table, type TableReader } from "./table.ts";
 
 /** One table per kind of object. */
 export type TablesOf<T extends TableReader> = Readonly<Record<ObjectKind, T>>;

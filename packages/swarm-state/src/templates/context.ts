@@ -1,6 +1,5 @@
 import type { Labels } from "../objects/meta.ts";
-import { fullNameOf, replicaNumber } from "../objects/task.ts";
-import type { Task } from "../objects/task.ts";
+import { fullNameOf, replicaNumber, type Task } from "../objects/task.ts";
 import { toBytes } from "./bytes.ts";
 import type { Group, Value } from "./values.ts";
 

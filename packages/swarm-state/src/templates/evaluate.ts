@@ -3,12 +3,9 @@ import type { Bytes } from "./bytes.ts";
 import { invalid, TemplateError, withLine } from "./errors.ts";
 import { print } from "./format.ts";
 import type { Functions } from "./functions.ts";
-import { parseTemplate } from "./parse.ts";
-import type { Action, Body, Branch, Template } from "./parse.ts";
-import { nameOf } from "./parse-pipeline.ts";
-import type { Command, Operand, Pipeline } from "./parse-pipeline.ts";
-import { isGroup, isInteger, isTrue, shown, typeOf } from "./values.ts";
-import type { Value } from "./values.ts";
+import { type Action, type Body, type Branch, parseTemplate, type Template } from "./parse.ts";
+import { type Command, nameOf, type Operand, type Pipeline } from "./parse-pipeline.ts";
+import { isGroup, isInteger, isTrue, shown, typeOf, type Value } from "./values.ts";
 
 export interface EvaluateOptions {
   /** The value of `.` and `$`. */

@@ -1,9 +1,7 @@
 import { defaultServiceSpec, defaultTaskSpec } from "../defaults.ts";
 import { Budget } from "./budget.ts";
-import { toBytes, toText } from "./bytes.ts";
-import type { Bytes } from "./bytes.ts";
-import { contextOf } from "./context.ts";
-import type { TemplateNode, TemplateTask } from "./context.ts";
+import { type Bytes, toBytes, toText } from "./bytes.ts";
+import { contextOf, type TemplateNode, type TemplateTask } from "./context.ts";
 import { TemplateError } from "./errors.ts";
 import { evaluate } from "./evaluate.ts";
 import { FUNCTIONS, lookup } from "./functions.ts";

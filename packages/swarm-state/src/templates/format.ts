@@ -1,10 +1,8 @@
 import type { Budget } from "./budget.ts";
-import { characterOf, charactersOf, hex, isAscii } from "./bytes.ts";
-import type { Bytes } from "./bytes.ts";
+import { type Bytes, characterOf, charactersOf, hex, isAscii } from "./bytes.ts";
 import { invalid } from "./errors.ts";
 import { quote } from "./quoting.ts";
-import { isGroup, isInteger, typeOf } from "./values.ts";
-import type { Group, Value } from "./values.ts";
+import { type Group, isGroup, isInteger, typeOf, type Value } from "./values.ts";
 
 /** One `%` of a format, e.g. `%-8.3[2]s`. */
 interface Directive {

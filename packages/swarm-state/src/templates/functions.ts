@@ -3,8 +3,7 @@ import type { Bytes } from "./bytes.ts";
 import { invalid, TemplateError } from "./errors.ts";
 import { print, printf } from "./format.ts";
 import { escapeHtml, escapeJs, escapeQuery } from "./quoting.ts";
-import { isGroup, isInteger, isTrue, shown, typeOf } from "./values.ts";
-import type { Value } from "./values.ts";
+import { isGroup, isInteger, isTrue, shown, typeOf, type Value } from "./values.ts";
 
 export interface TemplateFunction {
   /** The fewest and the most arguments. */

@@ -1,7 +1,6 @@
 import { TEMPLATE_VARIABLES_MAX } from "../limits.ts";
 import type { Budget } from "./budget.ts";
-import { toText } from "./bytes.ts";
-import type { Bytes } from "./bytes.ts";
+import { type Bytes, toText } from "./bytes.ts";
 import { invalid, TemplateError } from "./errors.ts";
 import { parseFormat } from "./format.ts";
 import type { Functions, TemplateFunction } from "./functions.ts";

@@ -2,8 +2,7 @@ import type { Budget } from "./budget.ts";
 import type { Bytes } from "./bytes.ts";
 import { invalid, withLine } from "./errors.ts";
 import type { Functions } from "./functions.ts";
-import { nameOf, parsePipeline } from "./parse-pipeline.ts";
-import type { Parsing, Pipeline } from "./parse-pipeline.ts";
+import { nameOf, parsePipeline, type Parsing, type Pipeline } from "./parse-pipeline.ts";
 import { Scanner } from "./scanner.ts";
 
 /** Texts and actions. `offset` is the place of an action in the source. */

@@ -1,5 +1,4 @@
-import { characterOf, charactersOf, decode, hex, toBytes } from "./bytes.ts";
-import type { Bytes } from "./bytes.ts";
+import { type Bytes, characterOf, charactersOf, decode, hex, toBytes } from "./bytes.ts";
 import { invalid } from "./errors.ts";
 
 const LETTERS = "abfnrtv\\";

@@ -1,8 +1,6 @@
 import type { Budget } from "./budget.ts";
-import { decode, toText } from "./bytes.ts";
-import type { Bytes } from "./bytes.ts";
-import { invalid } from "./errors.ts";
-import type { TemplateError } from "./errors.ts";
+import { type Bytes, decode, toText } from "./bytes.ts";
+import { invalid, type TemplateError } from "./errors.ts";
 import { unquote } from "./quoting.ts";
 
 const SPACES = " \t\r\n";

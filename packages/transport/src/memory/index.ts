@@ -4,5 +4,4 @@
  * @packageDocumentation
  */
 export type { MemoryNetworkOptions, MemoryTimers, PartitionOptions } from "./options.ts";
-export type { MemoryNetwork, MemoryNetworkStats } from "./network.ts";
-export { createMemoryNetwork } from "./network.ts";
+export { createMemoryNetwork, type MemoryNetwork, type MemoryNetworkStats } from "./network.ts";

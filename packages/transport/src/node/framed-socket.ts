@@ -1,9 +1,7 @@
 import type { Socket } from "node:net";
 import type { TransportError } from "../errors.ts";
-import type { Frame, FrameDecoder } from "../framing/decode.ts";
-import { createFrameDecoder } from "../framing/decode.ts";
-import { FRAME_HEADER_BYTES, writeFrameHeader } from "../framing/encode.ts";
-import type { FrameKind } from "../framing/encode.ts";
+import { createFrameDecoder, type Frame, type FrameDecoder } from "../framing/decode.ts";
+import { FRAME_HEADER_BYTES, type FrameKind, writeFrameHeader } from "../framing/encode.ts";
 import { connectionClosed } from "../internal/failures.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import type { Address } from "../transport.ts";

@@ -7,8 +7,7 @@ import { FramedSocket } from "./framed-socket.ts";
 import { receive } from "./handshake.ts";
 import { unmapHost } from "./mapped-address.ts";
 import type { NodeSettings } from "./options.ts";
-import type { SocketReceiver, TcpPort } from "./tcp-port.ts";
-import { openTcpPort } from "./tcp-port.ts";
+import { openTcpPort, type SocketReceiver, type TcpPort } from "./tcp-port.ts";
 import type { ListenOptionsOf, ListenWire } from "./wire.ts";
 
 /** Counters of a transport's listeners. */

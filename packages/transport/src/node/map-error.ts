@@ -1,5 +1,4 @@
-import { TransportError } from "../errors.ts";
-import type { TransportErrorCode } from "../errors.ts";
+import { TransportError, type TransportErrorCode } from "../errors.ts";
 import type { Address } from "../transport.ts";
 
 const codes: Readonly<Record<string, TransportErrorCode>> = {

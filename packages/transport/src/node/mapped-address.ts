@@ -1,5 +1,4 @@
-import { lookup, V4MAPPED } from "node:dns";
-import type { LookupOneOptions } from "node:dns";
+import { lookup, type LookupOneOptions, V4MAPPED } from "node:dns";
 import { isIPv4 } from "node:net";
 
 const prefix = "::ffff:";

@@ -1,6 +1,5 @@
 import { TransportError } from "../errors.ts";
-import type { TransportLimits } from "../options.ts";
-import { checkInteger, resolveLimits } from "../options.ts";
+import { checkInteger, resolveLimits, type TransportLimits } from "../options.ts";
 import {
   CLOSE_TIMEOUT_MS_DEFAULT,
   CONNECTIONS_MAX_DEFAULT,

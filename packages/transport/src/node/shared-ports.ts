@@ -5,8 +5,7 @@ import { BySource } from "../internal/by-source.ts";
 import { readFirstByte, TLS_HANDSHAKE_BYTE } from "../internal/first-byte.ts";
 import type { Address } from "../transport.ts";
 import { HANDSHAKE_TIMEOUT_MS_DEFAULT, SILENT_SOCKETS_MAX } from "./limits.ts";
-import type { SocketReceiver, TcpPort } from "./tcp-port.ts";
-import { openTcpPort } from "./tcp-port.ts";
+import { openTcpPort, type SocketReceiver, type TcpPort } from "./tcp-port.ts";
 
 /** How a connection begins: with a TLS handshake, or with a frame. */
 export type WireKind = "tls" | "plain";

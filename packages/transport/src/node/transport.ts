@@ -2,8 +2,7 @@ import { setMaxListeners } from "node:events";
 import { checkAddress } from "../address.ts";
 import { TransportError } from "../errors.ts";
 import { forwardAbort } from "../internal/forward-abort.ts";
-import type { BoundPort, ListenAndBindOptions } from "../listen-and-bind.ts";
-import { listenAndBind } from "../listen-and-bind.ts";
+import { type BoundPort, listenAndBind, type ListenAndBindOptions } from "../listen-and-bind.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
   Address,
@@ -17,10 +16,8 @@ import type { NodeConnection } from "./connection.ts";
 import { bindNode } from "./datagram.ts";
 import { dialNode } from "./dial.ts";
 import { listenNode } from "./listener.ts";
-import type { NodeSettings, NodeTransportOptions } from "./options.ts";
-import { resolveNodeOptions } from "./options.ts";
-import type { ListenOptionsOf, Wire } from "./wire.ts";
-import { plainWire } from "./wire.ts";
+import { type NodeSettings, type NodeTransportOptions, resolveNodeOptions } from "./options.ts";
+import { type ListenOptionsOf, plainWire, type Wire } from "./wire.ts";
 
 /** Counters of a transport since its creation, and current sizes. */
 export interface NodeTransportStats {

@@ -1,5 +1,4 @@
-import { connect } from "node:net";
-import type { Socket, TcpNetConnectOpts } from "node:net";
+import { connect, type Socket, type TcpNetConnectOpts } from "node:net";
 import type { Address, DialOptions, ListenOptions } from "../transport.ts";
 import { NodeConnection } from "./connection.ts";
 import type { FramedSocket } from "./framed-socket.ts";

@@ -1,5 +1,4 @@
-import { createCipheriv, createDecipheriv } from "node:crypto";
-import type { KeyObject } from "node:crypto";
+import { createCipheriv, createDecipheriv, type KeyObject } from "node:crypto";
 import { TAG_BYTES } from "./limits.ts";
 
 /** Returns `head | ciphertext | tag`, with AES-256-GCM. The head is authenticated but not encrypted. */

@@ -1,5 +1,4 @@
-import { randomBytes } from "node:crypto";
-import type { KeyObject } from "node:crypto";
+import { type KeyObject, randomBytes } from "node:crypto";
 import { assert } from "../internal/assert.ts";
 import { decrypt, encrypt } from "./aead.ts";
 import { deriveDatagramKey } from "./key-schedule.ts";

@@ -1,9 +1,8 @@
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { TransportError } from "../errors.ts";
 import type { Connection } from "../transport.ts";
-import type { SessionKeys } from "./key-schedule.ts";
+import { deriveSessionKeys, type SessionKeys } from "./key-schedule.ts";
 import { handshakeRefused } from "../internal/failures.ts";
-import { deriveSessionKeys } from "./key-schedule.ts";
 import type { KeySet } from "./keys.ts";
 import { HANDSHAKE_BYTES_MAX } from "./limits.ts";
 import {

@@ -1,5 +1,4 @@
-import { createHash, createHmac, createSecretKey, hkdfSync } from "node:crypto";
-import type { KeyObject } from "node:crypto";
+import { createHash, createHmac, createSecretKey, hkdfSync, type KeyObject } from "node:crypto";
 import { SECRET_BYTES } from "./limits.ts";
 
 /** Keys that both sides derive from the pre-shared key and the handshake. */

@@ -1,5 +1,4 @@
-import { createSecretKey, randomBytes } from "node:crypto";
-import type { KeyObject } from "node:crypto";
+import { createSecretKey, type KeyObject, randomBytes } from "node:crypto";
 import { invalid } from "../internal/failures.ts";
 import { KEY_ID_BYTES_MAX } from "../limits.ts";
 import { KEYS_MAX, SECRET_BYTES } from "./limits.ts";

@@ -3,8 +3,7 @@ import {
   DATAGRAM_BYTES_MAX_DEFAULT,
   FRAME_BYTES_MAX_DEFAULT,
 } from "../limits.ts";
-import type { TransportLimits } from "../options.ts";
-import { checkInteger, resolveIntegers, resolveLimits } from "../options.ts";
+import { checkInteger, resolveIntegers, resolveLimits, type TransportLimits } from "../options.ts";
 import type { SealedKeys } from "./keys.ts";
 import {
   CLOSE_TIMEOUT_MS_DEFAULT,

@@ -1,5 +1,4 @@
-import { isTransportError } from "../errors.ts";
-import type { TransportErrorCode } from "../errors.ts";
+import { isTransportError, type TransportErrorCode } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import type { Address, Connection, Transport } from "../transport.ts";
 

@@ -1,6 +1,6 @@
 import { isTransportError } from "../errors.ts";
-import type { ComplianceCase } from "./case.ts";
 import {
+  type ComplianceCase,
   complianceCase,
   connectPair,
   expect,

@@ -1,8 +1,8 @@
 import { isTransportError, TransportError } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import type { Connection } from "../transport.ts";
-import type { ComplianceCase } from "./case.ts";
 import {
+  type ComplianceCase,
   complianceCase,
   connectPair,
   expect,

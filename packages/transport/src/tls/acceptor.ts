@@ -1,6 +1,5 @@
 import type { Socket } from "node:net";
-import { createServer } from "node:tls";
-import type { Server, TLSSocket } from "node:tls";
+import { createServer, type Server, type TLSSocket } from "node:tls";
 import { TransportError } from "../errors.ts";
 import { readFirstByte, TLS_HANDSHAKE_BYTE } from "../internal/first-byte.ts";
 import type { ResolvedCredentials } from "./credentials.ts";

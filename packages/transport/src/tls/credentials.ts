@@ -1,6 +1,5 @@
 import { constants, X509Certificate } from "node:crypto";
-import { createSecureContext } from "node:tls";
-import type { SecureContext, SecureContextOptions } from "node:tls";
+import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import { TransportError } from "../errors.ts";
 import { invalid } from "../internal/failures.ts";
 import { ROOTS_MAX } from "./limits.ts";

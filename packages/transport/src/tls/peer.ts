@@ -1,8 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { TransportError } from "../errors.ts";
-import type { CertificateProblem } from "./check-chain.ts";
-import { checkChain } from "./check-chain.ts";
+import { type CertificateProblem, checkChain } from "./check-chain.ts";
 import { CHAIN_LENGTH_MAX } from "./limits.ts";
 
 /** The other side of a TLS connection. */

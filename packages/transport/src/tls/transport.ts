@@ -1,10 +1,8 @@
-import type { NodeTransportStats } from "../node/transport.ts";
+import { type NodeTransportStats, TcpUdpTransport } from "../node/transport.ts";
 import { invalid } from "../internal/failures.ts";
-import { TcpUdpTransport } from "../node/transport.ts";
 import type { Address, Listener, Transport } from "../transport.ts";
 import type { TlsConnection } from "./connection.ts";
-import type { TlsCredentials } from "./credentials.ts";
-import { resolveCredentials } from "./credentials.ts";
+import { resolveCredentials, type TlsCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsTransportOptions } from "./options.ts";
 import { resolveTlsOptions } from "./options.ts";
 import { requireValidCertificate } from "./peer.ts";

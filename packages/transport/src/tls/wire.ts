@@ -8,8 +8,7 @@ import { ALPN_NAME, TlsAcceptor } from "./acceptor.ts";
 import { TlsNodeConnection } from "./connection.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsSettings } from "./options.ts";
-import type { AuthorizePeer, TlsPeer } from "./peer.ts";
-import { keyIdOf, readPeer, refusalOf } from "./peer.ts";
+import { type AuthorizePeer, keyIdOf, readPeer, refusalOf, type TlsPeer } from "./peer.ts";
 
 /** TLS between TCP and frames. */
 export class TlsWire implements Wire<TlsNodeConnection> {

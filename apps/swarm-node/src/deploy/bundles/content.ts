@@ -5,8 +5,13 @@ import type { Source } from "@waggle/compose/stack";
 import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX } from "@waggle/swarm-state";
 import { oneLine } from "../../cli/output.ts";
 import { NOTICE_PATHS_MAX } from "../../limits.ts";
-import { type ArchiveEntry, archiveEntryOf, type FolderEntry } from "../folder.ts";
-import { listFolder, readIgnoreFile } from "../folder.ts";
+import {
+  type ArchiveEntry,
+  archiveEntryOf,
+  type FolderEntry,
+  listFolder,
+  readIgnoreFile,
+} from "../folder.ts";
 
 /** Nodes and managers do not encrypt bundles, and these often hold passwords. */
 const NEVER_PACKED = /^\.(?:git|env(?:\..*)?)$/;

@@ -9,8 +9,7 @@ import {
 import { noBytes } from "../bytes.ts";
 import { messageTypes } from "../message-types.ts";
 import type { Packer } from "../msgpack/packer.ts";
-import { extendedShapeOf } from "../msgpack/shape.ts";
-import type { Fields } from "../msgpack/shape.ts";
+import { extendedShapeOf, type Fields } from "../msgpack/shape.ts";
 import { StructReader } from "../msgpack/struct-reader.ts";
 import type { AliveMessage, Announcement, StateEntry } from "../wire-messages.ts";
 import { ipBytesMax, isIp, portMax } from "./fields.ts";

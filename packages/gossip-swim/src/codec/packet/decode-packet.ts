@@ -1,5 +1,4 @@
-import { CodecError } from "../../errors.ts";
-import type { CodecErrorCode } from "../../errors.ts";
+import { CodecError, type CodecErrorCode } from "../../errors.ts";
 import {
   packetBytesReceivedMax,
   packetInflatedBytesMax,

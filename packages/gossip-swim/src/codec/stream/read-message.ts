@@ -1,16 +1,13 @@
-import { CodecError } from "../../errors.ts";
-import type { CodecErrorCode } from "../../errors.ts";
+import { CodecError, type CodecErrorCode } from "../../errors.ts";
 import { readCompressed } from "../compression.ts";
 import { readAck } from "../message/ack.ts";
 import { readPing } from "../message/ping.ts";
 import { messageTypes } from "../message-types.ts";
 import type { StreamMessage } from "../wire-messages.ts";
-import { ByteQueue } from "./byte-queue.ts";
-import type { Incremental } from "./byte-queue.ts";
+import { ByteQueue, type Incremental } from "./byte-queue.ts";
 import { readError } from "./error.ts";
 import { readExtension } from "./extension.ts";
-import { readPushPull } from "./push-pull.ts";
-import type { Dropped } from "./push-pull.ts";
+import { type Dropped, readPushPull } from "./push-pull.ts";
 import { readUser } from "./user.ts";
 
 /** Reads the message of a stream, compressed or not. @throws CodecError */

@@ -1,7 +1,6 @@
 import { CodecError } from "../../errors.ts";
 import type { StreamMessage } from "../wire-messages.ts";
-import { ByteQueue } from "./byte-queue.ts";
-import type { Incremental } from "./byte-queue.ts";
+import { ByteQueue, type Incremental } from "./byte-queue.ts";
 import { readMessage } from "./read-message.ts";
 
 /** Assembles the single message of a stream. A message of more than `bytesMax` bytes, compressed or not, is `too-large`. */

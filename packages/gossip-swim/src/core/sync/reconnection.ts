@@ -1,6 +1,5 @@
-import type { Address, Seed } from "../../address.ts";
+import { type Address, addressText, isSameAddress, type Seed } from "../../address.ts";
 import type { Context } from "../context.ts";
-import { addressText, isSameAddress } from "../../address.ts";
 import { seedsMax } from "../../limits.ts";
 
 /** Approximate number of attempts per interval that the whole cluster makes for one dead member. */

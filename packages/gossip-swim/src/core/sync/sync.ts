@@ -1,4 +1,4 @@
-import type { Address, Seed } from "../../address.ts";
+import { type Address, isSameAddress, type Seed } from "../../address.ts";
 import type {
   ExtensionMessage,
   PushPullMessage,
@@ -8,7 +8,6 @@ import type { Context } from "../context.ts";
 import type { StreamId } from "../effects.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Streams } from "./streams.ts";
-import { isSameAddress } from "../../address.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { Round } from "../round.ts";
 import { encodeText } from "../../codec/text.ts";

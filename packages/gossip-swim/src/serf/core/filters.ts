@@ -1,6 +1,5 @@
-import type { Value } from "../../codec/msgpack/read-value.ts";
+import { readValue, type Value } from "../../codec/msgpack/read-value.ts";
 import type { Tags } from "./tags.ts";
-import { readValue } from "../../codec/msgpack/read-value.ts";
 import { Body, textOf } from "./body.ts";
 import { occursIn } from "./expression.ts";
 import { eventBytesMax, filtersMax } from "./limits.ts";

@@ -1,7 +1,6 @@
-import type { Writable } from "../../codec/msgpack/write-value.ts";
+import { type Writable, writeValue } from "../../codec/msgpack/write-value.ts";
 import { Packer } from "../../codec/msgpack/packer.ts";
 import { readValue } from "../../codec/msgpack/read-value.ts";
-import { writeValue } from "../../codec/msgpack/write-value.ts";
 import { CodecError } from "../../errors.ts";
 import { nameBytesMax } from "../../limits.ts";
 import { Body, bytesOf } from "./body.ts";

@@ -1,13 +1,12 @@
 import type { Member } from "../../member.ts";
 import type { RandomSource } from "../../options.ts";
-import type { KeyPort } from "./key-queries.ts";
+import { answerKeyQuery, type KeyPort } from "./key-queries.ts";
 import type { TaggedMember } from "./member.ts";
 import type { Answer, Destination, Query, Relay, Response } from "./messages.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { decodeText } from "../../codec/text.ts";
 import { ipBytes, isSameIp } from "../../ip.ts";
 import { isMeantFor } from "./filters.ts";
-import { answerKeyQuery } from "./key-queries.ts";
 import { responseBytesMax } from "./limits.ts";
 import { encodeRelay, encodeResponse, encodeSerf, INTERNAL, serfTypes } from "./messages.ts";
 

@@ -1,8 +1,7 @@
 import type { Audience } from "./filters.ts";
-import type { Query, Response } from "./messages.ts";
+import { INTERNAL, type Query, type Response } from "./messages.ts";
 import { SwimError } from "../../errors.ts";
 import { questionsMax, queryTimeoutMsMax } from "./limits.ts";
-import { INTERNAL } from "./messages.ts";
 
 /** An answer to a query: an ack, or a response of the application. */
 export type SerfAnswer =

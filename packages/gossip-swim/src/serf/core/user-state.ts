@@ -1,10 +1,8 @@
-import type { Value } from "../../codec/msgpack/read-value.ts";
-import type { Intent, UserEvent } from "./messages.ts";
-import { readValue } from "../../codec/msgpack/read-value.ts";
+import { readValue, type Value } from "../../codec/msgpack/read-value.ts";
+import { encodeSerf, type Intent, serfTypes, type UserEvent } from "./messages.ts";
 import { CodecError } from "../../errors.ts";
 import { Body, numberOf, textOf } from "./body.ts";
 import { eventBytesMax, lamportTimeMax } from "./limits.ts";
-import { encodeSerf, serfTypes } from "./messages.ts";
 
 /** Serf's data in a state exchange, in addition to the members. */
 export interface UserState {

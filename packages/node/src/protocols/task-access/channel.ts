@@ -1,5 +1,4 @@
-import { TaskAccessError } from "@waggle/swarm-state";
-import type { ExecOutput } from "@waggle/swarm-state";
+import { type ExecOutput, TaskAccessError } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import type * as z from "zod";
 import { decodeJson } from "../../peer/json.ts";

@@ -1,5 +1,4 @@
-import { TaskAccessError } from "@waggle/swarm-state";
-import type { Exec, TaskAccess } from "@waggle/swarm-state";
+import { type Exec, type TaskAccess, TaskAccessError } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { Channel } from "./channel.ts";
 import { type AccessAnswer, type AccessRequest, answerSchema, invalidMessage } from "./messages.ts";

@@ -1,5 +1,4 @@
-import { isVolumeName } from "@waggle/swarm-state";
-import type { VolumeFacts } from "@waggle/swarm-state";
+import { isVolumeName, type VolumeFacts } from "@waggle/swarm-state";
 import * as z from "zod";
 
 /*

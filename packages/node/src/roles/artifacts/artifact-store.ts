@@ -1,7 +1,6 @@
 import type { ArtifactsPort } from "@waggle/engine-api";
 import type { FullControlApi } from "@waggle/swarm-manager";
-import { type BlobReference, findArtifact, hostnameOf } from "@waggle/swarm-state";
-import type { SwarmStore } from "@waggle/swarm-state";
+import { type BlobReference, findArtifact, hostnameOf, type SwarmStore } from "@waggle/swarm-state";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import { byLabel, counter, type Family, gauge } from "../../base/registry.ts";

@@ -1,5 +1,4 @@
-import { nodeId, recoverGroup } from "@waggle/raft";
-import type { NewGroupOptions, StateMachine } from "@waggle/raft";
+import { type NewGroupOptions, nodeId, recoverGroup, type StateMachine } from "@waggle/raft";
 import { type KnownManager, recoverCluster } from "@waggle/swarm-manager";
 import { createSwarmStore } from "@waggle/swarm-state";
 import type { Platform } from "../../base/platform.ts";

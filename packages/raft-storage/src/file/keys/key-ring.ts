@@ -1,11 +1,10 @@
 import type { KeyProvider, WrappedKey } from "./provider.ts";
-import type { Vfs } from "../vfs/vfs.ts";
+import { readFully, type Vfs, withFile, writeFully } from "../vfs/vfs.ts";
 import { randomBytes, randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { corrupt, isRaftStoreError, RaftStoreError } from "../../errors.ts";
 import { KEY_ID_BYTES_MAX, KEYS_MAX, WRAPPED_KEY_BYTES_MAX } from "../../limits.ts";
 import { KEYS_NAME, temporaryName } from "../names.ts";
-import { readFully, withFile, writeFully } from "../vfs/vfs.ts";
 import { FileCipher, KEY_SALT_BYTES } from "./cipher.ts";
 import { decodeKeys, encodeKeys, KEYS_FILE_BYTES_MAX, type StoredKey } from "./keys-file.ts";
 

@@ -1,6 +1,5 @@
 import type { FileCipher } from "./cipher.ts";
-import type { SegmentHeader } from "../segment/format.ts";
-import { encodeSegmentHeader } from "../segment/format.ts";
+import { encodeSegmentHeader, type SegmentHeader } from "../segment/format.ts";
 import { type KeyRing, wrongKey } from "./key-ring.ts";
 
 /** Returns the cipher of a segment; undefined if it is not encrypted. @throws RaftStoreError `wrong-key`. */

@@ -1,9 +1,8 @@
-import type { FileCipher } from "../keys/cipher.ts";
+import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
 import type { FileKey } from "../keys/key-ring.ts";
 import { crc32 } from "../crc32.ts";
 import { crc32OfU32 } from "../../internal/crc32.ts";
 import { readU32, readU64, writeU32, writeU64 } from "../../internal/integers.ts";
-import { SEAL_BYTES } from "../keys/cipher.ts";
 
 /**
  * The log on disk. A segment is a file of fixed size, filled with zeros in advance, so that appends do not change file

@@ -4,10 +4,9 @@ import type { LogIndex } from "@waggle/raft-core";
 import type { LogPoint } from "../witness.ts";
 import type { SegmentSummary } from "../recovery.ts";
 import type { SegmentSupply } from "./supply.ts";
-import type { Vfs } from "../vfs/vfs.ts";
+import { reasonOf, type Vfs } from "../vfs/vfs.ts";
 import { join } from "node:path";
 import { RaftStoreError } from "../../errors.ts";
-import { reasonOf } from "../vfs/vfs.ts";
 import { makeSegment, publishSegment } from "./roll.ts";
 import type { SegmentWriter } from "./writer.ts";
 

@@ -1,15 +1,12 @@
-import type { Body } from "./items.ts";
+import { type Body, MARK_BODY } from "./items.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
-import type { SegmentHeader } from "./format.ts";
+import { encodeSegmentHeader, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./format.ts";
 import type { SegmentSupply } from "./supply.ts";
-import type { Vfs, VfsFile } from "../vfs/vfs.ts";
+import { type Vfs, type VfsFile, writeFully } from "../vfs/vfs.ts";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { segmentName } from "../names.ts";
-import { writeFully } from "../vfs/vfs.ts";
 import { segmentCipher } from "../keys/segment-cipher.ts";
-import { encodeSegmentHeader, SEGMENT_HEADER_BYTES } from "./format.ts";
-import { MARK_BODY } from "./items.ts";
 import { FIRST_PIECE, storedBytes, type WriterEnd, writeRecord } from "./writer.ts";
 
 /** What to write at the start of a new segment. */

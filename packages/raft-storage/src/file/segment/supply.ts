@@ -1,9 +1,8 @@
-import type { Vfs, VfsFile } from "../vfs/vfs.ts";
+import { blockEnd, fillWithZeros, type Vfs, type VfsFile } from "../vfs/vfs.ts";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { PREPARE_RETRY_SHARE } from "../../limits.ts";
 import { temporaryName } from "../names.ts";
-import { blockEnd, fillWithZeros } from "../vfs/vfs.ts";
 
 /** A file filled with zeros, under a temporary name, durable. */
 export interface SpareFile {

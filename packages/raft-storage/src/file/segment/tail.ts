@@ -1,7 +1,6 @@
-import type { VfsFile } from "../vfs/vfs.ts";
+import { blockEnd, blockStart, readFully, type VfsFile } from "../vfs/vfs.ts";
 import { TAIL_BYTES } from "../../limits.ts";
 import { pageAligned } from "../vfs/page-aligned.ts";
-import { blockEnd, blockStart, readFully } from "../vfs/vfs.ts";
 
 /**
  * The end of the log in memory. Disks write whole blocks, so the last block is kept and written again together with new

@@ -1,12 +1,11 @@
-import type { Item } from "./items.ts";
+import { type Item, readItems } from "./items.ts";
 import type { FileCipher } from "../keys/cipher.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
-import type { Vfs } from "../vfs/vfs.ts";
+import { readFully, type Vfs, withFile } from "../vfs/vfs.ts";
 import { join } from "node:path";
 import { corrupt } from "../../errors.ts";
 import { SEGMENT_BYTES_MAX } from "../../limits.ts";
 import { segmentCipher } from "../keys/segment-cipher.ts";
-import { readFully, withFile } from "../vfs/vfs.ts";
 import {
   boundTo,
   decodeSegmentHeader,
@@ -16,7 +15,6 @@ import {
   SEGMENT_HEADER_BYTES,
   type SegmentHeader,
 } from "./format.ts";
-import { readItems } from "./items.ts";
 import { readAhead, readWhole } from "./read-ahead.ts";
 
 /** Location of a log. */

@@ -1,14 +1,11 @@
-import type { Body } from "./items.ts";
-import type { FileCipher } from "../keys/cipher.ts";
+import { type Body, MARK_BODY } from "./items.ts";
+import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
 import type { LogEnd } from "./walk.ts";
 import type { Pace } from "../vfs/pace.ts";
-import type { VfsFile } from "../vfs/vfs.ts";
+import { blockEnd, isNoRoom, type VfsFile, writeDurably } from "../vfs/vfs.ts";
 import { assert } from "../../internal/assert.ts";
 import { UNWRITTEN_BYTES_MAX } from "../../limits.ts";
-import { blockEnd, isNoRoom, writeDurably } from "../vfs/vfs.ts";
-import { SEAL_BYTES } from "../keys/cipher.ts";
 import { RECORD_HEADER_BYTES, recordBytes, type RecordPlace, sealRecord } from "./format.ts";
-import { MARK_BODY } from "./items.ts";
 import { LogTail } from "./tail.ts";
 
 /** Number of the first encrypted piece of a segment. */

@@ -1,11 +1,9 @@
 import type { SnapshotMetadata } from "@waggle/raft-core";
-import type { FileCipher } from "../keys/cipher.ts";
-import type { FileKey, KeyRing } from "../keys/key-ring.ts";
+import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
+import { type FileKey, type KeyRing, wrongKey } from "../keys/key-ring.ts";
 import { crc32 } from "../crc32.ts";
 import { readU32, readU64, writeU32, writeU64 } from "../../internal/integers.ts";
 import { SNAPSHOT_PIECE_BYTES } from "../../limits.ts";
-import { SEAL_BYTES } from "../keys/cipher.ts";
-import { wrongKey } from "../keys/key-ring.ts";
 import { metadataBytes, readMetadata, writeMetadata } from "../segment/items.ts";
 
 /**

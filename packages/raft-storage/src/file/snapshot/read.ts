@@ -1,16 +1,14 @@
-import type { FileCipher } from "../keys/cipher.ts";
+import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
 import type { LogPlace } from "../segment/walk.ts";
 import type { SnapshotHead, SnapshotSeal } from "./format.ts";
 import type { SnapshotMetadata } from "@waggle/raft-core";
 import type { SnapshotReader } from "../../store.ts";
-import type { Vfs, VfsFile } from "../vfs/vfs.ts";
+import { readFully, type Vfs, type VfsFile, withFile } from "../vfs/vfs.ts";
 import { join } from "node:path";
 import { crc32 } from "../crc32.ts";
 import { corrupt, RaftStoreError } from "../../errors.ts";
 import { SNAPSHOT_CHUNK_BYTES } from "../../limits.ts";
 import { snapshotName } from "../names.ts";
-import { readFully, withFile } from "../vfs/vfs.ts";
-import { SEAL_BYTES } from "../keys/cipher.ts";
 import {
   decodeSnapshotHead,
   piecesOf,

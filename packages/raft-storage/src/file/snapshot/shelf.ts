@@ -1,10 +1,9 @@
-import type { SnapshotFile } from "./retention.ts";
+import { type SnapshotFile, type SnapshotRetention, superseded } from "./retention.ts";
 import type { SnapshotPlace } from "./writer.ts";
 import type { SnapshotReader } from "../../store.ts";
 import { join } from "node:path";
 import { snapshotName } from "../names.ts";
 import { openSnapshotFile } from "./read.ts";
-import { superseded, type SnapshotRetention } from "./retention.ts";
 
 /** The snapshot files: which exist, which are being read, and which can be deleted. */
 export class SnapshotShelf {

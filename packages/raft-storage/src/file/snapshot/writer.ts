@@ -1,13 +1,12 @@
 import type { SnapshotMetadata } from "@waggle/raft-core";
 import type { KeyRing } from "../keys/key-ring.ts";
 import type { StageSink } from "../../internal/staging.ts";
-import type { Vfs, VfsFile } from "../vfs/vfs.ts";
+import { type Vfs, type VfsFile, writeFully } from "../vfs/vfs.ts";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { crc32 } from "../crc32.ts";
 import { SNAPSHOT_SYNC_BYTES } from "../../limits.ts";
 import { temporaryName } from "../names.ts";
-import { writeFully } from "../vfs/vfs.ts";
 import { dataOffsetOf, encodeSnapshotHead } from "./format.ts";
 import { PieceSealer } from "./sealer.ts";
 

@@ -1,8 +1,7 @@
-import type { Vfs, VfsFile } from "./vfs.ts";
+import { failedSync, systemCode, type Vfs, type VfsFile } from "./vfs.ts";
 import * as fs from "node:fs";
 import { mkdir, open, readdir, rename, unlink } from "node:fs/promises";
 import { lockDirectory } from "./lock.ts";
-import { failedSync, systemCode } from "./vfs.ts";
 
 const MODES = { read: "r", update: "r+", create: "w+" } as const;
 

@@ -5,8 +5,7 @@ import { textOf } from "../../internal/text.ts";
 import { cutOff, readBody } from "../engine/connection.ts";
 import { EngineError } from "../engine/errors.ts";
 import { numberAt, textAt } from "../engine/json.ts";
-import { execInContainer } from "./exec.ts";
-import type { ContainerContext } from "./exec.ts";
+import { type ContainerContext, execInContainer } from "./exec.ts";
 
 const CODES: ReadonlyMap<number, TaskAccessErrorCode> = new Map([
   [0, "unavailable"],

@@ -1,5 +1,4 @@
-import { addressKey } from "@waggle/swarm-state";
-import type { AttachedContainer, Attachment } from "@waggle/swarm-state";
+import { addressKey, type AttachedContainer, type Attachment } from "@waggle/swarm-state";
 import { delay } from "../../internal/delay.ts";
 import { textOf } from "../../internal/text.ts";
 import { endpointsOf } from "../container/endpoints.ts";

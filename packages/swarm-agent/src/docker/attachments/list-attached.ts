@@ -1,5 +1,4 @@
-import { isObjectId } from "@waggle/swarm-state";
-import type { AttachedContainer } from "@waggle/swarm-state";
+import { type AttachedContainer, isObjectId } from "@waggle/swarm-state";
 import type { EngineClient } from "../engine/client.ts";
 import { at, entriesAt, listAt, textAt } from "../engine/json.ts";
 import { TASK_LABEL } from "../labels.ts";

@@ -3,8 +3,7 @@ import { textOf } from "../../internal/text.ts";
 import type { TaskNetworks } from "../../task-networks.ts";
 import type { Container } from "../engine/container.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
-import { hasNetworks } from "./prepare.ts";
-import type { Preparation } from "./prepare.ts";
+import { hasNetworks, type Preparation } from "./prepare.ts";
 
 /** Tells the host that the container has new ports in its bridges. A failure is only logged. */
 export function announceStart(preparation: Preparation, signal: AbortSignal): Promise<void> {

@@ -42,8 +42,7 @@ import { disconnected, exitOf, gone, interrupted, socketLost } from "./exit.ts";
 import { graceSecondsOf } from "./grace-period.ts";
 import { provideWithHostsFile } from "./hosts-file.ts";
 import { publishedPorts } from "./ports.ts";
-import { planContainer, writeFiles } from "./prepare.ts";
-import type { Preparation } from "./prepare.ts";
+import { planContainer, type Preparation, writeFiles } from "./prepare.ts";
 import { previousNameOf } from "./previous-container.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */

@@ -1,8 +1,7 @@
 import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL, macOf } from "@waggle/swarm-state";
 import type { HealthCheck, Labels, Task } from "@waggle/swarm-state";
 import { resourceVariables } from "../../internal/resource-variables.ts";
-import { expanderOf, taskNameOf } from "../../internal/templates.ts";
-import type { TemplateNode } from "../../internal/templates.ts";
+import { expanderOf, taskNameOf, type TemplateNode } from "../../internal/templates.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
 import type { LocalPort } from "../../task-relay.ts";
 import type { MountedFile } from "../files/task-files.ts";

@@ -5,8 +5,7 @@ import type { Container } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
 import { isRefusal } from "../engine/errors.ts";
 import { TASK_LABEL } from "../labels.ts";
-import { createBodyOf } from "./create-body.ts";
-import type { ContainerPlan } from "./create-body.ts";
+import { type ContainerPlan, createBodyOf } from "./create-body.ts";
 import { endpointsOf } from "./endpoints.ts";
 
 /**

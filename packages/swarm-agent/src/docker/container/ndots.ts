@@ -4,13 +4,13 @@ import { referencedFiles } from "../../files/file-references.ts";
 import { writeOwned } from "../../files/write-owned.ts";
 import {
   ENGINE_RESOLVER,
-  RESOLVER_FILE,
   isNdots,
   readResolverOfNode,
+  RESOLVER_FILE,
+  type ResolverSettings,
   resolverSettingsOf,
   resolverText,
 } from "../../internal/resolver-file.ts";
-import type { ResolverSettings } from "../../internal/resolver-file.ts";
 import type { MountedFile, TaskFiles } from "../files/task-files.ts";
 
 /**

@@ -1,8 +1,7 @@
 import { execFile } from "node:child_process";
 import { opendir } from "node:fs/promises";
 import { promisify } from "node:util";
-import { TaskAccessError } from "@waggle/swarm-state";
-import type { DataAccess, DataFacts } from "@waggle/swarm-state";
+import { type DataAccess, type DataFacts, TaskAccessError } from "@waggle/swarm-state";
 import { orTimeout } from "../../internal/or-timeout.ts";
 import { systemCodeOf, textOf } from "../../internal/text.ts";
 import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";

@@ -1,8 +1,7 @@
 // An anonymous volume ends with its container. A replica of a stack keeps it, as Compose does, because it gets a name.
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
-import { STACK_LABEL } from "@waggle/swarm-state";
-import type { KeptVolume, Mount, Task } from "@waggle/swarm-state";
+import { type KeptVolume, type Mount, STACK_LABEL, type Task } from "@waggle/swarm-state";
 import { referencedFiles } from "../../files/file-references.ts";
 import { expanderOf, type TemplateNode } from "../../internal/templates.ts";
 import type { EngineClient } from "../engine/client.ts";

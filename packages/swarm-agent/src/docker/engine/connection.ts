@@ -1,5 +1,4 @@
-import { Agent, request } from "node:http";
-import type { IncomingMessage } from "node:http";
+import { Agent, type IncomingMessage, request } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { ExecutorError } from "../../errors.ts";
 import { systemCodeOf, textOf } from "../../internal/text.ts";

@@ -1,7 +1,6 @@
 import { CALL_TIMEOUT_MS, STOP_MARGIN_MS } from "../limits.ts";
 import type { EngineClient } from "./client.ts";
-import { labelsOf, readContainer } from "./container.ts";
-import type { Container } from "./container.ts";
+import { type Container, labelsOf, readContainer } from "./container.ts";
 import { isRefusal } from "./errors.ts";
 import { entriesAt, listAt, textAt } from "./json.ts";
 

@@ -1,5 +1,4 @@
-import { ExecutorError } from "../../errors.ts";
-import type { ExecutorErrorCode } from "../../errors.ts";
+import { ExecutorError, type ExecutorErrorCode } from "../../errors.ts";
 
 /** The Engine refused a call, or its response is missing or incomplete. */
 export class EngineError extends Error {

@@ -13,8 +13,7 @@ import {
 } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { listContainers } from "./containers.ts";
-import { readEngineInfo } from "./info.ts";
-import type { EngineInfo } from "./info.ts";
+import { type EngineInfo, readEngineInfo } from "./info.ts";
 import { at, textAt } from "./json.ts";
 import { jsonLines } from "./json-lines.ts";
 import { SILENT, watchPulse } from "./pulse.ts";

@@ -9,8 +9,7 @@ import { isTaskId } from "../../worker/task-id.ts";
 import { referencedFiles } from "../../files/file-references.ts";
 import { createMemoryFolder, isOwnFolder, memoryFolders } from "../../files/memory-folder.ts";
 import { readContent } from "../../files/read-content.ts";
-import { writeOwned } from "../../files/write-owned.ts";
-import type { Owner } from "../../files/write-owned.ts";
+import { type Owner, writeOwned } from "../../files/write-owned.ts";
 
 export interface TaskFilesOptions {
   /** Absolute path. `undefined`: a folder on a tmpfs of the system. */

@@ -5,8 +5,7 @@ import { textOf } from "../../internal/text.ts";
 import { EngineError, toStepError } from "../engine/errors.ts";
 import { PRUNE_AGE_HOURS } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
-import { imagePath, parseImageName } from "./image-name.ts";
-import type { ImageName } from "./image-name.ts";
+import { type ImageName, imagePath, parseImageName } from "./image-name.ts";
 import { pullImage } from "./pull-image.ts";
 import { engineImageName, StoredImages, type StoredImagesOptions } from "./stored-images.ts";
 

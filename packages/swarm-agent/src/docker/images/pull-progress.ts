@@ -1,5 +1,4 @@
-import { monotonicMs } from "../../clock.ts";
-import type { AgentClock } from "../../clock.ts";
+import { type AgentClock, monotonicMs } from "../../clock.ts";
 import { at, numberAt, textAt } from "../engine/json.ts";
 import { PULL_PROGRESS_INTERVAL_MS } from "../limits.ts";
 

@@ -9,8 +9,7 @@ import { cutOff } from "../engine/connection.ts";
 import type { Container } from "../engine/container.ts";
 import { inspectContainer, pathOf } from "../engine/containers.ts";
 import { isEngineAway, isRefusal, toStepError } from "../engine/errors.ts";
-import { joinLines } from "./lines.ts";
-import type { StampedLine } from "./lines.ts";
+import { joinLines, type StampedLine } from "./lines.ts";
 import { framedPayloads, terminalPayloads } from "./payloads.ts";
 
 export interface ReadLogOptions {

@@ -1,8 +1,7 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { TaskAccessError } from "@waggle/swarm-state";
-import { extract, pack } from "tar-stream";
-import type { Header } from "tar-stream";
+import { extract, type Header, pack } from "tar-stream";
 import { textAt } from "../engine/json.ts";
 import { VOLUME_CHECKSUM_STEP_BYTES, VOLUME_HEAD_BYTES } from "../limits.ts";
 

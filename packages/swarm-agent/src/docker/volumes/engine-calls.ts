@@ -1,5 +1,4 @@
-import { TaskAccessError } from "@waggle/swarm-state";
-import type { Labels, VolumeCopy } from "@waggle/swarm-state";
+import { type Labels, TaskAccessError, type VolumeCopy } from "@waggle/swarm-state";
 import { textOf } from "../../internal/text.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";

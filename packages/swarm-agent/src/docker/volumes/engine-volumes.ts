@@ -7,8 +7,16 @@ import { labelsOf } from "../engine/container.ts";
 import { listContainers, pathOf } from "../engine/containers.ts";
 import { listAt, textAt } from "../engine/json.ts";
 import { checksumsOf, folderLike, peek } from "./archives.ts";
-import { copyOf, createVolume, deleteVolume, isLater, removeVolume } from "./engine-calls.ts";
-import { rethrow, RUNNING, withCopyLabel } from "./engine-calls.ts";
+import {
+  copyOf,
+  createVolume,
+  deleteVolume,
+  isLater,
+  removeVolume,
+  rethrow,
+  RUNNING,
+  withCopyLabel,
+} from "./engine-calls.ts";
 import { FolderVolumes } from "./folder-volumes.ts";
 import { HOLDER_FOLDER, HOLDER_LABEL, Holders } from "./holders.ts";
 import { inspectVolume, unusedMarkOf } from "./required.ts";

@@ -1,7 +1,6 @@
 import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
-import { TaskAccessError, wholeArchive } from "@waggle/swarm-state";
-import type { TarEntry } from "@waggle/swarm-state";
+import { type TarEntry, TaskAccessError, wholeArchive } from "@waggle/swarm-state";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
 
 /**

@@ -18,8 +18,7 @@ import { EXECS_PER_TASK_MAX } from "../limits.ts";
 import type { TaskFiles } from "../task-files.ts";
 import { readChildOutput } from "./child-output.ts";
 import { EXEC_VARIABLE, killExecs, provideRecords, recordExec } from "./exec-records.ts";
-import { startCommand } from "./start-command.ts";
-import type { Invocation, StartedCommand } from "./start-command.ts";
+import { type Invocation, startCommand, type StartedCommand } from "./start-command.ts";
 import { TERMINAL_NAME_FD, inTerminal, readTerminalName, resizeTerminal } from "./terminal.ts";
 
 export interface ExecContext {

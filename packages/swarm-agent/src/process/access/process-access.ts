@@ -3,8 +3,7 @@ import type { ContainerSpec, Task, TaskAccess } from "@waggle/swarm-state";
 import { textOf } from "../../internal/text.ts";
 import type { Launch } from "../launch.ts";
 import { EXEC_VARIABLE, provideRecords } from "./exec-records.ts";
-import { execInProcess } from "./exec.ts";
-import type { ExecContext } from "./exec.ts";
+import { type ExecContext, execInProcess } from "./exec.ts";
 import type { TaskView } from "./task-view.ts";
 
 export interface ProcessAccessOptions extends Omit<ExecContext, "plan" | "assertRunning"> {

@@ -1,12 +1,9 @@
 import { basename, dirname } from "node:path";
 import type { Header } from "tar-stream";
-import { TaskAccessError } from "@waggle/swarm-state";
-import type { PathStat } from "@waggle/swarm-state";
+import { type PathStat, TaskAccessError } from "@waggle/swarm-state";
 import { quote } from "../shell.ts";
-import { END_OF_ARCHIVE, tarEntries } from "./tar-entries.ts";
-import type { TarEntry } from "./tar-entries.ts";
-import { absolutePath, notFound, startTar, withShell } from "./task-view.ts";
-import type { TaskView } from "./task-view.ts";
+import { END_OF_ARCHIVE, tarEntries, type TarEntry } from "./tar-entries.ts";
+import { absolutePath, notFound, startTar, type TaskView, withShell } from "./task-view.ts";
 
 /** The bits of Go's `FileMode`. */
 const TYPE_BITS: Partial<Record<Header["type"], number>> = {

@@ -1,5 +1,4 @@
-import { spawn } from "node:child_process";
-import type { ChildProcess, IOType } from "node:child_process";
+import { type ChildProcess, type IOType, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync } from "node:fs";
 import type { Readable, Writable } from "node:stream";

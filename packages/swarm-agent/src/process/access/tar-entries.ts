@@ -1,6 +1,5 @@
 import { Readable } from "node:stream";
-import { extract, pack } from "tar-stream";
-import type { Header } from "tar-stream";
+import { extract, type Header, pack } from "tar-stream";
 
 /** The two empty blocks that end an archive. */
 export const END_OF_ARCHIVE: Uint8Array = new Uint8Array(1024);

@@ -1,8 +1,7 @@
 import { execFile } from "node:child_process";
 import type { Readable } from "node:stream";
 import { promisify } from "node:util";
-import { TaskAccessError } from "@waggle/swarm-state";
-import type { TerminalSize } from "@waggle/swarm-state";
+import { TaskAccessError, type TerminalSize } from "@waggle/swarm-state";
 import { resolveCommand } from "../command.ts";
 import { PATH_DEFAULT } from "../environment.ts";
 import { quote } from "../shell.ts";

@@ -3,11 +3,9 @@ import type { Header } from "tar-stream";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { textOf } from "../../internal/text.ts";
 import { ARCHIVE_PATHS_CHARS_MAX, ARCHIVE_PATH_CHARS_MAX } from "../limits.ts";
-import { quote } from "../shell.ts";
-import type { Shell } from "../shell.ts";
+import { quote, type Shell } from "../shell.ts";
 import { END_OF_ARCHIVE, tarEntries } from "./tar-entries.ts";
-import { absolutePath, notFound, startTar, withShell } from "./task-view.ts";
-import type { TaskView } from "./task-view.ts";
+import { absolutePath, notFound, startTar, type TaskView, withShell } from "./task-view.ts";
 
 const COPIED_TYPES: readonly string[] = ["file", "contiguous-file", "directory", "symlink", "link"];
 

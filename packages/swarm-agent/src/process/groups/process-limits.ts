@@ -1,8 +1,7 @@
 import type { Task } from "@waggle/swarm-state";
 import type { AgentClock } from "../../clock.ts";
 import type { TaskFiles } from "../task-files.ts";
-import { enterGroups, ranOutOfMemory, removeGroups } from "./control-groups.ts";
-import type { ControlGroups } from "./control-groups.ts";
+import { type ControlGroups, enterGroups, ranOutOfMemory, removeGroups } from "./control-groups.ts";
 
 const MEBIBYTE = 1024 * 1024;
 

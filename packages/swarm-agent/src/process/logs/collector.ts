@@ -15,11 +15,9 @@ import {
   RAW_BYTES_MAX,
   RAW_TRUNCATE_BYTES,
 } from "../limits.ts";
-import { parseCollectorState } from "./collector-state.ts";
-import type { CollectorState } from "./collector-state.ts";
+import { type CollectorState, parseCollectorState } from "./collector-state.ts";
 import { encodeLogRecord } from "./record.ts";
-import { splitLines } from "./split-lines.ts";
-import type { SplitLines } from "./split-lines.ts";
+import { splitLines, type SplitLines } from "./split-lines.ts";
 
 export interface CollectorOptions {
   /** Folder of `current.jsonl`, `previous.jsonl` and `state.json`. It must exist. */

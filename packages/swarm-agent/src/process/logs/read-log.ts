@@ -2,8 +2,7 @@ import { ExecutorError } from "../../errors.ts";
 import type { LogLine, LogOptions } from "../../executor.ts";
 import { withResolvers } from "../../internal/with-resolvers.ts";
 import type { LogCollector } from "./collector.ts";
-import { RecordReader } from "./record-reader.ts";
-import type { RecordFilter } from "./record-reader.ts";
+import { type RecordFilter, RecordReader } from "./record-reader.ts";
 
 export interface ReadLogOptions {
   readonly collector: LogCollector;

@@ -3,10 +3,8 @@ import { join } from "node:path";
 import { ExecutorError } from "../../errors.ts";
 import { textOf } from "../../internal/text.ts";
 import { MIRRORED_ENTRIES_MAX } from "../limits.ts";
-import { quote } from "../shell.ts";
-import type { Shell } from "../shell.ts";
-import { isWithin, resolveInRoot } from "./paths.ts";
-import type { ResolvedPath } from "./paths.ts";
+import { quote, type Shell } from "../shell.ts";
+import { isWithin, type ResolvedPath, resolveInRoot } from "./paths.ts";
 
 /** Mirrors of these folders stay writable: programs need that, and nobody expects files to last there. */
 const TEMPORARY_FOLDERS = /^\/(?:run(?:\/.*)?|tmp|var\/tmp|dev\/shm)$/;

@@ -1,20 +1,17 @@
-import { mkdir, open, readFile, realpath, stat } from "node:fs/promises";
-import type { FileHandle } from "node:fs/promises";
+import { type FileHandle, mkdir, open, readFile, realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import type { Mount } from "@waggle/swarm-state";
 import { isExecutorError } from "../../errors.ts";
 import type { StepOptions } from "../../executor.ts";
 import { SECRETS_FOLDER, referencedFiles } from "../../files/file-references.ts";
 import { readContent } from "../../files/read-content.ts";
-import { writeOwned } from "../../files/write-owned.ts";
-import type { Owner } from "../../files/write-owned.ts";
+import { type Owner, writeOwned } from "../../files/write-owned.ts";
 import { expanderOf } from "../../internal/templates.ts";
 import { RESOLVER_FILE, readResolverOfNode } from "../../internal/resolver-file.ts";
 import { textOf } from "../../internal/text.ts";
 import { startFailed } from "../command.ts";
 import { openShell } from "../shell.ts";
-import { MountTree } from "./mount-tree.ts";
-import type { BindMount } from "./mount-tree.ts";
+import { type BindMount, MountTree } from "./mount-tree.ts";
 import { hostsFile, resolverWithSettings } from "./name-files.ts";
 import type { ProcessMountsOptions } from "./process-mounts.ts";
 

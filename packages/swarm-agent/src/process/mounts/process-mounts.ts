@@ -1,10 +1,8 @@
 import { join, resolve } from "node:path";
-import { processFeaturesOf } from "@waggle/swarm-state";
-import type { Task } from "@waggle/swarm-state";
+import { processFeaturesOf, type Task } from "@waggle/swarm-state";
 import type { FileContents, StepOptions } from "../../executor.ts";
 import { SECRETS_FOLDER, referencedFiles } from "../../files/file-references.ts";
-import { expanderOf } from "../../internal/templates.ts";
-import type { TemplateNode } from "../../internal/templates.ts";
+import { expanderOf, type TemplateNode } from "../../internal/templates.ts";
 import { resolveCommand } from "../command.ts";
 import { NAMESPACE_FD } from "../shim.ts";
 import type { TaskFiles } from "../task-files.ts";

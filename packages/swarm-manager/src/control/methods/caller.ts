@@ -1,14 +1,13 @@
-import { findArtifact } from "@waggle/swarm-state";
-import type { Caller, UserAction, View } from "@waggle/swarm-state";
+import { type Caller, findArtifact, type UserAction, type View } from "@waggle/swarm-state";
 import {
   actionSchema,
   callerSchema,
   digestSchema,
   optional,
   record,
+  type Schema,
   text,
 } from "@waggle/swarm-state/schema";
-import type { Schema } from "@waggle/swarm-state/schema";
 import { requireConfined, storeOf } from "../../access/guard.ts";
 import { isRestricted, refusal, requireOwner } from "../../access/ownership.ts";
 import { taskRule } from "../../access/service-rules.ts";

@@ -1,5 +1,4 @@
-import { executorFor } from "@waggle/swarm-state";
-import type { ProcessFeature, ServiceSpec, View } from "@waggle/swarm-state";
+import { executorFor, type ProcessFeature, type ServiceSpec, type View } from "@waggle/swarm-state";
 import { meetsConstraints } from "../../planner/placement.ts";
 
 const FEATURE: ProcessFeature = "process-hostname";

@@ -1,10 +1,9 @@
 import type { Network, NetworkSpec, View } from "@waggle/swarm-state";
-import type { Subnet } from "../../addressing/ipv4.ts";
-import { formatSubnet } from "../../addressing/ipv4.ts";
-import type { Ipv6Subnet } from "../../addressing/ipv6.ts";
+import { formatSubnet, type Subnet } from "../../addressing/ipv4.ts";
 import {
   chooseIpv6Subnet,
   formatIpv6Subnet,
+  type Ipv6Subnet,
   isUnicast,
   parseIpv6Subnet,
 } from "../../addressing/ipv6.ts";

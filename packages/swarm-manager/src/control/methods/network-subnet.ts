@@ -8,8 +8,7 @@ import {
 } from "@waggle/swarm-state";
 import type { Network, NetworkSpec, View } from "@waggle/swarm-state";
 import { chooseSubnet } from "../../addressing/choose-subnet.ts";
-import { formatSubnet, parseSubnet } from "../../addressing/ipv4.ts";
-import type { Subnet } from "../../addressing/ipv4.ts";
+import { formatSubnet, parseSubnet, type Subnet } from "../../addressing/ipv4.ts";
 import { requireCluster } from "./cluster.ts";
 import { invalid, precondition } from "../../errors.ts";
 

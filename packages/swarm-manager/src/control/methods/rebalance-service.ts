@@ -1,9 +1,7 @@
-import { localVolumesOf } from "@waggle/swarm-state";
-import type { Service, Transaction, View } from "@waggle/swarm-state";
+import { localVolumesOf, type Service, type Transaction, type View } from "@waggle/swarm-state";
 import { flag, integer, list, record, text } from "@waggle/swarm-state/schema";
 import { createTurns } from "../../clock.ts";
-import { planMoves } from "../../planner/rebalance.ts";
-import type { TaskMove } from "../../planner/rebalance.ts";
+import { planMoves, type TaskMove } from "../../planner/rebalance.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { placeText } from "../../planner/volumes/filters.ts";

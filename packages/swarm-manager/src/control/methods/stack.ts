@@ -9,9 +9,9 @@ import {
   oneOf,
   optional,
   record,
+  type Schema,
   text,
 } from "@waggle/swarm-state/schema";
-import type { Schema } from "@waggle/swarm-state/schema";
 import { requireStackAccess } from "../../access/ownership.ts";
 import { nextTurn } from "../../clock.ts";
 import { checkParameters } from "../../requests.ts";

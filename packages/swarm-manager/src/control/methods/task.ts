@@ -7,8 +7,7 @@ import { isInNetwork } from "../../planner/task-networks.ts";
 import type { ControlReads, TaskSelection } from "../control-api.ts";
 import { TASKS_PER_LIST_TURN_MAX } from "../limits.ts";
 import type { ReadMethods } from "../method.ts";
-import { fewestOf, readList, withAnyKey, withIdPrefix } from "./read-list.ts";
-import type { ListRequest } from "./read-list.ts";
+import { fewestOf, type ListRequest, readList, withAnyKey, withIdPrefix } from "./read-list.ts";
 import { requireObject } from "../../require.ts";
 import { hasLabels, startsWithAny } from "./select-objects.ts";
 

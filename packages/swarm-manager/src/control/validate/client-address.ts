@@ -1,5 +1,4 @@
-import { CLIENT_ADDRESS_LABEL as LABEL } from "@waggle/swarm-state";
-import type { ServiceSpec } from "@waggle/swarm-state";
+import { CLIENT_ADDRESS_LABEL as LABEL, type ServiceSpec } from "@waggle/swarm-state";
 import { ControlError } from "../../errors.ts";
 
 /** Checks the label that keeps the addresses of clients. @throws ControlError `invalid-argument` */

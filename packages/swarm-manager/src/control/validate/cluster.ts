@@ -1,7 +1,5 @@
-import { DEFAULT_CLUSTER_NAME } from "@waggle/swarm-state";
-import type { AddressPool, ClusterSpec } from "@waggle/swarm-state";
-import { overlaps, parseSubnet } from "../../addressing/ipv4.ts";
-import type { Subnet } from "../../addressing/ipv4.ts";
+import { type AddressPool, type ClusterSpec, DEFAULT_CLUSTER_NAME } from "@waggle/swarm-state";
+import { overlaps, parseSubnet, type Subnet } from "../../addressing/ipv4.ts";
 import { NODE_CERTIFICATE_MS_MIN } from "../../authority/limits.ts";
 import { reservedRangeIn } from "../../addressing/reserved-ranges.ts";
 import { NODE_WAIT_MS_MAX, NODE_WAIT_MS_MIN } from "../../liveness/limits.ts";

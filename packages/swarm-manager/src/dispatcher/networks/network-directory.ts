@@ -1,21 +1,19 @@
-import { dependencyKey } from "@waggle/swarm-state";
-import type {
-  AssignmentsComplete,
-  Change,
-  Dependency,
-  NetworkMember,
-  ObjectKind,
-  SwarmObject,
-  View,
+import {
+  type AssignmentsComplete,
+  type Change,
+  type Dependency,
+  dependencyKey,
+  type NetworkMember,
+  type ObjectKind,
+  type SwarmObject,
+  type View,
 } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { describeSite, hostsOfChange, routedHosts } from "../../routes/sites.ts";
 import { DEPENDENCIES_PER_MESSAGE_MAX, NETWORK_CONTENTS_KEPT_MAX } from "../limits.ts";
-import { describeAttachments, describeObject, SITES } from "./describe.ts";
-import type { NetworkItem } from "./describe.ts";
+import { describeAttachments, describeObject, type NetworkItem, SITES } from "./describe.ts";
 import { ImpairedTasks } from "./impaired-tasks.ts";
-import { NetworkFeed } from "./network-feed.ts";
-import type { NetworkFollower } from "./network-feed.ts";
+import { NetworkFeed, type NetworkFollower } from "./network-feed.ts";
 import { Participant } from "./participant.ts";
 
 const ITEM_KINDS: Readonly<Partial<Record<ObjectKind, Dependency["kind"]>>> = {

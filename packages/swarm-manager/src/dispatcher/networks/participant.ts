@@ -1,5 +1,4 @@
-import { networksOf, reduceTo } from "./describe.ts";
-import type { NetworkItem } from "./describe.ts";
+import { type NetworkItem, networksOf, reduceTo } from "./describe.ts";
 
 /**
  * An item of one or more networks. A node gets only what concerns its own networks. Nodes that need the same part get

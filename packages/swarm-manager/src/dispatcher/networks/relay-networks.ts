@@ -1,5 +1,4 @@
-import { holdsAddresses } from "@waggle/swarm-state";
-import type { Node, Task, View } from "@waggle/swarm-state";
+import { holdsAddresses, type Node, type Task, type View } from "@waggle/swarm-state";
 import { addCount } from "../../internal/add-count.ts";
 import { hasOverlay } from "../../planner/task-networks.ts";
 

@@ -1,5 +1,4 @@
-import { taskHostname } from "@waggle/swarm-state";
-import type { NetworkMember, Node, Task } from "@waggle/swarm-state";
+import { type NetworkMember, type Node, type Task, taskHostname } from "@waggle/swarm-state";
 import { isDnsName } from "../../addressing/dns-name.ts";
 
 /** A template can take long, and each change of a node describes all of its tasks again. */

@@ -1,6 +1,5 @@
 import { hasEnded, type Service, type View } from "@waggle/swarm-state";
-import { isResult } from "../replicas.ts";
-import type { Replica } from "../replicas.ts";
+import { isResult, type Replica } from "../replicas.ts";
 import { isFinished } from "../restart-policy.ts";
 import { mustLeaveNode } from "../task-facts.ts";
 import type { Decision } from "./mode.ts";

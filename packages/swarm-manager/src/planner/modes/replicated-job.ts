@@ -1,7 +1,5 @@
-import { jobKey } from "@waggle/swarm-state";
-import type { ReplicatedJobMode, Service, View } from "@waggle/swarm-state";
-import { isInCurrentRun, isPresent, readReplica, toReplica } from "../replicas.ts";
-import type { Replica } from "../replicas.ts";
+import { jobKey, type ReplicatedJobMode, type Service, type View } from "@waggle/swarm-state";
+import { isInCurrentRun, isPresent, readReplica, type Replica, toReplica } from "../replicas.ts";
 import { decideInRun, staysActive } from "./job-run.ts";
 import type { Decision, Mode } from "./mode.ts";
 

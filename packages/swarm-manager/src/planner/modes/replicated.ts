@@ -1,5 +1,4 @@
-import { isPresent, toReplica } from "../replicas.ts";
-import type { Replica } from "../replicas.ts";
+import { isPresent, type Replica, toReplica } from "../replicas.ts";
 import { orderForScaleDown } from "../scale-down.ts";
 import type { Decision, Mode } from "./mode.ts";
 

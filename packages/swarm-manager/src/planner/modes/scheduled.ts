@@ -1,7 +1,5 @@
-import { openRunOf } from "@waggle/swarm-state";
-import type { Service } from "@waggle/swarm-state";
-import { isResult } from "../replicas.ts";
-import type { Replica } from "../replicas.ts";
+import { openRunOf, type Service } from "@waggle/swarm-state";
+import { isResult, type Replica } from "../replicas.ts";
 import type { Decision, Mode } from "./mode.ts";
 
 /** The rules of a job that has a schedule: those of its mode during a run, and no tasks between runs. */

@@ -1,7 +1,6 @@
 import { hasEnded, type Node, type Task, type View } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
-import { countUnits, hasUnits } from "../generic-resources.ts";
-import type { UsedUnits } from "../generic-resources.ts";
+import { countUnits, hasUnits, type UsedUnits } from "../generic-resources.ts";
 import { canJoin } from "../network-needs.ts";
 import type { UsedNode } from "../node-usage.ts";
 import type { PlanBuilder } from "../plan-builder.ts";

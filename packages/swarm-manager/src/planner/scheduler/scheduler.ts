@@ -8,14 +8,10 @@ import {
   NEW_TASKS_PER_PLAN_MAX,
   SINGLE_TASKS_PER_PLAN_MAX,
 } from "../limits.ts";
-import { createNodeFilters } from "../node-filters.ts";
-import type { NodeFilters } from "../node-filters.ts";
-import { countRecent, recentFailures, versionKey } from "../node-usage.ts";
-import type { UsedNode } from "../node-usage.ts";
-import { createPlacementTree } from "./placement-tree.ts";
-import type { NodeChooser } from "./placement-tree.ts";
-import { createPlanBuilder } from "../plan-builder.ts";
-import type { PlanBuilder } from "../plan-builder.ts";
+import { createNodeFilters, type NodeFilters } from "../node-filters.ts";
+import { countRecent, recentFailures, type UsedNode, versionKey } from "../node-usage.ts";
+import { createPlacementTree, type NodeChooser } from "./placement-tree.ts";
+import { createPlanBuilder, type PlanBuilder } from "../plan-builder.ts";
 import { PlanRoom } from "./plan-room.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { RecentAddresses } from "../recent-addresses.ts";

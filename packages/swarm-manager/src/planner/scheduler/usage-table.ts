@@ -1,7 +1,6 @@
 import { hasEnded, type Node, type Task, type View } from "@waggle/swarm-state";
 import { LoadOrder } from "./load-order.ts";
-import { countTask, emptyUsage } from "../node-usage.ts";
-import type { NodeUsage, UsedNode } from "../node-usage.ts";
+import { countTask, emptyUsage, type NodeUsage, type UsedNode } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";
 
 /**

@@ -1,6 +1,5 @@
 import type { Service, Task, UpdateConfig, View } from "@waggle/swarm-state";
-import { readReplica, replicaOf } from "../replicas.ts";
-import type { Replica, ReplicaName } from "../replicas.ts";
+import { readReplica, type Replica, type ReplicaName, replicaOf } from "../replicas.ts";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { endedByItself } from "../restart-policy.ts";
 import { isOutdated } from "../task-dirt.ts";

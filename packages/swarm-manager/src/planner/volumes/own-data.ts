@@ -1,21 +1,19 @@
 // A replica of a stack has data of its own: anonymous volumes, the `VOLUME`s of its image, and writable paths of the host.
 import {
   hostPathsOf,
+  type KeptVolume,
   OWN_DATA_SINCE,
   pathOfPin,
   PIN_VOLUMES_LABEL,
+  type Service,
   SHARE_VOLUMES_LABEL,
   STACK_LABEL,
+  type Task,
+  type TaskSpec,
   understoodVersion,
-} from "@waggle/swarm-state";
-import type {
-  KeptVolume,
-  Service,
-  Task,
-  TaskSpec,
-  View,
-  Volume,
-  VolumeUser,
+  type View,
+  type Volume,
+  type VolumeUser,
 } from "@waggle/swarm-state";
 import type { ReplicaName } from "../replicas.ts";
 

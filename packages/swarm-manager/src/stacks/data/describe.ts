@@ -1,5 +1,4 @@
-import { pinNamesOf, volumeNamed } from "@waggle/swarm-state";
-import type { RevisionSpec, View } from "@waggle/swarm-state";
+import { pinNamesOf, type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
 import { namedNode, nodeNames } from "../../explain/words.ts";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
