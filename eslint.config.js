@@ -6,13 +6,13 @@ import tseslint from "typescript-eslint";
 import {
   allowedImports,
   coreFolders,
-  nodeLayers,
-  nodeTop,
   notSimulated,
   restrictedImports,
   testingImports,
   USE_PLATFORM,
 } from "./scripts/import-rules.ts";
+import { layerRule } from "./scripts/layer-rule.ts";
+import { nodeLayers } from "./scripts/layers.ts";
 
 const root = import.meta.dirname;
 
@@ -77,29 +77,24 @@ function limitsOf(name) {
   ];
 }
 
-/** What a layer of the node may import, and that it takes time, randomness, disk and network from its platform. */
-function limitsOfLayer(layer) {
-  const files = [`packages/node/src/${layer}/**/*.ts`];
-  const place = { core: false, layer };
-  const message = USE_PLATFORM;
-  return [
-    { files, rules: imports("node", place) },
-    {
-      files,
-      ignores: notSimulated.map((file) => `packages/node/src/${file}`),
-      rules: {
-        ...imports("node", { ...place, simulated: true }),
-        "no-restricted-globals": ["error", ...timeGlobals.map((name) => ({ name, message }))],
-        "no-restricted-properties": [
-          "error",
-          { object: "Date", property: "now", message },
-          { object: "Math", property: "random", message },
-          { object: "AbortSignal", property: "timeout", message },
-        ],
-      },
-    },
-  ];
-}
+/** These files of the node take time, randomness, disk and network from its platform. */
+const simulated = {
+  files: nodeLayers.map((layer) => `packages/node/src/${layer}/**/*.ts`),
+  ignores: notSimulated.map((file) => `packages/node/src/${file}`),
+  rules: {
+    ...imports("node", { core: false, simulated: true }),
+    "no-restricted-globals": [
+      "error",
+      ...timeGlobals.map((name) => ({ name, message: USE_PLATFORM })),
+    ],
+    "no-restricted-properties": [
+      "error",
+      { object: "Date", property: "now", message: USE_PLATFORM },
+      { object: "Math", property: "random", message: USE_PLATFORM },
+      { object: "AbortSignal", property: "timeout", message: USE_PLATFORM },
+    ],
+  },
+};
 
 /**
  * Names the projects of a folder. The project service would load those of all packages to find that of a test. The
@@ -164,12 +159,8 @@ export default defineConfig(
     },
   },
   Object.keys(allowedImports).flatMap(limitsOf),
-  nodeLayers.flatMap(limitsOfLayer),
-  // The last one may import all.
-  nodeTop.slice(0, -1).map((layer) => ({
-    files: [`packages/node/src/${layer}`, `packages/node/src/${layer}/**/*.ts`],
-    rules: imports("node", { core: false, layer }),
-  })),
+  simulated,
+  { plugins: { waggle: { rules: { layers: layerRule } } }, rules: { "waggle/layers": "error" } },
   {
     files: ["**/{test,benchmarks,examples}/**/*.ts", "scripts/**/*.ts"],
     rules: { "max-lines-per-function": "off", "@typescript-eslint/no-non-null-assertion": "off" },

@@ -49,16 +49,6 @@ export const testingImports: Readonly<Record<string, readonly string[]>> = {
   "local-swarm": ["test-hosts"],
 };
 
-/** The folders of `@waggle/node` that work on any platform, from the lowest. Each may import only those before it. */
-export const nodeLayers: readonly string[] = [
-  "base",
-  "peer",
-  "task-networks",
-  "protocols",
-  "roles",
-  "membership",
-];
-
 /** The files in `nodeLayers` that use the real machine without a port. A simulation never runs them. */
 export const notSimulated: readonly string[] = [
   // The dashboard.
@@ -80,19 +70,6 @@ export const USE_PLATFORM =
   "A simulation runs this code: use the node's platform (base/platform.ts) instead.";
 
 const PLATFORM_MODULES = ["fs", "timers", "os", "dgram", "dns", "perf_hooks"];
-
-/** The folders and files above `nodeLayers`, in the same order. */
-export const nodeTop: readonly string[] = [
-  "system",
-  "engine",
-  "metrics",
-  "launch.ts",
-  "node.ts",
-  "maintenance.ts",
-  "host.ts",
-  "index.ts",
-  "testing",
-];
 
 /** Folders that contain only computation: no platform modules, clocks, random numbers or processes. */
 export const coreFolders: readonly string[] = [
@@ -123,8 +100,6 @@ interface Place {
   readonly core: boolean;
   /** Further packages that it may import. */
   readonly more?: readonly string[];
-  /** One of `nodeLayers` or `nodeTop`. */
-  readonly layer?: string;
   /** Whether it must use the node's platform for time, disk and network. */
   readonly simulated?: boolean;
 }
@@ -132,7 +107,7 @@ interface Place {
 /** Returns the setting of the lint rule `no-restricted-imports` for one package. */
 export function restrictedImports(
   name: string,
-  { core, more = [], layer, simulated = false }: Place,
+  { core, more = [], simulated = false }: Place,
 ): ["error", { patterns: Pattern[] }] {
   const { values: always, types } = allowedImports[name] ?? { values: [], types: [] };
   const values = [...always, ...more];
@@ -148,15 +123,6 @@ export function restrictedImports(
       : `${name} may not import ${other}: see docs/ARCHITECTURE.md.`,
   }));
   patterns.push({ regex: "^@waggle/swarm-node", message: "Packages may not import the app." });
-  if (layer !== undefined) {
-    const order = [...nodeLayers, ...nodeTop];
-    const above = order.slice(order.indexOf(layer) + 1);
-    const up = layer.endsWith(".ts") ? "[.]/" : "([.][.]/)+";
-    patterns.push({
-      regex: `^${up}(${above.join("|")})(/|$)`,
-      message: `${layer} may import only what is below it: see docs/ARCHITECTURE.md.`,
-    });
-  }
   if (simulated) {
     patterns.push({
       regex: `^node:(${PLATFORM_MODULES.join("|")})(/|$)`,

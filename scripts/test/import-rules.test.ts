@@ -8,6 +8,7 @@ import { allowedImports, notSimulated } from "../import-rules.ts";
 const root = resolve(import.meta.dirname, "..", "..");
 
 const IMPORTS = "no-restricted-imports";
+const LAYERS = "waggle/layers";
 const GLOBALS = "no-restricted-globals";
 const SYNTAX = "no-restricted-syntax";
 const PROPERTIES = "no-restricted-properties";
@@ -26,12 +27,13 @@ const CASES = [
   ["raft/src", type("@waggle/transport"), "no rule"],
   ["raft/src", value("#simkit"), IMPORTS],
   ["raft/src/testing", value("#simkit"), "no rule"],
-  ["node/src/peer", value("../roles/manager.ts"), IMPORTS],
-  ["node/src/peer/gossip", type("../../protocols/join/client.ts"), IMPORTS],
-  ["node/src/membership", using('import("../node.ts")'), SYNTAX],
-  ["node/src/system", value("../launch.ts"), IMPORTS],
-  ["node/src/engine", value("../metrics/server.ts"), IMPORTS],
-  ["node/src/launch.ts", value("./testing/host.ts"), IMPORTS],
+  ["node/src/peer", value("../roles/manager.ts"), LAYERS],
+  ["node/src/peer/gossip", type("../../protocols/join/client.ts"), LAYERS],
+  ["node/src/membership", using('import("../node.ts")'), LAYERS],
+  ["node/src/system", value("../launch.ts"), LAYERS],
+  ["node/src/engine", value("../metrics/server.ts"), LAYERS],
+  ["node/src/launch.ts", value("./testing/host.ts"), LAYERS],
+  ["node/src/new-folder", using("1"), LAYERS],
   ["node/src/testing", value("../launch.ts"), "no rule"],
   ["node/src/roles/raft", value("../../base/errors.ts"), "no rule"],
   ["raft-core/src", using("Date.now()"), GLOBALS],
@@ -52,7 +54,7 @@ const CASES = [
   ["node/src/system", value("node:os", "hostname"), "no rule"],
   ["node/src/roles/dashboard/live-stream.ts", using("Date.now()"), "no rule"],
   ["node/src/protocols/doctor/read-firewall.ts", value("node:fs", "openSync"), "no rule"],
-  ["node/src/task-networks/relay-metrics.ts", value("../roles/manager.ts"), IMPORTS],
+  ["node/src/task-networks/relay-metrics.ts", value("../roles/manager.ts"), LAYERS],
   ["raft/src", 'export * from "./node.ts";', SYNTAX],
   ["raft/src", "export default 1;", SYNTAX],
   ["raft/test", "export let x: any;", "@typescript-eslint/no-explicit-any"],

@@ -1,0 +1,33 @@
+/**
+ * The layers of one source folder, from the lowest. A layer is a file or folder, or a list of them that do not import each
+ * other. Each may import only the layers before it. docs/ARCHITECTURE.md describes their contents.
+ */
+export type Layers = readonly (string | readonly string[])[];
+
+/** The folders of `@waggle/node` that work on any platform. */
+export const nodeLayers: readonly string[] = [
+  "base",
+  "peer",
+  "task-networks",
+  "protocols",
+  "roles",
+  "membership",
+];
+
+const node: Layers = [
+  ...nodeLayers,
+  "system",
+  "engine",
+  "metrics",
+  "launch.ts",
+  "node.ts",
+  "maintenance.ts",
+  "host.ts",
+  "index.ts",
+  "testing",
+];
+
+/** The source folders whose layers lint checks. Every file in them must belong to a layer. */
+export const layers: Readonly<Record<string, Layers>> = {
+  "packages/node/src": node,
+};
