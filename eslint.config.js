@@ -79,7 +79,9 @@ function limitsOf(name) {
 
 /** These files of the node take time, randomness, disk and network from its platform. */
 const simulated = {
-  files: nodeLayers.map((layer) => `packages/node/src/${layer}/**/*.ts`),
+  files: nodeLayers
+    .flat()
+    .map((layer) => `packages/node/src/${layer}${layer.endsWith(".ts") ? "" : "/**/*.ts"}`),
   ignores: notSimulated.map((file) => `packages/node/src/${file}`),
   rules: {
     ...imports("node", { core: false, simulated: true }),

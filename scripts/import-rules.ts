@@ -52,9 +52,9 @@ export const testingImports: Readonly<Record<string, readonly string[]>> = {
 /** The files in `nodeLayers` that use the real machine without a port. A simulation never runs them. */
 export const notSimulated: readonly string[] = [
   // The dashboard.
-  "roles/dashboard/in-batches.ts",
-  "roles/dashboard/live-stream.ts",
-  "roles/dashboard/stacks.ts",
+  "manager/dashboard/in-batches.ts",
+  "manager/dashboard/live-stream.ts",
+  "manager/dashboard/stacks.ts",
   // The doctor's probes.
   "protocols/doctor/check-direction.ts",
   "protocols/doctor/datagram-probes.ts",

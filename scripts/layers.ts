@@ -4,13 +4,14 @@
  */
 export type Layers = readonly (string | readonly string[])[];
 
-/** The folders of `@waggle/node` that work on any platform. */
-export const nodeLayers: readonly string[] = [
+/** The layers of `@waggle/node` that work on any platform. */
+export const nodeLayers: Layers = [
   "base",
   "peer",
   "task-networks",
   "protocols",
-  "roles",
+  "member-files.ts",
+  ["manager", "worker"],
   "membership",
 ];
 

@@ -36,7 +36,7 @@ it("dial-stdio does not load the command line", () => {
 
 it("a worker loads no code of a manager", () => {
   const ofManagers = (name: string): boolean => /^@waggle\/(raft|swarm-manager)/.test(name);
-  expect(packagesOf("packages/node/src/roles/manager.ts").filter(ofManagers)).toContain(
+  expect(packagesOf("packages/node/src/manager/manager.ts").filter(ofManagers)).toContain(
     "@waggle/swarm-manager",
   );
   expect(packagesOf("packages/node/src/index.ts").filter(ofManagers)).toEqual([]);

@@ -14,7 +14,7 @@ import {
   readTypedAddress,
   resolveListenAddress,
 } from "./peer/network/typed-address.ts";
-import { stopLockedTasks } from "./roles/worker.ts";
+import { stopLockedTasks } from "./worker/worker.ts";
 import { standInOf } from "./task-networks/overlay/stand-in.ts";
 
 /** Addresses are as a user types them. */

@@ -19,7 +19,7 @@ import type { Connection } from "@waggle/transport";
 import { describe, expect, it } from "vitest";
 import type { Clock } from "../src/base/clock.ts";
 import type { GossipNetwork } from "../src/peer/gossip/gossip-network.ts";
-import { createStoreStateMachine } from "../src/roles/raft/state-machine.ts";
+import { createStoreStateMachine } from "../src/manager/raft/state-machine.ts";
 import type { ClosableManagerChannels } from "../src/peer/rpc/manager-channels.ts";
 import { systemClock } from "../src/system/clock.ts";
 import {

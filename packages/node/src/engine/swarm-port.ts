@@ -13,16 +13,16 @@ import { NodeError } from "../base/errors.ts";
 import { resumeUnlessCopy } from "../membership/refused-copy.ts";
 import { unlockIdentity } from "../base/identity/identity-file.ts";
 import { formatUnlockKey, LOCKED, parseUnlockKey } from "../base/identity/lock.ts";
-import type { RunningManager } from "../roles/manager.ts";
+import type { RunningManager } from "../manager/manager.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import { renewAddresses } from "../peer/network/member-addresses.ts";
 import type { NodeContext } from "../base/context.ts";
-import { deleteMemberData } from "../roles/member-files.ts";
+import { deleteMemberData } from "../member-files.ts";
 import { initSwarm } from "../membership/init-swarm.ts";
 import { joinSwarm } from "../membership/join-swarm.ts";
 import { leaveSwarm, stepDown } from "../membership/leave-swarm.ts";
 import { managerProblem } from "../membership/manager-outage.ts";
-import { stopLockedTasks } from "../roles/worker.ts";
+import { stopLockedTasks } from "../worker/worker.ts";
 
 const ALREADY_MEMBER =
   'This node is already part of a swarm. Use "docker swarm leave" to leave this swarm and join another one.';

@@ -7,7 +7,7 @@ import { createLogKey, type Identity } from "../base/identity/identity.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
 import { chooseNewAddresses, memberAddresses } from "../peer/network/member-addresses.ts";
 import type { MemberOptions, NodeContext } from "../base/context.ts";
-import { deleteMemberData, undoOnFailure } from "../roles/member-files.ts";
+import { deleteMemberData, undoOnFailure } from "../member-files.ts";
 import { type Member, startMember } from "./member.ts";
 
 /** Creates a swarm with this node as its first manager. @throws NodeError or ControlError; nothing changed then. */

@@ -15,7 +15,7 @@ import {
   memberAddresses,
 } from "../peer/network/member-addresses.ts";
 import type { MemberOptions, NodeContext } from "../base/context.ts";
-import { deleteMemberData, undoOnFailure } from "../roles/member-files.ts";
+import { deleteMemberData, undoOnFailure } from "../member-files.ts";
 import { assertNotItself, assertReachableFrom, resolveJoinTargets } from "./join-targets.ts";
 import { managerProblem } from "./manager-outage.ts";
 import { type Member, startMember } from "./member.ts";

@@ -2,9 +2,9 @@ import type { ControlApi } from "@waggle/swarm-manager";
 import { sleep } from "../base/clock.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { STEP_DOWN_TIMEOUT_MS } from "./limits.ts";
-import type { RunningManager } from "../roles/manager.ts";
+import type { RunningManager } from "../manager/manager.ts";
 import type { NodeContext } from "../base/context.ts";
-import { deleteMemberData } from "../roles/member-files.ts";
+import { deleteMemberData } from "../member-files.ts";
 import type { Member } from "./member.ts";
 
 const STEP_DOWN_POLL_MS = 50;

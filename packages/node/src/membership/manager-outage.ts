@@ -1,7 +1,7 @@
 import type { Conditions } from "../base/conditions.ts";
 import { codeOf, messageOf } from "../base/errors.ts";
 import type { Identity } from "../base/identity/identity.ts";
-import { witnessOf } from "../roles/member-files.ts";
+import { witnessOf } from "../member-files.ts";
 
 /**
  * Why the manager of a node does not run.

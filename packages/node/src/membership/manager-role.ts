@@ -8,16 +8,16 @@ import { askAnyManager } from "../peer/rpc/ask-managers.ts";
 import type { AuthorityAnswer, AuthorityClient } from "../protocols/certificates/calls.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import type { Peer } from "../peer/network/peer.ts";
-import type { Dashboard } from "../roles/dashboard/dashboard.ts";
-import type { UserAccess } from "../roles/users/user-access.ts";
+import type { Dashboard } from "../manager/dashboard/dashboard.ts";
+import type { UserAccess } from "../manager/users/user-access.ts";
 import { codeOf, messageOf } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import { createLogKey, type Identity, type ManagerKeys } from "../base/identity/identity.ts";
 import { relock } from "./relock.ts";
 import { MANAGER_RETRY_MS, ROLE_RETRY_MS } from "./limits.ts";
-import type { NewSwarm, RunningManager, StartManagerOptions } from "../roles/manager.ts";
+import type { NewSwarm, RunningManager, StartManagerOptions } from "../manager/manager.ts";
 import type { NodeContext } from "../base/context.ts";
-import { BLOB_FOLDER, deleteLogs } from "../roles/member-files.ts";
+import { BLOB_FOLDER, deleteLogs } from "../member-files.ts";
 import { describeOutage, LOG_STALLED, type Outage, outageOf } from "./manager-outage.ts";
 
 const AS_MEMBER: NewSwarm = { isFirst: false, availability: "active" };
@@ -60,8 +60,8 @@ export class ManagerRole {
     const { context, identity, network, gossip } = this.#options;
     if (identity.current.manager === undefined) return;
     // Workers do not load the code of a manager, which saves memory.
-    const { encryptLog } = await context.platform.load(import("../roles/raft/encrypt-log.ts"));
-    const { startManager } = await context.platform.load(import("../roles/manager.ts"));
+    const { encryptLog } = await context.platform.load(import("../manager/raft/encrypt-log.ts"));
+    const { startManager } = await context.platform.load(import("../manager/manager.ts"));
     try {
       if (context.holdsUpgrade !== true) await encryptLog(context, identity);
       this.manager = await startManager({
@@ -224,7 +224,7 @@ export class ManagerRole {
     const { context, identity, onPortsChanged } = this.#options;
     const { dashboard: settings, logger } = context;
     if (settings === undefined) return;
-    const { openDashboard } = await import("../roles/dashboard/dashboard.ts");
+    const { openDashboard } = await import("../manager/dashboard/dashboard.ts");
     const { nodeId } = identity.current;
     this.dashboard = await openDashboard({ ...settings, nodeId, manager, logger });
     onPortsChanged();
@@ -234,7 +234,7 @@ export class ManagerRole {
     const { context, identity, onPortsChanged: onChanged } = this.#options;
     const { users: settings } = context;
     if (settings === undefined) return;
-    const { startUserAccess } = await import("../roles/users/user-access.ts");
+    const { startUserAccess } = await import("../manager/users/user-access.ts");
     this.users = startUserAccess({
       context,
       settings,

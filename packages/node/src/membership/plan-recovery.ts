@@ -3,7 +3,7 @@ import { otherManagers } from "@waggle/swarm-manager";
 import { hostnameOf } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
 import { QUORUM_WAIT_MS } from "./limits.ts";
-import type { RunningManager } from "../roles/manager.ts";
+import type { RunningManager } from "../manager/manager.ts";
 import type { Member } from "./member.ts";
 
 /** A member whose manager can continue alone. */

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { codeOf } from "../base/errors.ts";
 import type { Disk, Platform } from "../base/platform.ts";
-import { logFolders } from "../roles/member-files.ts";
+import { logFolders } from "../member-files.ts";
 import { readIdentity, unlockIdentity, writeIdentity } from "../base/identity/identity-file.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import { createLogKey, type ManagerKeys } from "../base/identity/identity.ts";

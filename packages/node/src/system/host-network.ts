@@ -3,7 +3,7 @@ import { createRelay } from "@waggle/relay";
 import { type Logger, silentLogger } from "../base/logger.ts";
 import type { HostNetworkPort } from "../base/platform.ts";
 import { removeOverlayNetworks } from "../task-networks/overlay/node-networks.ts";
-import { readHostRoutes, readIpv6HostRoutes } from "./host-routes.ts";
+import { readHostRoutes, readIpv6HostRoutes } from "./kernel-routes.ts";
 import { LockedPorts } from "./port-claims.ts";
 import { systemNetwork } from "./network.ts";
 

@@ -8,7 +8,7 @@ import type { Logger } from "../base/logger.ts";
 import type { Platform } from "../base/platform.ts";
 import { type LaunchedNode, launchNode } from "../launch.ts";
 import type { Member } from "../membership/member.ts";
-import type { RunningManager } from "../roles/manager.ts";
+import type { RunningManager } from "../manager/manager.ts";
 import { type MemoryApi, serveInMemory } from "./api.ts";
 import { SimulatedDisk } from "./disk.ts";
 import { NetworkTables } from "./host-network.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Identity } from "../../src/base/identity/identity.ts";
-import { hadLog } from "../../src/roles/member-files.ts";
+import { hadLog } from "../../src/member-files.ts";
 import { credentialsOf } from "../support/test-authority.ts";
 
 const self = { nodeId: "n".repeat(25), raftId: 2, address: "10.0.0.2:2377" };

@@ -14,7 +14,7 @@ import {
 } from "../../src/base/identity/identity-file.ts";
 import type { Identity } from "../../src/base/identity/identity.ts";
 import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
-import { openLog } from "../../src/roles/raft/open-log.ts";
+import { openLog } from "../../src/manager/raft/open-log.ts";
 import { storeRecovered } from "../../src/membership/recover-swarm.ts";
 import { systemDisk } from "../../src/system/disk.ts";
 import { systemPlatform } from "../../src/system/platform.ts";

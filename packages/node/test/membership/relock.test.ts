@@ -10,7 +10,7 @@ import {
 import { IdentityStore } from "../../src/base/identity/identity-store.ts";
 import { createLogKey, type Identity, toBase64 } from "../../src/base/identity/identity.ts";
 import { relock } from "../../src/membership/relock.ts";
-import { openLog } from "../../src/roles/raft/open-log.ts";
+import { openLog } from "../../src/manager/raft/open-log.ts";
 import { filesWith } from "@waggle/test-hosts";
 import { systemClock } from "../../src/system/clock.ts";
 import { systemDisk } from "../../src/system/disk.ts";

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import type { Random } from "@waggle/simkit";
 import type { DeployRequest, FullControlApi } from "@waggle/swarm-manager";
 import { type Caller, type Deployment, STACK_LABEL, type View } from "@waggle/swarm-state";
-import type { RunningManager } from "../../src/roles/manager.ts";
+import type { RunningManager } from "../../src/manager/manager.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
 import { BACKUP, CACHE, IMAGE, MIGRATION, SHOP as name, specOf, type Wish } from "./shop.ts";
 

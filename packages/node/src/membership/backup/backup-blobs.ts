@@ -1,5 +1,5 @@
 import { type BlobReference, holdersOf, type View } from "@waggle/swarm-state";
-import type { BlobFiles } from "../../roles/artifacts/blob-files.ts";
+import type { BlobFiles } from "../../manager/artifacts/blob-files.ts";
 import { damaged } from "./frames.ts";
 
 /*

@@ -14,20 +14,15 @@ import { FORMER_RAFT_IDS_MAX } from "../../base/limits.ts";
 import type { Platform } from "../../base/platform.ts";
 import { JOIN_TIMEOUT_MS } from "../../protocols/limits.ts";
 import { openNodeNetwork } from "../../peer/network/node-network.ts";
-import { createDetachedState } from "../../roles/raft/rebuild-log.ts";
+import { createDetachedState } from "../../manager/raft/rebuild-log.ts";
 import {
   chooseNewAddresses,
   type MemberAddresses,
   memberAddresses,
 } from "../../peer/network/member-addresses.ts";
 import type { NodeContext } from "../../base/context.ts";
-import { BlobFiles } from "../../roles/artifacts/blob-files.ts";
-import {
-  BLOB_FOLDER,
-  deleteMemberData,
-  logFolderOf,
-  undoOnFailure,
-} from "../../roles/member-files.ts";
+import { BlobFiles } from "../../manager/artifacts/blob-files.ts";
+import { BLOB_FOLDER, deleteMemberData, logFolderOf, undoOnFailure } from "../../member-files.ts";
 import { type Member, startMember } from "../member.ts";
 import { restoreBlobs, Sections } from "./backup-blobs.ts";
 import { openBackup } from "./backup-file.ts";

@@ -17,8 +17,8 @@ import type { HostNetworkPort } from "../../base/platform.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
 import { LOOPBACK } from "../../base/ip-address.ts";
 import { PortConditions } from "./port-conditions.ts";
-import { type Overlay, PublishedPorts } from "./published-ports.ts";
-import { type LocalTask, Routes, type RoutesOptions } from "./routes.ts";
+import { type Overlay, PublishedPorts } from "../published-ports.ts";
+import { type LocalTask, Routes, type RoutesOptions } from "./relay-state.ts";
 import { routeListenerId } from "./sites.ts";
 import { type Locate, numbersOf, portVariables, serviceVariables } from "./variables.ts";
 

@@ -21,7 +21,7 @@ import {
 } from "@waggle/swarm-state";
 import { onTestFinished } from "vitest";
 import { authorityCrypto } from "../../../src/protocols/certificates/crypto.ts";
-import { describeNode } from "../../../src/roles/describe-node.ts";
+import { describeNode } from "../../../src/worker/describe-node.ts";
 import { installedProgram } from "../../../src/system/program.ts";
 import type { Credentials } from "../../../src/base/identity/identity.ts";
 import { systemPlatform } from "../../../src/system/platform.ts";

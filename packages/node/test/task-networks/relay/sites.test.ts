@@ -1,6 +1,6 @@
 import type { Site } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { Routes } from "../../../src/task-networks/relay/routes.ts";
+import { Routes } from "../../../src/task-networks/relay/relay-state.ts";
 import { member, relayed, service } from "./samples.ts";
 
 const WEB = { ...service("web"), ports: [], routedPorts: [3000] };

@@ -1,0 +1,183 @@
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { createNodeVfs, type Vfs, type VfsFile } from "@waggle/raft-storage/file";
+import { type BlobReference, isDigest } from "@waggle/swarm-state";
+import { codeOf, NodeError } from "../../base/errors.ts";
+import type { Disk } from "../../base/platform.ts";
+import { BLOB_CHUNK_BYTES } from "../../protocols/blobs/limits.ts";
+import type { OpenBlob } from "../../protocols/blobs/messages.ts";
+import { BLOB_FOLDER } from "../../member-files.ts";
+import { BLOB_SYNC_BYTES } from "./limits.ts";
+import { StoreRoom } from "./room.ts";
+
+/** The blobs of a manager, as files that are named by their digests. A file gets its name when it is complete and durable. */
+export class BlobFiles {
+  readonly room: StoreRoom;
+  readonly #disk: Disk;
+  readonly #vfs: Vfs;
+  readonly #folder: string;
+  /** The names of the files that are being written. */
+  readonly #partial = new Set<string>();
+  #writes = 0;
+  #lastSync: Promise<unknown> = Promise.resolve();
+
+  constructor(disk: Disk, dataDirectory: string) {
+    this.#disk = disk;
+    this.#vfs = disk.blobs ?? createNodeVfs();
+    this.#folder = join(dataDirectory, BLOB_FOLDER);
+    this.room = new StoreRoom(disk, dataDirectory);
+  }
+
+  /** The digests of all files. Deletes what interrupted writes have left. */
+  async list(): Promise<string[]> {
+    const names = (await this.#vfs.list(this.#folder).catch(unlessMissing)) ?? [];
+    for (const name of names)
+      if (name.endsWith(".part") && !this.#partial.has(name))
+        await this.#disk.remove(join(this.#folder, name));
+    return names.map((name) => `sha256:${name}`).filter(isDigest);
+  }
+
+  /** Undefined if there is no such file. */
+  async sizeOf(digest: string): Promise<number | undefined> {
+    const file = await this.#vfs.open(this.#pathOf(digest), "read").catch(unlessMissing);
+    if (file === undefined) return undefined;
+    return file.size().finally(() => file.close());
+  }
+
+  async has({ digest, size }: BlobReference): Promise<boolean> {
+    return (await this.sizeOf(digest)) === size;
+  }
+
+  /** @throws NodeError `unavailable` if there is no such file. */
+  async read(digest: string, offset = 0): Promise<OpenBlob> {
+    const size = await this.sizeOf(digest);
+    if (size === undefined) throw new NodeError("unavailable", "it has no copy");
+    return { size, chunks: this.#chunks(digest, offset, size) };
+  }
+
+  /** Deletes the file if it does not match its digest, or cannot be read. Resolves to whether it did. */
+  async removeIfDamaged(digest: string): Promise<boolean> {
+    const hash = createHash("sha256");
+    try {
+      for await (const chunk of (await this.read(digest)).chunks) hash.update(chunk);
+    } catch (error) {
+      if (codeOf(error) !== "EIO") throw error;
+    }
+    const isDamaged = `sha256:${hash.digest("hex")}` !== digest;
+    if (isDamaged) await this.remove(digest);
+    return isDamaged;
+  }
+
+  /** @throws NodeError `invalid-argument` for other content, `unavailable` without room. No file is left then. */
+  write(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
+    return this.writeChecked(blob, checked(blob, content));
+  }
+
+  /** Like {@link write}, for a stream that fails by itself unless it matches the digest. */
+  async writeChecked(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
+    const name = `${(this.#writes += 1)}.${blob.digest.slice(-12)}.part`;
+    const path = join(this.#folder, name);
+    const claim = { bytes: blob.size };
+    this.#partial.add(name);
+    try {
+      await this.room.claim(claim);
+      await this.#vfs.makeDirectory(this.#folder);
+      const file = await this.#vfs.open(path, "create");
+      await this.#fill(file, blob, content, claim).finally(() => file.close());
+      await this.#vfs.rename(path, this.#pathOf(blob.digest));
+      await this.#inTurn(() => this.#vfs.syncDirectory(this.#folder));
+    } catch (error) {
+      await this.#disk.remove(path).catch(() => undefined);
+      throw error;
+    } finally {
+      this.room.release(claim);
+      this.#partial.delete(name);
+    }
+  }
+
+  remove(digest: string): Promise<void> {
+    return this.#disk.remove(this.#pathOf(digest));
+  }
+
+  async #fill(
+    file: VfsFile,
+    { digest, size }: BlobReference,
+    content: AsyncIterable<Uint8Array>,
+    claim: { bytes: number },
+  ): Promise<void> {
+    let [written, synced] = [0, 0];
+    // One sync runs while the next bytes are written.
+    let syncing = Promise.resolve();
+    try {
+      for await (const chunk of content) {
+        if (written + chunk.length > size) throw mismatch(digest, size);
+        for (let at = 0; at < chunk.length;)
+          at += await file.write(chunk.subarray(at), written + at);
+        written += chunk.length;
+        claim.bytes = size - written;
+        if (written - synced < BLOB_SYNC_BYTES) continue;
+        await syncing;
+        await this.room.claim(claim);
+        synced = written;
+        syncing = this.#inTurn(() => file.sync());
+      }
+    } finally {
+      await syncing;
+    }
+    if (written < size) throw mismatch(digest, size);
+    await this.#inTurn(() => file.sync());
+  }
+
+  /** Each sync blocks one of the few threads that the Raft log needs too. */
+  #inTurn(sync: () => Promise<void>): Promise<void> {
+    const done = this.#lastSync.then(sync);
+    this.#lastSync = done.catch(() => undefined);
+    return done;
+  }
+
+  async *#chunks(digest: string, offset: number, size: number): AsyncGenerator<Uint8Array> {
+    const file = await this.#vfs.open(this.#pathOf(digest), "read");
+    try {
+      for (let at = offset; at < size;) {
+        const chunk = Buffer.allocUnsafe(Math.min(BLOB_CHUNK_BYTES, size - at));
+        const count = await file.read(chunk, at);
+        if (count === 0) throw new NodeError("unavailable", "its copy ends too early");
+        at += count;
+        yield chunk.subarray(0, count);
+      }
+    } finally {
+      await file.close();
+    }
+  }
+
+  #pathOf(digest: string): string {
+    if (isDigest(digest)) return join(this.#folder, digest.slice("sha256:".length));
+    throw new NodeError(
+      "invalid-argument",
+      `a digest is "sha256:" and 64 hexadecimal digits, not ${JSON.stringify(digest)}`,
+    );
+  }
+}
+
+async function* checked(
+  { digest, size }: BlobReference,
+  content: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  const hash = createHash("sha256");
+  for await (const chunk of content) {
+    hash.update(chunk);
+    yield chunk;
+  }
+  if (`sha256:${hash.digest("hex")}` !== digest) throw mismatch(digest, size);
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (codeOf(error) !== "ENOENT") throw error;
+}
+
+function mismatch(digest: string, size: number): NodeError {
+  return new NodeError(
+    "invalid-argument",
+    `the content is not the blob ${digest} of ${size} bytes. Nothing was stored.`,
+  );
+}

@@ -1,0 +1,65 @@
+import { DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
+import type { Clock } from "../../base/clock.ts";
+import { GOSSIP_JOINED_MS } from "../../peer/limits.ts";
+import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
+import type { Reachability } from "./reachability.ts";
+import { isStartingNotice } from "./notice.ts";
+
+export interface LostNodesOptions {
+  readonly gossip: Pick<GossipNetwork, "member">;
+  readonly clock: Pick<Clock, "setTimer">;
+  /** Learns when `isLost` may have changed. */
+  readonly reachability: Pick<Reachability, "nodeChanged" | "allChanged">;
+}
+
+/**
+ * Decides which nodes get no traffic at all. These are the dead ones. While there are managers, they judge the nodes that
+ * have left, or that gossip does not know. Without them, such nodes are lost too.
+ */
+export class LostNodes {
+  readonly #options: LostNodesOptions;
+  #hasManagers = true;
+  #cancelTimer: (() => void) | undefined;
+  /** Nodes that have just left, and may only restart. With the function that cancels their timer. */
+  readonly #restarting = new Map<string, () => void>();
+
+  constructor(options: LostNodesOptions) {
+    this.#options = options;
+  }
+
+  isLost(nodeId: string, wasLost: boolean): boolean {
+    const member = this.#options.gossip.member(nodeId);
+    if (member === undefined) return !this.#hasManagers;
+    if (member.state === "left" && !this.#hasManagers && !this.#restarting.has(nodeId)) return true;
+    // After a start, its machine may have rebooted.
+    return member.state === "dead" || (wasLost && isStartingNotice(member.meta));
+  }
+
+  /** Call it when a node has left the gossip. */
+  left(nodeId: string): void {
+    const { clock, reachability } = this.#options;
+    const giveUp = (): void => {
+      this.#restarting.delete(nodeId);
+      reachability.nodeChanged(nodeId);
+    };
+    this.#restarting.get(nodeId)?.();
+    this.#restarting.set(nodeId, clock.setTimer(DEFAULT_NODE_RESTART_MS, giveUp));
+  }
+
+  setAlone(isAlone: boolean): void {
+    const follow = (): void => {
+      if (this.#hasManagers !== isAlone) return;
+      this.#hasManagers = !isAlone;
+      this.#options.reachability.allChanged();
+    };
+    this.#cancelTimer?.();
+    // A node that has just started needs a moment to learn of the others. It never learns of the dead ones.
+    if (isAlone) this.#cancelTimer = this.#options.clock.setTimer(GOSSIP_JOINED_MS, follow);
+    else follow();
+  }
+
+  stop(): void {
+    this.#cancelTimer?.();
+    for (const cancel of this.#restarting.values()) cancel();
+  }
+}

@@ -1,0 +1,158 @@
+import type { MemberEvent } from "@waggle/gossip-swim";
+import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
+import type { NetworkMember } from "@waggle/swarm-state";
+import type { Clock } from "../../base/clock.ts";
+import { TASKS_CHECKED_MS } from "../../peer/limits.ts";
+import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
+import { Reachability, type ReachabilityOptions } from "./reachability.ts";
+import { LostNodes } from "./lost-nodes.ts";
+import { decodeNotice, hashOfTask, isStartingNotice, type Notice } from "./notice.ts";
+import { OwnNotice } from "./own-notice.ts";
+import { ReadyMembers } from "./ready-members.ts";
+
+type OwnAgent = Pick<Agent, "tasks" | "aloneSinceMs">;
+
+export interface ReadinessOptions extends Pick<ReachabilityOptions, "onNode" | "onHost"> {
+  readonly nodeId: string;
+  /** Whether gossip has started with `STARTING_NOTICE`. */
+  readonly isResumed: boolean;
+  /** It must not know other nodes yet. */
+  readonly gossip: Pick<GossipNetwork, "member" | "subscribeMembers" | "setMeta">;
+  readonly onUpdate: (update: NetworkUpdate) => void;
+  readonly clock: Pick<Clock, "awake" | "setTimer">;
+  readonly random: () => number;
+}
+
+/**
+ * Decides which tasks get traffic from this node: from the managers' networks, the notices of other nodes, and its own
+ * agent. Publishes this node's notice.
+ */
+export class Readiness {
+  readonly #options: ReadinessOptions;
+  readonly #members: ReadyMembers;
+  readonly #lost: LostNodes;
+  readonly #reachability: Reachability;
+  readonly #own: OwnNotice;
+  /** The last notice of each node, unless it is empty. It stays while the node is away or starts. */
+  readonly #notices = new Map<string, Notice>();
+  /** Whether each task of this node has the state `running`. */
+  readonly #ownTasks = new Map<string, boolean>();
+  /** Those of them that are ending. */
+  readonly #ending = new Set<string>();
+  #agent: OwnAgent | undefined;
+  /** Whether the node has restarted, and has found neither a manager nor another node yet. */
+  #isSearching: boolean;
+  readonly #ends: (() => void)[] = [];
+
+  constructor(options: ReadinessOptions) {
+    const { gossip, clock } = options;
+    this.#options = options;
+    this.#isSearching = options.isResumed;
+    this.#members = new ReadyMembers({ ...options, runs: (member) => this.#runs(member) });
+    this.#reachability = new Reachability({
+      ...options,
+      isLost: (nodeId, wasLost) => this.#lost.isLost(nodeId, wasLost),
+    });
+    this.#lost = new LostNodes({ gossip, clock, reachability: this.#reachability });
+    this.#own = new OwnNotice({
+      ...options,
+      tasks: () => this.#agent?.tasks() ?? [],
+      runs: (taskId) => this.#ownRuns(taskId) === true,
+      memberOf: (taskId) => this.#members.get(taskId),
+      isAlone: () => this.#isAlone(),
+      publish: (meta) => gossip.setMeta(meta),
+    });
+    this.#ends.push(gossip.subscribeMembers((event) => this.#nodeChanged(event)));
+  }
+
+  /** Takes an update from the managers. */
+  update(update: NetworkUpdate): void {
+    this.#members.update(update);
+    this.#reachability.update(update);
+    const isOwn = (id: string): boolean => this.#ownTasks.has(id.replace("member/", ""));
+    if (update.complete || update.removed.some(isOwn) || update.changed.some(({ id }) => isOwn(id)))
+      this.#own.changed();
+  }
+
+  /** Call it with each event of the agent, also during its start. */
+  agentChanged(event: AgentEvent): void {
+    if (event.type === "managers:lost" || event.type === "managers:returned") {
+      this.#lost.setAlone(event.type === "managers:lost");
+      this.#own.changed();
+    } else if (event.type === "session:opened") {
+      this.#isSearching = false;
+      this.#lost.setAlone(false);
+    } else if (event.type === "task:removed") {
+      this.#ownTasks.delete(event.taskId);
+      this.#ending.delete(event.taskId);
+    } else if (event.type === "task:serving") {
+      if (event.isServing) this.#ending.delete(event.taskId);
+      else this.#ending.add(event.taskId);
+      this.#taskChanged(event.taskId);
+    } else if (event.type === "task:status") {
+      const isRunning = event.status.state === "running";
+      this.#ownTasks.set(event.taskId, isRunning);
+      if (!isRunning) this.#ending.delete(event.taskId);
+      this.#taskChanged(event.taskId);
+    }
+  }
+
+  /** Call it when the agent has started. */
+  follow(agent: OwnAgent): void {
+    const { isResumed, clock } = this.#options;
+    this.#agent = agent;
+    for (const { id, status } of agent.tasks()) this.#ownTasks.set(id, status.state === "running");
+    this.#members.refresh(this.#ownTasks.keys());
+    this.#ends.push(
+      clock.setTimer(isResumed ? TASKS_CHECKED_MS : 0, () => this.#own.start({ isResumed })),
+    );
+  }
+
+  stop(): void {
+    for (const end of this.#ends.splice(0)) end();
+    this.#own.stop();
+    this.#lost.stop();
+  }
+
+  #isAlone(): boolean {
+    return this.#agent?.aloneSinceMs() !== undefined;
+  }
+
+  #runs({ id, nodeId }: NetworkMember): boolean | undefined {
+    if (nodeId === this.#options.nodeId) return this.#ownRuns(id);
+    return this.#notices.get(nodeId)?.get(hashOfTask(id));
+  }
+
+  #ownRuns(taskId: string): boolean | undefined {
+    return this.#ending.has(taskId) ? false : this.#ownTasks.get(taskId);
+  }
+
+  #taskChanged(taskId: string): void {
+    if (this.#members.get(taskId) === undefined) return;
+    this.#members.refresh([taskId]);
+    this.#own.changed();
+  }
+
+  #nodeChanged({ type, member: { name: nodeId, meta } }: MemberEvent): void {
+    // The stored networks may list hosts that are dead by now. The agent counts as alone only later.
+    if (this.#isSearching) this.#lost.setAlone(true);
+    this.#isSearching = false;
+    if (type === "leave") this.#lost.left(nodeId);
+    if (type === "update") this.#own.heard(nodeId);
+    if (type === "failed" || type === "leave") this.#forgetNotices();
+    if ((type === "join" || type === "update") && !isStartingNotice(meta)) {
+      const notice = decodeNotice(meta);
+      if (notice.size > 0) this.#notices.set(nodeId, notice);
+      else this.#notices.delete(nodeId);
+      this.#members.refresh(this.#members.idsOfNode(nodeId));
+    }
+    // After the notice, so that a node that returns gets no traffic for its ended tasks.
+    this.#reachability.nodeChanged(nodeId);
+  }
+
+  #forgetNotices(): void {
+    for (const nodeId of this.#notices.keys())
+      if (!this.#members.hasNode(nodeId) && this.#options.gossip.member(nodeId) === undefined)
+        this.#notices.delete(nodeId);
+  }
+}

@@ -1,0 +1,203 @@
+import { join } from "node:path";
+import {
+  type Agent,
+  type AgentOptions,
+  type ArtifactSource,
+  createAgent,
+  type SecretsOnDisk,
+} from "@waggle/swarm-agent";
+import type { ManagerPeer, NodeDescription } from "@waggle/swarm-state";
+import { type Address, parseAddress } from "@waggle/transport";
+import type { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
+import { describeTls } from "../protocols/certificates/own-certificate.ts";
+import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
+import { deleteStoredKey } from "../task-networks/overlay/stored-key.ts";
+import { describeNode } from "./describe-node.ts";
+import { NodeError } from "../base/errors.ts";
+import type { Readiness } from "../task-networks/readiness/readiness.ts";
+import type { IdentityStore } from "../base/identity/identity-store.ts";
+import type { Identity } from "../base/identity/identity.ts";
+import { LOCKED } from "../base/identity/lock.ts";
+import { createLogServer } from "../protocols/logs/server.ts";
+import { dialMoved } from "../peer/network/dial-moved.ts";
+import type { NodeNetwork } from "../peer/network/node-network.ts";
+import { PROTOCOLS } from "../peer/network/protocols.ts";
+import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";
+import type { NodeContext } from "../base/context.ts";
+import { serveTaskAccess } from "../protocols/task-access/serve-tasks.ts";
+import { serveData } from "../protocols/data/calls.ts";
+import { serveUsage } from "../protocols/usage/calls.ts";
+import { serveVolumes } from "../protocols/volumes/serve-volumes.ts";
+
+type NodeName = Pick<Identity, "nodeId" | "advertiseAddress">;
+
+export interface StartAgentOptions extends NodeContext {
+  readonly identity: IdentityStore;
+  readonly runId: string;
+  /** Whether the node has or wants a certificate. */
+  readonly usesCertificates: boolean;
+  readonly network: NodeNetwork;
+  readonly initialManagers: () => readonly ManagerPeer[];
+  /** The address that a living node announces by gossip. */
+  readonly announcedAddressOf: (nodeId: string) => Address | undefined;
+  /** Whether another node is alive in gossip. */
+  readonly reachesOthers: () => boolean;
+  readonly managerPorts: () => Pick<NodeDescription, "dashboardPort" | "userPorts">;
+  readonly containerNetworks: NodeNetworks;
+  readonly relay: RunningRelay;
+  readonly attachments: NodeAttachments;
+  readonly readiness: Pick<Readiness, "update" | "agentChanged" | "follow">;
+  readonly artifacts: ArtifactSource;
+}
+
+/** Starts the agent with its executors, and serves the output of its tasks. All nodes do this, managers too. */
+export async function startAgent(options: StartAgentOptions): Promise<Agent> {
+  const { identity, network, containerNetworks } = options;
+  const local = localOptions(options, identity.current, containerNetworks, options);
+  const agent = createAgent({
+    ...local,
+    dial: ({ nodeId, address }, { signal }) =>
+      dialMoved(
+        network,
+        { stored: parseAddress(address), announced: options.announcedAddressOf(nodeId) },
+        PROTOCOLS.session.name,
+        { signal, hasDeadline: true },
+      ),
+    initialManagers: options.initialManagers,
+    describe: () => ({
+      ...local.describe(),
+      runId: options.runId,
+      ...options.managerPorts(),
+      ...containerNetworks.describeHost(),
+      // The swarm relies on it, so it must survive a crash.
+      tls: options.usesCertificates ? describeTls(identity.stored) : undefined,
+      conditions: options.conditions.all(),
+    }),
+    onTrust: (trust, { isFirst }) => {
+      // Any worker can answer a session with the shared key. A manager has its own state to rely on.
+      const { manager, nodeKey } = identity.current;
+      if (manager === undefined || nodeKey === undefined)
+        identity.adoptTrust(trust, { isLatest: isFirst });
+    },
+    swarmSize: () => identity.current.trust?.swarmSize ?? 0,
+    onNetworks: (update) => {
+      options.readiness.update(update);
+      options.attachments.update(update);
+    },
+    tasksWhenRemoved: options.tasksWhenRemoved,
+    resumeTasks: options.resumeTasks,
+    isCutOff: () => hasOtherWorkers(identity.current) && !options.reachesOthers(),
+    secretsOnDisk: () => secretsOnDisk(options, identity.current),
+    whyNotReady: (task) => options.relay.routing.whyNotReady(task),
+  });
+  options.relay.relay.subscribe(() => agent.refreshDescription());
+  options.conditions.reportWith(() => agent.refreshDescription());
+  identity.subscribe((now, before) => {
+    if (secretsOnDisk(options, now) !== secretsOnDisk(options, before))
+      void deleteStoredKey(options);
+  });
+  identity.onStored(() => agent.refreshDescription());
+  agent.subscribe((event) => options.logger.debug("agent", { event }));
+  const logs = createLogServer(network.clock, (request, streamOptions) =>
+    agent.taskLogs(request.taskId, { ...request, ...streamOptions }),
+  );
+  network.serve(PROTOCOLS.logs.name, (connection) => void logs(connection));
+  serveTaskAccess(network, agent, options.logger);
+  serveVolumes(network, agent, options);
+  serveData(network, agent, options.logger);
+  serveUsage(network, agent);
+  network.serve(PROTOCOLS.doctor.name, (connection) => {
+    const { host } = parseAddress(identity.current.advertiseAddress);
+    import("../protocols/doctor/serve-probes.ts")
+      .then(({ serveProbes }) => serveProbes(connection, { ...options, host }))
+      .catch(() => connection.destroy());
+  });
+  agent.subscribe((event) => options.readiness.agentChanged(event));
+  agent.subscribe((event) => {
+    if (event.type === "session:refused" && event.fatal) void deleteStoredKey(options);
+  });
+  await agent.start();
+  options.readiness.follow(agent);
+  options.relay.routing.follow(agent);
+  return agent;
+}
+
+/** False if in doubt: the size of the swarm is rounded up to a power of two. */
+function hasOtherWorkers({ trust, managers, manager }: Identity): boolean {
+  const nodesAtLeast = Math.floor((trust?.swarmSize ?? 0) / 2) + 1;
+  return nodesAtLeast > managers.length + (manager === undefined ? 1 : 0);
+}
+
+/** The disk of a manager with autolock must reveal no secret. */
+export function secretsOnDisk(
+  { storesSecrets }: NodeContext,
+  { manager }: Identity,
+): SecretsOnDisk {
+  if (manager?.unlockKey !== undefined) return "none";
+  return storesSecrets === true ? "all" : "issued-keys";
+}
+
+/** Stops the tasks that still run on a locked manager, and removes their networks. */
+export async function stopLockedTasks(context: NodeContext, node: NodeName): Promise<void> {
+  const address = parseAddress(node.advertiseAddress).host;
+  const networks = await openNodeNetworks({
+    ...context,
+    nodeId: node.nodeId,
+    address,
+    storesSecrets: false,
+  });
+  const agent = createAgent({
+    ...localOptions(context, node, networks),
+    dial: () => Promise.reject(new NodeError("locked", LOCKED)),
+    initialManagers: () => [],
+    secretsOnDisk: () => "none",
+  });
+  try {
+    await agent.start();
+    await agent.stop({ tasks: "stop" });
+  } finally {
+    await endRelay(context.platform.disk, context.dataDirectory);
+    await networks.close({ keep: false });
+  }
+  await context.platform.executors.removeContainers(context, node.nodeId);
+}
+
+/** The options of the agent that need no manager. */
+function localOptions(
+  context: NodeContext,
+  { nodeId, advertiseAddress: address }: NodeName,
+  networks: NodeNetworks,
+  { attachments, relay, artifacts, usesCertificates }: Partial<StartAgentOptions> = {},
+): Omit<AgentOptions, "dial" | "initialManagers"> {
+  const { clock, random, disk, executors } = context.platform;
+  return {
+    nodeId,
+    directory: join(context.dataDirectory, "agent"),
+    executors: executors.create(context, {
+      nodeId,
+      networks,
+      relay: relay?.routing,
+      artifacts,
+      onDocker: (executor) => attachments?.useExecutor(executor),
+    }),
+    describe: () =>
+      describeNode(context, {
+        address,
+        networks: networks.drivers,
+        wireGuardKey: networks.wireGuardKey,
+        // Relays need certificates to connect to each other.
+        relayPort: usesCertificates === true ? (relay?.relay.peerPort ?? 0) : undefined,
+        routePorts: relay?.routing.routePorts,
+      }),
+    clock: {
+      now: clock.now,
+      monotonic: clock.awake,
+      setTimer: (delayMs, run) => ({ cancel: clock.setTimer(delayMs, run, { ref: false }) }),
+    },
+    random: random.next,
+    bootId: context.platform.machine.bootId,
+    ...(disk.records && { recordFiles: disk.records }),
+    ...(disk.memory && { memoryFiles: disk.memory }),
+    logger: context.logger,
+  };
+}

@@ -1,0 +1,115 @@
+import { createRandom } from "@waggle/simkit";
+import type { NetworkMember, NetworkService } from "@waggle/swarm-state";
+import { expect, test } from "vitest";
+import type { Link } from "../../../src/task-networks/relay/local-ports.ts";
+import { type RouteChanges, Routes } from "../../../src/task-networks/relay/relay-state.ts";
+import { member, relayed, service } from "./samples.ts";
+
+type Item = NetworkMember | NetworkService;
+
+const LINK: Link = { networkIds: ["back"], name: "web", port: 3000, localPort: 50_000 };
+
+function open(hasOverlay: boolean, changed: readonly Item[], lost = new Set<string>()): Routes {
+  const routes = new Routes({
+    nodeId: "n1",
+    hasOverlay,
+    host: "::",
+    routePorts: { http: 80, https: 443 },
+    lost,
+    localPortOf: () => 40_000,
+  });
+  routes.update({ changed, removed: [] });
+  return routes;
+}
+
+/** Where each target leads. */
+function targetsOf({ targets }: RouteChanges): string[] {
+  return targets.put.map(({ peer, address }) => peer ?? `${address?.host}:${address?.port}`);
+}
+
+test("a node with overlay networks has nothing to relay in a swarm of such nodes", () => {
+  const items = [service("web"), member("n1", "n1"), member("t1", "n1"), member("t2", "n2")];
+  const { listeners, published, targets } = open(true, items).take();
+  expect([...listeners.put, ...published.put, ...targets.put]).toEqual([]);
+});
+
+test("it offers its own tasks when a node without overlay networks serves their port", () => {
+  const items = [service("web"), member("n1", "n1"), member("t1", "n1"), member("t2", "n2")];
+  const changes = open(true, [...items, relayed("n3", "n3")]).take();
+  expect(targetsOf(changes)).toEqual(["address-t1:3000"]);
+  expect(changes.published.put).toEqual([]);
+  expect(changes.peers.put.map(({ id }) => id)).toEqual(["n2", "n3"]);
+});
+
+test("it serves a port while a task has no address", () => {
+  const routes = open(true, [
+    service("web"),
+    member("n1", "n1"),
+    member("t2", "n2"),
+    relayed("t3", "n3"),
+  ]);
+  const changes = routes.take();
+  expect(changes.published.put).toMatchObject([{ port: 8080, pool: "web/tcp/3000" }]);
+  expect(targetsOf(changes)).toEqual(["address-t2:3000", "n3"]);
+  routes.update({ changed: [], removed: ["member/t3"] });
+  expect(routes.take().published.remove).toEqual(["tcp/8080"]);
+});
+
+test("tasks of a lost node leave the balancing, and return with it", () => {
+  const lost = new Set<string>();
+  const routes = open(false, [service("web"), relayed("t1", "n1"), member("t2", "n2")], lost);
+  expect(targetsOf(routes.take())).toEqual(["127.0.0.1:40000", "n2"]);
+  for (const isLost of [true, false]) {
+    if (isLost) lost.add("n2");
+    else lost.clear();
+    routes.nodeChanged("n2");
+    const { targets, peers } = routes.take();
+    expect(targets.put).toMatchObject([{ peer: "n2", ready: !isLost }]);
+    expect(peers.put).toMatchObject([{ id: "n2", lost: isLost }]);
+  }
+});
+
+test("a link leads to a service that is created later", () => {
+  const routes = open(false, []);
+  routes.setLinks([LINK]);
+  expect(routes.take().listeners.put[0]).toMatchObject({ port: 50_000, pool: "/tcp/3000" });
+  routes.update({ changed: [service("web", { ports: [] }), relayed("t2", "n2")], removed: [] });
+  const changes = routes.take();
+  expect(changes.listeners.put[0]).toMatchObject({ port: 50_000, pool: "web/tcp/3000" });
+  expect(targetsOf(changes)).toEqual(["n2"]);
+});
+
+test.each([true, false])("changes add up to the complete state (overlay: %s)", (hasOverlay) => {
+  const random = createRandom(7);
+  const pick = <T>(...values: readonly T[]): T =>
+    values[Math.floor(random.next() * values.length)]!;
+  const items = new Map<string, Item>();
+  const routes = open(hasOverlay, []);
+  const state = new Map<string, unknown>();
+  for (let step = 0; step < 2_000; step++) {
+    const [id, nodeId] = pick(["n1", "n1"], ["n2", "n2"], ["t1", "n1"], ["t2", "n2"], ["t3", "n2"]);
+    const item = pick<Item>(
+      member(id, nodeId, { ready: pick(true, false) }),
+      relayed(id, nodeId, { relayNetworkIds: pick(["ingress"], ["back"], ["ingress", "back"]) }),
+      service("web", pick({}, { ports: [] }, { proxyProtocol: 1 })),
+    );
+    const key = `${item.kind}/${item.id}`;
+    const isRemoved = pick(true, false, false);
+    if (isRemoved) items.delete(key);
+    else items.set(key, item);
+    routes.update(isRemoved ? { changed: [], removed: [key] } : { changed: [item], removed: [] });
+    const links = pick([], [LINK]);
+    routes.setLinks(links);
+    const fresh = open(hasOverlay, [...items.values()]);
+    fresh.setLinks(links);
+    expect(applyTo(state, routes.take())).toEqual(applyTo(new Map(), fresh.take()));
+  }
+});
+
+function applyTo(state: Map<string, unknown>, changes: RouteChanges): Map<string, unknown> {
+  for (const kind of ["listeners", "targets", "peers", "published"] as const) {
+    for (const id of changes[kind].remove) state.delete(`${kind} ${id}`);
+    for (const item of changes[kind].put) state.set(`${kind} ${item.id}`, item);
+  }
+  return state;
+}
