@@ -35,7 +35,7 @@ export type {
   NodeNameJson,
   RaftJson,
   SeriesJson,
-} from "./objects/monitoring.ts";
+} from "../../client/src/types/monitoring.ts";
 export type {
   ArtifactsPort,
   AttachmentsPort,
@@ -63,7 +63,7 @@ export type {
   WantedEndpoint,
   UsersPort,
 } from "./ports.ts";
-export type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certificate.ts";
+export type { AcmeJson, AcmeRequestJson, CertificateJson } from "../../client/src/types/certificate.ts";
 export type {
   DriverJson,
   GenericResourceJson,
@@ -71,7 +71,7 @@ export type {
   Optional,
   TextMap,
   TlsInfoJson,
-} from "./types/common.ts";
+} from "../../client/src/types/common.ts";
 export type {
   CheckJson,
   ExplanationJson,
@@ -81,7 +81,7 @@ export type {
   PlanRequestJson,
   PlannedTaskJson,
   RebalanceJson,
-} from "./types/diagnosis.ts";
+} from "../../client/src/types/diagnosis.ts";
 export type {
   EventJson,
   ExecConfigJson,
@@ -100,7 +100,7 @@ export type {
   TaskJson,
   TaskNetworkJson,
   UpdateStatusJson,
-} from "./types/objects.ts";
+} from "../../client/src/types/objects.ts";
 export type {
   ContainerSpecJson,
   EndpointSpecJson,
@@ -113,7 +113,7 @@ export type {
   ServiceSpecJson,
   TaskSpecJson,
   UpdateConfigJson,
-} from "./types/service-spec.ts";
+} from "../../client/src/types/service-spec.ts";
 export type {
   ClusterJson,
   InfoJson,
@@ -127,7 +127,7 @@ export type {
   SwarmJson,
   SwarmSpecJson,
   VersionJson,
-} from "./types/swarm.ts";
+} from "../../client/src/types/swarm.ts";
 export type {
   DeployRequestJson,
   RevisionFailureJson,
@@ -140,9 +140,9 @@ export type {
   StackServiceJson,
   StackServiceStatusJson,
   StackSpecJson,
-} from "./types/stack.ts";
-export type { JobJson, JobRunJson, ScheduleJson } from "./types/job.ts";
-export type { MeasuredJson, ServiceUsageJson, TaskUsageJson, UsageJson } from "./types/usage.ts";
+} from "../../client/src/types/stack.ts";
+export type { JobJson, JobRunJson, ScheduleJson } from "../../client/src/types/job.ts";
+export type { MeasuredJson, ServiceUsageJson, TaskUsageJson, UsageJson } from "../../client/src/types/usage.ts";
 export type {
   InvitationJson,
   InviteRequestJson,
@@ -150,12 +150,12 @@ export type {
   UserRequestJson,
   UserRightsJson,
   WhoAmIJson,
-} from "./types/user.ts";
+} from "../../client/src/types/user.ts";
 export type {
   PinnedVolumeJson,
   VolumeCopyJson,
   VolumeMoveJson,
   VolumeNodeJson,
   WaitingTaskJson,
-} from "./types/volume.ts";
-export type { RouteCertificateJson, RouteJson } from "./types/route.ts";
+} from "../../client/src/types/volume.ts";
+export type { RouteCertificateJson, RouteJson } from "../../client/src/types/route.ts";

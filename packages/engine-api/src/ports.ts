@@ -12,7 +12,7 @@ import type {
   VolumeAccess,
 } from "@waggle/swarm-state";
 import type { EventHistory } from "./events/event-history.ts";
-import type { GossipJson, LoadJson, ManagersJson } from "./objects/monitoring.ts";
+import type { GossipJson, LoadJson, ManagersJson } from "../../client/src/types/monitoring.ts";
 
 /** This manager's view of the Raft group. Not part of Docker's API. */
 export interface LocalRaftStatus {

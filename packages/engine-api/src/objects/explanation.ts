@@ -13,7 +13,7 @@ import type {
   NamedJson,
   PlanJson,
   PlannedTaskJson,
-} from "../types/diagnosis.ts";
+} from "../../../client/src/types/diagnosis.ts";
 
 type OfAnyKind<T> = Omit<T, "kind"> & { readonly kind: string };
 

@@ -1,6 +1,6 @@
 import type { NodeView, ServiceView } from "@waggle/swarm-manager";
 import { macOf, type Network, type Task, taskName } from "@waggle/swarm-state";
-import type { NetworkJson, NetworkMemberJson } from "../types/objects.ts";
+import type { NetworkJson, NetworkMemberJson } from "../../../client/src/types/objects.ts";
 import { writeAddress, writeIpv6Address } from "./network.ts";
 import { hostOf } from "./node.ts";
 

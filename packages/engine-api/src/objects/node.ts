@@ -5,7 +5,7 @@ import type { Codec } from "../json/codec.ts";
 import { field, record, shown } from "../json/record.ts";
 import { invalid, text, textMap, word } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type { NodeJson, NodeSpecJson } from "../types/objects.ts";
+import type { NodeJson, NodeSpecJson } from "../../../client/src/types/objects.ts";
 import { writeTlsInfo } from "./cluster.ts";
 import { writeGenericResources } from "./resources.ts";
 import { writeMeta } from "./meta.ts";

@@ -12,7 +12,7 @@ import {
   textMap,
   word,
 } from "../json/values.ts";
-import type { StoredServiceSpecJson } from "../types/objects.ts";
+import type { StoredServiceSpecJson } from "../../../client/src/types/objects.ts";
 import { endpointSpec } from "./endpoint-spec.ts";
 import { isJob, serviceMode } from "./service-mode.ts";
 import { networkAttachments, taskSpec } from "./task-spec.ts";

@@ -5,7 +5,7 @@ import {
   commonApiVersionMin,
 } from "../http/api-version.ts";
 import type { SystemInfo } from "../ports.ts";
-import type { InfoJson, VersionJson } from "../types/swarm.ts";
+import type { InfoJson, VersionJson } from "../../../client/src/types/swarm.ts";
 
 /** Go's names of architectures, which clients expect here. */
 const goArchitectures: Readonly<Record<string, string>> = { x86_64: "amd64", aarch64: "arm64" };

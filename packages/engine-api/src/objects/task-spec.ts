@@ -16,7 +16,7 @@ import {
   word,
   wrapped,
 } from "../json/values.ts";
-import type { TaskSpecJson } from "../types/service-spec.ts";
+import type { TaskSpecJson } from "../../../client/src/types/service-spec.ts";
 import { containerSpec, type PlainContainerSpec } from "./container-spec.ts";
 import { driver } from "./mount.ts";
 import { resources } from "./resources.ts";

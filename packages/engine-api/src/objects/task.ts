@@ -2,8 +2,8 @@ import type { Network, NetworkAddress, Task, TaskSpec, TaskStatus } from "@waggl
 import { replicaNumber, shownDesiredState } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type { LocalTaskJson, TaskJson } from "../types/objects.ts";
-import type { TaskSpecJson } from "../types/service-spec.ts";
+import type { LocalTaskJson, TaskJson } from "../../../client/src/types/objects.ts";
+import type { TaskSpecJson } from "../../../client/src/types/service-spec.ts";
 import { portConfig } from "./endpoint-spec.ts";
 import { writeGenericResources } from "./resources.ts";
 import { writeMeta } from "./meta.ts";

@@ -9,7 +9,7 @@ import { text, wrapped } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
 import { AVAILABILITIES } from "../objects/node.ts";
-import type { RestoreJson } from "../types/swarm.ts";
+import type { RestoreJson } from "../../../client/src/types/swarm.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

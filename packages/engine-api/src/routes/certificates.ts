@@ -6,7 +6,7 @@ import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { flag, optional, text } from "../json/values.ts";
 import { writeCertificate } from "../objects/certificate.ts";
-import type { AcmeJson } from "../types/certificate.ts";
+import type { AcmeJson } from "../../../client/src/types/certificate.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

@@ -10,7 +10,7 @@ import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { findNetworksOf } from "../lookup.ts";
 import { execStart, readExecCommand, readTerminalSize } from "../objects/exec.ts";
 import { writeTask } from "../objects/task.ts";
-import type { ExecJson } from "../types/objects.ts";
+import type { ExecJson } from "../../../client/src/types/objects.ts";
 import { requireControl } from "./control.ts";
 import { passOnRoute } from "./pass-on-route.ts";
 import type { Router } from "./router.ts";

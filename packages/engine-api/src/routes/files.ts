@@ -7,7 +7,7 @@ import { versionParameter } from "../http/query.ts";
 import { findId } from "../lookup.ts";
 import { fileSpecs } from "../objects/file-spec.ts";
 import { writeMeta } from "../objects/meta.ts";
-import type { FileJson } from "../types/objects.ts";
+import type { FileJson } from "../../../client/src/types/objects.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

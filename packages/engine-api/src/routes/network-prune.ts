@@ -3,7 +3,7 @@ import { toApiError } from "../errors.ts";
 import { matchesLabels, parseFilters } from "../filters.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { parsePastTime } from "../http/query.ts";
-import type { TextMap } from "../types/common.ts";
+import type { TextMap } from "../../../client/src/types/common.ts";
 import { controlOf } from "./control.ts";
 import { listUnusedNodeNetworks, removeNodeNetwork } from "./node-networks.ts";
 

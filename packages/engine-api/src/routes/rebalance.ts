@@ -4,7 +4,7 @@ import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { flag, texts } from "../json/values.ts";
 import { findId } from "../lookup.ts";
-import type { RebalanceJson } from "../types/diagnosis.ts";
+import type { RebalanceJson } from "../../../client/src/types/diagnosis.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

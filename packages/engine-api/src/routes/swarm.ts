@@ -11,7 +11,7 @@ import {
 } from "../objects/swarm-requests.ts";
 import { readOwnRoot, readSwarmSpec } from "../objects/swarm-spec.ts";
 import type { EnginePorts, MonitoringPort } from "../ports.ts";
-import type { RecoveryJson, SwarmJson } from "../types/swarm.ts";
+import type { RecoveryJson, SwarmJson } from "../../../client/src/types/swarm.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

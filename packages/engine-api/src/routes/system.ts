@@ -14,7 +14,7 @@ import {
   writeVersionWithEngine,
 } from "../objects/system.ts";
 import type { EnginePorts, LocalRaftStatus } from "../ports.ts";
-import type { InfoJson, SwarmInfoJson } from "../types/swarm.ts";
+import type { InfoJson, SwarmInfoJson } from "../../../client/src/types/swarm.ts";
 import { controlOf } from "./control.ts";
 import type { Router } from "./router.ts";
 

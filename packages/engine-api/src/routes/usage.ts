@@ -7,7 +7,7 @@ import { booleanParameter } from "../http/query.ts";
 import { USAGE_NODES_MAX, USAGE_TASKS_MAX } from "../limits.ts";
 import { findId } from "../lookup.ts";
 import { groupBy, isRunning, writeUsage } from "../objects/usage.ts";
-import type { UsageJson } from "../types/usage.ts";
+import type { UsageJson } from "../../../client/src/types/usage.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

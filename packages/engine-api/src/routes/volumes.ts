@@ -13,7 +13,7 @@ import { visibleText } from "../json/visible-text.ts";
 import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_WAY_WAIT_MS } from "../limits.ts";
 import { findId } from "../lookup.ts";
 import { writeVolumes } from "../objects/volume.ts";
-import type { PinnedVolumeJson } from "../types/volume.ts";
+import type { PinnedVolumeJson } from "../../../client/src/types/volume.ts";
 import { findById, requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 import { importable, throughEngine, wayOf } from "./volume-ways.ts";

@@ -1,4 +1,4 @@
-import type { NodeNameJson } from "../objects/monitoring.ts";
+import type { NodeNameJson } from "./monitoring.ts";
 import type { ServiceSpecJson } from "./service-spec.ts";
 
 /** A service, task or node. */
