@@ -13,9 +13,9 @@ importers:
       '@preact/signals':
         specifier: 2.12.0
         version: 2.12.0(preact@11.3.0)
-      '@waggle/engine-api':
+      '@waggle/client':
         specifier: workspace:^
-        version: link:../../packages/engine-api
+        version: link:../../packages/client
       '@waggle/node':
         specifier: workspace:^
         version: link:../../packages/node
@@ -95,17 +95,13 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
-  packages/client:
-    dependencies:
-      '@waggle/engine-api':
-        specifier: workspace:^
-        version: link:../engine-api
+  packages/client: {}
 
   packages/compose:
     dependencies:
-      '@waggle/engine-api':
+      '@waggle/client':
         specifier: workspace:^
-        version: link:../engine-api
+        version: link:../client
       croner:
         specifier: 11.2.0
         version: 11.2.0
@@ -115,6 +111,9 @@ importers:
 
   packages/engine-api:
     dependencies:
+      '@waggle/client':
+        specifier: workspace:^
+        version: link:../client
       '@waggle/swarm-manager':
         specifier: workspace:^
         version: link:../swarm-manager

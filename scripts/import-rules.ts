@@ -15,9 +15,9 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
   "swarm-manager": { values: ["swarm-state"], types: [] },
   "swarm-agent": { values: ["swarm-state"], types: [] },
   "swarm-identity": { values: [], types: [] },
-  "engine-api": { values: ["swarm-state"], types: ["swarm-manager"] },
-  client: { values: [], types: ["engine-api"] },
-  compose: { values: [], types: ["engine-api"] },
+  "engine-api": { values: ["swarm-state"], types: ["client", "swarm-manager"] },
+  client: { values: [], types: [] },
+  compose: { values: [], types: ["client"] },
   "host-network": { values: [], types: [] },
   relay: { values: [], types: [] },
   node: {

@@ -1,7 +1,7 @@
-import type { AcmeJson, AcmeRequestJson, CertificateJson } from "@waggle/engine-api";
 import { type Connection, pathOf } from "./connection.ts";
 import { ClientError, isClientError } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
+import type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certificate.ts";
 
 const RENEWAL_TIMEOUT_MS = 300_000;
 const POLL_MS = 200;

@@ -1,10 +1,3 @@
-import type {
-  ExecConfigJson,
-  InfoJson,
-  PlanJson,
-  PlanRequestJson,
-  VersionJson,
-} from "@waggle/engine-api";
 import { type Artifacts, createArtifacts } from "./artifacts.ts";
 import { type Certificates, createCertificates } from "./certificates.ts";
 import { Connection } from "./connection.ts";
@@ -26,6 +19,9 @@ import { createServices, type Services } from "./services.ts";
 import { createStacks, type Stacks } from "./stacks.ts";
 import { type EventMessage, type EventOptions, readEvents } from "./streams.ts";
 import { createSwarm, type Swarm } from "./swarm.ts";
+import type { PlanJson, PlanRequestJson } from "./types/diagnosis.ts";
+import type { ExecConfigJson } from "./types/objects.ts";
+import type { InfoJson, VersionJson } from "./types/swarm.ts";
 import { createUsers, type Users } from "./users.ts";
 import { createVolumes, type Volumes } from "./volumes.ts";
 

@@ -1,9 +1,9 @@
 import type { Writable } from "node:stream";
-import type { ExecConfigJson, ExecJson } from "@waggle/engine-api";
 import { type Connection, pathOf } from "./connection.ts";
 import { ClientError } from "./errors.ts";
 import { type Output, readFrames } from "./frames.ts";
 import type { CallOptions } from "./options.ts";
+import type { ExecConfigJson, ExecJson } from "./types/objects.ts";
 
 /** A command that runs in a task. */
 export interface Exec {

@@ -27,51 +27,72 @@ export type { Certificates } from "./certificates.ts";
 export type { Change } from "./update.ts";
 export type { Users } from "./users.ts";
 export type { WaitOptions } from "./wait.ts";
+export type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certificate.ts";
 export type {
-  AcmeJson,
-  AcmeRequestJson,
-  CertificateJson,
+  AvailabilityJson,
+  DriverJson,
+  GenericResourceJson,
+  MetaJson,
+  Optional,
+  TextMap,
+  TlsInfoJson,
+} from "./types/common.ts";
+export type {
   CheckJson,
-  ContainerSpecJson,
-  DeployRequestJson,
-  EndpointSpecJson,
-  ExecConfigJson,
   ExplanationJson,
+  FindingJson,
+  NamedJson,
+  PlanJson,
+  PlanRequestJson,
+  PlannedTaskJson,
+  RebalanceJson,
+} from "./types/diagnosis.ts";
+export type { JobJson, JobRunJson, ScheduleJson } from "./types/job.ts";
+export type {
+  GossipJson,
+  LoadJson,
+  ManagersJson,
+  NodeNameJson,
+  RaftJson,
+  SeriesJson,
+} from "./types/monitoring.ts";
+export type {
+  EventJson,
+  ExecConfigJson,
+  ExecJson,
   FileJson,
   FileSpecJson,
-  FindingJson,
-  GossipJson,
-  InfoJson,
-  InvitationJson,
-  InviteRequestJson,
-  InitRequestJson,
-  JobJson,
-  JobRunJson,
-  JoinRequestJson,
-  LoadJson,
   LocalTaskJson,
-  ManagersJson,
-  MountJson,
-  MeasuredJson,
   NetworkJson,
+  NetworkMemberJson,
   NetworkSpecJson,
   NodeJson,
   NodeSpecJson,
-  PinnedVolumeJson,
-  PlanJson,
-  PlanRequestJson,
-  PortJson,
-  RebalanceJson,
-  RecoveryJson,
-  RestoreJson,
-  RevisionFailureJson,
-  RevisionJson,
-  RouteCertificateJson,
-  RouteJson,
-  ScheduleJson,
   ServiceJson,
+  StoredServiceSpecJson,
+  SubnetJson,
+  TaskJson,
+  TaskNetworkJson,
+  UpdateStatusJson,
+} from "./types/objects.ts";
+export type { RouteCertificateJson, RouteJson } from "./types/route.ts";
+export type {
+  ContainerSpecJson,
+  EndpointSpecJson,
+  FileTargetJson,
+  MountJson,
+  PortJson,
+  PrivilegesJson,
+  ResourcesJson,
   ServiceModeJson,
   ServiceSpecJson,
+  TaskSpecJson,
+  UpdateConfigJson,
+} from "./types/service-spec.ts";
+export type {
+  DeployRequestJson,
+  RevisionFailureJson,
+  RevisionJson,
   StackChangeJson,
   StackDataJson,
   StackDependencyJson,
@@ -80,22 +101,37 @@ export type {
   StackServiceJson,
   StackServiceStatusJson,
   StackSpecJson,
+} from "./types/stack.ts";
+export type {
+  ClusterJson,
+  InfoJson,
+  InitRequestJson,
+  JoinRequestJson,
+  MembershipJson,
+  RecoveryJson,
+  RecoveryRequestJson,
+  RestoreJson,
+  SwarmInfoJson,
   SwarmJson,
   SwarmSpecJson,
-  TaskJson,
-  TaskSpecJson,
-  UpdateConfigJson,
-  UsageJson,
   VersionJson,
+} from "./types/swarm.ts";
+export type { MeasuredJson, ServiceUsageJson, TaskUsageJson, UsageJson } from "./types/usage.ts";
+export type {
+  InvitationJson,
+  InviteRequestJson,
   UserJson,
   UserRequestJson,
   UserRightsJson,
+  WhoAmIJson,
+} from "./types/user.ts";
+export type {
+  PinnedVolumeJson,
   VolumeCopyJson,
   VolumeMoveJson,
   VolumeNodeJson,
   WaitingTaskJson,
-  WhoAmIJson,
-} from "@waggle/engine-api";
+} from "./types/volume.ts";
 export type {
   VolumeExportOptions,
   VolumeImportOptions,

@@ -1,8 +1,8 @@
-import type { JobJson, JobRunJson } from "@waggle/engine-api";
 import { sleep } from "./clock.ts";
 import { type Connection, pathOf } from "./connection.ts";
 import { ClientError, isClientError } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
+import type { JobJson, JobRunJson } from "./types/job.ts";
 
 const POLL_MS = 200;
 

@@ -1,6 +1,9 @@
+import { type Connection, encodeFilters, pathOf } from "./connection.ts";
+import { ClientError } from "./errors.ts";
+import type { CallOptions, ListOptions, RequestOptions } from "./options.ts";
+import { type LogLine, type LogOptions, readLogs } from "./streams.ts";
+import type { CheckJson, ExplanationJson } from "./types/diagnosis.ts";
 import type {
-  CheckJson,
-  ExplanationJson,
   FileJson,
   FileSpecJson,
   LocalTaskJson,
@@ -8,12 +11,8 @@ import type {
   NetworkSpecJson,
   NodeJson,
   TaskJson,
-  UsageJson,
-} from "@waggle/engine-api";
-import { type Connection, encodeFilters, pathOf } from "./connection.ts";
-import { ClientError } from "./errors.ts";
-import type { CallOptions, ListOptions, RequestOptions } from "./options.ts";
-import { type LogLine, type LogOptions, readLogs } from "./streams.ts";
+} from "./types/objects.ts";
+import type { UsageJson } from "./types/usage.ts";
 import { type Change, update } from "./update.ts";
 
 /** Objects of one kind. `name` is a name, an id, or a unique start of an id. */

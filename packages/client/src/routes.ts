@@ -1,6 +1,6 @@
-import type { RouteJson } from "@waggle/engine-api";
 import type { Connection } from "./connection.ts";
 import type { CallOptions } from "./options.ts";
+import type { RouteJson } from "./types/route.ts";
 
 /** The routes from host names to services. The labels `waggle.route.…` of a service set them. */
 export interface Routes {

@@ -1,4 +1,4 @@
-import type { TaskJson } from "@waggle/engine-api";
+import type { TaskJson } from "./types/objects.ts";
 
 /**
  * Longer than a node needs to restart or join. If a task still has no node after this time, an operator must change

@@ -1,16 +1,11 @@
-import type {
-  ExplanationJson,
-  RebalanceJson,
-  ServiceJson,
-  ServiceModeJson,
-  ServiceSpecJson,
-  TaskJson,
-} from "@waggle/engine-api";
 import { type Connection, pathOf } from "./connection.ts";
 import { ClientError } from "./errors.ts";
 import { type Collection, commonCalls } from "./objects.ts";
 import type { CallOptions, ListOptions, RequestOptions } from "./options.ts";
 import { type LogLine, type LogOptions, readLogs } from "./streams.ts";
+import type { ExplanationJson, RebalanceJson } from "./types/diagnosis.ts";
+import type { ServiceJson, TaskJson } from "./types/objects.ts";
+import type { ServiceModeJson, ServiceSpecJson } from "./types/service-spec.ts";
 import { type Change, update } from "./update.ts";
 import { waitForService, type WaitOptions } from "./wait.ts";
 

@@ -1,13 +1,8 @@
-import type {
-  DeployRequestJson,
-  ExplanationJson,
-  RevisionJson,
-  StackJson,
-  StackPlanJson,
-} from "@waggle/engine-api";
 import { type Connection, pathOf } from "./connection.ts";
 import { commonCalls } from "./objects.ts";
 import type { CallOptions } from "./options.ts";
+import type { ExplanationJson } from "./types/diagnosis.ts";
+import type { DeployRequestJson, RevisionJson, StackJson, StackPlanJson } from "./types/stack.ts";
 
 /** Applications that the managers deploy as a whole. `name` is the complete name of a stack. */
 export interface Stacks {

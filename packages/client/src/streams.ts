@@ -1,8 +1,8 @@
-import type { EventJson } from "@waggle/engine-api";
 import { type Connection, encodeFilters } from "./connection.ts";
 import { ClientError, parseJson } from "./errors.ts";
 import { type Output, readFrames, readLines } from "./frames.ts";
 import type { CallOptions, ListOptions } from "./options.ts";
+import type { EventJson } from "./types/objects.ts";
 
 /** A date, or Unix seconds as text with up to nine decimals. */
 export type Time = Date | string;

@@ -1,17 +1,15 @@
+import type { Connection } from "./connection.ts";
+import type { CallOptions } from "./options.ts";
+import type { GossipJson, LoadJson, ManagersJson } from "./types/monitoring.ts";
+import type { NodeSpecJson } from "./types/objects.ts";
 import type {
-  GossipJson,
   InitRequestJson,
   JoinRequestJson,
-  LoadJson,
-  ManagersJson,
-  NodeSpecJson,
   RecoveryJson,
   RecoveryRequestJson,
   RestoreJson,
   SwarmJson,
-} from "@waggle/engine-api";
-import type { Connection } from "./connection.ts";
-import type { CallOptions } from "./options.ts";
+} from "./types/swarm.ts";
 import { type Change, update } from "./update.ts";
 
 /** Which keys an update of the swarm replaces. */

@@ -1,8 +1,8 @@
-import type { MetaJson } from "@waggle/engine-api";
 import { sleep } from "./clock.ts";
 import type { Connection } from "./connection.ts";
 import { ClientError } from "./errors.ts";
 import type { RequestOptions } from "./options.ts";
+import type { MetaJson } from "./types/common.ts";
 
 const ATTEMPTS = 10;
 /** Multiplied by the number of the attempt. */

@@ -1,3 +1,5 @@
+import { type Connection, pathOf } from "./connection.ts";
+import type { CallOptions } from "./options.ts";
 import type {
   InvitationJson,
   InviteRequestJson,
@@ -5,9 +7,7 @@ import type {
   UserRequestJson,
   UserRightsJson,
   WhoAmIJson,
-} from "@waggle/engine-api";
-import { type Connection, pathOf } from "./connection.ts";
-import type { CallOptions } from "./options.ts";
+} from "./types/user.ts";
 
 /** The users that reach the managers over TLS. All calls except `whoAmI` need an administrator. */
 export interface Users {

@@ -1,7 +1,7 @@
-import type { PinnedVolumeJson } from "@waggle/engine-api";
 import { type Connection, pathOf } from "./connection.ts";
 import { ClientError, isClientError } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
+import type { PinnedVolumeJson } from "./types/volume.ts";
 
 const IMPORT_TIMEOUT_MS = 86_400_000;
 const REMOVAL_TIMEOUT_MS = 300_000;

@@ -1,10 +1,10 @@
-import type { ServiceJson, TaskJson } from "@waggle/engine-api";
 import { sleep } from "./clock.ts";
 import type { Connection } from "./connection.ts";
 import { ClientError } from "./errors.ts";
 import { commonCalls } from "./objects.ts";
 import type { CallOptions } from "./options.ts";
 import { findProblem, type ServiceProblem } from "./service-problem.ts";
+import type { ServiceJson, TaskJson } from "./types/objects.ts";
 
 /** The docker command line polls too. */
 const POLL_MS = 200;

@@ -1,3 +1,4 @@
+import type { GossipJson, LoadJson, ManagersJson } from "@waggle/client";
 import type { ControlApi, NewClusterSettings } from "@waggle/swarm-manager";
 import type {
   Availability,
@@ -12,7 +13,6 @@ import type {
   VolumeAccess,
 } from "@waggle/swarm-state";
 import type { EventHistory } from "./events/event-history.ts";
-import type { GossipJson, LoadJson, ManagersJson } from "../../client/src/types/monitoring.ts";
 
 /** This manager's view of the Raft group. Not part of Docker's API. */
 export interface LocalRaftStatus {

@@ -5,7 +5,7 @@ import type {
   ServiceSpecJson,
   StackPlanJson,
   TaskSpecJson,
-} from "@waggle/engine-api";
+} from "@waggle/client";
 import { getJson, post } from "../data/request.ts";
 import { count } from "../format.ts";
 import type { NodeRow, ServiceRow, StackRow } from "@waggle/node/dashboard";

@@ -1,4 +1,4 @@
-import type { PlanJson, StackPlanJson } from "@waggle/engine-api";
+import type { PlanJson, StackPlanJson } from "@waggle/client";
 import { count } from "../format.ts";
 import { Findings } from "../parts/explanation.tsx";
 import { Table } from "../parts/table.tsx";

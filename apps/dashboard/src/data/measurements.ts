@@ -1,6 +1,6 @@
 // What the manager measures and sends every few seconds. `connection.ts` writes it.
 import { signal } from "@preact/signals";
-import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
+import type { GossipJson, LoadJson, ManagersJson } from "@waggle/client";
 
 export type NodeLoad = LoadJson["Nodes"][number];
 export type ManagerJson = ManagersJson["Managers"][number];

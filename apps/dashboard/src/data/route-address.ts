@@ -1,4 +1,4 @@
-import type { RouteJson } from "@waggle/engine-api";
+import type { RouteJson } from "@waggle/client";
 
 /** The address of a route for a link. `undefined` unless it is HTTP or HTTPS, and leads to the route's own host name. */
 export function addressOf({

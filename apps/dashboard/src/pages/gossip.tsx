@@ -1,4 +1,4 @@
-import type { GossipJson, NodeNameJson } from "@waggle/engine-api";
+import type { GossipJson, NodeNameJson } from "@waggle/client";
 import { gossip } from "../data/measurements.ts";
 import { formatNumber, formatTime } from "../format.ts";
 import { Badge, PageHead, Panel, Stat } from "../parts/basics.tsx";

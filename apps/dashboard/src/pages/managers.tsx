@@ -1,4 +1,4 @@
-import type { RaftJson } from "@waggle/engine-api";
+import type { RaftJson } from "@waggle/client";
 import { managerReports, type ManagerJson } from "../data/measurements.ts";
 import { compareNames, formatBytes, formatNumber, formatTime } from "../format.ts";
 import { Badge, NodeLink, PageHead, Panel } from "../parts/basics.tsx";

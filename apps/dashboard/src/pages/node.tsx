@@ -1,4 +1,4 @@
-import type { NodeJson } from "@waggle/engine-api";
+import type { NodeJson } from "@waggle/client";
 import { setAvailability } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { isAdmin } from "../data/access.ts";

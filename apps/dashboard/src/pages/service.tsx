@@ -1,4 +1,4 @@
-import type { ServiceJson } from "@waggle/engine-api";
+import type { ServiceJson } from "@waggle/client";
 import { restart, rollBack, runNow, scale } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { mayDeploy } from "../data/access.ts";

@@ -1,4 +1,4 @@
-import type { StackJson } from "@waggle/engine-api";
+import type { StackJson } from "@waggle/client";
 import type { StackRow } from "@waggle/node/dashboard";
 import { shortName } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";

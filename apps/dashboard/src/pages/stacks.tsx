@@ -1,4 +1,4 @@
-import type { RouteJson } from "@waggle/engine-api";
+import type { RouteJson } from "@waggle/client";
 import { useState } from "preact/hooks";
 import { type Application, applications, healthOfApplication, worstFirst } from "../data/health.ts";
 import { count } from "../format.ts";

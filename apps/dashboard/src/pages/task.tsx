@@ -1,4 +1,4 @@
-import type { TaskJson } from "@waggle/engine-api";
+import type { TaskJson } from "@waggle/client";
 import { useRef } from "preact/hooks";
 import { mayDeploy } from "../data/access.ts";
 import { services, stateOf, taskName, tasksByService } from "../data/swarm.ts";

@@ -1,4 +1,4 @@
-import type { ServiceJson, ServiceSpecJson, TaskJson } from "@waggle/engine-api";
+import type { ServiceJson, ServiceSpecJson, TaskJson } from "@waggle/client";
 import { restoreTemplate, withTemplate } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { Differences, differences } from "../actions/differences.tsx";

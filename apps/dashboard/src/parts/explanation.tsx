@@ -1,4 +1,4 @@
-import type { ExplanationJson, FindingJson } from "@waggle/engine-api";
+import type { ExplanationJson, FindingJson } from "@waggle/client";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
 import { LastOutput } from "../logs/last-output.tsx";

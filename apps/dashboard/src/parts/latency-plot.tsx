@@ -1,4 +1,4 @@
-import type { SeriesJson } from "@waggle/engine-api";
+import type { SeriesJson } from "@waggle/client";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import type { ManagerJson } from "../data/measurements.ts";

@@ -1,4 +1,4 @@
-import type { RouteCertificateJson, RouteJson } from "@waggle/engine-api";
+import type { RouteCertificateJson, RouteJson } from "@waggle/client";
 import { nowMs } from "../data/clock.ts";
 import { addressOf } from "../data/route-address.ts";
 import { useJson } from "../data/use-json.ts";

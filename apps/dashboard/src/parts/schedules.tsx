@@ -1,4 +1,4 @@
-import type { JobJson, JobRunJson } from "@waggle/engine-api";
+import type { JobJson, JobRunJson } from "@waggle/client";
 import type { ServiceRow } from "@waggle/node/dashboard";
 import { runNow } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";

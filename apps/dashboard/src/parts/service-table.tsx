@@ -1,4 +1,4 @@
-import type { RouteJson, UsageJson } from "@waggle/engine-api";
+import type { RouteJson, UsageJson } from "@waggle/client";
 import type { ServiceRow } from "@waggle/node/dashboard";
 import { healthOfService } from "../data/health.ts";
 import { Badge, HealthBadge, ServiceLink, StackLink } from "./basics.tsx";

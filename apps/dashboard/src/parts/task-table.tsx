@@ -1,4 +1,4 @@
-import type { UsageJson } from "@waggle/engine-api";
+import type { UsageJson } from "@waggle/client";
 import type { TaskRow } from "@waggle/node/dashboard";
 import { colourOf } from "../data/colours.ts";
 import { stateOf, taskName } from "../data/swarm.ts";

@@ -1,4 +1,4 @@
-import type { MeasuredJson, UsageJson } from "@waggle/engine-api";
+import type { MeasuredJson, UsageJson } from "@waggle/client";
 import { nowMs } from "../data/clock.ts";
 import { type Loaded, useJson } from "../data/use-json.ts";
 import { formatBytes } from "../format.ts";

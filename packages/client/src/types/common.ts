@@ -31,3 +31,6 @@ export type GenericResourceJson = Optional<{
   DiscreteResourceSpec: { readonly Kind: string; readonly Value: number };
   NamedResourceSpec: { readonly Kind: string; readonly Value: string };
 }>;
+
+/** Whether a node gets tasks: `pause` keeps the current ones, `drain` moves them to other nodes. */
+export type AvailabilityJson = "active" | "pause" | "drain";

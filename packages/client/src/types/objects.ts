@@ -1,5 +1,5 @@
-import type { Availability } from "@waggle/swarm-state";
 import type {
+  AvailabilityJson,
   DriverJson,
   GenericResourceJson,
   MetaJson,
@@ -87,7 +87,10 @@ export interface LocalTaskJson extends Pick<
 }
 
 /** What users decide about a node. */
-export type NodeSpecJson = Readonly<{ Role: "worker" | "manager"; Availability: Availability }> &
+export type NodeSpecJson = Readonly<{
+  Role: "worker" | "manager";
+  Availability: AvailabilityJson;
+}> &
   Optional<{ Name: string; Labels: TextMap }>;
 
 /** The response of `GET /nodes/:id`. */

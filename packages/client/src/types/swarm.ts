@@ -1,5 +1,4 @@
-import type { Availability } from "@waggle/swarm-state";
-import type { MetaJson, Optional, TextMap, TlsInfoJson } from "./common.ts";
+import type { AvailabilityJson, MetaJson, Optional, TextMap, TlsInfoJson } from "./common.ts";
 
 /** The settings of a swarm. */
 export type SwarmSpecJson = Optional<{
@@ -41,7 +40,7 @@ export type MembershipJson = Optional<{
   ListenAddr: string;
   AdvertiseAddr: string;
   DataPathAddr: string;
-  Availability: Availability;
+  Availability: AvailabilityJson;
 }>;
 
 /** The request of `POST /swarm/init`. */

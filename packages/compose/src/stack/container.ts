@@ -1,4 +1,4 @@
-import type { ContainerSpecJson } from "@waggle/engine-api";
+import type { ContainerSpecJson } from "@waggle/client";
 import type { Named } from "../model/common.ts";
 import type { Healthcheck } from "../model/service.ts";
 import type { Context } from "./context.ts";

@@ -1,4 +1,4 @@
-import type { FileSpecJson, FileTargetJson } from "@waggle/engine-api";
+import type { FileSpecJson, FileTargetJson } from "@waggle/client";
 import { nodeFileSystem } from "../file-system.ts";
 import type { FileReference } from "../model/common.ts";
 import type { FileObject, Project } from "../model/project.ts";

@@ -1,4 +1,4 @@
-import type { ContainerSpecJson, MountJson } from "@waggle/engine-api";
+import type { ContainerSpecJson, MountJson } from "@waggle/client";
 import type { Volume } from "../model/project.ts";
 import type { Mount } from "../model/service.ts";
 import { parseBytes } from "../units.ts";

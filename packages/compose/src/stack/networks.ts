@@ -1,4 +1,4 @@
-import type { NetworkSpecJson, TaskSpecJson } from "@waggle/engine-api";
+import type { NetworkSpecJson, TaskSpecJson } from "@waggle/client";
 import type { ComposeModel, Network } from "../model/project.ts";
 import { NOT_FOR_PROCESSES } from "./check-keys.ts";
 import type { Context } from "./context.ts";

@@ -1,4 +1,4 @@
-import type { EndpointSpecJson, PortJson } from "@waggle/engine-api";
+import type { EndpointSpecJson, PortJson } from "@waggle/client";
 import type { Port } from "../model/service.ts";
 import { choice } from "./choice.ts";
 import type { Context } from "./context.ts";

@@ -1,7 +1,7 @@
 // Nodes do not have the files beside a Compose file. So a relative bind mount becomes a config, a bundle or a volume.
 import type { Stats } from "node:fs";
 import { basename, join, relative } from "node:path";
-import type { MountJson } from "@waggle/engine-api";
+import type { MountJson } from "@waggle/client";
 import type { Mount } from "../model/service.ts";
 import type { Context } from "./context.ts";
 import type { FileUse } from "./files.ts";

@@ -1,5 +1,5 @@
 // How many tasks a service has, where they run, and how they are replaced.
-import type { ServiceModeJson, TaskSpecJson, UpdateConfigJson } from "@waggle/engine-api";
+import type { ServiceModeJson, TaskSpecJson, UpdateConfigJson } from "@waggle/client";
 import type { Duration } from "../model/common.ts";
 import type { Service } from "../model/service.ts";
 import { parseDuration } from "../units.ts";

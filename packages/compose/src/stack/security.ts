@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import type { ContainerSpecJson, PrivilegesJson } from "@waggle/engine-api";
+import type { ContainerSpecJson, PrivilegesJson } from "@waggle/client";
 import { NOT_FOR_PROCESSES } from "./check-keys.ts";
 import type { Context } from "./context.ts";
 import { readContent } from "./files.ts";

@@ -4,7 +4,7 @@ import type {
   StackDependencyJson,
   StackServiceJson,
   TaskSpecJson,
-} from "@waggle/engine-api";
+} from "@waggle/client";
 import type { Hook } from "../model/common.ts";
 import { containerOf, variablesOf } from "./container.ts";
 import type { Context } from "./context.ts";

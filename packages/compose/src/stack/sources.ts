@@ -1,5 +1,5 @@
 import { isAbsolute } from "node:path";
-import type { TaskSpecJson } from "@waggle/engine-api";
+import type { TaskSpecJson } from "@waggle/client";
 import type { ComposeModel } from "../model/project.ts";
 import type { Service } from "../model/service.ts";
 import type { Context } from "./context.ts";

@@ -1,4 +1,4 @@
-import type { StackServiceJson } from "@waggle/engine-api";
+import type { StackServiceJson } from "@waggle/client";
 import type { ComposeModel, Project } from "../model/project.ts";
 import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";

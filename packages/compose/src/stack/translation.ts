@@ -1,4 +1,4 @@
-import type { PinnedVolumeJson, ServiceSpecJson, StackSpecJson } from "@waggle/engine-api";
+import type { PinnedVolumeJson, ServiceSpecJson, StackSpecJson } from "@waggle/client";
 import type { Notice } from "../errors.ts";
 import type { Build } from "../model/build.ts";
 

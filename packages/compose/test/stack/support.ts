@@ -1,7 +1,7 @@
 import { chmod, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import type { ContainerSpecJson, ServiceSpecJson, StackSpecJson } from "@waggle/engine-api";
+import type { ContainerSpecJson, ServiceSpecJson, StackSpecJson } from "@waggle/client";
 import { onTestFinished } from "vitest";
 import { formatNotice, isComposeError, loadProject } from "../../src/index.ts";
 import {

@@ -1,6 +1,6 @@
+import type { CertificateJson } from "@waggle/client";
 import type { CertificateView } from "@waggle/swarm-manager";
 import { toTime } from "../json/times.ts";
-import type { CertificateJson } from "../../../client/src/types/certificate.ts";
 
 export function writeCertificate(view: CertificateView): CertificateJson {
   const { issued, problem, nextAttemptMs } = view;

@@ -1,8 +1,7 @@
+import type { ClusterJson, TlsInfoJson } from "@waggle/client";
 import { type Cluster, DEFAULT_ADDRESS_POOL, type NodeTls, signingRoot } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { ROOT_WARNING_MS } from "../limits.ts";
-import type { TlsInfoJson } from "../../../client/src/types/common.ts";
-import type { ClusterJson } from "../../../client/src/types/swarm.ts";
 import { writeMeta } from "./meta.ts";
 import { writeSwarmSpec } from "./swarm-spec.ts";
 

@@ -1,8 +1,8 @@
+import type { EndpointSpecJson, PortJson } from "@waggle/client";
 import type { EndpointSpec, PortConfig } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
 import { field, record } from "../json/record.ts";
 import { count, invalid, list, optional, text, word } from "../json/values.ts";
-import type { EndpointSpecJson, PortJson } from "../../../client/src/types/service-spec.ts";
 
 export const portConfig: Codec<PortConfig, PortJson> = record<PortConfig, PortJson>("PortConfig", {
   fields: {

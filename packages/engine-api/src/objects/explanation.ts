@@ -1,4 +1,11 @@
 import type {
+  ExplanationJson,
+  FindingJson,
+  NamedJson,
+  PlanJson,
+  PlannedTaskJson,
+} from "@waggle/client";
+import type {
   ChangePreview,
   Explanation,
   Finding,
@@ -7,13 +14,6 @@ import type {
 } from "@waggle/swarm-manager";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type {
-  ExplanationJson,
-  FindingJson,
-  NamedJson,
-  PlanJson,
-  PlannedTaskJson,
-} from "../../../client/src/types/diagnosis.ts";
 
 type OfAnyKind<T> = Omit<T, "kind"> & { readonly kind: string };
 

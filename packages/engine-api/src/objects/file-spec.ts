@@ -1,8 +1,8 @@
+import type { FileSpecJson } from "@waggle/client";
 import type { FileContent } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
 import { field, record, shown } from "../json/record.ts";
 import { optional, text, textMap, word, wrapped } from "../json/values.ts";
-import type { FileSpecJson } from "../../../client/src/types/objects.ts";
 
 const driverName = word((name) => `unknown templating driver: ${name}`, ["golang"]);
 

@@ -1,7 +1,7 @@
+import type { JobJson, JobRunJson } from "@waggle/client";
 import type { JobView, RunView } from "@waggle/swarm-manager";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type { JobJson, JobRunJson } from "../../../client/src/types/job.ts";
 
 export function writeJob(job: JobView): JobJson {
   const { spec, nextAtMs, lastRun, lastSuccessAtMs } = job;

@@ -1,6 +1,6 @@
+import type { MetaJson } from "@waggle/client";
 import type { ObjectMeta } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
-import type { MetaJson } from "../../../client/src/types/common.ts";
 
 /** The common fields of all objects. */
 export function writeMeta(object: ObjectMeta): MetaJson {

@@ -1,6 +1,6 @@
+import type { NetworkJson, NetworkMemberJson } from "@waggle/client";
 import type { NodeView, ServiceView } from "@waggle/swarm-manager";
 import { macOf, type Network, type Task, taskName } from "@waggle/swarm-state";
-import type { NetworkJson, NetworkMemberJson } from "../../../client/src/types/objects.ts";
 import { writeAddress, writeIpv6Address } from "./network.ts";
 import { hostOf } from "./node.ts";
 

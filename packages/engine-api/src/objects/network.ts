@@ -1,7 +1,6 @@
+import type { NetworkJson, SubnetJson, TaskNetworkJson, TextMap } from "@waggle/client";
 import { ipv6AddressOf, type Network, type NetworkAddress } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
-import type { TextMap } from "../../../client/src/types/common.ts";
-import type { NetworkJson, SubnetJson, TaskNetworkJson } from "../../../client/src/types/objects.ts";
 import { writeMeta } from "./meta.ts";
 
 export type NetworksById = ReadonlyMap<string, Network>;

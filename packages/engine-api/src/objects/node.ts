@@ -1,3 +1,4 @@
+import type { NodeJson, NodeSpecJson } from "@waggle/client";
 import type { NodeView } from "@waggle/swarm-manager";
 import { conditionsOf, hostnameOf } from "@waggle/swarm-state";
 import type { Availability, NodeDescription, NodeSpec } from "@waggle/swarm-state";
@@ -5,7 +6,6 @@ import type { Codec } from "../json/codec.ts";
 import { field, record, shown } from "../json/record.ts";
 import { invalid, text, textMap, word } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type { NodeJson, NodeSpecJson } from "../../../client/src/types/objects.ts";
 import { writeTlsInfo } from "./cluster.ts";
 import { writeGenericResources } from "./resources.ts";
 import { writeMeta } from "./meta.ts";

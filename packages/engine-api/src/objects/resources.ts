@@ -1,8 +1,8 @@
+import type { GenericResourceJson } from "@waggle/client";
 import type { GenericResource, TaskSpec } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
 import { field, record, shown } from "../json/record.ts";
 import { count, integer, list, optional, text, wrapped } from "../json/values.ts";
-import type { GenericResourceJson } from "../../../client/src/types/common.ts";
 
 /** Resource limits and reservations of a task. */
 export type Resources = Pick<TaskSpec, "limits" | "reservations">;

@@ -1,3 +1,4 @@
+import type { StoredServiceSpecJson } from "@waggle/client";
 import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import type { RestartPolicy, ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
@@ -12,7 +13,6 @@ import {
   textMap,
   word,
 } from "../json/values.ts";
-import type { StoredServiceSpecJson } from "../../../client/src/types/objects.ts";
 import { endpointSpec } from "./endpoint-spec.ts";
 import { isJob, serviceMode } from "./service-mode.ts";
 import { networkAttachments, taskSpec } from "./task-spec.ts";

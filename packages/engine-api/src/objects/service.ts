@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
+import type { ServiceJson, UpdateStatusJson } from "@waggle/client";
 import type { ServiceView } from "@waggle/swarm-manager";
 import type { Service, UpdateStatus } from "@waggle/swarm-state";
 import type { WriteStyle } from "../json/codec.ts";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type { ServiceJson, UpdateStatusJson } from "../../../client/src/types/objects.ts";
 import { endpointSpec, portConfig } from "./endpoint-spec.ts";
 import { writeMeta } from "./meta.ts";
 import { type NetworksById, writeAddresses } from "./network.ts";

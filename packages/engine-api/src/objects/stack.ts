@@ -1,8 +1,8 @@
+import type { RevisionJson, StackJson, StackPlanJson } from "@waggle/client";
 import type { StackPlan, StackView } from "@waggle/swarm-manager";
 import type { Deployment } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type { RevisionJson, StackJson, StackPlanJson } from "../../../client/src/types/stack.ts";
 
 export function writeStack(stack: StackView): StackJson {
   return {

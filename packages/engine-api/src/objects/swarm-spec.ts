@@ -1,3 +1,4 @@
+import type { SwarmSpecJson } from "@waggle/client";
 import type { CertificateAndKey } from "@waggle/swarm-manager";
 import {
   type ClusterSpec,
@@ -19,7 +20,6 @@ import {
   textMap,
   wrapped,
 } from "../json/values.ts";
-import type { SwarmSpecJson } from "../../../client/src/types/swarm.ts";
 
 /** There are no heartbeats. A node is down after half a period, so that Docker's default of 5 s means the default here. */
 const DOWN_AFTER_HEARTBEATS = 0.5;

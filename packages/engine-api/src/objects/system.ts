@@ -1,3 +1,4 @@
+import type { InfoJson, VersionJson } from "@waggle/client";
 import {
   API_VERSION,
   API_VERSION_MIN,
@@ -5,7 +6,6 @@ import {
   commonApiVersionMin,
 } from "../http/api-version.ts";
 import type { SystemInfo } from "../ports.ts";
-import type { InfoJson, VersionJson } from "../../../client/src/types/swarm.ts";
 
 /** Go's names of architectures, which clients expect here. */
 const goArchitectures: Readonly<Record<string, string>> = { x86_64: "amd64", aarch64: "arm64" };

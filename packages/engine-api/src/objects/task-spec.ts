@@ -1,3 +1,4 @@
+import type { TaskSpecJson } from "@waggle/client";
 import { DEFAULT_RESTART_POLICY, type NetworkReference, type TaskSpec } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { type Codec, convert, isAbsent } from "../json/codec.ts";
@@ -16,7 +17,6 @@ import {
   word,
   wrapped,
 } from "../json/values.ts";
-import type { TaskSpecJson } from "../../../client/src/types/service-spec.ts";
 import { containerSpec, type PlainContainerSpec } from "./container-spec.ts";
 import { driver } from "./mount.ts";
 import { resources } from "./resources.ts";

@@ -1,9 +1,8 @@
+import type { LocalTaskJson, TaskJson, TaskSpecJson } from "@waggle/client";
 import type { Network, NetworkAddress, Task, TaskSpec, TaskStatus } from "@waggle/swarm-state";
 import { replicaNumber, shownDesiredState } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type { LocalTaskJson, TaskJson } from "../../../client/src/types/objects.ts";
-import type { TaskSpecJson } from "../../../client/src/types/service-spec.ts";
 import { portConfig } from "./endpoint-spec.ts";
 import { writeGenericResources } from "./resources.ts";
 import { writeMeta } from "./meta.ts";

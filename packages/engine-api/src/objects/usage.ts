@@ -1,6 +1,6 @@
+import type { MeasuredJson, ServiceUsageJson, TaskUsageJson } from "@waggle/client";
 import { hostnameOf, STACK_LABEL, taskName } from "@waggle/swarm-state";
 import type { Node, Task, TaskUsage, UsagePoint } from "@waggle/swarm-state";
-import type { MeasuredJson, ServiceUsageJson, TaskUsageJson } from "../../../client/src/types/usage.ts";
 
 type Measured = Omit<TaskUsage, "taskId">;
 

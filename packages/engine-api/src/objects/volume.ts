@@ -1,7 +1,7 @@
+import type { PinnedVolumeJson, VolumeNodeJson } from "@waggle/client";
 import type { FullControlApi, VolumeView } from "@waggle/swarm-manager";
 import { hostnameOf } from "@waggle/swarm-state";
 import { visibleText } from "../json/visible-text.ts";
-import type { PinnedVolumeJson, VolumeNodeJson } from "../../../client/src/types/volume.ts";
 
 /** Converts volumes, with the names and states of their nodes. */
 export async function writeVolumes(

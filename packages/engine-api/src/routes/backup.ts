@@ -1,3 +1,4 @@
+import type { RestoreJson } from "@waggle/client";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
@@ -9,7 +10,6 @@ import { text, wrapped } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
 import { AVAILABILITIES } from "../objects/node.ts";
-import type { RestoreJson } from "../../../client/src/types/swarm.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

@@ -1,4 +1,5 @@
 import { domainToASCII } from "node:url";
+import type { AcmeJson } from "@waggle/client";
 import type { AcmeRequest } from "@waggle/swarm-manager";
 import { EngineApiError } from "../errors.ts";
 import { readJson } from "../http/body.ts";
@@ -6,7 +7,6 @@ import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { flag, optional, text } from "../json/values.ts";
 import { writeCertificate } from "../objects/certificate.ts";
-import type { AcmeJson } from "../../../client/src/types/certificate.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

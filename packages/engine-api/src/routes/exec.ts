@@ -1,3 +1,4 @@
+import type { ExecJson } from "@waggle/client";
 import { type Task, taskName } from "@waggle/swarm-state";
 import { requireAccess } from "../access/access.ts";
 import { enterTask } from "../access/audit.ts";
@@ -10,7 +11,6 @@ import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { findNetworksOf } from "../lookup.ts";
 import { execStart, readExecCommand, readTerminalSize } from "../objects/exec.ts";
 import { writeTask } from "../objects/task.ts";
-import type { ExecJson } from "../../../client/src/types/objects.ts";
 import { requireControl } from "./control.ts";
 import { passOnRoute } from "./pass-on-route.ts";
 import type { Router } from "./router.ts";

@@ -1,3 +1,4 @@
+import type { FileJson } from "@waggle/client";
 import type { ObjectSelection } from "@waggle/swarm-manager";
 import type { Config, Secret } from "@waggle/swarm-state";
 import { type Filters, objectSelection, parseFilters } from "../filters.ts";
@@ -7,7 +8,6 @@ import { versionParameter } from "../http/query.ts";
 import { findId } from "../lookup.ts";
 import { fileSpecs } from "../objects/file-spec.ts";
 import { writeMeta } from "../objects/meta.ts";
-import type { FileJson } from "../../../client/src/types/objects.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

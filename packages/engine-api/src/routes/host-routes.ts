@@ -1,8 +1,8 @@
+import type { RouteJson } from "@waggle/client";
 import type { RouteView } from "@waggle/swarm-manager";
 import { STACK_LABEL } from "@waggle/swarm-state";
 import { json } from "../http/exchange.ts";
 import { visibleText } from "../json/visible-text.ts";
-import type { RouteJson } from "../../../client/src/types/route.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

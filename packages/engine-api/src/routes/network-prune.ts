@@ -1,9 +1,9 @@
+import type { TextMap } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { toApiError } from "../errors.ts";
 import { matchesLabels, parseFilters } from "../filters.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { parsePastTime } from "../http/query.ts";
-import type { TextMap } from "../../../client/src/types/common.ts";
 import { controlOf } from "./control.ts";
 import { listUnusedNodeNetworks, removeNodeNetwork } from "./node-networks.ts";
 

@@ -1,3 +1,4 @@
+import type { NetworkJson } from "@waggle/client";
 import type { Network, Task } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { parseJson, readBytes } from "../http/body.ts";
@@ -9,7 +10,6 @@ import { writeEngineNetwork, writeNetwork } from "../objects/network.ts";
 import { writeNetworkMembers, writeNetworkServices } from "../objects/network-members.ts";
 import { networkSpec } from "../objects/network-spec.ts";
 import type { EnginePorts } from "../ports.ts";
-import type { NetworkJson } from "../../../client/src/types/objects.ts";
 import { controlOf, requireControl } from "./control.ts";
 import { matchesNetwork, networkSelection, parseNetworkFilters } from "./network-filters.ts";
 import { pruneNetworks, usedNetworks } from "./network-prune.ts";

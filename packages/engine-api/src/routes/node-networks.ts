@@ -1,6 +1,6 @@
+import type { NetworkJson } from "@waggle/client";
 import { askEngine, askForJson } from "../engine/ask-engine.ts";
 import type { EnginePorts } from "../ports.ts";
-import type { NetworkJson } from "../../../client/src/types/objects.ts";
 
 /**
  * Label of the networks that agents create in the Docker Engine for networks of the swarm. The API lists those as

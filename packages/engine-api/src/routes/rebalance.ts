@@ -1,10 +1,10 @@
+import type { RebalanceJson } from "@waggle/client";
 import { hostnameOf } from "@waggle/swarm-state";
 import { readJson } from "../http/body.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { flag, texts } from "../json/values.ts";
 import { findId } from "../lookup.ts";
-import type { RebalanceJson } from "../../../client/src/types/diagnosis.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

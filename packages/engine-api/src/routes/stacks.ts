@@ -1,10 +1,10 @@
+import type { ExplanationJson } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import type { HTTPMethod } from "find-my-way";
 import type { Access } from "../access/access.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { writeExplanation } from "../objects/explanation.ts";
 import { writeRevision, writeStack, writeStackPlan } from "../objects/stack.ts";
-import type { ExplanationJson } from "../../../client/src/types/diagnosis.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 import { readDeployRequest } from "./stack-request.ts";

@@ -1,3 +1,4 @@
+import type { RecoveryJson, SwarmJson } from "@waggle/client";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
@@ -11,7 +12,6 @@ import {
 } from "../objects/swarm-requests.ts";
 import { readOwnRoot, readSwarmSpec } from "../objects/swarm-spec.ts";
 import type { EnginePorts, MonitoringPort } from "../ports.ts";
-import type { RecoveryJson, SwarmJson } from "../../../client/src/types/swarm.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

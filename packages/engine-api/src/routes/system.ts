@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from "node:http";
+import type { InfoJson, SwarmInfoJson } from "@waggle/client";
 import { askEngine, askForJson } from "../engine/ask-engine.ts";
 import { messageOf } from "../errors.ts";
 import { API_VERSION, commonApiVersion } from "../http/api-version.ts";
@@ -14,7 +15,6 @@ import {
   writeVersionWithEngine,
 } from "../objects/system.ts";
 import type { EnginePorts, LocalRaftStatus } from "../ports.ts";
-import type { InfoJson, SwarmInfoJson } from "../../../client/src/types/swarm.ts";
 import { controlOf } from "./control.ts";
 import type { Router } from "./router.ts";
 

@@ -1,3 +1,4 @@
+import type { UsageJson } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, STACK_LABEL, USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state";
 import type { Node, Task, TaskUsage } from "@waggle/swarm-state";
@@ -7,7 +8,6 @@ import { booleanParameter } from "../http/query.ts";
 import { USAGE_NODES_MAX, USAGE_TASKS_MAX } from "../limits.ts";
 import { findId } from "../lookup.ts";
 import { groupBy, isRunning, writeUsage } from "../objects/usage.ts";
-import type { UsageJson } from "../../../client/src/types/usage.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

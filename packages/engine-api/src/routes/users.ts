@@ -1,3 +1,4 @@
+import type { InvitationJson, UserJson, WhoAmIJson } from "@waggle/client";
 import { ROLES, type User } from "@waggle/swarm-state";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
@@ -6,7 +7,6 @@ import { field, record } from "../json/record.ts";
 import { toTime } from "../json/times.ts";
 import { duration, flag, invalid, nullable, text, texts, word } from "../json/values.ts";
 import { writeMeta } from "../objects/meta.ts";
-import type { InvitationJson, UserJson, WhoAmIJson } from "../../../client/src/types/user.ts";
 import { requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 

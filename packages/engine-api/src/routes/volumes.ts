@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
+import type { PinnedVolumeJson } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, isVolumeName, pathOfPin, uploadName, wholeArchive } from "@waggle/swarm-state";
 import type { Labels, Node, VolumeAccess } from "@waggle/swarm-state";
@@ -13,7 +14,6 @@ import { visibleText } from "../json/visible-text.ts";
 import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_WAY_WAIT_MS } from "../limits.ts";
 import { findId } from "../lookup.ts";
 import { writeVolumes } from "../objects/volume.ts";
-import type { PinnedVolumeJson } from "../../../client/src/types/volume.ts";
 import { findById, requireControl } from "./control.ts";
 import type { Router } from "./router.ts";
 import { importable, throughEngine, wayOf } from "./volume-ways.ts";

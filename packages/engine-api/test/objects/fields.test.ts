@@ -128,7 +128,7 @@ test.each(docker)("%s handles each of Docker's fields", (name, fields) => {
 });
 
 test("the exported types name each supported field", () => {
-  const folder = new URL("../../../client/src/types", import.meta.url);
+  const folder = new URL("../../../client/src/types/", import.meta.url);
   const source = readdirSync(folder).map((file) => readFileSync(new URL(file, folder), "utf8"));
   const named = new Set(source.join().match(/\w+(?=\??:|")/g));
   const missing = handled.flatMap(({ outcomes }) =>

@@ -1,6 +1,6 @@
 // What the paths of a project became in earlier deployments. The services and volumes of the swarm show that.
 import { join } from "node:path";
-import type { MountJson, ServiceSpecJson } from "@waggle/engine-api";
+import type { MountJson, ServiceSpecJson } from "@waggle/client";
 import type { Project } from "../../model/project.ts";
 import { literal } from "../text.ts";
 import type { Deployed } from "../translation.ts";

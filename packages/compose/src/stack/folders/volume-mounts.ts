@@ -1,7 +1,7 @@
 // The mounts of folders that are volumes, or lie in one.
 import { posix, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { MountJson } from "@waggle/engine-api";
+import type { MountJson } from "@waggle/client";
 import type { Mount } from "../../model/service.ts";
 import type { Context } from "../context.ts";
 import type { Report } from "../report.ts";
