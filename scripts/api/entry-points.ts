@@ -16,7 +16,7 @@ interface Manifest {
   readonly exports?: Readonly<Record<string, string | { readonly types?: string }>>;
 }
 
-/** Returns all entry points of all published packages, sorted by name. */
+/** Returns all entry points of all published packages, sorted by name. `/internal` promises nothing, and is left out. */
 export function findEntryPoints(root: string): EntryPoint[] {
   const folders = readdirSync(join(root, "packages"))
     .map((name) => join(root, "packages", name))
@@ -27,6 +27,7 @@ export function findEntryPoints(root: string): EntryPoint[] {
     if (manifest.private === true) return [];
     return Object.entries(manifest.exports ?? {}).flatMap(([subpath, target]) => {
       if (typeof target === "string" || target.types === undefined) return [];
+      if (subpath === "./internal") return [];
       const declarations = join(packageFolder, target.types);
       return [{ specifier: manifest.name + subpath.slice(1), packageFolder, declarations }];
     });

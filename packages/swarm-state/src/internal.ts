@@ -1,0 +1,8 @@
+/**
+ * What only the other packages of Waggle need. This entry point promises nothing: any release may change it.
+ * @packageDocumentation
+ */
+export { forwardAbort, sleep, withDeadline } from "./work/abort.ts";
+export { Backoff, backoffMs } from "./work/backoff.ts";
+export type { Place, Reconciler } from "./work/reconciler.ts";
+export { type Failure, WorkQueue } from "./work/work-queue.ts";

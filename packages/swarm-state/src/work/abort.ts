@@ -1,0 +1,57 @@
+/** The timers of a clock. `setTimer` returns a function that cancels the timer, or an object with that function. */
+export interface Timers {
+  setTimer(delayMs: number, call: () => void): (() => void) | { cancel(): void };
+}
+
+/** Calls `call` after the delay. Returns a function that cancels the timer. */
+export function startTimer(timers: Timers, delayMs: number, call: () => void): () => void {
+  const timer = timers.setTimer(delayMs, call);
+  return typeof timer === "function" ? timer : () => timer.cancel();
+}
+
+/** Resolves after the delay, or as soon as `signal` is aborted. Never rejects. */
+export function sleep(timers: Timers, delayMs: number, signal?: AbortSignal): Promise<void> {
+  if (signal?.aborted === true) return Promise.resolve();
+  return new Promise((resolve) => {
+    const end = (): void => {
+      cancel();
+      signal?.removeEventListener("abort", end);
+      resolve();
+    };
+    const cancel = startTimer(timers, delayMs, end);
+    signal?.addEventListener("abort", end);
+  });
+}
+
+/**
+ * Aborts `controller` when `signal` is aborted, with the same reason. Returns a function that removes the listener.
+ *
+ * Used instead of `AbortSignal.any`, which leaks memory in each call on Node 20.
+ */
+export function forwardAbort(
+  signal: AbortSignal | undefined,
+  controller: AbortController,
+): () => void {
+  const abort = (): void => controller.abort(signal?.reason);
+  if (signal?.aborted === true) abort();
+  else signal?.addEventListener("abort", abort, { once: true });
+  return () => signal?.removeEventListener("abort", abort);
+}
+
+/** Runs `work` with a signal that is aborted after `delayMs`, or together with `parent`. */
+export async function withDeadline<T>(
+  timers: Timers,
+  delayMs: number,
+  work: (signal: AbortSignal) => Promise<T>,
+  parent?: AbortSignal,
+): Promise<T> {
+  const controller = new AbortController();
+  const cancel = startTimer(timers, delayMs, () => controller.abort());
+  const unlink = forwardAbort(parent, controller);
+  try {
+    return await work(controller.signal);
+  } finally {
+    cancel();
+    unlink();
+  }
+}
