@@ -17,9 +17,9 @@ import { spawn } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { Worker } from "node:worker_threads";
-import type { SoakOrder, SoakReport } from "./soak-worker.ts";
-import { simulationNames, simulations } from "./simulations.ts";
-import type { SimulationName } from "./simulations.ts";
+import type { SoakOrder, SoakReport } from "./soak/worker.ts";
+import { simulationNames, simulations } from "./soak/simulations.ts";
+import type { SimulationName } from "./soak/simulations.ts";
 
 const ownNames = ["storage", "kill", "cluster", "gossip-fuzz"] as const;
 const storeSoak = new URL("../packages/raft-storage/test/soak.ts", import.meta.url).pathname;
@@ -123,7 +123,7 @@ async function runAll(
   let next = first;
   const end = first + seeds;
   const work = async (): Promise<void> => {
-    const worker = new Worker(new URL("./soak-worker.ts", import.meta.url));
+    const worker = new Worker(new URL("./soak/worker.ts", import.meta.url));
     while (next < end) {
       const count = Math.min(SEEDS_PER_ORDER, end - next);
       const order: SoakOrder = { name, first: next, count };

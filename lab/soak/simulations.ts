@@ -1,17 +1,17 @@
-import { runSwarmSeed, traceSwarmSeed } from "../packages/node/test/simulation/swarm-simulation.ts";
+import { runSwarmSeed, traceSwarmSeed } from "../../packages/node/test/simulation/swarm-simulation.ts";
 import {
   runSwimSeed,
   traceSwimSeed,
-} from "../packages/gossip-swim/test/simulation/swim-simulation.ts";
+} from "../../packages/gossip-swim/test/simulation/swim-simulation.ts";
 import {
   runRaftSeed,
   traceRaftSeed,
-} from "../packages/raft-core/test/simulation/raft-simulation.ts";
+} from "../../packages/raft-core/test/simulation/raft-simulation.ts";
 import {
   runReplicaSeed,
   traceReplicaSeed,
-} from "../packages/raft/test/simulation/replica-simulation.ts";
-import type { SeedOutcome } from "../packages/simkit/src/index.ts";
+} from "../../packages/raft/test/simulation/replica-simulation.ts";
+import type { SeedOutcome } from "../../packages/simkit/src/index.ts";
 
 /** The result of a run. If the simulation counts events, `coverage` has their numbers. */
 type Outcome = SeedOutcome & {
