@@ -140,7 +140,7 @@ export default defineConfig(
       ],
     },
   },
-  globSync("{packages,apps}/*", { cwd: root }).map((folder) => ({
+  globSync(["{packages,apps}/*", "lab"], { cwd: root }).map((folder) => ({
     files: [`${folder}/**/*.{ts,tsx}`],
     languageOptions: typesOf(folder),
   })),
@@ -164,7 +164,7 @@ export default defineConfig(
   simulated,
   { plugins: { waggle: { rules: { layers: layerRule } } }, rules: { "waggle/layers": "error" } },
   {
-    files: ["**/{test,benchmarks,examples}/**/*.ts", "scripts/**/*.ts"],
+    files: ["**/{test,benchmarks,examples}/**/*.ts", "{scripts,lab}/**/*.ts"],
     rules: { "max-lines-per-function": "off", "@typescript-eslint/no-non-null-assertion": "off" },
   },
   {

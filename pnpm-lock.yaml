@@ -95,6 +95,45 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
+  lab:
+    devDependencies:
+      '@waggle/client':
+        specifier: workspace:^
+        version: link:../packages/client
+      '@waggle/engine-api':
+        specifier: workspace:^
+        version: link:../packages/engine-api
+      '@waggle/local-swarm':
+        specifier: workspace:^
+        version: link:../packages/local-swarm
+      '@waggle/node':
+        specifier: workspace:^
+        version: link:../packages/node
+      '@waggle/relay':
+        specifier: workspace:^
+        version: link:../packages/relay
+      '@waggle/simkit':
+        specifier: workspace:^
+        version: link:../packages/simkit
+      '@waggle/swarm-agent':
+        specifier: workspace:^
+        version: link:../packages/swarm-agent
+      '@waggle/swarm-identity':
+        specifier: workspace:^
+        version: link:../packages/swarm-identity
+      '@waggle/swarm-node':
+        specifier: workspace:^
+        version: link:../apps/swarm-node
+      '@waggle/swarm-state':
+        specifier: workspace:^
+        version: link:../packages/swarm-state
+      '@waggle/test-hosts':
+        specifier: workspace:^
+        version: link:../packages/test-hosts
+      '@waggle/transport':
+        specifier: workspace:^
+        version: link:../packages/transport
+
   packages/client: {}
 
   packages/compose:

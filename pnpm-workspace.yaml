@@ -1,4 +1,4 @@
-packages: [packages/*, apps/*, tools]
+packages: [packages/*, apps/*, lab, tools]
 verifyDepsBeforeRun: false
 pmOnFail: ignore
 nodeVersion: 26.10.0

@@ -61,9 +61,10 @@ export default defineConfig({
       ...packages.map((name) =>
         project(name, `packages/${name}`, "test", { exclude: ["test/{hosts,long}/**"] }),
       ),
+      project("lab", "lab", "test", { exclude: ["test/hosts/**"] }),
       project("long", ".", "{packages/*,scripts}/test/long", {}),
       project("swarm-node", APP, "test", { exclude: ["test/{e2e,browser,install,security}/**"] }),
-      project("hosts", ".", "{packages/*,scripts}/test/hosts", MANY_PROCESSES),
+      project("hosts", ".", "{packages/*,lab}/test/hosts", MANY_PROCESSES),
       project("e2e", APP, "test/e2e", { ...END_TO_END, exclude: ["test/e2e/long/**"] }),
       project("e2e-long", APP, "test/e2e/long", END_TO_END),
       project("e2e-security", APP, "test/security", END_TO_END),

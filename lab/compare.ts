@@ -4,7 +4,7 @@
 //   npm run compare -- --all          also prints the explained differences
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { missingForHosts } from "../packages/test-hosts/src/index.ts";
+import { missingForHosts } from "@waggle/test-hosts";
 import { compare, type Difference } from "./compare/facts.ts";
 import { judge, parseList } from "./compare/list.ts";
 import { scenarios } from "./compare/scenarios.ts";

@@ -4,13 +4,8 @@
 import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { abortWithNpm } from "../apps/swarm-node/src/processes/abort-with-npm.ts";
-import { messageOf } from "../apps/swarm-node/src/errors.ts";
-import {
-  HostSwarm,
-  loadShopImages,
-  missingForShop,
-  Shop,
-} from "../packages/local-swarm/src/testing/index.ts";
+import { messageOf } from "@waggle/node/host";
+import { HostSwarm, loadShopImages, missingForShop, Shop } from "@waggle/local-swarm/testing";
 import { Narrator } from "./demo-stack/narrator.ts";
 import {
   deployAndOrder,

@@ -7,7 +7,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { missingForHosts } from "../packages/test-hosts/src/index.ts";
+import { missingForHosts } from "@waggle/test-hosts";
 import { type Outcome, parsePage, renderPage } from "./docker-cli/page.ts";
 import { readVersion } from "./docker-cli/read-help.ts";
 import { openTrialSwarm } from "./docker-cli/trial-swarm.ts";

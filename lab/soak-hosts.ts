@@ -1,9 +1,9 @@
 // `npm run soak -- --only hosts`: faults on a real swarm of five hosts, while users change it. See CONTRIBUTING.md.
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
-import { messageOf } from "../apps/swarm-node/src/errors.ts";
+import { messageOf } from "@waggle/node/host";
 import { abortWithNpm } from "../apps/swarm-node/src/processes/abort-with-npm.ts";
-import { findPostgres, missingForHosts } from "../packages/test-hosts/src/index.ts";
+import { findPostgres, missingForHosts } from "@waggle/test-hosts";
 import { type CampaignOptions, runCampaign } from "./soak-hosts/campaign.ts";
 import { FAULTS } from "./soak-hosts/faults.ts";
 

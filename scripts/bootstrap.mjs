@@ -1,6 +1,6 @@
 // Runs one of the commands for working on the project, on a machine that has Node 20 and npm and nothing of ours: fetches
-// the pinned pnpm, installs the locked dependencies (a current Node among them), then runs scripts/COMMAND.ts on that Node.
-// Plain JavaScript on purpose: the Node of the machine may be too old to run TypeScript.
+// the pinned pnpm, installs the locked dependencies (a current Node among them), then runs COMMAND.ts of scripts/ or lab/
+// on that Node. Plain JavaScript on purpose: the Node of the machine may be too old to run TypeScript.
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
@@ -21,7 +21,8 @@ const platformPackages = {
 /** What an installation depends on: the lock file and every manifest. */
 function wantedInstallation() {
   const hash = createHash("sha256");
-  const files = ["package.json", "pnpm-lock.yaml", "pnpm-workspace.yaml", "tools/package.json"];
+  const files = ["package.json", "pnpm-lock.yaml", "pnpm-workspace.yaml"];
+  for (const folder of ["tools", "lab"]) files.push(join(folder, "package.json"));
   for (const folder of ["packages", "apps"]) {
     for (const name of readdirSync(join(root, folder)).sort()) {
       files.push(join(folder, name, "package.json"));
@@ -93,9 +94,11 @@ function pinnedNode() {
 }
 
 const [command, ...args] = process.argv.slice(2);
-const script = join("scripts", `${command}.ts`);
-if (command === undefined || !existsSync(join(root, script))) {
-  console.error(`usage: node scripts/bootstrap.mjs COMMAND [ARGUMENT…]: there is no ${script}`);
+const candidates = ["scripts", "lab"].map((folder) => join(folder, `${command}.ts`));
+const script = candidates.find((path) => existsSync(join(root, path)));
+if (script === undefined) {
+  const usage = "usage: node scripts/bootstrap.mjs COMMAND [ARGUMENT…]";
+  console.error(`${usage}: there is no ${candidates.join(" or ")}`);
   process.exit(2);
 }
 // After a change of a package.json, the installation fails until pnpm has updated the lock file.

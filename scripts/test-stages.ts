@@ -34,7 +34,7 @@ function vitest(name: string, options = `--project=${name}`): Stage {
 }
 
 function script(name: string, line: string, needs: readonly string[] = []): Stage {
-  return { name, needs, command: `node --conditions=@waggle/source scripts/${line}` };
+  return { name, needs, command: `node --conditions=@waggle/source ${line}` };
 }
 
 /** Tests the built packages on another release of Node, which npx downloads. */
@@ -66,7 +66,7 @@ const PLATFORM = [
 const packages = ["packages", "apps"].flatMap((folder) =>
   readdirSync(join(root, folder)).map((name) => join(folder, name)),
 );
-const unitReports = packages.map((folder) => join(folder, ".cache/tests.json"));
+const unitReports = [...packages, "lab"].map((folder) => join(folder, ".cache/tests.json"));
 
 /** These use all cores, and turbo caches their results. */
 const CACHED: readonly Stage[] = [
@@ -82,8 +82,8 @@ const CACHED: readonly Stage[] = [
 /** These need none of the files that turbo builds. */
 const UNCACHED: readonly Stage[] = [
   withNodes(vitest("e2e")),
-  script("soak", "soak.ts --seeds=5 --first=9000 --seconds=2 --jobs=1"),
-  script("sim:gossip", "sim-gossip.ts --members=10 --minutes=0.5 --profile=lan,memberlist"),
+  script("soak", "lab/soak.ts --seeds=5 --first=9000 --seconds=2 --jobs=1"),
+  script("sim:gossip", "lab/sim-gossip.ts --members=10 --minutes=0.5 --profile=lan,memberlist"),
 ];
 
 /** The oldest supported release (`engines`), and the later lines. The stage `unit` runs on the newest. */
@@ -96,9 +96,9 @@ const BUILT: readonly Stage[] = [
 /** These write or copy the app's built files, so they run one after the other. */
 const INSTALLED: readonly Stage[] = [
   { name: "packages", command: turbo("check:pkg") },
-  script("release", "release-rehearse.ts"),
+  script("release", "scripts/release-rehearse.ts"),
   vitest("install", "--project=e2e-install"),
-  script("bench", "bench.ts --only=start,dials --quick --rounds=1", ["ps"]),
+  script("bench", "lab/bench.ts --only=start,dials --quick --rounds=1", ["ps"]),
 ];
 
 /** The longest lists come first, so that no core is idle at the end. */
@@ -106,18 +106,21 @@ const LONG: readonly (readonly Stage[])[] = [
   BUILT,
   [withNodes(vitest("e2e-long"))],
   INSTALLED,
-  [vitest("long"), script("soak:swarm", "soak.ts --only=swarm --seeds=20 --first=9005 --jobs=1")],
+  [
+    vitest("long"),
+    script("soak:swarm", "lab/soak.ts --only=swarm --seeds=20 --first=9005 --jobs=1"),
+  ],
   [vitest("hosts")],
-  [withNodes(script("docker-cli", "docker-cli.ts --check", ["engines"]))],
+  [withNodes(script("docker-cli", "lab/docker-cli.ts --check", ["engines"]))],
   [withNodes(vitest("security", "--project=e2e-security"))],
   [withNodes(vitest("browser", "--project=e2e-browser"))],
   [
     script(
       "bench:raft",
-      "bench-raft.ts --quick --only=writes,catch-up --seconds=0.3 --clients=8 --mib=4",
+      "lab/bench-raft.ts --quick --only=writes,catch-up --seconds=0.3 --clients=8 --mib=4",
       ["etcd", "etcdctl"],
     ),
-    script("bench:routes", "bench.ts --only=routes --quick", [
+    script("bench:routes", "lab/bench.ts --only=routes --quick", [
       "caddy",
       "traefik",
       "h2load",

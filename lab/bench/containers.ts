@@ -1,4 +1,4 @@
-import { missingForHosts } from "../../packages/test-hosts/src/index.ts";
+import { missingForHosts } from "@waggle/test-hosts";
 import type { PartOptions, Report } from "./figures.ts";
 import { measureScale } from "./scale.ts";
 import { startDockerSwarm, startWaggle } from "./swarms.ts";

@@ -8,12 +8,8 @@ import {
   NO_BROWSER,
   type Page,
   startBrowser,
-} from "../../packages/local-swarm/src/testing/browser.ts";
-import {
-  processSpec,
-  startDashboardSwarm,
-  type TestSwarm,
-} from "../../packages/local-swarm/src/testing/index.ts";
+} from "@waggle/local-swarm/testing/browser";
+import { processSpec, startDashboardSwarm, type TestSwarm } from "@waggle/local-swarm/testing";
 import { type PartOptions, type Report, row, summary } from "./figures.ts";
 import { type Fleet, startFleet } from "./orchestration/fleet-figures.ts";
 

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { createClient } from "../../packages/client/src/index.ts";
-import type { Laptop } from "../../packages/local-swarm/src/testing/index.ts";
-import { type Host, missingForHosts } from "../../packages/test-hosts/src/index.ts";
+import { createClient } from "@waggle/client";
+import type { Laptop } from "@waggle/local-swarm/testing";
+import { type Host, missingForHosts } from "@waggle/test-hosts";
 import { buildNode } from "./built-node.ts";
 import { openDocker, openEngineAlone, openWaggle, type Side } from "./deploy/sides.ts";
 import { median, type PartOptions, type Report, row } from "./figures.ts";

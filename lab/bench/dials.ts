@@ -1,10 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { LocalNode } from "../../packages/local-swarm/src/testing/index.ts";
-import {
-  decodeDispatcherMessage,
-  encodeAgentMessage,
-} from "../../packages/swarm-state/src/index.ts";
-import { type Connection, parseAddress } from "../../packages/transport/src/index.ts";
+import type { LocalNode } from "@waggle/local-swarm/testing";
+import { decodeDispatcherMessage, encodeAgentMessage } from "@waggle/swarm-state";
+import { type Connection, parseAddress } from "@waggle/transport";
 import { type PartOptions, type Report, seconds } from "./figures.ts";
 import { type FleetNode, joinFleetNode } from "./fleet-node.ts";
 import { longestPause, startManagers, termOf } from "./orchestration/managers.ts";

@@ -1,11 +1,7 @@
 import { SimulatedTasks } from "../../packages/node/src/testing/tasks.ts";
-import { createRandom } from "../../packages/simkit/src/index.ts";
-import {
-  type Agent,
-  type AgentOptions,
-  createAgent,
-} from "../../packages/swarm-agent/src/index.ts";
-import { parseAddress } from "../../packages/transport/src/index.ts";
+import { createRandom } from "@waggle/simkit";
+import { type Agent, type AgentOptions, createAgent } from "@waggle/swarm-agent";
+import { parseAddress } from "@waggle/transport";
 import { type FleetNode, joinFleetNode } from "./fleet-node.ts";
 
 /** Agents that join at the same time. */

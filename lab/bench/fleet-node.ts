@@ -4,17 +4,10 @@ import { requestJoin } from "../../packages/node/src/protocols/join/client.ts";
 import { createJoinDialer } from "../../packages/node/src/protocols/join/dialer.ts";
 import { PROTOCOLS } from "../../packages/node/src/peer/network/protocols.ts";
 import { systemNetwork } from "../../packages/node/src/system/network.ts";
-import {
-  createCertificateRequest,
-  parseJoinToken,
-} from "../../packages/swarm-identity/src/index.ts";
-import {
-  type ManagerPeer,
-  type NodeDescription,
-  STATE_VERSION,
-} from "../../packages/swarm-state/src/index.ts";
-import { type Address, type Connection, parseAddress } from "../../packages/transport/src/index.ts";
-import { createTlsTransport } from "../../packages/transport/src/tls/index.ts";
+import { createCertificateRequest, parseJoinToken } from "@waggle/swarm-identity";
+import { type ManagerPeer, type NodeDescription, STATE_VERSION } from "@waggle/swarm-state";
+import { type Address, type Connection, parseAddress } from "@waggle/transport";
+import { createTlsTransport } from "@waggle/transport/tls";
 
 /** One of many workers in this process, with its own certificate. It takes no part in gossip. */
 export interface FleetNode {

@@ -1,7 +1,7 @@
 import { cpSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { createTestNode, type LocalNode } from "../../packages/local-swarm/src/testing/index.ts";
-import type { Host } from "../../packages/test-hosts/src/index.ts";
+import { createTestNode, type LocalNode } from "@waggle/local-swarm/testing";
+import type { Host } from "@waggle/test-hosts";
 import { buildNode } from "./built-node.ts";
 
 export interface Machine {

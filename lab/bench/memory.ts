@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { formSwarm } from "../../packages/local-swarm/src/testing/index.ts";
-import { createHosts, missingForHosts } from "../../packages/test-hosts/src/index.ts";
+import { formSwarm } from "@waggle/local-swarm/testing";
+import { createHosts, missingForHosts } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report } from "./figures.ts";
 import { installNode, nodeOn } from "./installed-node.ts";
 import { Churn } from "./memory/churn.ts";

@@ -1,9 +1,4 @@
-import {
-  type LocalNode,
-  startSwarm,
-  type TestSwarm,
-  waitUntil,
-} from "../../packages/local-swarm/src/testing/index.ts";
+import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { type PartOptions, type Report, row, seconds, summary } from "./figures.ts";
 
 const REPLICAS = 6;

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findProgram } from "../../packages/test-hosts/src/find-program.ts";
+import { findProgram } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report } from "./figures.ts";
 import { missingForRelay } from "./relay.ts";
 import { startNginx } from "./relay/nginx.ts";

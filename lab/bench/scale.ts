@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Host } from "../../packages/test-hosts/src/index.ts";
+import type { Host } from "@waggle/test-hosts";
 import { type PartOptions, type Report, row, seconds, summary } from "./figures.ts";
 import { type ContainerSwarm, containersOf, removeService, runningTasks } from "./swarms.ts";
 

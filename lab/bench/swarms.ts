@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { type Client, createClient, type TaskJson } from "../../packages/client/src/index.ts";
-import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
-import { createHosts, type Host, loadTestImage } from "../../packages/test-hosts/src/index.ts";
+import { type Client, createClient, type TaskJson } from "@waggle/client";
+import { waitUntil } from "@waggle/local-swarm/testing";
+import { createHosts, type Host, loadTestImage } from "@waggle/test-hosts";
 import { buildNode } from "./built-node.ts";
 
 const TIMEOUT_MS = 60_000;

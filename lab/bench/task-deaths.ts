@@ -8,13 +8,8 @@ import {
   formSwarm,
   type LocalNode,
   waitUntil,
-} from "../../packages/local-swarm/src/testing/index.ts";
-import {
-  createHosts,
-  type Host,
-  loadTestImage,
-  missingForHosts,
-} from "../../packages/test-hosts/src/index.ts";
+} from "@waggle/local-swarm/testing";
+import { createHosts, type Host, loadTestImage, missingForHosts } from "@waggle/test-hosts";
 import { type PartOptions, type Report, row } from "./figures.ts";
 import { installNode } from "./installed-node.ts";
 

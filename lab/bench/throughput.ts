@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
-import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import {
   measureRate,
   measureRoundTrip,
   type RunAtStart,
 } from "../../packages/host-network/benchmarks/path.ts";
-import type { Host } from "../../packages/test-hosts/src/index.ts";
+import type { Host } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report } from "./figures.ts";
 import { type ContainerSwarm, containersOf, removeService, waitForRunning } from "./swarms.ts";
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
-import { missingForHosts } from "../../packages/test-hosts/src/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
+import { missingForHosts } from "@waggle/test-hosts";
 import { buildNode } from "./built-node.ts";
 import { type PartOptions, type Report, seconds } from "./figures.ts";
 import { EVENTS } from "./traffic/events.ts";

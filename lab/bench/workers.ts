@@ -1,4 +1,4 @@
-import { createHosts, missingForHosts } from "../../packages/test-hosts/src/index.ts";
+import { createHosts, missingForHosts } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report, seconds } from "./figures.ts";
 import { describeCost, type IdleCost, idleCosts } from "./idle/cost.ts";
 import { LargeSwarm, MANAGERS } from "./workers/swarm.ts";

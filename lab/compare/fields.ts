@@ -1,5 +1,5 @@
 import { mkdir } from "node:fs/promises";
-import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import { withoutEmpty } from "./facts.ts";
 import { create, memberOf, merge, runInside, serviceWith, type Task, tasksIn } from "./objects.ts";
 import { FILES, forVersion, NETWORKS, SERVICES, SINGLE } from "./samples.ts";

@@ -1,4 +1,4 @@
-import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import type { Answer, Member, Side } from "./side.ts";
 
 export type Kind = "service" | "network" | "secret" | "config";

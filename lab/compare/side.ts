@@ -1,6 +1,6 @@
 import { request } from "node:http";
 import { buffer } from "node:stream/consumers";
-import type { Host } from "../../packages/test-hosts/src/index.ts";
+import type { Host } from "@waggle/test-hosts";
 import { type Facts, flatten } from "./facts.ts";
 
 const ANSWER_TIMEOUT_MS = 60_000;

@@ -1,5 +1,5 @@
-import { HostSwarm, waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
-import { createHosts, type Host, loadTestImage } from "../../packages/test-hosts/src/index.ts";
+import { HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
+import { createHosts, type Host, loadTestImage } from "@waggle/test-hosts";
 import { type Member, Side } from "./side.ts";
 
 const engineFlags = ["--label=disk=ssd", "--node-generic-resource=seat=4"];

@@ -1,4 +1,4 @@
-import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import { allocated } from "./fields.ts";
 import { type Body, create, merge, update } from "./objects.ts";
 import { INGRESS, INIT, JOIN, NODE, RECOVER, SINGLE, UNLOCK } from "./samples.ts";

@@ -1,4 +1,4 @@
-import { waitUntil } from "../../packages/local-swarm/src/testing/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import { type Body, create, script, serviceWith, tasksIn, update } from "./objects.ts";
 import type { Side } from "./side.ts";
 

@@ -4,7 +4,7 @@ import {
   type Shop,
   type ShopTask,
   type Traces,
-} from "../../packages/local-swarm/src/testing/index.ts";
+} from "@waggle/local-swarm/testing";
 import type { Narrator } from "./narrator.ts";
 
 export interface Tour {

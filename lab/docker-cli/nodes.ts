@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LocalNode } from "../../packages/local-swarm/src/testing/index.ts";
-import { createAuthority } from "../../packages/swarm-identity/src/index.ts";
+import type { LocalNode } from "@waggle/local-swarm/testing";
+import { createAuthority } from "@waggle/swarm-identity";
 import { withService } from "./service-create.ts";
 import { untilRunning } from "./services.ts";
 import type { Docker } from "./docker.ts";

@@ -1,12 +1,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  createTestNode,
-  HostSwarm,
-  type LocalNode,
-} from "../../packages/local-swarm/src/testing/index.ts";
-import { loadTestImage } from "../../packages/test-hosts/src/index.ts";
+import { createTestNode, HostSwarm, type LocalNode } from "@waggle/local-swarm/testing";
+import { loadTestImage } from "@waggle/test-hosts";
 import { Docker, Refusal } from "./docker.ts";
 import { membershipTrials } from "./nodes.ts";
 import { objectTrials } from "./objects.ts";

@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { messageOf } from "../../apps/swarm-node/src/errors.ts";
-import { removeWireGuardSockets } from "../../packages/local-swarm/src/testing/index.ts";
-import { createRandom, type Random } from "../../packages/simkit/src/index.ts";
-import { createHosts, type Hosts } from "../../packages/test-hosts/src/index.ts";
+import { messageOf } from "@waggle/node/host";
+import { removeWireGuardSockets } from "@waggle/local-swarm/testing";
+import { createRandom, type Random } from "@waggle/simkit";
+import { createHosts, type Hosts } from "@waggle/test-hosts";
 import { checkSwarm, checkWrites } from "./checks.ts";
 import { checkStack } from "./data/checks.ts";
 import { Stack } from "./data/stack.ts";

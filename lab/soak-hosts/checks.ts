@@ -1,4 +1,4 @@
-import type { ServiceJson, TaskJson } from "../../packages/client/src/index.ts";
+import type { ServiceJson, TaskJson } from "@waggle/client";
 import { STACK } from "./data/project.ts";
 import { type Kind, KINDS } from "./ledger.ts";
 import { type Machine, RELAY_HOST } from "./machine.ts";

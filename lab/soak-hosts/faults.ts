@@ -1,4 +1,4 @@
-import type { Random } from "../../packages/simkit/src/index.ts";
+import type { Random } from "@waggle/simkit";
 import { DATA_FAULTS } from "./data/faults.ts";
 import { VOLUME } from "./data/project.ts";
 import type { Stack } from "./data/stack.ts";

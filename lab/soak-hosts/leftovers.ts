@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { findLeftovers, readTraces } from "../../packages/local-swarm/src/testing/index.ts";
+import { findLeftovers, readTraces } from "@waggle/local-swarm/testing";
 import type { Machine } from "./machine.ts";
 import { read } from "./replicas.ts";
 

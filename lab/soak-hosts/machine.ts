@@ -1,13 +1,13 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { Client } from "../../packages/client/src/index.ts";
+import type { Client } from "@waggle/client";
 import {
   createTestNode,
   foldersInMemory,
   forgetBoot,
   type LocalNode,
-} from "../../packages/local-swarm/src/testing/index.ts";
-import type { Disk, Host } from "../../packages/test-hosts/src/index.ts";
+} from "@waggle/local-swarm/testing";
+import type { Disk, Host } from "@waggle/test-hosts";
 import type { Run } from "./run.ts";
 
 /** The host without overlay networks. */

@@ -1,5 +1,5 @@
 // The steps of docs/OPERATING.md. Other faults may be in progress, so each step is repeated until it is confirmed.
-import type { SwarmSpecJson } from "../../packages/client/src/index.ts";
+import type { SwarmSpecJson } from "@waggle/client";
 import type { Machine } from "./machine.ts";
 import { refuse } from "./run.ts";
 import type { Swarm } from "./swarm.ts";

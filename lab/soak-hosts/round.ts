@@ -1,4 +1,4 @@
-import type { Random } from "../../packages/simkit/src/index.ts";
+import type { Random } from "@waggle/simkit";
 import type { Fault, Scene } from "./faults.ts";
 import type { Machine } from "./machine.ts";
 

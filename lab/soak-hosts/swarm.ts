@@ -1,14 +1,9 @@
 import { execFile } from "node:child_process";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import type { Client, NodeJson } from "../../packages/client/src/index.ts";
-import { formSwarm } from "../../packages/local-swarm/src/testing/index.ts";
-import {
-  type Hosts,
-  loadPostgresImage,
-  loadTestImage,
-  mountDisk,
-} from "../../packages/test-hosts/src/index.ts";
+import type { Client, NodeJson } from "@waggle/client";
+import { formSwarm } from "@waggle/local-swarm/testing";
+import { type Hosts, loadPostgresImage, loadTestImage, mountDisk } from "@waggle/test-hosts";
 import { Laptop } from "./data/laptop.ts";
 import { Machine } from "./machine.ts";
 import type { Run } from "./run.ts";

@@ -1,4 +1,4 @@
-import type { Random } from "../../packages/simkit/src/index.ts";
+import type { Random } from "@waggle/simkit";
 import type { Machine } from "./machine.ts";
 import { findReplicas } from "./replicas.ts";
 import { refuse } from "./run.ts";

@@ -1,6 +1,6 @@
-import type { Client, FileJson, ServiceJson } from "../../packages/client/src/index.ts";
-import { messageOf } from "../../apps/swarm-node/src/errors.ts";
-import type { Random } from "../../packages/simkit/src/index.ts";
+import type { Client, FileJson, ServiceJson } from "@waggle/client";
+import { messageOf } from "@waggle/node/host";
+import type { Random } from "@waggle/simkit";
 import { type Kind, KINDS, Ledger, type Revision } from "./ledger.ts";
 import { FIXED_SERVICES, NETWORKS, type Service, specOf, TARGET_PORT } from "./services.ts";
 import type { Swarm } from "./swarm.ts";

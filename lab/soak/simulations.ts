@@ -1,4 +1,7 @@
-import { runSwarmSeed, traceSwarmSeed } from "../../packages/node/test/simulation/swarm-simulation.ts";
+import {
+  runSwarmSeed,
+  traceSwarmSeed,
+} from "../../packages/node/test/simulation/swarm-simulation.ts";
 import {
   runSwimSeed,
   traceSwimSeed,
@@ -11,7 +14,7 @@ import {
   runReplicaSeed,
   traceReplicaSeed,
 } from "../../packages/raft/test/simulation/replica-simulation.ts";
-import type { SeedOutcome } from "../../packages/simkit/src/index.ts";
+import type { SeedOutcome } from "@waggle/simkit";
 
 /** The result of a run. If the simulation counts events, `coverage` has their numbers. */
 type Outcome = SeedOutcome & {

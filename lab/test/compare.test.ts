@@ -6,7 +6,7 @@ import { nodeSpec } from "../../packages/engine-api/src/objects/node.ts";
 import { serviceSpec } from "../../packages/engine-api/src/objects/service-spec.ts";
 import * as requests from "../../packages/engine-api/src/objects/swarm-requests.ts";
 import { readOwnRoot } from "../../packages/engine-api/src/objects/swarm-spec.ts";
-import "../../packages/engine-api/src/index.ts";
+import "@waggle/engine-api";
 import { compare, flatten } from "../compare/facts.ts";
 import { judge, parseList } from "../compare/list.ts";
 import { merge, serviceWith } from "../compare/objects.ts";
@@ -53,7 +53,7 @@ test("each field of the API's tables has a sample", () => {
     return fields.map((field) => `${name}.${field}`).filter((path) => !OWN_FIELDS.test(path));
   });
   expect(tables.length).toBeGreaterThan(40);
-  expect(untried, "add them to scripts/compare/samples.ts").toEqual([]);
+  expect(untried, "add them to lab/compare/samples.ts").toEqual([]);
 });
 
 const differences = (docker: object, waggle: object) =>

@@ -3,8 +3,8 @@ import { EventEmitter, on } from "node:events";
 import { appendFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { createLaptop, type Laptop } from "../../../packages/local-swarm/src/testing/index.ts";
-import { loadTestImage, startRegistry } from "../../../packages/test-hosts/src/index.ts";
+import { createLaptop, type Laptop } from "@waggle/local-swarm/testing";
+import { loadTestImage, startRegistry } from "@waggle/test-hosts";
 
 const TIMEOUT_MS = 600_000;
 

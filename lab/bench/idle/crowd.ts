@@ -22,7 +22,7 @@ import type { Identity } from "../../../packages/node/src/base/identity/identity
 import { openNodeNetwork } from "../../../packages/node/src/peer/network/node-network.ts";
 import { PROTOCOLS } from "../../../packages/node/src/peer/network/protocols.ts";
 import { systemPlatform as platform } from "../../../packages/node/src/system/platform.ts";
-import type { Connection } from "../../../packages/transport/src/index.ts";
+import type { Connection } from "@waggle/transport";
 
 const NODE_PORT = 2377;
 const OWN_PORT = 2378;

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
-import type { Client, ServiceSpecJson } from "../../../packages/client/src/index.ts";
-import type { Host } from "../../../packages/test-hosts/src/index.ts";
+import type { Client, ServiceSpecJson } from "@waggle/client";
+import type { Host } from "@waggle/test-hosts";
 
 const SITE = "web.test";
 const PORT = 8080;

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import type { Machine } from "../installed-node.ts";
 import { residentMb } from "../process-usage.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import type { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Host } from "../../../packages/test-hosts/src/index.ts";
+import type { Host } from "@waggle/test-hosts";
 import { median, p99, type PartOptions, type Report, seconds } from "../figures.ts";
 import type { Swarm } from "./swarm.ts";
 

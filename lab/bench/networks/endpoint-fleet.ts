@@ -8,8 +8,8 @@
  */
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { decodeDispatcherMessage } from "../../../packages/swarm-state/src/index.ts";
-import type { Connection } from "../../../packages/transport/src/index.ts";
+import { decodeDispatcherMessage } from "@waggle/swarm-state";
+import type { Connection } from "@waggle/transport";
 import { startAgents } from "../fleet-agent.ts";
 
 const POLL_MS = 100;

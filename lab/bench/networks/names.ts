@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import { median, p99, type PartOptions, type Report } from "../figures.ts";
 import type { WebServer } from "./published-port.ts";
 import type { Swarm } from "./swarm.ts";

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
-import type { Host } from "../../../packages/test-hosts/src/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
+import type { Host } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report } from "../figures.ts";
 import { LOADS, rateOf, site, writeSiteFiles } from "../web-load.ts";
 import type { Swarm } from "./swarm.ts";

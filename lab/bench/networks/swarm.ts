@@ -4,8 +4,8 @@ import {
   createTestNode,
   formSwarm,
   type LocalNode,
-} from "../../../packages/local-swarm/src/testing/index.ts";
-import { createHosts, type Hosts } from "../../../packages/test-hosts/src/index.ts";
+} from "@waggle/local-swarm/testing";
+import { createHosts, type Hosts } from "@waggle/test-hosts";
 import { installNode } from "../installed-node.ts";
 
 const MANAGERS = 3;

@@ -1,4 +1,4 @@
-import { type LocalNode, processSpec } from "../../../packages/local-swarm/src/testing/index.ts";
+import { type LocalNode, processSpec } from "@waggle/local-swarm/testing";
 import { type Fleet, startFleet } from "./fleet-figures.ts";
 import { longestPause, startManagers, termOf } from "./managers.ts";
 import { type Connection, openConnection, perSecond } from "./requests.ts";

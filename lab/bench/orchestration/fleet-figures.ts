@@ -2,11 +2,7 @@ import { spawn } from "node:child_process";
 import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  type LocalNode,
-  processSpec,
-  type TestSwarm,
-} from "../../../packages/local-swarm/src/testing/index.ts";
+import { type LocalNode, processSpec, type TestSwarm } from "@waggle/local-swarm/testing";
 import { seconds } from "../figures.ts";
 import { startManagers, termOf } from "./managers.ts";
 import { type Connection, openConnection } from "./requests.ts";

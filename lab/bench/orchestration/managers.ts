@@ -1,10 +1,5 @@
 import { readFile } from "node:fs/promises";
-import {
-  type LocalNode,
-  startSwarm,
-  type TestSwarm,
-  waitUntil,
-} from "../../../packages/local-swarm/src/testing/index.ts";
+import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { buildNode } from "../built-node.ts";
 import { openConnection } from "./requests.ts";
 

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { LocalNode } from "../../../packages/local-swarm/src/testing/index.ts";
+import type { LocalNode } from "@waggle/local-swarm/testing";
 import { longestPause } from "./managers.ts";
 
 /** What one step of a benchmark cost. Times are in milliseconds. */

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
 
 export const HOST = "127.0.0.1";
 export const STREAM_MODULE = "/usr/lib/nginx/modules/ngx_stream_module.so";

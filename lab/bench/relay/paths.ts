@@ -1,17 +1,13 @@
 import { writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
-import {
-  createRelay,
-  type Relay,
-  type RelayCredentials,
-} from "../../../packages/relay/src/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
+import { createRelay, type Relay, type RelayCredentials } from "@waggle/relay";
 import {
   createAuthority,
   createCertificateRequest,
   issueCertificate,
-} from "../../../packages/swarm-identity/src/index.ts";
+} from "@waggle/swarm-identity";
 import { HOST, startNginx } from "./nginx.ts";
 
 /** Of each relay, and workers of each nginx. */

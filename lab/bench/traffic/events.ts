@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import type { Site } from "./site.ts";
 
 /** Something that happens to a service with four replicas. */

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { TaskJson } from "../../../packages/client/src/index.ts";
+import type { TaskJson } from "@waggle/client";
 import {
   createDocker,
   createRootlessNode,
@@ -9,8 +9,8 @@ import {
   formSwarm,
   type LocalNode,
   waitUntil,
-} from "../../../packages/local-swarm/src/testing/index.ts";
-import { createHosts, type Host, type Hosts } from "../../../packages/test-hosts/src/index.ts";
+} from "@waggle/local-swarm/testing";
+import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import type { Tally } from "./load.ts";
 
 const PORT = 8080;

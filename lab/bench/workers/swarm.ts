@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import type { Client } from "../../../packages/client/src/index.ts";
-import { formSwarm, waitUntil } from "../../../packages/local-swarm/src/testing/index.ts";
-import type { Hosts } from "../../../packages/test-hosts/src/index.ts";
+import type { Client } from "@waggle/client";
+import { formSwarm, waitUntil } from "@waggle/local-swarm/testing";
+import type { Hosts } from "@waggle/test-hosts";
 import { installNode, type Machine, nodeOn } from "../installed-node.ts";
 
 export const MANAGERS = 3;

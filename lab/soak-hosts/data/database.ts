@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { findPostgres } from "../../../packages/test-hosts/src/index.ts";
+import { findPostgres } from "@waggle/test-hosts";
 import type { Machine } from "../machine.ts";
 import { findProcesses, read } from "../replicas.ts";
 import type { Swarm } from "../swarm.ts";

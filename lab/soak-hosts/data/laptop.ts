@@ -1,9 +1,6 @@
 import { join } from "node:path";
-import {
-  type CommandResult,
-  startCommand,
-} from "../../../packages/local-swarm/src/testing/index.ts";
-import type { Host } from "../../../packages/test-hosts/src/index.ts";
+import { type CommandResult, startCommand } from "@waggle/local-swarm/testing";
+import type { Host } from "@waggle/test-hosts";
 import type { Machine } from "../machine.ts";
 import type { Run } from "../run.ts";
 

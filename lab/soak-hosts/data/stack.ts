@@ -1,4 +1,4 @@
-import type { Random } from "../../../packages/simkit/src/index.ts";
+import type { Random } from "@waggle/simkit";
 import { type Machine, RELAY_HOST } from "../machine.ts";
 import { findProcesses } from "../replicas.ts";
 import type { Swarm } from "../swarm.ts";

@@ -8,5 +8,6 @@ export { findPostgres, loadPostgresImage } from "./postgres.ts";
 export { type Registry, type RegistryOptions, startRegistry } from "./registry.ts";
 export { type HostsNeeds, missingForHosts } from "./requirements.ts";
 export { type Capture, startCapture } from "./capture.ts";
+export { findProgram } from "./find-program.ts";
 export { filesWith } from "./files-with.ts";
 export { setUpSsh, type SshAccess } from "./sshd.ts";
