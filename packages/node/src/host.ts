@@ -1,6 +1,10 @@
 // For programs that start or look for a node on this machine. It loads none of the code of a node.
-export { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "./base/dashboard-settings.ts";
-export { DEFAULT_HTTPS_DASHBOARD_PORT, DEFAULT_USER_PORT } from "./base/user-settings.ts";
+export {
+  DASHBOARD_HOST,
+  DEFAULT_DASHBOARD_PORT,
+  DEFAULT_HTTPS_DASHBOARD_PORT,
+  DEFAULT_USER_PORT,
+} from "./base/settings.ts";
 export { isDataDirectoryLocked } from "./system/data-directory/lock.ts";
 export { openDataDirectory } from "./system/data-directory/open.ts";
 export { systemDisk } from "./system/disk.ts";

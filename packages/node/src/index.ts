@@ -3,9 +3,8 @@
  * @packageDocumentation
  */
 export type { Clock } from "./base/clock.ts";
-export type { LateEngine, NodeProgram } from "./base/context.ts";
-export type { DashboardSettings } from "./base/dashboard-settings.ts";
-export type { UserSettings } from "./base/user-settings.ts";
+export type { LateEngine, NodeProgram } from "./base/setup.ts";
+export type { DashboardSettings, UserSettings } from "./base/settings.ts";
 export { NodeError, type NodeErrorCode } from "./base/errors.ts";
 export type { Logger } from "./base/logger.ts";
 export type { Platform } from "./base/platform.ts";

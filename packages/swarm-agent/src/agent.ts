@@ -31,7 +31,12 @@ import { orTimeout } from "./internal/or-timeout.ts";
 import { repeat } from "./internal/repeat.ts";
 import { readBootId } from "./internal/system.ts";
 import { textOf } from "./internal/text.ts";
-import { LEFTOVERS_INTERVAL_MS, TASKS_MAX } from "./limits.ts";
+import {
+  DISCARD_MS_MAX,
+  LEFTOVERS_INTERVAL_MS,
+  RESTART_ANNOUNCEMENT_MS_MAX,
+  TASKS_MAX,
+} from "./limits.ts";
 import { type AgentOptions, validateAgentOptions } from "./options.ts";
 import { createManagerList, type ManagerList } from "./session/manager-list.ts";
 import { SessionLoop } from "./session/session-loop.ts";
@@ -48,12 +53,6 @@ export function createAgent(options: AgentOptions): Agent {
   validateAgentOptions(options);
   return new NodeAgent(options);
 }
-
-/** How long a stop waits until the leader has stored the restart. */
-const RESTART_ANNOUNCEMENT_MS_MAX = 3_000;
-
-/** How long a stop waits for the end of tasks that have no record. */
-const DISCARD_MS_MAX = 10_000;
 
 const silent: AgentLogger = { info: () => undefined, warn: () => undefined };
 

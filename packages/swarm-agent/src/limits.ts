@@ -214,3 +214,9 @@ export const USAGE_FRESH_MS = 250;
 
 /** Time that an executor has to measure a task. Engine 20.10 takes up to a second. */
 export const USAGE_READ_MS_MAX = 2_000;
+
+/** How long a stop waits until the leader has stored the restart. */
+export const RESTART_ANNOUNCEMENT_MS_MAX = 3_000;
+
+/** How long a stop waits for the end of tasks that have no record. */
+export const DISCARD_MS_MAX = 10_000;

@@ -11,7 +11,7 @@ import type { Address, Transport } from "@waggle/transport";
 import type { TlsTransport, TlsTransportOptions } from "@waggle/transport/tls";
 import type { Host } from "./addresses.ts";
 import type { Clock } from "./clock.ts";
-import type { NodeContext, Tenancy } from "./context.ts";
+import type { NodeSetup, Tenancy } from "./setup.ts";
 
 /** Everything that a node uses of its machine. `system/` is the real one, `testing/` a simulated one. */
 export interface Platform {
@@ -81,10 +81,12 @@ export interface WebPort {
   ): Promise<AcmeAnswer>;
 }
 
+type ExecutorContext = NodeSetup & { readonly platform: Platform };
+
 export interface ExecutorPort {
-  create(context: NodeContext, options: ExecutorOptions): readonly Executor[];
+  create(context: ExecutorContext, options: ExecutorOptions): readonly Executor[];
   /** Removes the containers of a node that has left its swarm, and their networks in the Docker Engine. Never rejects. */
-  removeContainers(context: NodeContext, nodeId: string): Promise<void>;
+  removeContainers(context: ExecutorContext, nodeId: string): Promise<void>;
 }
 
 export interface ExecutorOptions extends Pick<
@@ -99,6 +101,7 @@ export interface ExecutorOptions extends Pick<
 /** The networks of tasks on the machine. */
 export interface HostNetworkPort {
   open(options: HostNetworkOptions): Promise<HostNetwork>;
+  /** The routes of the kernel, not those of host names. */
   routes(): Pick<NodeDescription, "hostRoutes" | "ipv6HostRoutes">;
   startNameStandIn(options: NameStandInOptions): void;
   openRelay(options: RelayOptions): Promise<Relay>;
@@ -127,7 +130,7 @@ export interface Machine {
   readonly bootId?: () => Promise<string>;
   /** Absent: nothing of earlier nodes is removed. */
   openTenancy?(
-    context: Pick<NodeContext, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">,
+    context: Pick<NodeSetup, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">,
   ): Promise<Tenancy>;
 }
 

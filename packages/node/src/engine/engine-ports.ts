@@ -2,6 +2,7 @@ import type { EnginePorts, LogLine, LogOptions } from "@waggle/engine-api";
 import { hasEnded, type Task, taskStateRank } from "@waggle/swarm-state";
 import type { Clock } from "../base/clock.ts";
 import { NodeError } from "../base/errors.ts";
+import { engineSocketOf } from "../base/setup.ts";
 import { dialNode } from "../peer/network/dial-node.ts";
 import { readTaskLogs } from "../protocols/logs/client.ts";
 import { followResumed } from "../protocols/logs/resume.ts";
@@ -9,7 +10,7 @@ import { createUsageClient } from "../protocols/usage/calls.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
-import { engineSocketOf, type NodeContext } from "../base/context.ts";
+import type { NodeContext } from "../base/context.ts";
 import { createSwarmPort } from "./swarm-port.ts";
 
 /** Connects the Engine API to this node. */

@@ -16,7 +16,7 @@ const unreachable = (): Promise<never> =>
 const NO_WEB: WebPort = { resolve: unreachable, request: unreachable };
 
 /** The cryptography and the network for the certificates of routes. */
-export function routeIssuer({
+export function httpsIssuer({
   clock,
   random,
   web = NO_WEB,

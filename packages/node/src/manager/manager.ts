@@ -50,7 +50,7 @@ import { ManagerDialer } from "./raft/manager-dialer.ts";
 import { type LogKeys, openLog } from "./raft/open-log.ts";
 import { createStoreStateMachine } from "./raft/state-machine.ts";
 import { raftStatusOf } from "./raft/status.ts";
-import { routeIssuer } from "./https-issuer.ts";
+import { httpsIssuer } from "./https-issuer.ts";
 import { createManagerChannels } from "../peer/rpc/manager-channels.ts";
 import { ArtifactStore } from "./artifacts/artifact-store.ts";
 import { serveManager } from "./serve-manager.ts";
@@ -218,7 +218,7 @@ function settingsOf(
     newRaftId: () => createRaftId(random.bytes),
     clock,
     crypto: authorityCrypto(platform),
-    issuer: routeIssuer(platform),
+    issuer: httpsIssuer(platform),
     sharedSecret: swarmSecret && toBase64(swarmSecret),
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
     openData: (node, signal) => connectData(options.network, node, signal),

@@ -12,25 +12,23 @@ import { type AuthorityClient, remoteManagers } from "../protocols/certificates/
 import { CertificateKeeper } from "../protocols/certificates/keeper.ts";
 import { logUpgrade } from "../protocols/certificates/log-upgrade.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
-import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
 import type { UserAccess } from "../manager/users/user-access.ts";
 import type { Dashboard } from "../manager/dashboard/dashboard.ts";
 import { NodeError } from "../base/errors.ts";
 import { type GossipNetwork, startGossip } from "../peer/gossip/gossip-network.ts";
 import { type KnownPeers, openKnownPeers } from "../peer/gossip/known-peers.ts";
 import { STARTING_NOTICE } from "../task-networks/readiness/notice.ts";
-import { Readiness } from "../task-networks/readiness/readiness.ts";
 import { serveHolder } from "../protocols/holder/server.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { IdentityStore } from "../base/identity/identity-store.ts";
 import { dialsWithSharedKeys, type Identity } from "../base/identity/identity.ts";
 import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
 import type { NewSwarm, RunningManager } from "../manager/manager.ts";
+import { TaskTraffic } from "../task-networks/task-traffic.ts";
 import { agentMetrics } from "../worker/agent-metrics.ts";
 import type { Family } from "../base/registry.ts";
 import { relayMetrics } from "../task-networks/relay-metrics.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
-import { type RunningRelay, startNodeRelay } from "../task-networks/relay/start-node-relay.ts";
 import { withResolvers } from "../base/with-resolvers.ts";
 import { secretsOnDisk, startAgent } from "../worker/worker.ts";
 import type { NodeContext } from "../base/context.ts";
@@ -77,9 +75,7 @@ export class Member {
   #agent: Agent | undefined;
   #gossip: GossipNetwork | undefined;
   #knownPeers: KnownPeers | undefined;
-  #readiness: Readiness | undefined;
-  #containerNetworks: NodeNetworks | undefined;
-  #relay: RunningRelay | undefined;
+  #traffic: TaskTraffic | undefined;
   #agentMetrics: readonly Family[] = [];
   /** Why the managers refuse this node for good. */
   #removal: string | undefined;
@@ -156,22 +152,25 @@ export class Member {
     const context = this.#context;
     const { platform, logger } = context;
     const { nodeId, advertiseAddress, nodeKey, credentials } = this.identity;
-    const advertise = parseAddress(advertiseAddress);
+    const { isResumed = false } = this.#options;
     network.setIdentity(this.identity);
     this.#identity.subscribe((identity, before) => this.#identityChanged(identity, before));
     const knownPeers = (this.#knownPeers = await openKnownPeers(context));
     const gossip = await startGossip({
       nodeId,
-      advertise,
+      advertise: parseAddress(advertiseAddress),
       network,
       seeds: () => this.#peers.seeds(knownPeers.addresses()),
-      meta: this.#options.isResumed === true ? STARTING_NOTICE : undefined,
+      meta: isResumed ? STARTING_NOTICE : undefined,
       platform,
       logger,
     });
     this.#gossip = gossip;
     knownPeers.follow(gossip);
-    const readiness = (this.#readiness = this.#readinessOf(gossip));
+    const traffic = (this.#traffic = new TaskTraffic(context, this.#identity, {
+      gossip,
+      isResumed,
+    }));
     const runId = this.#serveHolder(gossip);
     await this.#startRole(gossip);
     const isHeld =
@@ -179,20 +178,13 @@ export class Member {
     if (!isHeld) this.#keeping = this.#keeper.run();
     if (this.#options.isFirst) await this.#untilCertified();
     await context.tenancy?.begin(nodeId, this.#stopped.signal);
-    this.#containerNetworks = await openNodeNetworks({
-      ...context,
-      nodeId,
-      address: advertise.host,
-      dataPathPort: this.identity.trust?.dataPathPort,
-      storesSecrets: secretsOnDisk(context, this.identity) === "all",
-    });
-    this.#relay = await startNodeRelay(context, this.#identity, this.#containerNetworks);
+    const { networks, relay } = await traffic.open(secretsOnDisk(context, this.identity) === "all");
     this.attachments = new NodeAttachments({
       nodeId,
       network,
       control: () => (this.isDemoted() ? undefined : this.manager?.control),
       managers: () => this.#peers.managers(),
-      networks: this.#containerNetworks,
+      networks,
       logger,
       signal: this.#stopped.signal,
     });
@@ -210,15 +202,15 @@ export class Member {
         dashboardPort: this.dashboard?.port,
         userPorts: this.users?.report(),
       }),
-      containerNetworks: this.#containerNetworks,
-      relay: this.#relay,
-      readiness,
+      containerNetworks: networks,
+      relay,
+      traffic,
       artifacts: this.#artifactSource(gossip),
     });
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);
     this.#followAgent(this.#agent);
-    if (this.#containerNetworks.drivers.length > 0) context.tenancy?.ownOverlay(nodeId);
+    if (networks.drivers.length > 0) context.tenancy?.ownOverlay(nodeId);
   }
 
   knownManagers(): readonly ManagerPeer[] {
@@ -227,8 +219,9 @@ export class Member {
 
   /** The metrics of all parts that run now. */
   async metrics(): Promise<readonly Family[]> {
-    const ofRelay = this.#relay === undefined ? [] : await relayMetrics(this.#relay.relay);
-    return [this.#gossip, this.manager?.monitor, this.manager?.artifacts, this.#containerNetworks]
+    const { relay, networks } = this.#traffic ?? {};
+    const ofRelay = relay === undefined ? [] : await relayMetrics(relay.relay);
+    return [this.#gossip, this.manager?.monitor, this.manager?.artifacts, networks]
       .flatMap((part) => part?.metrics ?? [])
       .concat(this.#agentMetrics, ofRelay);
   }
@@ -242,13 +235,10 @@ export class Member {
    * `leave-running` is for a restart. `stop` is for leaving the swarm: it ends the tasks and informs the other nodes.
    */
   async stop(options: AgentStopOptions): Promise<void> {
-    const { tasks } = options;
     this.#stopped.abort();
     await this.attachments?.close();
     await this.#agent?.stop(options);
-    this.#readiness?.stop();
-    await this.#relay?.close({ keep: tasks === "leave-running" });
-    await this.#containerNetworks?.close({ keep: tasks === "leave-running" });
+    await this.#traffic?.close({ keep: options.tasks === "leave-running" });
     if (this.#gossip !== undefined)
       await leaveGossip(this.#gossip, {
         ...options,
@@ -323,20 +313,6 @@ export class Member {
     gossip.subscribe((nodeId) => {
       if (gossip.stateOf(nodeId) === "dead") agent.leaveManager(nodeId);
       if (this.#peers.hasMoved(nodeId)) agent.retrySession();
-    });
-  }
-
-  #readinessOf(gossip: GossipNetwork): Readiness {
-    return new Readiness({
-      nodeId: this.identity.nodeId,
-      isResumed: this.#options.isResumed === true,
-      gossip,
-      // The relay passes on what concerns the overlay networks.
-      onUpdate: (update) => this.#relay?.routing.update(update),
-      onNode: (nodeId, isLost) => this.#relay?.routing.nodeChanged(nodeId, isLost),
-      onHost: (host, isLost) => this.#containerNetworks?.hostChanged(host, isLost),
-      clock: this.network.clock,
-      random: this.#context.platform.random.next,
     });
   }
 

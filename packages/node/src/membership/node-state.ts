@@ -1,7 +1,16 @@
 import { NodeError } from "../base/errors.ts";
-import type { RefusedCopy } from "./refused-copy.ts";
 import type { LockedIdentity } from "../base/identity/identity-file.ts";
 import type { Member } from "./member.ts";
+
+/**
+ * A node whose identity another process holds. It takes no part in the swarm until it is restarted. It does not take over
+ * when the original is away: that may be only a reboot, and the copy of a manager lacks what the original has acknowledged.
+ */
+export interface RefusedCopy {
+  /** For users. */
+  readonly problem: string;
+  stop(): void;
+}
 
 /** The state of a running node, which may be a member of a swarm. */
 export interface NodeState {

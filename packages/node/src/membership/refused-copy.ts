@@ -1,20 +1,10 @@
 import { messageOf } from "../base/errors.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { COPY_REMINDER_MS } from "../protocols/holder/limits.ts";
-import type { NodeState } from "./node-state.ts";
+import type { NodeState, RefusedCopy } from "./node-state.ts";
 import type { NodeContext } from "../base/context.ts";
 import { resumeSwarm } from "./resume-swarm.ts";
 import { findOriginal } from "./find-original.ts";
-
-/**
- * A node whose identity another process holds. It takes no part in the swarm until it is restarted. It does not take over
- * when the original is away: that may be only a reboot, and the copy of a manager lacks what the original has acknowledged.
- */
-export interface RefusedCopy {
-  /** For users. */
-  readonly problem: string;
-  stop(): void;
-}
 
 /** Continues the stored membership, unless another process runs with it. That is checked before gossip and Raft start. */
 export async function resumeUnlessCopy(

@@ -50,33 +50,3 @@ export const KNOWN_PEERS_MAX = 8;
 
 /** Time from a change of these addresses until they are written. */
 export const KNOWN_PEERS_WRITE_MS = 1_000;
-
-/** Time for a node without managers to join the gossip. Nodes that it does not know by then get no traffic. */
-export const GOSSIP_JOINED_MS = 2_000;
-
-/** Time for a restarted agent to find out which of its tasks still run. Until then, its last notice stays valid. */
-export const TASKS_CHECKED_MS = 1_000;
-
-/** Shortest time between two comparisons of a node's tasks with its notice. */
-export const NOTICE_CHECK_MS = 50;
-
-/**
- * Mean time between two changes of a node's notice, per node that has changed its own lately. So the whole swarm makes
- * about ten changes a second at most. Without managers, the end of a task does not wait.
- */
-export const NOTICE_GAP_MS_PER_SENDER = 100;
-
-/** Time for which a node counts as one that has changed its notice lately. */
-export const NOTICE_SENDERS_WINDOW_MS = 60_000;
-
-/** Tasks in a notice that fits into a gossip message. Each node fetches a larger one from its owner. */
-export const NOTICE_ENTRIES_ANNOUNCED_MAX = 102;
-
-/** Shortest time between such a larger notice and the next one. */
-export const NOTICE_LARGE_GAP_MS = 2_000;
-
-/** Tasks that stay in a notice when the state has caught up, for nodes that have no manager. The oldest is dropped. */
-export const NOTICE_PAST_ENTRIES_MAX = 32;
-
-/** Time without changes after which a notice drops all such tasks. */
-export const NOTICE_PAST_ENTRIES_MS = 600_000;

@@ -2,9 +2,9 @@ import { join } from "node:path";
 import type { Executor } from "@waggle/swarm-agent";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
-import { engineSocketOf } from "../base/context.ts";
 import { messageOf } from "../base/errors.ts";
 import type { ExecutorPort } from "../base/platform.ts";
+import { engineSocketOf } from "../base/setup.ts";
 import { lateExecutor } from "./late-executor.ts";
 
 /** Processes, and containers if the node has a Docker Engine. */

@@ -5,7 +5,7 @@ import { isAbsolute, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as z from "zod";
 import { ENGINE_PROBE_MS, ENGINE_SEARCH_INTERVAL_MS } from "../base/limits.ts";
-import type { LateEngine } from "../base/context.ts";
+import type { LateEngine } from "../base/setup.ts";
 import { behindNode } from "./docker-socket.ts";
 
 export const USUAL_ENGINE_SOCKET = "/var/run/docker.sock";

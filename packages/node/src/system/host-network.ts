@@ -3,13 +3,13 @@ import { createRelay } from "@waggle/relay";
 import { type Logger, silentLogger } from "../base/logger.ts";
 import type { HostNetworkPort } from "../base/platform.ts";
 import { removeOverlayNetworks } from "../task-networks/overlay/node-networks.ts";
-import { readHostRoutes, readIpv6HostRoutes } from "./kernel-routes.ts";
+import { readKernelRoutes, readIpv6KernelRoutes } from "./kernel-routes.ts";
 import { LockedPorts } from "./port-claims.ts";
 import { systemNetwork } from "./network.ts";
 
 export const systemHostNetwork: HostNetworkPort = {
   open: createHostNetwork,
-  routes: () => ({ hostRoutes: readHostRoutes(), ipv6HostRoutes: readIpv6HostRoutes() }),
+  routes: () => ({ hostRoutes: readKernelRoutes(), ipv6HostRoutes: readIpv6KernelRoutes() }),
   startNameStandIn,
   openRelay: createRelay,
   claimPorts: () => new LockedPorts(),

@@ -19,7 +19,7 @@ const NO_WAY_OUT = 0x200 | 0x10_0000 | 0x8000_0000;
 const UNICAST = /^([23][0-9a-f]|f[cd])[0-9a-f]{2}:/;
 
 /** The IPv4 subnets and routes of this machine, without those of the swarm's networks. Only for Linux. */
-export function readHostRoutes(): readonly HostRoute[] {
+export function readKernelRoutes(): readonly HostRoute[] {
   try {
     const subnets = Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
       addresses.flatMap(({ family, address, netmask }) =>
@@ -48,8 +48,8 @@ export function parseRouteTable(text: string): HostRoute[] {
   });
 }
 
-/** As {@link readHostRoutes}, for IPv6. */
-export function readIpv6HostRoutes(): readonly HostRoute[] {
+/** As {@link readKernelRoutes}, for IPv6. */
+export function readIpv6KernelRoutes(): readonly HostRoute[] {
   try {
     const subnets = Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
       addresses.flatMap(({ cidr }) => {

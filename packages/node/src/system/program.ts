@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import type { NodeProgram } from "../base/context.ts";
 import { NodeError } from "../base/errors.ts";
+import type { NodeProgram } from "../base/setup.ts";
 
 /** This package as it is installed. @throws NodeError `invalid-argument` in a bundle. */
 export function installedProgram(): NodeProgram {

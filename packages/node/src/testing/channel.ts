@@ -12,9 +12,16 @@ import type {
 } from "@waggle/transport/tls";
 import type { Clock } from "../base/clock.ts";
 import { messageOf } from "../base/errors.ts";
-import type { SentFrame } from "./network.ts";
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
+
+/** A frame of a connection with certificates, as its sender has written it. */
+export interface SentFrame {
+  /** The node in the receiver's certificate. Empty if it has shown none. */
+  readonly toNodeId: string;
+  readonly protocol: string;
+  readonly bytes: Uint8Array;
+}
 
 export interface ChannelOptions {
   readonly clock: Clock;

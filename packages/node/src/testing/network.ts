@@ -7,7 +7,7 @@ import { codeOf } from "../base/errors.ts";
 import { isLoopback, isUnspecified } from "../base/ip-address.ts";
 import type { NetworkPort } from "../base/platform.ts";
 import { DIAL_TIMEOUT_MS } from "../peer/limits.ts";
-import { CertificateChannels } from "./channel.ts";
+import { CertificateChannels, type SentFrame } from "./channel.ts";
 import type { SimulatedProcess } from "./process.ts";
 import type { VirtualTime } from "./time.ts";
 
@@ -20,14 +20,6 @@ const RESEND_MS = 200;
 /** A host, as the network knows it. */
 export interface Endpoint {
   readonly ip: string;
-}
-
-/** A frame of a connection with certificates, as its sender has written it. */
-export interface SentFrame {
-  /** The node in the receiver's certificate. Empty if it has shown none. */
-  readonly toNodeId: string;
-  readonly protocol: string;
-  readonly bytes: Uint8Array;
 }
 
 /** The links between all hosts. */

@@ -12,9 +12,9 @@ import type { NodeAttachments } from "../protocols/attachments/node-attachments.
 import { describeTls } from "../protocols/certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
 import { deleteStoredKey } from "../task-networks/overlay/stored-key.ts";
+import type { TaskTraffic } from "../task-networks/task-traffic.ts";
 import { describeNode } from "./describe-node.ts";
 import { NodeError } from "../base/errors.ts";
-import type { Readiness } from "../task-networks/readiness/readiness.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { LOCKED } from "../base/identity/lock.ts";
@@ -46,7 +46,7 @@ export interface StartAgentOptions extends NodeContext {
   readonly containerNetworks: NodeNetworks;
   readonly relay: RunningRelay;
   readonly attachments: NodeAttachments;
-  readonly readiness: Pick<Readiness, "update" | "agentChanged" | "follow">;
+  readonly traffic: TaskTraffic;
   readonly artifacts: ArtifactSource;
 }
 
@@ -81,7 +81,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
     },
     swarmSize: () => identity.current.trust?.swarmSize ?? 0,
     onNetworks: (update) => {
-      options.readiness.update(update);
+      options.traffic.update(update);
       options.attachments.update(update);
     },
     tasksWhenRemoved: options.tasksWhenRemoved,
@@ -112,13 +112,12 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       .then(({ serveProbes }) => serveProbes(connection, { ...options, host }))
       .catch(() => connection.destroy());
   });
-  agent.subscribe((event) => options.readiness.agentChanged(event));
+  agent.subscribe((event) => options.traffic.agentChanged(event));
   agent.subscribe((event) => {
     if (event.type === "session:refused" && event.fatal) void deleteStoredKey(options);
   });
   await agent.start();
-  options.readiness.follow(agent);
-  options.relay.routing.follow(agent);
+  options.traffic.follow(agent);
   return agent;
 }
 

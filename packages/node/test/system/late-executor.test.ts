@@ -1,6 +1,6 @@
 import type { Executor } from "@waggle/swarm-agent";
 import { expect, test } from "vitest";
-import { engineSocketOf } from "../../src/base/context.ts";
+import { engineSocketOf } from "../../src/base/setup.ts";
 import { awaitEngine } from "../../src/system/find-engine.ts";
 import { lateExecutor } from "../../src/system/late-executor.ts";
 

@@ -1,33 +1,13 @@
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server, type ServerOptions } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
-import type { EventsPort, MonitoringPort } from "@waggle/engine-api";
-import type { SwarmStore } from "@waggle/swarm-state";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
-import type { Logger } from "../../base/logger.ts";
-import {
-  DASHBOARD_HOST,
-  type DashboardSettings,
-  DEFAULT_DASHBOARD_PORT,
-} from "../../base/dashboard-settings.ts";
+import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "../../base/settings.ts";
 import type { Entrance } from "./entrance.ts";
 import { BROWSER_CONNECTIONS_MAX, BROWSER_REQUEST_TIMEOUT_MS, DEFAULT_PORTS } from "./limits.ts";
 import { loopbackEntrance } from "./loopback-entrance.ts";
+import type { DashboardOptions, DashboardSource } from "./options.ts";
 import { tokenOf } from "./token.ts";
-
-/** What the dashboard reads from its manager. */
-export interface DashboardSource {
-  readonly store: Pick<SwarmStore, "view" | "subscribe">;
-  readonly monitor: MonitoringPort & { readonly events: Pick<EventsPort, "history"> };
-  /** The node id of the leader. */
-  leaderId(): string | undefined;
-}
-
-export interface DashboardOptions extends DashboardSettings {
-  readonly nodeId: string;
-  readonly manager: DashboardSource;
-  readonly logger: Logger;
-}
 
 /** What the servers on loopback and over HTTPS have in common. */
 export type HandlerSettings = Pick<DashboardOptions, "nodeId" | "manager" | "logger" | "loadPage">;

@@ -1,9 +1,9 @@
 import { EventEmitter, once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import type { DashboardSource } from "./options.ts";
 import type { LiveMessage, Rows, Server } from "./protocol.ts";
 import { type Caller, type ChangeEvent, hasEnded } from "@waggle/swarm-state";
-import type { DashboardSource } from "./dashboard.ts";
 import { inBatches } from "./in-batches.ts";
 import {
   LIVE_BACKLOG_MAX,

@@ -1,5 +1,5 @@
 import type { ServerResponse } from "node:http";
-import type { DashboardOptions } from "./dashboard.ts";
+import type { DashboardOptions } from "./options.ts";
 import type { Entrance } from "./entrance.ts";
 import {
   allowLoopbackOrigin,

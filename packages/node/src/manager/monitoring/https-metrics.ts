@@ -17,7 +17,7 @@ interface Served {
 }
 
 /** Metrics of the certificates that routes use. */
-export function certificateMetrics(store: Pick<SwarmStore, "view">, now: () => number): Family[] {
+export function httpsMetrics(store: Pick<SwarmStore, "view">, now: () => number): Family[] {
   const each = (read: (served: Served) => Sample | undefined) =>
     function* (): Generator<Sample> {
       for (const served of allServed(store.view(), now())) {

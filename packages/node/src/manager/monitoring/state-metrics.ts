@@ -8,7 +8,7 @@ import {
   type SwarmStore,
 } from "@waggle/swarm-state";
 import { byLabel, counter, type Family, gauge, type Sample } from "../../base/registry.ts";
-import { certificateMetrics } from "./https-metrics.ts";
+import { httpsMetrics } from "./https-metrics.ts";
 import { jobMetrics } from "./job-metrics.ts";
 import { countTasks, type ServiceCounts } from "./task-counts.ts";
 
@@ -41,7 +41,7 @@ export function swarmMetrics(store: Store, isLeader: () => boolean, now: () => n
     ...serviceMetrics(store),
     ...jobMetrics(store),
     ...nodeMetrics(store),
-    ...certificateMetrics(store, now),
+    ...httpsMetrics(store, now),
   ].map((family) => ({
     ...family,
     samples: () => (isLeader() ? family.samples() : []),

@@ -4,7 +4,7 @@ import { type Address, parseAddress } from "@waggle/transport";
 import { type Host, outsideAddresses } from "../../base/addresses.ts";
 import type { Identity } from "../../base/identity/identity.ts";
 import { isUnspecified, LOOPBACK } from "../../base/ip-address.ts";
-import type { UserSettings } from "../../base/user-settings.ts";
+import type { UserSettings } from "../../base/settings.ts";
 import { resolveListenAddress } from "../../peer/network/typed-address.ts";
 
 /** What decides the addresses of a manager's ports for users. */

@@ -6,7 +6,7 @@ import {
   DEFAULT_HTTPS_DASHBOARD_PORT,
   DEFAULT_USER_PORT,
   type UserSettings,
-} from "../../base/user-settings.ts";
+} from "../../base/settings.ts";
 import { createHttpsDashboard } from "../dashboard/https.ts";
 import { USER_TOKEN_MS } from "../dashboard/limits.ts";
 import { userTokenOf } from "../dashboard/token.ts";

@@ -8,12 +8,13 @@ import {
   endAbandonedProcesses,
   findAbandonedNodes,
 } from "@waggle/swarm-agent/process";
+import { engineSocketOf, type Tenancy } from "../../base/setup.ts";
 import { systemDisk } from "../disk.ts";
 import { removeLeftNetworks } from "../host-network.ts";
 import { messageOf } from "../../base/errors.ts";
 import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
 import { endRelay } from "../../task-networks/relay/start-node-relay.ts";
-import { engineSocketOf, type NodeContext, type Tenancy } from "../../base/context.ts";
+import type { NodeContext } from "../../base/context.ts";
 import { isRunning, releaseOverlay, showRunning, takeOverlay } from "./presence.ts";
 import { forgetAtEarlierPath, readTenants, type Tenant, writeTenants } from "./record.ts";
 

@@ -1,6 +1,6 @@
 import { DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
-import { GOSSIP_JOINED_MS } from "../../peer/limits.ts";
+import { GOSSIP_JOINED_MS } from "../limits.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import type { Reachability } from "./reachability.ts";
 import { isStartingNotice } from "./notice.ts";

@@ -8,7 +8,7 @@ import {
   NOTICE_PAST_ENTRIES_MAX,
   NOTICE_PAST_ENTRIES_MS,
   NOTICE_SENDERS_WINDOW_MS,
-} from "../../peer/limits.ts";
+} from "../limits.ts";
 import { encodeNotice } from "./notice.ts";
 
 export type OwnTask = Pick<

@@ -2,7 +2,7 @@ import type { MemberEvent } from "@waggle/gossip-swim";
 import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
-import { TASKS_CHECKED_MS } from "../../peer/limits.ts";
+import { TASKS_CHECKED_MS } from "../limits.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { Reachability, type ReachabilityOptions } from "./reachability.ts";
 import { LostNodes } from "./lost-nodes.ts";

@@ -1,4 +1,4 @@
-import type { Relay, RelayChange } from "@waggle/relay";
+import type { Changes, Listener, Relay, RelayChange } from "@waggle/relay";
 import { ExecutorError } from "@waggle/swarm-agent";
 import type { Agent, LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@waggle/swarm-agent";
 import {
@@ -17,19 +17,17 @@ import type { HostNetworkPort } from "../../base/platform.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
 import { LOOPBACK } from "../../base/ip-address.ts";
 import { PortConditions } from "./port-conditions.ts";
-import { type Overlay, PublishedPorts } from "../published-ports.ts";
-import { type LocalTask, Routes, type RoutesOptions } from "./relay-state.ts";
+import { type LocalTask, RelayState, type RelayStateOptions } from "./relay-state.ts";
 import { routeListenerId } from "./sites.ts";
 import { type Locate, numbersOf, portVariables, serviceVariables } from "./variables.ts";
 
 export interface NodeRelayOptions extends Pick<
-  RoutesOptions,
+  RelayStateOptions,
   "nodeId" | "hasOverlay" | "host" | "routePorts"
 > {
   readonly relay: Pick<Relay, "apply" | "replaceAll" | "problems" | "portOf" | "subscribe">;
   readonly conditions: Pick<Conditions, "set">;
   readonly ports: LocalPorts;
-  readonly overlay: Overlay;
   readonly probeTask?: HostNetworkPort["probeTask"];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -38,50 +36,48 @@ export interface NodeRelayOptions extends Pick<
 /** Carries through the relay all traffic that the overlay networks of this node cannot carry. */
 export class NodeRelay implements TaskRelay {
   readonly #options: NodeRelayOptions;
-  readonly #published: PublishedPorts;
   readonly #conditions: PortConditions;
   readonly #localTasks = new Map<string, LocalTask>();
   readonly #lost = new Set<string>();
   /** `undefined` before the first update. Until then, the relay keeps the state of the previous process. */
-  #routes: Routes | undefined;
+  #state: RelayState | undefined;
   #serviceAddedAtMs = -Infinity;
   #servesIpv6 = false;
 
   constructor(options: NodeRelayOptions) {
     this.#options = options;
-    this.#published = new PublishedPorts({
-      overlay: options.overlay,
-      applyToRelay: (change) => this.#apply(change),
-    });
     this.#conditions = new PortConditions(options.relay);
     options.relay.subscribe(() => this.#report());
   }
 
-  /** Applies an update from the managers, and passes the rest of it on to the overlay networks. */
-  update(update: NetworkUpdate): void {
+  /**
+   * Applies an update from the managers. Returns the changes of the published ports that need the relay. The relay gets
+   * those at once only if the update is complete, because the kernel may still serve them.
+   */
+  update(update: NetworkUpdate): Required<Changes<Listener>> {
     const { ports, relay } = this.#options;
-    const known = this.#routes?.index.services;
+    const known = this.#state?.index.services;
     if (update.changed.some(({ kind, id }) => kind === "endpoint" && known?.has(id) !== true))
       this.#serviceAddedAtMs = this.#options.clock.awake();
-    const routes = (update.complete ? undefined : this.#routes) ?? this.#newRoutes();
-    this.#routes = routes;
-    routes.update(update);
+    const state = (update.complete ? undefined : this.#state) ?? this.#newState();
+    this.#state = state;
+    state.update(update);
     // A task is a member until it has ended.
     const ids = update.complete
       ? ports.taskIds
       : update.removed.map((key) => key.replace("member/", ""));
-    const released = ids.filter((id) => !routes.index.members.has(id) && ports.release(id));
-    if (update.complete || released.length > 0) routes.setLinks(ports.links);
+    const released = ids.filter((id) => !state.index.members.has(id) && ports.release(id));
+    if (update.complete || released.length > 0) state.setLinks(ports.links);
     const {
       published,
       sites: { acmeThumbprint, ...ofSites },
       ...ofTasks
-    } = routes.take();
+    } = state.take();
     const change = { ...ofTasks, ...ofSites };
     if (update.complete) {
-      for (const id of this.#lost) if (!routes.index.membersOfNode.has(id)) this.#lost.delete(id);
+      for (const id of this.#lost) if (!state.index.membersOfNode.has(id)) this.#lost.delete(id);
       const listeners = [...change.listeners.put, ...published.put];
-      const state = {
+      const all = {
         listeners,
         targets: change.targets.put,
         peers: change.peers.put,
@@ -90,14 +86,14 @@ export class NodeRelay implements TaskRelay {
         acmeThumbprint,
       };
       this.#conditions.clear();
-      void this.#follow(relay.replaceAll(state), { listeners: { put: listeners } });
+      void this.#follow(relay.replaceAll(all), { listeners: { put: listeners } });
     } else if (
       acmeThumbprint !== undefined ||
       Object.values(change).some(({ put, remove }) => put.length + remove.length > 0)
     ) {
-      void this.#apply({ ...change, acmeThumbprint });
+      void this.apply({ ...change, acmeThumbprint });
     }
-    this.#published.update(update, published);
+    return published;
   }
 
   /** The ports for routes. Where the setting is 0, the one that the relay has chosen, while it is open. */
@@ -108,24 +104,23 @@ export class NodeRelay implements TaskRelay {
     return { http: portOf("http"), https: portOf("https") };
   }
 
-  /** From now on, also serves IPv6 clients of the ports that the kernel serves only for IPv4. */
-  serveIpv6(): void {
+  /** From now on, also serves IPv6 clients of the ports that the kernel serves only for IPv4. Returns as `update`. */
+  serveIpv6(): Required<Changes<Listener>> | undefined {
     this.#servesIpv6 = true;
-    if (this.#routes === undefined) return;
-    this.#routes.serveIpv6();
-    this.update({ complete: false, changed: [], removed: [] });
+    this.#state?.serveIpv6();
+    return this.#state && this.update({ complete: false, changed: [], removed: [] });
   }
 
   /** Call it when gossip detects that a node failed or returned. */
   nodeChanged(nodeId: string, isGone: boolean): void {
-    const routes = this.#routes;
-    if (routes === undefined || isGone === this.#lost.has(nodeId)) return;
-    if (isGone && !routes.index.membersOfNode.has(nodeId)) return;
+    const state = this.#state;
+    if (state === undefined || isGone === this.#lost.has(nodeId)) return;
+    if (isGone && !state.index.membersOfNode.has(nodeId)) return;
     if (isGone) this.#lost.add(nodeId);
     else this.#lost.delete(nodeId);
-    routes.nodeChanged(nodeId);
-    const { targets, peers } = routes.take();
-    void this.#apply({ targets, peers });
+    state.nodeChanged(nodeId);
+    const { targets, peers } = state.take();
+    void this.apply({ targets, peers });
   }
 
   /** Keeps track of this node's tasks, whose ports must get no traffic after their end. */
@@ -141,10 +136,10 @@ export class NodeRelay implements TaskRelay {
     const { container } = status;
     const pid = container?.containerId === taskId && container.pid > 0 ? container.pid : undefined;
     this.#localTasks.set(taskId, { hasEnded: hasEnded({ status }), pid });
-    if (this.#routes === undefined) return;
-    this.#routes.taskChanged(taskId);
-    const { targets } = this.#routes.take();
-    if (targets.put.length + targets.remove.length > 0) void this.#apply({ targets });
+    if (this.#state === undefined) return;
+    this.#state.taskChanged(taskId);
+    const { targets } = this.#state.take();
+    if (targets.put.length + targets.remove.length > 0) void this.apply({ targets });
   }
 
   async localPorts(task: Task): Promise<readonly LocalPort[]> {
@@ -159,7 +154,7 @@ export class NodeRelay implements TaskRelay {
   async variables(task: Task, { signal }: StepOptions): Promise<readonly string[]> {
     const networkIds = (task.spec.networks ?? []).map(({ networkId }) => networkId);
     if (networkIds.length > 0 && STACK_LABEL in task.service.labels) await this.#untilQuiet(signal);
-    const services = this.#routesWith(task).index.servicesByName(networkIds);
+    const services = this.#stateWith(task).index.servicesByName(networkIds);
     // Without networks, no name is that of a service.
     const variablesWith = (locate: Locate): string[] =>
       networkIds.length === 0 ? [] : serviceVariables(task, services, locate);
@@ -187,7 +182,7 @@ export class NodeRelay implements TaskRelay {
 
   /** Without this, an update would stop the old task before the new one accepts requests. */
   async whyNotReady({ id }: Task): Promise<string | undefined> {
-    for (const { port, address } of this.#routes?.routedAddressesOf(id) ?? []) {
+    for (const { port, address } of this.#state?.routedAddressesOf(id) ?? []) {
       try {
         await this.#options.probeTask?.(address);
       } catch {
@@ -203,11 +198,11 @@ export class NodeRelay implements TaskRelay {
       await sleep(this.#options.clock, TRAFFIC_DRAIN_MS, { signal });
   }
 
-  #newRoutes(): Routes {
+  #newState(): RelayState {
     const { nodeId, hasOverlay, host, routePorts, ports } = this.#options;
     const localPortOf = (taskId: string, port: number): number | undefined =>
       ports.portOf(taskId, port);
-    const routes = new Routes({
+    const state = new RelayState({
       nodeId,
       hasOverlay,
       host,
@@ -216,20 +211,20 @@ export class NodeRelay implements TaskRelay {
       localTaskOf: (taskId) => this.#localTasks.get(taskId),
       lost: this.#lost,
     });
-    if (this.#servesIpv6) routes.serveIpv6();
-    return routes;
+    if (this.#servesIpv6) state.serveIpv6();
+    return state;
   }
 
   /** After a restart, the agent continues its tasks before the managers have sent their networks. */
-  #routesWith({ id }: Task): Routes {
-    if (this.#routes?.index.members.has(id) === true) return this.#routes;
+  #stateWith({ id }: Task): RelayState {
+    if (this.#state?.index.members.has(id) === true) return this.#state;
     throw new ExecutorError("temporary", "the task's networks are not available on this node yet");
   }
 
   /** Resolves when the relay knows the ports. */
   async #reserve(task: Task, destinations: readonly Destination[]): Promise<Reservation> {
     const { ports } = this.#options;
-    this.#routesWith(task);
+    this.#stateWith(task);
     const reservation = await ports
       .reserve(task.id, numbersOf(task.targetPorts), destinations)
       .catch((cause: unknown) => {
@@ -238,12 +233,12 @@ export class NodeRelay implements TaskRelay {
         });
       });
     // The task may have ended meanwhile.
-    if (this.#routes?.index.members.has(task.id) !== true) ports.release(task.id);
-    const routes = this.#routesWith(task);
-    routes.setLinks(ports.links);
-    routes.taskChanged(task.id);
-    const { listeners, targets } = routes.take();
-    await this.#apply({ listeners, targets });
+    if (this.#state?.index.members.has(task.id) !== true) ports.release(task.id);
+    const state = this.#stateWith(task);
+    state.setLinks(ports.links);
+    state.taskChanged(task.id);
+    const { listeners, targets } = state.take();
+    await this.apply({ listeners, targets });
     return reservation;
   }
 
@@ -258,7 +253,8 @@ export class NodeRelay implements TaskRelay {
     }
   }
 
-  #apply(change: RelayChange): Promise<void> {
+  /** Resolves when this change and all earlier ones were applied or refused. */
+  apply(change: RelayChange): Promise<void> {
     return this.#follow(this.#options.relay.apply(change), change);
   }
 

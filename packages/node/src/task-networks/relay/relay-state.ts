@@ -16,7 +16,7 @@ export interface LocalTask {
   readonly pid: number | undefined;
 }
 
-export interface RoutesOptions {
+export interface RelayStateOptions {
   readonly nodeId: string;
   readonly hasOverlay: boolean;
   /** The address on which published ports listen. */
@@ -31,7 +31,7 @@ export interface RoutesOptions {
 }
 
 /** What has changed for the relay. */
-export interface RouteChanges {
+export interface RelayStateChanges {
   /** Listeners of links and routes. */
   readonly listeners: Required<Changes<Listener>>;
   readonly targets: Required<Changes<Target>>;
@@ -42,9 +42,9 @@ export interface RouteChanges {
 }
 
 /** Derives the state of this node's relay from the members and services of its networks. Does no I/O. */
-export class Routes {
+export class RelayState {
   readonly index = new NetworkIndex();
-  readonly #options: RoutesOptions;
+  readonly #options: RelayStateOptions;
   readonly #sites: Sites;
   readonly #plans = new Map<string, ServicePlan>();
   #links: readonly Link[] = [];
@@ -62,7 +62,7 @@ export class Routes {
   readonly #targets = new Declared<Target>();
   readonly #peers = new Declared<Peer>();
 
-  constructor(options: RoutesOptions) {
+  constructor(options: RelayStateOptions) {
     this.#options = options;
     this.#sites = new Sites(options);
   }
@@ -119,7 +119,7 @@ export class Routes {
   }
 
   /** The changes since the last call. The first call returns the complete state. */
-  take(): RouteChanges {
+  take(): RelayStateChanges {
     if (this.#areLinksStale) this.#resolveLinks();
     this.#replan();
     const isPublished = (publishedPort: number): boolean =>

@@ -7,10 +7,8 @@ import type { Identity } from "../../base/identity/identity.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { Disk, Platform } from "../../base/platform.ts";
 import { RELAY_PORT } from "../limits.ts";
-import type { NodeNetworks } from "../overlay/node-networks.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { NodeContext } from "../../base/context.ts";
-import { whenHostHasIpv6 } from "./ipv6-address.ts";
 import { openLocalPorts } from "./local-ports.ts";
 import { NodeRelay } from "./node-relay.ts";
 
@@ -21,6 +19,8 @@ export interface RunningRelay {
   readonly relay: Relay;
   /** Decides what the relay does. */
   readonly routing: NodeRelay;
+  /** The address on which published ports listen. */
+  readonly host: string;
   /** `keep: true` leaves the relay working for the next process. */
   close(options: { readonly keep: boolean }): Promise<void>;
 }
@@ -36,7 +36,7 @@ export async function startNodeRelay(
     routePorts,
   }: NodeContext,
   identity: IdentityStore,
-  networks: NodeNetworks,
+  hasOverlay: boolean,
 ): Promise<RunningRelay> {
   const { nodeId, listenAddress } = identity.current;
   const file = join(dataDirectory, PORTS_FILE);
@@ -51,7 +51,6 @@ export async function startNodeRelay(
     logger,
   });
   supplyCredentials(relay, identity, logger);
-  const hasOverlay = networks.drivers.length > 0;
   const host = publishedHost(platform, parseAddress(listenAddress).host);
   const routing = new NodeRelay({
     nodeId,
@@ -60,20 +59,16 @@ export async function startNodeRelay(
     routePorts: { http: routePorts?.http ?? 80, https: routePorts?.https ?? 443 },
     relay,
     ports,
-    overlay: networks,
     probeTask: platform.hostNetwork.probeTask,
     conditions,
     clock: platform.clock,
     logger,
   });
-  // On most hosts, this spares the relay's process.
-  const stopWatching =
-    hasOverlay && host === "::" ? whenHostHasIpv6(platform, () => routing.serveIpv6()) : undefined;
   return {
     relay,
     routing,
+    host,
     close: async (options) => {
-      stopWatching?.();
       await relay.close(options);
       conditions.set("relay", []);
       ports.close();

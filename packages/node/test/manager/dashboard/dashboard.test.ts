@@ -11,16 +11,13 @@ import type { LiveMessage } from "@waggle/node/dashboard";
 import { createEventHistory, type MonitoringPort } from "@waggle/engine-api";
 import { type Cluster, defaultClusterSpec, type SwarmStore } from "@waggle/swarm-state";
 import { describe, expect, onTestFinished, test } from "vitest";
-import {
-  type Dashboard,
-  type DashboardOptions,
-  openDashboard,
-} from "../../../src/manager/dashboard/dashboard.ts";
+import { type Dashboard, openDashboard } from "../../../src/manager/dashboard/dashboard.ts";
 import {
   BROWSER_CONNECTIONS_MAX,
   LIVE_STREAMS_MAX,
   ROWS_PER_TURN,
 } from "../../../src/manager/dashboard/limits.ts";
+import type { DashboardOptions } from "../../../src/manager/dashboard/options.ts";
 import { createLocalStore, nodeDraft, nodeId } from "../../support/local-store.ts";
 import { createSilentLogger } from "../../support/silent-logger.ts";
 

@@ -1,9 +1,12 @@
 import { createRandom, createScheduler } from "@waggle/simkit";
 import type { NetworkMember, TaskState } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
+import {
+  NOTICE_ENTRIES_ANNOUNCED_MAX,
+  NOTICE_PAST_ENTRIES_MAX,
+} from "../../../src/task-networks/limits.ts";
 import { decodeNotice, hashOfTask } from "../../../src/task-networks/readiness/notice.ts";
 import { OwnNotice, type OwnTask } from "../../../src/task-networks/readiness/own-notice.ts";
-import { NOTICE_ENTRIES_ANNOUNCED_MAX, NOTICE_PAST_ENTRIES_MAX } from "../../../src/peer/limits.ts";
 
 /** A node whose tasks `t0`, `t1`, … run and are ready. */
 function createNode(

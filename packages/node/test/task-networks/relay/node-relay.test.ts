@@ -33,7 +33,6 @@ function setup(failure?: Error) {
     host: "::",
     relay,
     ports: { taskIds: [], links: [], portOf: () => 20_000 } as unknown as LocalPorts,
-    overlay: { update: () => undefined, applied: () => Promise.resolve() },
     conditions: { set: (_, list) => (conditions = list) },
     logger: { warn: () => undefined } as unknown as Logger,
   });

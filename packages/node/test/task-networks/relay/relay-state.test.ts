@@ -2,15 +2,18 @@ import { createRandom } from "@waggle/simkit";
 import type { NetworkMember, NetworkService } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import type { Link } from "../../../src/task-networks/relay/local-ports.ts";
-import { type RouteChanges, Routes } from "../../../src/task-networks/relay/relay-state.ts";
+import {
+  type RelayStateChanges,
+  RelayState,
+} from "../../../src/task-networks/relay/relay-state.ts";
 import { member, relayed, service } from "./samples.ts";
 
 type Item = NetworkMember | NetworkService;
 
 const LINK: Link = { networkIds: ["back"], name: "web", port: 3000, localPort: 50_000 };
 
-function open(hasOverlay: boolean, changed: readonly Item[], lost = new Set<string>()): Routes {
-  const routes = new Routes({
+function open(hasOverlay: boolean, changed: readonly Item[], lost = new Set<string>()): RelayState {
+  const relayState = new RelayState({
     nodeId: "n1",
     hasOverlay,
     host: "::",
@@ -18,12 +21,12 @@ function open(hasOverlay: boolean, changed: readonly Item[], lost = new Set<stri
     lost,
     localPortOf: () => 40_000,
   });
-  routes.update({ changed, removed: [] });
-  return routes;
+  relayState.update({ changed, removed: [] });
+  return relayState;
 }
 
 /** Where each target leads. */
-function targetsOf({ targets }: RouteChanges): string[] {
+function targetsOf({ targets }: RelayStateChanges): string[] {
   return targets.put.map(({ peer, address }) => peer ?? `${address?.host}:${address?.port}`);
 }
 
@@ -42,39 +45,39 @@ test("it offers its own tasks when a node without overlay networks serves their 
 });
 
 test("it serves a port while a task has no address", () => {
-  const routes = open(true, [
+  const relayState = open(true, [
     service("web"),
     member("n1", "n1"),
     member("t2", "n2"),
     relayed("t3", "n3"),
   ]);
-  const changes = routes.take();
+  const changes = relayState.take();
   expect(changes.published.put).toMatchObject([{ port: 8080, pool: "web/tcp/3000" }]);
   expect(targetsOf(changes)).toEqual(["address-t2:3000", "n3"]);
-  routes.update({ changed: [], removed: ["member/t3"] });
-  expect(routes.take().published.remove).toEqual(["tcp/8080"]);
+  relayState.update({ changed: [], removed: ["member/t3"] });
+  expect(relayState.take().published.remove).toEqual(["tcp/8080"]);
 });
 
 test("tasks of a lost node leave the balancing, and return with it", () => {
   const lost = new Set<string>();
-  const routes = open(false, [service("web"), relayed("t1", "n1"), member("t2", "n2")], lost);
-  expect(targetsOf(routes.take())).toEqual(["127.0.0.1:40000", "n2"]);
+  const relayState = open(false, [service("web"), relayed("t1", "n1"), member("t2", "n2")], lost);
+  expect(targetsOf(relayState.take())).toEqual(["127.0.0.1:40000", "n2"]);
   for (const isLost of [true, false]) {
     if (isLost) lost.add("n2");
     else lost.clear();
-    routes.nodeChanged("n2");
-    const { targets, peers } = routes.take();
+    relayState.nodeChanged("n2");
+    const { targets, peers } = relayState.take();
     expect(targets.put).toMatchObject([{ peer: "n2", ready: !isLost }]);
     expect(peers.put).toMatchObject([{ id: "n2", lost: isLost }]);
   }
 });
 
 test("a link leads to a service that is created later", () => {
-  const routes = open(false, []);
-  routes.setLinks([LINK]);
-  expect(routes.take().listeners.put[0]).toMatchObject({ port: 50_000, pool: "/tcp/3000" });
-  routes.update({ changed: [service("web", { ports: [] }), relayed("t2", "n2")], removed: [] });
-  const changes = routes.take();
+  const relayState = open(false, []);
+  relayState.setLinks([LINK]);
+  expect(relayState.take().listeners.put[0]).toMatchObject({ port: 50_000, pool: "/tcp/3000" });
+  relayState.update({ changed: [service("web", { ports: [] }), relayed("t2", "n2")], removed: [] });
+  const changes = relayState.take();
   expect(changes.listeners.put[0]).toMatchObject({ port: 50_000, pool: "web/tcp/3000" });
   expect(targetsOf(changes)).toEqual(["n2"]);
 });
@@ -84,7 +87,7 @@ test.each([true, false])("changes add up to the complete state (overlay: %s)", (
   const pick = <T>(...values: readonly T[]): T =>
     values[Math.floor(random.next() * values.length)]!;
   const items = new Map<string, Item>();
-  const routes = open(hasOverlay, []);
+  const relayState = open(hasOverlay, []);
   const state = new Map<string, unknown>();
   for (let step = 0; step < 2_000; step++) {
     const [id, nodeId] = pick(["n1", "n1"], ["n2", "n2"], ["t1", "n1"], ["t2", "n2"], ["t3", "n2"]);
@@ -97,16 +100,18 @@ test.each([true, false])("changes add up to the complete state (overlay: %s)", (
     const isRemoved = pick(true, false, false);
     if (isRemoved) items.delete(key);
     else items.set(key, item);
-    routes.update(isRemoved ? { changed: [], removed: [key] } : { changed: [item], removed: [] });
+    relayState.update(
+      isRemoved ? { changed: [], removed: [key] } : { changed: [item], removed: [] },
+    );
     const links = pick([], [LINK]);
-    routes.setLinks(links);
+    relayState.setLinks(links);
     const fresh = open(hasOverlay, [...items.values()]);
     fresh.setLinks(links);
-    expect(applyTo(state, routes.take())).toEqual(applyTo(new Map(), fresh.take()));
+    expect(applyTo(state, relayState.take())).toEqual(applyTo(new Map(), fresh.take()));
   }
 });
 
-function applyTo(state: Map<string, unknown>, changes: RouteChanges): Map<string, unknown> {
+function applyTo(state: Map<string, unknown>, changes: RelayStateChanges): Map<string, unknown> {
   for (const kind of ["listeners", "targets", "peers", "published"] as const) {
     for (const id of changes[kind].remove) state.delete(`${kind} ${id}`);
     for (const item of changes[kind].put) state.set(`${kind} ${item.id}`, item);

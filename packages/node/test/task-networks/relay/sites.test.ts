@@ -1,6 +1,6 @@
 import type { Site } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { Routes } from "../../../src/task-networks/relay/relay-state.ts";
+import { RelayState } from "../../../src/task-networks/relay/relay-state.ts";
 import { member, relayed, service } from "./samples.ts";
 
 const WEB = { ...service("web"), ports: [], routedPorts: [3000] };
@@ -26,10 +26,10 @@ function open() {
     routePorts,
     lost: new Set<string>(),
   };
-  const routes = new Routes({ ...options, localPortOf: () => undefined });
-  return (update: Partial<Parameters<Routes["update"]>[0]>) => {
-    routes.update({ changed: [], removed: [], ...update });
-    return routes.take();
+  const state = new RelayState({ ...options, localPortOf: () => undefined });
+  return (update: Partial<Parameters<RelayState["update"]>[0]>) => {
+    state.update({ changed: [], removed: [], ...update });
+    return state.take();
   };
 }
 

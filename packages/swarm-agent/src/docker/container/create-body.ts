@@ -1,31 +1,16 @@
 import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL, macOf } from "@waggle/swarm-state";
 import type { HealthCheck, Labels, Task } from "@waggle/swarm-state";
 import { resourceVariables } from "../../internal/resource-variables.ts";
-import { expanderOf, taskNameOf, type TemplateNode } from "../../internal/templates.ts";
-import type { TaskNetwork } from "../../task-networks.ts";
-import type { LocalPort } from "../../task-relay.ts";
-import type { MountedFile } from "../files/task-files.ts";
+import { expanderOf, taskNameOf } from "../../internal/templates.ts";
 import { engineImageName } from "../images/stored-images.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import { inOrder } from "../../internal/task-networks.ts";
 import { endpointsAtCreation, endpointsOf } from "./endpoints.ts";
 import { graceSecondsOf } from "./grace-period.ts";
-import { hostConfigOf } from "./host-config.ts";
+import { type ContainerPlan, hostConfigOf } from "./host-config.ts";
 import { portKey } from "./ports.ts";
 
 const NANOSECONDS_PER_MILLISECOND = 1_000_000;
-
-/** Everything that is needed to create a container. */
-export interface ContainerPlan {
-  readonly task: Task;
-  readonly node: TemplateNode;
-  readonly networks: readonly TaskNetwork[];
-  /** Ports that only the node's relay uses. Default: none. */
-  readonly localPorts?: readonly LocalPort[];
-  readonly files: readonly MountedFile[];
-  /** Minor version of the Engine's API: 41 means 1.41. */
-  readonly apiMinor: number;
-}
 
 /**
  * The body of `POST /containers/create`. Values that the spec does not set are omitted, so that the defaults of image

@@ -5,8 +5,9 @@ import type { Container } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
 import { isRefusal } from "../engine/errors.ts";
 import { TASK_LABEL } from "../labels.ts";
-import { type ContainerPlan, createBodyOf } from "./create-body.ts";
+import { createBodyOf } from "./create-body.ts";
 import { endpointsOf } from "./endpoints.ts";
+import type { ContainerPlan } from "./host-config.ts";
 
 /**
  * Creates the task's container if it does not exist, and connects it to all of its networks.

@@ -1,9 +1,24 @@
-import type { Privileges } from "@waggle/swarm-state";
-import type { ContainerPlan } from "./create-body.ts";
+import type { Privileges, Task } from "@waggle/swarm-state";
+import type { TemplateNode } from "../../internal/templates.ts";
+import type { TaskNetwork } from "../../task-networks.ts";
+import type { LocalPort } from "../../task-relay.ts";
+import type { MountedFile } from "../files/task-files.ts";
 import { inOrder } from "../../internal/task-networks.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import { mountsOf } from "./mounts.ts";
 import { portKey } from "./ports.ts";
+
+/** Everything that is needed to create a container. */
+export interface ContainerPlan {
+  readonly task: Task;
+  readonly node: TemplateNode;
+  readonly networks: readonly TaskNetwork[];
+  /** Ports that only the node's relay uses. Default: none. */
+  readonly localPorts?: readonly LocalPort[];
+  readonly files: readonly MountedFile[];
+  /** Minor version of the Engine's API: 41 means 1.41. */
+  readonly apiMinor: number;
+}
 
 /** The `HostConfig` of a new container. `expand` replaces placeholders. */
 export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => string): object {

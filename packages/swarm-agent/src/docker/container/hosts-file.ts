@@ -9,8 +9,8 @@ import type { TaskNetwork } from "../../task-networks.ts";
 import { inspectContainer } from "../engine/containers.ts";
 import { EngineError } from "../engine/errors.ts";
 import type { ExecutorParts } from "../parts.ts";
-import type { ContainerPlan } from "./create-body.ts";
 import { provideContainer } from "./create-container.ts";
+import type { ContainerPlan } from "./host-config.ts";
 
 const HOSTS_FILE = "/etc/hosts";
 

@@ -9,7 +9,7 @@ import type { MountedFile } from "../files/task-files.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { provideSubpaths } from "../subpaths/subpaths.ts";
 import { checkRequiredVolumes } from "../volumes/required.ts";
-import type { ContainerPlan } from "./create-body.ts";
+import type { ContainerPlan } from "./host-config.ts";
 import { withoutNdots, writeResolverFile } from "./ndots.ts";
 import { checkEngineVersion } from "./required-version.ts";
 

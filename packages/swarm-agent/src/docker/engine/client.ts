@@ -25,6 +25,12 @@ export interface CallOptions extends Omit<SendOptions, "signal" | "inTurn"> {
   readonly timeoutMs?: number | undefined;
 }
 
+/** What most parts of the executor need to work with its Engine. */
+export interface EngineContext {
+  readonly engine: EngineClient;
+  readonly clock: AgentClock;
+}
+
 /** Calls the API of a Docker Engine, in the newest version that both sides support. */
 export class EngineClient {
   readonly starts: StartQueue;

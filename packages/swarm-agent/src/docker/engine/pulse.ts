@@ -1,12 +1,12 @@
 import { repeat } from "../../internal/repeat.ts";
 import { ENGINE_SILENCE_MS, PING_INTERVAL_MS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { EngineContext } from "./client.ts";
 import { EngineError } from "./errors.ts";
 
 export const SILENT: string =
   "the Docker Engine has not answered" + ` for ${ENGINE_SILENCE_MS / 1000} s: restart it`;
 
-export interface PulseOptions extends Pick<ExecutorParts, "engine" | "clock"> {
+export interface PulseOptions extends EngineContext {
   readonly signal: AbortSignal;
   readonly onChange: (isSilent: boolean) => void;
 }

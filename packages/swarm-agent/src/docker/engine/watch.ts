@@ -1,3 +1,4 @@
+import type { AgentLogger } from "../../events.ts";
 import { delay } from "../../internal/delay.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
 import { repeat } from "../../internal/repeat.ts";
@@ -11,7 +12,7 @@ import {
   RECONNECT_MS_MIN,
   STARTED_CHECK_MS,
 } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { EngineContext } from "./client.ts";
 import { listContainers } from "./containers.ts";
 import { type EngineInfo, readEngineInfo } from "./info.ts";
 import { at, textAt } from "./json.ts";
@@ -25,7 +26,8 @@ export type ContainerChange =
   | { readonly type: "signalled" }
   | { readonly type: "died"; readonly exitCode: number };
 
-export interface EngineWatchOptions extends Pick<ExecutorParts, "engine" | "clock" | "logger"> {
+export interface EngineWatchOptions extends EngineContext {
+  readonly logger: AgentLogger;
   readonly nodeId: string;
 }
 

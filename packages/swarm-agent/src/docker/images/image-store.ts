@@ -1,15 +1,15 @@
 import { storedImageDigest } from "@waggle/swarm-state";
+import type { AgentLogger } from "../../events.ts";
 import type { StepOptions } from "../../executor.ts";
 import { orAborted } from "../../internal/or-aborted.ts";
 import { textOf } from "../../internal/text.ts";
 import { EngineError, toStepError } from "../engine/errors.ts";
 import { PRUNE_AGE_HOURS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
 import { type ImageName, imagePath, parseImageName } from "./image-name.ts";
 import { pullImage } from "./pull-image.ts";
 import { engineImageName, StoredImages, type StoredImagesOptions } from "./stored-images.ts";
 
-export type ImageStoreOptions = StoredImagesOptions & Pick<ExecutorParts, "logger">;
+export type ImageStoreOptions = StoredImagesOptions & { readonly logger: AgentLogger };
 
 interface Pull {
   readonly done: Promise<void>;

@@ -1,15 +1,15 @@
 import type { AgentTimer } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
+import type { EngineContext } from "../engine/client.ts";
 import { EngineError } from "../engine/errors.ts";
 import { jsonLines } from "../engine/json-lines.ts";
 import { at, textAt } from "../engine/json.ts";
 import { PULL_SILENCE_MS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
 import type { ImageName } from "./image-name.ts";
 import { createReporter } from "./pull-progress.ts";
 
-export interface PullOptions extends Pick<ExecutorParts, "engine" | "clock"> {
+export interface PullOptions extends EngineContext {
   readonly name: ImageName;
   /** The header `X-Registry-Auth`. Empty: none. */
   readonly registryAuth: string;

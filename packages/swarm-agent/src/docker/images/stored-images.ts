@@ -2,16 +2,16 @@ import { STORED_IMAGE_HOST, storedImageDigest } from "@waggle/swarm-state";
 import type { ArtifactSource } from "../../artifacts.ts";
 import { ExecutorError } from "../../errors.ts";
 import { textOf } from "../../internal/text.ts";
+import type { EngineContext } from "../engine/client.ts";
 import { listAt, textAt } from "../engine/json.ts";
 import { STORED_IMAGE_KEEP_MS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
 import { imagePath, parseImageName } from "./image-name.ts";
 import { pullImage, type PullOptions } from "./pull-image.ts";
 
 /** The errors for a damaged blob, in the classic image store and in that of containerd. */
 const DIGEST_MISMATCH = /verification failed for digest|unexpected commit digest/;
 
-export interface StoredImagesOptions extends Pick<ExecutorParts, "engine" | "clock"> {
+export interface StoredImagesOptions extends EngineContext {
   readonly artifacts?: ArtifactSource | undefined;
 }
 

@@ -2,19 +2,22 @@ import { createHash } from "node:crypto";
 import { chmod, chown, link, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
+import type { AgentClock } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
 import { repeat } from "../../internal/repeat.ts";
 import { textOf } from "../../internal/text.ts";
 import type { Container } from "../engine/container.ts";
+import type { TaskFiles } from "../files/task-files.ts";
 import { STEADY_SOCKET_CHECK_MS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
 import { replaceSocket, wantsBareEngine } from "./socket-mounts.ts";
 import { isDead, provideSteadySocket } from "./steady-socket.ts";
 
 const NAME = /\/api-\w+\.sock$/;
 
-export interface TaskSocketsOptions extends Pick<ExecutorParts, "files" | "clock"> {
+export interface TaskSocketsOptions {
+  readonly files: TaskFiles;
+  readonly clock: AgentClock;
   readonly engineSocket: string;
   /** Connections go to the first. Empty: containers get what they mount. */
   readonly apiSockets: readonly string[];

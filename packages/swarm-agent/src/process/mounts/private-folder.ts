@@ -1,14 +1,25 @@
 import { createHash } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { StepOptions } from "../../executor.ts";
+import type { Task } from "@waggle/swarm-state";
+import type { FileContents, StepOptions } from "../../executor.ts";
 import { referencedFiles } from "../../files/file-references.ts";
 import { createMemoryFolder, isOwnFolder, memoryFolders } from "../../files/memory-folder.ts";
 import { readContent } from "../../files/read-content.ts";
 import { writeOwned } from "../../files/write-owned.ts";
 import { failAs } from "../../internal/failures.ts";
+import type { TemplateNode } from "../../internal/templates.ts";
 import type { TaskFiles } from "../task-files.ts";
-import type { ProcessMountsOptions } from "./process-mounts.ts";
+
+export interface PrivateFolderOptions {
+  readonly task: Task;
+  readonly node: TemplateNode;
+  readonly files: TaskFiles;
+  /** `undefined`: refuse tasks with secrets or configs. */
+  readonly contents: FileContents | undefined;
+  /** Finds the id of the task's user, if a node that runs as root was given one. A mount namespace does not need it. */
+  readonly reader?: (() => Promise<number>) | undefined;
+}
 
 /**
  * Returns the folder for the secrets and configs of a task without a mount namespace, and creates it if needed. Only the
@@ -18,7 +29,7 @@ import type { ProcessMountsOptions } from "./process-mounts.ts";
 export async function providePrivateFolder({
   files,
   reader,
-}: Pick<ProcessMountsOptions, "files" | "reader">): Promise<string> {
+}: Pick<PrivateFolderOptions, "files" | "reader">): Promise<string> {
   if (process.platform === "linux")
     return createMemoryFolder(inMemory(files), reader === undefined ? 0o700 : 0o711);
   // macOS has no file system in memory.
@@ -29,7 +40,7 @@ export async function providePrivateFolder({
 
 /** Writes each secret and config to its target below the folder. @throws ExecutorError `temporary`, `spec-unsupported`. */
 export async function fillPrivateFolder(
-  options: ProcessMountsOptions,
+  options: PrivateFolderOptions,
   step: StepOptions,
 ): Promise<void> {
   const { task, node, contents } = options;

@@ -1,12 +1,16 @@
 import { join, resolve } from "node:path";
-import { processFeaturesOf, type Task } from "@waggle/swarm-state";
-import type { FileContents, StepOptions } from "../../executor.ts";
+import { processFeaturesOf } from "@waggle/swarm-state";
+import type { StepOptions } from "../../executor.ts";
 import { SECRETS_FOLDER, referencedFiles } from "../../files/file-references.ts";
-import { expanderOf, type TemplateNode } from "../../internal/templates.ts";
+import { expanderOf } from "../../internal/templates.ts";
 import { resolveCommand } from "../command.ts";
 import { NAMESPACE_FD } from "../shim.ts";
-import type { TaskFiles } from "../task-files.ts";
-import { fillPrivateFolder, providePrivateFolder, removePrivateFolder } from "./private-folder.ts";
+import {
+  fillPrivateFolder,
+  type PrivateFolderOptions,
+  providePrivateFolder,
+  removePrivateFolder,
+} from "./private-folder.ts";
 
 /**
  * Arguments: the program `nsenter`, the task's folder, `needed` or `optional`, the command. The task's shell keeps the
@@ -37,16 +41,9 @@ export interface ProcessMounts {
   remove(): Promise<void>;
 }
 
-export interface ProcessMountsOptions {
-  readonly task: Task;
-  readonly node: TemplateNode;
-  readonly files: TaskFiles;
-  /** `undefined`: refuse tasks with secrets or configs. */
-  readonly contents: FileContents | undefined;
+export interface ProcessMountsOptions extends PrivateFolderOptions {
   /** Whether the node can create mount namespaces. */
   readonly mayMount: boolean;
-  /** Finds the id of the task's user, if a node that runs as root was given one. Only needed without `mayMount`. */
-  readonly reader?: (() => Promise<number>) | undefined;
   /** The task's own host name, for its `/etc/hosts`. Needs `mayMount`. Default: none. */
   readonly hostname?: string;
   /** Where to find `nsenter`, `unshare` and `mount`, in the format of `PATH`. */

@@ -1,0 +1,18 @@
+import type { EventsPort, MonitoringPort } from "@waggle/engine-api";
+import type { SwarmStore } from "@waggle/swarm-state";
+import type { Logger } from "../../base/logger.ts";
+import type { DashboardSettings } from "../../base/settings.ts";
+
+/** What the dashboard reads from its manager. */
+export interface DashboardSource {
+  readonly store: Pick<SwarmStore, "view" | "subscribe">;
+  readonly monitor: MonitoringPort & { readonly events: Pick<EventsPort, "history"> };
+  /** The node id of the leader. */
+  leaderId(): string | undefined;
+}
+
+export interface DashboardOptions extends DashboardSettings {
+  readonly nodeId: string;
+  readonly manager: DashboardSource;
+  readonly logger: Logger;
+}

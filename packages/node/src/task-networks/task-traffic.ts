@@ -1,0 +1,123 @@
+import { isIPv6 } from "node:net";
+import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
+import { parseAddress } from "@waggle/transport";
+import type { HostAddress } from "../base/addresses.ts";
+import type { NodeContext } from "../base/context.ts";
+import type { IdentityStore } from "../base/identity/identity-store.ts";
+import { isOwnDevice } from "../base/own-device.ts";
+import type { Platform } from "../base/platform.ts";
+import { IPV6_ADDRESS_CHECK_MS } from "./limits.ts";
+import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";
+import { PublishedPorts } from "./published-ports.ts";
+import { Readiness, type ReadinessOptions } from "./readiness/readiness.ts";
+import { type RunningRelay, startNodeRelay } from "./relay/start-node-relay.ts";
+
+/**
+ * The way of each network update through a node. First, readiness decides which tasks get traffic. Then each port goes
+ * to the kernel's overlay networks, or to the relay if the kernel cannot serve it.
+ */
+export class TaskTraffic {
+  /** `undefined` before `open`. */
+  networks: NodeNetworks | undefined;
+  /** `undefined` before `open`. */
+  relay: RunningRelay | undefined;
+  readonly #context: NodeContext;
+  readonly #identity: IdentityStore;
+  readonly #readiness: Readiness;
+  #ports: PublishedPorts | undefined;
+  #stopIpv6Watch: (() => void) | undefined;
+
+  /** Create it right after the start of gossip, so that it sees the notices of all nodes. */
+  constructor(
+    context: NodeContext,
+    identity: IdentityStore,
+    options: Pick<ReadinessOptions, "gossip" | "isResumed">,
+  ) {
+    this.#context = context;
+    this.#identity = identity;
+    this.#readiness = new Readiness({
+      ...options,
+      nodeId: identity.current.nodeId,
+      onUpdate: (update) => this.#distribute(update),
+      onNode: (nodeId, isLost) => this.relay?.routing.nodeChanged(nodeId, isLost),
+      onHost: (host, isLost) => this.networks?.hostChanged(host, isLost),
+      clock: context.platform.clock,
+      random: context.platform.random.next,
+    });
+  }
+
+  /** Opens the overlay networks and the relay. Call `close` also if it fails. */
+  async open(storesSecrets: boolean): Promise<{ networks: NodeNetworks; relay: RunningRelay }> {
+    const context = this.#context;
+    const { nodeId, advertiseAddress, trust } = this.#identity.current;
+    const networks = (this.networks = await openNodeNetworks({
+      ...context,
+      nodeId,
+      address: parseAddress(advertiseAddress).host,
+      dataPathPort: trust?.dataPathPort,
+      storesSecrets,
+    }));
+    const hasOverlay = networks.drivers.length > 0;
+    const relay = (this.relay = await startNodeRelay(context, this.#identity, hasOverlay));
+    const ports = (this.#ports = new PublishedPorts({
+      overlay: networks,
+      applyToRelay: (change) => relay.routing.apply(change),
+    }));
+    // Most hosts have no IPv6 address, and then need no process for the relay.
+    if (hasOverlay && relay.host === "::")
+      this.#stopIpv6Watch = whenHostHasIpv6(context.platform, () => {
+        const published = relay.routing.serveIpv6();
+        if (published) ports.update({ complete: false, changed: [], removed: [] }, published);
+      });
+    return { networks, relay };
+  }
+
+  /** Takes an update from the managers. */
+  update(update: NetworkUpdate): void {
+    this.#readiness.update(update);
+  }
+
+  /** Call it with each event of the agent, also during its start. */
+  agentChanged(event: AgentEvent): void {
+    this.#readiness.agentChanged(event);
+  }
+
+  /** Call it when the agent has started. */
+  follow(agent: Agent): void {
+    this.#readiness.follow(agent);
+    this.relay?.routing.follow(agent);
+  }
+
+  /** `keep: true` leaves the networks and the relay working for the next process. */
+  async close(options: { readonly keep: boolean }): Promise<void> {
+    this.#readiness.stop();
+    this.#stopIpv6Watch?.();
+    await this.relay?.close(options);
+    await this.networks?.close(options);
+  }
+
+  #distribute(update: NetworkUpdate): void {
+    const published = this.relay?.routing.update(update);
+    if (published) this.#ports?.update(update, published);
+  }
+}
+
+/**
+ * Calls `onFound` once, as soon as this host has an IPv6 address that other networks can reach. That may be at once, or
+ * only after a router has advertised one. Returns a cancel function.
+ */
+function whenHostHasIpv6({ network, clock }: Platform, onFound: () => void): () => void {
+  let cancel: (() => void) | undefined;
+  const check = (): void => {
+    if (network.addresses().some(isReachableIpv6)) onFound();
+    else cancel = clock.setTimer(IPV6_ADDRESS_CHECK_MS, check, { ref: false });
+  };
+  check();
+  return () => cancel?.();
+}
+
+/** Link-local addresses do not count. Nor do those on loopback, or in the swarm's own networks. */
+function isReachableIpv6({ interfaceName, address }: HostAddress): boolean {
+  const isInternal = /^lo\d*$/.test(interfaceName) || isOwnDevice(interfaceName);
+  return isIPv6(address) && !/^fe80:/i.test(address) && !isInternal;
+}
