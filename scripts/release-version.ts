@@ -4,8 +4,8 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
-import { findFiles } from "./find-files.ts";
 import { UNRELEASED } from "./release/changelog.ts";
+import { findChangesets, findSharedChangesets } from "./release/changesets.ts";
 import {
   findIncludedPackages,
   type PlannedRelease,
@@ -31,9 +31,14 @@ function planReleases(): readonly PlannedRelease[] {
   }
 }
 
-if (findFiles(join(root, ".changeset"), /\.md$/).length === 0) {
+if (findChangesets(root).length === 0) {
   console.log("No changeset waits, so all versions stay.");
   process.exit(0);
+}
+const shared = findSharedChangesets(root);
+if (shared.length > 0) {
+  console.error([...shared, "Nothing was changed."].join("\n"));
+  process.exit(1);
 }
 let plan = planReleases();
 const unannounced = plan
