@@ -4,11 +4,11 @@ import { open, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Client } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
-import { readText } from "../cli/read-file.ts";
+import { readText } from "../io/read-file.ts";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
 import { systemDisk } from "@waggle/node/host";
 import { checkBackup, formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
-import { writeWhole } from "../write-whole.ts";
+import { writeWhole } from "../../../../packages/client/src/contexts/write-whole.ts";
 
 const KEY_BYTES = 32;
 

@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import type { Client, NodeSpecJson, RestoreJson } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
 import { readKey } from "../cli/commands/autolock.ts";
-import { type Format, ago, renderJson } from "../cli/output.ts";
+import { type Format, ago, renderJson } from "../io/output.ts";
 import { codeOf, NodeError } from "../errors.ts";
 import {
   type BackupHeader,

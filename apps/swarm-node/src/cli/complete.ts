@@ -1,9 +1,9 @@
 import { type Client, createClient } from "@waggle/client";
 import type { Command, Option } from "commander";
 import { COMPLETION_SSH_TIMEOUT_MS, COMPLETION_TIMEOUT_MS } from "../limits.ts";
-import { LOCAL, readContexts } from "../remote/contexts.ts";
-import { createRemoteClient } from "../remote/managers.ts";
-import { machinesOf } from "../remote/with-machines.ts";
+import { LOCAL, readContexts } from "../../../../packages/client/src/contexts/store.ts";
+import { createRemoteClient } from "../../../../packages/client/src/contexts/managers.ts";
+import { machinesOf } from "../../../../packages/client/src/contexts/with-machines.ts";
 import { type CliIo, clientSocketPath, selectContext } from "./context.ts";
 import { splitWords } from "./split-words.ts";
 

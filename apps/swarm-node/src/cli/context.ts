@@ -5,9 +5,9 @@ import { type Client, ClientError, createClient, isClientError } from "@waggle/c
 import { Command, InvalidArgumentError } from "commander";
 import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { codeOf, messageOf } from "../errors.ts";
-import { type Context, currentName, findContext } from "../remote/contexts.ts";
+import { type Context, currentName, findContext } from "../../../../packages/client/src/contexts/store.ts";
 import { awaitStartingNode } from "./await-starting-node.ts";
-import { variable } from "./variable.ts";
+import { variable } from "../io/variable.ts";
 
 /** Streams and environment of the command line. Tests pass their own. */
 export interface CliIo {
@@ -127,7 +127,7 @@ export async function withClient<T>(
   const context = selectContext(options, io);
   try {
     if (context === undefined) return await withLocalClient(options, io, use);
-    const { withContext } = await import("../remote/with-machines.ts");
+    const { withContext } = await import("../../../../packages/client/src/contexts/with-machines.ts");
     return await withContext(context, io, use);
   } catch (error) {
     if (!io.signal.aborted || !isClientError(error) || error.code !== "interrupted") throw error;

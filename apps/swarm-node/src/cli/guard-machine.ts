@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from "commander";
-import { type Context, isUserContext, LOCAL } from "../remote/contexts.ts";
+import { type Context, isUserContext, LOCAL } from "../../../../packages/client/src/contexts/store.ts";
 import { type CliIo, type GlobalOptions, selectContext } from "./context.ts";
 
 /** Commands that always act on this machine. */

@@ -8,7 +8,7 @@ import {
 import { Option } from "commander";
 import { collectFilters } from "./arguments.ts";
 import type { CliCommand, CliIo } from "./context.ts";
-import { type FormatOptions, formatOption, renderJson } from "./output.ts";
+import { type FormatOptions, formatOption, renderJson } from "../io/output.ts";
 
 /** How commands identify a service, secret, config or network. */
 export const OBJECT_NAME = "name, id, or unique start of an id";

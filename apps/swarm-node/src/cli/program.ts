@@ -32,7 +32,7 @@ import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand, type CliIo } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
 import { FIRST_STEPS, helpConfiguration } from "./help.ts";
-import { jsonOption } from "./output.ts";
+import { jsonOption } from "../io/output.ts";
 import { suggestCommand } from "./suggest-command.ts";
 import { VERSION } from "../version.ts";
 

@@ -2,8 +2,8 @@ import { resolve } from "node:path";
 import type { FileSystem, Notice, Project } from "@waggle/compose";
 import type { Command } from "commander";
 import type { CliIo } from "./context.ts";
-import { collect, oneLine } from "./output.ts";
-import { readBytes } from "./read-file.ts";
+import { collect, oneLine } from "../io/output.ts";
+import { readBytes } from "../io/read-file.ts";
 
 /** The options that select a Compose project. */
 export interface ProjectOptions {

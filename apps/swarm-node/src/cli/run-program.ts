@@ -1,7 +1,7 @@
 import { isatty } from "node:tty";
 import { isClientError } from "@waggle/client";
 import { CommanderError, InvalidArgumentError } from "commander";
-import { useCliTerms } from "./cli-terms.ts";
+import { useCliTerms } from "../io/cli-terms.ts";
 import { confirm } from "./confirm.ts";
 import { createProgram } from "./program.ts";
 import { isUnanswered } from "./unanswered.ts";

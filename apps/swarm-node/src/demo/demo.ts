@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { formSwarm, LocalNode } from "@waggle/local-swarm";
-import { useCliTerms } from "../cli/cli-terms.ts";
+import { useCliTerms } from "../io/cli-terms.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { USUAL_ENGINE_SOCKET } from "@waggle/node/host";
 import { cleanUpRun } from "./clean-up.ts";

@@ -1,4 +1,4 @@
-import { renderTable, shortId } from "../cli/output.ts";
+import { renderTable, shortId } from "../io/output.ts";
 import type { DemoIo } from "./demo.ts";
 import type { SwarmSnapshot } from "./snapshot.ts";
 

@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
 import type { Client, NodeJson, PortJson, ServiceJson } from "@waggle/client";
 import { STACK_LABEL } from "@waggle/swarm-state";
-import { counted, oneLine } from "../cli/output.ts";
+import { counted, oneLine } from "../io/output.ts";
 import { servicesOfStack } from "./stack-services.ts";
 
 /** Ports on which programs usually speak HTTP. Others are printed without a scheme. */

@@ -1,7 +1,7 @@
 import { userInfo } from "node:os";
 import type { Client, DeployRequestJson } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
-import { printWarnings } from "../cli/output.ts";
+import { printWarnings } from "../io/output.ts";
 import { describeAddresses } from "./addresses.ts";
 import type { ProjectData } from "./folders/project-data.ts";
 import { followRevision } from "./follow.ts";

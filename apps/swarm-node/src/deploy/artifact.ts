@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import type { BlobReference } from "@waggle/swarm-state";
-import { sizeText } from "../cli/output.ts";
+import { sizeText } from "../io/output.ts";
 import type { Shipment } from "./shipment.ts";
 
 const MANIFEST_TYPE = "application/vnd.oci.image.manifest.v1+json";

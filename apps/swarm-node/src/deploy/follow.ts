@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, RevisionFailureJson, RevisionJson, StackJson } from "@waggle/client";
-import { useCliTerms } from "../cli/cli-terms.ts";
+import { useCliTerms } from "../io/cli-terms.ts";
 import { renderFindings } from "../cli/commands/explain.ts";
 import type { CliIo } from "../cli/context.ts";
-import { oneLine } from "../cli/output.ts";
+import { oneLine } from "../io/output.ts";
 import { messageOf } from "../errors.ts";
 import {
   DEPLOY_EXPLAIN_AFTER_MS,

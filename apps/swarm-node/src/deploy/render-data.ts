@@ -1,5 +1,5 @@
 import type { Client, StackDataJson, StackPlanJson } from "@waggle/client";
-import { oneLine, sizeText } from "../cli/output.ts";
+import { oneLine, sizeText } from "../io/output.ts";
 import type { FolderPlan } from "./folders/project-data.ts";
 
 /** The plan's section on data: each place, its node, and whether it starts empty. */

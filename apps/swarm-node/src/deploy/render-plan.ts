@@ -1,5 +1,5 @@
 import type { StackChangeJson, StackPlanJson } from "@waggle/client";
-import { counted, oneLine } from "../cli/output.ts";
+import { counted, oneLine } from "../io/output.ts";
 
 const SIGNS = { create: "+", update: "~", remove: "-", run: ">" } as const;
 

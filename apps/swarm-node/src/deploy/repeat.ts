@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ClientError, isClientError } from "@waggle/client";
-import { useCliTerms } from "../cli/cli-terms.ts";
+import { useCliTerms } from "../io/cli-terms.ts";
 import type { CliIo } from "../cli/context.ts";
 import { isUnanswered } from "../cli/unanswered.ts";
 import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "../limits.ts";

@@ -1,7 +1,7 @@
 import { type Client, type DeployRequestJson, isClientError } from "@waggle/client";
 import type { RevisionJson, StackPlanJson } from "@waggle/client";
 import type { CliIo } from "../cli/context.ts";
-import { oneLine } from "../cli/output.ts";
+import { oneLine } from "../io/output.ts";
 import { createWatch } from "./follow.ts";
 import { repeatWhileDown } from "./repeat.ts";
 

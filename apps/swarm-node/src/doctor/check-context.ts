@@ -1,8 +1,8 @@
 import type { Finding } from "@waggle/node/host";
 import type { CliIo } from "../cli/context.ts";
 import { messageOf } from "../errors.ts";
-import type { SshContext } from "../remote/contexts.ts";
-import { quote, Ssh, withSwarmNode } from "../remote/ssh.ts";
+import type { SshContext } from "../../../../packages/client/src/contexts/store.ts";
+import { quote, Ssh, withSwarmNode } from "../../../../packages/client/src/contexts/ssh.ts";
 
 /** Only root can check the files and the firewall of root's node. */
 const AS_OWNER =

@@ -4,10 +4,10 @@ import type { Finding } from "@waggle/node/host";
 import { describeUser } from "../cli/commands/user.ts";
 import type { CliIo } from "../cli/context.ts";
 import { messageOf } from "../errors.ts";
-import { credentialsFolder, type UserContext } from "../remote/contexts.ts";
-import { CREDENTIAL_FILES } from "../remote/credentials.ts";
-import type { Machine } from "../remote/machine.ts";
-import { machinesOf, withMachines } from "../remote/with-machines.ts";
+import { credentialsFolder, type UserContext } from "../../../../packages/client/src/contexts/store.ts";
+import { CREDENTIAL_FILES } from "../../../../packages/client/src/contexts/credentials.ts";
+import type { Machine } from "../../../../packages/client/src/contexts/machine.ts";
+import { machinesOf, withMachines } from "../../../../packages/client/src/contexts/with-machines.ts";
 
 /** Checks the key's file, and that each manager serves the user. The managers' machines need ssh to be checked. */
 export async function checkUserContext(context: UserContext, io: CliIo): Promise<Finding[]> {

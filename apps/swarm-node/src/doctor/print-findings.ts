@@ -1,6 +1,6 @@
-import { useCliTerms } from "../cli/cli-terms.ts";
+import { useCliTerms } from "../io/cli-terms.ts";
 import type { CliIo } from "../cli/context.ts";
-import { counted, type Format, oneLine, renderJson } from "../cli/output.ts";
+import { counted, type Format, oneLine, renderJson } from "../io/output.ts";
 import type { Finding } from "@waggle/node/host";
 
 const LABELS = { ok: "ok", warning: "WARNING", fault: "FAULT" } as const;

@@ -1,5 +1,5 @@
-import { MachineFailure } from "../remote/machine.ts";
-import type { Ssh } from "../remote/ssh.ts";
+import { MachineFailure } from "../../../../packages/client/src/contexts/machine.ts";
+import type { Ssh } from "../../../../packages/client/src/contexts/ssh.ts";
 
 /** What a machine offers to the user of ssh. */
 export interface Survey {

@@ -10,12 +10,12 @@ import { InvalidArgumentError } from "commander";
 import type { CliIo } from "../cli/context.ts";
 import { messageOf, NodeError } from "../errors.ts";
 import { SSH_TIMEOUT_MS } from "../limits.ts";
-import { credentialsFolder, storeUserContext } from "./contexts.ts";
-import { CREDENTIAL_FILES, readCredentials, writeCredentials } from "./credentials.ts";
-import { MachineFailure } from "./machine.ts";
-import { readTlsAddress, type TlsAddress } from "./tls-address.ts";
-import { explainTlsFailure, TlsMachine } from "./tls-machine.ts";
-import { withMachines } from "./with-machines.ts";
+import { credentialsFolder, storeUserContext } from "../../../../packages/client/src/contexts/store.ts";
+import { CREDENTIAL_FILES, readCredentials, writeCredentials } from "../../../../packages/client/src/contexts/credentials.ts";
+import { MachineFailure } from "../../../../packages/client/src/contexts/machine.ts";
+import { readTlsAddress, type TlsAddress } from "../../../../packages/client/src/contexts/tls-address.ts";
+import { explainTlsFailure, TlsMachine } from "../../../../packages/client/src/contexts/tls-machine.ts";
+import { withMachines } from "../../../../packages/client/src/contexts/with-machines.ts";
 
 /**
  * Makes a key, has the managers add it to the invited user, and stores the context. The key is on disk before it is sent. So

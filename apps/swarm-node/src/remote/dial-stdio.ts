@@ -4,7 +4,7 @@ import { createConnection, type Socket } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { variable } from "../cli/variable.ts";
+import { variable } from "../io/variable.ts";
 import { DIAL_REPORT_INTERVAL_MS, SSH_TIMEOUT_MS } from "../limits.ts";
 
 /** Written out here, because `@waggle/node/host` would slow down the start of each connection. */

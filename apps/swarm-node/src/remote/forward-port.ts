@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { LOOPBACK } from "@waggle/node/host";
 import type { CliIo } from "../cli/context.ts";
-import type { Ssh } from "./ssh.ts";
+import type { Ssh } from "../../../../packages/client/src/contexts/ssh.ts";
 
 /**
  * Forwards a free port of this machine's loopback to `target`, as the other machine sees it, until the signal. Resolves to

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { UNPACK } from "../../src/machine/release.ts";
-import { quote } from "../../src/remote/ssh.ts";
+import { quote } from "../../../../packages/client/src/contexts/ssh.ts";
 import { folderWith } from "../deploy/shipping.ts";
 
 test("a release is unpacked once, and a failure leaves nothing", async () => {

@@ -6,8 +6,8 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { type CliIo, selectContext, socketPath } from "../../src/cli/context.ts";
 import { createProgram } from "../../src/cli/program.ts";
 import { usualSockets } from "../../src/remote/dial-stdio.ts";
-import { readSshAddress, sshTarget } from "../../src/remote/ssh-address.ts";
-import { Ssh } from "../../src/remote/ssh.ts";
+import { readSshAddress, sshTarget } from "../../../../packages/client/src/contexts/addresses.ts";
+import { Ssh } from "../../../../packages/client/src/contexts/ssh.ts";
 
 let home: string;
 let printed: string;

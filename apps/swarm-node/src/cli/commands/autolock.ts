@@ -2,9 +2,9 @@ import { createInterface } from "node:readline";
 import type { Client } from "@waggle/client";
 import { Argument, type Command } from "commander";
 import { messageOf, NodeError } from "../../errors.ts";
-import { type Context, contextOf } from "../../remote/contexts.ts";
+import { type Context, contextOf } from "../../../../../packages/client/src/contexts/store.ts";
 import { type CliCommand, type CliIo, selectContext, withClient } from "../context.ts";
-import { type FormatOptions, formatOption, print } from "../output.ts";
+import { type FormatOptions, formatOption, print } from "../../io/output.ts";
 
 interface KeyOptions extends FormatOptions {
   readonly quiet?: boolean;
@@ -71,7 +71,7 @@ async function isLocked(client: Client): Promise<boolean> {
 
 /** A machine that fails does not keep the others locked. */
 async function unlockContext({ name, machines }: Context, io: CliIo): Promise<void> {
-  const { withContext } = await import("../../remote/with-machines.ts");
+  const { withContext } = await import("../../../../../packages/client/src/contexts/with-machines.ts");
   let key: Promise<string> | undefined;
   const failures: string[] = [];
   for (const machine of machines) {

@@ -1,7 +1,7 @@
 import type { SaveOptions } from "../../backup/save-backup.ts";
 import type { RestoreOptions } from "../../backup/send-backup.ts";
 import type { CliCommand, CliIo } from "../context.ts";
-import { formatOption } from "../output.ts";
+import { formatOption } from "../../io/output.ts";
 import { advertiseOption, availabilityOption, listenOption } from "./swarm.ts";
 
 /** `backup` and `restore` */

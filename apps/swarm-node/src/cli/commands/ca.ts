@@ -3,8 +3,8 @@ import type { Client, NodeJson, SwarmJson } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
 import { NodeError } from "../../errors.ts";
 import type { CliCommand, CliIo } from "../context.ts";
-import { type Format, formatOption, print, renderTable } from "../output.ts";
-import { readText } from "../read-file.ts";
+import { type Format, formatOption, print, renderTable } from "../../io/output.ts";
+import { readText } from "../../io/read-file.ts";
 
 interface CaOptions {
   readonly format: Format;

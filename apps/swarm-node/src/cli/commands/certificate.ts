@@ -1,7 +1,7 @@
 import type { AcmeJson, CertificateJson } from "@waggle/client";
 import type { CliCommand, CliIo } from "../context.ts";
-import { type FormatOptions, formatOption, oneLine, print, renderTable } from "../output.ts";
-import { readText } from "../read-file.ts";
+import { type FormatOptions, formatOption, oneLine, print, renderTable } from "../../io/output.ts";
+import { readText } from "../../io/read-file.ts";
 
 interface AuthorityOptions {
   readonly acceptTerms: boolean;

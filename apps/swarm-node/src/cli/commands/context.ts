@@ -11,10 +11,10 @@ import {
   readContexts,
   urlsOf,
   writeContexts,
-} from "../../remote/contexts.ts";
-import { isTlsUrl } from "../../remote/tls-address.ts";
+} from "../../../../../packages/client/src/contexts/store.ts";
+import { isTlsUrl } from "../../../../../packages/client/src/contexts/tls-address.ts";
 import type { CliCommand, CliIo } from "../context.ts";
-import { type FormatOptions, formatOption, jsonOption, print, renderTable } from "../output.ts";
+import { type FormatOptions, formatOption, jsonOption, print, renderTable } from "../../io/output.ts";
 import { addUserContext, addUserContextCommands, isSecretArgument } from "./user-context.ts";
 
 /** `context`: the swarms on other machines that commands can go to. */

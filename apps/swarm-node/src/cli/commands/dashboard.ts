@@ -4,9 +4,9 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import type { DashboardSettings } from "@waggle/node";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/host";
 import { loadDashboardPage } from "../../own-files.ts";
-import { isUserContext, type SshContext } from "../../remote/contexts.ts";
+import { isUserContext, type SshContext } from "../../../../../packages/client/src/contexts/store.ts";
 import { type CliCommand, type CliIo, selectContext, withClient } from "../context.ts";
-import { type FormatOptions, formatOption, print } from "../output.ts";
+import { type FormatOptions, formatOption, print } from "../../io/output.ts";
 
 const STDOUT = 1;
 
@@ -29,9 +29,9 @@ export function addDashboardCommand(program: CliCommand, io: CliIo): void {
 
 /** Resolves to a link for this machine. Its port keeps the process alive. */
 async function forwardDashboard(context: SshContext, io: CliIo): Promise<string> {
-  const { withMachines } = await import("../../remote/with-machines.ts");
+  const { withMachines } = await import("../../../../../packages/client/src/contexts/with-machines.ts");
   const { forwardPort } = await import("../../remote/forward-port.ts");
-  const { Ssh } = await import("../../remote/ssh.ts");
+  const { Ssh } = await import("../../../../../packages/client/src/contexts/ssh.ts");
   const machines = context.machines.map((address) => new Ssh(address, io.env));
   return withMachines(machines, io.signal, async (client) => {
     const link = new URL(await client.swarm.dashboardLink());

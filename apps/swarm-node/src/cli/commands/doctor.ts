@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { checkSwarmNetwork } from "../../doctor/check-swarm.ts";
 import { printFindings } from "../../doctor/print-findings.ts";
-import { isUserContext } from "../../remote/contexts.ts";
+import { isUserContext } from "../../../../../packages/client/src/contexts/store.ts";
 import {
   type CliIo,
   clientSocketPath,
@@ -10,7 +10,7 @@ import {
   selectContext,
   withClient,
 } from "../context.ts";
-import { collect, type Format, type FormatOptions, formatOption } from "../output.ts";
+import { collect, type Format, type FormatOptions, formatOption } from "../../io/output.ts";
 import { NODE_NAME } from "../objects.ts";
 import { engineSocket } from "../engine-option.ts";
 

@@ -2,7 +2,7 @@ import type { EventMessage, Filters } from "@waggle/client";
 import { Option } from "commander";
 import { collectFilters, readTime } from "../arguments.ts";
 import type { CliCommand, CliIo } from "../context.ts";
-import { oneLine } from "../output.ts";
+import { oneLine } from "../../io/output.ts";
 
 interface EventsOptions {
   readonly since?: string;

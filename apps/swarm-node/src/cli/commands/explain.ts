@@ -1,8 +1,8 @@
 import type { ExplanationJson, FindingJson } from "@waggle/client";
-import { useCliTerms } from "../cli-terms.ts";
+import { useCliTerms } from "../../io/cli-terms.ts";
 import type { CliCommand, CliIo } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
-import { ago, type FormatOptions, formatOption, print } from "../output.ts";
+import { ago, type FormatOptions, formatOption, print } from "../../io/output.ts";
 
 const SUBJECTS = [
   [

@@ -11,8 +11,8 @@ import {
   printCreated,
   renderJson,
   renderTable,
-} from "../output.ts";
-import { readBytes } from "../read-file.ts";
+} from "../../io/output.ts";
+import { readBytes } from "../../io/read-file.ts";
 import { pairs } from "../service-options/values.ts";
 
 const DESCRIPTIONS = {

@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Client, JobRunJson } from "@waggle/client";
 import { messageOf } from "../../errors.ts";
 import type { CliIo } from "../context.ts";
-import { type FormatOptions, oneLine } from "../output.ts";
+import { type FormatOptions, oneLine } from "../../io/output.ts";
 import { printLogs } from "./service-logs.ts";
 
 /** After the end of a run, how long its last lines may take. The stream of a lost node would never end. */

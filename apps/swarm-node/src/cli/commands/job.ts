@@ -10,7 +10,7 @@ import {
   formatOption,
   print,
   renderTable,
-} from "../output.ts";
+} from "../../io/output.ts";
 import { durationText, followRun, printRunLogs } from "./job-output.ts";
 
 interface RunOptions {

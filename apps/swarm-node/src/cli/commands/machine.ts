@@ -2,8 +2,8 @@ import { json } from "node:stream/consumers";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { MachineOptions } from "../../machine/add-machine.ts";
 import type { SetupRequest } from "../../machine/setup.ts";
-import { currentName, LOCAL, readContextName } from "../../remote/contexts.ts";
-import { readSshAddress } from "../../remote/ssh-address.ts";
+import { currentName, LOCAL, readContextName } from "../../../../../packages/client/src/contexts/store.ts";
+import { readSshAddress } from "../../../../../packages/client/src/contexts/addresses.ts";
 import type { CliCommand, CliIo } from "../context.ts";
 import { advertiseOption, listenOption } from "./swarm.ts";
 

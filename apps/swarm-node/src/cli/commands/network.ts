@@ -11,7 +11,7 @@ import {
   printCreated,
   renderTable,
   shortId,
-} from "../output.ts";
+} from "../../io/output.ts";
 import { pairs, refuse } from "../service-options/values.ts";
 
 type CreateOptions = FormatOptions & { readonly driver: string } & Readonly<

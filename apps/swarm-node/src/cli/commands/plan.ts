@@ -3,8 +3,8 @@ import { type Command, InvalidArgumentError } from "commander";
 import { PLAN_ROWS_MAX } from "../../limits.ts";
 import { type CliIo, withClient } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
-import { formatOption, print, renderTable } from "../output.ts";
-import { readJson } from "../read-file.ts";
+import { formatOption, print, renderTable } from "../../io/output.ts";
+import { readJson } from "../../io/read-file.ts";
 import {
   changedSpec,
   newSpec,

@@ -1,7 +1,7 @@
 import type { Client, RebalanceJson } from "@waggle/client";
-import { useCliTerms } from "../cli-terms.ts";
+import { useCliTerms } from "../../io/cli-terms.ts";
 import type { CliCommand, CliIo } from "../context.ts";
-import { counted, type FormatOptions, formatOption, renderJson, renderTable } from "../output.ts";
+import { counted, type FormatOptions, formatOption, renderJson, renderTable } from "../../io/output.ts";
 import { awaitConvergence } from "./service-progress.ts";
 
 interface RebalanceOptions extends FormatOptions {

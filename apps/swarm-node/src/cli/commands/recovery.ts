@@ -1,6 +1,6 @@
 import type { Client, RecoveryJson } from "@waggle/client";
 import type { CliIo } from "../context.ts";
-import { counted, type Format, print } from "../output.ts";
+import { counted, type Format, print } from "../../io/output.ts";
 
 /** Options of `init` for a swarm that lost most of its managers. */
 export interface RecoveryOptions {

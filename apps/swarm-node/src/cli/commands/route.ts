@@ -1,6 +1,6 @@
 import type { RouteJson } from "@waggle/client";
 import type { CliCommand, CliIo } from "../context.ts";
-import { type FormatOptions, formatOption, oneLine, print, renderTable } from "../output.ts";
+import { type FormatOptions, formatOption, oneLine, print, renderTable } from "../../io/output.ts";
 
 const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority", none: "none yet" } as const;
 

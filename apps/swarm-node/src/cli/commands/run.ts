@@ -17,7 +17,7 @@ import { notifyReady } from "../../systemd/notify.ts";
 import { readDurationMs } from "../arguments.ts";
 import { engineOfNode } from "../engine-option.ts";
 import { readGenericResources } from "../generic-resources.ts";
-import { collect } from "../output.ts";
+import { collect } from "../../io/output.ts";
 import { dashboardOption, dashboardSettings } from "./dashboard.ts";
 import { type UserPortOptions, userSettings, withUserOptions } from "./user-ports.ts";
 import { pairs } from "../service-options/values.ts";

@@ -3,7 +3,7 @@ import { InvalidArgumentError } from "commander";
 import { readTime } from "../arguments.ts";
 import type { CliCommand, CliIo } from "../context.ts";
 import { isNotFound, OBJECT_NAME } from "../objects.ts";
-import { type FormatOptions, formatOption, oneLine, shortId } from "../output.ts";
+import { type FormatOptions, formatOption, oneLine, shortId } from "../../io/output.ts";
 import { type LocalTasks, localTasksInstead } from "./local-tasks.ts";
 
 export interface LogOptions extends FormatOptions {

@@ -1,5 +1,5 @@
 import { type Client, ClientError, type ClientErrorCode, isClientError } from "@waggle/client";
-import { useCliTerms } from "../cli-terms.ts";
+import { useCliTerms } from "../../io/cli-terms.ts";
 import type { CliIo } from "../context.ts";
 
 const ADVICE: Partial<Record<ClientErrorCode, string>> = {

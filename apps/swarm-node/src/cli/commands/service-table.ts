@@ -1,5 +1,5 @@
 import type { PortJson, ServiceJson } from "@waggle/client";
-import { renderTable, shortId } from "../output.ts";
+import { renderTable, shortId } from "../../io/output.ts";
 import { modeName } from "./service-mode.ts";
 
 /** The table of `service ls`. */

@@ -9,7 +9,7 @@ import {
   printCreated,
   printWarnings,
   shortId,
-} from "../output.ts";
+} from "../../io/output.ts";
 import {
   changedSpec,
   newSpec,

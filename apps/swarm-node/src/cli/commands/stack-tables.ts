@@ -1,6 +1,6 @@
 import type { Client, RevisionJson } from "@waggle/client";
 import { STACK_LABEL } from "../../deploy/stack-services.ts";
-import { ago, byName, renderTable } from "../output.ts";
+import { ago, byName, renderTable } from "../../io/output.ts";
 
 /** A row of `stack ls`. */
 interface StackRow {

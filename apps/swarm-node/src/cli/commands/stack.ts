@@ -4,7 +4,7 @@ import type { ApplyOptions } from "../../deploy/apply.ts";
 import { servicesOfStack } from "../../deploy/stack-services.ts";
 import type { CliCommand, CliIo } from "../context.ts";
 import { removeEach } from "../objects.ts";
-import { type FormatOptions, formatOption, print } from "../output.ts";
+import { type FormatOptions, formatOption, print } from "../../io/output.ts";
 import { readProject } from "../project.ts";
 import { requireConsent, withApplyOptions } from "./deploy.ts";
 import { type LogOptions, printLogs, withLogOptions } from "./service-logs.ts";

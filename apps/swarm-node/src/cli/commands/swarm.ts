@@ -2,8 +2,8 @@ import type { InfoJson, InitRequestJson, NodeSpecJson } from "@waggle/client";
 import { Argument, type Command, Option } from "commander";
 import { isLoopback } from "@waggle/node/host";
 import { type CliCommand, type CliIo, withClient } from "../context.ts";
-import { ago, counted, type FormatOptions, formatOption, print } from "../output.ts";
-import { useCliTerms } from "../cli-terms.ts";
+import { ago, counted, type FormatOptions, formatOption, print } from "../../io/output.ts";
+import { useCliTerms } from "../../io/cli-terms.ts";
 import {
   addUpdateCommand,
   downAfterOption,

@@ -1,6 +1,6 @@
 import type { Client, Filters, TaskJson } from "@waggle/client";
 import type { CliIo } from "../context.ts";
-import { ago, type FormatOptions, renderJson, renderTable, shortId } from "../output.ts";
+import { ago, type FormatOptions, renderJson, renderTable, shortId } from "../../io/output.ts";
 import { isGlobal } from "./service-mode.ts";
 
 /** Prints tasks by service and slot. In each slot, the newest comes first. */

@@ -8,7 +8,7 @@ import {
   oneLine,
   print,
   renderTable,
-} from "../output.ts";
+} from "../../io/output.ts";
 
 interface TopOptions extends FormatOptions {
   readonly stack?: string;

@@ -8,16 +8,16 @@ import {
   readContexts,
   storeUserContext,
   type UserContext,
-} from "../../remote/contexts.ts";
+} from "../../../../../packages/client/src/contexts/store.ts";
 import {
   CREDENTIAL_FILES,
   EXPORT_PREFIX,
   formatExport,
   parseExport,
-} from "../../remote/credentials.ts";
-import { readTlsAddress } from "../../remote/tls-address.ts";
+} from "../../../../../packages/client/src/contexts/credentials.ts";
+import { readTlsAddress } from "../../../../../packages/client/src/contexts/tls-address.ts";
 import type { CliCommand, CliIo } from "../context.ts";
-import { variable } from "../variable.ts";
+import { variable } from "../../io/variable.ts";
 import { readKey } from "./autolock.ts";
 import { describeUser } from "./user.ts";
 
@@ -38,8 +38,8 @@ export function addUserContextCommands(group: CliCommand, io: CliIo): void {
     .description("print the command that creates a docker context for a user's context")
     .argument("<context>", CONTEXT)
     .action(async (name: string) => {
-      const { withContext } = await import("../../remote/with-machines.ts");
-      const { quote } = await import("../../remote/ssh.ts");
+      const { withContext } = await import("../../../../../packages/client/src/contexts/with-machines.ts");
+      const { quote } = await import("../../../../../packages/client/src/contexts/ssh.ts");
       const url = await withContext(requireUserContext(name, io), io, async (client) => {
         await client.users.whoAmI();
         return client.machine().address.url;

@@ -3,7 +3,7 @@ import { type Client, isClientError, type ServiceJson } from "@waggle/client";
 import { servicesOfStack } from "../../deploy/stack-services.ts";
 import type { CliIo } from "../context.ts";
 import { isNotFound, removeEach } from "../objects.ts";
-import { oneLine } from "../output.ts";
+import { oneLine } from "../../io/output.ts";
 
 const STACK_LABEL = "com.docker.stack.namespace";
 const RETRY_MS = 500;

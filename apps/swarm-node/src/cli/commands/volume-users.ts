@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Client, WaitingTaskJson } from "@waggle/client";
 import type { CliIo } from "../context.ts";
-import { oneLine } from "../output.ts";
+import { oneLine } from "../../io/output.ts";
 
 const POLL_MS = 250;
 /** A task that cannot read its data often ends right after its start. */

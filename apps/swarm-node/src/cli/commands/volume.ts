@@ -10,7 +10,7 @@ import {
   print,
   renderTable,
   sizeText,
-} from "../output.ts";
+} from "../../io/output.ts";
 import { removeVolume } from "./volume-removal.ts";
 
 interface MoveOptions {

@@ -2,7 +2,7 @@
 // to bottom, whatever their order on the command line.
 import type { UpdateConfigJson } from "@waggle/client";
 import { changedMode, MODES } from "../commands/service-mode.ts";
-import { readText } from "../read-file.ts";
+import { readText } from "../../io/read-file.ts";
 import { splitWords } from "../split-words.ts";
 import { add, type Change, type Flag, list, map, set, setKey, toggle, value } from "./flags.ts";
 import * as items from "./items.ts";

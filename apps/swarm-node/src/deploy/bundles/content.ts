@@ -3,7 +3,7 @@ import { realpath } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { Source } from "@waggle/compose/stack";
 import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX } from "@waggle/swarm-state";
-import { oneLine } from "../../cli/output.ts";
+import { oneLine } from "../../io/output.ts";
 import { NOTICE_PATHS_MAX } from "../../limits.ts";
 import {
   type ArchiveEntry,

@@ -1,6 +1,6 @@
 import type { Client, PinnedVolumeJson, StackDataJson } from "@waggle/client";
 import type { CliIo } from "../../cli/context.ts";
-import { oneLine, printWarnings, sizeText } from "../../cli/output.ts";
+import { oneLine, printWarnings, sizeText } from "../../io/output.ts";
 import { messageOf } from "../../errors.ts";
 import { FILL_PROGRESS_MS } from "../../limits.ts";
 

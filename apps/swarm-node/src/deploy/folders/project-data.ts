@@ -1,7 +1,7 @@
 import type { Client, StackDataJson, StackPlanJson } from "@waggle/client";
 import { type FolderVolume, translateProject, type Translation } from "@waggle/compose/stack";
 import type { CliIo } from "../../cli/context.ts";
-import { sizeText } from "../../cli/output.ts";
+import { sizeText } from "../../io/output.ts";
 import { messageOf } from "../../errors.ts";
 import type { TranslatedProject } from "../deploy-project.ts";
 import { readDeployed } from "../deployed.ts";

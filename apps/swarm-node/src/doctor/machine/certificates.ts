@@ -1,5 +1,5 @@
 import { readAuthority, readCertificate, renewalTime } from "@waggle/swarm-identity";
-import { formatAge } from "../../cli/output.ts";
+import { formatAge } from "../../io/output.ts";
 import { messageOf } from "../../errors.ts";
 import { DOCTOR_ROOT_WARNING_MS } from "../../limits.ts";
 import type { Finding } from "@waggle/node/host";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { codeOf } from "../../errors.ts";
-import { DATA_PATH_PORT, LISTEN_BESIDE_DOCKER } from "../../machine/docker-swarm.ts";
+import { DATA_PATH_PORT, LISTEN_BESIDE_DOCKER } from "./docker-swarm.ts";
 import { VERSION } from "../../version.ts";
 import type { Finding } from "@waggle/node/host";
 import {

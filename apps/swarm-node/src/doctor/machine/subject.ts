@@ -2,7 +2,7 @@ import { createClient, type InfoJson, type VersionJson } from "@waggle/client";
 import { codeOf, messageOf } from "../../errors.ts";
 import { DOCTOR_ANSWER_MS, type Identity, readIdentity } from "@waggle/node/maintenance";
 import { type Finding, systemDisk } from "@waggle/node/host";
-import { DATA_PATH_PORT } from "../../machine/docker-swarm.ts";
+import { DATA_PATH_PORT } from "./docker-swarm.ts";
 import { reportOn } from "./report.ts";
 
 const AS_ROOT = "sudo swarm-node doctor";

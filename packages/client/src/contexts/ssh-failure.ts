@@ -1,6 +1,6 @@
-import { oneLine } from "../cli/output.ts";
+import { oneLine } from "../../../../apps/swarm-node/src/io/output.ts";
 import { type FailureKind, MachineFailure } from "./machine.ts";
-import type { SshAddress } from "./ssh-address.ts";
+import type { SshAddress } from "./addresses.ts";
 
 /** Exit codes of ssh for its own errors, and of a shell for an unknown program. */
 const [SSH_FAILED, NOT_FOUND] = [255, 127];

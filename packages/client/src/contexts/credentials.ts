@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { InvalidArgumentError } from "commander";
-import { messageOf, NodeError } from "../errors.ts";
-import { writeWhole } from "../write-whole.ts";
+import { messageOf, NodeError } from "../../../../apps/swarm-node/src/errors.ts";
+import { writeWhole } from "./write-whole.ts";
 import { readTlsAddress, type TlsAddress } from "./tls-address.ts";
 
 /** What a user needs for mutual TLS with the managers, as PEM. */

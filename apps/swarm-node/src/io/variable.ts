@@ -1,4 +1,4 @@
-import type { CliIo } from "./context.ts";
+import type { CliIo } from "../cli/context.ts";
 
 /** A variable of the environment. An empty one counts as unset. */
 export function variable(env: CliIo["env"], name: string): string | undefined {

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type TLSSocket } from "node:tls";
 import { createClient, isClientError } from "@waggle/client";
-import { codeOf, messageOf } from "../errors.ts";
-import { DIAL_REPORT_INTERVAL_MS, SSH_TIMEOUT_MS } from "../limits.ts";
+import { codeOf, messageOf } from "../../../../apps/swarm-node/src/errors.ts";
+import { DIAL_REPORT_INTERVAL_MS, SSH_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
 import type { Credentials } from "./credentials.ts";
 import { type Machine, MachineFailure } from "./machine.ts";
 import type { TlsAddress } from "./tls-address.ts";

@@ -7,17 +7,17 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { promisify } from "node:util";
-import type { CliIo } from "../cli/context.ts";
-import { codeOf, messageOf } from "../errors.ts";
+import type { CliIo } from "../../../../apps/swarm-node/src/cli/context.ts";
+import { codeOf, messageOf } from "../../../../apps/swarm-node/src/errors.ts";
 import {
   SSH_COMMAND_TIMEOUT_MS,
   SSH_MESSAGE_CHARS_MAX,
   SSH_PERSIST_SECONDS,
   SSH_TIMEOUT_MS,
-} from "../limits.ts";
-import { configurationFolder } from "./contexts.ts";
+} from "../../../../apps/swarm-node/src/limits.ts";
+import { configurationFolder } from "./store.ts";
 import { type Machine, MachineFailure } from "./machine.ts";
-import { type SshAddress, sshTarget } from "./ssh-address.ts";
+import { type SshAddress, sshTarget } from "./addresses.ts";
 import { explainExit } from "./ssh-failure.ts";
 import { SshTunnel } from "./ssh-tunnel.ts";
 import type { Tunnel } from "./tunnel.ts";

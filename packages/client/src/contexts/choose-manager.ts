@@ -1,6 +1,6 @@
 import { forwardAbort } from "@waggle/node/host";
-import { messageOf } from "../errors.ts";
-import { MACHINE_HEAD_START_MS, MACHINE_SILENCE_MS } from "../limits.ts";
+import { messageOf } from "../../../../apps/swarm-node/src/errors.ts";
+import { MACHINE_HEAD_START_MS, MACHINE_SILENCE_MS } from "../../../../apps/swarm-node/src/limits.ts";
 import { type Machine, MachineFailure } from "./machine.ts";
 import { SERVING, Tunnel } from "./tunnel.ts";
 

@@ -6,7 +6,7 @@ import {
   renderJson,
   renderTable,
   shortId,
-} from "../../src/cli/output.ts";
+} from "../../src/io/output.ts";
 
 describe("output", () => {
   it("prints tables without borders and trailing spaces", () => {

@@ -1,5 +1,5 @@
 import { Duplex } from "node:stream";
-import { MACHINE_SILENCE_MS, SSH_TIMEOUT_MS } from "../limits.ts";
+import { MACHINE_SILENCE_MS, SSH_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
 import { type Machine, MachineFailure } from "./machine.ts";
 
 /** The state of a manager that has a leader. */

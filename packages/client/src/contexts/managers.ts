@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { type Client, createClient } from "@waggle/client";
 import { forwardAbort } from "@waggle/node/host";
-import { SSH_DIALS_AT_ONCE, MACHINE_SILENCE_MS } from "../limits.ts";
+import { SSH_DIALS_AT_ONCE, MACHINE_SILENCE_MS } from "../../../../apps/swarm-node/src/limits.ts";
 import { chooseManager } from "./choose-manager.ts";
 import type { Machine } from "./machine.ts";
 import { SERVING, type Tunnel } from "./tunnel.ts";

@@ -1,7 +1,7 @@
 import { Option } from "commander";
 import stringWidth from "string-width";
 import { useCliTerms } from "./cli-terms.ts";
-import type { CliIo } from "./context.ts";
+import type { CliIo } from "../cli/context.ts";
 
 export type Format = "table" | "json";
 

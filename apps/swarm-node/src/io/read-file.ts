@@ -3,7 +3,7 @@ import { addAbortSignal } from "node:stream";
 import { InvalidArgumentError } from "commander";
 import { messageOf } from "../errors.ts";
 import { INPUT_FILE_BYTES_MAX } from "../limits.ts";
-import type { CliIo } from "./context.ts";
+import type { CliIo } from "../cli/context.ts";
 
 type Io = Pick<CliIo, "signal">;
 

@@ -3,11 +3,11 @@ import { mkdir, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { InvalidArgumentError } from "commander";
-import type { CliIo } from "../cli/context.ts";
-import { variable } from "../cli/variable.ts";
-import { codeOf, messageOf, NodeError } from "../errors.ts";
-import { CONTEXT_MANAGERS_MAX } from "../limits.ts";
-import { writeWhole } from "../write-whole.ts";
+import type { CliIo } from "../../../../apps/swarm-node/src/cli/context.ts";
+import { variable } from "../../../../apps/swarm-node/src/io/variable.ts";
+import { codeOf, messageOf, NodeError } from "../../../../apps/swarm-node/src/errors.ts";
+import { CONTEXT_MANAGERS_MAX } from "../../../../apps/swarm-node/src/limits.ts";
+import { writeWhole } from "./write-whole.ts";
 import {
   type Credentials,
   type ExportedContext,
@@ -15,7 +15,7 @@ import {
   readCredentials,
   writeCredentials,
 } from "./credentials.ts";
-import { readSshAddress, type SshAddress } from "./ssh-address.ts";
+import { readSshAddress, type SshAddress } from "./addresses.ts";
 import { isTlsUrl, readTlsAddress, type TlsAddress } from "./tls-address.ts";
 
 /** The name that stands for the node of this machine. */

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { systemDisk } from "@waggle/node/host";
-import { codeOf, NodeError } from "./errors.ts";
+import { codeOf, NodeError } from "../../../../apps/swarm-node/src/errors.ts";
 
 /**
  * Lets `write` create a file beside `file`, which gets that name only when it is complete and on disk.

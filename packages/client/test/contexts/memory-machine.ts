@@ -1,10 +1,10 @@
 import { EventEmitter } from "node:events";
 import { createServer } from "node:http";
 import { Duplex, PassThrough } from "node:stream";
-import { DIAL_REPORT_INTERVAL_MS } from "../../src/limits.ts";
-import { readSshAddress } from "../../src/remote/ssh-address.ts";
-import { explainExit } from "../../src/remote/ssh-failure.ts";
-import { Ssh, type SshProcess } from "../../src/remote/ssh.ts";
+import { DIAL_REPORT_INTERVAL_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import { readSshAddress } from "../../src/contexts/addresses.ts";
+import { explainExit } from "../../src/contexts/ssh-failure.ts";
+import { Ssh, type SshProcess } from "../../src/contexts/ssh.ts";
 
 const HANDLE = { ref: () => undefined, unref: () => undefined };
 

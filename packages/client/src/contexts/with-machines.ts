@@ -1,7 +1,7 @@
 import { ClientError, isClientError } from "@waggle/client";
-import type { CliIo } from "../cli/context.ts";
+import type { CliIo } from "../../../../apps/swarm-node/src/cli/context.ts";
 import { NoMachineError } from "./choose-manager.ts";
-import { type Context, credentialsOf, isUserContext, rememberManagers } from "./contexts.ts";
+import { type Context, credentialsOf, isUserContext, rememberManagers } from "./store.ts";
 import type { Machine } from "./machine.ts";
 import { createRemoteClient, type RemoteClient } from "./managers.ts";
 import { type Questions, Ssh } from "./ssh.ts";
