@@ -27,7 +27,7 @@ export function findEntryPoints(root: string): EntryPoint[] {
     if (manifest.private === true) return [];
     return Object.entries(manifest.exports ?? {}).flatMap(([subpath, target]) => {
       if (typeof target === "string" || target.types === undefined) return [];
-      if (subpath === "./internal") return [];
+      if (subpath.startsWith("./internal")) return [];
       const declarations = join(packageFolder, target.types);
       return [{ specifier: manifest.name + subpath.slice(1), packageFolder, declarations }];
     });

@@ -58,32 +58,11 @@ export const COMPLETION_TIMEOUT_MS = 1_000;
 /** The same through a context, which may have to log in first. */
 export const COMPLETION_SSH_TIMEOUT_MS = 3_000;
 
-/** How often `dial-stdio` reports the state of its node. */
+/** How often `dial-stdio` reports the state of its node. A context changes to another manager after 4 s without a report. */
 export const DIAL_REPORT_INTERVAL_MS = 1_000;
 
-/** Time for a machine of a context to answer before the next one is tried as well. */
-export const MACHINE_HEAD_START_MS = 1_500;
-
-/** Time without a sign of life after which a command changes to another manager, if one answers. */
-export const MACHINE_SILENCE_MS = 4_000;
-
-/** Time without a sign of life after which a connection to a machine of a context is given up. */
-export const SSH_TIMEOUT_MS = 20_000;
-
-/** Managers that a user's context remembers. Those that were named longest ago are forgotten. */
-export const CONTEXT_MANAGERS_MAX = 16;
-
-/** How long a shared ssh connection stays open after its last use. */
-export const SSH_PERSIST_SECONDS = 60;
-
-/** Connections of a command that start at the same time. sshd refuses more than ten logins at once. */
-export const SSH_DIALS_AT_ONCE = 4;
-
-/** The last characters of the messages of ssh that are kept for errors. */
-export const SSH_MESSAGE_CHARS_MAX = 4_096;
-
-/** Time for a command on another machine, such as the upload of a release or the start of its node. */
-export const SSH_COMMAND_TIMEOUT_MS = 600_000;
+/** How long `dial-stdio` and `machine add` wait for a node's answer to a ping. */
+export const PING_TIMEOUT_MS = 20_000;
 
 /** How long `machine add` waits for a node to stop, to start, or to become ready. */
 export const MACHINE_WAIT_MS = 60_000;

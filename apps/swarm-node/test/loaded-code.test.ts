@@ -5,6 +5,10 @@ import { expect, it } from "vitest";
 
 /** The packages that a file loads at its start, also through other files. Without Node's own modules. */
 function packagesOf(entry: string): string[] {
+  return modulesOf(entry).filter((name) => !name.startsWith("node:"));
+}
+
+function modulesOf(entry: string): string[] {
   const files = new Set([resolve(import.meta.dirname, "../../..", entry)]);
   const packages = new Set<string>();
   for (const file of files) {
@@ -13,7 +17,7 @@ function packagesOf(entry: string): string[] {
     );
     for (const [, name = ""] of imports) {
       if (name.startsWith(".")) files.add(resolve(dirname(file), name));
-      else if (!name.startsWith("node:")) packages.add(name);
+      else packages.add(name);
     }
   }
   return [...packages].sort();
@@ -22,11 +26,25 @@ function packagesOf(entry: string): string[] {
 it("a client command loads no code of a node", () => {
   expect(packagesOf("apps/swarm-node/src/cli/run-program.ts")).toEqual([
     "@waggle/client",
+    "@waggle/client/internal",
     "@waggle/node/host",
     "commander",
     "string-width",
   ]);
   expect(packagesOf("packages/node/src/host.ts")).toEqual(["zod"]);
+});
+
+it("only a command with a context loads the code for SSH and TLS", () => {
+  const remote = ["node:child_process", "node:tls"];
+  const remoteOf = (entry: string) => modulesOf(entry).filter((name) => remote.includes(name));
+  expect(remoteOf("packages/client/src/contexts/index.ts")).toEqual(remote);
+  expect(remoteOf("packages/client/src/internal.ts")).toEqual([]);
+});
+
+it("the main entry point of the client loads no code of contexts", () => {
+  const ofContexts = /^node:(fs|os|tls|child_process)/;
+  const loaded = modulesOf("packages/client/src/index.ts");
+  expect(loaded.filter((name) => ofContexts.test(name))).toEqual([]);
 });
 
 it("dial-stdio does not load the command line", () => {

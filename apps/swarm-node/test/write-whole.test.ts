@@ -1,7 +1,7 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { writeWhole } from "../../../packages/client/src/contexts/write-whole.ts";
+import { writeWhole } from "@waggle/client/internal";
 import { folderWith } from "./deploy/shipping.ts";
 
 test("a full disk leaves the old file, and no part of the new one", async () => {

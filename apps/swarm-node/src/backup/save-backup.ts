@@ -3,12 +3,12 @@ import { createReadStream, existsSync } from "node:fs";
 import { open, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Client } from "@waggle/client";
-import type { CliIo } from "../cli/context.ts";
-import { readText } from "../io/read-file.ts";
-import { codeOf, messageOf, NodeError } from "../errors.ts";
+import { writeWhole } from "@waggle/client/internal";
 import { systemDisk } from "@waggle/node/host";
 import { checkBackup, formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
-import { writeWhole } from "../../../../packages/client/src/contexts/write-whole.ts";
+import { codeOf, messageOf, NodeError } from "../errors.ts";
+import type { CliIo } from "../io/cli-io.ts";
+import { readText } from "../io/read-file.ts";
 
 const KEY_BYTES = 32;
 

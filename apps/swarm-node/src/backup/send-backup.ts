@@ -1,15 +1,15 @@
 import { createReadStream } from "node:fs";
 import type { Client, NodeSpecJson, RestoreJson } from "@waggle/client";
-import type { CliIo } from "../cli/context.ts";
-import { readKey } from "../cli/commands/autolock.ts";
-import { type Format, ago, renderJson } from "../io/output.ts";
-import { codeOf, NodeError } from "../errors.ts";
 import {
   type BackupHeader,
   checkBackup,
   formatUnlockKey,
   parseUnlockKey,
 } from "@waggle/node/maintenance";
+import { codeOf, NodeError } from "../errors.ts";
+import type { CliIo } from "../io/cli-io.ts";
+import { ago, type Format, renderJson } from "../io/output.ts";
+import { readKey } from "../io/read-file.ts";
 import { readKeyFile } from "./save-backup.ts";
 
 /** A backup with layers can have many gigabytes. */

@@ -1,6 +1,6 @@
-import type { Filters } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
-import type { CliIo } from "./context.ts";
+import type { Filters } from "@waggle/client";
+import type { CliIo } from "../io/cli-io.ts";
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 

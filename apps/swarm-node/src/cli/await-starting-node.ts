@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { connectFailure, isDataDirectoryLocked } from "@waggle/node/host";
+import type { CliIo } from "../io/cli-io.ts";
 import { START_GRACE_MS_MAX, START_WAIT_TIMEOUT_MS } from "../limits.ts";
-import type { CliIo } from "./context.ts";
 
 const POLL_MS = 50;
 /** If waiting takes longer than this, a message says so. */

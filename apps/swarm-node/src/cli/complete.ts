@@ -1,10 +1,10 @@
-import { type Client, createClient } from "@waggle/client";
 import type { Command, Option } from "commander";
+import { type Client, createClient } from "@waggle/client";
+import { LOCAL, readContexts } from "@waggle/client/internal";
+import { createRemoteClient, machinesOf } from "@waggle/client/internal/machines";
+import type { CliIo } from "../io/cli-io.ts";
 import { COMPLETION_SSH_TIMEOUT_MS, COMPLETION_TIMEOUT_MS } from "../limits.ts";
-import { LOCAL, readContexts } from "../../../../packages/client/src/contexts/store.ts";
-import { createRemoteClient } from "../../../../packages/client/src/contexts/managers.ts";
-import { machinesOf } from "../../../../packages/client/src/contexts/with-machines.ts";
-import { type CliIo, clientSocketPath, selectContext } from "./context.ts";
+import { clientSocketPath, selectContext } from "./context.ts";
 import { splitWords } from "./split-words.ts";
 
 type Candidate = readonly [word: string, description?: string];

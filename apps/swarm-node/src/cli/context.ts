@@ -1,24 +1,13 @@
 import { existsSync } from "node:fs";
-import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
-import { type Client, ClientError, createClient, isClientError } from "@waggle/client";
 import { Command, InvalidArgumentError } from "commander";
-import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import { type Client, ClientError, createClient, isClientError } from "@waggle/client";
+import { type Context, currentContext, findContext, onAbort } from "@waggle/client/internal";
+import { sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { codeOf, messageOf } from "../errors.ts";
-import { type Context, currentName, findContext } from "../../../../packages/client/src/contexts/store.ts";
+import { type CliIo, variable } from "../io/cli-io.ts";
+import { defaultDataDirectory } from "../io/data-directory.ts";
 import { awaitStartingNode } from "./await-starting-node.ts";
-import { variable } from "../io/variable.ts";
-
-/** Streams and environment of the command line. Tests pass their own. */
-export interface CliIo {
-  readonly out: (text: string) => void;
-  readonly err: (text: string) => void;
-  readonly env: Readonly<Record<string, string | undefined>>;
-  /** Aborted by Ctrl-C. */
-  readonly signal: AbortSignal;
-  /** Asks the user for a yes. Absent without a terminal. */
-  readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
-}
 
 /** Options that every command has. */
 export interface GlobalOptions {
@@ -36,32 +25,7 @@ export function selectContext(options: GlobalOptions, { env }: CliIo): Context |
   if (options.context !== undefined) return findContext(options.context, env);
   if ((variable(env, "WAGGLE_SOCKET") ?? variable(env, "WAGGLE_DATA_DIR")) !== undefined)
     return undefined;
-  return findContext(currentName(env), env);
-}
-
-/**
- * The default data directory: a system directory for root, one in the home directory for other users.
- * @throws InvalidArgumentError for a user without a home directory.
- */
-export function defaultDataDirectory(env: CliIo["env"]): string {
-  const named = variable(env, "WAGGLE_DATA_DIR");
-  if (named !== undefined) return named;
-  if (isRoot()) return SYSTEM_DATA_DIRECTORY;
-  const data = variable(env, "XDG_DATA_HOME") ?? join(homeDirectory(env), ".local", "share");
-  return join(data, "waggle");
-}
-
-function homeDirectory(env: CliIo["env"]): string {
-  const named = variable(env, "HOME");
-  if (named !== undefined) return named;
-  try {
-    return userInfo().homedir;
-  } catch {
-    // Users of containers often have no entry in /etc/passwd.
-    throw new InvalidArgumentError(
-      "there is no directory for the node's data, because this user has no home directory: set HOME, or use --data-dir.",
-    );
-  }
+  return findContext(currentContext(env), env);
 }
 
 /** @throws InvalidArgumentError */
@@ -127,8 +91,8 @@ export async function withClient<T>(
   const context = selectContext(options, io);
   try {
     if (context === undefined) return await withLocalClient(options, io, use);
-    const { withContext } = await import("../../../../packages/client/src/contexts/with-machines.ts");
-    return await withContext(context, io, use);
+    const { withManagers } = await import("@waggle/client/internal/machines");
+    return await withManagers(context, io, use);
   } catch (error) {
     if (!io.signal.aborted || !isClientError(error) || error.code !== "interrupted") throw error;
     throw new Error("interrupted. The node may still carry out the request.", { cause: error });
@@ -143,16 +107,15 @@ async function withLocalClient<T>(
   const path = clientSocketPath(options, io);
   await awaitStartingNode(path, directoryOf(options, path, io), io);
   const client = createClient({ socketPath: path });
-  const close = (): void => client.close();
-  io.signal.addEventListener("abort", close);
+  const stopListening = onAbort(io.signal, () => client.close());
   try {
     return await use(client);
   } catch (error) {
     if (!isClientError(error) || error.code !== "unreachable") throw error;
     throw new ClientError(error.code, describeNoAnswer(path, error.cause), { cause: error.cause });
   } finally {
-    io.signal.removeEventListener("abort", close);
-    close();
+    stopListening();
+    client.close();
   }
 }
 

@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { InvalidArgumentError } from "commander";
+import type { NodeOptions } from "@waggle/node";
 import {
   awaitEngine,
   behindNode,
@@ -8,8 +9,7 @@ import {
   findEngine,
   MOVED_ENGINE_SOCKET,
 } from "@waggle/node/host";
-import type { NodeOptions } from "@waggle/node";
-import type { CliIo } from "./context.ts";
+import type { CliIo } from "../io/cli-io.ts";
 
 /** Reads the option `--engine`. Without it, looks for an Engine. @throws InvalidArgumentError */
 export async function engineSocket(

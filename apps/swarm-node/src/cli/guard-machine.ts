@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError } from "commander";
-import { type Context, isUserContext, LOCAL } from "../../../../packages/client/src/contexts/store.ts";
-import { type CliIo, type GlobalOptions, selectContext } from "./context.ts";
+import { type Context, isUserContext, LOCAL } from "@waggle/client/internal";
+import type { CliIo } from "../io/cli-io.ts";
+import { type GlobalOptions, selectContext } from "./context.ts";
 
 /** Commands that always act on this machine. */
 const HERE = ["run", "demo", "systemd install", "systemd uninstall"];

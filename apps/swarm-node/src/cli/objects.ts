@@ -1,14 +1,15 @@
+import { Option } from "commander";
 import {
   type Client,
   ClientError,
-  isClientError,
   type Filters,
+  isClientError,
   type NodeJson,
 } from "@waggle/client";
-import { Option } from "commander";
+import type { CliIo } from "../io/cli-io.ts";
+import { formatOption, type FormatOptions, renderJson } from "../io/output.ts";
 import { collectFilters } from "./arguments.ts";
-import type { CliCommand, CliIo } from "./context.ts";
-import { type FormatOptions, formatOption, renderJson } from "../io/output.ts";
+import type { CliCommand } from "./context.ts";
 
 /** How commands identify a service, secret, config or network. */
 export const OBJECT_NAME = "name, id, or unique start of an id";
@@ -101,10 +102,6 @@ export async function removeEach(
     }
   }
   if (reasons.size > 0) throw new ClientError("refused", [...reasons].join("\n"));
-}
-
-export function isNotFound(error: unknown): boolean {
-  return isClientError(error) && error.status === 404;
 }
 
 export async function findNode(client: Client, name: string): Promise<NodeJson> {

@@ -1,4 +1,7 @@
 import { type Command, Option } from "commander";
+import type { CliIo } from "../io/cli-io.ts";
+import { jsonOption } from "../io/output.ts";
+import { VERSION } from "../version.ts";
 import { refuseEmptyArguments } from "./arguments.ts";
 import { addAutolockCommands } from "./commands/autolock.ts";
 import { addBackupCommands } from "./commands/backup.ts";
@@ -8,18 +11,19 @@ import { addCompletionCommands } from "./commands/completion.ts";
 import { addContextCommands } from "./commands/context.ts";
 import { addDashboardCommand } from "./commands/dashboard.ts";
 import { addDemoCommand } from "./commands/demo.ts";
-import { addDialStdioCommand } from "./commands/dial-stdio.ts";
 import { addDeployCommand } from "./commands/deploy.ts";
+import { addDialStdioCommand } from "./commands/dial-stdio.ts";
 import { addDoctorCommands } from "./commands/doctor.ts";
 import { addEventsCommand } from "./commands/events.ts";
-import { addExplainCommands } from "./commands/explain.ts";
 import { addExecCommand } from "./commands/exec.ts";
+import { addExplainCommands } from "./commands/explain.ts";
 import { addFileCommands } from "./commands/files.ts";
 import { addJobCommands } from "./commands/job.ts";
 import { addMachineCommands } from "./commands/machine.ts";
 import { addNetworkCommands } from "./commands/network.ts";
 import { addNodeCommands } from "./commands/node.ts";
 import { addPlanCommands } from "./commands/plan.ts";
+import { addRouteCommands } from "./commands/route.ts";
 import { addRunCommand } from "./commands/run.ts";
 import { addServiceCommands } from "./commands/service.ts";
 import { addStackCommands } from "./commands/stack.ts";
@@ -27,14 +31,11 @@ import { addSwarmCommands } from "./commands/swarm.ts";
 import { addSystemdCommands } from "./commands/systemd.ts";
 import { addTopCommand } from "./commands/top.ts";
 import { addUserCommands } from "./commands/user.ts";
-import { addRouteCommands } from "./commands/route.ts";
 import { addVolumeCommands } from "./commands/volume.ts";
-import { CliCommand, type CliIo } from "./context.ts";
+import { CliCommand } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
 import { FIRST_STEPS, helpConfiguration } from "./help.ts";
-import { jsonOption } from "../io/output.ts";
 import { suggestCommand } from "./suggest-command.ts";
-import { VERSION } from "../version.ts";
 
 /** Creates the whole command line. */
 export function createProgram(io: CliIo): Command {

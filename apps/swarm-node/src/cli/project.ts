@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import type { FileSystem, Notice, Project } from "@waggle/compose";
 import type { Command } from "commander";
-import type { CliIo } from "./context.ts";
+import type { FileSystem, Notice, Project } from "@waggle/compose";
+import type { CliIo } from "../io/cli-io.ts";
 import { collect, oneLine } from "../io/output.ts";
 import { readBytes } from "../io/read-file.ts";
 

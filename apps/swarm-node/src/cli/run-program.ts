@@ -1,11 +1,11 @@
 import { isatty } from "node:tty";
-import { isClientError } from "@waggle/client";
 import { CommanderError, InvalidArgumentError } from "commander";
+import { isClientError } from "@waggle/client";
+import { isContextError, isUnanswered } from "@waggle/client/internal";
+import { codeOf, messageOf } from "../errors.ts";
 import { useCliTerms } from "../io/cli-terms.ts";
 import { confirm } from "./confirm.ts";
 import { createProgram } from "./program.ts";
-import { isUnanswered } from "./unanswered.ts";
-import { codeOf, messageOf } from "../errors.ts";
 
 const interrupted = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"] as const) {
@@ -33,6 +33,9 @@ try {
     // Commander has printed its own errors already. This one comes from a command.
     if (error instanceof InvalidArgumentError) process.stderr.write(`error: ${error.message}\n`);
     process.exitCode = error.exitCode === 0 ? 0 : 2;
+  } else if (isContextError(error) && ["invalid-argument", "not-found"].includes(error.code)) {
+    process.stderr.write(`error: ${error.message}\n`);
+    process.exitCode = 2;
   } else {
     process.stderr.write(`swarm-node: ${useCliTerms(messageOf(error))}\n`);
     process.exitCode = isClientError(error) && isUnanswered(error) ? 3 : 1;

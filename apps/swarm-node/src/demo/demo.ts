@@ -2,32 +2,22 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { formSwarm, LocalNode } from "@waggle/local-swarm";
-import { useCliTerms } from "../io/cli-terms.ts";
-import { messageOf, NodeError } from "../errors.ts";
 import { USUAL_ENGINE_SOCKET } from "@waggle/node/host";
+import { messageOf, NodeError } from "../errors.ts";
+import { useCliTerms } from "../io/cli-terms.ts";
+import { swarmNodeProgram } from "../own-files.ts";
 import { cleanUpRun } from "./clean-up.ts";
 import { dashboardLink } from "./dashboard-link.ts";
-import { type DemoAddresses, instructions } from "./instructions.ts";
 import { deploySample, SAMPLE_SERVICE } from "./deploy-sample.ts";
-import { swarmNodeProgram } from "../own-files.ts";
+import { type DemoAddresses, instructions } from "./instructions.ts";
 import { defaultDirectory, killedRuns, openRun } from "./run.ts";
 import { answers, chooseHttpsPort, choosePort, routeAnswers } from "./sample-port.ts";
-import { createScreen, type Screen } from "./screen.ts";
+import { createScreen, type DemoIo, type Screen } from "./screen.ts";
 import { readSnapshot, type SwarmSnapshot } from "./snapshot.ts";
 
 const REFRESH_MS = 500;
 const MANAGERS = 3;
 const WORKERS = 2;
-
-export interface DemoIo {
-  readonly out: (text: string) => void;
-  /** Whether `out` is a terminal where a table can be redrawn. */
-  readonly terminal: boolean;
-  /** Width of the terminal, in characters. */
-  readonly columns: () => number;
-  /** Aborted to stop the demo. */
-  readonly signal: AbortSignal;
-}
 
 export interface DemoOptions extends DemoIo {
   /** Folder for the files of the swarm, which are deleted at the end. Default: a folder of this user in `/tmp`. */

@@ -1,6 +1,15 @@
 import { renderTable, shortId } from "../io/output.ts";
-import type { DemoIo } from "./demo.ts";
 import type { SwarmSnapshot } from "./snapshot.ts";
+
+export interface DemoIo {
+  readonly out: (text: string) => void;
+  /** Whether `out` is a terminal where a table can be redrawn. */
+  readonly terminal: boolean;
+  /** Width of the terminal, in characters. */
+  readonly columns: () => number;
+  /** Aborted to stop the demo. */
+  readonly signal: AbortSignal;
+}
 
 /** Shows the state of the demo. A terminal is redrawn; other outputs get one line per change. */
 export interface Screen {

@@ -1,8 +1,8 @@
 import { isIPv6 } from "node:net";
 import type { Client, NodeJson, PortJson, ServiceJson } from "@waggle/client";
+import { servicesOfStack } from "@waggle/client/internal";
 import { STACK_LABEL } from "@waggle/swarm-state";
 import { counted, oneLine } from "../io/output.ts";
-import { servicesOfStack } from "./stack-services.ts";
 
 /** Ports on which programs usually speak HTTP. Others are printed without a scheme. */
 const WEB_PORT = /^(?:80|[3459]000|8\d{3})$/;

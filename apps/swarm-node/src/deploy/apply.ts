@@ -1,6 +1,6 @@
 import { userInfo } from "node:os";
 import type { Client, DeployRequestJson } from "@waggle/client";
-import type { CliIo } from "../cli/context.ts";
+import type { CliIo } from "../io/cli-io.ts";
 import { printWarnings } from "../io/output.ts";
 import { describeAddresses } from "./addresses.ts";
 import type { ProjectData } from "./folders/project-data.ts";

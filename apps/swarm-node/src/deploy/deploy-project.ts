@@ -1,8 +1,9 @@
 import type { Client, DeployRequestJson, StackSpecJson } from "@waggle/client";
+import { servicesOfStack } from "@waggle/client/internal";
 import type { Project } from "@waggle/compose";
-import { type Translation, translateProject } from "@waggle/compose/stack";
-import type { CliIo } from "../cli/context.ts";
+import { translateProject, type Translation } from "@waggle/compose/stack";
 import { printNotices } from "../cli/project.ts";
+import type { CliIo } from "../io/cli-io.ts";
 import { type ApplyOptions, applyToStack } from "./apply.ts";
 import { readDeployed } from "./deployed.ts";
 import { ProjectData } from "./folders/project-data.ts";
@@ -10,7 +11,6 @@ import { repeatWhileDown } from "./repeat.ts";
 import { requireSchedules } from "./schedules.ts";
 import { shipSources } from "./ship.ts";
 import type { ShipOptions } from "./shipment.ts";
-import { servicesOfStack } from "./stack-services.ts";
 
 /** A Compose project that the swarm can run. */
 export interface TranslatedProject extends Project {

@@ -1,6 +1,6 @@
 import { type Client, isClientError } from "@waggle/client";
+import { servicesOfStack } from "@waggle/client/internal";
 import type { Deployed } from "@waggle/compose/stack";
-import { servicesOfStack } from "./stack-services.ts";
 
 /** What the swarm has of a stack. Its volumes count also when the stack was removed. */
 export async function readDeployed(client: Client, name: string): Promise<Deployed> {

@@ -1,7 +1,7 @@
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type BlobReference, isDigest } from "@waggle/swarm-state";
-import type { CliIo } from "../cli/context.ts";
+import type { CliIo } from "../io/cli-io.ts";
 import { DIGEST_CACHE_ENTRIES_MAX } from "../limits.ts";
 
 /** Remembers between runs which blob something became. A key must name content that cannot change. */

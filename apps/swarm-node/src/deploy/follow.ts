@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, RevisionFailureJson, RevisionJson, StackJson } from "@waggle/client";
-import { useCliTerms } from "../io/cli-terms.ts";
-import { renderFindings } from "../cli/commands/explain.ts";
-import type { CliIo } from "../cli/context.ts";
-import { oneLine } from "../io/output.ts";
 import { messageOf } from "../errors.ts";
+import type { CliIo } from "../io/cli-io.ts";
+import { useCliTerms } from "../io/cli-terms.ts";
+import { renderFindings } from "../io/describe.ts";
+import { oneLine } from "../io/output.ts";
 import {
   DEPLOY_EXPLAIN_AFTER_MS,
   DEPLOY_POLL_MS,

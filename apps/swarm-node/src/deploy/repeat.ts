@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ClientError, isClientError } from "@waggle/client";
+import { isUnanswered } from "@waggle/client/internal";
+import type { CliIo } from "../io/cli-io.ts";
 import { useCliTerms } from "../io/cli-terms.ts";
-import type { CliIo } from "../cli/context.ts";
-import { isUnanswered } from "../cli/unanswered.ts";
 import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "../limits.ts";
 
 /** Repeats a call while the swarm has no leader, or its manager is gone. The call must be safe to repeat. */

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, RouteJson } from "@waggle/client";
-import { renderRouteProblems } from "../cli/commands/route.ts";
-import type { CliIo } from "../cli/context.ts";
-import { isNotFound } from "../cli/objects.ts";
+import { isNotFound } from "@waggle/client/internal";
+import type { CliIo } from "../io/cli-io.ts";
+import { renderRouteProblems } from "../io/describe.ts";
 import { CERTIFICATE_POLL_MS, CERTIFICATE_WAIT_MS } from "../limits.ts";
 import type { Addresses } from "./addresses.ts";
 import { repeatWhileDown } from "./repeat.ts";

@@ -1,5 +1,5 @@
 import type { Client, StackSpecJson } from "@waggle/client";
-import { isNotFound } from "../cli/objects.ts";
+import { isNotFound } from "@waggle/client/internal";
 
 /** A manager of an earlier release would ignore the schedules of a stack, and run its jobs at once. */
 export async function requireSchedules(

@@ -1,6 +1,6 @@
 import { ClientError, isClientError } from "@waggle/client";
+import { isUnanswered } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
-import { isUnanswered } from "../cli/unanswered.ts";
 import { messageOf } from "../errors.ts";
 import { SOURCES_AT_ONCE } from "../limits.ts";
 import { openDigestCache } from "./digest-cache.ts";

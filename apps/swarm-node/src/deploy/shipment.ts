@@ -1,5 +1,5 @@
 import type { Client } from "@waggle/client";
-import type { CliIo } from "../cli/context.ts";
+import type { CliIo } from "../io/cli-io.ts";
 import type { DigestCache } from "./digest-cache.ts";
 
 export interface RunningImage {

@@ -1,6 +1,11 @@
-import { type Client, type DeployRequestJson, isClientError } from "@waggle/client";
-import type { RevisionJson, StackPlanJson } from "@waggle/client";
-import type { CliIo } from "../cli/context.ts";
+import {
+  type Client,
+  type DeployRequestJson,
+  isClientError,
+  type RevisionJson,
+  type StackPlanJson,
+} from "@waggle/client";
+import type { CliIo } from "../io/cli-io.ts";
 import { oneLine } from "../io/output.ts";
 import { createWatch } from "./follow.ts";
 import { repeatWhileDown } from "./repeat.ts";

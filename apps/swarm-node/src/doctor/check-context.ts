@@ -1,8 +1,8 @@
+import { quote, type SshContext } from "@waggle/client/internal";
+import { Ssh, withSwarmNode } from "@waggle/client/internal/machines";
 import type { Finding } from "@waggle/node/host";
-import type { CliIo } from "../cli/context.ts";
 import { messageOf } from "../errors.ts";
-import type { SshContext } from "../../../../packages/client/src/contexts/store.ts";
-import { quote, Ssh, withSwarmNode } from "../../../../packages/client/src/contexts/ssh.ts";
+import type { CliIo } from "../io/cli-io.ts";
 
 /** Only root can check the files and the firewall of root's node. */
 const AS_OWNER =

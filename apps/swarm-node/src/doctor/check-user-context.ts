@@ -1,13 +1,11 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
+import { CREDENTIAL_FILES, credentialsFolder, type UserContext } from "@waggle/client/internal";
+import { type Machine, machinesOf, withMachines } from "@waggle/client/internal/machines";
 import type { Finding } from "@waggle/node/host";
-import { describeUser } from "../cli/commands/user.ts";
-import type { CliIo } from "../cli/context.ts";
 import { messageOf } from "../errors.ts";
-import { credentialsFolder, type UserContext } from "../../../../packages/client/src/contexts/store.ts";
-import { CREDENTIAL_FILES } from "../../../../packages/client/src/contexts/credentials.ts";
-import type { Machine } from "../../../../packages/client/src/contexts/machine.ts";
-import { machinesOf, withMachines } from "../../../../packages/client/src/contexts/with-machines.ts";
+import type { CliIo } from "../io/cli-io.ts";
+import { describeUser } from "../io/describe.ts";
 
 /** Checks the key's file, and that each manager serves the user. The managers' machines need ssh to be checked. */
 export async function checkUserContext(context: UserContext, io: CliIo): Promise<Finding[]> {

@@ -1,7 +1,7 @@
-import { useCliTerms } from "../io/cli-terms.ts";
-import type { CliIo } from "../cli/context.ts";
-import { counted, type Format, oneLine, renderJson } from "../io/output.ts";
 import type { Finding } from "@waggle/node/host";
+import type { CliIo } from "../io/cli-io.ts";
+import { useCliTerms } from "../io/cli-terms.ts";
+import { counted, type Format, oneLine, renderJson } from "../io/output.ts";
 
 const LABELS = { ok: "ok", warning: "WARNING", fault: "FAULT" } as const;
 

@@ -1,7 +1,7 @@
 import { Option } from "commander";
-import stringWidth from "string-width";
+import type { CliIo } from "./cli-io.ts";
 import { useCliTerms } from "./cli-terms.ts";
-import type { CliIo } from "../cli/context.ts";
+import stringWidth from "string-width";
 
 export type Format = "table" | "json";
 

@@ -1,9 +1,10 @@
 import { createReadStream } from "node:fs";
+import { createInterface } from "node:readline";
 import { addAbortSignal } from "node:stream";
 import { InvalidArgumentError } from "commander";
 import { messageOf } from "../errors.ts";
 import { INPUT_FILE_BYTES_MAX } from "../limits.ts";
-import type { CliIo } from "../cli/context.ts";
+import type { CliIo } from "./cli-io.ts";
 
 type Io = Pick<CliIo, "signal">;
 
@@ -54,4 +55,18 @@ function encodingOf([first, second]: Buffer): string {
 function unreadable(path: string, reason: string): InvalidArgumentError {
   const name = path === "-" ? "standard input" : path;
   return new InvalidArgumentError(`cannot read ${name}: ${reason}. Nothing changed.`);
+}
+
+/** Reads one line. A terminal does not show it. */
+export async function readKey({ err, signal }: CliIo, prompt = "Unlock key"): Promise<string> {
+  const { stdin: input } = process;
+  if (input.isTTY) err(`${prompt}: `);
+  const lines = createInterface({ input, terminal: input.isTTY, signal });
+  try {
+    for await (const line of lines) return line;
+    return "";
+  } finally {
+    lines.close();
+    if (input.isTTY) err("\n");
+  }
 }

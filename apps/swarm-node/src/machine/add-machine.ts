@@ -1,17 +1,24 @@
 import { isIPv4 } from "node:net";
 import { type Client, isClientError, type NodeJson } from "@waggle/client";
+import {
+  addToContext,
+  isUserContext,
+  quote,
+  readContexts,
+  type SshAddress,
+} from "@waggle/client/internal";
+import {
+  MachineFailure,
+  NoMachineError,
+  Ssh,
+  withMachines,
+} from "@waggle/client/internal/machines";
 import { isLoopback } from "@waggle/node/host";
-import { describeUse } from "../cli/commands/context.ts";
-import type { CliIo } from "../cli/context.ts";
-import { messageOf, NodeError } from "../errors.ts";
-import { MACHINE_MANAGERS } from "../limits.ts";
-import { NoMachineError } from "../../../../packages/client/src/contexts/choose-manager.ts";
-import { addToContext, isUserContext, readContexts } from "../../../../packages/client/src/contexts/store.ts";
-import type { SshAddress } from "../../../../packages/client/src/contexts/addresses.ts";
-import { MachineFailure } from "../../../../packages/client/src/contexts/machine.ts";
-import { quote, Ssh } from "../../../../packages/client/src/contexts/ssh.ts";
-import { withMachines } from "../../../../packages/client/src/contexts/with-machines.ts";
 import { initBesideDocker, LISTEN_BESIDE_DOCKER } from "../doctor/machine/docker-swarm.ts";
+import { messageOf, NodeError } from "../errors.ts";
+import type { CliIo } from "../io/cli-io.ts";
+import { describeUse } from "../io/describe.ts";
+import { MACHINE_MANAGERS } from "../limits.ts";
 import { packRelease, UNPACK } from "./release.ts";
 import type { SetupRequest, SetupResult } from "./setup.ts";
 import { type Survey, surveyMachine } from "./survey.ts";

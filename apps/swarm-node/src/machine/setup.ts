@@ -1,6 +1,7 @@
 import { copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { createClient } from "@waggle/client";
+import { quote, writeWhole } from "@waggle/client/internal";
 import {
   connectFailure,
   findEngine,
@@ -8,15 +9,13 @@ import {
   sharedSocketOf,
   SYSTEM_DATA_DIRECTORY,
 } from "@waggle/node/host";
-import type { CliIo } from "../cli/context.ts";
 import { askSocket, dockerSwarmPortOf } from "../doctor/machine/subject.ts";
 import { NodeError } from "../errors.ts";
+import type { CliIo } from "../io/cli-io.ts";
 import { MACHINE_RELEASES_KEPT } from "../limits.ts";
 import { packageFolder } from "../own-files.ts";
 import { pingNode, usualSockets } from "../remote/dial-stdio.ts";
-import { quote } from "../../../../packages/client/src/contexts/ssh.ts";
 import { VERSION } from "../version.ts";
-import { writeWhole } from "../../../../packages/client/src/contexts/write-whole.ts";
 import { tryProgram } from "./programs.ts";
 import { admitUser } from "./socket-group.ts";
 import { startService } from "./start-service.ts";

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isRoot, isServed } from "@waggle/node/host";
-import { findSystemd } from "../cli/commands/systemd.ts";
-import { type CliIo, defaultDataDirectory } from "../cli/context.ts";
 import { NodeError } from "../errors.ts";
-import { installUnit, readUnit, UNIT } from "../systemd/install.ts";
+import type { CliIo } from "../io/cli-io.ts";
+import { defaultDataDirectory } from "../io/data-directory.ts";
+import { findSystemd, installUnit, readUnit, UNIT } from "../systemd/install.ts";
 import { hasUsualSocket, renderUnit, withOptionsOf } from "../systemd/unit.ts";
 import { DetachedNode } from "./detached-node.ts";
 import { tryProgram } from "./programs.ts";

@@ -1,5 +1,4 @@
-import { MachineFailure } from "../../../../packages/client/src/contexts/machine.ts";
-import type { Ssh } from "../../../../packages/client/src/contexts/ssh.ts";
+import { MachineFailure, type Ssh } from "@waggle/client/internal/machines";
 
 /** What a machine offers to the user of ssh. */
 export interface Survey {

@@ -4,18 +4,28 @@ import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { type Client, isClientError, type WhoAmIJson } from "@waggle/client";
-import { authorityFingerprint, createUserKey, parseInvitation } from "@waggle/swarm-identity";
 import { InvalidArgumentError } from "commander";
-import type { CliIo } from "../cli/context.ts";
+import { type Client, isClientError, type WhoAmIJson } from "@waggle/client";
+import {
+  CREDENTIAL_FILES,
+  credentialsFolder,
+  onAbort,
+  readCredentials,
+  readTlsAddress,
+  storeUserContext,
+  type TlsAddress,
+  writeCredentials,
+} from "@waggle/client/internal";
+import {
+  explainTlsFailure,
+  MachineFailure,
+  SSH_TIMEOUT_MS,
+  TlsMachine,
+  withMachines,
+} from "@waggle/client/internal/machines";
+import { authorityFingerprint, createUserKey, parseInvitation } from "@waggle/swarm-identity";
 import { messageOf, NodeError } from "../errors.ts";
-import { SSH_TIMEOUT_MS } from "../limits.ts";
-import { credentialsFolder, storeUserContext } from "../../../../packages/client/src/contexts/store.ts";
-import { CREDENTIAL_FILES, readCredentials, writeCredentials } from "../../../../packages/client/src/contexts/credentials.ts";
-import { MachineFailure } from "../../../../packages/client/src/contexts/machine.ts";
-import { readTlsAddress, type TlsAddress } from "../../../../packages/client/src/contexts/tls-address.ts";
-import { explainTlsFailure, TlsMachine } from "../../../../packages/client/src/contexts/tls-machine.ts";
-import { withMachines } from "../../../../packages/client/src/contexts/with-machines.ts";
+import type { CliIo } from "../io/cli-io.ts";
 
 /**
  * Makes a key, has the managers add it to the invited user, and stores the context. The key is on disk before it is sent. So
@@ -73,7 +83,7 @@ async function fetchAuthority(
   const done = new AbortController();
   const end = (): void => done.abort();
   const deadline = setTimeout(end, SSH_TIMEOUT_MS);
-  interrupted.addEventListener("abort", end);
+  const stopListening = onAbort(interrupted, end);
   try {
     return await Promise.any(machines.map((at) => authorityAt(at, fingerprint, done.signal)));
   } catch (cause) {
@@ -83,7 +93,7 @@ async function fetchAuthority(
     throw new NodeError("unavailable", `${reasons}\n${advice}`, { cause });
   } finally {
     clearTimeout(deadline);
-    interrupted.removeEventListener("abort", end);
+    stopListening();
     end();
   }
 }

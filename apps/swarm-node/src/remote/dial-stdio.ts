@@ -4,8 +4,8 @@ import { createConnection, type Socket } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { variable } from "../io/variable.ts";
-import { DIAL_REPORT_INTERVAL_MS, SSH_TIMEOUT_MS } from "../limits.ts";
+import { variable } from "../io/cli-io.ts";
+import { DIAL_REPORT_INTERVAL_MS, PING_TIMEOUT_MS } from "../limits.ts";
 
 /** Written out here, because `@waggle/node/host` would slow down the start of each connection. */
 const [ROOT_DIRECTORY, SHARED_SOCKET] = ["/var/lib/waggle", "/run/waggle/docker.sock"];
@@ -66,7 +66,7 @@ export interface NodePing {
 /** Resolves to `undefined` if nothing answers. */
 export function pingNode(socketPath: string): Promise<NodePing | undefined> {
   return new Promise((resolve) => {
-    const signal = AbortSignal.timeout(SSH_TIMEOUT_MS);
+    const signal = AbortSignal.timeout(PING_TIMEOUT_MS);
     get({ socketPath, path: "/_ping", agent: false, signal }, (response) => {
       const { swarm = "inactive", server } = response.headers;
       response.on("error", () => undefined).resume();

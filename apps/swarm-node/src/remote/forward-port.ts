@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
+import type { Ssh } from "@waggle/client/internal/machines";
 import { LOOPBACK } from "@waggle/node/host";
-import type { CliIo } from "../cli/context.ts";
-import type { Ssh } from "../../../../packages/client/src/contexts/ssh.ts";
+import type { CliIo } from "../io/cli-io.ts";
 
 /**
  * Forwards a free port of this machine's loopback to `target`, as the other machine sees it, until the signal. Resolves to

@@ -1,8 +1,11 @@
 import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { isRoot } from "@waggle/node/host";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
+import type { CliIo } from "../io/cli-io.ts";
 import { TASKS_UNIT, UNIT_MARK } from "./unit.ts";
 
 export const UNIT = "swarm-node.service";
@@ -91,4 +94,18 @@ async function lastLogLine({ options }: SystemdTarget): Promise<string> {
   return (
     stdout.trim() || `for the reason, run \`journalctl ${[...options, "-u", UNIT].join(" ")}\``
   );
+}
+
+/** @throws NodeError `unavailable` if the machine does not run systemd. */
+export function findSystemd(io: CliIo): SystemdTarget {
+  if (!existsSync("/run/systemd/system")) {
+    throw new NodeError(
+      "unavailable",
+      "this machine does not run systemd. Nothing was changed. Let another supervisor run `swarm-node run`, and stop it with" +
+        " SIGTERM.",
+    );
+  }
+  if (isRoot()) return { folder: "/etc/systemd/system", options: [] };
+  const configuration = io.env["XDG_CONFIG_HOME"] ?? join(io.env["HOME"] ?? "", ".config");
+  return { folder: join(configuration, "systemd", "user"), options: ["--user"] };
 }

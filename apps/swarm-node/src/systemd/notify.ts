@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import type { CliIo } from "../cli/context.ts";
 import { messageOf } from "../errors.ts";
+import type { CliIo } from "../io/cli-io.ts";
 
 /**
  * Notifies systemd that the node is ready, if its unit has `Type=notify`. Uses the program `systemd-notify`, because

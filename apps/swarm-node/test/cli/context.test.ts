@@ -1,7 +1,8 @@
 import { syncBuiltinESMExports } from "node:module";
-import os, { userInfo } from "node:os";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { type CliIo, dataDirectory, socketPath } from "../../src/cli/context.ts";
+import { dataDirectory, socketPath } from "../../src/cli/context.ts";
+import type { CliIo } from "../../src/io/cli-io.ts";
+import os, { userInfo } from "node:os";
 
 const ioWith = (env: CliIo["env"]): CliIo => ({
   out: () => undefined,

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
+import { quote } from "@waggle/client/internal";
 import { swarmNodeProgram } from "../../src/own-files.ts";
-import { quote } from "../../../../packages/client/src/contexts/ssh.ts";
 
 test("a command fails if its output does not fit on the disk", ({ skip }) => {
   skip(!existsSync("/dev/full"), "this system has no /dev/full");

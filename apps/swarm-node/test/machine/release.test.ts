@@ -3,8 +3,8 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { quote } from "@waggle/client/internal";
 import { UNPACK } from "../../src/machine/release.ts";
-import { quote } from "../../../../packages/client/src/contexts/ssh.ts";
 import { folderWith } from "../deploy/shipping.ts";
 
 test("a release is unpacked once, and a failure leaves nothing", async () => {

@@ -1,13 +1,19 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isRoot, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { beforeEach, describe, expect, it } from "vitest";
-import { type CliIo, selectContext, socketPath } from "../../src/cli/context.ts";
+import { readSshAddress, readTlsAddress } from "@waggle/client/internal";
+import { Ssh } from "@waggle/client/internal/machines";
+import {
+  DEFAULT_USER_PORT,
+  isRoot,
+  sharedSocketOf,
+  SYSTEM_DATA_DIRECTORY,
+} from "@waggle/node/host";
+import { selectContext, socketPath } from "../../src/cli/context.ts";
 import { createProgram } from "../../src/cli/program.ts";
+import type { CliIo } from "../../src/io/cli-io.ts";
 import { usualSockets } from "../../src/remote/dial-stdio.ts";
-import { readSshAddress, sshTarget } from "../../../../packages/client/src/contexts/addresses.ts";
-import { Ssh } from "../../../../packages/client/src/contexts/ssh.ts";
 
 let home: string;
 let printed: string;
@@ -91,21 +97,6 @@ describe("contexts", () => {
   });
 });
 
-describe("an address", () => {
-  it.each([
-    ["ssh://deploy@host", ["--", "deploy@host"]],
-    ["me@corp.example@[fd00::1]:22", ["-p", "22", "--", "me@corp.example@fd00::1"]],
-    ["ssh://alias/run/node.sock", ["--", "alias"]],
-  ])("%s names a machine for ssh", (text, target) => {
-    expect(sshTarget(readSshAddress(text))).toEqual(target);
-  });
-
-  it.each(["", "-v", "ssh://-v", "-v@a", "a@-v", "a b", "a:0", "a:70000", "tcp://a", "a$b"])(
-    "%j is refused",
-    (text) => expect(() => readSshAddress(text)).toThrow("is not the address of a machine"),
-  );
-});
-
 describe("ssh", () => {
   it.each([
     [255, "a@b: Permission denied (publickey).", "ssh-copy-id -p 2 a@b"],
@@ -152,6 +143,10 @@ describe("ssh", () => {
     await standIn("echo 'old=18.19.0 /usr/bin/node'");
     await expect(cli("machine add a@b")).rejects.toThrow(/only 18.19.0 at \/usr.*nodejs.org/);
   });
+});
+
+it("a context uses the node's default port for users", () => {
+  expect(readTlsAddress("host").port).toBe(DEFAULT_USER_PORT);
 });
 
 it("dial-stdio looks where nodes have their sockets", () => {

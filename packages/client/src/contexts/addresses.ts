@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "commander";
+import { invalidArgument } from "./errors.ts";
 
 /** A machine as ssh reaches it. */
 export interface SshAddress {
@@ -11,14 +11,14 @@ export interface SshAddress {
   readonly socket: string | undefined;
 }
 
-const ADDRESS =
+const SSH_ADDRESS =
   /^(?:ssh:\/\/)?(\w[\w.@-]*@)?(\w[\w.-]*|\[[\da-f:.]+\])(?::([1-9]\d{0,4}))?(?:\/|(\/[\w./+@-]+))?$/i;
 
-/** The prefix `ssh://` is optional. @throws InvalidArgumentError */
+/** The prefix `ssh://` is optional. @throws ContextError */
 export function readSshAddress(text: string): SshAddress {
-  const [, user = "", host, port, socket] = ADDRESS.exec(text) ?? [];
+  const [, user = "", host, port, socket] = SSH_ADDRESS.exec(text) ?? [];
   if (host === undefined || Number(port) > 65_535) {
-    throw new InvalidArgumentError(
+    throw invalidArgument(
       `${JSON.stringify(text)} is not the address of a machine. Write ssh://USER@HOST or ssh://USER@HOST:PORT.`,
     );
   }
@@ -33,4 +33,33 @@ export function readSshAddress(text: string): SshAddress {
 /** The arguments of ssh that name the machine. */
 export function sshTarget({ destination, port }: SshAddress): string[] {
   return [...(port === undefined ? [] : ["-p", port]), "--", destination];
+}
+
+/** A manager's port for users. */
+export interface TlsAddress {
+  /** `tls://HOST:PORT` */
+  readonly url: string;
+  /** Without brackets. */
+  readonly host: string;
+  readonly port: number;
+}
+
+const DEFAULT_USER_PORT = 7376;
+
+const TLS_ADDRESS = /^(?:tls:\/\/)?(\w[\w.-]*|\[[\da-f:.]+\])(?::([1-9]\d{0,4}))?\/?$/i;
+
+export function isTlsUrl(text: string): boolean {
+  return text.startsWith("tls://");
+}
+
+/** The prefix `tls://` is optional. @throws ContextError */
+export function readTlsAddress(text: string): TlsAddress {
+  const [, host, port = DEFAULT_USER_PORT] = TLS_ADDRESS.exec(text) ?? [];
+  if (host === undefined || Number(port) > 65_535) {
+    throw invalidArgument(
+      `${JSON.stringify(text)} is not the address of a port for users. Write tls://HOST or tls://HOST:PORT.`,
+    );
+  }
+  const url = `tls://${host}:${port}`;
+  return { url, host: host.replace(/^\[(.*)\]$/, "$1"), port: Number(port) };
 }

@@ -1,8 +1,7 @@
-import { forwardAbort } from "@waggle/node/host";
-import { messageOf } from "../../../../apps/swarm-node/src/errors.ts";
-import { MACHINE_HEAD_START_MS, MACHINE_SILENCE_MS } from "../../../../apps/swarm-node/src/limits.ts";
-import { type Machine, MachineFailure } from "./machine.ts";
-import { SERVING, Tunnel } from "./tunnel.ts";
+import { messageOf } from "../errors.ts";
+import { onAbort } from "../helpers.ts";
+import { MACHINE_HEAD_START_MS, MACHINE_SILENCE_MS } from "./limits.ts";
+import { type Machine, MachineFailure, SERVING, Tunnel } from "./tunnel.ts";
 
 /** States from the best to the worst. `error` is that of a manager without a leader. */
 const RANKS = [SERVING, "error", "locked", "pending", "active/worker", "inactive"];
@@ -40,7 +39,7 @@ async function race(
   signal: AbortSignal,
 ): Promise<(Tunnel | MachineFailure)[]> {
   const decided = new AbortController();
-  const stopForwarding = forwardAbort(signal, decided);
+  const stopForwarding = onAbort(signal, () => decided.abort());
   const attempts: Promise<Tunnel | MachineFailure>[] = [];
   let patience: NodeJS.Timeout | undefined;
   const attempt = async (machine: Machine): Promise<Tunnel | MachineFailure> => {

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { InvalidArgumentError } from "commander";
-import { messageOf, NodeError } from "../../../../apps/swarm-node/src/errors.ts";
+import { messageOf } from "../errors.ts";
+import { readTlsAddress, type TlsAddress } from "./addresses.ts";
+import { ContextError, invalidArgument } from "./errors.ts";
 import { writeWhole } from "./write-whole.ts";
-import { readTlsAddress, type TlsAddress } from "./tls-address.ts";
 
 /** What a user needs for mutual TLS with the managers, as PEM. */
 export interface Credentials {
@@ -23,7 +23,7 @@ export const CREDENTIAL_FILES = {
 /** The beginning of a context as one word. */
 export const EXPORT_PREFIX = "WGLCTX-1-";
 
-/** @throws NodeError `invalid-argument` */
+/** @throws ContextError `unreadable` */
 export function readCredentials(folder: string): Credentials {
   const read = (part: keyof Credentials): string =>
     readFileSync(join(folder, CREDENTIAL_FILES[part]), "utf8");
@@ -31,11 +31,11 @@ export function readCredentials(folder: string): Credentials {
     return { authority: read("authority"), certificate: read("certificate"), key: read("key") };
   } catch (cause) {
     const message = `cannot read the key of the context (${messageOf(cause)}). Add the context again, with a new invitation.`;
-    throw new NodeError("invalid-argument", message, { cause });
+    throw new ContextError("unreadable", message, { cause });
   }
 }
 
-/** Only this user can read the files. @throws NodeError `unavailable` */
+/** Only this user can read the files. @throws ContextError `unwritable` */
 export async function writeCredentials(folder: string, credentials: Credentials): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   for (const part of ["authority", "certificate", "key"] as const) {
@@ -57,7 +57,7 @@ export function formatExport({ machines, credentials }: ExportedContext): string
   return EXPORT_PREFIX + Buffer.from(json).toString("base64url");
 }
 
-/** @param source - Where the text is from. Errors never contain the text. @throws InvalidArgumentError */
+/** @param source - Where the text is from. Errors never contain the text. @throws ContextError */
 export function parseExport(text: string, source: string): ExportedContext {
   try {
     const json = Buffer.from(text.trim().slice(EXPORT_PREFIX.length), "base64url").toString();
@@ -68,7 +68,7 @@ export function parseExport(text: string, source: string): ExportedContext {
   } catch {
     // Its message may quote the key.
   }
-  throw new InvalidArgumentError(
+  throw invalidArgument(
     `${source} is not a complete context. It must be the whole output of \`swarm-node context export\`, not an invitation.`,
   );
 }

@@ -1,10 +1,9 @@
 import { setMaxListeners } from "node:events";
-import { type Client, createClient } from "@waggle/client";
-import { forwardAbort } from "@waggle/node/host";
-import { SSH_DIALS_AT_ONCE, MACHINE_SILENCE_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import { type Client, createClient } from "../client.ts";
+import { onAbort } from "../helpers.ts";
 import { chooseManager } from "./choose-manager.ts";
-import type { Machine } from "./machine.ts";
-import { SERVING, type Tunnel } from "./tunnel.ts";
+import { MACHINE_SILENCE_MS, SSH_DIALS_AT_ONCE } from "./limits.ts";
+import { type Machine, SERVING, type Tunnel } from "./tunnel.ts";
 
 /** A client of the machines of a context. `close()` is final. */
 export interface RemoteClient<M extends Machine = Machine> extends Client {
@@ -88,7 +87,7 @@ class Managers {
   /** A further connection to the chosen machine. It may be slow while others show that the machine lives. */
   async #dial(machine: Machine): Promise<Tunnel> {
     const late = new AbortController();
-    const stopForwarding = forwardAbort(this.#closed.signal, late);
+    const stopForwarding = onAbort(this.#closed.signal, () => late.abort());
     const timer = setInterval(() => {
       const isAlive = [...this.#tunnels].some(
         (other) => other.machine === machine && !other.isSilent,

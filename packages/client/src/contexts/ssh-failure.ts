@@ -1,6 +1,5 @@
-import { oneLine } from "../../../../apps/swarm-node/src/io/output.ts";
-import { type FailureKind, MachineFailure } from "./machine.ts";
 import type { SshAddress } from "./addresses.ts";
+import { type FailureKind, MachineFailure } from "./tunnel.ts";
 
 /** Exit codes of ssh for its own errors, and of a shell for an unknown program. */
 const [SSH_FAILED, NOT_FOUND] = [255, 127];
@@ -13,7 +12,7 @@ export function explainExit(
 ): MachineFailure {
   const login = `${address.port === undefined ? "" : `-p ${address.port} `}${address.destination}`;
   const add = `\`swarm-node machine add ${address.url.slice("ssh://".length)}\``;
-  const last = oneLine(said.trim().split("\n").at(-1) ?? "").trim() || `exit code ${code}`;
+  const last = oneLine(said.trim().split("\n").at(-1) ?? "") || `exit code ${code}`;
   const failure = (reason: string, kind?: FailureKind): MachineFailure =>
     new MachineFailure(address, reason, kind);
   if (code === SSH_FAILED) {
@@ -46,5 +45,10 @@ export function explainExit(
     return failure(`its swarm-node is too old for contexts. ${add} updates it.`);
   // An error of the program can have several lines.
   const [, own = last] = /^swarm-node: (.*)/ms.exec(said) ?? [];
-  return failure(oneLine(own).trim());
+  return failure(oneLine(own));
+}
+
+/** Text from another machine must not add lines or control the terminal. */
+function oneLine(text: string): string {
+  return text.replaceAll(/\p{Cc}+/gu, " ").trim();
 }

@@ -1,15 +1,24 @@
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { MachineFailure } from "./machine.ts";
-import type { Ssh, SshProcess } from "./ssh.ts";
-import { Tunnel } from "./tunnel.ts";
+import { type Machine, MachineFailure, Tunnel } from "./tunnel.ts";
+
+/** A running ssh. */
+export interface SshProcess {
+  readonly child: ChildProcessWithoutNullStreams;
+  /** Resolves when it has ended, to the reason unless it succeeded. */
+  readonly ended: Promise<MachineFailure | undefined>;
+}
+
+/** A machine whose ssh may ask the user for a password while `questions` is `now`. */
+type AskingMachine = Machine & { readonly questions: string };
 
 /** A connection through `ssh … swarm-node dial-stdio`, which reports the node's state on standard error. */
 export class SshTunnel extends Tunnel {
-  readonly #ssh: Ssh;
+  readonly #ssh: AskingMachine;
   readonly #child: SshProcess["child"];
 
-  constructor(ssh: Ssh, { child, ended }: SshProcess) {
+  constructor(ssh: AskingMachine, { child, ended }: SshProcess) {
     super(ssh);
     this.#ssh = ssh;
     this.#child = child;

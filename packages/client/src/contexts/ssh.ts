@@ -7,20 +7,19 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { promisify } from "node:util";
-import type { CliIo } from "../../../../apps/swarm-node/src/cli/context.ts";
-import { codeOf, messageOf } from "../../../../apps/swarm-node/src/errors.ts";
+import { messageOf } from "../errors.ts";
+import { codeOf, type Environment, onAbort, quote } from "../helpers.ts";
+import { type SshAddress, sshTarget } from "./addresses.ts";
 import {
   SSH_COMMAND_TIMEOUT_MS,
   SSH_MESSAGE_CHARS_MAX,
   SSH_PERSIST_SECONDS,
   SSH_TIMEOUT_MS,
-} from "../../../../apps/swarm-node/src/limits.ts";
-import { configurationFolder } from "./store.ts";
-import { type Machine, MachineFailure } from "./machine.ts";
-import { type SshAddress, sshTarget } from "./addresses.ts";
+} from "./limits.ts";
 import { explainExit } from "./ssh-failure.ts";
-import { SshTunnel } from "./ssh-tunnel.ts";
-import type { Tunnel } from "./tunnel.ts";
+import { type SshProcess, SshTunnel } from "./ssh-tunnel.ts";
+import { configurationFolder } from "./store.ts";
+import { type Machine, MachineFailure, type Tunnel } from "./tunnel.ts";
 
 /** A socket's path has at most 103 bytes on macOS. ssh appends 17 characters at first, and reads `%` and spaces itself. */
 const USABLE_CONTROL_PATH = /^\/[\w./+@-]{1,85}$/;
@@ -30,26 +29,19 @@ const LAST_MESSAGES_MS = 200;
 
 /** ssh outlives a command that ends abruptly, as in `swarm-node events | head`. */
 const running = new Set<ChildProcessWithoutNullStreams>();
-process.on("exit", () => running.forEach((child) => child.kill()));
+const killRunning = (): void => running.forEach((child) => child.kill());
 
 /** When ssh may ask for a password, or about an unknown host key. Without a terminal it never does. */
 export type Questions = "now" | "as-last-resort" | "never";
-
-/** A running ssh. */
-export interface SshProcess {
-  readonly child: ChildProcessWithoutNullStreams;
-  /** Resolves when it has ended, to the reason unless it succeeded. */
-  readonly ended: Promise<MachineFailure | undefined>;
-}
 
 /** The system's `ssh` for one machine. */
 export class Ssh implements Machine {
   readonly address: SshAddress;
   questions: Questions;
-  readonly #env: CliIo["env"];
+  readonly #env: Environment;
   #defaults: Promise<string[]> | undefined;
 
-  constructor(address: SshAddress, env: CliIo["env"], questions: Questions = "as-last-resort") {
+  constructor(address: SshAddress, env: Environment, questions: Questions = "as-last-resort") {
     this.address = address;
     this.questions = isatty(0) ? questions : "never";
     this.#env = env;
@@ -84,6 +76,7 @@ export class Ssh implements Machine {
     ];
     const child = spawn("ssh", all, { env: this.#env });
     child.stdin.on("error", () => undefined);
+    if (!process.listeners("exit").includes(killRunning)) process.on("exit", killRunning);
     running.add(child.on("exit", () => running.delete(child)));
     return { child, ended: this.#awaitEnd(child) };
   }
@@ -99,8 +92,7 @@ export class Ssh implements Machine {
       child.stdout.destroy();
     };
     const timer = setTimeout(stop, SSH_COMMAND_TIMEOUT_MS);
-    signal.addEventListener("abort", stop);
-    if (signal.aborted) stop();
+    const stopListening = onAbort(signal, stop);
     try {
       child.stdin.end(input);
       return { output: await text(child.stdout), failure: await ended };
@@ -112,7 +104,7 @@ export class Ssh implements Machine {
       };
     } finally {
       clearTimeout(timer);
-      signal.removeEventListener("abort", stop);
+      stopListening();
     }
   }
 
@@ -179,9 +171,4 @@ export class Ssh implements Machine {
 export function withSwarmNode({ socket }: SshAddress): string {
   const named = socket === undefined ? "" : ` WAGGLE_SOCKET=${quote(socket)}`;
   return `export PATH="$HOME/.local/bin:$PATH:/usr/local/bin"${named};`;
-}
-
-/** Quotes a word for a shell. */
-export function quote(word: string): string {
-  return /^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

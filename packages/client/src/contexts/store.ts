@@ -2,12 +2,15 @@ import { existsSync, readFileSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import { InvalidArgumentError } from "commander";
-import type { CliIo } from "../../../../apps/swarm-node/src/cli/context.ts";
-import { variable } from "../../../../apps/swarm-node/src/io/variable.ts";
-import { codeOf, messageOf, NodeError } from "../../../../apps/swarm-node/src/errors.ts";
-import { CONTEXT_MANAGERS_MAX } from "../../../../apps/swarm-node/src/limits.ts";
-import { writeWhole } from "./write-whole.ts";
+import { messageOf } from "../errors.ts";
+import { codeOf, type Environment } from "../helpers.ts";
+import {
+  isTlsUrl,
+  readSshAddress,
+  readTlsAddress,
+  type SshAddress,
+  type TlsAddress,
+} from "./addresses.ts";
 import {
   type Credentials,
   type ExportedContext,
@@ -15,8 +18,9 @@ import {
   readCredentials,
   writeCredentials,
 } from "./credentials.ts";
-import { readSshAddress, type SshAddress } from "./addresses.ts";
-import { isTlsUrl, readTlsAddress, type TlsAddress } from "./tls-address.ts";
+import { ContextError, invalidArgument } from "./errors.ts";
+import { CONTEXT_MANAGERS_MAX } from "./limits.ts";
+import { writeWhole } from "./write-whole.ts";
 
 /** The name that stands for the node of this machine. */
 export const LOCAL = "local";
@@ -46,14 +50,14 @@ export function isUserContext(context: Context): context is UserContext {
   return isTlsUrl(context.machines[0]?.url ?? "");
 }
 
-/** A context with these machines, each of them once. @throws InvalidArgumentError */
+/** A context with these machines, each of them once. @throws ContextError */
 export function contextOf(name: string, urls: readonly string[]): Context {
   const unique = <T extends { url: string }>(all: T[]): T[] => [
     ...new Map(all.map((machine) => [machine.url, machine])).values(),
   ];
   if (!urls.some(isTlsUrl)) return { name, machines: unique(urls.map(readSshAddress)) };
   if (urls.every(isTlsUrl)) return { name, machines: unique(urls.map(readTlsAddress)) };
-  throw new InvalidArgumentError(
+  throw invalidArgument(
     `the context ${name} cannot have both ssh:// and tls:// addresses. Use another context.`,
   );
 }
@@ -65,7 +69,7 @@ export interface Contexts {
 }
 
 /** The user's configuration folder. `undefined` for a user without a home directory. */
-export function configurationFolder(env: CliIo["env"]): string | undefined {
+export function configurationFolder(env: Environment): string | undefined {
   try {
     const named = variable(env, "XDG_CONFIG_HOME");
     return join(named ?? join(variable(env, "HOME") ?? homedir(), ".config"), "waggle");
@@ -74,11 +78,12 @@ export function configurationFolder(env: CliIo["env"]): string | undefined {
   }
 }
 
-/** @throws NodeError `invalid-argument` if the file is damaged: a command must not go to another node instead. */
-export function readContexts(env: CliIo["env"]): Contexts {
+/** @throws ContextError `unreadable` if the file is damaged: a command must not go to another node instead. */
+export function readContexts(env: Environment): Contexts {
   const none = { current: LOCAL, all: [] };
-  const file = fileOf(env);
-  if (file === undefined) return none;
+  const folder = configurationFolder(env);
+  if (folder === undefined) return none;
+  const file = join(folder, FILE);
   try {
     return parseContexts(readFileSync(file, "utf8"));
   } catch (cause) {
@@ -86,7 +91,7 @@ export function readContexts(env: CliIo["env"]): Contexts {
     const isOfOthers = codeOf(cause) === "EACCES" && !existsSync(file);
     if (isOfOthers || ["ENOENT", "ENOTDIR"].includes(codeOf(cause))) return none;
     const message = `cannot read the contexts in ${file} (${messageOf(cause)}). Repair or delete that file.`;
-    throw new NodeError("invalid-argument", message, { cause });
+    throw new ContextError("unreadable", message, { cause });
   }
 }
 
@@ -103,25 +108,26 @@ function parseContexts(json: string): Contexts {
   return { current, all };
 }
 
-/** The context of commands that name none. */
-export function currentName(env: CliIo["env"]): string {
+/**
+ * The name of the context that `swarm-node` uses by default, or `local` for the node of this machine.
+ * @throws ContextError `unreadable`
+ */
+export function currentContext(env: Environment = process.env): string {
   const exported = variable(env, CREDENTIALS) === undefined ? undefined : CREDENTIALS;
   return variable(env, "WAGGLE_CONTEXT") ?? exported ?? readContexts(env).current;
 }
 
 /** Replaces the stored contexts. After a crash, the file has the old ones or the new ones. */
-export async function writeContexts({ current, all }: Contexts, env: CliIo["env"]): Promise<void> {
+export async function writeContexts({ current, all }: Contexts, env: Environment): Promise<void> {
   const file = join(requireFolder(env), FILE);
-  const contexts = Object.fromEntries(
-    all.map(({ name, machines }) => [name, machines.map(({ url }) => url)]),
-  );
+  const contexts = Object.fromEntries(all.map(({ name, machines }) => [name, urlsOf(machines)]));
   await mkdir(dirname(file), { recursive: true, mode: 0o700 });
   const json = `${JSON.stringify({ current, contexts }, undefined, 2)}\n`;
   await writeWhole(file, (partial) => writeFile(partial, json, { mode: 0o600 }));
 }
 
 /** Adds machines to a context, which is created if necessary, and makes it the current one. */
-export async function addToContext({ name, machines }: Context, env: CliIo["env"]): Promise<void> {
+export async function addToContext({ name, machines }: Context, env: Environment): Promise<void> {
   const { all } = readContexts(env);
   const known = all.find((context) => context.name === name)?.machines ?? [];
   await replaceContext(contextOf(name, urlsOf([...known, ...machines])), env);
@@ -131,13 +137,13 @@ export async function addToContext({ name, machines }: Context, env: CliIo["env"
 export async function storeUserContext(
   name: string,
   { machines, credentials }: ExportedContext,
-  env: CliIo["env"],
+  env: Environment,
 ): Promise<void> {
   await writeCredentials(credentialsFolder(name, env), credentials);
   await replaceContext(contextOf(name, urlsOf(machines)), env);
 }
 
-async function replaceContext(context: Context, env: CliIo["env"]): Promise<void> {
+async function replaceContext(context: Context, env: Environment): Promise<void> {
   const others = readContexts(env).all.filter(({ name }) => name !== context.name);
   await writeContexts({ current: context.name, all: [...others, context] }, env);
 }
@@ -146,7 +152,7 @@ async function replaceContext(context: Context, env: CliIo["env"]): Promise<void
 export async function rememberManagers(
   { name }: Context,
   addresses: readonly string[],
-  env: CliIo["env"],
+  env: Environment,
 ): Promise<void> {
   const stored = readContexts(env);
   const before = stored.all.find((context) => context.name === name);
@@ -165,29 +171,29 @@ export function urlsOf(machines: readonly { readonly url: string }[]): string[] 
   return machines.map(({ url }) => url);
 }
 
-/** The folder with the key of a user's context. @throws InvalidArgumentError */
-export function credentialsFolder(name: string, env: CliIo["env"]): string {
+/** The folder with the key of a user's context. @throws ContextError */
+export function credentialsFolder(name: string, env: Environment): string {
   return join(requireFolder(env), "keys", name);
 }
 
-/** @throws NodeError `invalid-argument` */
-export function credentialsOf({ name, credentials }: UserContext, env: CliIo["env"]): Credentials {
+/** @throws ContextError `unreadable` */
+export function credentialsOf({ name, credentials }: UserContext, env: Environment): Credentials {
   return credentials ?? readCredentials(credentialsFolder(name, env));
 }
 
-export function deleteCredentials(name: string, env: CliIo["env"]): Promise<void> {
+export function deleteCredentials(name: string, env: Environment): Promise<void> {
   return rm(credentialsFolder(name, env), { recursive: true, force: true });
 }
 
-/** `name` can also be the address of one machine. `undefined` for the local node. @throws InvalidArgumentError */
-export function findContext(name: string, env: CliIo["env"]): Context | undefined {
+/** `name` can also be the address of one machine. `undefined` for the local node. @throws ContextError */
+export function findContext(name: string, env: Environment): Context | undefined {
   if (name === LOCAL) return undefined;
   if (name.startsWith("ssh://")) return { name, machines: [readSshAddress(name)] };
   const exported = name === CREDENTIALS ? variable(env, CREDENTIALS) : undefined;
   if (exported !== undefined) return { name, ...parseExport(exported, CREDENTIALS) };
   // The next error would print it.
   if (/^WGL(?:INV|CTX)-/.test(name)) {
-    throw new InvalidArgumentError(
+    throw invalidArgument(
       `this is a secret, not the name of a context. Pass it to \`swarm-node context add NAME\`, or put an exported context into ${CREDENTIALS}.`,
     );
   }
@@ -195,24 +201,24 @@ export function findContext(name: string, env: CliIo["env"]): Context | undefine
   const found = all.find((context) => context.name === name);
   if (found !== undefined) return found;
   const names = [LOCAL, ...all.map((context) => context.name)].join(", ");
-  throw new InvalidArgumentError(`there is no context "${name}". There are: ${names}.`);
+  throw new ContextError("not-found", `there is no context "${name}". There are: ${names}.`);
 }
 
-/** @throws InvalidArgumentError */
+/** @throws ContextError */
 export function readContextName(name: string): string {
   if (/^[a-z\d][\w.-]{0,62}$/i.test(name) && name !== LOCAL) return name;
-  throw new InvalidArgumentError(
+  throw invalidArgument(
     `a context needs a name of letters, digits, dots and dashes other than "${LOCAL}", such as production.`,
   );
 }
 
-function fileOf(env: CliIo["env"]): string | undefined {
-  const folder = configurationFolder(env);
-  return folder === undefined ? undefined : join(folder, FILE);
-}
-
-function requireFolder(env: CliIo["env"]): string {
+function requireFolder(env: Environment): string {
   const folder = configurationFolder(env);
   if (folder !== undefined) return folder;
-  throw new InvalidArgumentError("this user has no home directory for contexts: set HOME.");
+  throw invalidArgument("this user has no home directory for contexts: set HOME.");
+}
+
+/** An empty variable counts as unset. */
+function variable(env: Environment, name: string): string | undefined {
+  return env[name] === "" ? undefined : env[name];
 }

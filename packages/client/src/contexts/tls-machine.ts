@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type TLSSocket } from "node:tls";
-import { createClient, isClientError } from "@waggle/client";
-import { codeOf, messageOf } from "../../../../apps/swarm-node/src/errors.ts";
-import { DIAL_REPORT_INTERVAL_MS, SSH_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import { createClient } from "../client.ts";
+import { isClientError, messageOf } from "../errors.ts";
+import { codeOf } from "../helpers.ts";
+import type { TlsAddress } from "./addresses.ts";
 import type { Credentials } from "./credentials.ts";
-import { type Machine, MachineFailure } from "./machine.ts";
-import type { TlsAddress } from "./tls-address.ts";
-import { SERVING, Tunnel } from "./tunnel.ts";
+import { SSH_TIMEOUT_MS, STATE_INTERVAL_MS } from "./limits.ts";
+import { type Machine, MachineFailure, SERVING, Tunnel } from "./tunnel.ts";
 
 /** A manager's port for users. While connections are open, one more asks for the manager's state each second. */
 export class TlsMachine implements Machine {
@@ -56,7 +56,7 @@ export class TlsMachine implements Machine {
       if (signal.aborted) return;
       this.#state = state;
       if (state !== undefined) for (const tunnel of this.#tunnels) tunnel.report(state);
-      await sleep(DIAL_REPORT_INTERVAL_MS, undefined, { ref: false });
+      await sleep(STATE_INTERVAL_MS, undefined, { ref: false });
       if (this.#asking?.signal !== signal) return;
     }
   }

@@ -1,6 +1,28 @@
 import { Duplex } from "node:stream";
-import { MACHINE_SILENCE_MS, SSH_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
-import { type Machine, MachineFailure } from "./machine.ts";
+import { onAbort } from "../helpers.ts";
+import { MACHINE_SILENCE_MS, SSH_TIMEOUT_MS } from "./limits.ts";
+
+/** A machine of a context, reached over ssh or TLS. */
+export interface Machine {
+  readonly address: { readonly url: string };
+  /** Resolves when its node has answered. `signal` ends the attempt. @throws MachineFailure */
+  open(signal: AbortSignal): Promise<Tunnel>;
+  /** Whether to call `open` again, because the machine may now ask the user for a password. */
+  allowQuestions?(): boolean;
+}
+
+/** `login`: ssh could get further by asking the user. `not-installed`: the machine has no node. */
+export type FailureKind = "login" | "not-installed" | "other";
+
+/** A machine could not be reached, or a command failed there. The message names the machine, the cause and the remedy. */
+export class MachineFailure extends Error {
+  readonly kind: FailureKind;
+
+  constructor({ url }: Machine["address"], reason: string, kind: FailureKind = "other") {
+    super(`${url}: ${reason}`);
+    this.kind = kind;
+  }
+}
 
 /** The state of a manager that has a leader. */
 export const SERVING = "active/manager";
@@ -33,16 +55,15 @@ export abstract class Tunnel extends Duplex {
 
   /** Resolves at the first report. `signal` ends the wait, and the connection. @throws MachineFailure */
   async untilReady(signal: AbortSignal): Promise<this> {
-    const abort = (): void =>
-      void this.destroy(new MachineFailure(this.machine.address, "no answer"));
-    signal.addEventListener("abort", abort);
-    if (signal.aborted) abort();
+    const stopListening = onAbort(signal, () =>
+      this.destroy(new MachineFailure(this.machine.address, "no answer")),
+    );
     try {
       // This listener stays: an idle connection may fail too.
       await new Promise((resolve, reject) => this.once("ready", resolve).on("error", reject));
       return this;
     } finally {
-      signal.removeEventListener("abort", abort);
+      stopListening();
     }
   }
 

@@ -1,27 +1,63 @@
-import { ClientError, isClientError } from "@waggle/client";
-import type { CliIo } from "../../../../apps/swarm-node/src/cli/context.ts";
+import type { Client } from "../client.ts";
+import { ClientError, isClientError } from "../errors.ts";
+import { type Environment, onAbort } from "../helpers.ts";
 import { NoMachineError } from "./choose-manager.ts";
-import { type Context, credentialsOf, isUserContext, rememberManagers } from "./store.ts";
-import type { Machine } from "./machine.ts";
+import { invalidArgument } from "./errors.ts";
 import { createRemoteClient, type RemoteClient } from "./managers.ts";
 import { type Questions, Ssh } from "./ssh.ts";
+import {
+  type Context,
+  credentialsOf,
+  findContext,
+  isUserContext,
+  rememberManagers,
+} from "./store.ts";
 import { TlsMachine } from "./tls-machine.ts";
+import type { Machine } from "./tunnel.ts";
 
-/** @throws NodeError if the key of a user's context cannot be read. */
-export function machinesOf(context: Context, env: CliIo["env"], questions?: Questions): Machine[] {
+/** @throws ContextError if the key of a user's context cannot be read. */
+export function machinesOf(context: Context, env: Environment, questions?: Questions): Machine[] {
   if (!isUserContext(context))
     return context.machines.map((address) => new Ssh(address, env, questions));
   const credentials = credentialsOf(context, env);
   return context.machines.map((address) => new TlsMachine(address, credentials));
 }
 
-/** {@link withMachines} for the machines of a context. That of a user also follows changes of the managers. */
-export function withContext<T>(
-  context: Context,
-  { env, signal }: CliIo,
-  use: (client: RemoteClient) => Promise<T>,
+/** The options of {@link withContext}. */
+export interface ContextOptions {
+  /** The variables that locate the stored contexts, and that `ssh` gets. Default: `process.env`. */
+  readonly env?: Environment | undefined;
+  /** Closes the client. Calls in progress then fail with the code `interrupted`. */
+  readonly signal?: AbortSignal | undefined;
+  /** Whether `ssh` may ask on the terminal for a password or about a host key, if no machine answers otherwise. Default: false. */
+  readonly allowPrompts?: boolean | undefined;
+}
+
+/**
+ * Runs `use` with a client of a swarm on other machines, then closes the client. The client connects at its first call.
+ * It sends all calls to one manager, and changes to another if that one fails.
+ * @param name - The name of a stored context, `ssh://USER@HOST`, or `WAGGLE_CREDENTIALS` for the context in that variable.
+ * @throws ContextError if the context cannot be read. ClientError `unreachable` if none of its machines answers.
+ */
+export async function withContext<T>(
+  name: string,
+  use: (client: Client) => Promise<T>,
+  { env = process.env, signal = new AbortController().signal, allowPrompts }: ContextOptions = {},
 ): Promise<T> {
-  return withMachines(machinesOf(context, env), signal, (client) =>
+  const context = findContext(name, env);
+  if (context === undefined)
+    throw invalidArgument(`${name} is the node of this machine. Pass its socket to createClient.`);
+  return withManagers(context, { env, signal }, use, allowPrompts ? "as-last-resort" : "never");
+}
+
+/** {@link withMachines} for the machines of a context. That of a user also stores changes of the managers. */
+export function withManagers<T>(
+  context: Context,
+  { env, signal }: { readonly env: Environment; readonly signal: AbortSignal },
+  use: (client: RemoteClient) => Promise<T>,
+  questions?: Questions,
+): Promise<T> {
+  return withMachines(machinesOf(context, env, questions), signal, (client) =>
     use(client).finally(async () => {
       const machine = client.machine();
       if (!(machine instanceof TlsMachine) || machine.managers.length === 0) return;
@@ -40,8 +76,7 @@ export async function withMachines<T, M extends Machine>(
   use: (client: RemoteClient<M>) => Promise<T>,
 ): Promise<T> {
   const client = createRemoteClient(machines);
-  const close = (): void => client.close();
-  signal.addEventListener("abort", close);
+  const stopListening = onAbort(signal, () => client.close());
   try {
     return await use(client);
   } catch (error) {
@@ -50,7 +85,7 @@ export async function withMachines<T, M extends Machine>(
     const heading = cause.failures.length > 1 ? "no machine of the context answers.\n" : "";
     throw new ClientError("unreachable", heading + cause.message, { cause });
   } finally {
-    signal.removeEventListener("abort", close);
-    close();
+    stopListening();
+    client.close();
   }
 }

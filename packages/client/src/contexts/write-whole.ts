@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
-import { systemDisk } from "@waggle/node/host";
-import { codeOf, NodeError } from "../../../../apps/swarm-node/src/errors.ts";
+import { open, rename, rm } from "node:fs/promises";
+import { codeOf } from "../helpers.ts";
+import { ContextError } from "./errors.ts";
 
 /**
  * Lets `write` create a file beside `file`, which gets that name only when it is complete and on disk.
- * @throws NodeError `unavailable` for an error of the system, such as a full disk; the other errors of `write`.
+ * @throws ContextError `unwritable` for an error of the system, such as a full disk; the other errors of `write`.
  */
 export async function writeWhole(
   file: string,
@@ -14,13 +14,14 @@ export async function writeWhole(
   const partial = `${file}.${process.pid}.partial`;
   try {
     await write(partial);
-    await systemDisk.sync(partial);
+    const handle = await open(partial, "r");
+    await handle.sync().finally(() => handle.close());
     await rename(partial, file);
   } catch (cause) {
     // `rm` fails in a folder that may not be read, and would hide the first error.
     if (existsSync(partial)) await rm(partial);
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
     const message = `cannot write ${file} (${codeOf(cause)}). It was not changed.`;
-    throw new NodeError("unavailable", message, { cause });
+    throw new ContextError("unwritable", message, { cause });
   }
 }

@@ -1,6 +1,10 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { MACHINE_HEAD_START_MS, MACHINE_SILENCE_MS, SSH_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import {
+  MACHINE_HEAD_START_MS,
+  MACHINE_SILENCE_MS,
+  SSH_TIMEOUT_MS,
+} from "../../src/contexts/limits.ts";
 import { createRemoteClient } from "../../src/contexts/managers.ts";
 import { MemoryMachine } from "./memory-machine.ts";
 

@@ -1,10 +1,11 @@
 import { EventEmitter } from "node:events";
 import { createServer } from "node:http";
 import { Duplex, PassThrough } from "node:stream";
-import { DIAL_REPORT_INTERVAL_MS } from "../../../../apps/swarm-node/src/limits.ts";
 import { readSshAddress } from "../../src/contexts/addresses.ts";
+import { STATE_INTERVAL_MS } from "../../src/contexts/limits.ts";
 import { explainExit } from "../../src/contexts/ssh-failure.ts";
-import { Ssh, type SshProcess } from "../../src/contexts/ssh.ts";
+import type { SshProcess } from "../../src/contexts/ssh-tunnel.ts";
+import { Ssh } from "../../src/contexts/ssh.ts";
 
 const HANDLE = { ref: () => undefined, unref: () => undefined };
 
@@ -19,7 +20,7 @@ export class MemoryMachine extends Ssh {
   readonly #server = createServer((request, response) => {
     this.requests.push(request.method ?? "");
     const answer = (): void => {
-      if (this.state === "hung") setTimeout(answer, DIAL_REPORT_INTERVAL_MS);
+      if (this.state === "hung") setTimeout(answer, STATE_INTERVAL_MS);
       else response.end(JSON.stringify(this.address.destination));
     };
     answer();
@@ -46,7 +47,7 @@ export class MemoryMachine extends Ssh {
     };
     const child = Object.assign(new EventEmitter(), HANDLE, { stdin, stdout, stderr, stdio });
     const ended = new Promise<Awaited<SshProcess["ended"]>>((resolve) => {
-      const timer = setInterval(report, DIAL_REPORT_INTERVAL_MS);
+      const timer = setInterval(report, STATE_INTERVAL_MS);
       const kill = (): void => {
         clearInterval(timer);
         this.running.delete(kill);

@@ -1,10 +1,11 @@
-import { createInterface } from "node:readline";
-import type { Client } from "@waggle/client";
 import { Argument, type Command } from "commander";
+import type { Client } from "@waggle/client";
+import { type Context, contextOf } from "@waggle/client/internal";
 import { messageOf, NodeError } from "../../errors.ts";
-import { type Context, contextOf } from "../../../../../packages/client/src/contexts/store.ts";
-import { type CliCommand, type CliIo, selectContext, withClient } from "../context.ts";
-import { type FormatOptions, formatOption, print } from "../../io/output.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { formatOption, type FormatOptions, print } from "../../io/output.ts";
+import { readKey } from "../../io/read-file.ts";
+import { type CliCommand, selectContext, withClient } from "../context.ts";
 
 interface KeyOptions extends FormatOptions {
   readonly quiet?: boolean;
@@ -71,12 +72,12 @@ async function isLocked(client: Client): Promise<boolean> {
 
 /** A machine that fails does not keep the others locked. */
 async function unlockContext({ name, machines }: Context, io: CliIo): Promise<void> {
-  const { withContext } = await import("../../../../../packages/client/src/contexts/with-machines.ts");
+  const { withManagers } = await import("@waggle/client/internal/machines");
   let key: Promise<string> | undefined;
   const failures: string[] = [];
   for (const machine of machines) {
     io.signal.throwIfAborted();
-    await withContext(contextOf(name, [machine.url]), io, async (client) => {
+    await withManagers(contextOf(name, [machine.url]), io, async (client) => {
       if (!(await isLocked(client))) return;
       await client.swarm.unlock(await (key ??= readKey(io)));
       io.out(`${machine.url} is unlocked.\n`);
@@ -95,18 +96,4 @@ function describeKey({ unlockKey: key }: { readonly unlockKey: string }): string
     `After each start of a manager, run \`swarm-node unlock\` on it and enter this key:\n\n    ${key}\n\n` +
     "Store it in a password manager. If it is lost while all managers are locked, the swarm cannot be recovered.\n"
   );
-}
-
-/** Reads one line. A terminal does not show it. */
-export async function readKey({ err, signal }: CliIo, prompt = "Unlock key"): Promise<string> {
-  const { stdin: input } = process;
-  if (input.isTTY) err(`${prompt}: `);
-  const lines = createInterface({ input, terminal: input.isTTY, signal });
-  try {
-    for await (const line of lines) return line;
-    return "";
-  } finally {
-    lines.close();
-    if (input.isTTY) err("\n");
-  }
 }

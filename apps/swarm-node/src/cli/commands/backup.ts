@@ -1,7 +1,8 @@
 import type { SaveOptions } from "../../backup/save-backup.ts";
 import type { RestoreOptions } from "../../backup/send-backup.ts";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { formatOption } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
 import { advertiseOption, availabilityOption, listenOption } from "./swarm.ts";
 
 /** `backup` and `restore` */

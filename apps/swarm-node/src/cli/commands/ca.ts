@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Client, NodeJson, SwarmJson } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
+import type { Client, NodeJson, SwarmJson } from "@waggle/client";
 import { NodeError } from "../../errors.ts";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { type Format, formatOption, print, renderTable } from "../../io/output.ts";
 import { readText } from "../../io/read-file.ts";
+import type { CliCommand } from "../context.ts";
 
 interface CaOptions {
   readonly format: Format;

@@ -1,7 +1,8 @@
 import type { AcmeJson, CertificateJson } from "@waggle/client";
-import type { CliCommand, CliIo } from "../context.ts";
-import { type FormatOptions, formatOption, oneLine, print, renderTable } from "../../io/output.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { formatOption, type FormatOptions, oneLine, print, renderTable } from "../../io/output.ts";
 import { readText } from "../../io/read-file.ts";
+import type { CliCommand } from "../context.ts";
 
 interface AuthorityOptions {
   readonly acceptTerms: boolean;

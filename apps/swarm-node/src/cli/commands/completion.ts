@@ -1,5 +1,5 @@
 import { Argument, type Command } from "commander";
-import type { CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 
 /** Each script passes the line up to the cursor to `swarm-node complete`. Without an answer, it completes file names. */
 const SCRIPTS = {

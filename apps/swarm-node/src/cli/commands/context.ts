@@ -2,19 +2,28 @@ import { InvalidArgumentError } from "commander";
 import {
   addToContext,
   contextOf,
-  currentName,
+  currentContext,
   deleteCredentials,
   findContext,
+  isTlsUrl,
   isUserContext,
   LOCAL,
   readContextName,
   readContexts,
   urlsOf,
   writeContexts,
-} from "../../../../../packages/client/src/contexts/store.ts";
-import { isTlsUrl } from "../../../../../packages/client/src/contexts/tls-address.ts";
-import type { CliCommand, CliIo } from "../context.ts";
-import { type FormatOptions, formatOption, jsonOption, print, renderTable } from "../../io/output.ts";
+} from "@waggle/client/internal";
+import { messageOf } from "../../errors.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { describeUse } from "../../io/describe.ts";
+import {
+  formatOption,
+  type FormatOptions,
+  jsonOption,
+  print,
+  renderTable,
+} from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
 import { addUserContext, addUserContextCommands, isSecretArgument } from "./user-context.ts";
 
 /** `context`: the swarms on other machines that commands can go to. */
@@ -25,7 +34,7 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
   group
     .command("add")
     .description("create a context, or add managers to one, and use it from now on")
-    .argument("<name>", "name of the context", readContextName)
+    .argument("<name>", "name of the context", contextName)
     .argument(
       "[address...]",
       "ssh://USER@HOST[:PORT] of managers; the first that answers is used. Or an invitation or exported context (- reads it from" +
@@ -42,11 +51,11 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
     .addOption(formatOption())
     .addOption(jsonOption())
     .action((options: FormatOptions) => {
-      const [current, { all }] = [currentName(io.env), readContexts(io.env)];
+      const [current, { all }] = [currentContext(io.env), readContexts(io.env)];
       const rows = [{ name: LOCAL, machines: [] }, ...all].map(({ name, machines }) => ({
         name,
         current: name === current,
-        machines: machines.map(({ url }) => url),
+        machines: urlsOf(machines),
       }));
       const cells = rows.map((row) => [
         row.current ? `${row.name} *` : row.name,
@@ -67,7 +76,7 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
     .command("rm")
     .alias("remove")
     .description("forget a context, or some of its machines; nothing changes on the machines")
-    .argument("<context>", "name of a context", readContextName)
+    .argument("<context>", "name of a context", contextName)
     .argument("[address...]", "machines to forget (default: the whole context)")
     .action((name: string, addresses: string[]) => remove(name, addresses, io));
   addUserContextCommands(group, io);
@@ -99,17 +108,11 @@ async function remove(name: string, addresses: readonly string[], io: CliIo): Pr
   if (current !== stored.current) io.out(describeUse(current, io));
 }
 
-/** Says where commands go after `name` has become the current context. */
-export function describeUse(name: string, { env }: CliIo): string {
-  const stronger = [
-    "WAGGLE_SOCKET",
-    "WAGGLE_DATA_DIR",
-    "WAGGLE_CONTEXT",
-    "WAGGLE_CREDENTIALS",
-  ].find((variable) => env[variable] && env[variable] !== name);
-  const but =
-    stronger === undefined ? "" : `In this shell they do not, because ${stronger} is set.\n`;
-  return name === LOCAL
-    ? `Commands now go to the node of this machine.\n${but}`
-    : `Commands now go to the context ${name}. \`swarm-node context use ${LOCAL}\` goes back to this machine.\n${but}`;
+/** Commander adds the name of the argument only to its own kind of error. */
+function contextName(text: string): string {
+  try {
+    return readContextName(text);
+  } catch (error) {
+    throw new InvalidArgumentError(messageOf(error));
+  }
 }

@@ -1,12 +1,13 @@
 import { write } from "node:fs";
 import { isatty } from "node:tty";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { isUserContext, type SshContext } from "@waggle/client/internal";
 import type { DashboardSettings } from "@waggle/node";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/host";
+import type { CliIo } from "../../io/cli-io.ts";
+import { formatOption, type FormatOptions, print } from "../../io/output.ts";
 import { loadDashboardPage } from "../../own-files.ts";
-import { isUserContext, type SshContext } from "../../../../../packages/client/src/contexts/store.ts";
-import { type CliCommand, type CliIo, selectContext, withClient } from "../context.ts";
-import { type FormatOptions, formatOption, print } from "../../io/output.ts";
+import { type CliCommand, selectContext, withClient } from "../context.ts";
 
 const STDOUT = 1;
 
@@ -29,9 +30,8 @@ export function addDashboardCommand(program: CliCommand, io: CliIo): void {
 
 /** Resolves to a link for this machine. Its port keeps the process alive. */
 async function forwardDashboard(context: SshContext, io: CliIo): Promise<string> {
-  const { withMachines } = await import("../../../../../packages/client/src/contexts/with-machines.ts");
+  const { Ssh, withMachines } = await import("@waggle/client/internal/machines");
   const { forwardPort } = await import("../../remote/forward-port.ts");
-  const { Ssh } = await import("../../../../../packages/client/src/contexts/ssh.ts");
   const machines = context.machines.map((address) => new Ssh(address, io.env));
   return withMachines(machines, io.signal, async (client) => {
     const link = new URL(await client.swarm.dashboardLink());

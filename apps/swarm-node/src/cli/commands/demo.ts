@@ -1,6 +1,6 @@
 import { type Command, Option } from "commander";
 import { forwardAbort } from "@waggle/node/host";
-import type { CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { port as readPort } from "../service-options/values.ts";
 
 interface DemoCommandOptions {

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from "commander";
 import type { ApplyOptions } from "../../deploy/apply.ts";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import type { CliCommand } from "../context.ts";
 import { addProjectOptions, type ProjectOptions, readProject } from "../project.ts";
 import { duration } from "../service-options/values.ts";
 

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
-import { type CliIo, clientSocketPath } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { clientSocketPath } from "../context.ts";
 
 /** `dial-stdio` with options. Without them, `main.ts` runs it. */
 export function addDialStdioCommand(program: Command, io: CliIo): void {

@@ -1,18 +1,20 @@
 import type { Command } from "commander";
-import { checkSwarmNetwork } from "../../doctor/check-swarm.ts";
+import type { Client } from "@waggle/client";
+import { isUserContext } from "@waggle/client/internal";
+import type { Finding } from "@waggle/node/host";
 import { printFindings } from "../../doctor/print-findings.ts";
-import { isUserContext } from "../../../../../packages/client/src/contexts/store.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { collect, type Format, formatOption, type FormatOptions } from "../../io/output.ts";
+import { DOCTOR_PATHS_AT_ONCE } from "../../limits.ts";
 import {
-  type CliIo,
   clientSocketPath,
   dataDirectory,
   type GlobalOptions,
   selectContext,
   withClient,
 } from "../context.ts";
-import { collect, type Format, type FormatOptions, formatOption } from "../../io/output.ts";
-import { NODE_NAME } from "../objects.ts";
 import { engineSocket } from "../engine-option.ts";
+import { findNode, NODE_NAME } from "../objects.ts";
 
 interface DoctorOptions extends GlobalOptions {
   readonly listenAddr?: string;
@@ -86,4 +88,28 @@ function flagsOf({ listenAddr, manager, engine }: DoctorOptions): string[] {
     ...manager.map((address) => `--manager=${address}`),
     ...(engine === undefined ? [] : [`--engine=${engine}`]),
   ];
+}
+
+/**
+ * Lets a manager check the path between two nodes, or those between one node and all others.
+ * @param first Default: the manager.
+ */
+async function checkSwarmNetwork(
+  client: Client,
+  first: string | undefined,
+  second: string | undefined,
+): Promise<Finding[]> {
+  const idOf = async (name: string): Promise<string> => (await findNode(client, name)).ID;
+  const all = async (): Promise<string[]> => (await client.nodes.list()).map(({ ID }) => ID);
+  const ends = second === undefined ? await all() : [await idOf(second)];
+  const from = await idOf(first ?? "self");
+  const others = ends.filter((id) => id !== from);
+  const queue = (others.length === 0 ? [from] : others).entries();
+  const results: Finding[][] = [];
+  const work = async (): Promise<void> => {
+    for (const [index, to] of queue) results[index] = await client.nodes.checkPath(from, to);
+  };
+  await Promise.all(Array.from({ length: DOCTOR_PATHS_AT_ONCE }, work));
+  // The findings on the first node come with each path.
+  return [...new Map(results.flat().map((each) => [JSON.stringify(each), each])).values()];
 }

@@ -1,8 +1,9 @@
-import type { EventMessage, Filters } from "@waggle/client";
 import { Option } from "commander";
-import { collectFilters, readTime } from "../arguments.ts";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { EventMessage, Filters } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
+import { collectFilters, readTime } from "../arguments.ts";
+import type { CliCommand } from "../context.ts";
 
 interface EventsOptions {
   readonly since?: string;

@@ -1,8 +1,9 @@
 import { once } from "node:events";
-import { type Client, ClientError, type Exec, isClientError } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
+import { type Client, ClientError, type Exec, isClientError } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import { readCommandLine, withValue } from "../arguments.ts";
-import { type CliIo, withClient } from "../context.ts";
+import { withClient } from "../context.ts";
 
 interface ExecFlags {
   readonly interactive: boolean;

@@ -1,8 +1,9 @@
-import type { ExplanationJson, FindingJson } from "@waggle/client";
-import { useCliTerms } from "../../io/cli-terms.ts";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { ExplanationJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
+import { renderFindings } from "../../io/describe.ts";
+import { formatOption, type FormatOptions, print } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
-import { ago, type FormatOptions, formatOption, print } from "../../io/output.ts";
 
 const SUBJECTS = [
   [
@@ -40,19 +41,4 @@ export function addExplainCommands(program: CliCommand, io: CliIo): void {
 
 function renderExplanation({ Kind, Name, Summary, Findings }: ExplanationJson): string {
   return `${Kind} ${Name}: ${Summary}\n${renderFindings(Findings) || "No problem is known.\n"}`;
-}
-
-/** Renders each finding as a paragraph, with an empty line before it. */
-export function renderFindings(findings: readonly FindingJson[]): string {
-  return findings
-    .map(({ Severity: severity, Text: text, Details: details, Advice: advice, Time: time }) => {
-      const age = time === null ? "" : ` (${ago(time)})`;
-      const lines = [
-        `${severity === "problem" ? "PROBLEM" : "note"}: ${text}${age}`,
-        ...details.map((detail) => `  - ${detail}`),
-        ...advice.map((line) => `  > ${line}`),
-      ];
-      return useCliTerms(`\n${lines.join("\n")}\n`);
-    })
-    .join("");
 }

@@ -1,18 +1,19 @@
-import type { FileJson } from "@waggle/client";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type CliCommand, type CliIo, withClient } from "../context.ts";
-import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
+import type { FileJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import {
+  ago,
   byName,
   collect,
-  ago,
-  type FormatOptions,
   formatOption,
+  type FormatOptions,
   printCreated,
   renderJson,
   renderTable,
 } from "../../io/output.ts";
 import { readBytes } from "../../io/read-file.ts";
+import { type CliCommand, withClient } from "../context.ts";
+import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
 
 const DESCRIPTIONS = {

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Client, JobRunJson } from "@waggle/client";
 import { messageOf } from "../../errors.ts";
-import type { CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { type FormatOptions, oneLine } from "../../io/output.ts";
 import { printLogs } from "./service-logs.ts";
 

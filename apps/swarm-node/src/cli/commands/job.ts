@@ -1,16 +1,17 @@
-import type { Client, JobJson, JobRunJson } from "@waggle/client";
 import { InvalidArgumentError } from "commander";
-import type { CliCommand, CliIo } from "../context.ts";
-import { OBJECT_NAME } from "../objects.ts";
+import type { Client, JobJson, JobRunJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import {
   ago,
   byName,
   formatAge,
-  type FormatOptions,
   formatOption,
+  type FormatOptions,
   print,
   renderTable,
 } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
+import { OBJECT_NAME } from "../objects.ts";
 import { durationText, followRun, printRunLogs } from "./job-output.ts";
 
 interface RunOptions {

@@ -1,7 +1,14 @@
 import { type Client, ClientError, isClientError, type LocalTaskJson } from "@waggle/client";
-import type { CliIo } from "../context.ts";
-import { isNotFound } from "../objects.ts";
-import { ago, type FormatOptions, oneLine, renderJson, renderTable, shortId } from "../../io/output.ts";
+import { isNotFound } from "@waggle/client/internal";
+import type { CliIo } from "../../io/cli-io.ts";
+import {
+  ago,
+  type FormatOptions,
+  oneLine,
+  renderJson,
+  renderTable,
+  shortId,
+} from "../../io/output.ts";
 
 export interface LocalTasks {
   readonly tasks: readonly LocalTaskJson[];

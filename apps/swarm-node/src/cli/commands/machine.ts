@@ -1,10 +1,10 @@
 import { json } from "node:stream/consumers";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { currentContext, LOCAL, readContextName, readSshAddress } from "@waggle/client/internal";
+import type { CliIo } from "../../io/cli-io.ts";
 import type { MachineOptions } from "../../machine/add-machine.ts";
 import type { SetupRequest } from "../../machine/setup.ts";
-import { currentName, LOCAL, readContextName } from "../../../../../packages/client/src/contexts/store.ts";
-import { readSshAddress } from "../../../../../packages/client/src/contexts/addresses.ts";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { CliCommand } from "../context.ts";
 import { advertiseOption, listenOption } from "./swarm.ts";
 
 const DEFAULT_CONTEXT = "default";
@@ -36,7 +36,7 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
       const address = readSshAddress(machine);
       if (address.socket !== undefined)
         throw new InvalidArgumentError("the node gets the usual socket: leave out the path.");
-      const current = currentName(io.env);
+      const current = currentContext(io.env);
       const name = options.context ?? (current === LOCAL ? DEFAULT_CONTEXT : current);
       const { addMachine } = await import("../../machine/add-machine.ts");
       await addMachine(address, { ...options, context: readContextName(name) }, io).catch(

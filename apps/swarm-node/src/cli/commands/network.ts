@@ -1,17 +1,19 @@
 import { BlockList, isIP } from "node:net";
-import type { NetworkJson, NetworkSpecJson } from "@waggle/client";
 import type { Command } from "commander";
-import { type CliCommand, type CliIo, withClient } from "../context.ts";
-import { addObjectCommands, isNotFound, type Kind, OBJECT_NAME } from "../objects.ts";
+import type { NetworkJson, NetworkSpecJson } from "@waggle/client";
+import { isNotFound } from "@waggle/client/internal";
+import type { CliIo } from "../../io/cli-io.ts";
 import {
   byName,
   collect,
-  type FormatOptions,
   formatOption,
+  type FormatOptions,
   printCreated,
   renderTable,
   shortId,
 } from "../../io/output.ts";
+import { type CliCommand, withClient } from "../context.ts";
+import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
 import { pairs, refuse } from "../service-options/values.ts";
 
 type CreateOptions = FormatOptions & { readonly driver: string } & Readonly<

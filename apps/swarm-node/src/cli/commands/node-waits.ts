@@ -1,7 +1,8 @@
-import type { SwarmSpecJson } from "@waggle/client";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import type { SwarmSpecJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import { readDurationMs } from "../arguments.ts";
-import { type CliIo, withClient } from "../context.ts";
+import { withClient } from "../context.ts";
 
 /** How long the swarm waits for its nodes, in milliseconds. */
 export interface NodeWaits {

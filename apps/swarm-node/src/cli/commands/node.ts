@@ -1,8 +1,9 @@
-import type { Client, NodeJson, NodeSpecJson } from "@waggle/client";
 import { Option } from "commander";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { Client, NodeJson, NodeSpecJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
+import { collect, formatOption, type FormatOptions, renderTable } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
 import { addObjectCommands, findNode, type Kind, NODE_NAME, resolveSelf } from "../objects.ts";
-import { collect, type FormatOptions, formatOption, renderTable } from "../../io/output.ts";
 import { pairs } from "../service-options/values.ts";
 import { localTasksInstead, renderLocalTasks } from "./local-tasks.ts";
 import { availabilityOption } from "./swarm.ts";

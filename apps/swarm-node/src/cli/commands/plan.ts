@@ -1,17 +1,18 @@
-import type { Client, PlanJson, PlanRequestJson, ServiceSpecJson } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
-import { PLAN_ROWS_MAX } from "../../limits.ts";
-import { type CliIo, withClient } from "../context.ts";
-import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
+import type { Client, PlanJson, PlanRequestJson, ServiceSpecJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
+import { renderFindings } from "../../io/describe.ts";
 import { formatOption, print, renderTable } from "../../io/output.ts";
 import { readJson } from "../../io/read-file.ts";
+import { PLAN_ROWS_MAX } from "../../limits.ts";
+import { withClient } from "../context.ts";
+import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
 import {
   changedSpec,
   newSpec,
   withCreateOptions,
   withUpdateOptions,
 } from "../service-options/options.ts";
-import { renderFindings } from "./explain.ts";
 import { scaleTarget } from "./service.ts";
 
 type Request = (client: Client, command: Command) => PlanRequestJson | Promise<PlanRequestJson>;

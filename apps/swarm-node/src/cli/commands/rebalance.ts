@@ -1,7 +1,14 @@
 import type { Client, RebalanceJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import { useCliTerms } from "../../io/cli-terms.ts";
-import type { CliCommand, CliIo } from "../context.ts";
-import { counted, type FormatOptions, formatOption, renderJson, renderTable } from "../../io/output.ts";
+import {
+  counted,
+  formatOption,
+  type FormatOptions,
+  renderJson,
+  renderTable,
+} from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
 import { awaitConvergence } from "./service-progress.ts";
 
 interface RebalanceOptions extends FormatOptions {

@@ -1,5 +1,5 @@
 import type { Client, RecoveryJson } from "@waggle/client";
-import type { CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { counted, type Format, print } from "../../io/output.ts";
 
 /** Options of `init` for a swarm that lost most of its managers. */

@@ -1,6 +1,8 @@
 import type { RouteJson } from "@waggle/client";
-import type { CliCommand, CliIo } from "../context.ts";
-import { type FormatOptions, formatOption, oneLine, print, renderTable } from "../../io/output.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { renderRouteProblems } from "../../io/describe.ts";
+import { formatOption, type FormatOptions, print, renderTable } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
 
 const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority", none: "none yet" } as const;
 
@@ -33,14 +35,4 @@ function renderRoutes(routes: readonly RouteJson[]): string {
   );
   const problems = renderRouteProblems(routes);
   return problems === "" ? table : `${table}\n${problems}`;
-}
-
-/** One line for each problem. Those of nodes are the same for many routes. */
-export function renderRouteProblems(routes: readonly RouteJson[]): string {
-  const problems = routes.flatMap(({ Host, Certificate, Problems }) => {
-    const text = Certificate?.Problem;
-    if (text === undefined) return Problems;
-    return [...Problems, text.startsWith(`${Host} `) ? text : `${Host}: ${text}`];
-  });
-  return Array.from(new Set(problems), (text) => `${oneLine(text)}\n`).join("");
 }

@@ -10,24 +10,19 @@ import {
   sharedSocketOf,
   takeDockerSocket,
 } from "@waggle/node/host";
+import type { CliIo } from "../../io/cli-io.ts";
+import { collect } from "../../io/output.ts";
 import { START_ABORT_TIMEOUT_MS } from "../../limits.ts";
 import type { LogLevel } from "../../logger.ts";
 import { nodeProgram } from "../../own-files.ts";
 import { notifyReady } from "../../systemd/notify.ts";
 import { readDurationMs } from "../arguments.ts";
+import { dataDirectory, type GlobalOptions, namedSocket, socketPath } from "../context.ts";
 import { engineOfNode } from "../engine-option.ts";
 import { readGenericResources } from "../generic-resources.ts";
-import { collect } from "../../io/output.ts";
+import { pairs } from "../service-options/values.ts";
 import { dashboardOption, dashboardSettings } from "./dashboard.ts";
 import { type UserPortOptions, userSettings, withUserOptions } from "./user-ports.ts";
-import { pairs } from "../service-options/values.ts";
-import {
-  type CliIo,
-  dataDirectory,
-  type GlobalOptions,
-  namedSocket,
-  socketPath,
-} from "../context.ts";
 
 interface RunOptions extends UserPortOptions, GlobalOptions {
   readonly listenAddr?: string;

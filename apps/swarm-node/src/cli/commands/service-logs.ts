@@ -1,9 +1,11 @@
-import type { Client, LogLine, LogOptions as ReadOptions, ServiceJson } from "@waggle/client";
 import { InvalidArgumentError } from "commander";
+import type { Client, LogLine, LogOptions as ReadOptions, ServiceJson } from "@waggle/client";
+import { isNotFound } from "@waggle/client/internal";
+import type { CliIo } from "../../io/cli-io.ts";
+import { formatOption, type FormatOptions, oneLine, shortId } from "../../io/output.ts";
 import { readTime } from "../arguments.ts";
-import type { CliCommand, CliIo } from "../context.ts";
-import { isNotFound, OBJECT_NAME } from "../objects.ts";
-import { type FormatOptions, formatOption, oneLine, shortId } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
+import { OBJECT_NAME } from "../objects.ts";
 import { type LocalTasks, localTasksInstead } from "./local-tasks.ts";
 
 export interface LogOptions extends FormatOptions {

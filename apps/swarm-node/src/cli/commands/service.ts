@@ -1,27 +1,28 @@
-import type { Client, ServiceJson, ServiceResult } from "@waggle/client";
 import { type Command, InvalidArgumentError } from "commander";
-import { type CliCommand, type CliIo, withClient } from "../context.ts";
-import { CREATE_EXAMPLES } from "../help.ts";
-import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
+import type { Client, ServiceJson, ServiceResult } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import {
-  type FormatOptions,
   formatOption,
+  type FormatOptions,
   printCreated,
   printWarnings,
   shortId,
 } from "../../io/output.ts";
+import { type CliCommand, withClient } from "../context.ts";
+import { CREATE_EXAMPLES } from "../help.ts";
+import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
 import {
   changedSpec,
   newSpec,
   withCreateOptions,
   withUpdateOptions,
 } from "../service-options/options.ts";
+import { localTasksInstead, renderLocalTasks } from "./local-tasks.ts";
 import { addRebalanceCommand } from "./rebalance.ts";
 import { addLogsCommand } from "./service-logs.ts";
 import { isGlobal } from "./service-mode.ts";
 import { awaitConvergence } from "./service-progress.ts";
 import { renderServices } from "./service-table.ts";
-import { localTasksInstead, renderLocalTasks } from "./local-tasks.ts";
 import { printTasks } from "./task-table.ts";
 
 /** `service create | update | rollback | scale | ls | inspect | rm | ps | rebalance | logs` */

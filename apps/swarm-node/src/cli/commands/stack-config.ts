@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import type { CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { addProjectOptions, printNotices, type ProjectOptions, readProject } from "../project.ts";
 
 interface ConfigOptions extends ProjectOptions {

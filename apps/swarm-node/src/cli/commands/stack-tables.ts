@@ -1,5 +1,5 @@
 import type { Client, RevisionJson } from "@waggle/client";
-import { STACK_LABEL } from "../../deploy/stack-services.ts";
+import { STACK_LABEL } from "@waggle/client/internal";
 import { ago, byName, renderTable } from "../../io/output.ts";
 
 /** A row of `stack ls`. */

@@ -1,10 +1,11 @@
-import type { Client, ServiceJson } from "@waggle/client";
 import { InvalidArgumentError } from "commander";
+import type { Client, ServiceJson } from "@waggle/client";
+import { servicesOfStack } from "@waggle/client/internal";
 import type { ApplyOptions } from "../../deploy/apply.ts";
-import { servicesOfStack } from "../../deploy/stack-services.ts";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { formatOption, type FormatOptions, print } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
 import { removeEach } from "../objects.ts";
-import { type FormatOptions, formatOption, print } from "../../io/output.ts";
 import { readProject } from "../project.ts";
 import { requireConsent, withApplyOptions } from "./deploy.ts";
 import { type LogOptions, printLogs, withLogOptions } from "./service-logs.ts";

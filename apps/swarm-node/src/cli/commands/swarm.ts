@@ -1,9 +1,10 @@
-import type { InfoJson, InitRequestJson, NodeSpecJson } from "@waggle/client";
 import { Argument, type Command, Option } from "commander";
+import type { InfoJson, InitRequestJson, NodeSpecJson } from "@waggle/client";
 import { isLoopback } from "@waggle/node/host";
-import { type CliCommand, type CliIo, withClient } from "../context.ts";
-import { ago, counted, type FormatOptions, formatOption, print } from "../../io/output.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { useCliTerms } from "../../io/cli-terms.ts";
+import { ago, counted, formatOption, type FormatOptions, print } from "../../io/output.ts";
+import { type CliCommand, withClient } from "../context.ts";
 import {
   addUpdateCommand,
   downAfterOption,
@@ -12,7 +13,7 @@ import {
   nodeWaitsSpec,
   restartWaitOption,
 } from "./node-waits.ts";
-import { type RecoveryOptions, recoverSwarm } from "./recovery.ts";
+import { recoverSwarm, type RecoveryOptions } from "./recovery.ts";
 
 interface AddressOptions extends FormatOptions {
   readonly listenAddr?: string;

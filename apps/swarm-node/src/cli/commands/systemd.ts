@@ -1,12 +1,12 @@
-import { existsSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import type { Command, Option } from "commander";
-import { swarmNodeProgram } from "../../own-files.ts";
 import { isRoot, restoreDockerSocket } from "@waggle/node/host";
 import { NodeError } from "../../errors.ts";
-import { installUnit, type SystemdTarget, uninstallUnit, UNIT } from "../../systemd/install.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { swarmNodeProgram } from "../../own-files.ts";
+import { findSystemd, installUnit, uninstallUnit, UNIT } from "../../systemd/install.ts";
 import { renderUnit } from "../../systemd/unit.ts";
-import { type CliIo, dataDirectory, type GlobalOptions, namedSocket } from "../context.ts";
+import { dataDirectory, type GlobalOptions, namedSocket } from "../context.ts";
 
 interface InstallOptions extends GlobalOptions {
   readonly print: boolean;
@@ -110,18 +110,4 @@ function runArguments(
     return [`${flag}=${isPath ? resolve(value) : value}`];
   });
   return [...Object.entries(paths).map(([flag, path]) => `${flag}=${resolve(path)}`), ...others];
-}
-
-/** @throws NodeError `unavailable` if the machine does not run systemd. */
-export function findSystemd(io: CliIo): SystemdTarget {
-  if (!existsSync("/run/systemd/system")) {
-    throw new NodeError(
-      "unavailable",
-      "this machine does not run systemd. Nothing was changed. Let another supervisor run `swarm-node run`, and stop it with" +
-        " SIGTERM.",
-    );
-  }
-  if (isRoot()) return { folder: "/etc/systemd/system", options: [] };
-  const configuration = io.env["XDG_CONFIG_HOME"] ?? join(io.env["HOME"] ?? "", ".config");
-  return { folder: join(configuration, "systemd", "user"), options: ["--user"] };
 }

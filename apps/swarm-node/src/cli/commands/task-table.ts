@@ -1,5 +1,5 @@
 import type { Client, Filters, TaskJson } from "@waggle/client";
-import type { CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { ago, type FormatOptions, renderJson, renderTable, shortId } from "../../io/output.ts";
 import { isGlobal } from "./service-mode.ts";
 

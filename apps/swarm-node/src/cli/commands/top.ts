@@ -1,14 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, MeasuredJson, UsageJson } from "@waggle/client";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import {
   byName,
-  type FormatOptions,
   formatOption,
+  type FormatOptions,
   oneLine,
   print,
   renderTable,
 } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
 
 interface TopOptions extends FormatOptions {
   readonly stack?: string;

@@ -1,25 +1,24 @@
 import { join } from "node:path";
 import { InvalidArgumentError } from "commander";
 import {
+  CREDENTIAL_FILES,
   credentialsFolder,
   credentialsOf,
+  EXPORT_PREFIX,
   findContext,
+  formatExport,
   isUserContext,
+  parseExport,
+  quote,
   readContexts,
+  readTlsAddress,
   storeUserContext,
   type UserContext,
-} from "../../../../../packages/client/src/contexts/store.ts";
-import {
-  CREDENTIAL_FILES,
-  EXPORT_PREFIX,
-  formatExport,
-  parseExport,
-} from "../../../../../packages/client/src/contexts/credentials.ts";
-import { readTlsAddress } from "../../../../../packages/client/src/contexts/tls-address.ts";
-import type { CliCommand, CliIo } from "../context.ts";
-import { variable } from "../../io/variable.ts";
-import { readKey } from "./autolock.ts";
-import { describeUser } from "./user.ts";
+} from "@waggle/client/internal";
+import { type CliIo, variable } from "../../io/cli-io.ts";
+import { describeUser } from "../../io/describe.ts";
+import { readKey } from "../../io/read-file.ts";
+import type { CliCommand } from "../context.ts";
 
 const CONTEXT = "name of a context that was made from an invitation";
 
@@ -38,9 +37,8 @@ export function addUserContextCommands(group: CliCommand, io: CliIo): void {
     .description("print the command that creates a docker context for a user's context")
     .argument("<context>", CONTEXT)
     .action(async (name: string) => {
-      const { withContext } = await import("../../../../../packages/client/src/contexts/with-machines.ts");
-      const { quote } = await import("../../../../../packages/client/src/contexts/ssh.ts");
-      const url = await withContext(requireUserContext(name, io), io, async (client) => {
+      const { withManagers } = await import("@waggle/client/internal/machines");
+      const url = await withManagers(requireUserContext(name, io), io, async (client) => {
         await client.users.whoAmI();
         return client.machine().address.url;
       });

@@ -1,17 +1,19 @@
-import type { InvitationJson, UserJson, UserRightsJson, WhoAmIJson } from "@waggle/client";
 import { InvalidArgumentError, Option } from "commander";
-import type { CliCommand, CliIo } from "../context.ts";
+import type { InvitationJson, UserJson, UserRightsJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
+import { describeUser } from "../../io/describe.ts";
 import {
   ago,
   byName,
   collect,
   formatAge,
-  type FormatOptions,
   formatOption,
+  type FormatOptions,
   print,
   renderTable,
 } from "../../io/output.ts";
 import { readDurationMs } from "../arguments.ts";
+import type { CliCommand } from "../context.ts";
 
 interface RightsOptions {
   readonly role?: UserRightsJson["Role"];
@@ -110,12 +112,6 @@ function expiresOption(): Option {
     if (ms === undefined) throw new InvalidArgumentError("it needs a unit, such as 30m or 72h.");
     return Math.round(ms * 1e6);
   });
-}
-
-/** Such as `ci (role deploy: shop, blog)`. */
-export function describeUser({ Name, Role, Stacks }: Omit<WhoAmIJson, "Managers">): string {
-  const stacks = Stacks.length === 0 ? "" : `: ${Stacks.join(", ")}`;
-  return `${Name || "the owner of the node's socket"} (role ${Role}${stacks})`;
 }
 
 /** Standard output gets only the invitation, for scripts. */

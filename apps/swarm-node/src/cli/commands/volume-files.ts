@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
+import { writeWhole } from "@waggle/client/internal";
 import { codeOf, NodeError } from "../../errors.ts";
-import { writeWhole } from "../../../../../packages/client/src/contexts/write-whole.ts";
 
 /** Writes to standard output, or to a new file that gets its name only when it is complete and on disk. */
 export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"): Promise<void> {

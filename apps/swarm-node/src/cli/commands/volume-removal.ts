@@ -1,11 +1,10 @@
 import { setTimeout } from "node:timers/promises";
 import { type Client, isClientError, type ServiceJson } from "@waggle/client";
-import { servicesOfStack } from "../../deploy/stack-services.ts";
-import type { CliIo } from "../context.ts";
-import { isNotFound, removeEach } from "../objects.ts";
+import { isNotFound, servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
+import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
+import { removeEach } from "../objects.ts";
 
-const STACK_LABEL = "com.docker.stack.namespace";
 const RETRY_MS = 500;
 /** Longer than the usual grace periods of databases. */
 const WAIT_MS_MAX = 300_000;

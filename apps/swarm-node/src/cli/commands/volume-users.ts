@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Client, WaitingTaskJson } from "@waggle/client";
-import type { CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
 
 const POLL_MS = 250;

@@ -1,16 +1,17 @@
-import type { Client, PinnedVolumeJson, VolumeCopyJson, VolumeNodeJson } from "@waggle/client";
 import { Option } from "commander";
-import type { CliCommand, CliIo } from "../context.ts";
-import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
+import type { Client, PinnedVolumeJson, VolumeCopyJson, VolumeNodeJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import {
   byName,
-  type FormatOptions,
   formatOption,
+  type FormatOptions,
   oneLine,
   print,
   renderTable,
   sizeText,
 } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
+import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
 import { removeVolume } from "./volume-removal.ts";
 
 interface MoveOptions {

@@ -1,6 +1,6 @@
 // The kinds of rows in the table of options. Each yields the flags of `service create` and `service update`.
 import type { Client, ServiceSpecJson } from "@waggle/client";
-import type { CliIo } from "../context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import type { Place } from "./place.ts";
 import { pairs, type Reader } from "./values.ts";
 

@@ -2,8 +2,8 @@
 import { isIP } from "node:net";
 import { resolve } from "node:path";
 import type { ContainerSpecJson, MountJson, PortJson, TaskSpecJson } from "@waggle/client";
+import { isNotFound } from "@waggle/client/internal";
 import { withValue } from "../arguments.ts";
-import { isNotFound } from "../objects.ts";
 import type { Context, Items } from "./flags.ts";
 import {
   bytes,

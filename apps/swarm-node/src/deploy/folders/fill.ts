@@ -1,7 +1,7 @@
 import type { Client, PinnedVolumeJson, StackDataJson } from "@waggle/client";
-import type { CliIo } from "../../cli/context.ts";
-import { oneLine, printWarnings, sizeText } from "../../io/output.ts";
 import { messageOf } from "../../errors.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { oneLine, printWarnings, sizeText } from "../../io/output.ts";
 import { FILL_PROGRESS_MS } from "../../limits.ts";
 
 /** A volume to fill from a folder. */

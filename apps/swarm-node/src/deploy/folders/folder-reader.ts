@@ -1,6 +1,6 @@
 import type { Client } from "@waggle/client";
 import type { FolderVolume } from "@waggle/compose/stack";
-import type { CliIo } from "../../cli/context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { findLocalEngine } from "../images/engines.ts";
 import { createHolder, packHolder, removeHolder, writersOf } from "./local-engine.ts";
 import { packWithTar } from "./pack-with-tar.ts";

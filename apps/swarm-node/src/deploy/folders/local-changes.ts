@@ -1,5 +1,5 @@
 import type { FolderVolume } from "@waggle/compose/stack";
-import type { CliIo } from "../../cli/context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { FOLDER_COMPARED_ENTRIES_MAX } from "../../limits.ts";
 import { type DigestCache, openDigestCache } from "../digest-cache.ts";
 import { type Survey, surveyFolder } from "./survey.ts";

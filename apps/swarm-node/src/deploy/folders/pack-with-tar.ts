@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import type { CliIo } from "../../cli/context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { askProgram } from "../images/docker-program.ts";
 
 const GNU_OPTIONS = ["--format=posix", "--acls", "--xattrs", "--xattrs-exclude=security.selinux"];

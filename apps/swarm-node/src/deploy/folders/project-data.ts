@@ -1,8 +1,8 @@
 import type { Client, StackDataJson, StackPlanJson } from "@waggle/client";
 import { type FolderVolume, translateProject, type Translation } from "@waggle/compose/stack";
-import type { CliIo } from "../../cli/context.ts";
-import { sizeText } from "../../io/output.ts";
 import { messageOf } from "../../errors.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { sizeText } from "../../io/output.ts";
 import type { TranslatedProject } from "../deploy-project.ts";
 import { readDeployed } from "../deployed.ts";
 import { repeatWhileDown } from "../repeat.ts";

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { CliIo } from "../../cli/context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { askProgram } from "./docker-program.ts";
 
 /** The name under which `docker login` stores the account of Docker Hub. */

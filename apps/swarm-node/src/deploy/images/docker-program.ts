@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import type { CliIo } from "../../cli/context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { DOCKER_ANSWER_TIMEOUT_MS } from "../../limits.ts";
 
 /** The output of `docker` or one of its helpers. Undefined if it is not installed, fails, or takes too long. */

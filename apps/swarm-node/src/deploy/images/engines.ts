@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { Duplex } from "node:stream";
 import { type Client, type ClientOptions, createClient } from "@waggle/client";
 import { contextHost, USUAL_ENGINE_SOCKET } from "@waggle/node/host";
-import type { CliIo } from "../../cli/context.ts";
+import type { CliIo } from "../../io/cli-io.ts";
 import { DOCKER_ANSWER_TIMEOUT_MS } from "../../limits.ts";
 
 /** A Docker Engine that can build and export images. */

@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { CliIo } from "../../../src/cli/context.ts";
 import { createProgram } from "../../../src/cli/program.ts";
 import { messageOf } from "../../../src/errors.ts";
+import type { CliIo } from "../../../src/io/cli-io.ts";
 import { TIMEOUT_MS, useLocalNode } from "../local-node.ts";
 
 const COMPOSE = `

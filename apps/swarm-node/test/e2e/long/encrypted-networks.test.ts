@@ -1,5 +1,6 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   createDocker,
   createTestNode,
@@ -10,9 +11,7 @@ import {
   removeWireGuardSockets,
   waitUntil,
 } from "@waggle/local-swarm/testing";
-import { createHosts, startCapture } from "@waggle/test-hosts";
-import type { Capture, Host, Hosts } from "@waggle/test-hosts";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type Capture, createHosts, type Host, type Hosts, startCapture } from "@waggle/test-hosts";
 
 const tags = ["hosts", "curl", "docker", "nft", "tcpdump", "wg", "wireguard-go"];
 

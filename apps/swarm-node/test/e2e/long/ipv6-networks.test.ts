@@ -1,3 +1,4 @@
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   createDocker,
   createTestNode,
@@ -8,9 +9,7 @@ import {
   removeWireGuardSockets,
   waitUntil,
 } from "@waggle/local-swarm/testing";
-import { createHosts, loadTestImage } from "@waggle/test-hosts";
-import type { Host, Hosts } from "@waggle/test-hosts";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 
 const tags = ["engines", "curl", "nft", "wg", "wireguard-go"];
 

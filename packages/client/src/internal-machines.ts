@@ -1,0 +1,12 @@
+/**
+ * For `swarm-node` only. Any release may change it. It is apart from `/internal`, because local commands start faster
+ * without SSH and TLS.
+ * @packageDocumentation
+ */
+export { NoMachineError } from "./contexts/choose-manager.ts";
+export { SSH_TIMEOUT_MS } from "./contexts/limits.ts";
+export { createRemoteClient } from "./contexts/managers.ts";
+export { Ssh, withSwarmNode } from "./contexts/ssh.ts";
+export { explainTlsFailure, TlsMachine } from "./contexts/tls-machine.ts";
+export { type Machine, MachineFailure } from "./contexts/tunnel.ts";
+export { machinesOf, withMachines, withManagers } from "./contexts/with-machines.ts";
