@@ -2,7 +2,7 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { writeWhole } from "@waggle/client/internal";
-import { folderWith } from "./deploy/shipping.ts";
+import { folderWith } from "../../../packages/deploy/test/shipping.ts";
 
 test("a full disk leaves the old file, and no part of the new one", async () => {
   const folder = await folderWith({ file: "old" });

@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import type { Client } from "@waggle/client";
 import { loadProject } from "@waggle/compose";
 import { isRoot } from "@waggle/node/host";
-import { deployProject, translate } from "../deploy/deploy-project.ts";
+import { deployProject, translate } from "../../../../packages/deploy/src/deploy-project.ts";
 import { sampleProject } from "../own-files.ts";
 
 /** The service of the sample that has the published port. */

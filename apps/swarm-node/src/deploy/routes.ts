@@ -5,7 +5,7 @@ import type { CliIo } from "../io/cli-io.ts";
 import { renderRouteProblems } from "../io/describe.ts";
 import { CERTIFICATE_POLL_MS, CERTIFICATE_WAIT_MS } from "../limits.ts";
 import type { Addresses } from "./addresses.ts";
-import { repeatWhileDown } from "./repeat.ts";
+import { repeatWhileDown } from "../../../../packages/deploy/src/deployment.ts";
 
 /**
  * Prints the addresses of a stack's routes, and their problems. Waits a short time for first certificates. Resolves to

@@ -1,6 +1,6 @@
 import type { Client } from "@waggle/client";
 import { expect, test } from "vitest";
-import { applyToStack } from "../../src/deploy/apply.ts";
+import { applyToStack } from "../../../../packages/deploy/src/apply.ts";
 import { messageOf } from "../../src/errors.ts";
 
 const TAKEN = [{ Kind: "port", Subject: "8080/tcp", Message: "another program uses it" }];

@@ -1,7 +1,7 @@
 import { formSwarm, createRootlessNode, type LocalNode } from "@waggle/local-swarm/testing";
 import { createHosts, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createLaptop, folderWith } from "../deploy/shipping.ts";
+import { createLaptop, folderWith } from "../../../../packages/deploy/test/shipping.ts";
 
 describe("a process with a folder, on nodes without root or Engines", { tags: ["hosts"] }, () => {
   let hosts: Hosts;

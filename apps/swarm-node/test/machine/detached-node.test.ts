@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { DetachedNode } from "../../src/machine/detached-node.ts";
 import { listProcesses } from "../../src/processes/list-processes.ts";
-import { folderWith } from "../deploy/shipping.ts";
+import { folderWith } from "../../../../packages/deploy/test/shipping.ts";
 
 async function setup(files?: Readonly<Record<string, string>>) {
   const folder = await folderWith(files);

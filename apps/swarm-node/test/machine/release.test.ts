@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { quote } from "@waggle/client/internal";
 import { UNPACK } from "../../src/machine/release.ts";
-import { folderWith } from "../deploy/shipping.ts";
+import { folderWith } from "../../../../packages/deploy/test/shipping.ts";
 
 test("a release is unpacked once, and a failure leaves nothing", async () => {
   const releases = join(await folderWith(), `Ann's "own" $HOME`);

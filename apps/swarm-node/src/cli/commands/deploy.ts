@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "commander";
-import type { ApplyOptions } from "../../deploy/apply.ts";
+import type { ApplyOptions } from "../../../../../packages/deploy/src/apply.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import type { CliCommand } from "../context.ts";
 import { addProjectOptions, type ProjectOptions, readProject } from "../project.ts";
@@ -25,7 +25,7 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
     .clientAction(async (client, options: DeployOptions) => {
       // Connecting over ssh takes as long as reading the project. A failure shows in the next request.
       const connected = client.swarm.inspect().catch(() => undefined);
-      const { translate, deployProject } = await import("../../deploy/deploy-project.ts");
+      const { translate, deployProject } = await import("../../../../../packages/deploy/src/deploy-project.ts");
       const project = await translate(client, await readProject(options, io), io);
       requireConsent(options, io);
       await connected;

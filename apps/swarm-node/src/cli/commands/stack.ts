@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from "commander";
 import type { Client, ServiceJson } from "@waggle/client";
 import { servicesOfStack } from "@waggle/client/internal";
-import type { ApplyOptions } from "../../deploy/apply.ts";
+import type { ApplyOptions } from "../../../../../packages/deploy/src/apply.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import { formatOption, type FormatOptions, print } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
@@ -65,7 +65,7 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
     .clientAction(
       async (client, given: string | undefined, to: number | undefined, options: ApplyOptions) => {
         requireConsent(options, io);
-        const { applyToStack } = await import("../../deploy/apply.ts");
+        const { applyToStack } = await import("../../../../../packages/deploy/src/apply.ts");
         await applyToStack(client, await nameOf(given), { Revision: to }, { ...options, io });
       },
     );

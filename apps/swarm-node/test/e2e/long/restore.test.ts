@@ -9,7 +9,7 @@ import {
   waitUntil,
 } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createLaptop, folderWith } from "../../deploy/shipping.ts";
+import { createLaptop, folderWith } from "../../../../../packages/deploy/test/shipping.ts";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
 
 const SECRET = Buffer.from("a password that only the swarm knows").toString("base64");

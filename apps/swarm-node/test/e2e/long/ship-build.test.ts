@@ -5,7 +5,7 @@ import { HostSwarm } from "@waggle/local-swarm/testing";
 import { loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { PUSH_FROM_BYTES } from "../../../src/limits.ts";
-import { createLaptop, folderWith } from "../../deploy/shipping.ts";
+import { createLaptop, folderWith } from "../../../../../packages/deploy/test/shipping.ts";
 
 describe("a build", { tags: ["engines"] }, () => {
   let swarm: HostSwarm;

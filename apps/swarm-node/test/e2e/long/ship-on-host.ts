@@ -1,6 +1,6 @@
 // Builds a folder with the Engine in DOCKER_HOST, and prints the name of the image. Arguments: a node's socket, the folder.
 import { createClient } from "@waggle/client";
-import { shipSources } from "../../../src/deploy/ship.ts";
+import { shipSources } from "../../../../../packages/deploy/src/ship.ts";
 
 const [socketPath = "", context = ""] = process.argv.slice(2);
 const client = createClient({ socketPath });

@@ -1,0 +1,30 @@
+import type { StackDataJson, StackPlanJson } from "@waggle/client";
+import { expect, test } from "vitest";
+import { renderData } from "../../src/deploy/plan.ts";
+
+const rows: StackDataJson = {
+  Kind: "volume",
+  Name: "rows",
+  Services: ["db"],
+  Pinned: true,
+  Node: { ID: "id1", Hostname: "host1" },
+  OtherNodes: [],
+  StartsEmpty: true,
+};
+
+test.each<[Partial<StackDataJson>, string | undefined, string]>([
+  [{}, undefined, "on host1, starts empty"],
+  [{ Forecast: true }, undefined, "probably on host1, starts empty"],
+  [{ Forecast: true }, "filled from ./rows", "on host1, filled from ./rows"],
+  [
+    { StartsEmpty: false, Bytes: 5_000, OtherNodes: ["host2"] },
+    undefined,
+    "on host1, 5 kB, not used: the copy on host2",
+  ],
+  [{ Pinned: false, Node: undefined }, undefined, "each node has its own, starts empty"],
+])("a place with %o and the fill %s is shown as: %s", (place, fill, facts) => {
+  const fills = new Map(fill === undefined ? [] : [["rows", fill]]);
+  const folders = { fills, lines: [], carryOut: () => Promise.resolve() };
+  const plan = { Data: [{ ...rows, ...place }] } as unknown as StackPlanJson;
+  expect(renderData(plan, folders)).toBe(`Data:\n  volume rows (db): ${facts}\n`);
+});

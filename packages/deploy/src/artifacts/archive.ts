@@ -1,0 +1,121 @@
+import { createReadStream, lstatSync, readFileSync, readlinkSync, type Stats } from "node:fs";
+import { readdir, readFile } from "node:fs/promises";
+import { join, posix } from "node:path";
+import dockerignore from "@balena/dockerignore";
+import { type Header, type Pack, pack } from "tar-stream";
+import { codeOf } from "../../../../apps/swarm-node/src/errors.ts";
+
+/** Size of the pieces of an archive. Smaller files are read at once, which takes a fraction of the time of a stream. */
+const CHUNK_BYTES = 256 * 1024;
+
+/** A file, folder or symbolic link. */
+export interface FolderEntry {
+  /** Relative to the listed folder. */
+  readonly name: string;
+  readonly path: string;
+  readonly stats: Stats;
+}
+
+/** An entry of an archive. A file's content is given, or is at `path`. */
+export interface ArchiveEntry {
+  readonly header: Partial<Header> & Pick<Header, "name">;
+  readonly path?: string;
+  readonly content?: string;
+}
+
+/** The patterns of the first of these files that exists. */
+export async function readIgnoreFile(...paths: readonly string[]): Promise<string> {
+  for (const path of paths) {
+    try {
+      return (await readFile(path, "utf8")).replace(/^\uFEFF/, "");
+    } catch (error) {
+      if (codeOf(error) !== "ENOENT") throw error;
+    }
+  }
+  return "";
+}
+
+/**
+ * Lists a folder, sorted by name, each folder before its contents. Leaves out what `patterns` in the format of `.dockerignore`
+ * exclude, and what `isLeftOut` names. Sockets, pipes and devices are only passed to `onSpecial`.
+ */
+export async function listFolder(
+  root: string,
+  patterns: string,
+  isLeftOut: (path: string) => boolean = () => false,
+  onSpecial?: (name: string) => void,
+): Promise<FolderEntry[]> {
+  // The package's types describe a default export, but it is the function itself.
+  const create = dockerignore as unknown as typeof dockerignore.default;
+  const rules = create({ ignorecase: false }).add(patterns);
+  // An exception can bring back files of an excluded folder, if its text before the first wildcard allows that.
+  const exceptions = [...patterns.matchAll(/^\s*!\s*([^*?[\\\r\n]*)/gm)].map(([, start = ""]) =>
+    posix.join("/", start.trim()),
+  );
+  const mayHaveException = (folder: string): boolean =>
+    exceptions.some((start) => start.startsWith(folder) || folder.startsWith(start));
+  const entries: FolderEntry[] = [];
+  const visit = async (folder: string): Promise<void> => {
+    for (const child of (await readdir(join(root, folder))).sort()) {
+      const name = posix.join(folder, child);
+      const path = join(root, name);
+      const isIgnored = rules.ignores(name);
+      if (isLeftOut(path) || (isIgnored && !mayHaveException(`/${name}/`))) continue;
+      const stats = lstatSync(path);
+      if (!stats.isFile() && !stats.isDirectory() && !stats.isSymbolicLink()) {
+        onSpecial?.(name);
+        continue;
+      }
+      const count = entries.push({ name, path, stats });
+      if (stats.isDirectory()) await visit(name);
+      if (isIgnored && entries.length === count) entries.pop();
+    }
+  };
+  await visit("");
+  return entries;
+}
+
+/** The entry with its mode and time. It belongs to root. */
+export function archiveEntryOf({ name, path, stats }: FolderEntry): ArchiveEntry {
+  const header = { name, mode: stats.mode & 0o7777, mtime: stats.mtime };
+  if (stats.isFile()) return { header: { ...header, type: "file", size: stats.size }, path };
+  if (stats.isDirectory()) return { header: { ...header, type: "directory" } };
+  return { header: { ...header, type: "symlink", linkname: readlinkSync(path) } };
+}
+
+/** A tar archive. It reads the files as fast as it is read itself. */
+export async function* archiveOf(entries: readonly ArchiveEntry[]): AsyncGenerator<Uint8Array> {
+  const archive = pack();
+  const fill = async (): Promise<void> => {
+    for (const entry of entries) await add(archive, entry);
+    archive.finalize();
+  };
+  fill().catch((error: unknown) => archive.destroy(error as Error));
+  // Otherwise each header would be a write to the network.
+  const parts: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const part of archive as AsyncIterable<Uint8Array>) {
+    parts.push(part);
+    bytes += part.length;
+    if (bytes < CHUNK_BYTES) continue;
+    yield Buffer.concat(parts.splice(0));
+    bytes = 0;
+  }
+  yield Buffer.concat(parts);
+}
+
+function add(archive: Pack, { header, path, content = "" }: ArchiveEntry): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const done = (error?: Error | null): void => (error ? reject(error) : resolve());
+    // The library changes the header that it gets.
+    if (path === undefined || (header.size ?? 0) < CHUNK_BYTES) {
+      const bytes = path === undefined ? content : readFileSync(path);
+      archive.entry({ ...header }, bytes, done).on("error", reject);
+      return;
+    }
+    const file = createReadStream(path, { highWaterMark: CHUNK_BYTES }).on("error", reject);
+    const sink = archive.entry({ ...header }, done).on("error", reject);
+    sink.on("close", () => file.destroy());
+    file.pipe(sink);
+  });
+}

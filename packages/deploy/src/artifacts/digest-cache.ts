@@ -1,0 +1,49 @@
+import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { type BlobReference, isDigest } from "@waggle/swarm-state";
+import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
+import { DIGEST_CACHE_ENTRIES_MAX } from "../../../../apps/swarm-node/src/limits.ts";
+
+/** Remembers between runs which blob something became. A key must name content that cannot change. */
+export interface DigestCache {
+  get(key: string): BlobReference | undefined;
+  set(key: string, blob: BlobReference): void;
+  /** Never rejects: without the file, the next run only takes longer. */
+  save(): Promise<void>;
+}
+
+/** Reads the cache of this user. A missing or damaged file gives an empty one. */
+export async function openDigestCache(env: CliIo["env"]): Promise<DigestCache> {
+  const { HOME: home = "", XDG_CACHE_HOME: named = "" } = env;
+  const folder = named || (home && join(home, ".cache"));
+  const file = folder && join(folder, "waggle", "digests.json");
+  const entries = await read(file).catch(() => new Map<string, BlobReference>());
+  const set = (key: string, { digest, size }: BlobReference): void => {
+    // The latest comes last.
+    entries.delete(key);
+    entries.set(key, { digest, size });
+  };
+  return {
+    set,
+    get: (key) => {
+      const blob = entries.get(key);
+      if (blob !== undefined) set(key, blob);
+      return blob;
+    },
+    save: async () => {
+      if (file !== "") await write(file, entries).catch(() => undefined);
+    },
+  };
+}
+
+async function read(file: string): Promise<Map<string, BlobReference>> {
+  const stored = JSON.parse(await readFile(file, "utf8")) as [string, BlobReference][];
+  return new Map(stored.filter(([, { digest, size }]) => isDigest(digest) && size >= 0));
+}
+
+async function write(file: string, entries: ReadonlyMap<string, BlobReference>): Promise<void> {
+  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+  const draft = `${file}.${process.pid}`;
+  await writeFile(draft, JSON.stringify([...entries].slice(-DIGEST_CACHE_ENTRIES_MAX)));
+  await rename(draft, file);
+}

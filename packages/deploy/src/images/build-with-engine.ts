@@ -1,0 +1,140 @@
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { Readable } from "node:stream";
+import type { Build } from "@waggle/compose";
+import { ENGINE_WORK_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import { archiveEntryOf, archiveOf, listFolder, readIgnoreFile } from "../artifacts/archive.ts";
+import type { Shipment } from "../artifacts/shipment.ts";
+import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
+import { createTraceReader } from "./buildkit-trace.ts";
+import { credentialsFor, encodeHeader } from "./credentials.ts";
+import type { Engine } from "./engines.ts";
+
+/** Keys that an Engine cannot carry out without the program. */
+const ONLY_WITH_BUILDX = [
+  "additional_contexts",
+  "cache_to",
+  "entitlements",
+  "no_cache_filter",
+  "privileged",
+  "secrets",
+  "ssh",
+] as const;
+
+/** What the classic builder does not know. That one is used where possible: only it takes credentials without the program. */
+const NEEDS_BUILDKIT =
+  /^#\s*syntax\s*=|^\s*(?:(?:RUN|COPY|ADD)\s+)?(?:--\S+\s+)*--(?:mount|network|security|chmod|link|parents|exclude|checksum|keep-git-dir)\b|^\s*(?:RUN|COPY)\s.*<<-?["']?\w|\b(?:BUILD|TARGET)(?:PLATFORM|OS|ARCH)\b/im;
+
+/** A Dockerfile that is inline, ignored or outside of the context travels under this name. */
+const SENT_DOCKERFILE = ".waggle.Dockerfile";
+
+/** A line of the answer to `POST /build`. */
+interface BuildMessage {
+  readonly stream?: string;
+  readonly error?: string;
+  readonly aux?: string | { readonly ID?: string };
+}
+
+/** The first key of a build that needs `docker buildx`. */
+export function keyForBuildx(build: Build): string | undefined {
+  return ONLY_WITH_BUILDX.find((key) => {
+    const value = build[key] ?? false;
+    return value === true || Object.keys(value).length > 0;
+  });
+}
+
+/** Builds with the API of an Engine. Returns the id of the image. */
+export async function buildWithEngine(
+  { io, signal }: Shipment,
+  { api }: Engine,
+  plan: BuildPlan,
+): Promise<string> {
+  const { dockerfile, name, content } = await contextOf(plan.build);
+  const bases = [...dockerfile.matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)];
+  const accounts = await Promise.all(bases.map(([, base = ""]) => credentialsFor(base, io.env)));
+  const byRegistry = accounts.flatMap((each) =>
+    each ? [[each.serveraddress, each] as const] : [],
+  );
+  const headers = {
+    "content-type": "application/x-tar",
+    "x-registry-config": encodeHeader(Object.fromEntries(byRegistry)),
+  };
+  const path = `/build?${queryOf(plan, name, NEEDS_BUILDKIT.test(dockerfile))}`;
+  const options = { headers, content, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
+  const input = Readable.from(api.stream("POST", path, options));
+  const readTrace = createTraceReader();
+  let id: string | undefined;
+  try {
+    for await (const line of createInterface({ input, crlfDelay: Infinity })) {
+      const { stream = "", error, aux } = JSON.parse(line || "{}") as BuildMessage;
+      if (error !== undefined) throw new Error(error);
+      plan.onOutput(typeof aux === "string" ? readTrace(Buffer.from(aux, "base64")) : stream);
+      if (typeof aux === "object") id = aux.ID ?? id;
+    }
+  } finally {
+    input.destroy();
+  }
+  if (id === undefined) throw new Error("the Engine ended the build without an image");
+  return id;
+}
+
+async function contextOf(
+  build: Build,
+): Promise<{ dockerfile: string; name: string; content?: AsyncIterable<Uint8Array> }> {
+  const { context, dockerfile: name = "Dockerfile", dockerfile_inline: inline } = build;
+  if (isRemote(context)) {
+    if (inline === undefined) return { dockerfile: "", name };
+    throw new Error("dockerfile_inline with a remote context needs docker buildx");
+  }
+  const candidates = [name, name.toLowerCase()].map((each) => resolve(context, each));
+  const file = candidates.find((each) => existsSync(each)) ?? resolve(context, name);
+  const dockerfile = inline ?? (await readFile(file, "utf8"));
+  const patterns = await readIgnoreFile(`${file}.dockerignore`, join(context, ".dockerignore"));
+  const files = await listFolder(context, patterns);
+  const listed = files.find(({ path, stats }) => path === file && stats.isFile());
+  if (inline === undefined && listed !== undefined)
+    return { dockerfile, name: listed.name, content: archiveOf(files.map(archiveEntryOf)) };
+  // The classic builder keeps both out of `COPY .` if they are ignored. BuildKit takes an uploaded context as it is.
+  const ignore = {
+    header: { name: ".dockerignore" },
+    content: `.dockerignore\n${SENT_DOCKERFILE}`,
+  };
+  const entries = [
+    ...files.filter((each) => each.name !== ignore.header.name).map(archiveEntryOf),
+    { header: { name: SENT_DOCKERFILE }, content: dockerfile },
+    ...(NEEDS_BUILDKIT.test(dockerfile) ? [] : [ignore]),
+  ];
+  return { dockerfile, name: SENT_DOCKERFILE, content: archiveOf(entries) };
+}
+
+function queryOf(
+  { build, tags, platform }: BuildPlan,
+  dockerfile: string,
+  needsBuildKit: boolean,
+): string {
+  const { context } = build;
+  const parameters = {
+    dockerfile,
+    remote: isRemote(context) ? context : undefined,
+    version: needsBuildKit ? 2 : 1,
+    t: tags,
+    platform,
+    target: build.target,
+    buildargs: JSON.stringify(argumentsOf(build)),
+    labels: JSON.stringify(build.labels ?? {}),
+    cachefrom: JSON.stringify(build.cache_from ?? []),
+    nocache: build.no_cache,
+    pull: build.pull,
+    networkmode: build.network,
+    extrahosts: extraHostsOf(build),
+    shmsize: build.shm_size,
+    ulimits: JSON.stringify(ulimitsOf(build)),
+    forcerm: true,
+  };
+  const query = new URLSearchParams();
+  for (const [name, values = []] of Object.entries(parameters))
+    for (const value of [values].flat()) query.append(name, String(value));
+  return query.toString();
+}

@@ -1,0 +1,117 @@
+import { spawn } from "node:child_process";
+import { connect } from "node:net";
+import { Duplex } from "node:stream";
+import { type Client, type ClientOptions, createClient } from "@waggle/client";
+import { contextHost, USUAL_ENGINE_SOCKET } from "@waggle/node/host";
+import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
+import { DOCKER_ANSWER_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+
+/** A Docker Engine that can build and export images. */
+export interface Engine {
+  readonly api: Client;
+  /** Such as `linux/amd64`. */
+  readonly platform: string;
+  /** Whether it may reach ports of this process on `127.0.0.1`. */
+  readonly mayShareLoopback: boolean;
+  /** Whether it is reached by a socket of this machine, so that its bind mounts are this machine's files. */
+  readonly isOnThisMachine?: boolean;
+}
+
+/** The answer of an Engine about one of its images. */
+export interface EngineImage {
+  readonly Id: string;
+  readonly Os: string;
+  readonly Architecture: string;
+  readonly Variant?: string;
+  readonly Created?: string;
+  readonly RepoTags: readonly string[] | null;
+  /** In bytes. */
+  readonly Size: number;
+  readonly Config: Readonly<Record<string, string | object | null>> | null;
+  /** The digests of the layers without compression. */
+  readonly RootFS: { readonly Layers?: readonly string[] };
+}
+
+interface EngineVersion {
+  readonly Os?: string;
+  readonly Arch?: string;
+  readonly Platform?: { readonly Name: string };
+}
+
+/** The Engine that the `docker` command would use, if it answers. Close its `api`. */
+export async function findLocalEngine(env: CliIo["env"]): Promise<Engine | undefined> {
+  const { DOCKER_HOST: named = "" } = env;
+  const host = named || (await contextHost(env).catch(() => `unix://${USUAL_ENGINE_SOCKET}`));
+  const api = createClient(routeTo(host, env));
+  const engine = await engineAt(api, process.platform === "linux" && host.startsWith("unix://"));
+  if (engine === undefined) api.close();
+  return engine && { ...engine, isOnThisMachine: host.startsWith("unix://") };
+}
+
+/** The Engine at a socket, or behind the socket of a node. */
+export async function engineAt(api: Client, mayShareLoopback = false): Promise<Engine | undefined> {
+  const version = await api.version({ timeoutMs: DOCKER_ANSWER_TIMEOUT_MS }).catch(() => undefined);
+  const { Os, Arch, Platform } = (version ?? {}) as EngineVersion;
+  // A node with an Engine adds itself to its components. Without one, it stands for the Engine.
+  const isBareNode =
+    Platform?.Name === "Waggle" && !version?.Components?.some(({ Name }) => Name === "Waggle");
+  if (Os === undefined || Arch === undefined || isBareNode) return undefined;
+  return { api, platform: platformOf(Os, Arch), mayShareLoopback };
+}
+
+export async function inspectImage({ api }: Engine, image: string): Promise<EngineImage> {
+  return (await api.request("GET", `/images/${image}/json`)) as EngineImage;
+}
+
+/** The platforms on which the nodes run containers, the most frequent first. */
+export async function platformsOfNodes(client: Client): Promise<readonly string[]> {
+  const counts = new Map<string, number>();
+  for (const { Description } of await client.nodes.list()) {
+    const { OS = "", Architecture = "" } = Description.Platform ?? {};
+    const platform = platformOf(OS, Architecture);
+    if (Architecture !== "") counts.set(platform, (counts.get(platform) ?? 0) + 1);
+  }
+  return [...counts].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1)).map(([name]) => name);
+}
+
+/** Whether two platforms are equal, apart from a variant such as `v8`. */
+export function isSamePlatform(a: string, b: string): boolean {
+  const plain = (text: string): string => {
+    const [os = "", architecture = ""] = text.split("/");
+    return platformOf(os, architecture);
+  };
+  return plain(a) === plain(b);
+}
+
+const ARCHITECTURES: Readonly<Record<string, string>> = {
+  x86_64: "amd64",
+  aarch64: "arm64",
+  armv7l: "arm",
+  armv6l: "arm",
+  i686: "386",
+};
+
+/** Containers on macOS run in Linux. */
+function platformOf(os: string, architecture: string): string {
+  return `${os === "darwin" ? "linux" : os}/${ARCHITECTURES[architecture] ?? architecture}`;
+}
+
+function routeTo(host: string, env: CliIo["env"]): ClientOptions {
+  if (host.startsWith("unix://")) return { socketPath: host.slice("unix://".length) };
+  const { DOCKER_HOST, DOCKER_TLS = "", DOCKER_TLS_VERIFY = "" } = env;
+  const [, name, port] = /^tcp:\/\/([\w.-]+):(\d+)$/.exec(DOCKER_HOST ?? "") ?? [];
+  if (name !== undefined && DOCKER_TLS + DOCKER_TLS_VERIFY === "")
+    return { connect: () => connect(Number(port), name) };
+  // The program knows SSH, and the certificates of its contexts.
+  return {
+    connect: () => {
+      const child = spawn("docker", ["system", "dial-stdio"], {
+        env,
+        stdio: ["pipe", "pipe", "ignore"],
+      });
+      const stream = Duplex.from({ readable: child.stdout, writable: child.stdin });
+      child.on("error", (error) => stream.destroy(error));
+      return stream.on("close", () => child.kill());
+    },
+  };
+}

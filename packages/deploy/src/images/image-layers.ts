@@ -1,0 +1,133 @@
+import { createHash } from "node:crypto";
+import { createReadStream, createWriteStream } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { PassThrough, Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { createGunzip } from "node:zlib";
+import type { BlobReference } from "@waggle/swarm-state";
+import { type ArtifactUpload, type Descriptor, LAYER_TYPE } from "../artifacts/upload.ts";
+import type { DigestCache } from "../artifacts/digest-cache.ts";
+
+const GZIP = "1f8b";
+const ZSTD = "28b52ffd";
+const FILE_BUFFER_BYTES = 1024 * 1024;
+
+/** The layers of one image on their way to the manager. The id of a layer is the digest of its plain content. */
+export class ImageLayers {
+  readonly ids: readonly string[];
+  readonly #upload: ArtifactUpload;
+  readonly #cache: DigestCache;
+  /** Digests of blobs. */
+  #missing = new Set<string>();
+  /** By id: those that the manager has, and whose size is known. */
+  readonly #stored = new Map<string, BlobReference>();
+
+  private constructor(ids: readonly string[], upload: ArtifactUpload, cache: DigestCache) {
+    this.ids = ids;
+    this.#upload = upload;
+    this.#cache = cache;
+  }
+
+  /** Begins with the layers that an earlier run has measured, and that the manager still has. */
+  static async open(
+    ids: readonly string[],
+    upload: ArtifactUpload,
+    cache: DigestCache,
+  ): Promise<ImageLayers> {
+    const layers = new ImageLayers(ids, upload, cache);
+    const known = ids.map((id) => [id, cache.get(`layer ${id}`)] as const);
+    layers.#missing = await upload.missing(known.map(([id, blob]) => blob?.digest ?? id));
+    for (const [id, blob] of known)
+      if (blob !== undefined && !layers.#missing.has(blob.digest)) layers.#stored.set(id, blob);
+    return layers;
+  }
+
+  isStored(id: string): boolean {
+    return this.#stored.has(id);
+  }
+
+  isComplete(): boolean {
+    return this.ids.every((id) => this.#stored.has(id));
+  }
+
+  storedBytes(): number {
+    return [...this.#stored.values()].reduce((sum, { size }) => sum + size, 0);
+  }
+
+  /** The id of a plain layer of this size, if all other layers are known to have another size. */
+  idBySize(size: number): string | undefined {
+    const [id, ...others] = this.ids.filter((each) => {
+      const blob = this.#stored.get(each);
+      return blob?.digest !== each || blob.size === size;
+    });
+    return others.length === 0 ? id : undefined;
+  }
+
+  descriptors(): Descriptor[] {
+    return this.ids.map((id) => {
+      const blob = this.#stored.get(id);
+      if (blob === undefined)
+        throw new Error("the Engine has exported only a part of the image. Pull or build it again");
+      return { ...blob, mediaType: blob.digest === id ? LAYER_TYPE : `${LAYER_TYPE}+zstd` };
+    });
+  }
+
+  /** Notes that the manager has a layer as this blob. */
+  record(id: string, blob: BlobReference): void {
+    this.#stored.set(id, blob);
+    this.#cache.set(`layer ${id}`, blob);
+  }
+
+  /** Takes a plain layer. It reads `content` only if the manager lacks it. */
+  async takePlain(blob: BlobReference, content: () => AsyncIterable<Uint8Array>): Promise<void> {
+    if (this.#missing.has(blob.digest)) await this.#upload.sendLayer(blob, content());
+    this.#missing.delete(blob.digest);
+    this.record(blob.digest, blob);
+  }
+
+  /**
+   * Takes something that may be a layer, and may be compressed. It passes through a file, because its digest is known only at its end.
+   * Node 20 cannot unpack zstd, so such a blob is uploaded as it is, and the caller must `record` it.
+   */
+  async takeUnknown(content: AsyncIterable<Buffer>): Promise<BlobReference & { isZstd: boolean }> {
+    const { magic, whole } = await peek(content);
+    const folder = await mkdtemp(join(tmpdir(), "waggle-layer-"));
+    const file = join(folder, "layer");
+    const read = (): Readable => createReadStream(file, { highWaterMark: FILE_BUFFER_BYTES });
+    try {
+      const unpack = magic.startsWith(GZIP) ? [createGunzip({ chunkSize: 256 * 1024 })] : [];
+      const hash = createHash("sha256");
+      const hashing = new PassThrough().on("data", (chunk: Buffer) => hash.update(chunk));
+      const output = createWriteStream(file, { highWaterMark: FILE_BUFFER_BYTES });
+      await pipeline([whole, ...unpack, hashing, output]);
+      const blob = { digest: `sha256:${hash.digest("hex")}`, size: output.bytesWritten };
+      if (this.ids.includes(blob.digest)) await this.takePlain(blob, read);
+      else if (magic === ZSTD && (await this.#upload.missing([blob.digest])).size > 0)
+        await this.#upload.sendLayer(blob, read());
+      return { ...blob, isZstd: magic === ZSTD };
+    } finally {
+      await rm(folder, { recursive: true, force: true });
+    }
+  }
+}
+
+/** The first four bytes of a stream in hexadecimal, and the stream with them. */
+async function peek(content: AsyncIterable<Buffer>): Promise<{ magic: string; whole: Readable }> {
+  const rest = content[Symbol.asyncIterator]();
+  let head = Buffer.alloc(0);
+  while (head.length < 4) {
+    const next = await rest.next();
+    if (next.done === true) break;
+    head = Buffer.concat([head, next.value]);
+  }
+  async function* whole(): AsyncGenerator<Buffer> {
+    yield head;
+    yield* { [Symbol.asyncIterator]: () => rest };
+  }
+  return {
+    magic: head.toString("hex", 0, 4),
+    whole: Readable.from(whole(), { objectMode: false }),
+  };
+}

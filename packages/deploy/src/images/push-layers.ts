@@ -1,0 +1,79 @@
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { PUSH_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import type { Shipment } from "../artifacts/shipment.ts";
+import { encodeHeader } from "./credentials.ts";
+import type { Engine, EngineImage } from "./engines.ts";
+import type { ImageLayers } from "./image-layers.ts";
+
+/**
+ * Gets the new layers of an image without the cost of `docker save`, which packs all of them first. The Engine pushes the image
+ * to a port of this process, top layers first, and is interrupted when the missing ones have come.
+ *
+ * Never rejects. An Engine in a virtual machine cannot reach the port; the layers then stay incomplete.
+ */
+export async function pushLayers(
+  { signal }: Shipment,
+  { api }: Engine,
+  image: EngineImage,
+  layers: ImageLayers,
+): Promise<void> {
+  const over = new AbortController();
+  const end = (): void => over.abort();
+  const endIfComplete = (): void => {
+    if (layers.isComplete()) end();
+  };
+  const timer = setTimeout(end, PUSH_TIMEOUT_MS);
+  signal.addEventListener("abort", end);
+  // Other users of the machine reach the port too, but do not know the name.
+  const repository = `waggle-${randomUUID()}`;
+  const receive = createReceiver(`/v2/${repository}/blobs/`, layers);
+  const requests: Promise<void>[] = [];
+  const server = createServer((request, response) => {
+    requests.push(receive(request, response).then(endIfComplete, end));
+  });
+  let name: string | undefined;
+  try {
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    name = `127.0.0.1:${(server.address() as AddressInfo).port}/${repository}`;
+    await api.request("POST", `/images/${image.Id}/tag`, { query: { repo: name, tag: "latest" } });
+    const options = { signal: over.signal, headers: { "x-registry-auth": encodeHeader({}) } };
+    for await (const progress of api.stream("POST", `/images/${name}/push?tag=latest`, options))
+      if (Buffer.from(progress).includes("Retrying in")) break;
+  } catch {
+    // The caller sees what is missing.
+  }
+  clearTimeout(timer);
+  signal.removeEventListener("abort", end);
+  server.close().closeAllConnections();
+  await Promise.all(requests);
+  if (name !== undefined) await api.request("DELETE", `/images/${name}`).catch(() => undefined);
+}
+
+/** As much of a registry as an Engine needs to send layers. */
+function createReceiver(
+  blobs: string,
+  layers: ImageLayers,
+): (request: IncomingMessage, response: ServerResponse) => Promise<void> {
+  const received = new Set<string>();
+  return async (request, response) => {
+    const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost");
+    const { method } = request;
+    const location = `${blobs}uploads/${randomUUID()}`;
+    if (!pathname.startsWith(blobs)) response.writeHead(pathname === "/v2/" ? 200 : 404);
+    else if (method === "POST") response.writeHead(202, { location });
+    else if (method === "PATCH" || method === "PUT") {
+      const { size } = await layers.takeUnknown(request);
+      const digest = searchParams.get("digest") ?? "";
+      received.add(digest);
+      const headers = { location, range: `0-${size}`, "docker-content-digest": digest };
+      response.writeHead(method === "PUT" ? 201 : 202, headers);
+    } else {
+      const isHere = received.has(pathname.slice(blobs.length));
+      response.writeHead(isHere ? 200 : 404, { "content-length": 0 });
+    }
+    response.end();
+  };
+}

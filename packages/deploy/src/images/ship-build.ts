@@ -1,0 +1,102 @@
+import type { Source } from "@waggle/compose/stack";
+import { messageOf } from "../../../../apps/swarm-node/src/errors.ts";
+import { BUILD_OUTPUT_CHARS_MAX, BUILD_PROGRESS_INTERVAL_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import type { Shipment } from "../artifacts/shipment.ts";
+import type { BuildPlan } from "./build-plan.ts";
+import { buildWithBuildx } from "./build-with-buildx.ts";
+import { buildWithEngine, keyForBuildx } from "./build-with-engine.ts";
+import type { Builders } from "./builders.ts";
+import { type Engine, inspectImage, isSamePlatform } from "./engines.ts";
+import { repositoryOf, shipImage } from "./ship-image.ts";
+
+type BuildSource = Extract<Source, { kind: "build" }>;
+
+/** Builds an image, stores it on the managers, and returns its name there. */
+export async function shipBuild(
+  shipment: Shipment,
+  builders: Builders,
+  source: BuildSource,
+): Promise<string> {
+  const { name, build, image } = source;
+  const [platform, local, hasBuildx] = await Promise.all([
+    platformFor(shipment, builders, source),
+    builders.local(),
+    builders.hasBuildx(),
+  ]);
+  const key = keyForBuildx(build);
+  if (key !== undefined && (local === undefined || !hasBuildx)) {
+    throw new Error(
+      `build.${key} needs a Docker Engine and the docker command with buildx on this machine. Install them, or remove the key`,
+    );
+  }
+  const fits = (engine?: Engine): boolean =>
+    engine !== undefined && isSamePlatform(engine.platform, platform ?? engine.platform);
+  // Building for another architecture needs an emulator, and is slow.
+  const manager = fits(local) || key !== undefined ? undefined : await builders.manager();
+  const engine = fits(manager) ? manager : (local ?? manager);
+  if (engine === undefined) {
+    throw new Error(
+      "neither this machine nor the manager has a Docker Engine that could build it, and only administrators may use that of a manager. Start Docker, or set DOCKER_HOST",
+    );
+  }
+  shipment.say(name, engine === local ? "building" : "building on the manager");
+  const tags = [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])] as const;
+  const built = await withOutput(shipment, name, (onOutput) => {
+    const isNative = platform === engine.platform;
+    const plan: BuildPlan = { build, tags, platform: isNative ? undefined : platform, onOutput };
+    return engine === local && hasBuildx
+      ? buildWithBuildx(shipment, plan)
+      : buildWithEngine(shipment, engine, plan);
+  });
+  return shipImage(shipment, name, engine, await inspectImage(engine, built));
+}
+
+/** A stored image has one platform. */
+async function platformFor(
+  { say }: Shipment,
+  builders: Builders,
+  { name, platform, build: { platforms: offered = [] } }: BuildSource,
+): Promise<string | undefined> {
+  if (platform !== undefined) return platform;
+  const ofNodes = await builders.platforms();
+  const [chosen] =
+    offered.length === 0
+      ? ofNodes
+      : ofNodes.flatMap((each) => offered.filter((other) => isSamePlatform(each, other)));
+  if (chosen === undefined && offered.length > 0)
+    throw new Error(
+      `build.platforms has none of the nodes' platforms. Add ${ofNodes.join(" or ")}`,
+    );
+  if (ofNodes.length > 1)
+    say(
+      name,
+      `the image runs only on ${chosen}. Add "platform: ${chosen}" to keep its tasks off other nodes`,
+    );
+  return chosen;
+}
+
+/** Shows the latest line of a long build now and then, and the end of the output if it fails. */
+async function withOutput(
+  { say, io, signal }: Shipment,
+  name: string,
+  build: (onOutput: (text: string) => void) => Promise<string>,
+): Promise<string> {
+  let output = "";
+  let shown = "";
+  const timer = setInterval(() => {
+    const line =
+      output
+        .trimEnd()
+        .split(/[\r\n]/)
+        .at(-1) ?? "";
+    if (line !== shown) say(name, (shown = line));
+  }, BUILD_PROGRESS_INTERVAL_MS);
+  try {
+    return await build((text) => (output = (output + text).slice(-BUILD_OUTPUT_CHARS_MAX)));
+  } catch (cause) {
+    if (!signal.aborted && output !== "") io.err(`${output.trimEnd()}\n`);
+    throw new Error(`the build failed: ${messageOf(cause)}`, { cause });
+  } finally {
+    clearInterval(timer);
+  }
+}

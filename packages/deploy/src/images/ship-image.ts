@@ -1,0 +1,81 @@
+import { storedImageDigest, storedImageName } from "@waggle/swarm-state";
+import { PUSH_FROM_BYTES } from "../../../../apps/swarm-node/src/limits.ts";
+import { ArtifactUpload } from "../artifacts/upload.ts";
+import type { Shipment } from "../artifacts/shipment.ts";
+import type { Engine, EngineImage } from "./engines.ts";
+import { ImageLayers } from "./image-layers.ts";
+import { pushLayers } from "./push-layers.ts";
+import { saveLayers } from "./save-layers.ts";
+
+/** What an image says about its containers. Engines add further fields, which differ between their releases. */
+const SETTINGS = [
+  "User",
+  "ExposedPorts",
+  "Env",
+  "Entrypoint",
+  "Cmd",
+  "Volumes",
+  "WorkingDir",
+  "Labels",
+  "StopSignal",
+  "Healthcheck",
+  "Shell",
+];
+
+/** An Engine compresses what it pushes, which takes about this many times as long as saving it. */
+const PUSH_COST = 8;
+
+const CONFIG_TYPE = "application/vnd.oci.image.config.v1+json";
+
+/** A name for an image that Engines accept. */
+export function repositoryOf(name: string): string {
+  return (
+    name
+      .toLowerCase()
+      .match(/[a-z\d]+(?:[._-][a-z\d]+)*/g)
+      ?.join("-") ?? "image"
+  );
+}
+
+/** Copies an image of an Engine to the managers' store, and returns its name there. An unchanged image is not read. */
+export async function shipImage(
+  shipment: Shipment,
+  name: string,
+  engine: Engine,
+  image: EngineImage,
+): Promise<string> {
+  const upload = new ArtifactUpload(shipment, name);
+  const layers = await ImageLayers.open(image.RootFS.Layers ?? [], upload, shipment.cache);
+  const storedBytes = layers.storedBytes();
+  const isSmallChange =
+    storedBytes > Math.max(PUSH_FROM_BYTES, (image.Size - storedBytes) * PUSH_COST);
+  // Removing the tag of the push would delete an image that has no other.
+  const mayPush = engine.mayShareLoopback && (image.RepoTags ?? []).length > 0;
+  if (!layers.isComplete() && isSmallChange && mayPush)
+    await pushLayers(shipment, engine, image, layers);
+  if (!layers.isComplete()) await saveLayers(shipment, engine, image, layers);
+  const config = { mediaType: CONFIG_TYPE, content: configOf(image) };
+  const { digest } = await upload.finish(config, layers.descriptors());
+  return nameFor(digest, name, shipment.currentImages);
+}
+
+/** An image that runs already keeps its name. Otherwise its services would restart when another one becomes its first user. */
+export function nameFor(digest: string, name: string, current: readonly string[] = []): string {
+  const own = storedImageName(repositoryOf(name), digest);
+  if (current.includes(own)) return own;
+  return current.find((image) => storedImageDigest(image) === digest) ?? own;
+}
+
+/** The original would need an export. This one lacks the history, which has the values of build arguments. */
+function configOf(image: EngineImage): Buffer {
+  const settings = SETTINGS.map((key) => [key, image.Config?.[key] ?? ""] as const);
+  const config = {
+    architecture: image.Architecture,
+    variant: image.Variant,
+    os: image.Os,
+    created: image.Created === "" ? undefined : image.Created,
+    config: Object.fromEntries(settings.filter(([, value]) => Object.keys(value).length > 0)),
+    rootfs: { type: "layers", diff_ids: image.RootFS.Layers ?? [] },
+  };
+  return Buffer.from(JSON.stringify(config));
+}

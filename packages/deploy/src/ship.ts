@@ -1,0 +1,74 @@
+import { ClientError, isClientError } from "@waggle/client";
+import { isUnanswered } from "@waggle/client/internal";
+import type { Source } from "@waggle/compose/stack";
+import { messageOf } from "../../../apps/swarm-node/src/errors.ts";
+import { SOURCES_AT_ONCE } from "../../../apps/swarm-node/src/limits.ts";
+import { openDigestCache } from "./artifacts/digest-cache.ts";
+import { Builders } from "./images/builders.ts";
+import { resolveImage } from "./images/resolve-image.ts";
+import type { Shipment, ShipOptions } from "./artifacts/shipment.ts";
+
+/** A full disk has the same status, but waiting does not help there. */
+const NO_LEADER = /^rpc error: code = (?:Unavailable|DeadlineExceeded) /;
+
+/**
+ * Makes the images and folders of a stack available to the nodes, and returns the reference of each for the specs. The same
+ * content gives the same reference. The first failure ends all work; it changes no service.
+ */
+export async function shipSources(
+  sources: readonly Source[],
+  options: ShipOptions,
+): Promise<Map<Source, string>> {
+  const { io } = options;
+  const stop = new AbortController();
+  const interrupt = (): void => stop.abort(new Error("interrupted. No service was changed."));
+  if (io.signal.aborted) interrupt();
+  io.signal.addEventListener("abort", interrupt);
+  const shipment: Shipment = {
+    ...options,
+    cache: await openDigestCache(io.env),
+    signal: stop.signal,
+    say: (name, text) => io.err(`${name}: ${text}\n`),
+  };
+  const builders = new Builders(shipment);
+  const references = new Map<Source, string>();
+  const work = async (queue: Source[]): Promise<void> => {
+    for (let source = queue.shift(); source && !stop.signal.aborted; source = queue.shift()) {
+      try {
+        references.set(source, await ship(shipment, builders, source));
+      } catch (cause) {
+        stop.abort(failureOf(source, cause));
+      }
+    }
+  };
+  // Asking a registry is mostly waiting, so it does not queue behind builds.
+  const images = sources.filter(({ kind }) => kind === "image");
+  const others = sources.filter(({ kind }) => kind !== "image");
+  await Promise.all([
+    ...Array.from({ length: 4 * SOURCES_AT_ONCE }, () => work(images)),
+    ...Array.from({ length: SOURCES_AT_ONCE }, () => work(others)),
+  ]);
+  io.signal.removeEventListener("abort", interrupt);
+  await Promise.all([builders.close(), shipment.cache.save()]);
+  stop.signal.throwIfAborted();
+  return references;
+}
+
+/** A lost connection or leader keeps its code, so that the caller can try again, and the exit code is right. */
+function failureOf({ name }: Source, cause: unknown): Error {
+  const message = `${name}: ${messageOf(cause).replace(/[.\s]+$/, "")}. No service was changed.`;
+  return isClientError(cause) && (isUnanswered(cause) || NO_LEADER.test(cause.message))
+    ? new ClientError(cause.code, message, { status: cause.status, cause: cause.cause })
+    : new Error(message, { cause });
+}
+
+async function ship(shipment: Shipment, builders: Builders, source: Source): Promise<string> {
+  switch (source.kind) {
+    case "image":
+      return resolveImage(shipment, builders, source);
+    case "build":
+      return (await import("./images/ship-build.ts")).shipBuild(shipment, builders, source);
+    case "folder":
+      return (await import("./bundles/ship-folder.ts")).shipFolder(shipment, source);
+  }
+}

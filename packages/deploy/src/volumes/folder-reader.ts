@@ -1,0 +1,93 @@
+import type { Client } from "@waggle/client";
+import type { FolderVolume } from "@waggle/compose/stack";
+import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
+import { findLocalEngine } from "../images/engines.ts";
+import { createHolder, packHolder, removeHolder, writersOf } from "./local-engine.ts";
+import { packWithTar } from "./pack-with-tar.ts";
+import type { Survey } from "./survey.ts";
+
+/** More than the end of any archive. It is sent only when the archive is known to be whole, so a node accepts no other. */
+const HELD_BYTES = 32 * 1024;
+
+/** Reads the folders that fill volumes: with tar, or through the Engine of this machine if this user may not. */
+export class FolderReader {
+  readonly #project: string;
+  readonly #io: CliIo;
+  readonly #holders: string[] = [];
+  readonly #closed = new AbortController();
+  #engine: Promise<Client | undefined> | undefined;
+
+  /** @param project - The folder of the project. */
+  constructor(project: string, io: CliIo) {
+    this.#project = project;
+    this.#io = io;
+  }
+
+  /** Returns the size of the files. @throws Error if the folder cannot be copied now. */
+  async measure(folder: FolderVolume, survey: Survey): Promise<number> {
+    await this.#requireNoWriter(folder);
+    if (survey.closed === undefined) return survey.bytes;
+    let bytes = 0;
+    for await (const part of await this.#pack(folder, survey)) bytes += part.length;
+    return bytes;
+  }
+
+  /** A tar archive of the folder, with its root. It has its end only if no container wrote to the folder before or after. */
+  async *read(folder: FolderVolume, survey: Survey): AsyncGenerator<Uint8Array> {
+    await this.#requireNoWriter(folder);
+    let held = Buffer.alloc(0);
+    for await (const part of await this.#pack(folder, survey)) {
+      const all = Buffer.concat([held, part]);
+      held = all.subarray(-HELD_BYTES);
+      if (all.length > HELD_BYTES) yield all.subarray(0, -HELD_BYTES);
+    }
+    await this.#requireNoWriter(folder);
+    yield held;
+  }
+
+  async close(): Promise<void> {
+    // The Engine removes no container while it packs its files.
+    this.#closed.abort();
+    const engine = await this.#engine;
+    if (engine === undefined) return;
+    for (const id of this.#holders) await removeHolder(engine, id);
+    engine.close();
+  }
+
+  async #pack(
+    { path, shown }: FolderVolume,
+    { closed }: Survey,
+  ): Promise<AsyncIterable<Uint8Array>> {
+    if (closed === undefined) return packWithTar(path, this.#io);
+    const engine = await this.#localEngine();
+    if (engine !== undefined) {
+      this.#io.err(`${shown}: reading through the Docker Engine of this machine\n`);
+      const id = await createHolder(engine, path);
+      this.#holders.push(id);
+      return packHolder(engine, id, AbortSignal.any([this.#io.signal, this.#closed.signal]));
+    }
+    throw new Error(
+      `you may not read ${closed}, and no Docker Engine of this machine answers that could. Start the Engine, or deploy as root.` +
+        ` To leave these data behind, write \`x-folders: { ${shown}: empty }\``,
+    );
+  }
+
+  async #requireNoWriter({ path, shown }: FolderVolume): Promise<void> {
+    const engine = await this.#localEngine();
+    const writers = engine === undefined ? [] : await writersOf(engine, path, this.#project);
+    if (writers.length === 0) return;
+    throw new Error(
+      `the container ${writers.join(", ")} runs on this machine with ${shown} mounted, so a copy could be damaged.` +
+        " Stop it, such as with `docker compose stop`, and deploy again",
+    );
+  }
+
+  /** An Engine elsewhere would have other files under the same path. */
+  #localEngine(): Promise<Client | undefined> {
+    return (this.#engine ??= findLocalEngine(this.#io.env).then((engine) => {
+      if (engine?.isOnThisMachine === true) return engine.api;
+      engine?.api.close();
+      return undefined;
+    }));
+  }
+}

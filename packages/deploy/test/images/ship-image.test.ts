@@ -1,0 +1,211 @@
+import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
+import { ClientError } from "@waggle/client";
+import { pack } from "tar-stream";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { buildxArguments } from "../../src/images/build-with-buildx.ts";
+import { createLaptop, createManager, digestOf, folderWith } from "../shipping.ts";
+
+type Layout = "old" | "plain" | "compressed" | "zstd";
+
+const DIGEST = digestOf(Buffer.from("in a registry"));
+const WEB = { kind: "image", name: "shop_web", image: "example.test/web:1" } as const;
+const LOCAL = { ...WEB, pullPolicy: "never" };
+
+function encode(layout: Layout, layer: Buffer): Buffer {
+  if (layout === "zstd") return Buffer.concat([Buffer.from("28b52ffd", "hex"), layer]);
+  return layout === "compressed" ? gzipSync(layer) : layer;
+}
+
+/** What `docker save` writes. */
+function save(layout: Layout, layers: readonly Buffer[]): Promise<Buffer> {
+  const archive = pack();
+  const add = (content: Buffer, oldEnding: string): string => {
+    const hex = digestOf(content).slice(7);
+    const name = layout === "old" ? `${hex.slice(1)}0${oldEnding}` : `blobs/sha256/${hex}`;
+    archive.entry({ name }, content);
+    return name;
+  };
+  const Layers = layers.map((each) => add(encode(layout, each), "/layer.tar"));
+  const Config = add(Buffer.from(JSON.stringify({ diff_ids: layers.map(digestOf) })), ".json");
+  archive.entry({ name: "manifest.json" }, JSON.stringify([{ Config, Layers }]));
+  archive.finalize();
+  return buffer(archive as AsyncIterable<Buffer>);
+}
+
+/** An Engine with one image. */
+async function startEngine(layout: Layout, Architecture = "amd64") {
+  const path = join(await folderWith(), "docker.sock");
+  const engine = {
+    env: { DOCKER_HOST: `unix://${path}` },
+    layers: [Buffer.alloc(300_000, "base"), Buffer.from("code")],
+    saves: 0,
+  };
+  const server = createServer(({ url = "" }, response) => {
+    const RootFS = { Layers: engine.layers.map(digestOf) };
+    const Id = digestOf(Buffer.concat(engine.layers));
+    if (url.endsWith("/get")) {
+      engine.saves++;
+      void save(layout, engine.layers).then((archive) => response.end(archive));
+    } else response.end(JSON.stringify({ Id, Os: "linux", Arch: "amd64", Architecture, RootFS }));
+  });
+  await once(server.listen(path), "listening");
+  onTestFinished(() => void server.close());
+  return engine;
+}
+
+const failing = (status: number) => () =>
+  Promise.reject(new ClientError("refused", "no such luck", { status }));
+
+test.each(["old", "plain", "compressed"] as const)(
+  "only the missing layers of an image in the %s layout are uploaded, without compression",
+  async (layout) => {
+    const [engine, manager] = [await startEngine(layout), createManager()];
+    const { ship } = await createLaptop(manager.client, engine.env);
+    const first = await ship(LOCAL);
+    expect(first).toMatch(/^waggle\.invalid\/web@sha256:/);
+    expect(manager.manifestOf(first).layers).toMatchObject(
+      engine.layers.map((layer) => ({ digest: digestOf(layer), size: layer.length })),
+    );
+    expect([await ship(LOCAL), engine.saves]).toEqual([first, 1]);
+    engine.layers[1] = Buffer.from("new code");
+    manager.uploads.length = 0;
+    expect(await ship(LOCAL)).not.toBe(first);
+    expect(engine.layers.map((layer) => manager.uploads.includes(digestOf(layer)))).toEqual([
+      false,
+      true,
+    ]);
+  },
+);
+
+test("a new layer in the old layout needs no temporary file, unless another one has its size", async () => {
+  const [engine, manager] = [await startEngine("old"), createManager()];
+  const { home, ship } = await createLaptop(manager.client, engine.env);
+  await ship(LOCAL);
+  engine.layers[1] = Buffer.alloc(engine.layers[0]!.length, "same size");
+  await ship(LOCAL);
+  expect(manager.uploads).toContain(digestOf(engine.layers[1]));
+
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("TMPDIR", join(home, "missing"));
+  engine.layers[1] = Buffer.from("new code");
+  await ship(LOCAL);
+  expect(manager.uploads).toContain(digestOf(engine.layers[1]));
+});
+
+test("layers with zstd are stored as they are", async () => {
+  const [engine, manager] = [await startEngine("zstd"), createManager()];
+  const { ship } = await createLaptop(manager.client, engine.env);
+  const first = await ship(LOCAL);
+  const mediaType = "application/vnd.oci.image.layer.v1.tar+zstd";
+  expect(manager.manifestOf(first).layers).toMatchObject(
+    engine.layers.map((layer) => ({ mediaType, digest: digestOf(encode("zstd", layer)) })),
+  );
+  expect([await ship(LOCAL), engine.saves]).toEqual([first, 1]);
+});
+
+test("an image that a dry run has seen is still uploaded", async () => {
+  const [engine, manager] = [await startEngine("old"), createManager()];
+  const { ship } = await createLaptop(manager.client, engine.env);
+  const planned = await ship(LOCAL, { dryRun: true });
+  expect(manager.uploads).toEqual([]);
+  expect(await ship(LOCAL)).toBe(planned);
+  expect(manager.uploads).toHaveLength(4);
+});
+
+test("a tag gets its digest, with the user's credentials", async () => {
+  const sent: unknown[] = [];
+  const { client } = createManager((_method, path, options) => {
+    sent.push(path, options?.headers?.["x-registry-auth"]);
+    return Promise.resolve({ Descriptor: { digest: DIGEST } });
+  });
+  const auths = { "https://example.test": { auth: btoa("ada:a:b") } };
+  const folder = await folderWith({ "config.json": JSON.stringify({ auths }) });
+  const env = { DOCKER_CONFIG: folder, PATH: folder };
+  const { ship } = await createLaptop(client, env);
+  const given = new Map<string, string>();
+  const options = { onRegistryAuth: (key: string, auth: string) => void given.set(key, auth) };
+  const reference = await ship(WEB, options);
+  const account = (): unknown =>
+    JSON.parse(Buffer.from(given.get(reference)!, "base64url").toString());
+  expect(reference).toBe(`${WEB.image}@${DIGEST}`);
+  expect(sent).toEqual([`/distribution/${WEB.image}/json`, given.get(reference)]);
+  expect(account()).toEqual({ serveraddress: "example.test", username: "ada", password: "a:b" });
+
+  await writeFile(join(folder, "config.json"), '{ "credsStore": "test" }');
+  const helper = `#!/bin/sh\necho '{ "Username": "bob", "Secret": "c" }'`;
+  await writeFile(join(folder, "docker-credential-test"), helper, { mode: 0o755 });
+  await ship(WEB, options);
+  expect(account()).toMatchObject({ username: "bob", password: "c" });
+});
+
+test("a tag keeps its present digest while its registry is down", async () => {
+  const engine = await startEngine("plain");
+  const currentImages = [`${WEB.image}0@${DIGEST}`, `${WEB.image}@${DIGEST}`];
+  const down = await createLaptop(createManager(failing(500)).client, engine.env);
+  expect(await down.ship(WEB, { currentImages })).toBe(currentImages[1]);
+  const without = await createLaptop(createManager(failing(404)).client, engine.env);
+  expect(await without.ship(WEB, { currentImages })).toMatch(/^waggle\.invalid\//);
+});
+
+test.each(["missing", "never"])("pull_policy %s keeps the service's image", async (pullPolicy) => {
+  const moved = () => Promise.resolve({ Descriptor: { digest: digestOf(Buffer.from("newer")) } });
+  const { client } = createManager(moved);
+  const kept = async (image: string, env = {}) =>
+    (await createLaptop(client, env)).ship(
+      { ...WEB, pullPolicy },
+      {
+        currentImages: [`${WEB.image}@${digestOf(Buffer.from("of another service"))}`, image],
+        running: new Map([[WEB.name, { image, given: WEB.image }]]),
+      },
+    );
+  const { env } = await startEngine("plain");
+  for (const image of [`${WEB.image}@${DIGEST}`, WEB.image])
+    expect(await kept(image, env)).toBe(image);
+  const stored = `waggle.invalid/web@${DIGEST}`;
+  expect(await kept(stored)).toBe(stored);
+});
+
+test("a lost manager is not taken for a registry that is down", async () => {
+  const lost = new ClientError("interrupted", "the connection ended");
+  const { ship } = await createLaptop(createManager(() => Promise.reject(lost)).client);
+  await expect(ship(WEB)).rejects.toMatchObject({ code: "interrupted" });
+});
+
+test("a tag stays as it is if only this machine has it, for another architecture", async () => {
+  const engine = await startEngine("plain", "arm64");
+  const { ship, printed } = await createLaptop(createManager(failing(404)).client, engine.env);
+  expect(await ship(WEB)).toBe(WEB.image);
+  expect(printed.join("")).toMatch(/is for linux\/arm64, not for linux\/amd64\n.*no such luck/);
+});
+
+test.each([
+  [{}, "neither this machine nor the manager has a Docker Engine"],
+  [{ ssh: ["default"] }, "build.ssh needs a Docker Engine and the docker command with buildx"],
+  [{ platforms: ["linux/s390x"] }, "none of the nodes' platforms. Add linux/amd64"],
+])("a build with %j that is not possible says why", async (keys, message) => {
+  const { ship, home } = await createLaptop(createManager().client);
+  const build = { context: home, ...keys };
+  await expect(ship({ kind: "build", name: "shop_api", build })).rejects.toThrow(message);
+});
+
+test("the keys of a build become options of buildx", () => {
+  const build = {
+    context: "/app",
+    dockerfile: "docker/api",
+    args: { A: "1", UNSET: null },
+    extra_hosts: ["db=10.0.0.1"],
+    no_cache: false,
+    secrets: [{ source: "token", target: "npm" }],
+    ulimits: { nofile: { soft: 1, hard: 2 } },
+  };
+  const plan = { build, tags: ["a", "b"], platform: undefined, onOutput: () => undefined } as const;
+  expect(buildxArguments(plan, { token: { environment: "TOKEN" } }).join(" ")).toBe(
+    "buildx build --load=true --progress=plain --tag=a --tag=b --file=/app/docker/api --build-arg=A=1" +
+      " --add-host=db:10.0.0.1 --ulimit=nofile=1:2 --secret=id=npm,type=env,env=TOKEN -- /app",
+  );
+});

@@ -1,0 +1,77 @@
+import { createHash } from "node:crypto";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { buffer } from "node:stream/consumers";
+import type { Client } from "@waggle/client";
+import type { Source } from "@waggle/compose/stack";
+import { onTestFinished } from "vitest";
+import { shipSources } from "../src/ship.ts";
+import type { ShipOptions } from "../src/artifacts/shipment.ts";
+
+export function digestOf(bytes: Uint8Array): string {
+  return `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
+}
+
+/** A folder with these files. It vanishes with the test. */
+export async function folderWith(files: Readonly<Record<string, string>> = {}): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), "waggle-ship-"));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  for (const [name, text] of Object.entries(files)) {
+    await mkdir(dirname(join(folder, name)), { recursive: true });
+    await writeFile(join(folder, name), text, { mode: text.startsWith("#!") ? 0o755 : 0o644 });
+  }
+  return folder;
+}
+
+/** A user's machine, with a home directory of its own and no Engine, unless `env` names one. */
+export async function createLaptop(client: Client, env: Readonly<Record<string, string>> = {}) {
+  const home = await folderWith();
+  const printed: string[] = [];
+  const io = {
+    out: () => undefined,
+    err: (text: string) => void printed.push(text),
+    env: { HOME: home, PATH: home, DOCKER_HOST: `unix://${home}/none.sock`, ...env },
+    signal: new AbortController().signal,
+  };
+  const ship = async (source: Source, options: Partial<ShipOptions> = {}): Promise<string> =>
+    (await shipSources([source], { client, io, dryRun: false, ...options })).get(source)!;
+  return { home, printed, ship };
+}
+
+/** A manager with a store in memory, and one node. `request` answers its other routes. */
+export function createManager(request?: Client["request"]) {
+  const blobs = new Map<string, Buffer>();
+  const created = new Set<string>();
+  const uploads: string[] = [];
+  const manifestOf = (reference: string) =>
+    JSON.parse(blobs.get(reference.replace(/.*@/, ""))!.toString()) as {
+      config: { digest: string };
+      layers: { digest: string; size: number }[];
+    };
+  const artifacts: Client["artifacts"] = {
+    missing: (digests) => Promise.resolve(digests.filter((digest) => !blobs.has(digest))),
+    has: (digest) => Promise.resolve(created.has(digest)),
+    upload: async ({ digest, size, content }) => {
+      const bytes = await buffer(content);
+      if (digestOf(bytes) !== digest || bytes.length !== size) throw new Error("wrong content");
+      blobs.set(digest, bytes);
+      uploads.push(digest);
+    },
+    create: (digest) => {
+      const { config, layers } = manifestOf(digest);
+      if (![config, ...layers].every((blob) => blobs.has(blob.digest)))
+        throw new Error("incomplete");
+      created.add(digest);
+      return Promise.resolve();
+    },
+  };
+  const node = { Description: { Platform: { OS: "linux", Architecture: "x86_64" } } };
+  const client = {
+    artifacts,
+    request,
+    nodes: { list: () => Promise.resolve([node]) },
+    version: () => Promise.resolve({ Os: "linux", Arch: "amd64", Platform: { Name: "Waggle" } }),
+  } as unknown as Client;
+  return { client, blobs, uploads, manifestOf };
+}
