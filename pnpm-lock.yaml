@@ -37,9 +37,6 @@ importers:
 
   apps/swarm-node:
     devDependencies:
-      '@balena/dockerignore':
-        specifier: 1.0.2
-        version: 1.0.2
       '@waggle/client':
         specifier: workspace:^
         version: link:../../packages/client
@@ -49,6 +46,9 @@ importers:
       '@waggle/dashboard':
         specifier: workspace:^
         version: link:../dashboard
+      '@waggle/deploy':
+        specifier: workspace:^
+        version: link:../../packages/deploy
       '@waggle/host-network':
         specifier: workspace:^
         version: link:../../packages/host-network
@@ -147,6 +147,21 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+
+  packages/deploy:
+    dependencies:
+      '@balena/dockerignore':
+        specifier: 1.0.2
+        version: 1.0.2
+      '@waggle/client':
+        specifier: workspace:^
+        version: link:../client
+      '@waggle/compose':
+        specifier: workspace:^
+        version: link:../compose
+      tar-stream:
+        specifier: 3.3.0
+        version: 3.3.0(bare-buffer@3.7.4)
 
   packages/engine-api:
     dependencies:

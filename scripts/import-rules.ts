@@ -18,6 +18,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
   "engine-api": { values: ["swarm-state"], types: ["client", "swarm-manager"] },
   client: { values: [], types: [] },
   compose: { values: [], types: ["client"] },
+  deploy: { values: ["client", "compose"], types: [] },
   "host-network": { values: [], types: [] },
   relay: { values: [], types: [] },
   node: {

@@ -28,7 +28,30 @@ const node: Layers = [
   "testing",
 ];
 
+const app: Layers = [
+  ["errors.ts", "limits.ts", "logger.ts", "version.ts"],
+  ["io", "own-files.ts", "processes"],
+  ["backup", "deploy", "doctor", "remote", "systemd"],
+  ["demo", "machine"],
+  "cli",
+  ["main.ts", "relay-main.ts", "stand-in-main.ts"],
+];
+
+const deploy: Layers = [
+  ["errors.ts", "events.ts", "limits.ts"],
+  "options.ts",
+  "deployment.ts",
+  ["artifacts", "follow.ts"],
+  ["bundles", "images"],
+  ["ship.ts", "volumes"],
+  "apply.ts",
+  "deploy-project.ts",
+  ["index.ts", "internal.ts"],
+];
+
 /** The source folders whose layers lint checks. Every file in them must belong to a layer. */
 export const layers: Readonly<Record<string, Layers>> = {
   "packages/node/src": node,
+  "packages/deploy/src": deploy,
+  "apps/swarm-node/src": app,
 };

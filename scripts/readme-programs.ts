@@ -14,6 +14,8 @@ export interface ReadmeProgram {
   readonly needsSignal: boolean;
   /** The program mentions `unshare --net`, so it runs as root in a network namespace of its own. */
   readonly needsNamespace: boolean;
+  /** The program imports contexts, so it needs a swarm and a context for it. An end-to-end test of the app runs it. */
+  readonly needsContext: boolean;
 }
 
 const root = resolve(import.meta.dirname, "..");
@@ -46,6 +48,7 @@ export function extractPrograms(page: string): ReadmeProgram[] {
       prints: [...source.matchAll(/\/\/ prints: (.+)$/gmu)].map(([, output = ""]) => output),
       needsSignal: source.includes("Ctrl-C"),
       needsNamespace: source.includes("unshare --net"),
+      needsContext: source.includes("@waggle/client/contexts"),
     };
   });
 }

@@ -59,6 +59,7 @@ const PLATFORM = [
   "engine-api",
   "client",
   "compose",
+  "deploy",
   "host-network",
   "relay",
 ];

@@ -73,61 +73,6 @@ export const MACHINE_MANAGERS = 3;
 /** Releases that stay on a machine. The relay of an earlier one may still run. */
 export const MACHINE_RELEASES_KEPT = 3;
 
-/** How long `deploy` waits for a registry to name the digest of an image. */
-export const REGISTRY_TIMEOUT_MS = 5_000;
-
-/** How long `deploy` waits for the local Engine's first answer, and for a plugin or credential helper of `docker`. */
-export const DOCKER_ANSWER_TIMEOUT_MS = 10_000;
-
-/** Time until an Engine must begin to answer a build, or to send an image. It first stores the context, or packs the image. */
-export const ENGINE_WORK_TIMEOUT_MS = 3_600_000;
-
-/** Images and folders that `deploy` builds and uploads at the same time. */
-export const SOURCES_AT_ONCE = 4;
-
-/** The most files that one notice about a folder names. */
-export const NOTICE_PATHS_MAX = 20;
-
-/** How many entries of a folder are compared, to notice that it has changed since it filled its volume. */
-export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
-
-/** How often the filling of a volume prints its progress. */
-export const FILL_PROGRESS_MS = 2_000;
-
-/** Characters at the end of a build's output that are shown if it fails. */
-export const BUILD_OUTPUT_CHARS_MAX = 16_384;
-
-/** Time between two lines about the progress of a build. */
-export const BUILD_PROGRESS_INTERVAL_MS = 2_000;
-
-/** Unchanged bytes of an image from which `deploy` lets the Engine push the new layers, instead of saving all. */
-export const PUSH_FROM_BYTES = 8_000_000;
-
-/** Time for such a push. After it, the image is saved. */
-export const PUSH_TIMEOUT_MS = 60_000;
-
-/** Digests that `deploy` remembers between runs. It forgets those that it has not used for the longest time. */
-export const DIGEST_CACHE_ENTRIES_MAX = 2_000;
-
-/** How often `deploy` reads the progress. */
-export const DEPLOY_POLL_MS = 200;
-
-/** The deadline of each such read. After it, the command tries another manager. */
-export const DEPLOY_READ_TIMEOUT_MS = 10_000;
-
-/** Time without progress after which `deploy` prints the problems that `explain` knows. */
-export const DEPLOY_EXPLAIN_AFTER_MS = 10_000;
-
-/** How long `deploy` waits for a leader or a manager, and how often it tries. */
-export const DEPLOY_OUTAGE_MS_MAX = 60_000;
-export const DEPLOY_RETRY_MS = 500;
-
-/** How long a deployment without a change waits for services that are not ready. */
-export const UNHEALTHY_STACK_WAIT_MS = 30_000;
-
-/** The last lines of a failed task that `deploy` shows. */
-export const FAILURE_LOG_LINES = 20;
-
 /** Time for which `deploy` waits for the first certificates of routes, and between two looks at them. */
 export const CERTIFICATE_WAIT_MS = 30_000;
 export const CERTIFICATE_POLL_MS = 250;

@@ -1,77 +1,125 @@
 import { userInfo } from "node:os";
-import type { Client, DeployRequestJson } from "@waggle/client";
-import type { CliIo } from "../../../apps/swarm-node/src/io/cli-io.ts";
-import { printWarnings } from "../../../apps/swarm-node/src/io/output.ts";
-import { describeAddresses } from "../../../apps/swarm-node/src/deploy/addresses.ts";
-import type { ProjectData } from "./volumes/project-data.ts";
-import { followRevision } from "./follow.ts";
-import { describeNewVolumes, renderData } from "../../../apps/swarm-node/src/deploy/plan.ts";
-import { renderPlan } from "../../../apps/swarm-node/src/deploy/render-plan.ts";
-import { repeatWhileDown } from "./deployment.ts";
-import { printRoutes } from "../../../apps/swarm-node/src/deploy/routes.ts";
-import { planInTurn, submitInTurn } from "./turns.ts";
+import {
+  type Client,
+  type DeployRequestJson,
+  isClientError,
+  type RevisionJson,
+  type StackPlanJson,
+} from "@waggle/client";
+import type { Environment } from "@waggle/client/internal";
+import { type Deployment, deploymentOf, repeatWhileDown } from "./deployment.ts";
+import { aborted, DeployError } from "./errors.ts";
+import { createWatch, followRevision } from "./follow.ts";
+import type { ApplyOptions, RollbackOptions } from "./options.ts";
+import { type PreparedFolders, ProjectData } from "./volumes/project-data.ts";
 
-/** The options that `deploy` and `stack rollback` share. */
-export interface ApplyOptions {
-  readonly dryRun?: boolean;
-  readonly yes?: boolean;
-  readonly detach?: boolean;
-  readonly force?: boolean;
+/** A deployment or a rollback that has succeeded. */
+export interface DeployResult {
+  readonly stack: string;
+  readonly plan: StackPlanJson;
+  /** The number of the stack's revision. Absent after a dry run. */
+  readonly revision?: number;
 }
 
 /**
- * Shows the plan for a request, asks, submits it, and waits until the stack is healthy.
- * @throws Error if the user declines, or if the deployment fails.
+ * Returns a stack to an earlier revision, and waits until all services are ready. Data in volumes stay as they are.
+ * @throws DeployError; ClientError if a request fails.
  */
-export async function applyToStack(
+export function rollBackStack(
   client: Client,
-  name: string,
+  stack: string,
+  options: RollbackOptions = {},
+): Promise<DeployResult> {
+  const request = { Revision: options.revision };
+  return applyToStack(deploymentOf(client, options), stack, request, options);
+}
+
+/** Plans a request, asks, submits it, and waits until the stack is healthy. @throws DeployError */
+export async function applyToStack(
+  deployment: Deployment,
+  stack: string,
   given: DeployRequestJson,
-  { io, ...options }: ApplyOptions & { readonly io: CliIo; readonly data?: ProjectData },
-): Promise<void> {
+  options: ApplyOptions & { readonly data?: ProjectData },
+): Promise<DeployResult> {
+  const { emit, signal, env } = deployment;
+  const { dryRun = false, force = false, detach = false, confirm, data } = options;
   // Managers of earlier releases refuse the field.
-  const request = options.force === true ? { ...given, Force: true } : given;
-  const plan = await planInTurn(client, name, request, { ...options, io });
-  io.out(renderPlan(name, plan));
-  const folders = await options.data?.plan(plan).catch((error: unknown) => {
-    // They say why a volume has no node.
-    printWarnings(plan.Warnings, io);
-    throw error;
-  });
-  io.out(renderData(plan, folders));
-  printWarnings(plan.Warnings, io);
-  if (options.dryRun === true) return;
-  const hasChanges = plan.Changes.length + (folders?.fills.size ?? 0) > 0;
-  const mustAsk = options.yes !== true && (hasChanges || options.force === true);
-  if (mustAsk && (await io.confirm?.("Apply this plan?")) !== true)
-    throw new Error("the plan was not applied. Nothing changed.");
-  await folders?.carryOut();
+  const request = force ? { ...given, Force: true } : given;
+  const plan = await planInTurn(deployment, stack, request, dryRun);
+  const { folders, carryOut } = await reportPlan(deployment, plan, data);
+  if (dryRun) return { stack, plan };
+  const mustAsk = force || plan.Changes.length + folders.fills.length > 0;
+  if (mustAsk && confirm !== undefined && !(await confirm(plan)))
+    throw new DeployError("declined", "the plan was not applied. Nothing changed.");
+  await carryOut();
+  if (signal.aborted) throw aborted();
   // With the version, the request is safe to repeat.
-  const submitted = { ...request, Version: plan.Version, Author: authorOf(io) };
-  const revision = await submitInTurn(client, name, submitted, io);
-  if (revision === undefined) return applyToStack(client, name, given, { ...options, io });
-  if (options.detach === true) {
-    io.out(`The managers deploy revision ${revision.Number}. See \`swarm-node stack ls\`.\n`);
-    return;
+  const submitted = { ...request, Version: plan.Version, Author: authorOf(env) };
+  const revision = (await submitInTurn(deployment, stack, submitted))?.Number;
+  if (revision === undefined) return applyToStack(deployment, stack, given, options);
+  emit({ type: "submitted", revision });
+  if (!detach) await followRevision(deployment, stack, revision);
+  return { stack, plan, revision };
+}
+
+/** Waits until no other deployment of the stack is in progress, and reports how far that is. Then resolves to the plan. */
+async function planInTurn(
+  deployment: Deployment,
+  name: string,
+  request: DeployRequestJson,
+  dryRun: boolean,
+): Promise<StackPlanJson> {
+  const { client, emit } = deployment;
+  for (;;) {
+    const plan = await repeatWhileDown(deployment, () => client.stacks.plan(name, request));
+    if (plan.WaitsFor === undefined || dryRun) return plan;
+    emit({ type: "waiting", revision: plan.WaitsFor });
+    await createWatch(deployment, name, { isOwn: false }).untilEnded(plan.WaitsFor);
   }
-  await followRevision(client, name, revision.Number, io);
-  io.out(await repeatWhileDown(() => describeNewVolumes(client, name, plan), io));
-  io.out(`Revision ${revision.Number} of ${name} is deployed.\n`);
-  await printAddresses(client, name, io);
 }
 
-/** @throws Error if one of them does not answer. */
-async function printAddresses(client: Client, name: string, io: CliIo): Promise<void> {
-  const { text, idle, silent } = await repeatWhileDown(() => describeAddresses(client, name), io);
-  io.out(text);
-  const all = new Set([...silent, ...(await printRoutes(client, name, idle, io))]);
-  if (all.size === 0) return;
-  throw new Error(
-    `${name} is deployed, but there is no answer from ${[...all].join(", ")}. It was not rolled back. See \`swarm-node explain stack ${name}\`.`,
-  );
+async function reportPlan(
+  { emit }: Deployment,
+  plan: StackPlanJson,
+  data: ProjectData | undefined,
+): Promise<PreparedFolders> {
+  emit({ type: "planned", plan });
+  try {
+    const none = { folders: { fills: [], leftVolumes: [] }, carryOut: () => Promise.resolve() };
+    const prepared = (await data?.plan(plan)) ?? none;
+    emit({ type: "data-planned", plan, folders: prepared.folders });
+    return prepared;
+  } finally {
+    // Also after an error: a warning can explain why a volume has no node.
+    for (const message of plan.Warnings) emit({ type: "warning", message });
+  }
 }
 
-function authorOf({ env }: CliIo): string {
+/** Resolves to `undefined` if another deployment has taken the turn since the plan. The spec then needs a new plan. */
+async function submitInTurn(
+  deployment: Deployment,
+  name: string,
+  request: DeployRequestJson,
+): Promise<RevisionJson | undefined> {
+  const { client, emit } = deployment;
+  let attempts = 0;
+  try {
+    return await repeatWhileDown(deployment, () => {
+      attempts++;
+      return client.stacks.deploy(name, request);
+    });
+  } catch (error) {
+    // After a lost answer, the newer revision may be that of this request.
+    const isRefused = attempts === 1 && isClientError(error) && error.status < 500;
+    if (!isRefused || request.Spec === undefined) throw error;
+    const stack = await client.stacks.inspect(name).catch(() => undefined);
+    if (stack === undefined || stack.Revision.Number === request.Version) throw error;
+    emit({ type: "overtaken", revision: stack.Revision.Number });
+    return undefined;
+  }
+}
+
+function authorOf(env: Environment): string {
   try {
     return env["SUDO_USER"] ?? userInfo().username;
   } catch {

@@ -1,27 +1,47 @@
-import type { Client, DeployRequestJson, StackSpecJson } from "@waggle/client";
-import { servicesOfStack } from "@waggle/client/internal";
+import type { Client, StackSpecJson } from "@waggle/client";
+import { isNotFound, servicesOfStack } from "@waggle/client/internal";
 import type { Project } from "@waggle/compose";
-import { translateProject, type Translation } from "@waggle/compose/stack";
-import { printNotices } from "../../../apps/swarm-node/src/cli/project.ts";
-import type { CliIo } from "../../../apps/swarm-node/src/io/cli-io.ts";
-import { type ApplyOptions, applyToStack } from "./apply.ts";
-import { readDeployed } from "./deployed.ts";
-import { ProjectData } from "./volumes/project-data.ts";
-import { repeatWhileDown } from "./deployment.ts";
-import { requireSchedules } from "./schedules.ts";
-import { shipSources } from "./ship.ts";
+import { translateProject } from "@waggle/compose/stack";
+import { applyToStack, type DeployResult } from "./apply.ts";
 import type { ShipOptions } from "./artifacts/shipment.ts";
+import { type Deployment, deploymentOf, readDeployed, repeatWhileDown } from "./deployment.ts";
+import { DeployError } from "./errors.ts";
+import type { DeployOptions } from "./options.ts";
+import { shipSources } from "./ship.ts";
+import { ProjectData, type TranslatedProject } from "./volumes/project-data.ts";
 
-/** A Compose project that the swarm can run. */
-export interface TranslatedProject extends Project {
-  readonly translation: Translation;
-}
-
-/** Prints what will differ from Compose. @throws ComposeError with all that cannot be carried out. */
-export async function translate(
+/**
+ * Deploys a Compose project as the stack of its name: builds its images, uploads them and its folders, applies the plan of
+ * the managers, and waits until all services are ready.
+ * @param client - A client of a manager.
+ * @param project - The result of `loadProject` of `@waggle/compose`.
+ * @throws DeployError; ComposeError if a stack cannot carry out the project; ClientError if a request fails.
+ */
+export async function deployProject(
   client: Client,
   project: Project,
-  io: CliIo,
+  options: DeployOptions = {},
+): Promise<DeployResult> {
+  const { dryRun = false, onFailure, timeoutMs } = options;
+  const deployment = deploymentOf(client, options);
+  const translated = await translate(deployment, project);
+  const spec = await shipProject(deployment, translated, dryRun);
+  await repeatWhileDown(deployment, () => requireSchedules(client, spec));
+  const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
+  const request = { Spec: spec, OnFailure: onFailure, Timeout: timeout };
+  const data = new ProjectData(deployment, translated);
+  try {
+    await data.settle();
+    return await applyToStack(deployment, spec.Name, request, { ...options, data });
+  } finally {
+    await data.close();
+  }
+}
+
+/** @throws ComposeError with all that cannot be carried out. */
+async function translate(
+  { client, emit }: Deployment,
+  project: Project,
 ): Promise<TranslatedProject> {
   const deployed = await readDeployed(client, project.model.name).catch(async (error: unknown) => {
     // A mistake in the file shows also without a swarm.
@@ -29,39 +49,20 @@ export async function translate(
     throw error;
   });
   const translation = await translateProject(project, deployed);
-  await printNotices([...project.notices, ...translation.notices], io);
+  emit({ type: "translated", notices: [...project.notices, ...translation.notices] });
   return { ...project, translation };
 }
 
-/** Brings the project's images and folders to the managers, and applies it to its stack. */
-export async function deployProject(
-  client: Client,
-  project: TranslatedProject,
-  request: Pick<DeployRequestJson, "OnFailure" | "Timeout">,
-  options: ApplyOptions & { readonly io: CliIo },
-): Promise<void> {
-  const spec = await shipProject(client, project, options);
-  await repeatWhileDown(() => requireSchedules(client, spec), options.io);
-  const data = new ProjectData(client, project, options.io);
-  try {
-    await data.settle();
-    await applyToStack(client, spec.Name, { ...request, Spec: spec }, { ...options, data });
-  } finally {
-    await data.close();
-  }
-}
-
 async function shipProject(
-  client: Client,
+  deployment: Deployment,
   { model, files, translation }: TranslatedProject,
-  { io, dryRun = false }: ApplyOptions & { readonly io: CliIo },
+  dryRun: boolean,
 ): Promise<StackSpecJson> {
   // Also finds a node that is no manager, before anything is built.
-  const running = await servicesOfStack(client, model.name);
+  const running = await servicesOfStack(deployment.client, model.name);
   const credentials = new Map<string, string>();
   const shipping: ShipOptions = {
-    client,
-    io,
+    ...deployment,
     dryRun,
     currentImages: running.map(({ Spec }) => Spec.TaskTemplate.ContainerSpec.Image),
     running: new Map(
@@ -76,11 +77,25 @@ async function shipProject(
     onRegistryAuth: (image, auth) => credentials.set(image, auth),
   };
   // If the manager dies, the next one of the context gets the layers that it lacks.
-  const references = await repeatWhileDown(() => shipSources(translation.sources, shipping), io);
-  const spec = translation.toSpec(references);
+  const { sources, toSpec } = translation;
+  const spec = toSpec(await repeatWhileDown(deployment, () => shipSources(sources, shipping)));
   const services = spec.Services.map((service) => ({
     ...service,
     RegistryAuth: credentials.get(service.Spec.TaskTemplate.ContainerSpec.Image),
   }));
   return { ...spec, Services: services };
+}
+
+/** A manager of an earlier release would ignore the schedules of a stack, and run its jobs at once. */
+export async function requireSchedules(
+  { jobs }: { readonly jobs: Pick<Client["jobs"], "list"> },
+  { Services: services }: Pick<StackSpecJson, "Services">,
+): Promise<void> {
+  const job = services.find(({ Spec }) => Spec.Labels?.["waggle.schedule"] !== undefined);
+  if (job === undefined) return;
+  await jobs.list().catch((cause: unknown) => {
+    if (!isNotFound(cause)) throw cause;
+    const message = `${job.Spec.Name} has a schedule, which needs a newer release on every manager. Nothing was deployed. Update them and try again.`;
+    throw new DeployError("unsupported", message, { cause });
+  });
 }

@@ -1,26 +1,54 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ClientError, isClientError } from "@waggle/client";
-import { isUnanswered } from "@waggle/client/internal";
-import type { CliIo } from "../../../apps/swarm-node/src/io/cli-io.ts";
-import { useCliTerms } from "../../../apps/swarm-node/src/io/cli-terms.ts";
-import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "../../../apps/swarm-node/src/limits.ts";
+import { type Client, type ClientError, isClientError } from "@waggle/client";
+import { type Environment, isUnanswered, servicesOfStack } from "@waggle/client/internal";
+import type { Deployed } from "@waggle/compose/stack";
+import type { DeployEvent } from "./events.ts";
+import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "./limits.ts";
+import type { ApplyOptions } from "./options.ts";
+
+/** What all steps of one deployment share. */
+export interface Deployment {
+  readonly client: Client;
+  readonly env: Environment;
+  readonly signal: AbortSignal;
+  readonly emit: (event: DeployEvent) => void;
+}
+
+export function deploymentOf(client: Client, options: ApplyOptions): Deployment {
+  const { env = process.env, signal = new AbortController().signal, onEvent } = options;
+  return { client, env, signal, emit: (event) => onEvent?.(event) };
+}
 
 /** Repeats a call while the swarm has no leader, or its manager is gone. The call must be safe to repeat. */
-export async function repeatWhileDown<T>(call: () => Promise<T>, io: CliIo): Promise<T> {
+export async function repeatWhileDown<T>(
+  { signal, emit }: Deployment,
+  call: () => Promise<T>,
+): Promise<T> {
   let endMs: number | undefined;
   for (;;) {
     try {
       return await call();
     } catch (error) {
-      if (io.signal.aborted || !isOutage(error) || performance.now() > (endMs ?? Infinity))
+      if (signal.aborted || !isOutage(error) || performance.now() > (endMs ?? Infinity))
         throw error;
-      if (endMs === undefined) io.err(`Trying again, because ${useCliTerms(error.message)}\n`);
+      if (endMs === undefined) emit({ type: "retrying", error });
       endMs ??= performance.now() + DEPLOY_OUTAGE_MS_MAX;
     }
-    await sleep(DEPLOY_RETRY_MS, undefined, { signal: io.signal }).catch(() => undefined);
+    await sleep(DEPLOY_RETRY_MS, undefined, { signal }).catch(() => undefined);
   }
 }
 
 function isOutage(error: unknown): error is ClientError {
   return isClientError(error) && (isUnanswered(error) || error.status >= 500);
+}
+
+/** What the swarm has of a stack. Its volumes count also when the stack was removed. */
+export async function readDeployed(client: Client, name: string): Promise<Deployed> {
+  const services = await servicesOfStack(client, name);
+  const volumes = await client.volumes.list({ all: true }).catch((error: unknown) => {
+    // The first releases had no pinned volumes.
+    if (isClientError(error) && [404, 501].includes(error.status)) return [];
+    throw error;
+  });
+  return { services: services.map(({ Spec }) => Spec), volumes };
 }

@@ -1,83 +1,98 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Client, RevisionFailureJson, RevisionJson, StackJson } from "@waggle/client";
-import { messageOf } from "../../../apps/swarm-node/src/errors.ts";
-import type { CliIo } from "../../../apps/swarm-node/src/io/cli-io.ts";
-import { useCliTerms } from "../../../apps/swarm-node/src/io/cli-terms.ts";
-import { renderFindings } from "../../../apps/swarm-node/src/io/describe.ts";
-import { oneLine } from "../../../apps/swarm-node/src/io/output.ts";
+import type { RevisionFailureJson, RevisionJson, StackJson } from "@waggle/client";
+import { messageOf } from "@waggle/client/internal";
+import { type Deployment, repeatWhileDown } from "./deployment.ts";
+import { DeployError } from "./errors.ts";
 import {
   DEPLOY_EXPLAIN_AFTER_MS,
   DEPLOY_POLL_MS,
   DEPLOY_READ_TIMEOUT_MS,
   FAILURE_LOG_LINES,
   UNHEALTHY_STACK_WAIT_MS,
-} from "../../../apps/swarm-node/src/limits.ts";
-import { repeatWhileDown } from "./deployment.ts";
+} from "./limits.ts";
 
 const READ = { timeoutMs: DEPLOY_READ_TIMEOUT_MS };
 
 /**
- * Prints the progress of a revision until it is deployed and all services are ready.
- * @throws Error if it fails or is replaced, after its rollback has ended.
+ * Reports the progress of a revision until it is deployed and all services are ready.
+ * @throws DeployError if it fails or is replaced, after its rollback has ended.
  */
 export async function followRevision(
-  client: Client,
+  deployment: Deployment,
   name: string,
   number: number,
-  io: CliIo,
 ): Promise<void> {
-  const watch = createWatch(client, name, io);
+  const { client, emit } = deployment;
+  const watch = createWatch(deployment, name, { isOwn: true });
   // The next deployment can begin between two reads.
   const find = async (wanted: number, known: RevisionJson): Promise<RevisionJson | undefined> => {
     if (known.Number <= wanted) return known.Number === wanted ? known : undefined;
-    const history = await repeatWhileDown(() => client.stacks.history(name, READ), io);
+    const history = await repeatWhileDown(deployment, () => client.stacks.history(name, READ));
     return history.find((kept) => kept.Number === wanted);
   };
   const latest = await watch.untilEnded(number);
   const own = await find(number, latest);
   if (own?.State === "deployed") return watch.untilReady(number);
   if (own?.Failure === undefined)
-    throw new Error(`revision ${latest.Number} replaced this deployment before it was complete.`);
-  await printFailure(client, own.Failure, io);
+    throw new DeployError(
+      "replaced",
+      `revision ${latest.Number} replaced this deployment before it was complete.`,
+    );
+  await reportFailure(deployment, own.Failure);
   const failed = `revision ${number} of ${name} failed`;
   const next = await find(number + 1, latest);
   if (next?.RollbackTo === undefined) {
-    throw new Error(
+    throw new DeployError(
+      "failed",
       `${failed}, and was not rolled back. Deploy a corrected version, or see \`swarm-node stack logs ${name}\`.`,
     );
   }
-  io.err(`Rolling back to revision ${next.RollbackTo}.\n`);
+  emit({ type: "rolling-back", revision: next.RollbackTo });
   const rollback = await find(next.Number, await watch.untilEnded(next.Number));
   const { State: state, Failure: failure } = rollback ?? {};
-  if (failure !== undefined) await printFailure(client, failure, io);
-  throw new Error(
-    state === "deployed"
-      ? `${failed}. The stack is back at revision ${next.RollbackTo}; data in volumes were not rolled back.`
-      : `${failed}, and its rollback did not complete. See \`swarm-node explain stack ${name}\`.`,
-  );
+  if (failure !== undefined) await reportFailure(deployment, failure);
+  const isBack = state === "deployed";
+  const message = isBack
+    ? `${failed}. The stack is back at revision ${next.RollbackTo}; data in volumes were not rolled back.`
+    : `${failed}, and its rollback did not complete. See \`swarm-node explain stack ${name}\`.`;
+  throw new DeployError(isBack ? "rolled-back" : "failed", message);
 }
 
-/** Reads the stack again and again, and prints each service whose state has changed. If none does, it prints why. */
-export function createWatch(client: Client, name: string, io: CliIo, { isOwn = true } = {}) {
+interface Watch {
+  /** Resolves to the latest revision, when this one is over. */
+  untilEnded(number: number): Promise<RevisionJson>;
+  /** A revision that was deployed earlier may have lost tasks since. */
+  untilReady(number: number): Promise<void>;
+}
+
+/** Reads the stack again and again, and reports each service whose state has changed. If none does, it reports why. */
+export function createWatch(
+  deployment: Deployment,
+  name: string,
+  { isOwn }: { isOwn: boolean },
+): Watch {
+  const { client, signal, emit } = deployment;
   const shown = new Map<string, string>();
   let last: StackJson | undefined;
   let explainAtMs = Infinity;
   const read = async (): Promise<StackJson> => {
     try {
-      if (last !== undefined) await sleep(DEPLOY_POLL_MS, undefined, { signal: io.signal });
-      return (last = await repeatWhileDown(() => client.stacks.inspect(name, READ), io));
+      if (last !== undefined) await sleep(DEPLOY_POLL_MS, undefined, { signal });
+      return (last = await repeatWhileDown(deployment, () => client.stacks.inspect(name, READ)));
     } catch (cause) {
-      const reason = io.signal.aborted ? "stopped waiting." : messageOf(cause);
+      const reason = signal.aborted ? "stopped waiting." : messageOf(cause);
       const effect = isOwn ? "The managers go on" : "Nothing was changed";
-      throw new Error(`${reason} ${effect}: see \`swarm-node stack ls\`.`, { cause });
+      const message = `${reason} ${effect}: see \`swarm-node stack ls\`.`;
+      throw new DeployError(signal.aborted ? "aborted" : "lost", message, { cause });
     }
   };
   const show = ({ Services: services }: StackJson): void => {
-    for (const { Name, State, Message } of services) {
-      const text = State === "ready" ? "ready" : oneLine(useCliTerms(Message));
+    for (const service of services) {
+      const { Name, State, Message } = service;
+      const text = State === "ready" ? "ready" : Message;
       // A service that is ready from the start is no news.
       if (text === (shown.get(Name) ?? "ready")) continue;
-      io.err(`  ${Name}: ${text}\n`);
+      emit({ type: "service", service });
       shown.set(Name, text);
       explainAtMs = performance.now() + DEPLOY_EXPLAIN_AFTER_MS;
     }
@@ -87,11 +102,10 @@ export function createWatch(client: Client, name: string, io: CliIo, { isOwn = t
     explainAtMs = Infinity;
     const explanation = await client.stacks.explain(name, READ).catch(() => undefined);
     const problems = explanation?.Findings.filter(({ Severity }) => Severity === "problem") ?? [];
-    if (problems.length > 0) io.err(`${renderFindings(problems)}\n`);
+    if (problems.length > 0) emit({ type: "stalled", findings: problems });
   };
   return {
-    /** Resolves to the latest revision, when this one is over. */
-    untilEnded: async (number: number): Promise<RevisionJson> => {
+    untilEnded: async (number) => {
       for (;;) {
         const stack = await read();
         if (stack.Revision.Number === number) show(stack);
@@ -100,8 +114,7 @@ export function createWatch(client: Client, name: string, io: CliIo, { isOwn = t
         await explainStandstill();
       }
     },
-    /** A revision that was deployed earlier may have lost tasks since. */
-    untilReady: async (number: number): Promise<void> => {
+    untilReady: async (number) => {
       const endMs = performance.now() + UNHEALTHY_STACK_WAIT_MS;
       for (let stack = last ?? (await read()); ; stack = await read()) {
         if (stack.Revision.Number !== number) return;
@@ -110,7 +123,8 @@ export function createWatch(client: Client, name: string, io: CliIo, { isOwn = t
         if (late.length === 0) return;
         if (performance.now() < endMs) continue;
         const names = late.map(({ Name }) => Name).join(", ");
-        throw new Error(
+        throw new DeployError(
+          "unhealthy",
           `${name} is deployed, but not healthy: ${names}. See \`swarm-node explain stack ${name}\`.`,
         );
       }
@@ -118,20 +132,19 @@ export function createWatch(client: Client, name: string, io: CliIo, { isOwn = t
   };
 }
 
-async function printFailure(
-  client: Client,
+async function reportFailure(
+  { client, emit }: Deployment,
   { Service: service, Message: message, TaskID: taskId }: RevisionFailureJson,
-  io: CliIo,
 ): Promise<void> {
-  io.err(`${service} failed: ${oneLine(useCliTerms(message))}\n`);
+  emit({ type: "service-failed", service, message });
   if (taskId === undefined) return;
   const lines: string[] = [];
-  const signal = AbortSignal.timeout(DEPLOY_READ_TIMEOUT_MS);
+  let problem: string | undefined;
+  const options = { tail: FAILURE_LOG_LINES, signal: AbortSignal.timeout(DEPLOY_READ_TIMEOUT_MS) };
   try {
-    for await (const { text } of client.tasks.logs(taskId, { tail: FAILURE_LOG_LINES, signal }))
-      lines.push(`  | ${oneLine(text)}\n`);
+    for await (const { text } of client.tasks.logs(taskId, options)) lines.push(text);
   } catch (error) {
-    io.err(`Its output cannot be read: ${useCliTerms(messageOf(error))}\n`);
+    problem = messageOf(error);
   }
-  if (lines.length > 0) io.err(`Its last lines:\n${lines.join("")}`);
+  emit({ type: "task-output", lines, problem });
 }

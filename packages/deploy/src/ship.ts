@@ -1,12 +1,12 @@
 import { ClientError, isClientError } from "@waggle/client";
-import { isUnanswered } from "@waggle/client/internal";
+import { isUnanswered, messageOf, onAbort } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
-import { messageOf } from "../../../apps/swarm-node/src/errors.ts";
-import { SOURCES_AT_ONCE } from "../../../apps/swarm-node/src/limits.ts";
 import { openDigestCache } from "./artifacts/digest-cache.ts";
+import type { Shipment, ShipOptions } from "./artifacts/shipment.ts";
+import { aborted, DeployError } from "./errors.ts";
 import { Builders } from "./images/builders.ts";
 import { resolveImage } from "./images/resolve-image.ts";
-import type { Shipment, ShipOptions } from "./artifacts/shipment.ts";
+import { SOURCES_AT_ONCE } from "./limits.ts";
 
 /** A full disk has the same status, but waiting does not help there. */
 const NO_LEADER = /^rpc error: code = (?:Unavailable|DeadlineExceeded) /;
@@ -19,16 +19,13 @@ export async function shipSources(
   sources: readonly Source[],
   options: ShipOptions,
 ): Promise<Map<Source, string>> {
-  const { io } = options;
   const stop = new AbortController();
-  const interrupt = (): void => stop.abort(new Error("interrupted. No service was changed."));
-  if (io.signal.aborted) interrupt();
-  io.signal.addEventListener("abort", interrupt);
+  const stopListening = onAbort(options.signal, () => stop.abort(aborted()));
   const shipment: Shipment = {
     ...options,
-    cache: await openDigestCache(io.env),
+    cache: await openDigestCache(options.env),
     signal: stop.signal,
-    say: (name, text) => io.err(`${name}: ${text}\n`),
+    notify: (subject, message) => options.emit({ type: "notice", subject, message }),
   };
   const builders = new Builders(shipment);
   const references = new Map<Source, string>();
@@ -48,18 +45,18 @@ export async function shipSources(
     ...Array.from({ length: 4 * SOURCES_AT_ONCE }, () => work(images)),
     ...Array.from({ length: SOURCES_AT_ONCE }, () => work(others)),
   ]);
-  io.signal.removeEventListener("abort", interrupt);
+  stopListening();
   await Promise.all([builders.close(), shipment.cache.save()]);
   stop.signal.throwIfAborted();
   return references;
 }
 
-/** A lost connection or leader keeps its code, so that the caller can try again, and the exit code is right. */
+/** A lost connection or leader keeps its code, so that the caller can try again. */
 function failureOf({ name }: Source, cause: unknown): Error {
   const message = `${name}: ${messageOf(cause).replace(/[.\s]+$/, "")}. No service was changed.`;
   return isClientError(cause) && (isUnanswered(cause) || NO_LEADER.test(cause.message))
     ? new ClientError(cause.code, message, { status: cause.status, cause: cause.cause })
-    : new Error(message, { cause });
+    : new DeployError("source-failed", message, { cause });
 }
 
 async function ship(shipment: Shipment, builders: Builders, source: Source): Promise<string> {

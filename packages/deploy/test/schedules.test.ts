@@ -1,6 +1,6 @@
-import { ClientError } from "@waggle/client";
 import { expect, test } from "vitest";
-import { requireSchedules } from "../src/schedules.ts";
+import { ClientError } from "@waggle/client";
+import { requireSchedules } from "../src/deploy-project.ts";
 
 test("only a stack without schedules is sent to a manager of an earlier release", async () => {
   const unknown = new ClientError("refused", "page not found", { status: 404 });

@@ -6,6 +6,8 @@ import { buffer } from "node:stream/consumers";
 import type { Client } from "@waggle/client";
 import type { Source } from "@waggle/compose/stack";
 import { onTestFinished } from "vitest";
+import { deploymentOf } from "../src/deployment.ts";
+import type { DeployEvent } from "../src/events.ts";
 import { shipSources } from "../src/ship.ts";
 import type { ShipOptions } from "../src/artifacts/shipment.ts";
 
@@ -27,16 +29,24 @@ export async function folderWith(files: Readonly<Record<string, string>> = {}): 
 /** A user's machine, with a home directory of its own and no Engine, unless `env` names one. */
 export async function createLaptop(client: Client, env: Readonly<Record<string, string>> = {}) {
   const home = await folderWith();
-  const printed: string[] = [];
-  const io = {
-    out: () => undefined,
-    err: (text: string) => void printed.push(text),
+  const events: DeployEvent[] = [];
+  const deployment = deploymentOf(client, {
     env: { HOME: home, PATH: home, DOCKER_HOST: `unix://${home}/none.sock`, ...env },
-    signal: new AbortController().signal,
-  };
+    onEvent: (event) => events.push(event),
+  });
   const ship = async (source: Source, options: Partial<ShipOptions> = {}): Promise<string> =>
-    (await shipSources([source], { client, io, dryRun: false, ...options })).get(source)!;
-  return { home, printed, ship };
+    (await shipSources([source], { ...deployment, dryRun: false, ...options })).get(source)!;
+  /** One line for each notice. */
+  const notices = (): string =>
+    events
+      .map((event) =>
+        event.type === "notice"
+          ? `${event.message}
+`
+          : "",
+      )
+      .join("");
+  return { home, events, notices, ship };
 }
 
 /** A manager with a store in memory, and one node. `request` answers its other routes. */

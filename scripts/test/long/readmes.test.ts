@@ -35,7 +35,7 @@ describe("the programs in READMEs and docs", () => {
       expect(read("packages/node/README.md")).toContain(program);
   });
 
-  for (const program of programs) {
+  for (const program of programs.filter(({ needsContext }) => !needsContext)) {
     const tags = program.needsNamespace ? ["hosts"] : [];
     test(`${program.place} runs and prints the expected output`, { tags }, async () => {
       const { code, stdout, stderr } = await run(program);

@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import type { FileSystem, Notice, Project } from "@waggle/compose";
+import type { FileSystem, Project } from "@waggle/compose";
 import type { CliIo } from "../io/cli-io.ts";
-import { collect, oneLine } from "../io/output.ts";
+import { collect } from "../io/output.ts";
 import { readBytes } from "../io/read-file.ts";
 
 /** The options that select a Compose project. */
@@ -65,10 +65,4 @@ export async function readProject(options: ProjectOptions, io: CliIo): Promise<P
     env: io.env,
     fileSystem,
   });
-}
-
-/** Prints notices about a project to standard error. */
-export async function printNotices(notices: readonly Notice[], io: CliIo): Promise<void> {
-  const { formatNotice } = await import("@waggle/compose");
-  for (const notice of notices) io.err(`${oneLine(formatNotice(notice))}\n`);
 }

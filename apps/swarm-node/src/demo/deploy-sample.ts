@@ -2,8 +2,8 @@ import { statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Client } from "@waggle/client";
 import { loadProject } from "@waggle/compose";
+import { deployProject } from "@waggle/deploy";
 import { isRoot } from "@waggle/node/host";
-import { deployProject, translate } from "../../../../packages/deploy/src/deploy-project.ts";
 import { sampleProject } from "../own-files.ts";
 
 /** The service of the sample that has the published port. */
@@ -18,14 +18,9 @@ export async function deploySample(
   // The tasks of a root node run as `nobody`, who cannot start a Node in a closed home directory.
   const user = isRoot() && !isOpenToAll(process.execPath) ? "root" : "";
   const env = { WEB_PORT: String(port), RUN_AS: user };
-  const io = { out: () => undefined, err: () => undefined, env, signal };
   const files = ["compose.yaml", "compose.route.yaml"];
-  const project = await translate(
-    client,
-    await loadProject({ directory: sampleProject(), files, env }),
-    io,
-  );
-  await deployProject(client, project, {}, { yes: true, detach: true, io });
+  const project = await loadProject({ directory: sampleProject(), files, env });
+  await deployProject(client, project, { detach: true, env, signal });
 }
 
 function isOpenToAll(path: string): boolean {

@@ -1,8 +1,12 @@
 import { isIPv6 } from "node:net";
-import type { Client, NodeJson, PortJson, ServiceJson } from "@waggle/client";
-import { servicesOfStack } from "@waggle/client/internal";
-import { STACK_LABEL } from "@waggle/swarm-state";
-import { counted, oneLine } from "../io/output.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Client, NodeJson, PortJson, RouteJson, ServiceJson } from "@waggle/client";
+import { isNotFound, servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
+import { type Deployment, repeatWhileDown } from "@waggle/deploy/internal";
+import type { CliIo } from "../io/cli-io.ts";
+import { renderRouteProblems } from "../io/describe.ts";
+import { counted, renderLines } from "../io/output.ts";
+import { CERTIFICATE_POLL_MS, CERTIFICATE_WAIT_MS } from "../limits.ts";
 
 /** Ports on which programs usually speak HTTP. Others are printed without a scheme. */
 const WEB_PORT = /^(?:80|[3459]000|8\d{3})$/;
@@ -44,11 +48,7 @@ export async function describeAddresses(client: Client, name: string): Promise<A
     for (const place of await hostPortsOf(client, service))
       lines.push(`${spec.Name} answers at ${place}`);
   }
-  const text = lines
-    .map((line) => `${oneLine(line)}\n`)
-    .sort()
-    .join("");
-  return { text, idle, silent };
+  return { text: renderLines(lines.sort()), idle, silent };
 }
 
 /** Another program may have the port on some nodes. */
@@ -96,4 +96,48 @@ function addressOf(node: NodeJson | undefined, port: PortJson): string {
   return [published, target].some((number) => WEB_PORT.test(String(number)))
     ? `http://${address}/`
     : address;
+}
+
+/**
+ * Prints the addresses of a stack's routes, and their problems. Waits a short time for first certificates. Resolves to
+ * the addresses that should answer, but do not.
+ */
+export async function printRoutes(
+  io: Deployment & CliIo,
+  stack: string,
+  idle: Addresses["idle"],
+): Promise<string[]> {
+  const read = async (): Promise<RouteJson[]> =>
+    (await repeatWhileDown(io, () => io.client.routes.list())).filter(
+      ({ Stack }) => Stack === stack,
+    );
+  let routes = await read().catch((error: unknown) => {
+    // Managers of earlier releases have no routes.
+    if (isNotFound(error)) return [];
+    throw error;
+  });
+  if (routes.some(isAwaited)) io.out("Waiting for certificates.\n");
+  const endMs = performance.now() + CERTIFICATE_WAIT_MS;
+  while (routes.some(isAwaited) && performance.now() < endMs && !io.signal.aborted) {
+    await sleep(CERTIFICATE_POLL_MS);
+    routes = await read();
+  }
+  const silent: string[] = [];
+  for (const route of routes) {
+    const { ServiceName: name, URL: url, Redirect: redirect, IsClosed: isClosed = false } = route;
+    const pause = idle.get(route.ServiceID);
+    if (isClosed) io.out(`${url} is not open on all nodes\n`);
+    else if (redirect !== undefined) io.out(`${url} redirects to ${redirect}\n`);
+    else if (pause === undefined) io.out(`${name} answers at ${url}\n`);
+    else io.out(`${name} has no task that runs, so ${url} does not answer\n`);
+    if (isClosed || (redirect === undefined && pause?.isIntended === false)) silent.push(url);
+  }
+  io.err(renderRouteProblems(routes));
+  for (const host of new Set(routes.filter(isAwaited).map(({ Host }) => Host)))
+    io.err(`${host} still waits for its certificate. See \`swarm-node route ls\`.\n`);
+  return silent;
+}
+
+function isAwaited({ Certificate: certificate, IsClosed: isClosed }: RouteJson): boolean {
+  return isClosed !== true && certificate?.IsAwaited === true;
 }

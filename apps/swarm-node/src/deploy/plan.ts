@@ -1,18 +1,40 @@
-import type { Client, StackDataJson, StackPlanJson } from "@waggle/client";
-import { oneLine, sizeText } from "../io/output.ts";
-import type { FolderPlan } from "../../../../packages/deploy/src/volumes/project-data.ts";
+import type { Client, StackChangeJson, StackDataJson, StackPlanJson } from "@waggle/client";
+import type { FolderPlan, VolumeFill } from "@waggle/deploy";
+import { counted, renderLines, sizeText } from "../io/output.ts";
+
+const SIGNS = { create: "+", update: "~", remove: "-", run: ">" } as const;
+
+/** One line for each object that changes, with its differences below it. */
+export function renderPlan(name: string, { Changes: changes }: StackPlanJson): string {
+  if (changes.length === 0) return `No changes: the stack ${name} is up to date.\n`;
+  const restarts = changes.reduce((sum, change) => sum + change.Restarts, 0);
+  const lines = [
+    `Plan for the stack ${name}:`,
+    ...changes.flatMap(linesOf),
+    `${counted(changes.length, "change")}; ${restarts === 0 ? "nothing restarts" : counted(restarts, "task restarts", "tasks restart")}.`,
+  ];
+  return renderLines(lines);
+}
+
+function linesOf({ Action, Kind, Name, Details, Restarts }: StackChangeJson): string[] {
+  const restarts = Restarts === 0 ? "" : ` (restarts ${counted(Restarts, "task")})`;
+  return [
+    `  ${SIGNS[Action]} ${Action} ${Kind} ${Name}${restarts}`,
+    ...Details.map((detail) => `      ${detail}`),
+  ];
+}
 
 /** The plan's section on data: each place, its node, and whether it starts empty. */
-export function renderData({ Data: data = [] }: StackPlanJson, folders?: FolderPlan): string {
-  const lines = [
-    ...data.map(
-      (place) =>
-        `${subjectOf(place)}: ${factsOf(place, folders?.fills.get(place.Name)).join(", ")}`,
-    ),
-    ...(folders?.lines ?? []),
-  ].map((line) => `  ${line}`);
-  if (lines.length === 0) return "";
-  return ["Data:", ...lines].map((line) => `${oneLine(line)}\n`).join("");
+export function renderData({ Data: data = [] }: StackPlanJson, folders: FolderPlan): string {
+  const places = data.map((place) => {
+    const fill = folders.fills.find(({ folder }) => folder.name === place.Name);
+    return `  ${subjectOf(place)}: ${factsOf(place, fill).join(", ")}`;
+  });
+  const left = folders.leftVolumes.map(
+    ({ shown, name }) =>
+      `  ${shown} changes from a volume to read-only files. Services no longer see its data, which stay in the volume ${name}`,
+  );
+  return places.length + left.length === 0 ? "" : renderLines(["Data:", ...places, ...left]);
 }
 
 function subjectOf({ Kind, Name, Target, Services }: StackDataJson): string {
@@ -23,11 +45,11 @@ function subjectOf({ Kind, Name, Target, Services }: StackDataJson): string {
 
 function factsOf(
   { Pinned, Node, Forecast, OtherNodes, StartsEmpty, Bytes }: StackDataJson,
-  fill: string | undefined,
+  fill: VolumeFill | undefined,
 ): string[] {
   // A fill pins the volume to the node of the plan.
   const on = Forecast === true && fill === undefined ? "probably on" : "on";
-  const start = fill ?? "starts empty";
+  const start = fill ? `filled from ${fill.folder.shown}, ${sizeText(fill.bytes)}` : "starts empty";
   const node = Pinned ? "no node yet" : "each node has its own";
   const others = Node === undefined ? "exists on" : "not used: the copy on";
   return [
@@ -48,19 +70,13 @@ export async function describeNewVolumes(
   const lines = new Set<string>();
   for (const { Name, Stack, Target, Services } of await client.volumes.list()) {
     const [service] = Services;
-    const isVolume = !Name.includes(":");
-    if (
-      Stack === stack &&
-      Target !== undefined &&
-      service !== undefined &&
-      isVolume &&
-      !known.has(Name)
-    )
+    const isNewVolume = !Name.includes(":") && !known.has(Name);
+    if (Stack === stack && Target !== undefined && service !== undefined && isNewVolume)
       lines.add(`Each replica of ${service} keeps ${Target} in a volume, and stays on its node.`);
   }
   if (lines.size > 0)
     lines.add(
       'If a service can do without these files, give it `waggle.pin-volumes: "false"` in `deploy.labels`.',
     );
-  return [...lines].map((line) => `${oneLine(line)}\n`).join("");
+  return renderLines(lines);
 }

@@ -2,7 +2,7 @@ import type { FindingJson, RouteJson, WhoAmIJson } from "@waggle/client";
 import { LOCAL } from "@waggle/client/internal";
 import type { CliIo } from "./cli-io.ts";
 import { useCliTerms } from "./cli-terms.ts";
-import { ago, oneLine } from "./output.ts";
+import { ago, renderLines } from "./output.ts";
 
 /** Such as `ci (role deploy: shop, blog)`. */
 export function describeUser({ Name, Role, Stacks }: Omit<WhoAmIJson, "Managers">): string {
@@ -47,5 +47,5 @@ export function renderRouteProblems(routes: readonly RouteJson[]): string {
     if (text === undefined) return Problems;
     return [...Problems, text.startsWith(`${Host} `) ? text : `${Host}: ${text}`];
   });
-  return Array.from(new Set(problems), (text) => `${oneLine(text)}\n`).join("");
+  return renderLines(new Set(problems));
 }

@@ -47,6 +47,11 @@ export function oneLine(text: string): string {
   return text.replaceAll(/\p{Cc}+/gu, " ");
 }
 
+/** Renders each text as one line. */
+export function renderLines(lines: Iterable<string>): string {
+  return Array.from(lines, (line) => `${oneLine(line)}\n`).join("");
+}
+
 const COLUMN_GAP = 2;
 
 /** Renders a table without borders. Each row is one line: line breaks and other control characters become spaces. */

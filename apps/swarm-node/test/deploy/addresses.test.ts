@@ -1,6 +1,6 @@
-import type { Client } from "@waggle/client";
+import { runRollback } from "../../src/deploy/run.ts";
 import { expect, test } from "vitest";
-import { applyToStack } from "../../../../packages/deploy/src/apply.ts";
+import type { Client } from "@waggle/client";
 import { messageOf } from "../../src/errors.ts";
 
 const TAKEN = [{ Kind: "port", Subject: "8080/tcp", Message: "another program uses it" }];
@@ -30,7 +30,8 @@ async function deploy({ takenOn = "", replicas = 1, hasTask = true, isRouteClose
   let printed = "";
   const print = (text: string) => void (printed += text);
   const io = { out: print, err: print, env: {}, signal: AbortSignal.any([]) };
-  await applyToStack(client, "shop", {}, { io }).catch((error: unknown) =>
+  const flags = { yes: true, dryRun: false, detach: false, force: false };
+  await runRollback(client, "shop", flags, io).catch((error: unknown) =>
     print(`error: ${messageOf(error)}`),
   );
   return printed;

@@ -12,19 +12,20 @@ const rows: StackDataJson = {
   StartsEmpty: true,
 };
 
-test.each<[Partial<StackDataJson>, string | undefined, string]>([
+test.each<[Partial<StackDataJson>, number | undefined, string]>([
   [{}, undefined, "on host1, starts empty"],
   [{ Forecast: true }, undefined, "probably on host1, starts empty"],
-  [{ Forecast: true }, "filled from ./rows", "on host1, filled from ./rows"],
+  [{ Forecast: true }, 6, "on host1, filled from ./rows, 1 kB"],
   [
     { StartsEmpty: false, Bytes: 5_000, OtherNodes: ["host2"] },
     undefined,
     "on host1, 5 kB, not used: the copy on host2",
   ],
   [{ Pinned: false, Node: undefined }, undefined, "each node has its own, starts empty"],
-])("a place with %o and the fill %s is shown as: %s", (place, fill, facts) => {
-  const fills = new Map(fill === undefined ? [] : [["rows", fill]]);
-  const folders = { fills, lines: [], carryOut: () => Promise.resolve() };
+])("a place with %o and a fill of %s bytes is shown as: %s", (place, bytes, facts) => {
+  const folder = { name: "rows", path: "/rows", shown: "./rows", isNew: true, isFilled: true };
+  const fills = bytes === undefined ? [] : [{ folder, node: rows.Node!, bytes }];
+  const folders = { fills, leftVolumes: [] };
   const plan = { Data: [{ ...rows, ...place }] } as unknown as StackPlanJson;
   expect(renderData(plan, folders)).toBe(`Data:\n  volume rows (db): ${facts}\n`);
 });

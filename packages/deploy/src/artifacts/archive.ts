@@ -1,9 +1,9 @@
 import { createReadStream, lstatSync, readFileSync, readlinkSync, type Stats } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join, posix } from "node:path";
-import dockerignore from "@balena/dockerignore";
 import { type Header, type Pack, pack } from "tar-stream";
-import { codeOf } from "../../../../apps/swarm-node/src/errors.ts";
+import { codeOf } from "@waggle/client/internal";
+import dockerignore from "@balena/dockerignore";
 
 /** Size of the pieces of an archive. Smaller files are read at once, which takes a fraction of the time of a stream. */
 const CHUNK_BYTES = 256 * 1024;

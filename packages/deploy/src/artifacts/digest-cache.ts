@@ -1,8 +1,8 @@
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type BlobReference, isDigest } from "@waggle/swarm-state";
-import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
-import { DIGEST_CACHE_ENTRIES_MAX } from "../../../../apps/swarm-node/src/limits.ts";
+import type { Environment } from "@waggle/client/internal";
+import { DIGEST_CACHE_ENTRIES_MAX } from "../limits.ts";
+import { type BlobReference, isDigest } from "./names.ts";
 
 /** Remembers between runs which blob something became. A key must name content that cannot change. */
 export interface DigestCache {
@@ -13,7 +13,7 @@ export interface DigestCache {
 }
 
 /** Reads the cache of this user. A missing or damaged file gives an empty one. */
-export async function openDigestCache(env: CliIo["env"]): Promise<DigestCache> {
+export async function openDigestCache(env: Environment): Promise<DigestCache> {
   const { HOME: home = "", XDG_CACHE_HOME: named = "" } = env;
   const folder = named || (home && join(home, ".cache"));
   const file = folder && join(folder, "waggle", "digests.json");

@@ -1,5 +1,4 @@
-import type { Client } from "@waggle/client";
-import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
+import type { Deployment } from "../deployment.ts";
 import type { DigestCache } from "./digest-cache.ts";
 
 export interface RunningImage {
@@ -8,9 +7,7 @@ export interface RunningImage {
 }
 
 /** Options of `shipSources`. */
-export interface ShipOptions {
-  readonly client: Client;
-  readonly io: CliIo;
+export interface ShipOptions extends Deployment {
   /** Builds and computes the references, but uploads nothing. */
   readonly dryRun: boolean;
   /** The images that the stack's services have now. A tag keeps its digest while its registry does not answer. */
@@ -27,11 +24,9 @@ export interface ShipOptions {
   readonly onRegistryAuth?: ((reference: string, registryAuth: string) => void) | undefined;
 }
 
-/** What all parts of one call of `shipSources` share. */
+/** What all parts of one call of `shipSources` share. Its signal is also aborted when one source has failed. */
 export interface Shipment extends ShipOptions {
   readonly cache: DigestCache;
-  /** Aborted by Ctrl-C, and when one source has failed. */
-  readonly signal: AbortSignal;
-  /** Prints a line of progress about a source. */
-  readonly say: (name: string, text: string) => void;
+  /** Emits a notice about a source. */
+  readonly notify: (name: string, message: string) => void;
 }

@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
-import type { BlobReference } from "@waggle/swarm-state";
-import { sizeText } from "../../../../apps/swarm-node/src/io/output.ts";
+import type { BlobReference } from "./names.ts";
 import type { Shipment } from "./shipment.ts";
 
 const MANIFEST_TYPE = "application/vnd.oci.image.manifest.v1+json";
@@ -45,8 +44,8 @@ export class ArtifactUpload {
   }
 
   async sendLayer(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
-    const { client, signal, say } = this.#shipment;
-    say(this.#name, `uploading ${sizeText(blob.size)}`);
+    const { client, signal, emit } = this.#shipment;
+    emit({ type: "uploading", source: this.#name, bytes: blob.size });
     await client.artifacts.upload({ ...blob, content }, { signal });
   }
 

@@ -2,9 +2,6 @@
 import { realpath } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { Source } from "@waggle/compose/stack";
-import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX } from "@waggle/swarm-state";
-import { oneLine } from "../../../../apps/swarm-node/src/io/output.ts";
-import { NOTICE_PATHS_MAX } from "../../../../apps/swarm-node/src/limits.ts";
 import {
   type ArchiveEntry,
   archiveEntryOf,
@@ -12,6 +9,7 @@ import {
   listFolder,
   readIgnoreFile,
 } from "../artifacts/archive.ts";
+import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX, NOTICE_PATHS_MAX } from "../limits.ts";
 
 /** Nodes and managers do not encrypt bundles, and these often hold passwords. */
 const NEVER_PACKED = /^\.(?:git|env(?:\..*)?)$/;
@@ -87,7 +85,7 @@ function named(names: readonly string[], text: string): string[] {
   if (names.length === 0) return [];
   const more = names.length - NOTICE_PATHS_MAX;
   const list = names.slice(0, NOTICE_PATHS_MAX).join(", ");
-  return [oneLine(`${text}: ${list}${more > 0 ? `, and ${more} more` : ""}`)];
+  return [`${text}: ${list}${more > 0 ? `, and ${more} more` : ""}`];
 }
 
 function isPrivate({ stats }: FolderEntry): boolean {

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { resolve } from "node:path";
+import type { Environment } from "@waggle/client/internal";
 import type { Build } from "@waggle/compose";
 import type { Shipment } from "../artifacts/shipment.ts";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
@@ -8,7 +9,7 @@ import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "
 /** Builds with `docker buildx`, as Compose does. Returns a name of the image in the local Engine. */
 export async function buildWithBuildx(shipment: Shipment, plan: BuildPlan): Promise<string> {
   // Attestations contain the time, so the image would get a new id with each build.
-  const env = { ...shipment.io.env, BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
+  const env = { ...shipment.env, BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
   const child = spawn("docker", buildxArguments(plan, shipment.secrets, env), {
     env,
     signal: shipment.signal,
@@ -25,7 +26,7 @@ export async function buildWithBuildx(shipment: Shipment, plan: BuildPlan): Prom
 export function buildxArguments(
   { build, tags, platform }: BuildPlan,
   secrets: Shipment["secrets"] = {},
-  env: Shipment["io"]["env"] = {},
+  env: Environment = {},
 ): string[] {
   const pairs = (values: Readonly<Record<string, string>> = {}): string[] =>
     Object.entries(values).map(([name, value]) => `${name}=${value}`);

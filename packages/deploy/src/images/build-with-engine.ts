@@ -4,9 +4,9 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import type { Build } from "@waggle/compose";
-import { ENGINE_WORK_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
 import { archiveEntryOf, archiveOf, listFolder, readIgnoreFile } from "../artifacts/archive.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
+import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
 import { createTraceReader } from "./buildkit-trace.ts";
 import { credentialsFor, encodeHeader } from "./credentials.ts";
@@ -47,13 +47,13 @@ export function keyForBuildx(build: Build): string | undefined {
 
 /** Builds with the API of an Engine. Returns the id of the image. */
 export async function buildWithEngine(
-  { io, signal }: Shipment,
+  { env, signal }: Shipment,
   { api }: Engine,
   plan: BuildPlan,
 ): Promise<string> {
   const { dockerfile, name, content } = await contextOf(plan.build);
   const bases = [...dockerfile.matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)];
-  const accounts = await Promise.all(bases.map(([, base = ""]) => credentialsFor(base, io.env)));
+  const accounts = await Promise.all(bases.map(([, base = ""]) => credentialsFor(base, env)));
   const byRegistry = accounts.flatMap((each) =>
     each ? [[each.serveraddress, each] as const] : [],
   );

@@ -15,7 +15,7 @@ export class Builders {
   }
 
   local(): Promise<Engine | undefined> {
-    return (this.#local ??= findLocalEngine(this.#shipment.io.env));
+    return (this.#local ??= findLocalEngine(this.#shipment.env));
   }
 
   manager(): Promise<Engine | undefined> {
@@ -23,7 +23,7 @@ export class Builders {
   }
 
   async hasBuildx(): Promise<boolean> {
-    const { env } = this.#shipment.io;
+    const { env } = this.#shipment;
     if (env["DOCKER_BUILDKIT"] === "0") return false;
     return (
       (await (this.#buildx ??= askProgram(["docker", "buildx", "version"], env))) !== undefined

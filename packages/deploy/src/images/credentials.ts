@@ -1,7 +1,5 @@
-import { readFile } from "node:fs/promises";
-import { join } from "node:path";
-import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
-import { askProgram } from "./docker-program.ts";
+import type { Environment } from "@waggle/client/internal";
+import { askProgram, type DockerConfig, parseObject, readDockerFile } from "./docker-program.ts";
 
 /** The name under which `docker login` stores the account of Docker Hub. */
 const DOCKER_HUB = "https://index.docker.io/v1/";
@@ -12,26 +10,18 @@ export type Credentials = { readonly serveraddress: string } & (
   | { readonly identitytoken: string }
 );
 
-/** The part of Docker's `config.json` that `docker login` writes. */
-interface DockerConfig {
-  readonly auths?: Readonly<Record<string, { auth?: string; identitytoken?: string }>>;
-  readonly credsStore?: string;
-  readonly credHelpers?: Readonly<Record<string, string>>;
-}
-
 /** What `docker login` has stored for the registry of an image, if anything. */
 export async function credentialsFor(
   image: string,
-  env: CliIo["env"],
+  env: Environment,
 ): Promise<Credentials | undefined> {
   const serveraddress = registryOf(image);
-  const file = join(env["DOCKER_CONFIG"] ?? join(env["HOME"] ?? "/", ".docker"), "config.json");
-  const config = parse<DockerConfig>(await readFile(file, "utf8").catch(() => undefined));
+  const config = await readDockerFile<DockerConfig>(env, "config.json");
   const helper = config.credHelpers?.[serveraddress] ?? config.credsStore ?? "";
   if (helper !== "") {
     const answer = await askProgram([`docker-credential-${helper}`, "get"], env, serveraddress);
     const { Username: username = "", Secret: password = "" } =
-      parse<Record<string, string>>(answer);
+      parseObject<Record<string, string>>(answer);
     if (password === "") return undefined;
     if (username === "<token>") return { serveraddress, identitytoken: password };
     return { serveraddress, username, password };
@@ -57,12 +47,4 @@ function registryOf(image: string): string {
 
 function hostOf(address: string): string | undefined {
   return address.replace(/^https?:\/\//, "").split("/")[0];
-}
-
-function parse<T>(text = "{}"): Partial<T> {
-  try {
-    return { ...(JSON.parse(text) as T) };
-  } catch {
-    return {};
-  }
 }

@@ -1,11 +1,27 @@
+// The `docker` command of this machine: its programs and its files.
 import { execFile } from "node:child_process";
-import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
-import { DOCKER_ANSWER_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import { createHash } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Environment } from "@waggle/client/internal";
+import { DOCKER_ANSWER_TIMEOUT_MS } from "../limits.ts";
+
+/** The part of Docker's `config.json` with the current context and the accounts. */
+export interface DockerConfig {
+  readonly currentContext?: string;
+  readonly auths?: Readonly<Record<string, { auth?: string; identitytoken?: string }>>;
+  readonly credsStore?: string;
+  readonly credHelpers?: Readonly<Record<string, string>>;
+}
+
+interface DockerContext {
+  readonly Endpoints: { readonly docker?: { readonly Host?: unknown } };
+}
 
 /** The output of `docker` or one of its helpers. Undefined if it is not installed, fails, or takes too long. */
 export function askProgram(
   [program, ...args]: readonly [string, ...string[]],
-  env: CliIo["env"],
+  env: Environment,
   input = "",
 ): Promise<string | undefined> {
   return new Promise((resolve) => {
@@ -15,4 +31,29 @@ export function askProgram(
     );
     child.stdin?.on("error", () => undefined).end(input);
   });
+}
+
+/** The address of the Engine that `docker` would use. */
+export async function dockerHost(env: Environment): Promise<string> {
+  const { DOCKER_HOST: named = "", DOCKER_CONTEXT: context } = env;
+  if (named !== "") return named;
+  const name = context ?? (await readDockerFile<DockerConfig>(env, "config.json")).currentContext;
+  const id = createHash("sha256").update(String(name)).digest("hex");
+  const meta = await readDockerFile<DockerContext>(env, `contexts/meta/${id}/meta.json`);
+  const host = meta.Endpoints?.docker?.Host;
+  return typeof host === "string" ? host : "unix:///var/run/docker.sock";
+}
+
+/** Reads JSON in the configuration folder of `docker`. A missing or damaged file counts as empty. */
+export async function readDockerFile<T>(env: Environment, name: string): Promise<Partial<T>> {
+  const file = join(env["DOCKER_CONFIG"] ?? join(env["HOME"] ?? "/", ".docker"), name);
+  return parseObject<T>(await readFile(file, "utf8").catch(() => undefined));
+}
+
+export function parseObject<T>(text = "{}"): Partial<T> {
+  try {
+    return { ...(JSON.parse(text) as T) };
+  } catch {
+    return {};
+  }
 }

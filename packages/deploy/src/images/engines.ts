@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import { connect } from "node:net";
 import { Duplex } from "node:stream";
 import { type Client, type ClientOptions, createClient } from "@waggle/client";
-import { contextHost, USUAL_ENGINE_SOCKET } from "@waggle/node/host";
-import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
-import { DOCKER_ANSWER_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import type { Environment } from "@waggle/client/internal";
+import { DOCKER_ANSWER_TIMEOUT_MS } from "../limits.ts";
+import { dockerHost } from "./docker-program.ts";
 
 /** A Docker Engine that can build and export images. */
 export interface Engine {
@@ -39,9 +39,8 @@ interface EngineVersion {
 }
 
 /** The Engine that the `docker` command would use, if it answers. Close its `api`. */
-export async function findLocalEngine(env: CliIo["env"]): Promise<Engine | undefined> {
-  const { DOCKER_HOST: named = "" } = env;
-  const host = named || (await contextHost(env).catch(() => `unix://${USUAL_ENGINE_SOCKET}`));
+export async function findLocalEngine(env: Environment): Promise<Engine | undefined> {
+  const host = await dockerHost(env);
   const api = createClient(routeTo(host, env));
   const engine = await engineAt(api, process.platform === "linux" && host.startsWith("unix://"));
   if (engine === undefined) api.close();
@@ -96,7 +95,7 @@ function platformOf(os: string, architecture: string): string {
   return `${os === "darwin" ? "linux" : os}/${ARCHITECTURES[architecture] ?? architecture}`;
 }
 
-function routeTo(host: string, env: CliIo["env"]): ClientOptions {
+function routeTo(host: string, env: Environment): ClientOptions {
   if (host.startsWith("unix://")) return { socketPath: host.slice("unix://".length) };
   const { DOCKER_HOST, DOCKER_TLS = "", DOCKER_TLS_VERIFY = "" } = env;
   const [, name, port] = /^tcp:\/\/([\w.-]+):(\d+)$/.exec(DOCKER_HOST ?? "") ?? [];

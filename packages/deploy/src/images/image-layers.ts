@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
-import type { BlobReference } from "@waggle/swarm-state";
-import { type ArtifactUpload, type Descriptor, LAYER_TYPE } from "../artifacts/upload.ts";
 import type { DigestCache } from "../artifacts/digest-cache.ts";
+import type { BlobReference } from "../artifacts/names.ts";
+import { type ArtifactUpload, type Descriptor, LAYER_TYPE } from "../artifacts/upload.ts";
 
 const GZIP = "1f8b";
 const ZSTD = "28b52ffd";

@@ -2,8 +2,9 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { PUSH_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import { onAbort } from "@waggle/client/internal";
 import type { Shipment } from "../artifacts/shipment.ts";
+import { PUSH_TIMEOUT_MS } from "../limits.ts";
 import { encodeHeader } from "./credentials.ts";
 import type { Engine, EngineImage } from "./engines.ts";
 import type { ImageLayers } from "./image-layers.ts";
@@ -26,7 +27,7 @@ export async function pushLayers(
     if (layers.isComplete()) end();
   };
   const timer = setTimeout(end, PUSH_TIMEOUT_MS);
-  signal.addEventListener("abort", end);
+  const stopListening = onAbort(signal, end);
   // Other users of the machine reach the port too, but do not know the name.
   const repository = `waggle-${randomUUID()}`;
   const receive = createReceiver(`/v2/${repository}/blobs/`, layers);
@@ -46,7 +47,7 @@ export async function pushLayers(
     // The caller sees what is missing.
   }
   clearTimeout(timer);
-  signal.removeEventListener("abort", end);
+  stopListening();
   server.close().closeAllConnections();
   await Promise.all(requests);
   if (name !== undefined) await api.request("DELETE", `/images/${name}`).catch(() => undefined);

@@ -1,9 +1,9 @@
 import { isClientError } from "@waggle/client";
+import { messageOf } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
-import { isDigest, storedImageDigest } from "@waggle/swarm-state";
-import { messageOf } from "../../../../apps/swarm-node/src/errors.ts";
-import { REGISTRY_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import { isDigest, storedImageDigest } from "../artifacts/names.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
+import { REGISTRY_TIMEOUT_MS } from "../limits.ts";
 import type { Builders } from "./builders.ts";
 import { credentialsFor, encodeHeader } from "./credentials.ts";
 import { inspectImage, isSamePlatform } from "./engines.ts";
@@ -26,8 +26,8 @@ export async function resolveImage(
   source: ImageSource,
 ): Promise<string> {
   const { name, image, pullPolicy } = source;
-  const { io, say } = shipment;
-  const credentials = await credentialsFor(image, io.env);
+  const { env, notify } = shipment;
+  const credentials = await credentialsFor(image, env);
   const registryAuth = credentials && encodeHeader(credentials);
   const pulled = (reference: string): string => {
     if (registryAuth !== undefined) shipment.onRegistryAuth?.(reference, registryAuth);
@@ -53,7 +53,7 @@ export async function resolveImage(
     current === undefined
       ? "Each node will use the image that it has or finds under this name"
       : "It keeps the present one";
-  say(name, `the digest of ${image} is unknown (${answer.why}). ${outcome}`);
+  notify(name, `the digest of ${image} is unknown (${answer.why}). ${outcome}`);
   return pulled(current ?? image);
 }
 
@@ -114,7 +114,7 @@ async function shipLocal(
   const own = `${found.Os}/${found.Architecture}`;
   const wanted = platform === undefined ? await builders.platforms() : [platform];
   if (!wanted.some((each) => isSamePlatform(each, own))) {
-    shipment.say(name, `${image} on this machine is for ${own}, not for ${wanted.join(" or ")}`);
+    shipment.notify(name, `${image} on this machine is for ${own}, not for ${wanted.join(" or ")}`);
     return undefined;
   }
   const { shipImage } = await import("./ship-image.ts");
@@ -122,6 +122,9 @@ async function shipLocal(
   const stored = await shipImage(shipment, image.replace(/^.*\/|:[^:/]*$/g, ""), engine, found);
   const current = currentImageOf(shipment, source);
   if (current !== undefined && current !== stored)
-    shipment.say(name, `the tag ${image} has moved: this machine has another image than the stack`);
+    shipment.notify(
+      name,
+      `the tag ${image} has moved: this machine has another image than the stack`,
+    );
   return stored;
 }

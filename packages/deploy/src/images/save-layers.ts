@@ -1,9 +1,9 @@
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
-import type { BlobReference } from "@waggle/swarm-state";
 import { extract } from "tar-stream";
-import { ENGINE_WORK_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import type { BlobReference } from "../artifacts/names.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
+import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import type { Engine, EngineImage } from "./engines.ts";
 import type { ImageLayers } from "./image-layers.ts";
 

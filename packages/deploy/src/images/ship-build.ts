@@ -1,7 +1,7 @@
+import { messageOf } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
-import { messageOf } from "../../../../apps/swarm-node/src/errors.ts";
-import { BUILD_OUTPUT_CHARS_MAX, BUILD_PROGRESS_INTERVAL_MS } from "../../../../apps/swarm-node/src/limits.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
+import { BUILD_OUTPUT_CHARS_MAX, BUILD_PROGRESS_INTERVAL_MS } from "../limits.ts";
 import type { BuildPlan } from "./build-plan.ts";
 import { buildWithBuildx } from "./build-with-buildx.ts";
 import { buildWithEngine, keyForBuildx } from "./build-with-engine.ts";
@@ -39,7 +39,7 @@ export async function shipBuild(
       "neither this machine nor the manager has a Docker Engine that could build it, and only administrators may use that of a manager. Start Docker, or set DOCKER_HOST",
     );
   }
-  shipment.say(name, engine === local ? "building" : "building on the manager");
+  shipment.emit({ type: "building", source: name, onManager: engine !== local });
   const tags = [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])] as const;
   const built = await withOutput(shipment, name, (onOutput) => {
     const isNative = platform === engine.platform;
@@ -53,7 +53,7 @@ export async function shipBuild(
 
 /** A stored image has one platform. */
 async function platformFor(
-  { say }: Shipment,
+  { notify }: Shipment,
   builders: Builders,
   { name, platform, build: { platforms: offered = [] } }: BuildSource,
 ): Promise<string | undefined> {
@@ -68,17 +68,17 @@ async function platformFor(
       `build.platforms has none of the nodes' platforms. Add ${ofNodes.join(" or ")}`,
     );
   if (ofNodes.length > 1)
-    say(
+    notify(
       name,
       `the image runs only on ${chosen}. Add "platform: ${chosen}" to keep its tasks off other nodes`,
     );
   return chosen;
 }
 
-/** Shows the latest line of a long build now and then, and the end of the output if it fails. */
+/** Reports the latest line of a long build now and then, and the end of the output if it fails. */
 async function withOutput(
-  { say, io, signal }: Shipment,
-  name: string,
+  { emit, signal }: Shipment,
+  source: string,
   build: (onOutput: (text: string) => void) => Promise<string>,
 ): Promise<string> {
   let output = "";
@@ -89,12 +89,13 @@ async function withOutput(
         .trimEnd()
         .split(/[\r\n]/)
         .at(-1) ?? "";
-    if (line !== shown) say(name, (shown = line));
+    if (line !== shown) emit({ type: "build-progress", source, line });
+    shown = line;
   }, BUILD_PROGRESS_INTERVAL_MS);
   try {
     return await build((text) => (output = (output + text).slice(-BUILD_OUTPUT_CHARS_MAX)));
   } catch (cause) {
-    if (!signal.aborted && output !== "") io.err(`${output.trimEnd()}\n`);
+    if (!signal.aborted && output !== "") emit({ type: "build-failed", source, output });
     throw new Error(`the build failed: ${messageOf(cause)}`, { cause });
   } finally {
     clearInterval(timer);

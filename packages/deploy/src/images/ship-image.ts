@@ -1,7 +1,7 @@
-import { storedImageDigest, storedImageName } from "@waggle/swarm-state";
-import { PUSH_FROM_BYTES } from "../../../../apps/swarm-node/src/limits.ts";
-import { ArtifactUpload } from "../artifacts/upload.ts";
+import { storedImageDigest, storedImageName } from "../artifacts/names.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
+import { ArtifactUpload } from "../artifacts/upload.ts";
+import { PUSH_FROM_BYTES } from "../limits.ts";
 import type { Engine, EngineImage } from "./engines.ts";
 import { ImageLayers } from "./image-layers.ts";
 import { pushLayers } from "./push-layers.ts";

@@ -1,6 +1,6 @@
 import type { Client } from "@waggle/client";
 import type { FolderVolume } from "@waggle/compose/stack";
-import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
+import type { Deployment } from "../deployment.ts";
 import { findLocalEngine } from "../images/engines.ts";
 import { createHolder, packHolder, removeHolder, writersOf } from "./local-engine.ts";
 import { packWithTar } from "./pack-with-tar.ts";
@@ -12,15 +12,15 @@ const HELD_BYTES = 32 * 1024;
 /** Reads the folders that fill volumes: with tar, or through the Engine of this machine if this user may not. */
 export class FolderReader {
   readonly #project: string;
-  readonly #io: CliIo;
+  readonly #deployment: Deployment;
   readonly #holders: string[] = [];
   readonly #closed = new AbortController();
   #engine: Promise<Client | undefined> | undefined;
 
   /** @param project - The folder of the project. */
-  constructor(project: string, io: CliIo) {
+  constructor(project: string, deployment: Deployment) {
     this.#project = project;
-    this.#io = io;
+    this.#deployment = deployment;
   }
 
   /** Returns the size of the files. @throws Error if the folder cannot be copied now. */
@@ -58,13 +58,18 @@ export class FolderReader {
     { path, shown }: FolderVolume,
     { closed }: Survey,
   ): Promise<AsyncIterable<Uint8Array>> {
-    if (closed === undefined) return packWithTar(path, this.#io);
+    if (closed === undefined) return packWithTar(path, this.#deployment);
     const engine = await this.#localEngine();
     if (engine !== undefined) {
-      this.#io.err(`${shown}: reading through the Docker Engine of this machine\n`);
+      const message = "reading through the Docker Engine of this machine";
+      this.#deployment.emit({ type: "notice", subject: shown, message });
       const id = await createHolder(engine, path);
       this.#holders.push(id);
-      return packHolder(engine, id, AbortSignal.any([this.#io.signal, this.#closed.signal]));
+      return packHolder(
+        engine,
+        id,
+        AbortSignal.any([this.#deployment.signal, this.#closed.signal]),
+      );
     }
     throw new Error(
       `you may not read ${closed}, and no Docker Engine of this machine answers that could. Start the Engine, or deploy as root.` +
@@ -84,7 +89,7 @@ export class FolderReader {
 
   /** An Engine elsewhere would have other files under the same path. */
   #localEngine(): Promise<Client | undefined> {
-    return (this.#engine ??= findLocalEngine(this.#io.env).then((engine) => {
+    return (this.#engine ??= findLocalEngine(this.#deployment.env).then((engine) => {
       if (engine?.isOnThisMachine === true) return engine.api;
       engine?.api.close();
       return undefined;

@@ -2,7 +2,7 @@
 import { realpath } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { type Client, isClientError } from "@waggle/client";
-import { DOCKER_ANSWER_TIMEOUT_MS } from "../../../../apps/swarm-node/src/limits.ts";
+import { DOCKER_ANSWER_TIMEOUT_MS } from "../limits.ts";
 
 const EMPTY_IMAGE = "waggle-empty";
 const EMPTY_ARCHIVE = new Uint8Array(1024);

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
+import type { Deployment } from "../deployment.ts";
 import { askProgram } from "../images/docker-program.ts";
 
 const GNU_OPTIONS = ["--format=posix", "--acls", "--xattrs", "--xattrs-exclude=security.selinux"];
@@ -12,7 +12,7 @@ const ERROR_CHARS_MAX = 1_000;
 /** Packs a folder with this machine's tar. Throws after the last part if the archive is not complete, or a file changed meanwhile. */
 export async function* packWithTar(
   folder: string,
-  { env, signal }: Pick<CliIo, "env" | "signal">,
+  { env, signal }: Deployment,
 ): AsyncGenerator<Uint8Array> {
   // A user's TAR_OPTIONS could leave out files.
   const own = { PATH: env["PATH"], COPYFILE_DISABLE: "1" };

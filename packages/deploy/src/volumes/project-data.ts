@@ -1,74 +1,74 @@
-import type { Client, StackDataJson, StackPlanJson } from "@waggle/client";
+import type { StackDataJson, StackPlanJson } from "@waggle/client";
+import { messageOf } from "@waggle/client/internal";
+import type { Project } from "@waggle/compose";
 import { type FolderVolume, translateProject, type Translation } from "@waggle/compose/stack";
-import { messageOf } from "../../../../apps/swarm-node/src/errors.ts";
-import type { CliIo } from "../../../../apps/swarm-node/src/io/cli-io.ts";
-import { sizeText } from "../../../../apps/swarm-node/src/io/output.ts";
-import type { TranslatedProject } from "../deploy-project.ts";
-import { readDeployed } from "../deployed.ts";
-import { repeatWhileDown } from "../deployment.ts";
-import { awaitImport, type Fill, fillVolume } from "./fill.ts";
+import { type Deployment, readDeployed, repeatWhileDown } from "../deployment.ts";
+import { aborted, DeployError } from "../errors.ts";
+import type { FolderPlan, VolumeFill } from "../events.ts";
+import { awaitImport, fillVolume } from "./fill.ts";
 import { FolderReader } from "./folder-reader.ts";
 import { LocalChanges } from "./local-changes.ts";
 import { type Survey, surveyFolder } from "./survey.ts";
 
-/** What the folders of a project add to a plan. */
-export interface FolderPlan {
-  /** By the name of a volume, what replaces "starts empty". */
-  readonly fills: ReadonlyMap<string, string>;
-  /** Further lines of the section on data. */
-  readonly lines: readonly string[];
+/** A Compose project that the swarm can run. */
+export interface TranslatedProject extends Project {
+  readonly translation: Translation;
+}
+
+/** The folders' part of a plan. */
+export interface PreparedFolders {
+  readonly folders: FolderPlan;
   /** Fills the volumes. Call it when the user has agreed, and before the submission. */
   readonly carryOut: () => Promise<void>;
 }
 
+interface SurveyedFill {
+  readonly fill: VolumeFill;
+  readonly survey: Survey;
+}
+
 /** Brings the folders of a project into their new volumes. */
 export class ProjectData {
-  readonly #client: Client;
   readonly #project: TranslatedProject;
-  readonly #io: CliIo;
+  readonly #deployment: Deployment;
   readonly #reader: FolderReader;
 
-  constructor(client: Client, project: TranslatedProject, io: CliIo) {
-    this.#client = client;
+  constructor(deployment: Deployment, project: TranslatedProject) {
     this.#project = project;
-    this.#io = io;
-    this.#reader = new FolderReader(project.directory, io);
+    this.#deployment = deployment;
+    this.#reader = new FolderReader(project.directory, deployment);
   }
 
   /** Waits for the imports of an interrupted deployment. Only their end shows whether a volume has data. */
   async settle(): Promise<void> {
+    const { client, signal } = this.#deployment;
     const names = this.#project.translation.volumes.filter(({ isNew }) => !isNew);
-    for (const volume of names.length === 0 ? [] : await this.#client.volumes.list()) {
+    for (const volume of names.length === 0 ? [] : await client.volumes.list()) {
       if (volume.Move === undefined || !names.some(({ name }) => name === volume.Name)) continue;
-      await awaitImport(this.#client, volume, this.#io).catch(() => undefined);
-      this.#io.signal.throwIfAborted();
+      await awaitImport(this.#deployment, volume).catch(() => undefined);
+      if (signal.aborted) throw aborted();
     }
   }
 
-  /** Changes nothing. @throws Error if a folder's files would be left behind. */
-  async plan({ Data: data }: StackPlanJson): Promise<FolderPlan> {
+  /** Changes nothing. @throws DeployError if a folder's files would be left behind. */
+  async plan({ Data: data }: StackPlanJson): Promise<PreparedFolders> {
     await this.#requireSameVolumes();
     const { volumes, leftVolumes } = this.#project.translation;
-    const changes = new LocalChanges(this.#io);
-    const fills: Fill[] = [];
+    const changes = new LocalChanges(this.#deployment);
+    const planned: SurveyedFill[] = [];
     const kept: FolderVolume[] = [];
     for (const folder of volumes.filter(({ isFilled }) => isFilled)) {
       const place = data?.find(({ Kind, Name }) => Kind === "volume" && Name === folder.name);
       const hasData = place ? !place.StartsEmpty || place.OtherNodes.length > 0 : !folder.isNew;
       if (hasData) kept.push(folder);
-      else fills.push(...(await this.#fillOf(folder, place, changes)));
+      else planned.push(...(await this.#fillOf(folder, place, changes)));
     }
-    await changes.print(kept);
+    await changes.report(kept);
     return {
-      fills: new Map(
-        fills.map(({ name, shown, bytes }) => [name, `filled from ${shown}, ${sizeText(bytes)}`]),
-      ),
-      lines: leftVolumes.map(
-        ({ shown, name }) =>
-          `${shown} changes from a volume to read-only files. Services no longer see its data, which stay in the volume ${name}`,
-      ),
+      folders: { fills: planned.map(({ fill }) => fill), leftVolumes },
       carryOut: async () => {
-        for (const fill of fills) await fillVolume(this.#client, fill, this.#io);
+        for (const { fill, survey } of planned)
+          await fillVolume(this.#deployment, fill, this.#reader.read(fill.folder, survey));
         await changes.save();
       },
     };
@@ -85,11 +85,15 @@ export class ProjectData {
       (source) => source.kind === "folder" && source.mounted,
     );
     if (!hasMounted && translation.volumes.length === 0) return;
-    const deployed = await repeatWhileDown(() => readDeployed(this.#client, model.name), this.#io);
+    const { client } = this.#deployment;
+    const deployed = await repeatWhileDown(this.#deployment, () =>
+      readDeployed(client, model.name),
+    );
     const namesOf = ({ volumes, leftVolumes }: Translation): string =>
       JSON.stringify([volumes, leftVolumes].map((all) => all.map(({ name }) => name)));
     if (namesOf(await translateProject(this.#project, deployed)) === namesOf(translation)) return;
-    throw new Error(
+    throw new DeployError(
+      "conflict",
       "another deployment has changed which folders are volumes. Nothing changed. Deploy again.",
     );
   }
@@ -98,20 +102,19 @@ export class ProjectData {
     folder: FolderVolume,
     place: StackDataJson | undefined,
     changes: LocalChanges,
-  ): Promise<Fill[]> {
+  ): Promise<SurveyedFill[]> {
     const { name, shown, path } = folder;
     try {
       await changes.note(folder);
-      const survey = await surveyFolder(path, this.#io.signal);
+      const survey = await surveyFolder(path, this.#deployment.signal);
       const node = survey && nodeFor(folder, survey, place);
       if (survey === undefined || node === undefined) return [];
       const bytes = await this.#reader.measure(folder, survey);
-      return [{ name, shown, node, bytes, read: () => this.#reader.read(folder, survey) }];
+      return [{ fill: { folder, node, bytes }, survey }];
     } catch (cause) {
-      const reason = this.#io.signal.aborted ? "interrupted" : messageOf(cause);
-      throw new Error(`cannot fill the volume ${name} from ${shown}: ${reason}. Nothing changed.`, {
-        cause,
-      });
+      const { aborted: isAborted } = this.#deployment.signal;
+      const message = `cannot fill the volume ${name} from ${shown}: ${isAborted ? "interrupted" : messageOf(cause)}. Nothing changed.`;
+      throw new DeployError(isAborted ? "aborted" : "fill-failed", message, { cause });
     }
   }
 }

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Stats } from "node:fs";
 import { access, constants, lstat, readdir, stat } from "node:fs/promises";
-import { codeOf } from "../../../../apps/swarm-node/src/errors.ts";
+import { codeOf } from "@waggle/client/internal";
 
 /** What a folder of this machine has. */
 export interface Survey {
@@ -19,7 +19,7 @@ export interface Survey {
 export async function surveyFolder(
   folder: string,
   signal: AbortSignal,
-  entriesMax = Infinity,
+  entriesMax: number = Infinity,
 ): Promise<Survey | undefined> {
   const hash = createHash("sha256");
   let [bytes, count, hasFiles] = [0, 0, false];

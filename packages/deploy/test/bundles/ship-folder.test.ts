@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { ClientError } from "@waggle/client";
 import { extract } from "tar-stream";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { repeatWhileDown } from "../../src/deployment.ts";
+import { deploymentOf, repeatWhileDown } from "../../src/deployment.ts";
 import { createLaptop, createManager, folderWith } from "../shipping.ts";
 
 const FILES = {
@@ -14,14 +14,14 @@ const FILES = {
 
 async function setup() {
   const manager = createManager();
-  const { ship, printed } = await createLaptop(manager.client);
+  const { ship, notices } = await createLaptop(manager.client);
   const shipFolder = (path: string, options = {}) =>
     ship({ kind: "folder", name: "shop_api", path }, options);
   const layersOf = (digest: string): Promise<string[][]> =>
     Promise.all(
       manager.manifestOf(digest).layers.map((each) => list(manager.blobs.get(each.digest)!)),
     );
-  return { ...manager, shipFolder, layersOf, ship, printed };
+  return { ...manager, shipFolder, layersOf, ship, notices };
 }
 
 async function list(archive: Buffer): Promise<string[]> {
@@ -88,7 +88,7 @@ test("a bundle lacks what .dockerignore names, files of variables and secrets, a
 });
 
 test("a mounted folder is whole, and a notice names all that differs", async () => {
-  const { ship, layersOf, printed } = await setup();
+  const { ship, layersOf, notices } = await setup();
   const names = ["vendor/a", "server.key", ".env", "password.txt", "data/rows"];
   const path = await folderWith({
     ...Object.fromEntries(names.map((name) => [name, ""])),
@@ -100,7 +100,7 @@ test("a mounted folder is whole, and a notice names all that differs", async () 
   const source = { kind: "folder", name: "shop_api", path, mounted } as const;
   const digest = await ship(source, { leaveOut: [join(path, "password.txt")] });
   expect(await layersOf(digest)).toEqual([[".dockerignore", "server.key 600", "vendor/a"]]);
-  expect(printed.join("")).toMatch(
+  expect(notices()).toMatch(
     /passwords: \.env, password\.txt\n.*lead out of it: python\n.*keep their owner and mode.*: server\.key\n/,
   );
 });
@@ -122,8 +122,8 @@ test("links inside the folder stay, and others are refused", async () => {
 test("an upload is repeated after a lost connection or leader, but not after a refusal", async () => {
   const { client, shipFolder, layersOf } = await setup();
   const folder = await folderWith({ "a b/größe.txt": "", [`${"long".repeat(50)}/x`]: "" });
-  const io = { out: vi.fn(), err: vi.fn(), env: {}, signal: new AbortController().signal };
-  const ship = (): Promise<string> => repeatWhileDown(() => shipFolder(folder), io);
+  const ship = (): Promise<string> =>
+    repeatWhileDown(deploymentOf(client, {}), () => shipFolder(folder));
   const upload = vi.spyOn(client.artifacts, "upload");
   upload.mockRejectedValueOnce(new ClientError("refused", "no room", { status: 503 }));
   await expect(ship()).rejects.toThrow("shop_api: no room. No service was changed.");
@@ -142,7 +142,8 @@ test("Ctrl-C ends the reading of a folder", async () => {
     interrupt.abort();
     return Promise.resolve([]);
   });
-  const io = { out: vi.fn(), err: vi.fn(), env: {}, signal: interrupt.signal };
-  await expect(shipFolder(await folderWith(FILES), { io })).rejects.toThrow(/^interrupted/);
+  await expect(
+    shipFolder(await folderWith(FILES), { signal: interrupt.signal }),
+  ).rejects.toMatchObject({ code: "aborted", message: "interrupted. No service was changed." });
   expect(missing).toHaveBeenCalledOnce();
 });

@@ -178,9 +178,9 @@ test("a lost manager is not taken for a registry that is down", async () => {
 
 test("a tag stays as it is if only this machine has it, for another architecture", async () => {
   const engine = await startEngine("plain", "arm64");
-  const { ship, printed } = await createLaptop(createManager(failing(404)).client, engine.env);
+  const { ship, notices } = await createLaptop(createManager(failing(404)).client, engine.env);
   expect(await ship(WEB)).toBe(WEB.image);
-  expect(printed.join("")).toMatch(/is for linux\/arm64, not for linux\/amd64\n.*no such luck/);
+  expect(notices()).toMatch(/is for linux\/arm64, not for linux\/amd64\n.*no such luck/);
 });
 
 test.each([

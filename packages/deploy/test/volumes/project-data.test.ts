@@ -7,6 +7,8 @@ import { loadProject } from "@waggle/compose";
 import { translateProject } from "@waggle/compose/stack";
 import { extract } from "tar-stream";
 import { expect, onTestFinished, test } from "vitest";
+import { deploymentOf } from "../../src/deployment.ts";
+import type { DeployEvent } from "../../src/events.ts";
 import { FolderReader } from "../../src/volumes/folder-reader.ts";
 import { ProjectData } from "../../src/volumes/project-data.ts";
 import { folderWith } from "../shipping.ts";
@@ -16,11 +18,9 @@ const COMPOSE = 'name: shop\nservices: { db: { image: a, volumes: ["./data:/data
 async function setup(files: Record<string, string> = { "data/rows": "old" }) {
   const directory = await folderWith({ "compose.yaml": COMPOSE, ...files });
   const home = await folderWith();
-  const printed: string[] = [];
+  const events: DeployEvent[] = [];
   const imports: { name: string; options: unknown; entries: string[] }[] = [];
   const env = { HOME: home, PATH: process.env["PATH"], DOCKER_HOST: `unix://${home}/engine.sock` };
-  const err = (text: string): void => void printed.push(text);
-  const io = { out: err, err, env, signal: new AbortController().signal };
   const services = { list: () => Promise.resolve([]) };
   const volumes: Partial<Client["volumes"]> = {
     import: async (name, archive, options) => {
@@ -30,15 +30,13 @@ async function setup(files: Record<string, string> = { "data/rows": "old" }) {
     list: () => Promise.resolve([]),
     waitForMove: (begun) => Promise.resolve(begun),
   };
+  const client = { volumes, services } as unknown as Client;
+  const deployment = deploymentOf(client, { env, onEvent: (event) => events.push(event) });
   /** Plans with this place for the volume. `null`: the managers say nothing about data. */
   const plan = async (place: Partial<StackDataJson> | null = {}) => {
     const project = await loadProject({ directory });
     const translation = await translateProject(project);
-    const data = new ProjectData(
-      { volumes, services } as unknown as Client,
-      { ...project, translation },
-      io,
-    );
+    const data = new ProjectData(deployment, { ...project, translation });
     onTestFinished(() => data.close());
     const Name = translation.volumes[0]!.name;
     const Node = { ID: "id1", Hostname: "host1" };
@@ -58,7 +56,7 @@ async function setup(files: Record<string, string> = { "data/rows": "old" }) {
     await new Promise<void>((resolve) => server.listen(join(home, "engine.sock"), resolve));
     onTestFinished(() => void server.close());
   };
-  return { data: join(directory, "data"), env, io, printed, imports, plan, startEngine };
+  return { data: join(directory, "data"), env, deployment, events, imports, plan, startEngine };
 }
 
 async function list(archive: Buffer): Promise<string[]> {
@@ -78,8 +76,8 @@ test("a new volume gets the folder with its root and links, only when the plan i
   await chmod(data, 0o700);
   await link(join(data, "rows"), join(data, "hard"));
   await symlink("../elsewhere", join(data, "soft"));
-  const { fills, carryOut } = await plan();
-  expect([...fills.values()]).toEqual(["filled from ./data, 1 kB"]);
+  const { folders, carryOut } = await plan();
+  expect(folders.fills).toMatchObject([{ folder: { shown: "./data" }, bytes: 6 }]);
   expect(imports).toEqual([]);
   await carryOut();
   expect(imports).toMatchObject([
@@ -104,10 +102,9 @@ test.each([
 });
 
 test("a later change of the folder gets a notice, until a plan is carried out", async () => {
-  const { data, printed, plan } = await setup();
+  const { data, events, plan } = await setup();
   await (await plan()).carryOut();
-  const notices = () =>
-    printed.filter((text) => /volume import shop_data-\w+ --replace/.test(text));
+  const notices = () => events.filter(({ type }) => type === "folder-changed");
   await plan({ StartsEmpty: false });
   expect(notices()).toHaveLength(0);
   await writeFile(join(data, "rows"), "newer");
@@ -148,8 +145,8 @@ test("an archive is not completed if tar reports that a file has changed", async
 });
 
 test("a folder that this user may not read stops the deployment without an Engine", async () => {
-  const { data, io } = await setup();
-  const reader = new FolderReader(data, io);
+  const { data, deployment } = await setup();
+  const reader = new FolderReader(data, deployment);
   const folder = { name: "a", path: data, shown: "./data", isNew: true, isFilled: true };
   const survey = { bytes: 0, hasFiles: true, closed: data, fingerprint: "" };
   await expect(reader.measure(folder, survey)).rejects.toThrow(/you may not read .*deploy as root/);

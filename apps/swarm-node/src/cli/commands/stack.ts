@@ -1,15 +1,14 @@
-import { InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Client, ServiceJson } from "@waggle/client";
 import { servicesOfStack } from "@waggle/client/internal";
-import type { ApplyOptions } from "../../../../../packages/deploy/src/apply.ts";
+import type { ApplyFlags } from "../../deploy/run.ts";
 import type { CliIo } from "../../io/cli-io.ts";
-import { formatOption, type FormatOptions, print } from "../../io/output.ts";
+import { formatOption, type FormatOptions, print, renderLines } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { removeEach } from "../objects.ts";
-import { readProject } from "../project.ts";
-import { requireConsent, withApplyOptions } from "./deploy.ts";
+import { addProjectOptions, type ProjectOptions, readProject } from "../project.ts";
+import { withApplyOptions } from "./deploy.ts";
 import { type LogOptions, printLogs, withLogOptions } from "./service-logs.ts";
-import { addStackConfigCommand } from "./stack-config.ts";
 import { listStacks, renderHistory, renderStacks } from "./stack-tables.ts";
 import { printTasks } from "./task-table.ts";
 import { removeStackWithVolumes } from "./volume-removal.ts";
@@ -63,10 +62,10 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
     .argument(...STACK)
     .argument("[revision]", "its number (default: the last good one before this)", readRevision)
     .clientAction(
-      async (client, given: string | undefined, to: number | undefined, options: ApplyOptions) => {
-        requireConsent(options, io);
-        const { applyToStack } = await import("../../../../../packages/deploy/src/apply.ts");
-        await applyToStack(client, await nameOf(given), { Revision: to }, { ...options, io });
+      async (client, given: string | undefined, to: number | undefined, flags: ApplyFlags) => {
+        const { requireConsent, runRollback } = await import("../../deploy/run.ts");
+        requireConsent(flags, io);
+        await runRollback(client, await nameOf(given), { ...flags, revision: to }, io);
       },
     );
   stack
@@ -84,6 +83,27 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
       ),
     );
   addStackConfigCommand(stack, io);
+}
+
+interface ConfigOptions extends ProjectOptions {
+  readonly format: "yaml" | "json";
+}
+
+/** `stack config` */
+function addStackConfigCommand(stack: Command, io: CliIo): void {
+  addProjectOptions(stack.command("config"))
+    .description(
+      "print the Compose project of this folder with its files merged and its variables replaced; needs no node",
+    )
+    .addOption(
+      new Option("--format <format>", "output format").choices(["yaml", "json"]).default("yaml"),
+    )
+    .action(async (options: ConfigOptions) => {
+      const { model, notices } = await readProject(options, io);
+      const { formatNotice, printModel } = await import("@waggle/compose");
+      io.err(renderLines(notices.map(formatNotice)));
+      io.out(printModel(model, options.format));
+    });
 }
 
 async function requireServices(client: Client, name: string): Promise<ServiceJson[]> {

@@ -1,10 +1,10 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HostSwarm } from "@waggle/local-swarm/testing";
 import { loadTestImage } from "@waggle/test-hosts";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { PUSH_FROM_BYTES } from "../../../src/limits.ts";
+import { PUSH_FROM_BYTES } from "../../../../../packages/deploy/src/limits.ts";
 import { createLaptop, folderWith } from "../../../../../packages/deploy/test/shipping.ts";
 
 describe("a build", { tags: ["engines"] }, () => {
@@ -17,7 +17,7 @@ describe("a build", { tags: ["engines"] }, () => {
 
   async function setup(steps: string, ignored: string) {
     const { client } = swarm.machines[0]!.node;
-    const { ship, printed } = await createLaptop(client);
+    const { ship, events } = await createLaptop(client);
     const context = await folderWith({
       Dockerfile: `FROM waggle-test:1\nARG WORD\n${steps}`,
       ".dockerignore": `*.log\n.dockerignore\n${ignored}`,
@@ -26,19 +26,20 @@ describe("a build", { tags: ["engines"] }, () => {
     });
     const build = { context, args: { WORD: "hello" }, network: "none" };
     const shipBuild = () => ship({ kind: "build", name: "shop_API", build });
-    return { client, context, printed, ship, shipBuild };
+    return { client, context, events, ship, shipBuild };
   }
 
   test("on a manager gives the same image again, uploads only a changed layer, and runs with a bundle", async () => {
-    const { client, ship, shipBuild, context, printed } = await setup("COPY . /app", "");
+    const { client, ship, shipBuild, context, events } = await setup("COPY . /app", "");
     const first = await shipBuild();
     expect(first).toMatch(/^waggle\.invalid\/shop_api@sha256:/);
     await writeFile(join(context, "a.log"), "ignored");
     expect(await shipBuild()).toBe(first);
     await writeFile(join(context, "code"), "two\n");
-    printed.length = 0;
+    events.length = 0;
     const Image = await shipBuild();
-    expect(printed.join("").match(/uploading.*/g)).toEqual([expect.stringMatching(/ \d+ kB$/)]);
+    const uploads = events.filter((event) => event.type === "uploading");
+    expect(uploads.map(({ bytes }) => bytes < 1e6)).toEqual([true]);
 
     const path = await folderWith({ page: "mounted\n" });
     const Source = await ship({ kind: "folder", name: "shop_site", path });
@@ -92,8 +93,8 @@ describe("a build", { tags: ["engines"] }, () => {
     ["BuildKit", "RUN --mount=target=/app", "", "hello Dockerfile code ."],
   ])("shows the output of %s if it fails", async (_, start, ignored, line) => {
     const steps = `${start} echo $WORD $(ls -A /app) .; exit 3`;
-    const { shipBuild, printed } = await setup(steps, ignored);
+    const { shipBuild, events } = await setup(steps, ignored);
     await expect(shipBuild()).rejects.toThrow(/^shop_API: the build failed: .*3\. No service/);
-    expect(printed.join("")).toContain(`\n${line}\n`);
+    expect(events.find((event) => event.type === "build-failed")?.output).toContain(`\n${line}\n`);
   });
 });

@@ -1,12 +1,11 @@
 // Builds a folder with the Engine in DOCKER_HOST, and prints the name of the image. Arguments: a node's socket, the folder.
 import { createClient } from "@waggle/client";
+import { deploymentOf } from "../../../../../packages/deploy/src/deployment.ts";
 import { shipSources } from "../../../../../packages/deploy/src/ship.ts";
 
 const [socketPath = "", context = ""] = process.argv.slice(2);
 const client = createClient({ socketPath });
-const { signal } = new AbortController();
-const io = { out: () => undefined, err: () => undefined, env: process.env, signal };
 const source = { kind: "build", name: "large", build: { context } } as const;
-const references = await shipSources([source], { client, io, dryRun: false });
+const references = await shipSources([source], { ...deploymentOf(client, {}), dryRun: false });
 process.stdout.write(references.get(source) ?? "");
 client.close();

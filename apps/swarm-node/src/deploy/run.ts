@@ -1,0 +1,96 @@
+// What `deploy` and `stack rollback` add to `@waggle/deploy`: the question, the progress, and the addresses at the end.
+import { InvalidArgumentError } from "commander";
+import type { Client } from "@waggle/client";
+import type { Project } from "@waggle/compose";
+import {
+  type ApplyOptions,
+  deployProject,
+  type DeployResult,
+  type RollbackOptions,
+  rollBackStack,
+} from "@waggle/deploy";
+import { type Deployment, repeatWhileDown } from "@waggle/deploy/internal";
+import type { CliIo } from "../io/cli-io.ts";
+import { describeAddresses, printRoutes } from "./addresses.ts";
+import { describeNewVolumes } from "./plan.ts";
+import { createProgressPrinter } from "./progress.ts";
+
+/** The options that both commands have. */
+export interface ApplyFlags {
+  readonly dryRun: boolean;
+  readonly yes: boolean;
+  readonly detach: boolean;
+  readonly force: boolean;
+}
+
+/** The options of `deploy`. */
+export interface DeployFlags extends ApplyFlags {
+  readonly rollback: boolean;
+  /** In nanoseconds. */
+  readonly timeout?: number;
+}
+
+export async function runDeploy(
+  client: Client,
+  project: Project,
+  flags: DeployFlags,
+  io: CliIo,
+): Promise<void> {
+  const emit = createProgressPrinter(project.model.name, io);
+  const result = await deployProject(client, project, {
+    ...optionsOf(flags, io),
+    onFailure: flags.rollback ? "rollback" : "stop",
+    timeoutMs: flags.timeout && flags.timeout / 1e6,
+    onEvent: (event) => {
+      emit(event);
+      // The user sees mistakes in the project first, and no build is wasted.
+      if (event.type === "translated") requireConsent(flags, io);
+    },
+  });
+  await printResult({ ...io, client, emit }, result, flags);
+}
+
+export async function runRollback(
+  client: Client,
+  stack: string,
+  flags: ApplyFlags & Pick<RollbackOptions, "revision">,
+  io: CliIo,
+): Promise<void> {
+  const emit = createProgressPrinter(stack, io);
+  const options = { ...optionsOf(flags, io), revision: flags.revision, onEvent: emit };
+  await printResult({ ...io, client, emit }, await rollBackStack(client, stack, options), flags);
+}
+
+/** @throws InvalidArgumentError if the plan could not be confirmed. */
+export function requireConsent({ yes, dryRun }: ApplyFlags, io: CliIo): void {
+  if (yes || dryRun || io.confirm !== undefined) return;
+  throw new InvalidArgumentError(
+    "there is no terminal to confirm the plan. Nothing changed. Add --yes to apply it, or --dry-run to see it.",
+  );
+}
+
+function optionsOf({ dryRun, detach, force, yes }: ApplyFlags, io: CliIo): ApplyOptions {
+  const confirm = async (): Promise<boolean> =>
+    yes || (await io.confirm?.("Apply this plan?")) === true;
+  return { dryRun, detach, force, confirm, env: io.env, signal: io.signal };
+}
+
+/** @throws Error if a port or a route of the stack does not answer. */
+async function printResult(
+  io: Deployment & CliIo,
+  { stack, plan, revision }: DeployResult,
+  { detach }: ApplyFlags,
+): Promise<void> {
+  if (revision === undefined) return;
+  if (detach)
+    return io.out(`The managers deploy revision ${revision}. See \`swarm-node stack ls\`.\n`);
+  io.out(await repeatWhileDown(io, () => describeNewVolumes(io.client, stack, plan)));
+  io.out(`Revision ${revision} of ${stack} is deployed.\n`);
+  const ports = await repeatWhileDown(io, () => describeAddresses(io.client, stack));
+  io.out(ports.text);
+  const silent = new Set([...ports.silent, ...(await printRoutes(io, stack, ports.idle))]);
+  if (silent.size === 0) return;
+  throw new Error(
+    `${stack} is deployed, but there is no answer from ${[...silent].join(", ")}. It was not rolled back. See \`swarm-node explain stack ${stack}\`.`,
+  );
+}

@@ -1,0 +1,78 @@
+import type {
+  ClientError,
+  FindingJson,
+  PinnedVolumeJson,
+  StackPlanJson,
+  StackServiceStatusJson,
+  VolumeNodeJson,
+} from "@waggle/client";
+import type { Notice } from "@waggle/compose";
+import type { FolderVolume, Translation } from "@waggle/compose/stack";
+
+/** A new volume that gets the files of a folder of the project. */
+export interface VolumeFill {
+  readonly folder: FolderVolume;
+  readonly node: Pick<VolumeNodeJson, "ID" | "Hostname">;
+  /** The size of the files. */
+  readonly bytes: number;
+}
+
+/** What a deployment does with the folders of the project that are volumes. */
+export interface FolderPlan {
+  readonly fills: readonly VolumeFill[];
+  readonly leftVolumes: Translation["leftVolumes"];
+}
+
+/**
+ * The progress of a deployment, roughly in this order. A `source` is an image or a folder, named after the first service
+ * that uses it. Texts can come from other machines, and can contain control characters. Later releases may add types.
+ */
+export type DeployEvent =
+  /** The swarm can run the project. `notices` name what will differ from Compose. */
+  | { readonly type: "translated"; readonly notices: readonly Notice[] }
+  /** A build has begun, in the Docker Engine of this machine or in that of the manager. */
+  | { readonly type: "building"; readonly source: string; readonly onManager: boolean }
+  /** The latest line of a build, at most every 2 s. */
+  | { readonly type: "build-progress"; readonly source: string; readonly line: string }
+  /** The end of the output of a failed build. The error follows. */
+  | { readonly type: "build-failed"; readonly source: string; readonly output: string }
+  /** The upload of a layer has begun. */
+  | { readonly type: "uploading"; readonly source: string; readonly bytes: number }
+  /** A fact about a source or a folder that the user should know, such as files that are left out. */
+  | { readonly type: "notice"; readonly subject: string; readonly message: string }
+  /** Another deployment of the stack is in progress. The next `service` events are about that one. */
+  | { readonly type: "waiting"; readonly revision: number }
+  /** The managers have computed what will change. */
+  | { readonly type: "planned"; readonly plan: StackPlanJson }
+  /** A folder has files that its volume did not get. They are not sent. `needsRoot`: this user cannot read all of them. */
+  | { readonly type: "folder-changed"; readonly folder: FolderVolume; readonly needsRoot: boolean }
+  /** The folders are checked against the plan. */
+  | { readonly type: "data-planned"; readonly plan: StackPlanJson; readonly folders: FolderPlan }
+  /** A warning of the managers about the plan, or about the import of a volume. */
+  | { readonly type: "warning"; readonly message: string }
+  /** The upload of a folder into its volume has begun. */
+  | { readonly type: "filling"; readonly fill: VolumeFill }
+  /** How much of that folder is sent, at most every 2 s. */
+  | { readonly type: "fill-progress"; readonly fill: VolumeFill; readonly sentBytes: number }
+  /** The managers are completing the import of a volume. Its `Move` has the phase, which can repeat. */
+  | { readonly type: "importing"; readonly volume: PinnedVolumeJson }
+  /** Another revision was submitted after the plan was made. A new plan follows. */
+  | { readonly type: "overtaken"; readonly revision: number }
+  /** The managers have stored the revision. They complete it even if this program ends. */
+  | { readonly type: "submitted"; readonly revision: number }
+  /** The state or the message of a service has changed. A service that is ready all the time has no event. */
+  | { readonly type: "service"; readonly service: StackServiceStatusJson }
+  /** No service has changed for 10 s, and the managers know these problems. */
+  | { readonly type: "stalled"; readonly findings: readonly FindingJson[] }
+  /** A service has failed, and with it the revision. */
+  | { readonly type: "service-failed"; readonly service: string; readonly message: string }
+  /** The last lines of the failed task. `problem` is the reason if they could not all be read. */
+  | {
+      readonly type: "task-output";
+      readonly lines: readonly string[];
+      readonly problem: string | undefined;
+    }
+  /** The managers are returning the stack to this earlier revision. */
+  | { readonly type: "rolling-back"; readonly revision: number }
+  /** The swarm has no leader, or the manager does not answer. The request is repeated for up to 60 s. */
+  | { readonly type: "retrying"; readonly error: ClientError };

@@ -1,0 +1,34 @@
+import type { StackPlanJson } from "@waggle/client";
+import type { DeployEvent } from "./events.ts";
+
+/** The options that a deployment and a rollback share. */
+export interface ApplyOptions {
+  /** Gets the progress. It must not throw, except for `translated`, where an error ends the deployment before any build. */
+  readonly onEvent?: ((event: DeployEvent) => void) | undefined;
+  /** Asked before a plan with changes is applied, and always with `force`. Default: every plan is applied. */
+  readonly confirm?: ((plan: StackPlanJson) => boolean | Promise<boolean>) | undefined;
+  /** Ends builds, uploads and waiting. The managers complete a revision that was submitted. */
+  readonly signal?: AbortSignal | undefined;
+  /** The variables for `docker`, its credentials, and the cache of digests. Default: `process.env`. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Builds and plans, but uploads and changes nothing. Default: false. */
+  readonly dryRun?: boolean | undefined;
+  /** Resolves when the revision is submitted, instead of when all services are ready. Default: false. */
+  readonly detach?: boolean | undefined;
+  /** Replaces a deployment in progress and stops its running jobs, instead of waiting for it. Default: false. */
+  readonly force?: boolean | undefined;
+}
+
+/** The options of {@link deployProject}. */
+export interface DeployOptions extends ApplyOptions {
+  /** What the managers do when a service fails. Default: `rollback`. */
+  readonly onFailure?: "rollback" | "stop" | undefined;
+  /** How long each service may take to become ready. Default: that of the managers. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** The options of {@link rollBackStack}. */
+export interface RollbackOptions extends ApplyOptions {
+  /** The revision to return to. Default: the last good one before the present one. */
+  readonly revision?: number | undefined;
+}
