@@ -1,7 +1,23 @@
 import { Help, type HelpConfiguration, type Option } from "commander";
 
-/** Hides defaults without information: `false` and empty lists. */
+/** The headings of the commands, in the order of the help. */
+export const GROUPS = {
+  applications: "Applications:",
+  machines: "Machines:",
+  data: "Data and traffic:",
+  diagnosis: "Diagnosis:",
+  swarm: "The swarm:",
+  security: "Security:",
+  other: "Other commands:",
+} as const;
+
 export const helpConfiguration: HelpConfiguration = {
+  groupItems: (all, visible, headingOf) => {
+    const rank = (heading: string): number => Object.values<string>(GROUPS).indexOf(heading);
+    const groups = new Help().groupItems(all, visible, headingOf);
+    return new Map([...groups].sort(([a], [b]) => rank(a) - rank(b)));
+  },
+  // Hides defaults without information: `false` and empty lists.
   optionDescription: (option: Option): string => {
     const { defaultValue } = option as { readonly defaultValue: unknown };
     const isPlain = defaultValue === false || (Array.isArray(defaultValue) && !defaultValue.length);

@@ -34,7 +34,7 @@ import { addUserCommands } from "./commands/user.ts";
 import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
-import { FIRST_STEPS, helpConfiguration } from "./help.ts";
+import { FIRST_STEPS, GROUPS, helpConfiguration } from "./help.ts";
 import { suggestCommand } from "./suggest-command.ts";
 
 /** Creates the whole command line. */
@@ -58,23 +58,32 @@ export function createProgram(io: CliIo): Command {
     .hook("preAction", (_program, command) => guardMachine(command, io))
     // Commands that are added later inherit this. Errors are thrown, and `main.ts` sets the exit code.
     .exitOverride();
+  program.commandsGroup(GROUPS.machines);
   addRunCommand(program, io);
+  program.commandsGroup(GROUPS.swarm);
   addSwarmCommands(program, io);
+  program.commandsGroup(GROUPS.security);
   addCaCommands(program, io);
   addAutolockCommands(program, io);
+  program.commandsGroup(GROUPS.swarm);
   addBackupCommands(program, io);
+  program.commandsGroup(GROUPS.machines);
   addNodeCommands(program, io);
+  program.commandsGroup(GROUPS.applications);
   addDeployCommand(program, io);
   addStackCommands(program, io);
   addServiceCommands(program, io);
   addJobCommands(program, io);
+  program.commandsGroup(GROUPS.data);
   addFileCommands(program, "secret", io);
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);
   addRouteCommands(program, io);
   addVolumeCommands(program, io);
   addCertificateCommands(program, io);
+  program.commandsGroup(GROUPS.security);
   addUserCommands(program, io);
+  program.commandsGroup(GROUPS.diagnosis);
   addExecCommand(program, io);
   addEventsCommand(program, io);
   addTopCommand(program, io);
@@ -85,12 +94,14 @@ export function createProgram(io: CliIo): Command {
   addDialStdioCommand(program, io);
   addCommonOptions(program);
   // These commands do not need a running node. `systemd install` has the options of `run`.
+  program.commandsGroup(GROUPS.machines);
   addContextCommands(program, io);
   addMachineCommands(program, io);
   addSystemdCommands(program, io);
+  program.commandsGroup(GROUPS.other);
   addDemoCommand(program, io);
   addCompletionCommands(program, io);
-  return program;
+  return program.helpCommand(true);
 }
 
 /** Adds `--json`, and the options that select a node. These can be written before or after the name of a command. */

@@ -1,5 +1,6 @@
 import { type Command, CommanderError } from "commander";
 import { expect, it } from "vitest";
+import { GROUPS } from "../../src/cli/help.ts";
 import { createProgram } from "../../src/cli/program.ts";
 
 /** Creates a command line and records its output. */
@@ -19,6 +20,12 @@ function setup() {
     );
   return { program, printed, failureOf };
 }
+
+it("the help lists every command in a group, applications first", () => {
+  const help = setup().program.helpInformation();
+  expect(help.match(/^[A-Z][\w ]+:$/gm)).toEqual(["Options:", ...Object.values(GROUPS)]);
+  expect(help).toContain("Applications:\n  deploy ");
+});
 
 it("every command and option has a description", async () => {
   const { program, printed, failureOf } = setup();
