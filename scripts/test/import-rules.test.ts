@@ -57,7 +57,7 @@ const CASES = [
   ["node/src/peer", value("node:dns", "lookup"), IMPORTS],
   ["node/src/system", value("node:os", "hostname"), "no rule"],
   ["node/src/manager/dashboard/live-stream.ts", using("Date.now()"), "no rule"],
-  ["node/src/protocols/doctor/read-firewall.ts", value("node:fs", "openSync"), "no rule"],
+  ["node/src/protocols/doctor/serve-probes.ts", value("node:fs", "openSync"), "no rule"],
   ["node/src/task-networks/relay-metrics.ts", value("../manager/manager.ts"), LAYERS],
   ["raft/src", 'export * from "./node.ts";', SYNTAX],
   ["raft/src", "export default 1;", SYNTAX],

@@ -2,18 +2,54 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { formatAddress } from "@waggle/transport";
 import { messageOf, NodeError } from "../base/errors.ts";
+import type { Logger } from "../base/logger.ts";
+import type { Family, Sample } from "../base/registry.ts";
 import { resolveListenAddress } from "../peer/network/typed-address.ts";
 import { thisHost } from "../system/this-host.ts";
 import {
   METRICS_CONNECTIONS_MAX,
   METRICS_IDLE_TIMEOUT_MS,
   METRICS_REQUEST_TIMEOUT_MS,
+  METRICS_TURN_MS,
 } from "./limits.ts";
-import type { Logger } from "../base/logger.ts";
-import type { Family } from "../base/registry.ts";
-import { CONTENT_TYPE, writeMetrics } from "./text-format.ts";
+
+const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+/** Prometheus' text format, in pieces. The event loop gets a turn after each: a swarm can have many thousand services. */
+async function* writeMetrics(families: Iterable<Family>): AsyncGenerator<string> {
+  let piece = "";
+  let endsAtMs = performance.now() + METRICS_TURN_MS;
+  for (const line of linesOf(families)) {
+    piece += line;
+    if (performance.now() < endsAtMs) continue;
+    yield piece;
+    await nextTurn();
+    piece = "";
+    endsAtMs = performance.now() + METRICS_TURN_MS;
+  }
+  yield piece;
+}
+
+function* linesOf(families: Iterable<Family>): Generator<string> {
+  for (const family of families) {
+    // Dashboards for any program expect the standard names of `process_…`.
+    const name = family.name.startsWith("process_") ? family.name : `waggle_${family.name}`;
+    yield `# HELP ${name} ${family.help}\n# TYPE ${name} ${family.type}\n`;
+    for (const sample of family.samples()) yield lineOf(name, sample);
+  }
+}
+
+function lineOf(name: string, { suffix = "", labels = {}, value }: Sample): string {
+  const pairs = Object.entries(labels).map(([label, text]) => `${label}="${escaped(text)}"`);
+  return `${name}${suffix}${pairs.length === 0 ? "" : `{${pairs.join(",")}}`} ${value}\n`;
+}
+
+function escaped(text: string): string {
+  return text.replaceAll(/["\\\n]/g, (found) => (found === "\n" ? String.raw`\n` : `\\${found}`));
+}
 
 const DEFAULT_PORT = 9377;
 

@@ -1,5 +1,7 @@
+import { createServer } from "node:http";
+import { Duplex, PassThrough } from "node:stream";
 import { type Client, createClient } from "@waggle/client";
-import type { SwarmPort } from "@waggle/engine-api";
+import { createEngineApi, type EnginePorts, type SwarmPort } from "@waggle/engine-api";
 import type { Random } from "@waggle/simkit";
 import type { ResumeTasks } from "@waggle/swarm-agent";
 import type { ChangeEvent, View } from "@waggle/swarm-state";
@@ -7,9 +9,8 @@ import { messageOf, NodeError } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
 import type { Platform } from "../base/platform.ts";
 import { type LaunchedNode, launchNode } from "../launch.ts";
-import type { Member } from "../membership/member.ts";
 import type { RunningManager } from "../manager/manager.ts";
-import { type MemoryApi, serveInMemory } from "./api.ts";
+import type { Member } from "../membership/member.ts";
 import { SimulatedDisk } from "./disk.ts";
 import { NetworkTables } from "./host-network.ts";
 import type { SimulatedNetwork } from "./network.ts";
@@ -18,6 +19,36 @@ import type { ProgramEvent } from "./programs.ts";
 import { seededRandom } from "./random.ts";
 import { SimulatedTasks } from "./tasks.ts";
 import type { VirtualTime } from "./time.ts";
+
+/** The Engine API of a simulated node. */
+interface MemoryApi {
+  readonly ports: EnginePorts;
+  /** Opens an HTTP connection. */
+  connect(): Duplex;
+  /** Cuts all connections. */
+  close(): Promise<void>;
+}
+
+function serveInMemory(ports: EnginePorts): Promise<MemoryApi> {
+  const streams = new Set<Duplex>();
+  let server: ReturnType<typeof createServer> | undefined;
+  return Promise.resolve({
+    ports,
+    connect: () => {
+      server ??= createServer(createEngineApi(ports).listener);
+      const [up, down] = [new PassThrough(), new PassThrough()];
+      const stream = Duplex.from({ readable: up, writable: down });
+      streams.add(stream.once("close", () => streams.delete(stream)));
+      // Uploads set a timeout on their socket. It would count real time.
+      server.emit("connection", Object.assign(stream, { setTimeout: () => stream }));
+      return Duplex.from({ readable: down, writable: up });
+    },
+    close: () => {
+      for (const stream of streams) stream.destroy();
+      return Promise.resolve();
+    },
+  });
+}
 
 /** Unix time at which each run starts. */
 export const EPOCH_MS = 1_800_000_000_000;

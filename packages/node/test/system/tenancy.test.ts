@@ -4,9 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createObjectId } from "@waggle/swarm-identity";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { isRunning } from "../../src/system/predecessor/presence.ts";
+import { isRunning, MachineTenancy } from "../../src/system/predecessor/tenancy.ts";
 import { readTenants, writeTenants } from "../../src/system/predecessor/record.ts";
-import { MachineTenancy } from "../../src/system/predecessor/tenancy.ts";
 import { createSilentLogger } from "../support/silent-logger.ts";
 
 function open(dataDirectory: string, engineSocket?: string) {

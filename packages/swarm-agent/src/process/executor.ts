@@ -1,11 +1,13 @@
-import { mkdir, readdir } from "node:fs/promises";
+import { constants, mkdir, readdir, readFile } from "node:fs/promises";
 import { hostname, machine } from "node:os";
 import { join, resolve } from "node:path";
 import {
   executorFor,
   expandPlaceholders,
+  processFeaturesOf,
   taskHostname,
   TEMPLATES_FEATURE,
+  whyNoProcess,
 } from "@waggle/swarm-state";
 import type { ProcessFeature, Task } from "@waggle/swarm-state";
 import { BundleStore } from "../bundles/bundle-store.ts";
@@ -13,20 +15,19 @@ import { createSystemClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
 import { unsupported } from "../internal/failures.ts";
-import { ignoreMissing } from "../internal/system.ts";
+import { ignoreMissing, isAccessible } from "../internal/system.ts";
+import type { TemplateNode } from "../internal/templates.ts";
 import { isTaskId } from "../worker/task-id.ts";
 import { holdBundles } from "./bundle.ts";
-import { checkSpec } from "./check-spec.ts";
-import { resolveTaskCommand } from "./command.ts";
+import { resolveCommand, resolveTaskCommand } from "./command.ts";
 import { openProcessController, type ProcessControllerOptions } from "./controller.ts";
 import { discardProcess } from "./discard.ts";
 import { PATH_DEFAULT, environmentOf } from "./environment.ts";
-import { findFeatures } from "./features.ts";
-import { createProcessTable } from "./identity.ts";
 import { type ControlGroups, createControlGroups } from "./groups/control-groups.ts";
 import type { LimitedResource } from "./groups/hierarchies.ts";
 import { createProcessLimits } from "./groups/process-limits.ts";
-import { applyHostname, applyKernelSettings } from "./kernel-settings.ts";
+import { createProcessTable } from "./identity.ts";
+import { applyHostname, applyKernelSettings, HOSTNAME_FILE } from "./kernel-settings.ts";
 import type { Launch } from "./launch.ts";
 import { logSettings } from "./logs/log-options.ts";
 import { createProcessMounts } from "./mounts/process-mounts.ts";
@@ -38,7 +39,63 @@ import type { ProcessExecutorOptions } from "./options.ts";
 import { signalNumber } from "./signals.ts";
 import { createTaskFiles, type TaskFiles } from "./task-files.ts";
 import { type ProcessUser, resolveUser } from "./user.ts";
-import type { TemplateNode } from "../internal/templates.ts";
+
+/** Number of the capability that allows mounts. */
+const CAP_SYS_ADMIN = 21n;
+
+/** Finds what this node can do for processes, without starting a program. `path` has the format of `PATH`. */
+async function findFeatures(path: string): Promise<readonly ProcessFeature[]> {
+  if (process.platform !== "linux") return ["process-files"];
+  const has = (...programs: readonly string[]): Promise<boolean> =>
+    Promise.all(programs.map((program) => resolveCommand(program, "/", path))).then(
+      () => true,
+      () => false,
+    );
+  const isRoot = process.getuid?.() === 0;
+  const features: ProcessFeature[] = ["process-files", "process-oom-score"];
+  if (await has("prlimit")) features.push("process-ulimits");
+  if (isRoot && (await has("setpriv"))) features.push("process-privileges");
+  if (isRoot && (await mayMount()) && (await has("unshare", "nsenter", "mount"))) {
+    features.push("process-mounts");
+    // The file is read-only in most containers.
+    if (await isAccessible(HOSTNAME_FILE, constants.W_OK)) features.push("process-hostname");
+  }
+  return features;
+}
+
+/** Root in a container usually may not. */
+async function mayMount(): Promise<boolean> {
+  const status = await readFile("/proc/self/status", "utf8").catch(() => "");
+  const capabilities = /^CapEff:\s*([\da-f]+)$/m.exec(status)?.[1] ?? "0";
+  return ((BigInt(`0x${capabilities}`) >> CAP_SYS_ADMIN) & 1n) === 1n;
+}
+
+/**
+ * Refuses settings that plain processes do not support, instead of ignoring them.
+ * @throws ExecutorError `spec-unsupported`.
+ */
+function checkSpec(task: Task, features: readonly ProcessFeature[]): void {
+  const { command, args, stopSignal, user, bundle } = task.spec.container;
+  if (command.length + args.length === 0) {
+    throw unsupported(`image "${task.spec.container.image}" needs a command: add one`);
+  }
+  if ([...command, ...args].some((text) => text.includes("\0"))) {
+    throw unsupported("a command cannot contain a zero byte");
+  }
+  const refusal = whyNoProcess(task.spec.container, { isStored: true });
+  if (refusal !== undefined) throw unsupported(refusal);
+  const missing = processFeaturesOf(task.spec.container).find((need) => !features.includes(need));
+  if (missing !== undefined) {
+    throw unsupported(`this node lacks the feature "${missing}": the task needs another node`);
+  }
+  const leavesRoot = bundle !== undefined && user === "" && process.getuid?.() === 0;
+  if (leavesRoot && !features.includes("process-privileges")) {
+    throw unsupported(
+      'this node needs Linux and util-linux to run a bundle as another user than root: install them, or set the user "root"',
+    );
+  }
+  signalNumber(stopSignal);
+}
 
 /**
  * Runs tasks with the image `process` as processes of the node, each in its own session. They continue without the

@@ -1,13 +1,55 @@
-import { hasEnded, STACK_LABEL, type Task, taskName } from "@waggle/swarm-state";
+import { posix } from "node:path";
+import {
+  dataPathOf,
+  hasEnded,
+  type Mount,
+  pathsOverlap,
+  STACK_LABEL,
+  type Task,
+  taskName,
+} from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
 import type { Executor, RunningContainer, StepOptions } from "../executor.ts";
 import { delay } from "../internal/delay.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import { orTimeout } from "../internal/or-timeout.ts";
-import type { TemplateNode } from "../internal/templates.ts";
+import { expanderOf, type TemplateNode } from "../internal/templates.ts";
 import { WRITERS_CHECK_MS } from "../limits.ts";
-import { dataOf, type Place, placesOf, sharedPlace } from "./task-data.ts";
 import type { TaskRunner } from "./task-runner.ts";
+
+/** Data that outlive a task: `volume NAME`, with its subpath if it has one, or a path of the host. */
+type Place = string;
+
+/** The data that the task writes to. @throws ExecutorError `spec-unsupported`. */
+export function dataOf(task: Task, node: () => TemplateNode): readonly Place[] {
+  const expand = (text: string): string =>
+    text.includes("{{") ? expanderOf(task, node())(text) : text;
+  const kept = task.keptVolumes === undefined ? [] : (task.status.volumes ?? task.keptVolumes);
+  return [
+    ...(task.spec.container.mounts ?? []).flatMap((mount) => placesOf(mount, expand)),
+    ...kept.map(({ name }) => `volume ${name}`),
+  ];
+}
+
+/** The data that can be written through the mount. */
+function placesOf(
+  mount: Omit<Mount, "target">,
+  expand: (text: string) => string = (text) => text,
+): readonly Place[] {
+  const { type, readOnly, volume } = mount;
+  if (readOnly || mount.source === "" || (type !== "bind" && type !== "volume")) return [];
+  const source = expand(mount.source);
+  const path = dataPathOf({ ...mount, source });
+  return [
+    ...(type === "volume" ? [`volume ${posix.join(source, volume?.subpath ?? "", ".")}`] : []),
+    ...(path === undefined ? [] : [posix.resolve(expand(path))]),
+  ];
+}
+
+/** The first of `own` that is one of `others`, contains one, or is inside of one. */
+export function sharedPlace(own: readonly Place[], others: readonly Place[]): Place | undefined {
+  return own.find((one) => others.some((other) => pathsOverlap(one, other)));
+}
 
 export interface NodeTasks {
   readonly executors: readonly Executor[];

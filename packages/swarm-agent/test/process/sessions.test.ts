@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SESSION_INDEX_FRESH_MS } from "../../src/process/limits.ts";
-import { createSessionIndex } from "../../src/process/sessions.ts";
+import { createSessionIndex } from "../../src/process/usage.ts";
 
 function setup() {
   const machine = { sessions: new Map<number, number>(), lastPid: 0, nowMs: 0, reads: 0 };

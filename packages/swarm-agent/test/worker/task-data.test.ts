@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Mount } from "@waggle/swarm-state";
-import { dataOf, sharedPlace } from "../../src/worker/task-data.ts";
+import { dataOf, sharedPlace } from "../../src/worker/earlier-writers.ts";
 import { testTask } from "../support/tasks.ts";
 
 const node = { hostname: "host1", os: "linux", architecture: "x86_64" };

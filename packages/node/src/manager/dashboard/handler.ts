@@ -1,18 +1,61 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
+import { extname } from "node:path";
 import { isEngineApiError } from "@waggle/engine-api";
+import { hasEnded, type SwarmStore, type Task } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
 import type { HandlerOptions } from "./dashboard.ts";
 import type { Entrance, Visitor } from "./entrance.ts";
 import { forwardToEngineApi } from "./forward.ts";
-import { readHistory } from "./history.ts";
 import { type Exchange, Refusal, sendJson } from "./http.ts";
-import { LIVE_STREAMS_MAX } from "./limits.ts";
+import { inBatches } from "./in-batches.ts";
+import { HISTORY_TASKS_MAX, HISTORY_VERSIONS_MAX, LIVE_STREAMS_MAX } from "./limits.ts";
 import { streamLive } from "./live-stream.ts";
-import { type PageFiles, pageFilesOf } from "./page-files.ts";
 import type { History, TaskRow } from "./protocol.ts";
+import { taskRow } from "./rows.ts";
 import { readRevisions, readStorage } from "./stacks.ts";
 import { Terminals } from "./terminals.ts";
 import { type Viewer, visibleDetails, visibleTask } from "./visible-rows.ts";
+
+/** By the path in their URL. */
+type PageFiles = ReadonlyMap<string, { readonly type: string; readonly content: Uint8Array }>;
+
+const TYPES: Readonly<Record<string, string>> = {
+  ".html": "text/html; charset=utf-8",
+  ".js": "text/javascript; charset=utf-8",
+  ".css": "text/css; charset=utf-8",
+  ".svg": "image/svg+xml",
+};
+
+/** All files of the page are in memory. So a request never names a file on the disk. */
+function pageFilesOf(contents: ReadonlyMap<string, Uint8Array>): PageFiles {
+  return new Map(
+    Array.from(contents, ([name, content]) => [
+      name === "index.html" ? "/" : `/${name}`,
+      { type: TYPES[extname(name)] ?? "application/octet-stream", content },
+    ]),
+  );
+}
+
+/** The ended tasks of a service, and the versions of its task spec that stored tasks have. */
+async function readHistory(store: Pick<SwarmStore, "view">, serviceId: string): Promise<History> {
+  let ended: Task[] = [];
+  const versions = new Map<number, Task>();
+  for await (const tasks of inBatches((after) => store.view().tasksOfService(serviceId, after))) {
+    ended = [...ended, ...tasks.filter(hasEnded)]
+      .sort((a, b) => b.status.appliedAtMs - a.status.appliedAtMs)
+      .slice(0, HISTORY_TASKS_MAX);
+    for (const task of tasks) {
+      // The newest task of a version is deleted last.
+      const newestMs = versions.get(task.specVersion)?.createdAtMs ?? -Infinity;
+      if (task.createdAtMs > newestMs) versions.set(task.specVersion, task);
+    }
+  }
+  const newest = [...versions.values()].sort((a, b) => b.specVersion - a.specVersion);
+  return {
+    ended: ended.map(taskRow),
+    versions: newest.slice(0, HISTORY_VERSIONS_MAX).map(taskRow),
+  };
+}
 
 /** Answers browsers. The files of the page and the proof need no token, because they say nothing about the swarm. */
 export async function createHandler(options: HandlerOptions): Promise<RequestListener> {

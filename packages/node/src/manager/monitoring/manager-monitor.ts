@@ -9,15 +9,45 @@ import type { RaftNode } from "@waggle/raft";
 import type { Manager, PeerDirectory, PlannerRun } from "@waggle/swarm-manager";
 import type { SwarmStore } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
-import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
-import { PlannerMetrics } from "./planner-metrics.ts";
-import { raftGroupMetrics } from "./raft-metrics.ts";
 import { type Family, gauge, type Registry } from "../../base/registry.ts";
-import { storeMetrics, swarmMetrics } from "./state-metrics.ts";
+import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import type { RpcConnection } from "../../peer/rpc/client.ts";
 import { gossipReport, nodeName } from "./gossip-report.ts";
+import { PlannerMetrics } from "./planner-metrics.ts";
 import { RaftRecorder } from "./raft-recorder.ts";
 import { RaftReports } from "./raft-reports.ts";
+import { storeMetrics, swarmMetrics } from "./state-metrics.ts";
+
+/** Metrics of the Raft group that the Raft node does not register itself. `nodeIdOf` translates a Raft id. */
+function raftGroupMetrics(
+  raft: Pick<RaftNode, "status">,
+  nodeIdOf: (raftId: number) => string,
+): Family[] {
+  const core = () => raft.status().core;
+  return [
+    gauge("raft_term", "Current term", () => core().term),
+    gauge("raft_last_index", "Index of the last entry of the log", () => core().lastIndex),
+    gauge("raft_voters", "Managers that count in the quorum", () => core().confState.voters.length),
+    gauge(
+      "raft_learners",
+      "Managers that do not count in the quorum yet",
+      () => core().confState.learners.length,
+    ),
+    gauge(
+      "raft_follower_lag_entries",
+      "On the leader: committed entries that a manager has not stored yet",
+      () => {
+        const { id, commit, peers } = core();
+        return peers
+          .filter((peer) => peer.id !== id)
+          .map((peer) => ({
+            labels: { node_id: nodeIdOf(peer.id) || `raft-${peer.id}` },
+            value: Math.max(0, commit - peer.match),
+          }));
+      },
+    ),
+  ];
+}
 
 export interface ManagerMonitorOptions {
   readonly nodeId: string;

@@ -1,5 +1,7 @@
 import { createEngineApi, type UsersPort } from "@waggle/engine-api";
-import type { Caller, NodeDescription, View } from "@waggle/swarm-state";
+import { authorityFingerprint, createJoinSecret, formatInvitation } from "@waggle/swarm-identity";
+import { type Caller, clusterOf, type NodeDescription, type View } from "@waggle/swarm-state";
+import { type Clock, sleep } from "../../base/clock.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { NodeError } from "../../base/errors.ts";
 import {
@@ -11,11 +13,41 @@ import { createHttpsDashboard } from "../dashboard/https.ts";
 import { USER_TOKEN_MS } from "../dashboard/limits.ts";
 import { userTokenOf } from "../dashboard/token.ts";
 import type { RunningManager } from "../manager.ts";
-import { type Machine, userAddresses } from "./addresses.ts";
-import { createApiService } from "./api-service.ts";
-import { inviteWith } from "./invite.ts";
-import { Sessions } from "./sessions.ts";
+import { type Machine, managersOf, userAddresses } from "./addresses.ts";
+import { createApiService, hashSecret } from "./api-service.ts";
+import { INVITATION_ADDRESSES_MAX, PORTS_WAIT_MS } from "./limits.ts";
+import { Sessions, type SessionSource } from "./sessions.ts";
 import { UserPorts, type WantedPort } from "./user-ports.ts";
+
+const POLL_MS = 25;
+
+/** Implements {@link UsersPort.invite}. */
+function inviteWith(manager: SessionSource, clock: Clock): UsersPort["invite"] {
+  return async (store) => {
+    const secret = createJoinSecret();
+    const user = await store(hashSecret(secret));
+    const view = (): View => manager.store.view();
+    // The ports open with the first user.
+    const isReady = (): boolean => view().index >= user.version && haveAllReported(view());
+    for (let waitedMs = 0; waitedMs < PORTS_WAIT_MS && !isReady(); waitedMs += POLL_MS)
+      await sleep(clock, POLL_MS);
+    const authority = clusterOf(view())?.keys?.userAuthority;
+    if (authority === undefined) {
+      throw new Error(
+        `user ${user.name} was stored, but this manager lags behind. Run: swarm-node user invite ${user.name}`,
+      );
+    }
+    const addresses = userAddresses(view()).slice(0, INVITATION_ADDRESSES_MAX);
+    const fingerprint = authorityFingerprint(authority.certificate);
+    return { user, addresses, text: formatInvitation({ addresses, fingerprint, secret }) };
+  };
+}
+
+function haveAllReported(view: View): boolean {
+  return managersOf(view).every(
+    ({ status, description }) => status.state !== "ready" || description?.userPorts !== undefined,
+  );
+}
 
 export interface UserAccessOptions {
   readonly context: NodeContext;

@@ -1,19 +1,79 @@
 import type { LoadJson } from "@waggle/engine-api";
 import type { Member, MemberEvent, MemberState } from "@waggle/gossip-swim";
 import { createSwimDriver, type SwimDriver } from "@waggle/gossip-swim/driver";
-import type { GossipPort, Suspicion } from "@waggle/swarm-manager";
+import type { GossipPort, Silence, Suspicion } from "@waggle/swarm-manager";
 import type { Address } from "@waggle/transport";
+import { type Clock, sleep } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { Platform } from "../../base/platform.ts";
 import { type Family, Registry } from "../../base/registry.ts";
-import { PROTOCOLS } from "../network/protocols.ts";
 import type { NodeNetwork } from "../network/node-network.ts";
+import { PROTOCOLS } from "../network/protocols.ts";
 import { firstAddress, followName } from "./advertised-address.ts";
-import { keepJoined } from "./keep-joined.ts";
 import { LoadExchange } from "./load-exchange.ts";
-import { createSilenceMeter } from "./silence-meter.ts";
 import { recordSuspicions } from "./suspicion-log.ts";
+
+/** As `Silence.endedAgoMs` defines it. */
+const SILENCE_MS = 2_000;
+
+/** Implements `GossipPort.silence`. */
+interface SilenceMeter {
+  /** Call it for each packet of gossip that arrives. */
+  readonly heard: () => void;
+  readonly silence: () => Silence;
+}
+
+/** `now` returns monotonic milliseconds that include the time while the machine is suspended. */
+function createSilenceMeter(now: () => number): SilenceMeter {
+  let heardAtMs = now();
+  let endedAtMs = -Infinity;
+  return {
+    heard: () => {
+      const nowMs = now();
+      if (nowMs - heardAtMs >= SILENCE_MS) endedAtMs = nowMs;
+      heardAtMs = nowMs;
+    },
+    silence: () => ({ currentMs: now() - heardAtMs, endedAgoMs: now() - endedAtMs }),
+  };
+}
+
+/** How often this node checks whether it has lost contact to all others. */
+const REJOIN_INTERVAL_MS = 2_000;
+
+interface KeepJoinedOptions {
+  readonly logger: Pick<Logger, "debug">;
+  readonly clock: Pick<Clock, "setTimer">;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Joins the seeds again whenever no other node is alive: after a start of this node or the others, or a network
+ * partition. Ends when `signal` is aborted.
+ */
+async function keepJoined(
+  driver: SwimDriver,
+  seeds: () => readonly Address[],
+  { logger, clock, signal }: KeepJoinedOptions,
+): Promise<void> {
+  let companion: string | undefined;
+  const isAlone = (): boolean => {
+    // Saves a pass through all members.
+    if (companion !== undefined && driver.member(companion)?.state === "alive") return false;
+    const members = driver.members();
+    companion = members.find(({ name, state }) => name !== driver.name && state === "alive")?.name;
+    return companion === undefined;
+  };
+  while (!signal.aborted) {
+    try {
+      const known = isAlone() ? seeds() : [];
+      if (known.length > 0) await driver.join(known, { signal });
+    } catch (error) {
+      logger.debug("gossip: no other node reached yet", { error: messageOf(error) });
+    }
+    await sleep(clock, REJOIN_INTERVAL_MS, { signal }).catch(() => undefined);
+  }
+}
 
 /**
  * Settings of the swarm's gossip. It detects failures faster than the default: the swarm replaces a node's tasks only

@@ -1,8 +1,10 @@
 import { createCertificateRequest } from "@waggle/swarm-identity";
+import { isTransportError } from "@waggle/transport";
 import { type Clock, sleep } from "../../base/clock.ts";
-import { messageOf, NodeError } from "../../base/errors.ts";
+import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { Credentials } from "../../base/identity/identity.ts";
+import type { Logger } from "../../base/logger.ts";
 import type { Platform, Random } from "../../base/platform.ts";
 import { askAnyManager } from "../../peer/rpc/ask-managers.ts";
 import {
@@ -12,9 +14,7 @@ import {
   RENEWAL_SPREAD_MS_PER_NODE,
   WRONG_CLOCK_RENEWAL_MS_MAX,
 } from "../limits.ts";
-import type { Logger } from "../../base/logger.ts";
 import type { AuthorityClient } from "./calls.ts";
-import { explainRefusal } from "./explain-refusal.ts";
 import {
   contentOf,
   describeClocks,
@@ -23,6 +23,32 @@ import {
   ownPeer,
   renewalReason,
 } from "./own-certificate.ts";
+
+const JOIN_AGAIN = "Run `docker swarm leave --force` on this node, then join again.";
+
+/** Tells users why this node gets no certificate, and what to do. Empty if another attempt may succeed. */
+function explainRefusal(error: unknown): string {
+  if (codeOf(error) === "not-found") {
+    return `The managers refuse this node: it was removed from the swarm. ${JOIN_AGAIN}`;
+  }
+  if (codeOf(error) === "failed-precondition") {
+    return `The managers refuse this node: ${messageOf(error)}. ${JOIN_AGAIN}`;
+  }
+  if (codeOf(error) === "wrong-clock")
+    return `This node cannot renew its certificate, because ${messageOf(error)}.`;
+  if (!isTransportError(error)) return "";
+  if (error.reason === "untrusted") {
+    return (
+      "This node and its managers have different root certificates. While it was down, the root was replaced as compromised," +
+      ` or more than three times, or the managers created another swarm. ${JOIN_AGAIN}`
+    );
+  }
+  if (error.reason !== "expired") return "";
+  return (
+    `The clock of this machine seems to be wrong: ${error.message}. Correct it, for example with` +
+    " `timedatectl set-ntp true`. The node then reconnects."
+  );
+}
 
 export interface KeeperOptions {
   readonly identity: IdentityStore;

@@ -1,6 +1,6 @@
 import type { Member } from "@waggle/host-network";
 import { describe, expect, it } from "vitest";
-import { isEmpty, mergeChanges } from "../../../src/task-networks/overlay/merge-changes.ts";
+import { isEmpty, mergeChanges } from "../../../src/task-networks/overlay/change-queue.ts";
 
 function member(id: string, address = "10.0.0.2"): Member {
   return { id, host: undefined, addresses: [{ networkId: "n", address }], names: [], ready: true };

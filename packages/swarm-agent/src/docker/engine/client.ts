@@ -3,19 +3,47 @@ import { availableParallelism } from "node:os";
 import type { AgentClock } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
+import { orTimeout } from "../../internal/or-timeout.ts";
 import { textOf } from "../../internal/text.ts";
 import {
   API_MINOR_MAX,
   API_MINOR_MIN,
   CALL_TIMEOUT_MS,
   ENGINE_SILENCE_MS,
+  SLOW_START_MS,
   STARTS_AT_ONCE_PER_CORE,
 } from "../limits.ts";
 import { createConnection, readBody } from "./connection.ts";
 import type { Connection, Method, SendOptions } from "./connection.ts";
 import { EngineError } from "./errors.ts";
 import { textAt } from "./json.ts";
-import { StartQueue } from "./start-queue.ts";
+
+/**
+ * Limits how many containers start at the same time. Their network setup spins on one lock of the kernel, so more starts
+ * at once take longer in total. A slow start, such as one that waits for a volume, no longer counts.
+ */
+export class StartQueue {
+  readonly #clock: AgentClock;
+  readonly #waiting: (() => void)[] = [];
+  #free: number;
+
+  constructor(clock: AgentClock, startsMax: number) {
+    this.#clock = clock;
+    this.#free = startsMax;
+  }
+
+  /** Calls `start` in the order of the requests, and settles like it. */
+  async run<T>(start: () => Promise<T>): Promise<T> {
+    if (this.#free > 0) this.#free -= 1;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    const started = start();
+    await orTimeout(this.#clock, SLOW_START_MS, started).catch(() => undefined);
+    const next = this.#waiting.shift();
+    if (next === undefined) this.#free += 1;
+    else next();
+    return started;
+  }
+}
 
 export interface CallOptions extends Omit<SendOptions, "signal" | "inTurn"> {
   /** Objects are sent as JSON. `undefined` values are omitted. */

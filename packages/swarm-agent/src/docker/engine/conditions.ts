@@ -1,11 +1,28 @@
+import { access, constants } from "node:fs/promises";
 import type { NodeCondition } from "@waggle/swarm-state";
+import { diskProblemOf } from "../../internal/disk-problem.ts";
 import { repeat } from "../../internal/repeat.ts";
-import { textOf } from "../../internal/text.ts";
+import { isAccessible } from "../../internal/system.ts";
+import { systemCodeOf, textOf } from "../../internal/text.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../../limits.ts";
 import { LIST_INTERVAL_MS } from "../limits.ts";
 import { findClosedNetworks } from "../networks/engine-firewall.ts";
 import type { ExecutorParts } from "../parts.ts";
-import { rootProblemOf } from "./root-disk.ts";
+
+/**
+ * Says what is wrong with the disk of the Engine's root folder. It writes nothing there. `undefined` also if this process
+ * cannot see the folder.
+ */
+async function rootProblemOf(root: string, hadProblem: boolean): Promise<string | undefined> {
+  const tryWrite = (): Promise<void> =>
+    access(root, constants.W_OK).catch((error: unknown) => {
+      // Only root may write there, but others may ask for the free space.
+      if (systemCodeOf(error) !== "EACCES") throw error;
+    });
+  const isVisible = await isAccessible(root);
+  const problem = isVisible ? await diskProblemOf(root, tryWrite, hadProblem) : undefined;
+  return problem && `the disk of the Docker Engine (${root}) ${problem}`;
+}
 
 type Parts = Pick<
   ExecutorParts,

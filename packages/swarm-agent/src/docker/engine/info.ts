@@ -1,4 +1,6 @@
 import {
+  type EnginePlugin,
+  type GenericResource,
   HOST_ACCESS_FEATURE,
   TEMPLATES_FEATURE,
   VOLUME_FILES_FEATURE,
@@ -6,9 +8,61 @@ import {
 } from "@waggle/swarm-state";
 import type { ExecutorDescription } from "../../executor.ts";
 import type { EngineClient } from "./client.ts";
-import { readGenericResources } from "./generic-resources.ts";
-import { at, listAt, textAt } from "./json.ts";
-import { readPlugins } from "./plugins.ts";
+import { isEngineAway } from "./errors.ts";
+import { at, listAt, numberAt, textAt } from "./json.ts";
+
+const TYPES = ["Volume", "Network", "Log"] as const;
+
+/**
+ * The drivers of an Engine, in a fixed order. Its answer to `/info` lacks volume and log plugins of `docker plugin install`.
+ * @throws EngineError if the Engine is away.
+ */
+async function readPlugins(
+  engine: EngineClient,
+  info: unknown,
+  signal: AbortSignal,
+): Promise<readonly EnginePlugin[]> {
+  // Podman and some proxies refuse this route.
+  const installed = await engine.call("GET", "/plugins", { signal }).catch((error: unknown) => {
+    if (isEngineAway(error)) throw error;
+  });
+  const enabled = listAt(installed).filter((plugin) => at(plugin, "Enabled") === true);
+  return TYPES.flatMap((type) => {
+    const prefix = `docker.${type.toLowerCase()}driver/`;
+    const isOfType = (plugin: unknown): boolean =>
+      listAt(plugin, "Config", "Interface", "Types").some((each) =>
+        String(each).startsWith(prefix),
+      );
+    const names = new Set([
+      ...listAt(info, "Plugins", type).map(String),
+      ...enabled.filter(isOfType).map((plugin) => textAt(plugin, "Name")),
+    ]);
+    return [...names].sort().map((name) => ({ type, name }));
+  });
+}
+
+/**
+ * Reads the generic resources of an Engine's `/info`, which lists each named unit on its own. `undefined` if there are
+ * none.
+ */
+export function readGenericResources(info: unknown): readonly GenericResource[] | undefined {
+  const byKind = new Map<string, GenericResource>();
+  for (const item of listAt(info, "GenericResources")) {
+    const isNamed = at(item, "NamedResourceSpec") !== undefined;
+    const spec = at(item, isNamed ? "NamedResourceSpec" : "DiscreteResourceSpec");
+    const kind = textAt(spec, "Kind");
+    if (kind === "") continue;
+    const { names = [] } = byKind.get(kind) ?? {};
+    const all = [...names, textAt(spec, "Value")];
+    byKind.set(
+      kind,
+      isNamed
+        ? { kind, count: all.length, names: all }
+        : { kind, count: Math.max(0, numberAt(spec, "Value")) },
+    );
+  }
+  return byKind.size === 0 ? undefined : [...byKind.values()];
+}
 
 /** Properties of the Engine. */
 export interface EngineInfo {

@@ -1,13 +1,37 @@
-import type { AgentTimer } from "../../clock.ts";
+import { type AgentClock, type AgentTimer, monotonicMs } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import { forwardAbort } from "../../internal/forward-abort.ts";
 import type { EngineContext } from "../engine/client.ts";
 import { EngineError } from "../engine/errors.ts";
 import { jsonLines } from "../engine/json-lines.ts";
-import { at, textAt } from "../engine/json.ts";
-import { PULL_SILENCE_MS } from "../limits.ts";
+import { at, numberAt, textAt } from "../engine/json.ts";
+import { PULL_PROGRESS_INTERVAL_MS, PULL_SILENCE_MS } from "../limits.ts";
 import type { ImageName } from "./image-name.ts";
-import { createReporter } from "./pull-progress.ts";
+
+const MEGABYTE = 1_000_000;
+
+/** Sums up the progress of all layers from the lines of a pull, and reports it every few seconds. */
+function createReporter(
+  clock: AgentClock,
+  report: (text: string) => void,
+): (line: unknown) => void {
+  const layers = new Map<string, { done: number; total: number }>();
+  const megabytes = (part: "done" | "total"): number =>
+    Math.ceil([...layers.values()].reduce((sum, layer) => sum + layer[part], 0) / MEGABYTE);
+  let reportedAtMs = -Infinity;
+  return (line) => {
+    const [id, status] = [textAt(line, "id"), textAt(line, "status")];
+    const known = layers.get(id);
+    if (status === "Downloading") {
+      const detail = at(line, "progressDetail");
+      layers.set(id, { done: numberAt(detail, "current"), total: numberAt(detail, "total") });
+    } else if (known !== undefined) layers.set(id, { ...known, done: known.total });
+    if (monotonicMs(clock) - reportedAtMs < PULL_PROGRESS_INTERVAL_MS) return;
+    reportedAtMs = monotonicMs(clock);
+    const total = megabytes("total");
+    report(total === 0 ? "" : `: ${megabytes("done")} of ${total} MB`);
+  };
+}
 
 export interface PullOptions extends EngineContext {
   readonly name: ImageName;

@@ -2,6 +2,7 @@ import { fstatSync, ftruncateSync } from "node:fs";
 import { open, readFile, rename, stat, truncate, writeFile } from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
+import { integer, record } from "@waggle/swarm-state/schema";
 import type { AgentClock } from "../../clock.ts";
 import type { LogLine } from "../../executor.ts";
 import { ignoreMissing } from "../../internal/system.ts";
@@ -15,9 +16,29 @@ import {
   RAW_BYTES_MAX,
   RAW_TRUNCATE_BYTES,
 } from "../limits.ts";
-import { type CollectorState, parseCollectorState } from "./collector-state.ts";
 import { encodeLogRecord } from "./record.ts";
 import { splitLines, type SplitLines } from "./split-lines.ts";
+
+/** The position in the raw output, and the size of the log at that position. */
+interface CollectorState {
+  readonly offsets: { readonly stdout: number; readonly stderr: number };
+  readonly logBytes: number;
+}
+
+const size = integer(0);
+const schema = record<CollectorState>({
+  offsets: record({ stdout: size, stderr: size }),
+  logBytes: size,
+});
+
+/** Parses a saved state. If it is malformed, returns the initial one. */
+function parseCollectorState(text: string): CollectorState {
+  try {
+    return schema.read(JSON.parse(text), "");
+  } catch {
+    return { offsets: { stdout: 0, stderr: 0 }, logBytes: 0 };
+  }
+}
 
 export interface CollectorOptions {
   /** Folder of `current.jsonl`, `previous.jsonl` and `state.json`. It must exist. */

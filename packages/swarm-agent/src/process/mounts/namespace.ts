@@ -1,19 +1,51 @@
 import { type FileHandle, mkdir, open, readFile, realpath, stat } from "node:fs/promises";
+import { isIP } from "node:net";
 import { join, resolve } from "node:path";
-import type { Mount } from "@waggle/swarm-state";
+import type { ContainerSpec, Mount } from "@waggle/swarm-state";
 import { isExecutorError } from "../../errors.ts";
 import type { StepOptions } from "../../executor.ts";
 import { SECRETS_FOLDER, referencedFiles } from "../../files/file-references.ts";
 import { readContent } from "../../files/read-content.ts";
 import { type Owner, writeOwned } from "../../files/write-owned.ts";
-import { expanderOf } from "../../internal/templates.ts";
+import { unsupported } from "../../internal/failures.ts";
 import { RESOLVER_FILE, readResolverOfNode } from "../../internal/resolver-file.ts";
+import { expanderOf } from "../../internal/templates.ts";
 import { textOf } from "../../internal/text.ts";
 import { startFailed } from "../command.ts";
 import { openShell } from "../shell.ts";
 import { type BindMount, MountTree } from "./mount-tree.ts";
-import { hostsFile, resolverWithSettings } from "./name-files.ts";
 import type { ProcessMountsOptions } from "./process-mounts.ts";
+
+/** The task's `/etc/hosts`. Its own lines come first, so that they win. @throws ExecutorError `spec-unsupported`. */
+function hostsFile(lines: readonly string[], ofNode: string): string {
+  const own = lines.map((line) => {
+    const words = line.trim().split(/\s+/);
+    if (isIP(words[0] ?? "") !== 0 && words.length > 1) return `${words.join(" ")}\n`;
+    throw unsupported(`invalid host "${line}": a process needs an IP address and a name`);
+  });
+  return own.join("") + ofNode;
+}
+
+/** The `resolv.conf` of a task without networks. As in Docker, the settings of the spec replace those of the node. */
+function resolverWithSettings(
+  ofNode: string,
+  { servers = [], search = [], options = [] }: NonNullable<ContainerSpec["dns"]>,
+): string {
+  const replaced = [
+    ...(servers.length > 0 ? ["nameserver"] : []),
+    ...(search.length > 0 ? ["search", "domain"] : []),
+    ...(options.length > 0 ? ["options"] : []),
+  ];
+  const kept = ofNode
+    .split("\n")
+    .filter((line) => line !== "" && !replaced.includes(line.split(/\s/, 1)[0] ?? ""));
+  const added = [
+    ...servers.map((server) => `nameserver ${server}`),
+    ...(search.length > 0 ? [`search ${search.join(" ")}`] : []),
+    ...(options.length > 0 ? [`options ${options.join(" ")}`] : []),
+  ];
+  return [...kept, ...added].map((line) => `${line}\n`).join("");
+}
 
 /** The task sees later mounts of the node, but the node does not see those of the task. */
 const NEW_NAMESPACE = ["unshare", "--mount", "--propagation", "slave", "--"];

@@ -3,7 +3,7 @@ import { CHOSEN_SIGTERM, defaultTaskSpec } from "@waggle/swarm-state";
 import type { ContainerSpec, Task } from "@waggle/swarm-state";
 import { createBodyOf } from "../../../src/docker/container/create-body.ts";
 import type { ContainerPlan } from "../../../src/docker/container/host-config.ts";
-import { checkEngineVersion } from "../../../src/docker/container/required-version.ts";
+import { checkEngineVersion } from "../../../src/docker/container/prepare.ts";
 import { front } from "../../support/docker.ts";
 import { id, testTask } from "../../support/tasks.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { StartQueue } from "../../../src/docker/engine/start-queue.ts";
+import { StartQueue } from "../../../src/docker/engine/client.ts";
 import { SLOW_START_MS } from "../../../src/docker/limits.ts";
 import { withResolvers } from "../../../src/internal/with-resolvers.ts";
 import { createManualClock, settle } from "../../support/clock.ts";

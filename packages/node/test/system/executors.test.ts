@@ -2,7 +2,7 @@ import type { Executor } from "@waggle/swarm-agent";
 import { expect, test } from "vitest";
 import { engineSocketOf } from "../../src/base/setup.ts";
 import { awaitEngine } from "../../src/system/find-engine.ts";
-import { lateExecutor } from "../../src/system/late-executor.ts";
+import { lateExecutor } from "../../src/system/executors.ts";
 
 test("an Engine that starts after the node gets an executor, unless the agent has stopped", async () => {
   const lateEngine = awaitEngine(() => Promise.resolve("/late.sock"), new AbortController().signal);

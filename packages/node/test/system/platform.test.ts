@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { isMachineStopping } from "../../src/system/machine-state.ts";
+import { isMachineStopping } from "../../src/system/platform.ts";
 
 test("the machine stops only if the node is a unit of systemd, and systemd is stopping", async () => {
   const PATH = await mkdtemp(join(tmpdir(), "waggle-systemctl-"));

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { LATENCY_POINTS, LATENCY_STEP_MS } from "../../../src/manager/limits.ts";
-import { LatencySeries, seriesStartMs } from "../../../src/manager/monitoring/latency-series.ts";
+import { LatencySeries, seriesStartMs } from "../../../src/manager/monitoring/raft-recorder.ts";
 
 const START = 1_000 * LATENCY_STEP_MS;
 const HOUR = LATENCY_POINTS * LATENCY_STEP_MS;

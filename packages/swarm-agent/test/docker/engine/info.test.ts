@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readGenericResources } from "../../../src/docker/engine/generic-resources.ts";
+import { readGenericResources } from "../../../src/docker/engine/info.ts";
 
 test("an Engine's generic resources are read by kind; anything else is left out", () => {
   const info = {
