@@ -1,4 +1,4 @@
-/** A bug in this package, never caused by input. Do not catch it and continue. */
+/** A bug in Waggle, never caused by input. Do not catch it and continue. */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";
 }

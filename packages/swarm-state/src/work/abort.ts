@@ -32,10 +32,14 @@ export function forwardAbort(
   signal: AbortSignal | undefined,
   controller: AbortController,
 ): () => void {
-  const abort = (): void => controller.abort(signal?.reason);
-  if (signal?.aborted === true) abort();
-  else signal?.addEventListener("abort", abort, { once: true });
-  return () => signal?.removeEventListener("abort", abort);
+  return onAbort(signal, () => controller.abort(signal?.reason));
+}
+
+/** Calls `call` when `signal` is aborted, or at once if it already is. Returns a function that removes the listener. */
+export function onAbort(signal: AbortSignal | undefined, call: () => void): () => void {
+  if (signal?.aborted === true) call();
+  else signal?.addEventListener("abort", call, { once: true });
+  return () => signal?.removeEventListener("abort", call);
 }
 
 /** Runs `work` with a signal that is aborted after `delayMs`, or together with `parent`. */

@@ -1,0 +1,52 @@
+import { onAbort, startTimer, type Timers } from "./abort.ts";
+
+export interface PromiseWithResolvers<T> {
+  readonly promise: Promise<T>;
+  readonly resolve: (value: T | PromiseLike<T>) => void;
+  readonly reject: (reason?: unknown) => void;
+}
+
+/** `Promise.withResolvers` of ES2024, which Node 20 lacks. */
+export function withResolvers<T>(): PromiseWithResolvers<T> {
+  let resolve!: PromiseWithResolvers<T>["resolve"];
+  let reject!: PromiseWithResolvers<T>["reject"];
+  const promise = new Promise<T>((onResolve, onReject) => {
+    resolve = onResolve;
+    reject = onReject;
+  });
+  return { promise, resolve, reject };
+}
+
+/** Settles like `work`, but rejects as soon as `signal` is aborted. The work then continues. */
+export async function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  const aborted = withResolvers<never>();
+  const release = onAbort(signal, () => aborted.reject(signal.reason));
+  try {
+    // A signal that is already aborted wins against finished work.
+    return await Promise.race(signal.aborted ? [aborted.promise, work] : [work, aborted.promise]);
+  } finally {
+    release();
+  }
+}
+
+/** Settles like `work`, or resolves to `"timeout"` after `timeoutMs`. The work then continues. */
+export function orTimeout<T>(
+  timers: Timers,
+  timeoutMs: number,
+  work: Promise<T>,
+): Promise<T | "timeout"> {
+  return new Promise((resolve, reject) => {
+    const cancel = startTimer(timers, timeoutMs, () => resolve("timeout"));
+    void work.then(resolve, reject).finally(cancel);
+  });
+}
+
+/** Returns a function that starts each `work` after all earlier ones have ended, also if they failed. */
+export function oneAtATime(): <T>(work: () => Promise<T>) => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work) => {
+    const done = last.then(work);
+    last = done.catch(() => undefined);
+    return done;
+  };
+}
