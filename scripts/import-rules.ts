@@ -63,7 +63,6 @@ export const notSimulated: readonly string[] = [
   "protocols/doctor/try-connect.ts",
   // Scrapes of metrics.
   "task-networks/network-metrics.ts",
-  "task-networks/relay-metrics.ts",
 ];
 
 export const USE_PLATFORM =

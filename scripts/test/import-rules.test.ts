@@ -58,7 +58,7 @@ const CASES = [
   ["node/src/system", value("node:os", "hostname"), "no rule"],
   ["node/src/manager/dashboard/live-stream.ts", using("Date.now()"), "no rule"],
   ["node/src/protocols/doctor/serve-probes.ts", value("node:fs", "openSync"), "no rule"],
-  ["node/src/task-networks/relay-metrics.ts", value("../manager/manager.ts"), LAYERS],
+  ["node/src/task-networks/network-metrics.ts", value("../manager/manager.ts"), LAYERS],
   ["raft/src", 'export * from "./node.ts";', SYNTAX],
   ["raft/src", "export default 1;", SYNTAX],
   ["raft/test", "export let x: any;", "@typescript-eslint/no-explicit-any"],

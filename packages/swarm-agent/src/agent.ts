@@ -11,6 +11,7 @@ import type {
   TaskUsage,
   VolumeAccess,
 } from "@waggle/swarm-state";
+import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { Agent, AgentStopOptions } from "./agent-interface.ts";
 import { Contact } from "./alone/contact.ts";
 import { type AgentClock, createSystemClock } from "./clock.ts";
@@ -26,11 +27,9 @@ import type {
   LogOptions,
   StepOptions,
 } from "./executor.ts";
-import { delay } from "./internal/delay.ts";
-import { orTimeout } from "./internal/or-timeout.ts";
-import { repeat } from "./internal/repeat.ts";
 import { readBootId } from "./internal/system.ts";
 import { textOf } from "./internal/text.ts";
+import { repeat } from "./internal/waits.ts";
 import {
   DISCARD_MS_MAX,
   LEFTOVERS_INTERVAL_MS,
@@ -255,7 +254,7 @@ class NodeAgent implements Agent {
     this.#isRestarting = true;
     this.refreshDescription();
     this.retrySession();
-    await delay(this.#clock, RESTART_ANNOUNCEMENT_MS_MAX, recorded.signal);
+    await sleep(this.#clock, RESTART_ANNOUNCEMENT_MS_MAX, recorded.signal);
     unsubscribe();
     if (!recorded.signal.aborted)
       this.#logger.warn(
@@ -301,18 +300,18 @@ class NodeAgent implements Agent {
     return (await this.#meter?.usageOf(taskIds)) ?? [];
   }
 
-  async volumeAccess(options: StepOptions): Promise<VolumeAccess> {
-    for (const executor of this.#options.executors) {
-      const volumes = await executor.volumes?.(options);
-      if (volumes !== undefined) return volumes;
-    }
-    throw new TaskAccessError("unavailable", "it has no Docker Engine");
+  volumeAccess(options: StepOptions): Promise<VolumeAccess> {
+    return this.#ofEngine((executor) => executor.volumes?.(options));
   }
 
-  async dataAccess(options: StepOptions): Promise<DataAccess> {
+  dataAccess(options: StepOptions): Promise<DataAccess> {
+    return this.#ofEngine((executor) => executor.data?.(options));
+  }
+
+  async #ofEngine<T>(ask: (executor: Executor) => Promise<T | undefined> | undefined): Promise<T> {
     for (const executor of this.#options.executors) {
-      const data = await executor.data?.(options);
-      if (data !== undefined) return data;
+      const access = await ask(executor);
+      if (access !== undefined) return access;
     }
     throw new TaskAccessError("unavailable", "it has no Docker Engine");
   }

@@ -1,6 +1,6 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import type { Executor, ExecutorDescription } from "../src/index.ts";
-import { withResolvers } from "../src/internal/with-resolvers.ts";
 import { setup, untilState } from "./support/agent.ts";
 import { settle } from "./support/clock.ts";
 import { createScriptedController } from "./support/controllers.ts";

@@ -17,26 +17,9 @@ export interface TimerOptions {
   readonly ref?: boolean;
 }
 
-/** Rejects with the reason of `signal` if that ends it early. */
-export function sleep(
-  clock: Pick<Clock, "setTimer">,
-  delayMs: number,
-  options: TimerOptions & { readonly signal?: AbortSignal } = {},
-): Promise<undefined> {
-  const { signal } = options;
-  return new Promise((resolve, reject) => {
-    signal?.throwIfAborted();
-    const onAbort = (): void => {
-      cancel();
-      reject(signal?.reason as Error);
-    };
-    const onTime = (): void => {
-      signal?.removeEventListener("abort", onAbort);
-      resolve(undefined);
-    };
-    const cancel = clock.setTimer(delayMs, onTime, options);
-    signal?.addEventListener("abort", onAbort, { once: true });
-  });
+/** The timers of a clock, which do not keep the process alive. */
+export function inBackground(clock: Pick<Clock, "setTimer">): Pick<Clock, "setTimer"> {
+  return { setTimer: (delayMs, call) => clock.setTimer(delayMs, call, { ref: false }) };
 }
 
 /** Resolves when the event loop has had a turn for other work. */

@@ -1,7 +1,7 @@
 /**
  * Aborts `controller` when `signal` is aborted, with the same reason. Returns a function that removes the listener.
  *
- * Used instead of `AbortSignal.any`, which leaks memory in each call on Node 20.
+ * The node itself uses the function of `@waggle/swarm-state/internal`. This one is for commands that load no other package.
  */
 export function forwardAbort(
   signal: AbortSignal | undefined,

@@ -1,5 +1,5 @@
 import type { ControlApi } from "@waggle/swarm-manager";
-import { sleep } from "../base/clock.ts";
+import { sleep } from "@waggle/swarm-state/internal";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { STEP_DOWN_TIMEOUT_MS } from "./limits.ts";
 import type { RunningManager } from "../manager/manager.ts";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { createRaftId } from "@waggle/swarm-identity";
 import type { EndReason } from "@waggle/swarm-manager";
 import { STATE_VERSION } from "@waggle/swarm-state";
-import { sleep } from "../base/clock.ts";
+import { sleep } from "@waggle/swarm-state/internal";
 import type { Platform } from "../base/platform.ts";
 import { askAnyManager } from "../peer/rpc/ask-managers.ts";
 import type { AuthorityAnswer, AuthorityClient } from "../protocols/certificates/calls.ts";
@@ -191,7 +191,7 @@ export class ManagerRole {
       } catch (error) {
         // Only the code: the advice of a manager without a leader is wrong for this node.
         context.logger.debug("cannot rejoin the Raft group yet", { code: codeOf(error) });
-        await sleep(context.platform.clock, ROLE_RETRY_MS, { signal }).catch(() => undefined);
+        await sleep(context.platform.clock, ROLE_RETRY_MS, signal);
       }
     }
   }

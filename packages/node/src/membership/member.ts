@@ -5,6 +5,7 @@ import {
   IDENTITY_IN_USE,
   type ManagerPeer,
 } from "@waggle/swarm-state";
+import { orTimeout } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { createArtifactSource } from "../protocols/blobs/fetch.ts";
@@ -29,7 +30,6 @@ import { agentMetrics } from "../worker/agent-metrics.ts";
 import type { Family } from "../base/registry.ts";
 import { relayMetrics } from "../task-networks/relay-metrics.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
-import { withResolvers } from "../base/with-resolvers.ts";
 import { secretsOnDisk, startAgent } from "../worker/worker.ts";
 import type { NodeContext } from "../base/context.ts";
 import { leaveGossip } from "./leave-gossip.ts";
@@ -220,7 +220,7 @@ export class Member {
   /** The metrics of all parts that run now. */
   async metrics(): Promise<readonly Family[]> {
     const { relay, networks } = this.#traffic ?? {};
-    const ofRelay = relay === undefined ? [] : await relayMetrics(relay.relay);
+    const ofRelay = relay === undefined ? [] : await relayMetrics(relay.relay, this.network.clock);
     return [this.#gossip, this.manager?.monitor, this.manager?.artifacts, networks]
       .flatMap((part) => part?.metrics ?? [])
       .concat(this.#agentMetrics, ofRelay);
@@ -347,14 +347,11 @@ export class Member {
 
   /** The first manager creates the swarm's objects and its authority, and then its own certificate. */
   async #untilCertified(): Promise<void> {
-    const { promise, resolve, reject } = withResolvers<undefined>();
-    const giveUp = (): void =>
-      reject(new NodeError("timeout", "the new swarm was not ready in time"));
-    const cancel = this.network.clock.setTimer(JOIN_TIMEOUT_MS, giveUp);
-    this.#identity.subscribe(({ credentials }) => {
-      if (credentials !== undefined) resolve(undefined);
-    });
-    await promise.finally(cancel);
+    const certified = new Promise<void>((resolve) =>
+      this.#identity.subscribe(({ credentials }) => credentials && resolve()),
+    );
+    if ((await orTimeout(this.network.clock, JOIN_TIMEOUT_MS, certified)) === "timeout")
+      throw new NodeError("timeout", "the new swarm was not ready in time");
   }
 
   #ownManager(): AuthorityClient[] {

@@ -1,3 +1,4 @@
+import { oneAtATime } from "@waggle/swarm-state/internal";
 import { NodeError } from "../base/errors.ts";
 import type { LockedIdentity } from "../base/identity/identity-file.ts";
 import type { Member } from "./member.ts";
@@ -29,12 +30,7 @@ export interface NodeState {
 
 export function createNodeState(): NodeState {
   let isChanging = false;
-  let last: Promise<unknown> = Promise.resolve();
-  const inTurn = <T>(change: () => Promise<T>): Promise<T> => {
-    const turn = last.then(change);
-    last = turn.catch(() => undefined);
-    return turn;
-  };
+  const inTurn = oneAtATime();
   return {
     member: undefined,
     locked: undefined,

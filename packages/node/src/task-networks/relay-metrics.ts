@@ -1,16 +1,17 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { LATENCY_BOUNDS_MS, type Relay, type RouteStats } from "@waggle/relay";
+import { orTimeout } from "@waggle/swarm-state/internal";
+import type { Clock } from "../base/clock.ts";
 import { METRICS_ANSWER_MS } from "./limits.ts";
 import { counter, type Family, gauge, type Sample } from "../base/registry.ts";
 import { routeOfId } from "./relay/sites.ts";
 
 /** Asks the relay's processes for their numbers. While there are none, counters have no value: 0 would look like a reset. */
-export async function relayMetrics(relay: Pick<Relay, "stats" | "problems">): Promise<Family[]> {
-  const answer = await Promise.race([
-    relay.stats(),
-    sleep(METRICS_ANSWER_MS, undefined, { ref: false }),
-  ]);
-  const stats = answer?.processes === 0 ? undefined : answer;
+export async function relayMetrics(
+  relay: Pick<Relay, "stats" | "problems">,
+  clock: Clock,
+): Promise<Family[]> {
+  const answer = await orTimeout(clock, METRICS_ANSWER_MS, relay.stats());
+  const stats = answer === "timeout" || answer.processes === 0 ? undefined : answer;
   return [
     gauge(
       "relay_processes",

@@ -3,7 +3,8 @@ import type { Vfs } from "@waggle/raft-storage/file";
 import { createFaultVfs, type FaultVfs, type FaultVfsOptions } from "@waggle/raft-storage/testing";
 import type { Random } from "@waggle/simkit";
 import type { RecordFiles } from "@waggle/swarm-agent";
-import { type Clock, sleep } from "../base/clock.ts";
+import { sleep } from "@waggle/swarm-state/internal";
+import type { Clock } from "../base/clock.ts";
 import type { Disk } from "../base/platform.ts";
 
 /** Smaller than on a real disk, because each new segment is filled with zeros. */

@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
 import type { Random } from "@waggle/simkit";
+import { sleep } from "@waggle/swarm-state/internal";
 import { type Address, type Connection, type Transport, TransportError } from "@waggle/transport";
 import { createMemoryNetwork, type MemoryNetwork } from "@waggle/transport/memory";
-import { sleep } from "../base/clock.ts";
 import { codeOf } from "../base/errors.ts";
 import { isLoopback, isUnspecified } from "../base/ip-address.ts";
 import type { NetworkPort } from "../base/platform.ts";
@@ -142,7 +142,7 @@ export class SimulatedNetwork {
           } catch (error) {
             if (codeOf(error) !== "unreachable") throw error;
           }
-          await sleep(process.clock, 1_000, options).catch(() => undefined);
+          await sleep(process.clock, 1_000, options?.signal);
         }
         throw new TransportError("timeout", `no answer from ${to.host}`, { address: to });
       },

@@ -18,6 +18,7 @@ import {
   VOLUMES_FEATURE,
   type Task,
 } from "@waggle/swarm-state";
+import { onAbort, sleep } from "@waggle/swarm-state/internal";
 import { messageOf } from "../base/errors.ts";
 import {
   drawFate,
@@ -316,16 +317,9 @@ export class SimulatedTasks {
   }
 
   /** Rejects when `signal` is aborted. */
-  #sleep(ms: number, signal?: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const cancel = this.#options.setTimer(ms, resolve);
-      const onAbort = (): void => {
-        cancel();
-        reject(new ExecutorError("temporary", "the step was cancelled"));
-      };
-      if (signal?.aborted === true) onAbort();
-      signal?.addEventListener("abort", onAbort, { once: true });
-    });
+  async #sleep(ms: number, signal?: AbortSignal): Promise<void> {
+    await sleep(this.#options, ms, signal);
+    if (signal?.aborted === true) throw new ExecutorError("temporary", "the step was cancelled");
   }
 }
 
@@ -345,13 +339,11 @@ function endOf(process: Process, signal: AbortSignal): Promise<NonNullable<Proce
       process.waiting.delete(look);
       resolve(process.end);
     };
-    const onAbort = (): void => {
-      process.waiting.delete(look);
-      reject(new ExecutorError("temporary", "the step was cancelled"));
-    };
     process.waiting.add(look);
     look();
-    if (signal.aborted) onAbort();
-    signal.addEventListener("abort", onAbort, { once: true });
+    onAbort(signal, () => {
+      process.waiting.delete(look);
+      reject(new ExecutorError("temporary", "the step was cancelled"));
+    });
   });
 }

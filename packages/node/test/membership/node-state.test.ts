@@ -1,6 +1,6 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { describe, expect, it } from "vitest";
 import { createNodeState } from "../../src/membership/node-state.ts";
-import { withResolvers } from "../../src/base/with-resolvers.ts";
 import { settle } from "../support/memory-pair.ts";
 
 describe("a node's state", () => {

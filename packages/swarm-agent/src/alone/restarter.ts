@@ -1,10 +1,10 @@
 import { hasEnded, type Task, type TaskStatus } from "@waggle/swarm-state";
+import { sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import type { Executor, FileContents, StepOptions } from "../executor.ts";
 import { referencedFiles } from "../files/file-references.ts";
 import { specOf } from "../files/read-content.ts";
-import { delay } from "../internal/delay.ts";
 import { textOf } from "../internal/text.ts";
 import { RESTART_DELAY_MS_MAX, RESTART_DELAY_MS_MIN, RESTART_RETRY_MS } from "../limits.ts";
 import type { TaskRunner } from "../worker/task-runner.ts";
@@ -65,12 +65,12 @@ export class Restarter {
   async #startWhenPossible(runner: TaskRunner, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const isDue = (): boolean => !signal.aborted && runner.isWanted();
-    await delay(clock, runner.isHeld() ? 0 : this.#delayMs(runner), signal);
+    await sleep(clock, runner.isHeld() ? 0 : this.#delayMs(runner), signal);
     while (isDue()) {
       const why = await this.#try(runner, signal).catch(textOf);
       if (why === undefined || !isDue()) return;
       runner.explain(why);
-      await delay(clock, RESTART_RETRY_MS, signal);
+      await sleep(clock, RESTART_RETRY_MS, signal);
     }
   }
 

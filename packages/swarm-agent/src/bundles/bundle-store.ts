@@ -7,9 +7,8 @@ import type { AgentClock } from "../clock.ts";
 import { ExecutorError, isExecutorError } from "../errors.ts";
 import type { StepOptions } from "../executor.ts";
 import { unsupported } from "../internal/failures.ts";
-import { forwardAbort } from "../internal/forward-abort.ts";
-import { repeat } from "../internal/repeat.ts";
 import { textOf } from "../internal/text.ts";
+import { repeat, withScope } from "../internal/waits.ts";
 import {
   BUNDLE_DISK_RESERVE_BYTES,
   BUNDLE_PROGRESS_INTERVAL_MS,
@@ -93,22 +92,17 @@ export class BundleStore {
   async provide(taskId: string, { signal, onProgress }: StepOptions): Promise<void> {
     for (const digest of this.#held.get(taskId) ?? []) {
       const name = `bundle ${digest.slice("sha256:".length).slice(0, 12)}`;
-      // Also ends the streams that a failure leaves unread.
-      const over = new AbortController();
-      const stopForwarding = forwardAbort(signal, over);
-      this.#report(over.signal, () => onProgress?.(`fetching ${name}`));
       try {
         if (!isDigest(digest)) throw unsupported("its digest is invalid");
-        await this.#cache.provide(digest, over.signal, (folder) =>
-          this.#assemble(digest, folder, over.signal),
-        );
+        // The scope also ends the streams that a failure leaves unread.
+        await withScope(signal, ({ signal }) => {
+          this.#report(signal, () => onProgress?.(`fetching ${name}`));
+          return this.#cache.provide(digest, signal, (to) => this.#assemble(digest, to, signal));
+        });
       } catch (cause) {
         signal.throwIfAborted();
         const code = isExecutorError(cause) ? cause.code : "temporary";
         throw new ExecutorError(code, `could not unpack ${name}: ${textOf(cause)}`, { cause });
-      } finally {
-        stopForwarding();
-        over.abort();
       }
     }
   }

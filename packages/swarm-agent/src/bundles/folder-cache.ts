@@ -1,8 +1,8 @@
 import { mkdir, readdir, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { uptime } from "node:os";
 import { join } from "node:path";
+import { orAborted } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
-import { orAborted } from "../internal/or-aborted.ts";
 import { ignoreMissing, isAccessible, runProgram } from "../internal/system.ts";
 import { BUNDLE_KEPT_MS, BUNDLE_SYNC_DELAY_MS } from "../limits.ts";
 

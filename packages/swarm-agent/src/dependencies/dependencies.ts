@@ -1,6 +1,6 @@
 import type { Assignments, Dependency } from "@waggle/swarm-state";
+import { sleep } from "@waggle/swarm-state/internal";
 import type { FileContents } from "../executor.ts";
-import { delay } from "../internal/delay.ts";
 import { RESTORE_AFTER_MS } from "../limits.ts";
 import { DependencyStore, type DependencyStoreOptions } from "./dependency-store.ts";
 import { FileContentStore } from "./file-contents.ts";
@@ -42,7 +42,7 @@ export class Dependencies {
   restore(place: "memory" | "disk"): Promise<void> {
     this.#restored = this.#restored.then(async () => {
       if (place === "memory")
-        await delay(this.#options.clock, RESTORE_AFTER_MS, this.#settled.signal);
+        await sleep(this.#options.clock, RESTORE_AFTER_MS, this.#settled.signal);
       const dependencies = this.#isSettled() ? undefined : await this.#store.load(place);
       if (dependencies === undefined || this.#isSettled()) return;
       this.#settled.abort();

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { type Assignments, type Dependency, dependencyKey } from "@waggle/swarm-state";
+import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
-import { orTimeout } from "../internal/or-timeout.ts";
 import {
   STORE_CLOSE_MS_MAX,
   STORE_ON_DISK_DELAY_MS,
@@ -106,8 +106,7 @@ export class DependencyStore {
     let count = 0;
     for (const item of dependencies) {
       items[groupOf(item.kind)].set(dependencyKey(item), item);
-      if (++count % STORE_ITEMS_PER_TURN === 0)
-        await new Promise<void>((resolve) => this.#options.clock.setTimer(0, resolve));
+      if (++count % STORE_ITEMS_PER_TURN === 0) await sleep(this.#options.clock, 0);
     }
     Object.assign(this.#items, items);
     this.#hasItems = true;

@@ -1,9 +1,8 @@
 import type { FileContent, Secret, Config } from "@waggle/swarm-state";
+import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { FileContents, StepOptions } from "../executor.ts";
-import { delay } from "../internal/delay.ts";
-import { forwardAbort } from "../internal/forward-abort.ts";
 import { FILE_CONTENT_WAIT_MS } from "../limits.ts";
 
 /** The secrets and configs of the node's tasks. */
@@ -45,7 +44,7 @@ export class FileContentStore implements FileContents {
     this.#waiting.set(key, waiting.add(arrived));
     const release = forwardAbort(signal, arrived);
     try {
-      await delay(this.#clock, FILE_CONTENT_WAIT_MS, arrived.signal);
+      await sleep(this.#clock, FILE_CONTENT_WAIT_MS, arrived.signal);
     } finally {
       release();
       waiting.delete(arrived);

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { Dependency } from "@waggle/swarm-state";
+import { sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
-import { delay } from "../internal/delay.ts";
 import { textOf } from "../internal/text.ts";
 import { STORE_RETRY_MS } from "../limits.ts";
 import type { RecordFiles } from "../worker/record-files.ts";
@@ -78,7 +78,7 @@ export class StoredCopy {
   async #keepWriting(): Promise<void> {
     const { clock, delayMs } = this.#options;
     while (this.#unwritten.size > 0) {
-      await delay(clock, this.#hasFailed ? STORE_RETRY_MS : delayMs, this.#closed.signal);
+      await sleep(clock, this.#hasFailed ? STORE_RETRY_MS : delayMs, this.#closed.signal);
       try {
         await this.#write();
         this.#hasFailed = false;

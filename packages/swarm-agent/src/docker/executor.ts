@@ -5,7 +5,7 @@ import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
 import type { Executor } from "../executor.ts";
 import type { AgentLogger } from "../events.ts";
-import { repeat } from "../internal/repeat.ts";
+import { repeat } from "../internal/waits.ts";
 import type { AttachmentOptions, ContainerAttachments } from "./attachments/types.ts";
 import { ContainerController } from "./container/controller.ts";
 import { createEndedStopper } from "./container/ended-containers.ts";

@@ -1,9 +1,9 @@
 import { readFile, readdir, readlink } from "node:fs/promises";
 import { constants } from "node:os";
 import { join, resolve } from "node:path";
+import { sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, createSystemClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
-import { delay } from "../internal/delay.ts";
 import { kill } from "../internal/system.ts";
 import { isTaskId } from "../worker/task-id.ts";
 import { discardProcess } from "./discard.ts";
@@ -85,7 +85,6 @@ async function endProcesses(
   clock: AgentClock,
   taskIds: Set<string>,
 ): Promise<boolean> {
-  const { signal } = new AbortController();
   const { SIGTERM, SIGKILL } = constants.signals;
   const killAtMs = monotonicMs(clock) + ABANDONED_GRACE_MS;
   for (let isFirst = true; ; isFirst = false) {
@@ -101,7 +100,7 @@ async function endProcesses(
       if (!isFirst) kill(found.pid, SIGKILL);
     }
     if (!isAnyLeft || isLast) return !isAnyLeft;
-    await delay(clock, ABANDONED_POLL_MS, signal);
+    await sleep(clock, ABANDONED_POLL_MS);
   }
 }
 

@@ -1,5 +1,6 @@
 import { constants } from "node:os";
 import type { ContainerStatus, PortConfig, Task, TaskAccess } from "@waggle/swarm-state";
+import { orAborted, withResolvers } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type {
@@ -11,9 +12,7 @@ import type {
   UsageReading,
 } from "../executor.ts";
 import { failAs, textOfExit, unsupported } from "../internal/failures.ts";
-import { orAborted } from "../internal/or-aborted.ts";
 import { textOf } from "../internal/text.ts";
-import { withResolvers } from "../internal/with-resolvers.ts";
 import { GRACE_PERIOD_MS_MAX } from "../limits.ts";
 import { killExecs } from "./access/exec-records.ts";
 import type { ProcessBundles } from "./bundle.ts";

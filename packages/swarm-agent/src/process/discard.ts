@@ -1,7 +1,7 @@
 import { constants } from "node:os";
+import { sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
-import { delay } from "../internal/delay.ts";
 import { killExecs } from "./access/exec-records.ts";
 import { removeBundleCopy } from "./bundle.ts";
 import type { ProcessTable } from "./identity.ts";
@@ -19,7 +19,6 @@ export async function discardProcess(
   table: ProcessTable,
   clock: AgentClock,
 ): Promise<void> {
-  const { signal } = new AbortController();
   const untilMs = monotonicMs(clock) + KILL_TIMEOUT_MS;
   for (;;) {
     const { kind } = await observeProcess(files, table);
@@ -29,7 +28,7 @@ export async function discardProcess(
       throw new ExecutorError("temporary", "the process did not end after SIGKILL");
     }
     await signalGroup(files, table, constants.signals.SIGKILL);
-    await delay(clock, KILLED_POLL_MS, signal);
+    await sleep(clock, KILLED_POLL_MS);
   }
   await killExecs(files, table);
   await removeGroups(await files.groups(), clock);

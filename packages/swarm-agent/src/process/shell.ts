@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { withResolvers } from "../internal/with-resolvers.ts";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { COMMAND_OUTPUT_CHARS_MAX } from "./limits.ts";
 import { startHelper } from "./start-helper.ts";
 

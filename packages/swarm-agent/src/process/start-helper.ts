@@ -1,5 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
+import { onAbort } from "@waggle/swarm-state/internal";
 
 /**
  * Starts a helper program in `/`, and kills it when `signal` is aborted. Resolves before any later event of the child.
@@ -19,9 +20,7 @@ export async function startHelper(
   await once(child, "spawn");
   // The event `close` reports why the program does not read.
   child.stdin.on("error", () => undefined);
-  const kill = (): void => void child.kill("SIGKILL");
-  if (signal.aborted) kill();
-  signal.addEventListener("abort", kill, { once: true });
-  child.once("exit", () => signal.removeEventListener("abort", kill));
+  const release = onAbort(signal, () => child.kill("SIGKILL"));
+  child.once("exit", release);
   return child;
 }

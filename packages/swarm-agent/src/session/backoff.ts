@@ -1,16 +1,16 @@
+import { backoffMs } from "@waggle/swarm-state/internal";
 import { SESSION_BACKOFF_MS_MAX, SESSION_BACKOFF_MS_MIN } from "../limits.ts";
 
 /**
  * The delay before the next attempt. The first retry is immediate, so that nodes reconnect quickly when their manager
  * dies. After that the delay doubles, with jitter, so that many nodes do not connect at the same time.
  */
-export function backoffMs(
+export function reconnectDelayMs(
   failuresInARow: number,
   random: () => number,
   longestMs: number = SESSION_BACKOFF_MS_MAX,
 ): number {
   if (failuresInARow <= 1) return 0;
-  const exponent = Math.min(failuresInARow - 2, 30);
-  const full = Math.min(SESSION_BACKOFF_MS_MIN * 2 ** exponent, longestMs);
+  const full = backoffMs(failuresInARow - 2, { minMs: SESSION_BACKOFF_MS_MIN, maxMs: longestMs });
   return full * (0.5 + random() / 2);
 }

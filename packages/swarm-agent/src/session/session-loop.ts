@@ -6,11 +6,9 @@ import type {
   SessionAccepted,
   Task,
 } from "@waggle/swarm-state";
+import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
-import { delay } from "../internal/delay.ts";
-import { forwardAbort } from "../internal/forward-abort.ts";
-import { orTimeout } from "../internal/or-timeout.ts";
 import { textOf } from "../internal/text.ts";
 import {
   ASSIGNED_DEPENDENCIES_MAX,
@@ -27,7 +25,7 @@ import {
 } from "../limits.ts";
 import type { AgentOptions } from "../options.ts";
 import { AppliedIndex } from "./applied-index.ts";
-import { backoffMs } from "./backoff.ts";
+import { reconnectDelayMs } from "./backoff.ts";
 import type { DialManager } from "./connection.ts";
 import type { ManagerList } from "./manager-list.ts";
 import { runSession, type Session, type SessionMessage, type SessionOutcome } from "./session.ts";
@@ -141,7 +139,9 @@ export class SessionLoop {
     let fatal = false;
     let longestMs = SESSION_BACKOFF_MS_MAX;
     while (!stopped()) {
-      const pauseMs = fatal ? SESSION_BACKOFF_MS_MAX : backoffMs(failures, random, longestMs);
+      const pauseMs = fatal
+        ? SESSION_BACKOFF_MS_MAX
+        : reconnectDelayMs(failures, random, longestMs);
       if (pauseMs > 0) await this.#wait(pauseMs);
       if (stopped()) return;
       const startedAtMs = monotonicMs(clock);
@@ -166,7 +166,7 @@ export class SessionLoop {
   async #wait(pauseMs: number): Promise<void> {
     this.#pause = new AbortController();
     const release = forwardAbort(this.#stopped.signal, this.#pause);
-    await delay(this.#options.clock, pauseMs, this.#pause.signal);
+    await sleep(this.#options.clock, pauseMs, this.#pause.signal);
     release();
   }
 

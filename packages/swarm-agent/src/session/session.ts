@@ -5,10 +5,9 @@ import type {
   ManagerPeer,
   NodeDescription,
 } from "@waggle/swarm-state";
+import { onAbort, orAborted, withDeadline } from "@waggle/swarm-state/internal";
 import type { AgentClock, AgentTimer } from "../clock.ts";
 import { AgentError } from "../errors.ts";
-import { forwardAbort } from "../internal/forward-abort.ts";
-import { orAborted } from "../internal/or-aborted.ts";
 import { textOf } from "../internal/text.ts";
 import { SESSION_OPEN_TIMEOUT_MS } from "../limits.ts";
 import type { DialManager, SessionConnection } from "./connection.ts";
@@ -43,27 +42,18 @@ export interface SessionOptions {
 
 /** Connects and runs one session until it ends. Never rejects. */
 export async function runSession(options: SessionOptions): Promise<SessionOutcome> {
-  const { manager, clock, signal } = options;
-  const giveUp = new AbortController();
-  const timer = clock.setTimer(options.dialTimeoutMs, () => giveUp.abort());
-  const release = forwardAbort(signal, giveUp);
   try {
-    const connection = await dialWithin(options, giveUp.signal);
-    timer.cancel();
-    return await new Session(options, connection).run();
+    const { clock, dialTimeoutMs, signal } = options;
+    const dialled = withDeadline(clock, dialTimeoutMs, (own) => dialWithin(options, own), signal);
+    return await new Session(options, await dialled).run();
   } catch (error) {
-    const isTooLate = giveUp.signal.aborted && !signal.aborted;
-    const reason = isTooLate ? "connecting took too long" : textOf(error);
-    return { kind: "lost", opened: false, reason: `${manager.address}: ${reason}` };
-  } finally {
-    release();
-    timer.cancel();
+    return { kind: "lost", opened: false, reason: `${options.manager.address}: ${textOf(error)}` };
   }
 }
 
 // Works even if `dial` ignores its signal; a connection that opens too late is closed.
 async function dialWithin(
-  { dial, manager }: SessionOptions,
+  { dial, manager, signal: ended }: SessionOptions,
   signal: AbortSignal,
 ): Promise<SessionConnection> {
   signal.throwIfAborted();
@@ -71,11 +61,8 @@ async function dialWithin(
   try {
     return await orAborted(dialled, signal);
   } catch (error) {
-    dialled.then(
-      (late) => late.destroy(),
-      () => undefined,
-    );
-    throw error;
+    dialled.then((late) => late.destroy()).catch(() => undefined);
+    throw signal.aborted && !ended.aborted ? new Error("connecting took too long") : error;
   }
 }
 
@@ -95,9 +82,7 @@ export class Session {
 
   async run(): Promise<SessionOutcome> {
     const { clock, signal, nodeId, description } = this.#options;
-    const onAbort = (): void => this.abandon("the agent ended the session");
-    if (signal.aborted) onAbort();
-    signal.addEventListener("abort", onAbort, { once: true });
+    const release = onAbort(signal, () => this.abandon("the agent ended the session"));
     this.#answerTimer = clock.setTimer(SESSION_OPEN_TIMEOUT_MS, () =>
       this.abandon("no reply to hello"),
     );
@@ -112,7 +97,7 @@ export class Session {
       return this.#outcome ?? this.#lost(textOf(error));
     } finally {
       this.#answerTimer.cancel();
-      signal.removeEventListener("abort", onAbort);
+      release();
       this.#connection.destroy();
     }
   }

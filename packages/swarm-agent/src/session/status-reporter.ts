@@ -1,6 +1,6 @@
 import { hasEnded, type StatusReport, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
+import { assert } from "@waggle/swarm-state/internal";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
-import { assert } from "../internal/assert.ts";
 import {
   REPORTS_IN_FLIGHT_MAX,
   STATUSES_PER_REPORT_MAX,

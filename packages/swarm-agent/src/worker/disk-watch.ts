@@ -1,9 +1,7 @@
 import type { NodeCondition } from "@waggle/swarm-state";
+import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
-import { delay } from "../internal/delay.ts";
-import { forwardAbort } from "../internal/forward-abort.ts";
-import { orTimeout } from "../internal/or-timeout.ts";
 import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS } from "../limits.ts";
 import type { RecordFiles } from "./record-files.ts";
 
@@ -34,7 +32,7 @@ export class DiskWatch {
       this.#pause = new AbortController();
       const release = forwardAbort(signal, this.#pause);
       await this.#check(signal);
-      await delay(clock, DISK_CHECK_INTERVAL_MS, this.#pause.signal);
+      await sleep(clock, DISK_CHECK_INTERVAL_MS, this.#pause.signal);
       release();
     }
   }

@@ -8,11 +8,9 @@ import {
   type Task,
   taskName,
 } from "@waggle/swarm-state";
+import { orAborted, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { Executor, RunningContainer, StepOptions } from "../executor.ts";
-import { delay } from "../internal/delay.ts";
-import { orAborted } from "../internal/or-aborted.ts";
-import { orTimeout } from "../internal/or-timeout.ts";
 import { expanderOf, type TemplateNode } from "../internal/templates.ts";
 import { WRITERS_CHECK_MS } from "../limits.ts";
 import type { TaskRunner } from "./task-runner.ts";
@@ -84,7 +82,7 @@ export async function untilEarlierWritersEnd(
     const why = await orAborted(askExecutor(tasks, task, data, options), signal);
     if (why !== undefined) {
       onProgress?.(why);
-      await delay(tasks.clock, WRITERS_CHECK_MS, signal);
+      await sleep(tasks.clock, WRITERS_CHECK_MS, signal);
     } else if (findStopping(tasks, data) === undefined) return;
   }
 }

@@ -1,15 +1,18 @@
 import { hasEnded, taskStateRank } from "@waggle/swarm-state";
 import type { DesiredState, NodeCondition, Task, TaskState, TaskStatus } from "@waggle/swarm-state";
+import {
+  assert,
+  Backoff,
+  orAborted,
+  orTimeout,
+  sleep,
+  withResolvers,
+} from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { isExecutorError } from "../errors.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";
-import { assert } from "../internal/assert.ts";
-import { delay } from "../internal/delay.ts";
 import { textOfExit } from "../internal/failures.ts";
-import { orAborted } from "../internal/or-aborted.ts";
-import { orTimeout } from "../internal/or-timeout.ts";
 import { textOf } from "../internal/text.ts";
-import { withResolvers } from "../internal/with-resolvers.ts";
 import {
   ERROR_TEXT_CHARS_MAX,
   STEP_RETRY_MS_MAX,
@@ -60,7 +63,7 @@ export class TaskRunner {
   #abort = new AbortController();
   #released = false;
   #silent = false;
-  #retryMs = STEP_RETRY_MS_MIN;
+  readonly #backoff = new Backoff(STEP_RETRY_MS_MIN, STEP_RETRY_MS_MAX);
   #deadline: StepDeadline | undefined;
   #wake: () => void = () => undefined;
   /** Resolved when the task has a final state, or the runner was released. */
@@ -192,7 +195,7 @@ export class TaskRunner {
     const { clock, conditions } = this.#options;
     if (this.#deadline?.step !== step) {
       this.#deadline = new StepDeadline({ step, task: this.#task, clock, conditions });
-      this.#retryMs = STEP_RETRY_MS_MIN;
+      this.#backoff.reset();
     }
     const deadline = this.#deadline;
     try {
@@ -323,8 +326,7 @@ export class TaskRunner {
   async #pause(error: unknown, signal: AbortSignal): Promise<void> {
     const text = textOf(error).slice(0, ERROR_TEXT_CHARS_MAX);
     if (this.#status.error !== text) this.#note({ error: text });
-    await delay(this.#options.clock, this.#retryMs, signal);
-    this.#retryMs = Math.min(this.#retryMs * 2, STEP_RETRY_MS_MAX);
+    await sleep(this.#options.clock, this.#backoff.next(), signal);
   }
 
   async #fail(step: Step, error: unknown): Promise<void> {

@@ -4,6 +4,7 @@ import { type Schema, taskSchema, taskStatusSchema } from "@waggle/swarm-state/s
 import { AgentError } from "../errors.ts";
 import { ignoreMissing } from "../internal/system.ts";
 import { textOf } from "../internal/text.ts";
+import { atMost } from "../internal/waits.ts";
 import { RECORDS_AT_ONCE_MAX } from "../limits.ts";
 import { nodeRecordFiles, type RecordFiles } from "./record-files.ts";
 import { isTaskId } from "./task-id.ts";
@@ -115,20 +116,7 @@ export async function openTaskStore(
  */
 function createTurns(): (taskId: string, work: () => Promise<void>) => Promise<void> {
   const last = new Map<string, Promise<void>>();
-  const waiting: (() => void)[] = [];
-  let busy = 0;
-  const limited = async (work: () => Promise<void>): Promise<void> => {
-    if (busy < RECORDS_AT_ONCE_MAX) busy += 1;
-    else await new Promise<void>((resolve) => waiting.push(resolve));
-    try {
-      await work();
-    } finally {
-      // Pass the slot on to the next operation.
-      const next = waiting.shift();
-      if (next === undefined) busy -= 1;
-      else next();
-    }
-  };
+  const limited = atMost(RECORDS_AT_ONCE_MAX);
   return (taskId, work) => {
     const before = last.get(taskId) ?? Promise.resolve();
     const turn = (): Promise<void> => limited(work);

@@ -1,9 +1,8 @@
+import { orAborted, sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";
-import { delay } from "../internal/delay.ts";
-import { forwardAbort } from "../internal/forward-abort.ts";
-import { orAborted } from "../internal/or-aborted.ts";
+import { withScope } from "../internal/waits.ts";
 import { READY_CHECK_MS, READY_WAIT_MS_MAX } from "../limits.ts";
 
 interface Started {
@@ -18,17 +17,15 @@ export async function untilReady(
   options: StepOptions,
 ): Promise<TaskExit | undefined> {
   if ((await orAborted(started.whyNotReady(), options.signal)) === undefined) return undefined;
-  const over = new AbortController();
-  const forget = forwardAbort(options.signal, over);
-  const { signal } = over;
-  const ended = started.controller.wait({ signal });
+  let ended: Promise<TaskExit> | undefined;
   try {
-    return await Promise.race([ended, poll(started, { ...options, signal })]);
+    return await withScope(options.signal, ({ signal }) => {
+      ended = started.controller.wait({ signal });
+      return Promise.race([ended, poll(started, { ...options, signal })]);
+    });
   } finally {
-    over.abort();
-    forget();
     // The next step calls `wait` again.
-    await ended.catch(() => undefined);
+    await ended?.catch(() => undefined);
   }
 }
 
@@ -38,7 +35,7 @@ async function poll(
 ): Promise<undefined> {
   const startMs = monotonicMs(clock);
   for (;;) {
-    await delay(clock, READY_CHECK_MS, signal);
+    await sleep(clock, READY_CHECK_MS, signal);
     signal.throwIfAborted();
     const why = await orAborted(whyNotReady(), signal);
     if (why === undefined) return undefined;

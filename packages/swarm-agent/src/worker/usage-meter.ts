@@ -1,10 +1,9 @@
 import { USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state";
 import type { TaskUsage, UsagePoint } from "@waggle/swarm-state";
+import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import type { StepOptions, UsageReading } from "../executor.ts";
-import { delay } from "../internal/delay.ts";
-import { orTimeout } from "../internal/or-timeout.ts";
-import { repeat } from "../internal/repeat.ts";
+import { repeat } from "../internal/waits.ts";
 import { USAGE_FRESH_MS, USAGE_READ_MS_MAX } from "../limits.ts";
 
 export interface UsageMeterOptions {
@@ -48,7 +47,7 @@ export class UsageMeter {
       const { latest, previous } = await this.#measure(taskId);
       if (latest === undefined || previous !== undefined) return;
       // CPU use is the difference of two samples.
-      await delay(clock, 2 * USAGE_FRESH_MS, signal);
+      await sleep(clock, 2 * USAGE_FRESH_MS, signal);
       await this.#measure(taskId);
     };
     await Promise.all(taskIds.filter((id) => running.has(id)).map(measure));

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { readdir } from "node:fs/promises";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
-import { withResolvers } from "../../src/internal/with-resolvers.ts";
 import { settle } from "../support/clock.ts";
 import { never } from "../support/processes.ts";
 import { contentsOf, front, networksOf, setupDocker } from "../support/docker.ts";

@@ -1,6 +1,6 @@
 import type { ContainerStatus } from "@waggle/swarm-state";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import type { Controller, LogLine, StepOptions } from "../../src/executor.ts";
-import { withResolvers } from "../../src/internal/with-resolvers.ts";
 
 type Resolvers = ReturnType<typeof withResolvers<number>>;
 

@@ -1,10 +1,8 @@
-import { createServer } from "node:http";
-import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { join } from "node:path";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { onTestFinished } from "vitest";
-import { withResolvers } from "../../src/internal/with-resolvers.ts";
-import { createFakeContainers } from "./fake-containers.ts";
-import type { FakeContainers } from "./fake-containers.ts";
+import { createFakeContainers, type FakeContainers } from "./fake-containers.ts";
 import { testFolder } from "./folder.ts";
 
 /** What the fake does instead of answering a call as an Engine would. */

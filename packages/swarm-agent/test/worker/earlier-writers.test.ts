@@ -1,7 +1,7 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { STACK_LABEL, type Task } from "@waggle/swarm-state";
 import type { Executor, RunningContainer } from "../../src/index.ts";
-import { withResolvers } from "../../src/internal/with-resolvers.ts";
 import { ALONE_AFTER_MS, STEP_SILENCE_MS_MAX, WRITERS_CHECK_MS } from "../../src/limits.ts";
 import { setup, untilState } from "../support/agent.ts";
 import { createScriptedController } from "../support/controllers.ts";

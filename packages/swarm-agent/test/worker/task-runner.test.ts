@@ -1,11 +1,10 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { expect, onTestFinished, test } from "vitest";
 import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { ExecutorError } from "../../src/errors.ts";
 import type { Controller, TaskExit } from "../../src/executor.ts";
-import { withResolvers } from "../../src/internal/with-resolvers.ts";
 import { TaskRunner } from "../../src/worker/task-runner.ts";
-import { createManualClock, settle } from "../support/clock.ts";
-import type { ManualClock } from "../support/clock.ts";
+import { createManualClock, type ManualClock, settle } from "../support/clock.ts";
 import { createScriptedController } from "../support/controllers.ts";
 import { testTask } from "../support/tasks.ts";
 

@@ -1,10 +1,10 @@
 import type { ArtifactsPort } from "@waggle/engine-api";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { type BlobReference, findArtifact, hostnameOf, type SwarmStore } from "@waggle/swarm-state";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import { byLabel, counter, type Family, gauge } from "../../base/registry.ts";
-import { withResolvers } from "../../base/with-resolvers.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { type BlobDialer, type RemoteHolder, remoteHolder } from "../../protocols/blobs/client.ts";

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { createNodeVfs, type Vfs, type VfsFile } from "@waggle/raft-storage/file";
 import { type BlobReference, isDigest } from "@waggle/swarm-state";
+import { oneAtATime } from "@waggle/swarm-state/internal";
 import { codeOf, NodeError } from "../../base/errors.ts";
 import type { Disk } from "../../base/platform.ts";
 import { BLOB_CHUNK_BYTES } from "../../protocols/blobs/limits.ts";
@@ -19,7 +20,8 @@ export class BlobFiles {
   /** The names of the files that are being written. */
   readonly #partial = new Set<string>();
   #writes = 0;
-  #lastSync: Promise<unknown> = Promise.resolve();
+  /** Each sync blocks one of the few threads that the Raft log needs too. */
+  readonly #inTurn = oneAtATime();
 
   constructor(disk: Disk, dataDirectory: string) {
     this.#disk = disk;
@@ -126,13 +128,6 @@ export class BlobFiles {
     }
     if (written < size) throw mismatch(digest, size);
     await this.#inTurn(() => file.sync());
-  }
-
-  /** Each sync blocks one of the few threads that the Raft log needs too. */
-  #inTurn(sync: () => Promise<void>): Promise<void> {
-    const done = this.#lastSync.then(sync);
-    this.#lastSync = done.catch(() => undefined);
-    return done;
   }
 
   async *#chunks(digest: string, offset: number, size: number): AsyncGenerator<Uint8Array> {

@@ -1,5 +1,6 @@
 import type { RaftJson } from "@waggle/engine-api";
-import { type Clock, sleep } from "../../base/clock.ts";
+import { orTimeout } from "@waggle/swarm-state/internal";
+import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import { clientOf } from "../../peer/rpc/calls.ts";
 import { RAFT_REPORT_TIMEOUT_MS } from "../limits.ts";
@@ -29,15 +30,15 @@ export class RaftReports {
       this.#clients.get(raftId) ?? new RpcClient(() => this.#dial(raftId), this.#clock);
     this.#clients.set(raftId, client);
     try {
-      const timeoutMs = RAFT_REPORT_TIMEOUT_MS;
-      // The timeout of a call does not include the time to connect.
-      const timeout = sleep(this.#clock, timeoutMs, { ref: false }).then(() => null);
       const calls = clientOf(RAFT_CALLS, (...call) => client.call(...call));
-      const report = await Promise.race([calls.getRaftReport(null), timeout]);
-      return {
-        Raft: report,
-        Error: report === null ? `no answer within ${timeoutMs} ms` : "",
-      };
+      // The timeout of a call does not include the time to connect.
+      const report = await orTimeout(
+        this.#clock,
+        RAFT_REPORT_TIMEOUT_MS,
+        calls.getRaftReport(null),
+      );
+      if (report !== "timeout") return { Raft: report, Error: "" };
+      return { Raft: null, Error: `no answer within ${RAFT_REPORT_TIMEOUT_MS} ms` };
     } catch (error) {
       const hint = error instanceof RemoteError ? "; it may have an earlier release" : "";
       return { Raft: null, Error: messageOf(error) + hint };

@@ -1,6 +1,7 @@
 import { EngineApiError } from "@waggle/engine-api";
 import { type Caller, ROLES, type SwarmStore, type View } from "@waggle/swarm-state";
-import { type Clock, sleep } from "../../base/clock.ts";
+import { sleep } from "@waggle/swarm-state/internal";
+import { type Clock, inBackground } from "../../base/clock.ts";
 import { CONFIRM_INTERVAL_MS, CONFIRM_TIMEOUT_MS, SESSIONS_PER_USER_MAX } from "./limits.ts";
 
 /** What a client has proved. It counts for as long as the user has the key. */
@@ -85,7 +86,7 @@ export class Sessions {
   async #watchQuorum(): Promise<void> {
     this.#isWatching = true;
     do {
-      await sleep(this.#clock, CONFIRM_INTERVAL_MS, { ref: false });
+      await sleep(inBackground(this.#clock), CONFIRM_INTERVAL_MS);
       if (this.#open.size > 0 && !(await this.#isConfirmed())) this.#endAll();
     } while (this.#open.size > 0);
     this.#isWatching = false;

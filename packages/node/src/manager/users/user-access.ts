@@ -1,7 +1,8 @@
 import { createEngineApi, type UsersPort } from "@waggle/engine-api";
 import { authorityFingerprint, createJoinSecret, formatInvitation } from "@waggle/swarm-identity";
 import { type Caller, clusterOf, type NodeDescription, type View } from "@waggle/swarm-state";
-import { type Clock, sleep } from "../../base/clock.ts";
+import { sleep } from "@waggle/swarm-state/internal";
+import type { Clock } from "../../base/clock.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { NodeError } from "../../base/errors.ts";
 import {

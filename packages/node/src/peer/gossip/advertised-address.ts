@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
+import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import { type Address, formatAddress } from "@waggle/transport";
-import { sleep } from "../../base/clock.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { Platform } from "../../base/platform.ts";
 
@@ -19,11 +19,12 @@ export interface AdvertisedAddress {
 /** Resolves the advertised host name. Returns the listen address if DNS does not answer within a second. */
 export async function firstAddress(options: AdvertisedAddress, logger: Logger): Promise<Address> {
   const { advertise, listening } = options;
-  const found = await Promise.race([
+  const found = await orTimeout(
+    options.platform.clock,
+    FIRST_LOOKUP_MS,
     lookUp(options, listening),
-    sleep(options.platform.clock, FIRST_LOOKUP_MS, { ref: false }),
-  ]);
-  if (found !== undefined) return found;
+  );
+  if (found !== undefined && found !== "timeout") return found;
   logger.warn(
     "the advertised host name does not resolve yet: the listen address is announced until it does",
     { host: advertise.host },
@@ -50,7 +51,7 @@ export async function followName(
     const address = (await lookUp(options, announced)) ?? announced;
     if (formatAddress(address) !== formatAddress(announced)) announce(address);
     announced = address;
-    await sleep(options.platform.clock, intervalMs, { signal }).catch(() => undefined);
+    await sleep(options.platform.clock, intervalMs, signal);
   }
 }
 

@@ -2,8 +2,9 @@ import type { LoadJson } from "@waggle/engine-api";
 import type { Member, MemberEvent, MemberState } from "@waggle/gossip-swim";
 import { createSwimDriver, type SwimDriver } from "@waggle/gossip-swim/driver";
 import type { GossipPort, Silence, Suspicion } from "@waggle/swarm-manager";
+import { sleep } from "@waggle/swarm-state/internal";
 import type { Address } from "@waggle/transport";
-import { type Clock, sleep } from "../../base/clock.ts";
+import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { Platform } from "../../base/platform.ts";
@@ -71,7 +72,7 @@ async function keepJoined(
     } catch (error) {
       logger.debug("gossip: no other node reached yet", { error: messageOf(error) });
     }
-    await sleep(clock, REJOIN_INTERVAL_MS, { signal }).catch(() => undefined);
+    await sleep(clock, REJOIN_INTERVAL_MS, signal);
   }
 }
 

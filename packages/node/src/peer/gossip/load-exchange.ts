@@ -1,7 +1,8 @@
 import type { LoadJson } from "@waggle/engine-api";
 import type { SwimDriver } from "@waggle/gossip-swim/driver";
+import { sleep } from "@waggle/swarm-state/internal";
 import * as z from "zod";
-import { type Clock, sleep } from "../../base/clock.ts";
+import type { Clock } from "../../base/clock.ts";
 import type { MachineLoad } from "../../base/platform.ts";
 import { decodeJson } from "../json.ts";
 import {

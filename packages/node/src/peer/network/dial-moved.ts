@@ -1,5 +1,5 @@
+import { orTimeout } from "@waggle/swarm-state/internal";
 import { type Address, type Connection, formatAddress } from "@waggle/transport";
-import { sleep } from "../../base/clock.ts";
 import { MOVED_DIAL_DELAY_MS } from "../limits.ts";
 import type { ProtocolName } from "./protocols.ts";
 import type { DialNodeOptions, NodeNetwork } from "./node-network.ts";
@@ -24,12 +24,10 @@ export async function dialMoved(
   if (announced === undefined || formatAddress(announced) === formatAddress(stored))
     return network.dial(stored, protocol, options);
   const first = network.dial(announced, protocol, options);
-  const isFailed = first.then(
-    () => false,
-    () => true,
+  const early = await orTimeout(network.clock, MOVED_DIAL_DELAY_MS, first).catch(
+    () => "failed" as const,
   );
-  const isLate = sleep(network.clock, MOVED_DIAL_DELAY_MS, { ref: false }).then(() => true);
-  if (!(await Promise.race([isFailed, isLate]))) return first;
+  if (typeof early !== "string") return early;
   const second = network.dial(stored, protocol, options);
   try {
     const fastest = await Promise.any([first, second]);

@@ -1,4 +1,5 @@
 import type { Cluster, Trust } from "@waggle/swarm-state";
+import { withDeadline } from "@waggle/swarm-state/internal";
 import {
   type Address,
   type Connection,
@@ -7,10 +8,9 @@ import {
   isTransportError,
 } from "@waggle/transport";
 import type { TlsConnection, TlsPeer } from "@waggle/transport/tls";
-import { type Clock, timeoutSignal } from "../../base/clock.ts";
+import type { Clock } from "../../base/clock.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
-import { forwardAbort } from "../../base/forward-abort.ts";
 import { dialsWithSharedKeys, type Identity } from "../../base/identity/identity.ts";
 import type { Random } from "../../base/platform.ts";
 import { DIAL_TIMEOUT_MS, SWITCH_SPREAD_MS_PER_NODE } from "../limits.ts";
@@ -99,23 +99,20 @@ export class NodeNetwork {
     protocol: ProtocolName,
     options: DialNodeOptions = {},
   ): Promise<Connection> {
-    const over = new AbortController();
-    const timeout =
-      options.hasDeadline === true ? undefined : timeoutSignal(this.clock, DIAL_TIMEOUT_MS);
-    const releases = [options.signal, timeout].map((signal) => forwardAbort(signal, over));
     // The stored state decides, never a failed attempt: an attacker could cause that.
     const isShared =
       protocol === PROTOCOLS.renew.name
         ? this.#identity.credentials === undefined
         : dialsWithSharedKeys(this.#identity);
-    try {
-      const address = this.#reachable(to);
-      return await (isShared
-        ? this.#dialShared(address, protocol, over.signal)
-        : this.#dialTls(address, protocol, { ...options, signal: over.signal }));
-    } finally {
-      for (const release of releases) release();
-    }
+    const address = this.#reachable(to);
+    const connect = (signal: AbortSignal): Promise<Connection> =>
+      isShared
+        ? this.#dialShared(address, protocol, signal)
+        : this.#dialTls(address, protocol, { ...options, signal });
+    const { hasDeadline = false, signal = new AbortController().signal } = options;
+    return hasDeadline
+      ? connect(signal)
+      : withDeadline(this.clock, DIAL_TIMEOUT_MS, connect, signal);
   }
 
   /** Sets the handler of a protocol. Connections without one are refused. */

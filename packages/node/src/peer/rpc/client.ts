@@ -1,3 +1,4 @@
+import { onAbort } from "@waggle/swarm-state/internal";
 import { type Connection, isTransportError } from "@waggle/transport";
 import { type Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
@@ -101,8 +102,7 @@ export class RpcClient {
       this.#settle(id)?.reject(new NodeError("timeout", `no response to ${method} in time`));
     };
     const cancelTimer = this.#clock.setTimer(timeoutMs, giveUp);
-    signal?.addEventListener("abort", giveUp, { once: true });
-    if (signal?.aborted === true) giveUp();
+    const release = onAbort(signal, giveUp);
     connection.send(frame).catch((cause: unknown) => {
       this.#settle(id)?.reject(new RpcLostError(!isUnsent(cause), { cause }));
     });
@@ -110,7 +110,7 @@ export class RpcClient {
       return await answer;
     } finally {
       cancelTimer();
-      signal?.removeEventListener("abort", giveUp);
+      release();
     }
   }
 

@@ -3,7 +3,7 @@ import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { ContainerAttachments, DockerExecutor, TaskNetwork } from "@waggle/swarm-agent/docker";
 import { createObjectId } from "@waggle/swarm-identity";
 import { type Attachment, dependencyKey, type Network } from "@waggle/swarm-state";
-import { sleep } from "../../base/clock.ts";
+import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import {
@@ -95,10 +95,7 @@ export class NodeAttachments implements AttachmentsPort {
       await (await this.#open())?.disconnectAll();
       // Otherwise the addresses are freed when the node is removed.
       if (this.#own.size > 0)
-        await Promise.race([
-          this.synchronise(),
-          sleep(this.#options.network.clock, DETACH_TIMEOUT_MS, { ref: false }),
-        ]);
+        await orTimeout(this.#options.network.clock, DETACH_TIMEOUT_MS, this.synchronise());
     } catch (error) {
       const fields = { error: messageOf(error) };
       this.#options.logger.warn("containers may still be in the swarm's networks", fields);
@@ -156,7 +153,8 @@ export class NodeAttachments implements AttachmentsPort {
       } catch (error) {
         if (codeOf(error) !== "temporary") throw error;
       }
-      await sleep(clock, ATTACH_NETWORK_POLL_MS, { signal });
+      await sleep(clock, ATTACH_NETWORK_POLL_MS, signal);
+      signal.throwIfAborted();
     }
     throw new NodeError(
       "timeout",

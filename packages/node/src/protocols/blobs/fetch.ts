@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
 import type { ArtifactSource } from "@waggle/swarm-agent";
 import type { ManagerPeer } from "@waggle/swarm-state";
-import { type Clock, sleep } from "../../base/clock.ts";
+import { sleep } from "@waggle/swarm-state/internal";
+import type { Clock } from "../../base/clock.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import type { Random } from "../../base/platform.ts";
 import { type BlobDialer, remoteHolder } from "./client.ts";
@@ -44,7 +45,10 @@ export async function* fetchBlob(
     return new Uint8Array();
   }
   for (let round = 1; round <= BLOB_ROUNDS_MAX; round++) {
-    if (round > 1) await sleep(clock, BLOB_ROUND_PAUSE_MS, { signal });
+    if (round > 1) {
+      await sleep(clock, BLOB_ROUND_PAUSE_MS, signal);
+      signal.throwIfAborted();
+    }
     const before = offset;
     for (const holder of holders) {
       let last: Uint8Array;

@@ -1,6 +1,7 @@
 import { createCertificateRequest } from "@waggle/swarm-identity";
+import { Backoff, sleep } from "@waggle/swarm-state/internal";
 import { isTransportError } from "@waggle/transport";
-import { type Clock, sleep } from "../../base/clock.ts";
+import type { Clock } from "../../base/clock.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { Credentials } from "../../base/identity/identity.ts";
@@ -74,8 +75,9 @@ export class CertificateKeeper {
   #woken = new AbortController();
   #isTrustDoubted = false;
   #isClockBehind = false;
-  /** For a wrong clock: the delay between renewals, and the time of the next one by `clock.awake`. */
-  #clockPause = { delayMs: 0, untilMs: 0 };
+  /** For a wrong clock: the delays between renewals, and the time of the next one by `clock.awake`. */
+  readonly #clockBackoff = new Backoff(CERTIFICATE_CHECK_MS, WRONG_CLOCK_RENEWAL_MS_MAX);
+  #pausedUntilMs = 0;
 
   constructor(options: KeeperOptions) {
     this.#options = options;
@@ -98,22 +100,21 @@ export class CertificateKeeper {
   /** Never rejects. */
   async run(): Promise<void> {
     const { signal, logger, isCutOff } = this.#options;
-    let retryMs = RENEWAL_RETRY_MS_MIN;
+    const backoff = new Backoff(RENEWAL_RETRY_MS_MIN, RENEWAL_RETRY_MS_MAX);
     while (!signal.aborted) {
       this.#woken = new AbortController();
       try {
         await this.#round();
         this.problem = "";
-        retryMs = RENEWAL_RETRY_MS_MIN;
-        const isWoken = await this.#pause(CERTIFICATE_CHECK_MS, this.#woken.signal);
-        this.#isTrustDoubted ||= !isWoken && isCutOff();
+        backoff.reset();
+        await sleep(this.#clock, CERTIFICATE_CHECK_MS, this.#woken.signal);
+        this.#isTrustDoubted ||= !this.#woken.signal.aborted && isCutOff();
       } catch (error) {
         const problem = explainRefusal(error);
         if (problem !== "" && this.problem === "") logger.error(problem);
         else logger.debug("certificate not renewed yet", { error: messageOf(error) });
         this.problem = problem;
-        await this.#pause(retryMs * (0.5 + this.#random.next() / 2), signal);
-        retryMs = Math.min(2 * retryMs, RENEWAL_RETRY_MS_MAX);
+        await sleep(this.#clock, backoff.next() * (0.5 + this.#random.next() / 2), signal);
       }
     }
   }
@@ -137,10 +138,10 @@ export class CertificateKeeper {
     this.#warnIfBehind(credentials);
     const reason = trust && renewalReason(credentials, trust, this.#clock.now());
     const isPaused =
-      reason === "time" && this.#canWait() && this.#clock.awake() < this.#clockPause.untilMs;
+      reason === "time" && this.#canWait() && this.#clock.awake() < this.#pausedUntilMs;
     if (reason !== undefined && !isPaused) await this.#renew(reason);
     // Each failed connection doubts the trust again.
-    else if (isDoubted) await this.#pause(10 * RENEWAL_RETRY_MS_MIN, signal);
+    else if (isDoubted) await sleep(this.#clock, 10 * RENEWAL_RETRY_MS_MIN, signal);
   }
 
   /** A renewal needs a leader. An election needs managers with valid certificates. */
@@ -176,7 +177,8 @@ export class CertificateKeeper {
     const { nodeId, nextKey, manager, trust } = identity.current;
     const isWithAllOthers = reason === "first" || reason === "root";
     if (isWithAllOthers && manager === undefined && nextKey === undefined && this.#canWait()) {
-      await this.#pause(
+      await sleep(
+        this.#clock,
         this.#random.next() * (trust?.swarmSize ?? 0) * RENEWAL_SPREAD_MS_PER_NODE,
         signal,
       );
@@ -211,12 +213,11 @@ export class CertificateKeeper {
   /** If a new certificate is due at once, a clock is wrong. Renewing it again would not help. */
   #checkClock(credentials: Credentials): void {
     if (!isDueByClock(credentials, this.#clock.now())) {
-      this.#clockPause = { delayMs: 0, untilMs: 0 };
+      this.#clockBackoff.reset();
+      this.#pausedUntilMs = 0;
       return;
     }
-    const longerMs = Math.max(CERTIFICATE_CHECK_MS, 2 * this.#clockPause.delayMs);
-    const delayMs = Math.min(longerMs, WRONG_CLOCK_RENEWAL_MS_MAX);
-    this.#clockPause = { delayMs, untilMs: this.#clock.awake() + delayMs };
+    this.#pausedUntilMs = this.#clock.awake() + this.#clockBackoff.next();
     this.#options.logger.warn(describeClocks(credentials, this.#clock.now()));
   }
 
@@ -225,13 +226,5 @@ export class CertificateKeeper {
     if (isBehind && !this.#isClockBehind)
       this.#options.logger.warn(describeClocks(credentials, this.#clock.now()));
     this.#isClockBehind = isBehind;
-  }
-
-  /** Returns whether the signal ended it early. */
-  #pause(delayMs: number, signal: AbortSignal): Promise<boolean> {
-    return sleep(this.#clock, delayMs, { signal }).then(
-      () => false,
-      () => true,
-    );
   }
 }

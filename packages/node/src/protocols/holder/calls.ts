@@ -1,7 +1,7 @@
 import type { Node } from "@waggle/swarm-state";
+import { withDeadline } from "@waggle/swarm-state/internal";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import * as z from "zod";
-import { timeoutSignal } from "../../base/clock.ts";
 import { codeOf } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { clientOf, overNewConnection } from "../../peer/rpc/calls.ts";
@@ -78,11 +78,13 @@ export async function findHolder(
   };
   if (status.state === "down" && gossip.addressOf(nodeId) === undefined) return undefined;
   for (let attempt = 1; ; attempt++) {
-    const timeout = timeoutSignal(network.clock, HOLDER_ANSWER_MS);
-    const signal = unwanted ? AbortSignal.any([timeout, unwanted]) : timeout;
-    const runId = await identify(network, { nodeId, address }, claim, signal);
+    const ask = async (signal: AbortSignal) => ({
+      runId: await identify(network, { nodeId, address }, claim, signal),
+      isLate: signal.aborted && unwanted?.aborted !== true,
+    });
+    const { runId, isLate } = await withDeadline(network.clock, HOLDER_ANSWER_MS, ask, unwanted);
     if (runId !== undefined) return runId;
-    if (!timeout.aborted || !isAliveThere() || attempt === HOLDER_ATTEMPTS_MAX) return undefined;
+    if (!isLate || !isAliveThere() || attempt === HOLDER_ATTEMPTS_MAX) return undefined;
     gossip.probeNow(nodeId);
   }
 }

@@ -1,4 +1,5 @@
 import type { JoinToken } from "@waggle/swarm-identity";
+import { orAborted } from "@waggle/swarm-state/internal";
 import {
   type Address,
   type Connection,
@@ -8,7 +9,6 @@ import {
 } from "@waggle/transport";
 import { NodeError, type NodeErrorCode, codeOf, messageOf } from "../../base/errors.ts";
 import { JOIN_REDIRECTS_MAX } from "../limits.ts";
-import { withResolvers } from "../../base/with-resolvers.ts";
 import {
   decodeJoinMessage,
   encodeJoinMessage,
@@ -224,20 +224,11 @@ async function receive(
   inbox: AsyncIterator<Uint8Array>,
   signal: AbortSignal,
 ): Promise<JoinMessage> {
-  const aborted = withResolvers<never>();
-  const onAbort = (): void =>
-    aborted.reject(new NodeError("timeout", "the manager did not answer in time"));
-  if (signal.aborted) onAbort();
-  else signal.addEventListener("abort", onAbort, { once: true });
-  try {
-    const next = await Promise.race([inbox.next(), aborted.promise]);
-    if (next.done === true) {
-      throw new NodeError("unavailable", "the manager closed the connection; try again");
-    }
-    return decodeJoinMessage(next.value);
-  } finally {
-    signal.removeEventListener("abort", onAbort);
-  }
+  const next = await orAborted(inbox.next(), signal).catch((error: unknown) => {
+    throw signal.aborted ? new NodeError("timeout", "the manager did not answer in time") : error;
+  });
+  if (next.done !== true) return decodeJoinMessage(next.value);
+  throw new NodeError("unavailable", "the manager closed the connection; try again");
 }
 
 const refusalCodes: readonly NodeErrorCode[] = ["invalid-argument", "bad-token", "unavailable"];

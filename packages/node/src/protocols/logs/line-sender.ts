@@ -1,8 +1,8 @@
 import type { LogLine } from "@waggle/swarm-state";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import { type Clock, nextTurn } from "../../base/clock.ts";
 import { LOG_BATCH_BYTES, LOG_SINGLE_LINE_BYTES_MAX } from "../limits.ts";
-import { withResolvers } from "../../base/with-resolvers.ts";
 import { encodeLogLine, encodeLogLines, listedLineBytes } from "./messages.ts";
 
 /** Sends the lines of a log stream. */

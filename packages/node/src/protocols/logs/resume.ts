@@ -1,5 +1,6 @@
 import type { LogLine } from "@waggle/swarm-state";
-import { type Clock, sleep } from "../../base/clock.ts";
+import { sleep } from "@waggle/swarm-state/internal";
+import type { Clock } from "../../base/clock.ts";
 import { LOG_RESUME_DELAY_MS } from "../limits.ts";
 
 type Lines = readonly LogLine[];
@@ -36,7 +37,8 @@ export async function* followResumed(options: ResumedLogOptions): AsyncGenerator
   const { open, isNew, hasEnded, isAway, signal, delayMs = LOG_RESUME_DELAY_MS } = options;
   let position: Position | undefined;
   let isFirst = true;
-  while (!signal.aborted) {
+  const isAborted = (): boolean => signal.aborted;
+  while (!isAborted()) {
     const wasNew = isNew();
     const log = open(position?.timestampMs);
     try {
@@ -56,9 +58,8 @@ export async function* followResumed(options: ResumedLogOptions): AsyncGenerator
     isFirst &&= wasNew && position === undefined;
     if (!isFirst && hasEnded()) return;
     do {
-      const isAborted = await sleep(options.clock, delayMs, { signal }).catch(() => true);
-      if (isAborted === true) return;
-    } while (isAway?.() === true);
+      await sleep(options.clock, delayMs, signal);
+    } while (!isAborted() && isAway?.() === true);
   }
 }
 

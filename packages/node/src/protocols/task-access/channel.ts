@@ -1,9 +1,9 @@
 import { type ExecOutput, TaskAccessError } from "@waggle/swarm-state";
+import { onAbort, withResolvers } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import type * as z from "zod";
 import { decodeJson } from "../../peer/json.ts";
 import { ACCESS_FRAME_BYTES, ACCESS_FRAMES_IN_FLIGHT, ACCESS_MESSAGES_MAX } from "../limits.ts";
-import { withResolvers } from "../../base/with-resolvers.ts";
 import { invalidMessage } from "./messages.ts";
 
 /** The first byte of a frame. */
@@ -137,6 +137,15 @@ export class Channel {
     this.#change.resolve(undefined);
     this.#change = withResolvers();
   }
+}
+
+/** Sends a request over a new connection. Aborting `signal` closes the channel. */
+export function requestOver(connection: Connection, request: object, signal: AbortSignal): Channel {
+  const channel = new Channel(connection);
+  const release = onAbort(signal, () => channel.close());
+  onAbort(channel.signal, release);
+  channel.sendMessage(request);
+  return channel;
 }
 
 function lost(cause?: unknown): TaskAccessError {

@@ -1,6 +1,6 @@
 import { type Exec, type TaskAccess, TaskAccessError } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
-import { Channel } from "./channel.ts";
+import { type Channel, requestOver } from "./channel.ts";
 import { type AccessAnswer, type AccessRequest, answerSchema, invalidMessage } from "./messages.ts";
 
 export interface RemoteAccessOptions {
@@ -15,13 +15,7 @@ type Done = Extract<AccessAnswer, { type: "done" }>;
 
 /** Runs commands and copies files on the node of a task, with a connection for each call. */
 export function createRemoteAccess({ taskId, dial, signal }: RemoteAccessOptions): TaskAccess {
-  const open = async (request: AccessRequest): Promise<Channel> => {
-    const channel = new Channel(await dial());
-    if (signal.aborted) channel.close();
-    signal.addEventListener("abort", () => channel.close(), { signal: channel.signal });
-    channel.sendMessage(request);
-    return channel;
-  };
+  const open = async (request: AccessRequest) => requestOver(await dial(), request, signal);
   return {
     exec: async (command, input) => {
       const channel = await open({ type: "exec", taskId, command });

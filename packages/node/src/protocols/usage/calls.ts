@@ -1,8 +1,9 @@
 import type { Agent } from "@waggle/swarm-agent";
 import { type Node, type TaskUsage, USAGE_POINTS_MAX } from "@waggle/swarm-state";
 import { createServer } from "@waggle/swarm-state/calls";
+import { sleep } from "@waggle/swarm-state/internal";
 import * as z from "zod";
-import { type Clock, sleep, timeoutSignal } from "../../base/clock.ts";
+import { type Clock, timeoutSignal } from "../../base/clock.ts";
 import { codeOf, NodeError } from "../../base/errors.ts";
 import { dialNode } from "../../peer/network/dial-node.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";

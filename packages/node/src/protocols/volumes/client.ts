@@ -4,7 +4,7 @@ import { messageOf } from "../../base/errors.ts";
 import { dialNode } from "../../peer/network/dial-node.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { Channel } from "../task-access/channel.ts";
+import { type Channel, requestOver } from "../task-access/channel.ts";
 import { answerSchema } from "./messages.ts";
 import type { FilesRequest, VolumeAnswer, VolumeRequest } from "./messages.ts";
 
@@ -79,11 +79,7 @@ function callsOf<Request extends VolumeRequest | FilesRequest>(
         { cause },
       );
     });
-    const channel = new Channel(connection);
-    if (signal.aborted) channel.close();
-    signal.addEventListener("abort", () => channel.close(), { signal: channel.signal });
-    channel.sendMessage(request);
-    return channel;
+    return requestOver(connection, request, signal);
   };
   const answerOf = async (channel: Channel): Promise<VolumeAnswer> => {
     const answer = await channel

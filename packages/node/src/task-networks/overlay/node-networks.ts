@@ -5,7 +5,7 @@ import { ExecutorError, type NetworkUpdate } from "@waggle/swarm-agent";
 import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
 import { directNetworkOf } from "@waggle/swarm-state";
 import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@waggle/swarm-state";
-import { sleep } from "../../base/clock.ts";
+import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
 import { isLoopback } from "../../base/ip-address.ts";
@@ -241,13 +241,8 @@ class HostNodeNetworks implements NodeNetworks {
   hostChanged(host: string, isLost: boolean): void {
     const done = isLost ? this.#host.hostLost(host) : this.#host.hostReturned(host);
     done.catch((error: unknown) => {
-      this.#options.logger.warn(
-        "the tasks of a failed or returned node may get wrong connections",
-        {
-          host,
-          error: messageOf(error),
-        },
-      );
+      const message = "the tasks of a failed or returned node may get wrong connections";
+      this.#options.logger.warn(message, { host, error: messageOf(error) });
     });
   }
 
@@ -326,8 +321,9 @@ class HostNodeNetworks implements NodeNetworks {
    * The managers remove the task from load balancing on all nodes when they stop it. Waits until that has taken effect.
    */
   async leave(task: Task, { signal }: { readonly signal: AbortSignal }): Promise<void> {
-    if (task.addresses !== undefined)
-      await sleep(this.#options.platform.clock, TRAFFIC_DRAIN_MS, { signal });
+    if (task.addresses === undefined) return;
+    await sleep(this.#options.platform.clock, TRAFFIC_DRAIN_MS, signal);
+    signal.throwIfAborted();
   }
 
   async close(options: { readonly keep: boolean }): Promise<void> {
@@ -336,12 +332,9 @@ class HostNodeNetworks implements NodeNetworks {
   }
 
   /** @throws ExecutorError `temporary` if the programs of the host hang. */
-  #untilApplied(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const cancel = this.#options.platform.clock.setTimer(NETWORK_CHANGES_WAIT_MS, () => {
-        reject(new ExecutorError("temporary", "this node is still changing its networks"));
-      });
-      void this.#changes.applied.then(resolve).finally(cancel);
-    });
+  async #untilApplied(): Promise<void> {
+    const { clock } = this.#options.platform;
+    if ((await orTimeout(clock, NETWORK_CHANGES_WAIT_MS, this.#changes.applied)) === "timeout")
+      throw new ExecutorError("temporary", "this node is still changing its networks");
   }
 }

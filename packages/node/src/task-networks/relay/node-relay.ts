@@ -8,7 +8,8 @@ import {
   type Task,
   type TaskStatus,
 } from "@waggle/swarm-state";
-import { type Clock, sleep } from "../../base/clock.ts";
+import { sleep } from "@waggle/swarm-state/internal";
+import type { Clock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
 import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
@@ -194,8 +195,9 @@ export class NodeRelay implements TaskRelay {
 
   /** The managers remove the task from load balancing on all nodes when they stop it. Waits until that has taken effect. */
   async leave(task: Task, { signal }: StepOptions): Promise<void> {
-    if (task.targetPorts !== undefined)
-      await sleep(this.#options.clock, TRAFFIC_DRAIN_MS, { signal });
+    if (task.targetPorts === undefined) return;
+    await sleep(this.#options.clock, TRAFFIC_DRAIN_MS, signal);
+    signal.throwIfAborted();
   }
 
   #newState(): RelayState {
@@ -249,7 +251,8 @@ export class NodeRelay implements TaskRelay {
       const leftMs =
         Math.min(this.#serviceAddedAtMs + STACK_QUIET_MS, deadlineMs) - this.#options.clock.awake();
       if (leftMs <= 0) return;
-      await sleep(this.#options.clock, leftMs, { signal });
+      await sleep(this.#options.clock, leftMs, signal);
+      signal.throwIfAborted();
     }
   }
 

@@ -1,6 +1,6 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { type Address, type Connection, formatAddress } from "@waggle/transport";
 import { expect, test } from "vitest";
-import { withResolvers } from "../../../src/base/with-resolvers.ts";
 import type { NodeNetwork } from "../../../src/peer/network/node-network.ts";
 import { ManagerDialer } from "../../../src/manager/raft/manager-dialer.ts";
 import { systemClock } from "../../../src/system/clock.ts";

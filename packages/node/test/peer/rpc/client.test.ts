@@ -1,3 +1,4 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import { afterEach, describe, expect, it } from "vitest";
 import { NodeError } from "../../../src/base/errors.ts";
@@ -5,7 +6,6 @@ import { RPC_CALLS_IN_FLIGHT_MAX, RPC_MESSAGE_BYTES_MAX } from "../../../src/pee
 import { RpcClient } from "../../../src/peer/rpc/client.ts";
 import { encodeRpc } from "../../../src/peer/rpc/messages.ts";
 import { serveRpc } from "../../../src/peer/rpc/server.ts";
-import { withResolvers } from "../../../src/base/with-resolvers.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryServer, frameReader, settle } from "../../support/memory-pair.ts";
 

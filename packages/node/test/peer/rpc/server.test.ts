@@ -1,9 +1,9 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { describe, expect, it } from "vitest";
 import { NodeError } from "../../../src/base/errors.ts";
 import { RPC_CALLS_IN_FLIGHT_MAX, RPC_MESSAGE_BYTES_MAX } from "../../../src/peer/limits.ts";
 import { decodeRpcResponse, encodeRpc, type RpcResponse } from "../../../src/peer/rpc/messages.ts";
 import { serveRpc } from "../../../src/peer/rpc/server.ts";
-import { withResolvers } from "../../../src/base/with-resolvers.ts";
 import { createMemoryPair, frameReader } from "../../support/memory-pair.ts";
 
 async function setup(methods: Record<string, (params: unknown) => Promise<unknown>>) {

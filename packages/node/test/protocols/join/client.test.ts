@@ -1,3 +1,4 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { type Connection, TransportError } from "@waggle/transport";
 import { createMemoryNetwork } from "@waggle/transport/memory";
 import { describe, expect, it } from "vitest";
@@ -7,7 +8,6 @@ import {
   encodeJoinMessage,
   type JoinMessage,
 } from "../../../src/protocols/join/messages.ts";
-import { withResolvers } from "../../../src/base/with-resolvers.ts";
 import { frameReader } from "../../support/memory-pair.ts";
 import { ACCEPTED_MANAGER, ACCEPTED_WORKER, JOIN } from "./messages.ts";
 

@@ -1,5 +1,6 @@
 import { swarmFingerprint } from "@waggle/swarm-identity";
 import type { Joiner, JoinService } from "@waggle/swarm-manager";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { NodeError } from "../../../src/base/errors.ts";
 import {
@@ -10,7 +11,6 @@ import {
 import { createJoinServer } from "../../../src/protocols/join/server.ts";
 import { JOIN_TIMEOUT_MS } from "../../../src/protocols/limits.ts";
 import { nodeKeyOf } from "../../../src/peer/network/shared-keys.ts";
-import { withResolvers } from "../../../src/base/with-resolvers.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryPair, frameReader } from "../../support/memory-pair.ts";
 import { ACCEPTED_MANAGER, ACCEPTED_WORKER, JOIN } from "./messages.ts";

@@ -1,4 +1,5 @@
 import type { LogLine } from "@waggle/swarm-state";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import {
   LOG_BATCH_BYTES,
@@ -13,7 +14,6 @@ import {
   type LogRequest,
 } from "../../../src/protocols/logs/messages.ts";
 import { createLogServer, type TaskLogSource } from "../../../src/protocols/logs/server.ts";
-import { withResolvers } from "../../../src/base/with-resolvers.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryPair, frameReader, settle } from "../../support/memory-pair.ts";
 

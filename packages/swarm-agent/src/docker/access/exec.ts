@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 import { Readable } from "node:stream";
 import type { Exec, ExecCommand, ExecOutput, TerminalSize } from "@waggle/swarm-state";
+import { Backoff, onAbort, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
-import { delay } from "../../internal/delay.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { at, textAt } from "../engine/json.ts";
 import { EXEC_POLL_MS_MAX, EXEC_POLL_MS_MIN } from "../limits.ts";
@@ -57,9 +57,7 @@ function connect(
   signal: AbortSignal,
 ): void {
   const close = (): void => void socket.destroy();
-  if (signal.aborted) close();
-  signal.addEventListener("abort", close, { once: true });
-  socket.once("close", () => signal.removeEventListener("abort", close));
+  socket.once("close", onAbort(signal, close));
   // The reader of the output gets the error.
   socket.on("error", () => undefined);
   if (input !== undefined)
@@ -81,11 +79,12 @@ async function untilExit(
   { engine, clock, signal }: ContainerContext,
   path: string,
 ): Promise<number> {
-  for (let waitMs = EXEC_POLL_MS_MIN; ; waitMs = Math.min(2 * waitMs, EXEC_POLL_MS_MAX)) {
+  const backoff = new Backoff(EXEC_POLL_MS_MIN, EXEC_POLL_MS_MAX);
+  for (;;) {
     const exec = await engine.call("GET", `${path}/json`, { signal });
     const exitCode = at(exec, "ExitCode");
     if (at(exec, "Running") !== true && typeof exitCode === "number") return exitCode;
-    await delay(clock, waitMs, signal);
+    await sleep(clock, backoff.next(), signal);
     signal.throwIfAborted();
   }
 }

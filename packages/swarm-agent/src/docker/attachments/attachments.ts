@@ -1,5 +1,5 @@
 import { addressKey, type AttachedContainer, type Attachment } from "@waggle/swarm-state";
-import { delay } from "../../internal/delay.ts";
+import { Backoff, sleep } from "@waggle/swarm-state/internal";
 import { textOf } from "../../internal/text.ts";
 import { endpointsOf } from "../container/endpoints.ts";
 import { pathOf } from "../engine/containers.ts";
@@ -47,7 +47,7 @@ export class Attachments implements ContainerAttachments {
   #last: Promise<void> = Promise.resolve();
   /** The comparison that has not begun yet. */
   #next: Promise<void> | undefined;
-  #retryMs = ATTACHMENTS_RETRY_MS_MIN;
+  readonly #backoff = new Backoff(ATTACHMENTS_RETRY_MS_MIN, ATTACHMENTS_RETRY_MS_MAX);
   #retry: { cancel(): void } | undefined;
   #watching: Promise<void> | undefined;
 
@@ -136,18 +136,14 @@ export class Attachments implements ContainerAttachments {
       signal.throwIfAborted();
       const hasAttachments = await this.#compare();
       if (hasAttachments) this.#compareAfter(LIST_INTERVAL_MS);
-      this.#retryMs = ATTACHMENTS_RETRY_MS_MIN;
+      this.#backoff.reset();
     } catch (error) {
       if (signal.aborted) return;
-      if (this.#retryMs === ATTACHMENTS_RETRY_MS_MIN) {
-        const fields = { error: textOf(error) };
-        this.#parts.logger.warn(
-          "attached containers are not set up or reported yet; it is retried",
-          fields,
-        );
-      }
-      this.#compareAfter(this.#retryMs);
-      this.#retryMs = Math.min(this.#retryMs * 2, ATTACHMENTS_RETRY_MS_MAX);
+      const delayMs = this.#backoff.next();
+      const message = "attached containers are not set up or reported yet; it is retried";
+      if (delayMs === ATTACHMENTS_RETRY_MS_MIN)
+        this.#parts.logger.warn(message, { error: textOf(error) });
+      this.#compareAfter(delayMs);
     }
   }
 
@@ -213,7 +209,7 @@ export class Attachments implements ContainerAttachments {
       } catch {
         // The executor logs that the Engine is away.
       }
-      await delay(clock, RECONNECT_MS_MAX, signal);
+      await sleep(clock, RECONNECT_MS_MAX, signal);
     }
   }
 

@@ -1,7 +1,7 @@
 import { constants } from "node:os";
 import type { ContainerStatus, Task } from "@waggle/swarm-state";
+import { sleep } from "@waggle/swarm-state/internal";
 import { monotonicMs } from "../../clock.ts";
-import { delay } from "../../internal/delay.ts";
 import { kill } from "../../internal/system.ts";
 import { KILL_TIMEOUT_MS } from "../../process/limits.ts";
 import { signalNumber } from "../../process/signals.ts";
@@ -95,7 +95,7 @@ export class ContainerProcess {
     }
     const untilMs = monotonicMs(clock) + waitMs;
     while (state === "running" && monotonicMs(clock) < untilMs) {
-      await delay(clock, STOPPED_POLL_MS, signal);
+      await sleep(clock, STOPPED_POLL_MS, signal);
       signal.throwIfAborted();
       state = await this.state();
     }

@@ -1,5 +1,5 @@
-import { delay, untilAborted } from "../../internal/delay.ts";
-import { forwardAbort } from "../../internal/forward-abort.ts";
+import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
+import { untilAborted } from "../../internal/waits.ts";
 import type { Container } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
 import { EngineError, isEngineAway } from "../engine/errors.ts";
@@ -55,7 +55,7 @@ export class ContainerWatch {
         if (typeof container !== "string" && isWanted(container)) return container;
         if (container === "away") await whileAway?.();
         if (typeof container === "string") {
-          await delay(this.#options.clock, LOOK_AGAIN_MS, changed.signal);
+          await sleep(this.#options.clock, LOOK_AGAIN_MS, changed.signal);
         } else await untilAborted(changed.signal);
       } finally {
         release();

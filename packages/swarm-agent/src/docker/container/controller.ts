@@ -1,4 +1,5 @@
 import type { ContainerStatus, PortConfig, TaskAccess } from "@waggle/swarm-state";
+import { orAborted } from "@waggle/swarm-state/internal";
 import { ExecutorError } from "../../errors.ts";
 import type {
   Controller,
@@ -9,10 +10,9 @@ import type {
   UsageReading,
 } from "../../executor.ts";
 import { failAs, textOfExit, unhealthy } from "../../internal/failures.ts";
-import { orAborted } from "../../internal/or-aborted.ts";
-import { repeat } from "../../internal/repeat.ts";
 import { taskNameOf } from "../../internal/templates.ts";
 import { textOf } from "../../internal/text.ts";
+import { repeat } from "../../internal/waits.ts";
 import { unnamedVolumesOf } from "../data/kept-volumes.ts";
 import { pruneIfWanted } from "../engine/conditions.ts";
 import type { Container } from "../engine/container.ts";

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { opendir } from "node:fs/promises";
 import { promisify } from "node:util";
 import { type DataAccess, type DataFacts, TaskAccessError } from "@waggle/swarm-state";
-import { orTimeout } from "../../internal/or-timeout.ts";
+import { orTimeout } from "@waggle/swarm-state/internal";
 import { systemCodeOf, textOf } from "../../internal/text.ts";
 import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway, isRefusal } from "../engine/errors.ts";

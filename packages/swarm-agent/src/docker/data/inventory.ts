@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
 import { isReportedVolume, NODE_VOLUMES_MAX, STACK_LABEL } from "@waggle/swarm-state";
 import type { NodeVolume, NodeVolumes } from "@waggle/swarm-state";
-import { delay } from "../../internal/delay.ts";
-import { forwardAbort } from "../../internal/forward-abort.ts";
-import { repeat } from "../../internal/repeat.ts";
+import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
+import { repeat } from "../../internal/waits.ts";
 import { labelsOf } from "../engine/container.ts";
 import { jsonLines } from "../engine/json-lines.ts";
 import { listAt, textAt } from "../engine/json.ts";
@@ -44,7 +43,7 @@ export class VolumeInventory {
     void this.#follow(signal, () => tried.abort());
     // An event can be lost, and a volume plugin sends none.
     void repeat({ clock, intervalMs: INVENTORY_INTERVAL_MS, signal }, () => this.#list(signal));
-    await delay(clock, FIRST_CONTACT_MS, tried.signal);
+    await sleep(clock, FIRST_CONTACT_MS, tried.signal);
   }
 
   /** Call it when the Engine may have returned. */
@@ -67,7 +66,7 @@ export class VolumeInventory {
       onTried();
       this.#reconnect = new AbortController();
       const release = forwardAbort(signal, this.#reconnect);
-      await delay(clock, RECONNECT_MS_MAX, this.#reconnect.signal).finally(release);
+      await sleep(clock, RECONNECT_MS_MAX, this.#reconnect.signal).finally(release);
     }
   }
 
@@ -79,7 +78,7 @@ export class VolumeInventory {
       this.#isQueued = false;
       await this.#read(signal).catch(() => undefined);
     });
-    this.#listing = done.then(() => delay(this.#parts.clock, INVENTORY_PAUSE_MS, signal));
+    this.#listing = done.then(() => sleep(this.#parts.clock, INVENTORY_PAUSE_MS, signal));
     return done;
   }
 

@@ -1,10 +1,10 @@
 import type { IncomingMessage } from "node:http";
 import { availableParallelism } from "node:os";
+import { forwardAbort, orTimeout } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
-import { forwardAbort } from "../../internal/forward-abort.ts";
-import { orTimeout } from "../../internal/or-timeout.ts";
 import { textOf } from "../../internal/text.ts";
+import { atMost } from "../../internal/waits.ts";
 import {
   API_MINOR_MAX,
   API_MINOR_MIN,
@@ -24,23 +24,20 @@ import { textAt } from "./json.ts";
  */
 export class StartQueue {
   readonly #clock: AgentClock;
-  readonly #waiting: (() => void)[] = [];
-  #free: number;
+  readonly #limited: ReturnType<typeof atMost>;
 
   constructor(clock: AgentClock, startsMax: number) {
     this.#clock = clock;
-    this.#free = startsMax;
+    this.#limited = atMost(startsMax);
   }
 
   /** Calls `start` in the order of the requests, and settles like it. */
   async run<T>(start: () => Promise<T>): Promise<T> {
-    if (this.#free > 0) this.#free -= 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    const started = start();
-    await orTimeout(this.#clock, SLOW_START_MS, started).catch(() => undefined);
-    const next = this.#waiting.shift();
-    if (next === undefined) this.#free += 1;
-    else next();
+    const { started } = await this.#limited(async () => {
+      const started = start();
+      await orTimeout(this.#clock, SLOW_START_MS, started).catch(() => undefined);
+      return { started };
+    });
     return started;
   }
 }

@@ -1,9 +1,9 @@
 import { access, constants } from "node:fs/promises";
 import type { NodeCondition } from "@waggle/swarm-state";
 import { diskProblemOf } from "../../internal/disk-problem.ts";
-import { repeat } from "../../internal/repeat.ts";
 import { isAccessible } from "../../internal/system.ts";
 import { systemCodeOf, textOf } from "../../internal/text.ts";
+import { repeat } from "../../internal/waits.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../../limits.ts";
 import { LIST_INTERVAL_MS } from "../limits.ts";
 import { findClosedNetworks } from "../networks/engine-firewall.ts";

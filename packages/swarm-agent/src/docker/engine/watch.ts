@@ -1,8 +1,7 @@
+import { Backoff, forwardAbort, sleep } from "@waggle/swarm-state/internal";
 import type { AgentLogger } from "../../events.ts";
-import { delay } from "../../internal/delay.ts";
-import { forwardAbort } from "../../internal/forward-abort.ts";
-import { repeat } from "../../internal/repeat.ts";
 import { textOf } from "../../internal/text.ts";
+import { repeat } from "../../internal/waits.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import {
   ENGINE_SILENCE_MS,
@@ -132,7 +131,7 @@ export class EngineWatch {
   async open(listeners: EngineListeners): Promise<void> {
     this.#listeners = listeners;
     this.#runOrStop();
-    await delay(this.#options.clock, FIRST_CONTACT_MS, this.#contacted.signal);
+    await sleep(this.#options.clock, FIRST_CONTACT_MS, this.#contacted.signal);
   }
 
   close(): void {
@@ -163,7 +162,7 @@ export class EngineWatch {
 
   async #run(signal: AbortSignal): Promise<void> {
     const { engine } = this.#options;
-    let pauseMs = RECONNECT_MS_MIN;
+    const backoff = new Backoff(RECONNECT_MS_MIN, RECONNECT_MS_MAX);
     while (!signal.aborted) {
       engine.reset();
       const answer = await readEngineInfo(engine, signal).catch(textOf);
@@ -175,9 +174,8 @@ export class EngineWatch {
         if (info !== undefined) this.#isSilent = false;
       });
       this.#contacted.abort();
-      if (info !== undefined && (await this.#readEvents(signal))) pauseMs = RECONNECT_MS_MIN;
-      await delay(this.#options.clock, pauseMs, signal);
-      pauseMs = Math.min(pauseMs * 2, RECONNECT_MS_MAX);
+      if (info !== undefined && (await this.#readEvents(signal))) backoff.reset();
+      await sleep(this.#options.clock, backoff.next(), signal);
     }
   }
 

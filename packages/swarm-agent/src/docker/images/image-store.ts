@@ -1,7 +1,7 @@
 import { storedImageDigest } from "@waggle/swarm-state";
+import { orAborted } from "@waggle/swarm-state/internal";
 import type { AgentLogger } from "../../events.ts";
 import type { StepOptions } from "../../executor.ts";
-import { orAborted } from "../../internal/or-aborted.ts";
 import { textOf } from "../../internal/text.ts";
 import { EngineError, toStepError } from "../engine/errors.ts";
 import { PRUNE_AGE_HOURS } from "../limits.ts";

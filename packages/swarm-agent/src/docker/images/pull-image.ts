@@ -1,6 +1,6 @@
+import { forwardAbort } from "@waggle/swarm-state/internal";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
-import { forwardAbort } from "../../internal/forward-abort.ts";
 import type { EngineContext } from "../engine/client.ts";
 import { EngineError } from "../engine/errors.ts";
 import { jsonLines } from "../engine/json-lines.ts";

@@ -1,3 +1,4 @@
+import { oneAtATime } from "@waggle/swarm-state/internal";
 import { ExecutorError } from "../../errors.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
 import type { EngineClient } from "../engine/client.ts";
@@ -20,7 +21,7 @@ export class EngineNetworks {
   /** Tasks by network name. The Engine knows only tasks whose container exists already. */
   readonly #holders = new Map<string, Set<string>>();
   /** Changes run one by one, because Docker 20.10 creates a network twice if it gets two requests at the same time. */
-  #last: Promise<void> = Promise.resolve();
+  readonly #inTurn = oneAtATime();
 
   /** @param usesNftables Whether the Engine's firewall is nftables. */
   constructor(engine: EngineClient, nodeId: string, usesNftables: () => Promise<boolean>) {
@@ -59,12 +60,6 @@ export class EngineNetworks {
       const answer = await this.#engine.call("GET", "/networks", { query: { filters } });
       for (const network of listAt(answer)) await this.#removeIfUnused(textAt(network, "Name"));
     });
-  }
-
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#last.then(work);
-    this.#last = done.catch(() => undefined);
-    return done;
   }
 
   async #provide(network: TaskNetwork): Promise<void> {

@@ -2,11 +2,11 @@ import { createHash } from "node:crypto";
 import { chmod, chown, link, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
+import { oneAtATime } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
-import { forwardAbort } from "../../internal/forward-abort.ts";
-import { repeat } from "../../internal/repeat.ts";
 import { textOf } from "../../internal/text.ts";
+import { repeat, withScope } from "../../internal/waits.ts";
 import type { Container } from "../engine/container.ts";
 import type { TaskFiles } from "../files/task-files.ts";
 import { STEADY_SOCKET_CHECK_MS } from "../limits.ts";
@@ -38,7 +38,7 @@ export class TaskSockets {
   readonly #options: TaskSocketsOptions;
   /** It depends on the API's path, so that a socket which leads to a former path is recognised. */
   readonly #name: string;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = oneAtATime();
 
   constructor(options: TaskSocketsOptions) {
     this.#options = options;
@@ -69,33 +69,28 @@ export class TaskSockets {
     wait: (signal: AbortSignal) => Promise<T>,
   ): Promise<T | undefined> {
     if (task.spec.container.mounts === undefined) return wait(signal);
-    const over = new AbortController();
-    const release = forwardAbort(signal, over);
     const { clock } = this.#options;
-    void repeat({ clock, intervalMs: STEADY_SOCKET_CHECK_MS, signal: over.signal }, async () => {
-      const path = container()?.mountSources.find(
-        (source) => NAME.test(source) && basename(dirname(source)) === task.id,
-      );
-      if (path !== undefined && (basename(path) !== this.#name || (await isDead(path))))
-        over.abort();
+    return withScope(signal, async (over) => {
+      void repeat({ clock, intervalMs: STEADY_SOCKET_CHECK_MS, signal: over.signal }, async () => {
+        const path = container()?.mountSources.find(
+          (source) => NAME.test(source) && basename(dirname(source)) === task.id,
+        );
+        if (path !== undefined && (basename(path) !== this.#name || (await isDead(path))))
+          over.abort();
+      });
+      try {
+        return await wait(over.signal);
+      } catch (error) {
+        if (signal.aborted || !over.signal.aborted) throw error;
+        return undefined;
+      }
     });
-    try {
-      return await wait(over.signal);
-    } catch (error) {
-      if (signal.aborted || !over.signal.aborted) throw error;
-      return undefined;
-    } finally {
-      release();
-      over.abort();
-    }
   }
 
   async #pathFor(taskId: string, target: string): Promise<string> {
     const path = join(await this.#options.files.folder(taskId), this.#name);
     // One at a time, so that tasks which start together share a process.
-    const linked = this.#last.then(() => this.#link(path, target));
-    this.#last = linked.catch(() => undefined);
-    await linked.catch((cause: unknown) => {
+    await this.#inTurn(() => this.#link(path, target)).catch((cause: unknown) => {
       throw new ExecutorError("start-failed", textOf(cause), { cause });
     });
     return path;

@@ -1,5 +1,5 @@
 import type { VolumeCopy } from "@waggle/swarm-state";
-import { forwardAbort } from "../../internal/forward-abort.ts";
+import { forwardAbort } from "@waggle/swarm-state/internal";
 import { isLater, rethrow } from "./engine-calls.ts";
 
 interface Change {

@@ -1,6 +1,6 @@
 import type { ExecOutput } from "@waggle/swarm-state";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
-import { withResolvers } from "../../internal/with-resolvers.ts";
 import { EXEC_OUTPUT_WAIT_MS } from "../limits.ts";
 import type { StartedCommand } from "./start-command.ts";
 

@@ -8,8 +8,8 @@ import type { Readable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { ContainerSpec, Exec, ExecCommand, Task } from "@waggle/swarm-state";
+import { onAbort, orAborted } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
-import { orAborted } from "../../internal/or-aborted.ts";
 import { textOf } from "../../internal/text.ts";
 import { splitForShell } from "../environment.ts";
 import type { ProcessTable } from "../identity.ts";
@@ -136,16 +136,12 @@ function disconnectOnAbort(
   const streams = [started.stdin, started.stdout, started.stderr].filter(
     (stream) => stream !== null,
   );
-  const disconnect = (): void => {
+  const release = onAbort(signal, () => {
     for (const stream of [...streams, child.stdio[TERMINAL_NAME_FD]]) stream?.destroy();
     child.unref();
     // The end of `script` hangs up the terminal.
     if (command.tty && (command.stdin || command.stdout || command.stderr)) child.kill("SIGKILL");
-  };
-  if (signal.aborted) disconnect();
-  signal.addEventListener("abort", disconnect, { once: true });
-  void Promise.allSettled([
-    once(child, "close"),
-    ...streams.map((stream) => finished(stream)),
-  ]).then(() => signal.removeEventListener("abort", disconnect));
+  });
+  const ends = [once(child, "close"), ...streams.map((stream) => finished(stream))];
+  void Promise.allSettled(ends).then(release);
 }

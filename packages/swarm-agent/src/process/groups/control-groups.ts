@@ -2,9 +2,9 @@ import { mkdir, readFile, readdir, rmdir, writeFile } from "node:fs/promises";
 import { constants } from "node:os";
 import { basename, dirname, join } from "node:path";
 import type { ResourceAmounts } from "@waggle/swarm-state";
+import { sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
-import { delay } from "../../internal/delay.ts";
 import { failAs } from "../../internal/failures.ts";
 import { kill } from "../../internal/system.ts";
 import { systemCodeOf } from "../../internal/text.ts";
@@ -113,14 +113,13 @@ export async function ranOutOfMemory(groups: readonly string[]): Promise<boolean
 
 /** Kills what still runs in the groups, and deletes them. Idempotent. @throws ExecutorError `temporary`. */
 export async function removeGroups(groups: readonly string[], clock: AgentClock): Promise<void> {
-  const { signal } = new AbortController();
   const untilMs = monotonicMs(clock) + KILL_TIMEOUT_MS;
   for (const group of groups) {
     while (!(await removeGroup(group))) {
       if (monotonicMs(clock) >= untilMs) {
         throw new ExecutorError("temporary", `processes in ${group} did not end after SIGKILL`);
       }
-      await delay(clock, KILLED_POLL_MS, signal);
+      await sleep(clock, KILLED_POLL_MS);
     }
     const tasks = dirname(group);
     // Fails while other tasks have groups.

@@ -1,7 +1,6 @@
 import type { HealthCheck } from "@waggle/swarm-state";
+import { sleep, withDeadline } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
-import { delay } from "../../internal/delay.ts";
-import { forwardAbort } from "../../internal/forward-abort.ts";
 
 /** What a run of the check returned. */
 export interface ProbeResult {
@@ -62,7 +61,7 @@ export class HealthMonitor {
       const intervalMs = isInStartPeriod()
         ? check.startIntervalMs || DEFAULTS.startIntervalMs
         : check.intervalMs || DEFAULTS.intervalMs;
-      await delay(clock, intervalMs, signal);
+      await sleep(clock, intervalMs, signal);
       if (isClosed()) break;
       const isForgiven = isInStartPeriod();
       const result = await this.#probe();
@@ -79,17 +78,12 @@ export class HealthMonitor {
   async #probe(): Promise<ProbeResult> {
     const { check, clock, probe } = this.#options;
     const timeoutMs = check.timeoutMs || DEFAULTS.timeoutMs;
-    const over = new AbortController();
-    const timer = clock.setTimer(timeoutMs, () => over.abort());
-    const release = forwardAbort(this.#closed.signal, over);
-    try {
-      const result = await probe(over.signal);
-      if (!over.signal.aborted) return result;
+    const run = async (signal: AbortSignal): Promise<ProbeResult> => {
+      const result = await probe(signal);
+      if (!signal.aborted) return result;
       return { isHealthy: false, output: `the check took longer than ${timeoutMs / 1000} s` };
-    } finally {
-      timer.cancel();
-      release();
-    }
+    };
+    return withDeadline(clock, timeoutMs, run, this.#closed.signal);
   }
 
   #count({ isHealthy, output }: ProbeResult, isForgiven: boolean): void {

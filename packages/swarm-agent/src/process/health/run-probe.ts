@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { onAbort } from "@waggle/swarm-state/internal";
 import { tryKill } from "../../internal/system.ts";
 import { textOf } from "../../internal/text.ts";
 import { HEALTH_OUTPUT_CHARS_MAX } from "../../limits.ts";
@@ -31,24 +32,21 @@ export function runProbe(command: ProbeCommand, signal: AbortSignal): Promise<Pr
     const { pid } = child;
     if (pid === undefined) return;
     let output = "";
-    const stop = (): void => {
+    const release = onAbort(signal, () => {
       tryKill(-pid);
       child.stdout.destroy();
       child.stderr.destroy();
-    };
-    const end = (isHealthy: boolean, text: string): void => {
-      signal.removeEventListener("abort", stop);
-      resolve({ isHealthy, output: text.trim().slice(0, HEALTH_OUTPUT_CHARS_MAX) });
-    };
+    });
     for (const stream of [child.stdout, child.stderr]) {
       stream.on("data", (data: Buffer) => {
         if (output.length < HEALTH_OUTPUT_CHARS_MAX) output += data.toString("utf8");
       });
     }
-    signal.addEventListener("abort", stop, { once: true });
-    if (signal.aborted) stop();
     // A process that the check left in the background would keep its output open.
     child.once("exit", () => tryKill(-pid));
-    child.once("close", (code) => end(code === 0, output));
+    child.once("close", (code) => {
+      release();
+      resolve({ isHealthy: code === 0, output: output.trim().slice(0, HEALTH_OUTPUT_CHARS_MAX) });
+    });
   });
 }

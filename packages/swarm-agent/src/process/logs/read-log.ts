@@ -1,6 +1,6 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { ExecutorError } from "../../errors.ts";
 import type { LogLine, LogOptions } from "../../executor.ts";
-import { withResolvers } from "../../internal/with-resolvers.ts";
 import type { LogCollector } from "./collector.ts";
 import { type RecordFilter, RecordReader } from "./record-reader.ts";
 

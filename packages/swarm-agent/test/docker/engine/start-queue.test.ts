@@ -1,7 +1,7 @@
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { describe, expect, it } from "vitest";
 import { StartQueue } from "../../../src/docker/engine/client.ts";
 import { SLOW_START_MS } from "../../../src/docker/limits.ts";
-import { withResolvers } from "../../../src/internal/with-resolvers.ts";
 import { createManualClock, settle } from "../../support/clock.ts";
 
 /** Requests five starts from a queue for two. */
