@@ -22,6 +22,11 @@ export function inBackground(clock: Pick<Clock, "setTimer">): Pick<Clock, "setTi
   return { setTimer: (delayMs, call) => clock.setTimer(delayMs, call, { ref: false }) };
 }
 
+/** The clock of a `WorkQueue`. Its times are those of `clock.awake`, which does not jump. */
+export function queueClock(clock: Clock): Pick<Clock, "now" | "setTimer"> {
+  return { ...inBackground(clock), now: clock.awake };
+}
+
 /** Resolves when the event loop has had a turn for other work. */
 export function nextTurn(clock: Clock): Promise<void> {
   return new Promise((resolve) => clock.soon(resolve));

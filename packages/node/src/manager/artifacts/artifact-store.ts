@@ -129,7 +129,7 @@ export class ArtifactStore implements ArtifactsPort {
   async stop(): Promise<void> {
     this.#options.network.stopServing(PROTOCOLS.blobs.name);
     this.#stopped.abort(new NodeError("unavailable", "this manager has stopped"));
-    await this.#keeper.stopped();
+    await this.#keeper.stop();
   }
 
   #others(): RemoteHolder[] {

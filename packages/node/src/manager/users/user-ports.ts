@@ -1,7 +1,8 @@
 import { type Authority, issueHostCertificate } from "@waggle/swarm-identity";
 import { clusterOf, type NodeDescription, type SwarmStore } from "@waggle/swarm-state";
+import { type Reconciler, WorkQueue } from "@waggle/swarm-state/internal";
 import { type Address, formatAddress } from "@waggle/transport";
-import type { Clock } from "../../base/clock.ts";
+import { type Clock, queueClock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
 import { certifiedNames, listenAddressOf, type Machine, publicAddressOf } from "./addresses.ts";
@@ -30,6 +31,9 @@ export interface UserPortsOptions {
   readonly onChanged: () => void;
 }
 
+/** The only key of the queue: all ports share one certificate. */
+const PORTS = "ports";
+
 const NO_AUTHORITY =
   "the rotation of a compromised root has ended the access of all users. Invite each again with `swarm-node user invite NAME`";
 
@@ -39,44 +43,41 @@ export class UserPorts {
   report: Report | undefined;
   readonly #options: UserPortsOptions;
   readonly #open = new Map<keyof Report, TlsPort>();
-  readonly #unsubscribe: () => void;
-  #turn: Promise<void> = Promise.resolve();
-  #cancelCheck: (() => void) | undefined;
-  #isClosed = false;
+  readonly #queue: WorkQueue;
   /** What the present certificate was made from. */
   #certified = "";
 
   constructor(options: UserPortsOptions) {
     this.#options = options;
-    this.#unsubscribe = options.store.subscribe(({ changes, restored }) => {
-      if (restored || changes.some(({ object }) => ["user", "cluster"].includes(object.kind)))
-        void this.#check();
+    const { store, clock } = options;
+    const reconciler: Reconciler = {
+      allKeys: () => [PORTS],
+      keysOf: ({ object }) => (object.kind === "user" || object.kind === "cluster" ? [PORTS] : []),
+      reconcile: async () => {
+        await this.#adjust(store.view().count("user") > 0);
+        return this.report && clock.awake() + PORT_CHECK_INTERVAL_MS;
+      },
+    };
+    // Problems become conditions, so no run fails.
+    this.#queue = new WorkQueue(reconciler, {
+      store,
+      clock: queueClock(clock),
+      onFailure: () => undefined,
     });
-    void this.#check();
   }
 
-  close(): Promise<void> {
-    this.#isClosed = true;
-    this.#unsubscribe();
-    return this.#check();
-  }
-
-  #check(): Promise<void> {
-    return (this.#turn = this.#turn.then(() => this.#adjust()));
+  async close(): Promise<void> {
+    await this.#queue.stop();
+    await this.#adjust(false);
   }
 
   /** Never rejects. */
-  async #adjust(): Promise<void> {
-    const { store, clock, conditions, machine, onChanged } = this.#options;
-    const hasUsers = !this.#isClosed && store.view().count("user") > 0;
+  async #adjust(hasUsers: boolean): Promise<void> {
+    const { store, conditions, machine, onChanged } = this.#options;
     const authority = hasUsers ? clusterOf(store.view())?.keys?.userAuthority : undefined;
     const problems = hasUsers && authority === undefined ? [NO_AUTHORITY] : [];
-    this.#cancelCheck?.();
     if (authority === undefined) await this.#closeAll();
-    else {
-      problems.push(...(await this.#openAll(authority)));
-      this.#cancelCheck = clock.setTimer(PORT_CHECK_INTERVAL_MS, () => void this.#check());
-    }
+    else problems.push(...(await this.#openAll(authority)));
     conditions.set(
       "users",
       problems.map((message) => ({ kind: "users", message })),
