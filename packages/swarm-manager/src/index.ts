@@ -23,7 +23,7 @@ export type {
   Page,
   ServiceSelection,
   TaskSelection,
-} from "./control/control-api.ts";
+} from "./api/control-api.ts";
 export { createOrchestrator } from "./planner/orchestrator/orchestrator.ts";
 export type { OrchestratorOptions } from "./planner/orchestrator/orchestrator.ts";
 export { createUpdater, type UpdaterOptions } from "./planner/updater/updater.ts";
@@ -41,18 +41,18 @@ export {
   type PlannerRun,
   type PlannerStore,
 } from "./loop/planner-loop.ts";
-export type { CallerCall } from "./control/methods/caller.ts";
-export type { ArtifactWrites } from "./control/methods/artifact.ts";
-export { type CertificateView, describeCertificate } from "./certificates/describe.ts";
+export type { CallerCall } from "./api/caller.ts";
+export type { ArtifactWrites } from "./features/artifacts/methods.ts";
+export { type CertificateView, describeCertificate } from "./features/https/describe.ts";
 export type {
   AcmeRequest,
   CertificateReads,
   CertificateWrites,
   IssuersView,
-} from "./certificates/certificate-api.ts";
+} from "./features/https/api.ts";
 export type { AcmeAccess, AcmePort, IssuerPort } from "./ports/issuer.ts";
-export type { RouteCertificate, RouteReads, RouteView } from "./routes/route-api.ts";
-export { type OwnCertificate, ownCertificateOf } from "./routes/sites.ts";
+export type { RouteCertificate, RouteReads, RouteView } from "./features/routes/api.ts";
+export { type OwnCertificate, ownCertificateOf } from "./rules/routes/sites.ts";
 export { createManager, type Manager } from "./manager/manager.ts";
 export type { ManagerOptions } from "./manager/options.ts";
 export type { Grant, Promotion } from "./membership/certificate-calls.ts";
@@ -78,22 +78,22 @@ export {
   type PeerDirectoryOptions,
 } from "./membership/peer-directory.ts";
 export type { RaftPort, RaftPortEvent, RaftPortStatus } from "./ports/raft.ts";
-export type { JobReads, JobView, JobWrites, RunView } from "./schedules/job-api.ts";
-export type { NextTime } from "./schedules/times.ts";
+export type { JobReads, JobView, JobWrites, RunView } from "./features/schedules/api.ts";
+export type { NextTime } from "./rules/schedules/times.ts";
 export type { Clock } from "./clock.ts";
 export type { Logger } from "./logger.ts";
 export { ControlError, isControlError } from "./errors.ts";
 export type { ControlErrorCode, ControlErrorData } from "./errors.ts";
 export type { MembershipPort } from "./ports/membership.ts";
-export { type ControlApiOptions, createControlApi } from "./control/create-control-api.ts";
-export { createForwardingControlApi, type ForwardingOptions } from "./control/forwarding.ts";
-export { dispatchControlCall } from "./control/dispatch-call.ts";
-export { CONTROL_WRITES, type ControlWrite } from "./control/control-methods.ts";
+export { type ControlApiOptions, createControlApi } from "./api/create-control-api.ts";
+export { createForwardingControlApi, type ForwardingOptions } from "./api/forwarding.ts";
+export { dispatchControlCall } from "./api/dispatch-call.ts";
+export { CONTROL_WRITES, type ControlWrite } from "./api/control-methods.ts";
 export { initialiseCluster } from "./membership/initialise-cluster.ts";
 export type { InitialiseClusterOptions } from "./membership/initialise-cluster.ts";
 export { type NewClusterSettings, validateNewCluster } from "./control/validate/cluster.ts";
 export { addNode, setManagerMembership, withdrawNode } from "./membership/joining.ts";
-export { otherManagers, recoverCluster } from "./membership/recover-cluster.ts";
+export { otherManagers, recoverCluster } from "./recovery/recover-cluster.ts";
 export { createRoleReconciler } from "./membership/role-reconciler.ts";
 export type { RoleReconciler, RoleReconcilerOptions } from "./membership/role-reconciler.ts";
 export { PROCESS_IMAGE } from "@waggle/swarm-state";
@@ -143,7 +143,7 @@ export type {
   PreviewedTasks,
   ProposedChange,
 } from "./explain/explanation.ts";
-export { restoreCluster, type RestoreClusterOptions } from "./membership/restore-cluster.ts";
+export { restoreCluster, type RestoreClusterOptions } from "./recovery/restore-cluster.ts";
 export type {
   DeployRequest,
   StackChange,
@@ -154,8 +154,8 @@ export type {
   StackSpec,
   StackView,
   StackWrites,
-} from "./stacks/stack-api.ts";
-export { revisionChanges, type RevisionChange } from "./stacks/revision-changes.ts";
+} from "./features/stacks/api.ts";
+export { revisionChanges, type RevisionChange } from "./features/stacks/revision-changes.ts";
 export type {
   VolumeCopyView,
   VolumeListRequest,
@@ -165,7 +165,7 @@ export type {
   VolumeView,
   WaitingTask,
   VolumeWrites,
-} from "./control/volume-api.ts";
-export type { NewInvitation, UserReads, UserWrites } from "./users/user-api.ts";
-export type { OpenVolumes } from "./volumes/attempt.ts";
-export type { OpenData } from "./volumes/measure.ts";
+} from "./features/volumes/api.ts";
+export type { NewInvitation, UserReads, UserWrites } from "./features/users/api.ts";
+export type { OpenVolumes } from "./features/volumes/attempt.ts";
+export type { OpenData } from "./features/volumes/measure.ts";

@@ -1,6 +1,6 @@
 import { clusterOf, signingRoot } from "@waggle/swarm-state";
 import type { ChangeEvent, Cluster, SwarmStore, View } from "@waggle/swarm-state";
-import { dropExposedIssuers } from "../certificates/writes.ts";
+import { dropExposedIssuers } from "../features/https/writes.ts";
 import type { Clock } from "../clock.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { Logger } from "../logger.ts";

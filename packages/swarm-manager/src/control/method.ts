@@ -5,9 +5,9 @@ import type { CryptoPort } from "../ports/crypto.ts";
 import type { Clock } from "../clock.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
 import type { GossipPort } from "../ports/gossip.ts";
-import type { NextTime } from "../schedules/times.ts";
-import type { OpenData } from "../volumes/measure.ts";
-import type { ManagerView } from "./control-api.ts";
+import type { NextTime } from "../rules/schedules/times.ts";
+import type { OpenData } from "../features/volumes/measure.ts";
+import type { ManagerView } from "../api/control-api.ts";
 import type { MembershipPort } from "../ports/membership.ts";
 
 /** What the methods of the control API need. */

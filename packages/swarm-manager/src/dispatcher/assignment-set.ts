@@ -8,7 +8,7 @@ import {
   type View,
 } from "@waggle/swarm-state";
 import { canJoin } from "../planner/network-needs.ts";
-import { hasRoutes } from "../routes/sites.ts";
+import { hasRoutes } from "../rules/routes/sites.ts";
 import { SITES } from "./networks/describe.ts";
 import type { NetworkDirectory } from "./networks/network-directory.ts";
 import { NodeNetworks } from "./networks/node-networks.ts";

@@ -2,7 +2,7 @@ import { dependencyKey } from "@waggle/swarm-state";
 import type { NodeDescription, Change, ChangeEvent, View } from "@waggle/swarm-state";
 import { addTo, deleteFrom } from "../internal/map-of-sets.ts";
 import { type AssignmentSet, TrackedAssignmentSet } from "./assignment-set.ts";
-import { hasRoutes } from "../routes/sites.ts";
+import { hasRoutes } from "../rules/routes/sites.ts";
 import { NetworkDirectory } from "./networks/network-directory.ts";
 import { hasManyReplicas } from "./node-tasks.ts";
 

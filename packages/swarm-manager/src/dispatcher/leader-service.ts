@@ -3,7 +3,7 @@ import type { NodeStatus, SwarmStore, Transaction } from "@waggle/swarm-state";
 import { ControlError, throwAsControlError } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
-import { RESTARTING_MESSAGE } from "../liveness/restart.ts";
+import { RESTARTING_MESSAGE } from "../rules/node-restart.ts";
 import type {
   LeaderPort,
   ReportedStatus,

@@ -1,7 +1,7 @@
 import { artifactsOf, findArtifact, holdersOf, storedImageDigest } from "@waggle/swarm-state";
 import type { Node, Service, View } from "@waggle/swarm-state";
-import { missingCopies } from "../artifacts/copies.ts";
-import { DEMOTION_WAIT_MS } from "../artifacts/limits.ts";
+import { missingCopies } from "../rules/artifact-copies.ts";
+import { DEMOTION_WAIT_MS } from "../features/artifacts/limits.ts";
 import { problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { durationText } from "./words.ts";

@@ -1,11 +1,11 @@
 import { NO_RESOURCES } from "@waggle/swarm-state";
 import type { Node, NodeOutage, Task, View } from "@waggle/swarm-state";
-import type { ManagerView } from "../control/control-api.ts";
+import type { ManagerView } from "../api/control-api.ts";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
 import type { Suspicion } from "../ports/gossip.ts";
 import { LIVENESS_DEFAULTS, withSwarmSettings } from "../liveness/options.ts";
 import { accusersOf } from "../liveness/outage.ts";
-import { EXPECT_RESTART_LABEL } from "../liveness/restart.ts";
+import { EXPECT_RESTART_LABEL } from "../rules/node-restart.ts";
 import { countTask, emptyUsage } from "../planner/node-usage.ts";
 import { isHeld, isLive } from "../planner/task-facts.ts";
 import { waitingDemotion } from "./artifacts.ts";

@@ -3,7 +3,7 @@ import { serviceView } from "../control/service-view.ts";
 import { hostPortsOf } from "../planner/host-ports.ts";
 import { isResult, readReplica, replicaOf } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
-import { isBetweenRuns, isScheduledJob } from "../schedules/runs.ts";
+import { isBetweenRuns, isScheduledJob } from "../rules/schedules/runs.ts";
 import { lostArtifacts } from "./artifacts.ts";
 import { readsNodeKeys } from "./bundles.ts";
 import { closedPorts } from "./conditions.ts";

@@ -1,10 +1,10 @@
 import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
-import { transactionOf } from "../access/guard.ts";
+import { transactionOf } from "../features/users/access/guard.ts";
 import type { ControlContext } from "../control/method.ts";
 import { writeNodeSpec } from "../control/methods/node.ts";
 import { requireObject } from "../require.ts";
-import { isBetweenRuns } from "../schedules/runs.ts";
-import { validateTimes } from "../schedules/times.ts";
+import { isBetweenRuns } from "../rules/schedules/runs.ts";
+import { validateTimes } from "../rules/schedules/times.ts";
 import { validSpec, writeNewService, writeServiceUpdate } from "../control/methods/service.ts";
 import { isResult } from "../planner/replicas.ts";
 import { isLive, isUnassigned, wasAssigned } from "../planner/task-facts.ts";

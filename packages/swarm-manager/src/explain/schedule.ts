@@ -1,7 +1,7 @@
 import { isScaledToZero, SCHEDULE_LABEL } from "@waggle/swarm-state";
 import type { JobRun, SkippedTimes, View } from "@waggle/swarm-state";
-import { labelOf } from "../schedules/labels.ts";
-import { type ScheduledJob, SKIP_REASONS } from "../schedules/runs.ts";
+import { labelOf } from "../rules/schedules/labels.ts";
+import { type ScheduledJob, SKIP_REASONS } from "../rules/schedules/runs.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { durationText, namedTask } from "./words.ts";

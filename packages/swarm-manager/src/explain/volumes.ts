@@ -6,7 +6,7 @@ import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { mayDiffer } from "../planner/volumes/copies.ts";
 import { doubtOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
-import { placeOf, waysOut } from "../volumes/ways-out.ts";
+import { placeOf, waysOut } from "./ways-out.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";

@@ -2,7 +2,7 @@ import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS, type NodeState } from "@
 import { DOWN_MESSAGES } from "../planner/causes.ts";
 import type { GossipState } from "../ports/gossip.ts";
 import type { LivenessOptions } from "./options.ts";
-import { RESTARTING_MESSAGE } from "./restart.ts";
+import { RESTARTING_MESSAGE } from "../rules/node-restart.ts";
 
 /** What the leader knows of one node. Times are from the leader's clock. */
 export interface NodeFacts {

@@ -2,7 +2,7 @@ import type { Node } from "@waggle/swarm-state";
 import type { NodeFacts } from "./decide.ts";
 import type { GossipState } from "../ports/gossip.ts";
 import { SESSIONS_PER_NODE_MAX } from "./limits.ts";
-import { isRestartExpected } from "./restart.ts";
+import { isRestartExpected } from "../rules/node-restart.ts";
 
 /** What the current leader knows of one node. Not stored. */
 export class NodeRecord {

@@ -1,6 +1,6 @@
 import type { Client } from "@waggle/swarm-state/calls";
 import { flag, number, type Schema } from "@waggle/swarm-state/schema";
-import { WRITE_METHODS } from "../control/control-methods.ts";
+import { WRITE_METHODS } from "../api/control-methods.ts";
 import { DISPATCHER_CALLS } from "../dispatcher/leader-calls.ts";
 import { CERTIFICATE_CALLS, type CertificateCalls } from "../membership/certificate-calls.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";

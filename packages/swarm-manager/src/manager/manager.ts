@@ -1,9 +1,9 @@
 import type { SwarmStore } from "@waggle/swarm-state";
-import { WRITE_METHODS } from "../control/control-methods.ts";
+import { WRITE_METHODS } from "../api/control-methods.ts";
 import type { CertificateService } from "../membership/certificate-service.ts";
-import type { FullControlApi } from "../control/control-api.ts";
-import { createForwardingControlApi, type ForwardingOptions } from "../control/forwarding.ts";
-import { contentTooNew } from "../control/content-too-new.ts";
+import type { FullControlApi } from "../api/control-api.ts";
+import { createForwardingControlApi, type ForwardingOptions } from "../api/forwarding.ts";
+import { contentTooNew } from "../api/content-too-new.ts";
 import { managersTooOld } from "../control/managers-too-old.ts";
 import type { SessionChannel, SessionPeer } from "../dispatcher/session-channel.ts";
 import { silentLogger } from "../logger.ts";

@@ -11,9 +11,9 @@ import type { EndReason } from "./follow-raft.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
 import type { RaftPort } from "../ports/raft.ts";
-import type { NextTime } from "../schedules/times.ts";
-import type { OpenVolumes } from "../volumes/attempt.ts";
-import type { OpenData } from "../volumes/measure.ts";
+import type { NextTime } from "../rules/schedules/times.ts";
+import type { OpenVolumes } from "../features/volumes/attempt.ts";
+import type { OpenData } from "../features/volumes/measure.ts";
 
 /** Options of {@link createManager}. */
 export interface ManagerOptions {

@@ -1,12 +1,12 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
-import { createArtifactCollector } from "../artifacts/collector.ts";
+import { createArtifactCollector } from "../features/artifacts/reconciler.ts";
 import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
-import { createCertificateReconciler } from "../certificates/reconciler.ts";
+import { createCertificateReconciler } from "../features/https/reconciler.ts";
 import { CERTIFICATE_CALLS } from "../membership/certificate-calls.ts";
 import { Certificates } from "../membership/certificate-service.ts";
-import type { FullControlApi } from "../control/control-api.ts";
-import { createControlApi } from "../control/create-control-api.ts";
+import type { FullControlApi } from "../api/control-api.ts";
+import { createControlApi } from "../api/create-control-api.ts";
 import { ControlError, noLeader } from "../errors.ts";
 import { createDispatcher, type Dispatcher } from "../dispatcher/dispatcher.ts";
 import { createLeaderService } from "../dispatcher/leader-service.ts";
@@ -15,8 +15,8 @@ import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";
 import { StateVersionReconciler } from "../membership/state-version-reconciler.ts";
 import { managerClient } from "../requests.ts";
-import { ScheduleReconciler } from "../schedules/reconciler.ts";
-import { StackReconciler } from "../stacks/reconciler.ts";
+import { ScheduleReconciler } from "../features/schedules/reconciler.ts";
+import { StackReconciler } from "../features/stacks/reconciler.ts";
 import type { SteadyClock } from "../steady-clock.ts";
 import { MANAGER_CALLS } from "./calls.ts";
 import { createJoinService, type JoinService } from "../membership/join-service.ts";
@@ -28,7 +28,7 @@ import type { PeerDirectory } from "../membership/peer-directory.ts";
 import { createRaftMembership, isRaftMember } from "../membership/raft-membership.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { retireMember } from "../membership/retire-member.ts";
-import { VolumeMover } from "../volumes/mover.ts";
+import { VolumeMover } from "../features/volumes/reconciler.ts";
 
 /** The parts of a manager. */
 export interface Services {

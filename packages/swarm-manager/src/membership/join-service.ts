@@ -1,6 +1,6 @@
 import type { ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
 import { type Clock, withDeadline } from "../clock.ts";
-import type { JoinRequest } from "../control/control-api.ts";
+import type { JoinRequest } from "../api/control-api.ts";
 import { ControlError, invalid, isControlError } from "../errors.ts";
 import { addNode, setManagerMembership, withdrawNode } from "./joining.ts";
 import type { Logger } from "../logger.ts";

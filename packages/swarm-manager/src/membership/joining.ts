@@ -1,6 +1,6 @@
 import { clusterOf, type ManagerMembership, type Node, type SwarmStore } from "@waggle/swarm-state";
 import { deleteNode, revokeManagerKeys } from "../authority/revoke.ts";
-import type { JoinRequest } from "../control/control-api.ts";
+import type { JoinRequest } from "../api/control-api.ts";
 import { precondition, throwAsControlError } from "../errors.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { requireObject } from "../require.ts";

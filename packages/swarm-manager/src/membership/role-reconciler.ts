@@ -1,6 +1,6 @@
 import type { Node, SwarmStore } from "@waggle/swarm-state";
-import { missingCopies } from "../artifacts/copies.ts";
-import { DEMOTION_WAIT_MS } from "../artifacts/limits.ts";
+import { missingCopies } from "../rules/artifact-copies.ts";
+import { DEMOTION_WAIT_MS } from "../features/artifacts/limits.ts";
 import type { Clock } from "../clock.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import { setManagerMembership } from "./joining.ts";

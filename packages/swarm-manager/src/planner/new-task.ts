@@ -7,7 +7,7 @@ import {
   type TaskOrigin,
   type View,
 } from "@waggle/swarm-state";
-import { taskSpecOf } from "../schedules/task-spec.ts";
+import { taskSpecOf } from "../rules/schedules/task-spec.ts";
 import { ifStorable } from "./causes.ts";
 import { hostPortsForTask } from "./host-ports.ts";
 import { startsInTwoSteps } from "./job-start.ts";

@@ -1,5 +1,5 @@
 import { hasEnded, type StopCause, type Task, type View } from "@waggle/swarm-state";
-import { hasReferences } from "../control/validate/references.ts";
+import { hasReferences } from "../rules/references.ts";
 import { ifStorable, originOf } from "./causes.ts";
 import { isPrepared, startsInTwoSteps } from "./job-start.ts";
 import { STOP_WAIT_MS_MAX } from "./limits.ts";

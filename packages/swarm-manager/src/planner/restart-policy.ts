@@ -1,5 +1,5 @@
 import { type Task, type TaskState, taskStateRank } from "@waggle/swarm-state";
-import { failsOnLoss, isScheduled } from "../schedules/labels.ts";
+import { failsOnLoss, isScheduled } from "../rules/schedules/labels.ts";
 import { wasAssigned } from "./task-facts.ts";
 
 /** States that a task reaches on its own, not because it was stopped or its node was lost. */

@@ -1,6 +1,6 @@
 import { artifactIdOf } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { DEMOTION_WAIT_MS } from "../../src/artifacts/limits.ts";
+import { DEMOTION_WAIT_MS } from "../../src/features/artifacts/limits.ts";
 import { createRoleReconciler } from "../../src/index.ts";
 import { createManualClock, settle } from "../support/manual-clock.ts";
 import { change, create, openStore } from "../support/open-store.ts";

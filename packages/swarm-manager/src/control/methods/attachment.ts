@@ -15,7 +15,7 @@ import { isCapable } from "../../planner/capabilities.ts";
 import { networkNeeds } from "../../planner/network-needs.ts";
 import { hasOverlay, isInNetwork } from "../../planner/task-networks.ts";
 import { readParameters, requestId } from "../../requests.ts";
-import type { AttachmentRequest, ControlWrites } from "../control-api.ts";
+import type { AttachmentRequest, ControlWrites } from "../../api/control-api.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import { ALIASES_LENGTH_MAX, ATTACHMENTS_PER_NODE_MAX, CONTAINER_ALIASES_MAX } from "../limits.ts";
 import type { WriteMethods } from "../method.ts";

@@ -17,7 +17,7 @@ import {
   finishUpgrade,
   lacksCertificate,
 } from "../../authority/upgrade.ts";
-import type { ControlReads, ControlWrites } from "../control-api.ts";
+import type { ControlReads, ControlWrites } from "../../api/control-api.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { requireSpecSeen } from "../../require.ts";

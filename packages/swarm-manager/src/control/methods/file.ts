@@ -6,10 +6,10 @@ import {
   record,
   secretSchema,
 } from "@waggle/swarm-state/schema";
-import { requireOwner } from "../../access/ownership.ts";
+import { requireOwner } from "../../rules/ownership.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { readParameters, requestId } from "../../requests.ts";
-import type { ControlReads, ControlWrites } from "../control-api.ts";
+import type { ControlReads, ControlWrites } from "../../api/control-api.ts";
 import { ControlError, invalid } from "../../errors.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";

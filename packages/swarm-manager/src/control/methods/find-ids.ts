@@ -1,5 +1,5 @@
 import type { SwarmObject, View } from "@waggle/swarm-state";
-import type { ControlReads } from "../control-api.ts";
+import type { ControlReads } from "../../api/control-api.ts";
 import type { ReadMethods } from "../method.ts";
 import { withIdPrefix } from "./read-list.ts";
 import { nameOf } from "./select-objects.ts";

@@ -5,7 +5,7 @@ import { formatSubnet } from "../../addressing/ipv4.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import { refuseAttached } from "./attachment.ts";
-import type { ControlReads, ControlWrites } from "../control-api.ts";
+import type { ControlReads, ControlWrites } from "../../api/control-api.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { ENGINE_RANGE_BITS, VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";

@@ -4,7 +4,7 @@ import { deleteNode, revokeManagerKeys } from "../../authority/revoke.ts";
 import { roleOf } from "../../authority/trust-of.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
 import { requestId } from "../../requests.ts";
-import type { ControlReads, ControlWrites, ManagerView, NodeView } from "../control-api.ts";
+import type { ControlReads, ControlWrites, ManagerView, NodeView } from "../../api/control-api.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { withAnyKey } from "./read-list.ts";
@@ -16,7 +16,7 @@ import {
   validateNodeRemoval,
   validatePromotion,
 } from "../validate/node.ts";
-import { requireNoVolumes } from "../validate/volume.ts";
+import { requireNoVolumes } from "../../features/volumes/validate.ts";
 
 export const nodeReads: ReadMethods<Pick<ControlReads, "listNodes" | "countNodes" | "getNode">> = {
   listNodes: (view, selection = {}, context) => {

@@ -7,7 +7,7 @@ import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { placeText } from "../../planner/volumes/filters.ts";
 import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import { requestId } from "../../requests.ts";
-import type { ControlWrites, Rebalance } from "../control-api.ts";
+import type { ControlWrites, Rebalance } from "../../api/control-api.ts";
 import { invalid, precondition } from "../../errors.ts";
 import { MOVES_AT_ONCE_MAX, PREVIEWED_MOVES_MAX, REBALANCED_SERVICES_MAX } from "../limits.ts";
 import type { ControlContext, WriteMethods } from "../method.ts";

@@ -4,7 +4,7 @@ import { type Clock, nextTurn } from "../../clock.ts";
 import { isInCurrentRun } from "../../planner/replicas.ts";
 import { isTaskDirty } from "../../planner/task-dirt.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
-import type { ControlReads, TaskSelection } from "../control-api.ts";
+import type { ControlReads, TaskSelection } from "../../api/control-api.ts";
 import { TASKS_PER_LIST_TURN_MAX } from "../limits.ts";
 import type { ReadMethods } from "../method.ts";
 import { fewestOf, type ListRequest, readList, withAnyKey, withIdPrefix } from "./read-list.ts";

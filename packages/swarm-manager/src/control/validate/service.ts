@@ -1,10 +1,10 @@
 import type { ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
-import { parseSchedule } from "../../schedules/labels.ts";
+import { parseSchedule } from "../../rules/schedules/labels.ts";
 import { REPLICAS_MAX, SERVICE_SPEC_BYTES_MAX } from "../limits.ts";
-import { validateRoutesFit } from "../routes.ts";
+import { validateRoutesFit } from "../../rules/routes/resolve.ts";
 import { validateClientAddress } from "./client-address.ts";
-import { validateEndpoint } from "./endpoint.ts";
+import { validateEndpoint } from "../../rules/endpoints/validate.ts";
 import { validateName } from "./name.ts";
 import { validateDuration } from "./duration.ts";
 import { validateTask } from "./task.ts";

@@ -9,7 +9,7 @@ import {
   type View,
 } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { describeSite, hostsOfChange, routedHosts } from "../../routes/sites.ts";
+import { describeSite, hostsOfChange, routedHosts } from "../../rules/routes/sites.ts";
 import { DEPENDENCIES_PER_MESSAGE_MAX, NETWORK_CONTENTS_KEPT_MAX } from "../limits.ts";
 import { describeAttachments, describeObject, type NetworkItem, SITES } from "./describe.ts";
 import { ImpairedTasks } from "./impaired-tasks.ts";

@@ -1,6 +1,6 @@
 import { hasEnded, replicaKey, indexedView } from "@waggle/swarm-state";
 import type { Service, StopCause, Task, View } from "@waggle/swarm-state";
-import { isBetweenRuns } from "../../schedules/runs.ts";
+import { isBetweenRuns } from "../../rules/schedules/runs.ts";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Decision } from "../modes/mode.ts";
 import { createPlanBuilder } from "../plan-builder.ts";

@@ -1,9 +1,9 @@
 import type { Service, ServiceEndpoint, ServiceSpec, View } from "@waggle/swarm-state";
-import { allocateEndpoint } from "../../control/allocate-endpoint.ts";
-import { resolveRoutes, validateRoutesFree } from "../../control/routes.ts";
+import { allocateEndpoint } from "../../rules/endpoints/allocate.ts";
+import { resolveRoutes, validateRoutesFree } from "../../rules/routes/resolve.ts";
 import { ControlError } from "../../errors.ts";
-import { validatePortsFree } from "../../control/validate/endpoint.ts";
-import { validateReferences } from "../../control/validate/references.ts";
+import { validatePortsFree } from "../../rules/endpoints/validate.ts";
+import { validateReferences } from "../../rules/references.ts";
 
 /** The spec and endpoint that a rollback gives a service, or why that spec can no longer run. */
 export type Rollback =

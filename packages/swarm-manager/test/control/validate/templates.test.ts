@@ -1,6 +1,6 @@
 import { defaultClusterSpec, defaultTaskSpec, type ServiceSpec } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { contentTooNew } from "../../../src/control/content-too-new.ts";
+import { contentTooNew } from "../../../src/api/content-too-new.ts";
 import { openControl, refused } from "../../support/control.ts";
 import { idOf, serviceSpec } from "../../support/samples.ts";
 

@@ -1,0 +1,133 @@
+import { type Caller, findArtifact, type UserAction, type View } from "@waggle/swarm-state";
+import {
+  actionSchema,
+  callerSchema,
+  digestSchema,
+  optional,
+  record,
+  type Schema,
+  text,
+} from "@waggle/swarm-state/schema";
+import { requireConfined, storeOf } from "../features/users/access/guard.ts";
+import { isRestricted, refusal, requireOwner } from "../rules/ownership.ts";
+import { taskRule } from "../features/users/access/service-rules.ts";
+import { ControlError } from "../errors.ts";
+import { checkParameters, requestId } from "../requests.ts";
+import { requireObject } from "../require.ts";
+import { NAME_LENGTH_MAX } from "../control/limits.ts";
+import type { ControlContext, ReadMethods, WriteMethods } from "../control/method.ts";
+
+/** A call of another method of the control API for an authenticated user. */
+export interface CallerCall {
+  readonly caller: Caller;
+  readonly method: string;
+  readonly request: unknown;
+}
+
+/** Reads for users. */
+export interface CallerReads {
+  /** Runs a read. Plans then fail as the user's write would. Hides nothing in the result. */
+  readAs(call: CallerCall): Promise<unknown>;
+}
+
+/** Writes for users. */
+export interface CallerWrites {
+  /** Runs a write with the user's rights, and names the user in its log entries. @throws ControlError `permission-denied` */
+  writeAs(call: CallerCall): Promise<unknown>;
+  /**
+   * Writes an action of the user to the log, for events. With `taskId`, it is refused unless the user may run commands in that
+   * task. Only for `writeAs`.
+   */
+  recordAction(request: {
+    readonly action: UserAction;
+    readonly taskId?: string | undefined;
+  }): Promise<void>;
+  /** Lets the user's stacks use an image or bundle that the user has uploaded. Only for `writeAs`. */
+  shareArtifact(request: { readonly digest: string }): Promise<void>;
+}
+
+type Methods<T> = () => Readonly<Record<string, T>>;
+
+interface AnyWrite {
+  readonly request: Schema<unknown>;
+  readonly run: (context: ControlContext, request: never) => Promise<unknown>;
+}
+
+const checkedLater: Schema<unknown> = { check: () => undefined, read: (value) => value };
+
+export function callerReads(
+  reads: Methods<(view: View, request: never, context: ControlContext) => unknown>,
+): ReadMethods<CallerReads> {
+  return {
+    readAs: (view, { caller, method, request }, context) =>
+      methodOf(reads, method, context)(view, request as never, { ...context, caller }),
+  };
+}
+
+export function callerWrites(writes: Methods<AnyWrite>): WriteMethods<CallerWrites> {
+  return {
+    writeAs: {
+      request: record<CallerCall>({
+        caller: callerSchema,
+        method: text(NAME_LENGTH_MAX),
+        request: checkedLater,
+      }),
+      run: (context, { caller: { name, role, stacks }, method, request }) => {
+        const write = methodOf(writes, method, context);
+        checkParameters(write.request, method, request);
+        // A `User` has more, which must not get into a deployment.
+        const caller = { name, role, stacks };
+        return write.run(
+          { ...context, caller, store: storeOf(context.store, caller) },
+          request as never,
+        );
+      },
+    },
+    recordAction: {
+      request: record<Parameters<CallerWrites["recordAction"]>[0]>({
+        action: actionSchema,
+        taskId: optional(requestId),
+      }),
+      run: ({ store, caller }, { action, taskId }) =>
+        store.update((tx) => {
+          if (taskId !== undefined && isRestricted(caller)) requireTaskAccess(tx, caller, taskId);
+          if (caller !== undefined) tx.attribute?.(caller.name, action);
+        }),
+    },
+    shareArtifact: {
+      request: record<{ readonly digest: string }>({ digest: digestSchema }),
+      run: ({ store, caller }, { digest }) =>
+        store.update((tx) => {
+          const artifact = findArtifact(tx, digest);
+          if (artifact === undefined || !isRestricted(caller)) return;
+          tx.update({
+            ...artifact,
+            stacks: [...new Set([...(artifact.stacks ?? []), ...caller.stacks])],
+          });
+        }),
+    },
+  };
+}
+
+/** A call for one user cannot name another one. */
+function methodOf<T>(methods: Methods<T>, name: string, { caller }: ControlContext): T {
+  const method =
+    caller === undefined && Object.hasOwn(methods(), name) ? methods()[name] : undefined;
+  if (method !== undefined) return method;
+  throw new ControlError("unimplemented", `no such call: ${name}`);
+}
+
+/** The task can be older than the spec of its service. */
+function requireTaskAccess(view: View, caller: Caller, taskId: string): void {
+  const task = requireObject(view, "task", taskId);
+  const action = "enter a task of";
+  const service = requireObject(view, "service", task.serviceId);
+  requireOwner(caller, `${action} service`, task.service);
+  requireOwner(caller, `${action} service`, service.spec);
+  requireConfined({ view, caller }, action, service);
+  const refused = task.hostPorts?.length
+    ? "the port mode host"
+    : taskRule(task.spec, { view, caller });
+  if (refused !== undefined)
+    throw refusal(caller, `enter task ${task.id}, because it has ${refused}`);
+}

@@ -1,0 +1,71 @@
+import {
+  isRouteLabel,
+  ROUTES_SINCE,
+  SCHEDULE_LABEL,
+  SCHEDULES_SINCE,
+  STATE_VERSION,
+  understoodVersion,
+} from "@waggle/swarm-state";
+import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
+import { checkParameters } from "../requests.ts";
+import type { DeployRequest } from "../features/stacks/api.ts";
+import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";
+import type { NewContent } from "../control/managers-too-old.ts";
+import type { CallerCall } from "./caller.ts";
+import { withValidTemplates } from "../control/validate/templates.ts";
+
+/**
+ * The part of a write that a leader of an earlier release does not understand. Such a leader ignores new fields, so the
+ * write must not be sent to it. @throws ControlError `invalid-argument` for a malformed request.
+ */
+export function contentTooNew(
+  view: View,
+  name: ControlWrite,
+  request: unknown,
+): NewContent | undefined {
+  const understood = understoodVersion(view);
+  if (understood >= STATE_VERSION) return undefined;
+  if (name === "writeAs") {
+    const call = request as CallerCall;
+    return contentTooNew(view, call.method as ControlWrite, call.request);
+  }
+  const { since = 1, request: schema } = WRITE_METHODS[name];
+  checkParameters(schema, name, request);
+  if (understood < ROUTES_SINCE && hasLabel(name, request, isRouteLabel))
+    return { kind: "service", stateVersion: ROUTES_SINCE, path: "endpoint.routes" };
+  if (understood < SCHEDULES_SINCE && hasLabel(name, request, (label) => label === SCHEDULE_LABEL))
+    return { kind: "service", stateVersion: SCHEDULES_SINCE, path: "schedule" };
+  const stored = asStored(view, name, request);
+  const content = since > 1 ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
+  if (content === undefined || content.stateVersion <= understood) return undefined;
+  return { kind: kindOf(name), ...content };
+}
+
+/** An earlier leader would store these labels, without any effect. */
+function hasLabel(
+  name: ControlWrite,
+  request: unknown,
+  isNew: (label: string) => boolean,
+): boolean {
+  const specs =
+    name === "deployStack"
+      ? ((request as DeployRequest).spec?.services ?? []).map(({ spec }) => spec)
+      : name === "createService" || name === "updateService"
+        ? [(request as { spec: ServiceSpec }).spec]
+        : [];
+  return specs.some((spec) => Object.keys(spec.labels).some(isNew));
+}
+
+/** The leader lists the templates of a service. An earlier one would store them as text. */
+function asStored(view: View, name: ControlWrite, request: unknown): unknown {
+  if (name !== "createService" && name !== "updateService") return request;
+  const write = request as { id?: string; spec: ServiceSpec; rollback?: boolean };
+  if (write.rollback === true) return request;
+  const before = view.get("service", write.id ?? "")?.spec;
+  return { ...write, spec: withValidTemplates(write.spec, before) };
+}
+
+/** The name of every write ends with the kind of object, e.g. `createNetwork`. */
+function kindOf(name: ControlWrite): ObjectKind {
+  return name.replace(/^[a-z]+/, "").toLowerCase() as ObjectKind;
+}

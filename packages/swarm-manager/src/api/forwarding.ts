@@ -1,0 +1,120 @@
+import { type Clock, withDeadline } from "../clock.ts";
+import type { ControlApi, FullControlApi } from "./control-api.ts";
+import { CONTROL_WRITES, READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
+import type { ControlWrite } from "./control-methods.ts";
+import { isControlError, type ControlError } from "../errors.ts";
+import {
+  FORWARD_RETRY_DELAY_MS_MAX,
+  FORWARD_RETRY_DELAY_MS_MIN,
+  FORWARD_RETRY_FOR_MS,
+} from "../control/limits.ts";
+import type { CallerCall } from "./caller.ts";
+
+/** Options of {@link createForwardingControlApi}. */
+export interface ForwardingOptions {
+  /** This manager's own API, from `createControlApi`. */
+  readonly local: ControlApi;
+  readonly isLeader: () => boolean;
+  /**
+   * Sends a call to the current leader, which runs {@link dispatchControlCall}. Must reject with a ControlError: the
+   * leader's own error; `no-leader` or `unavailable` if the call surely did not reach the leader; `unknown-outcome` if
+   * it may have.
+   */
+  readonly call: (
+    method: ControlWrite,
+    params: unknown,
+    options: { readonly signal: AbortSignal; readonly timeoutMs?: number },
+  ) => Promise<unknown>;
+  readonly clock: Clock;
+  /** Whether this manager has left the swarm or was demoted. Calls are then not retried. Default: never. */
+  readonly isOver?: () => boolean;
+  /**
+   * Subscribes to leader changes; returns an unsubscribe function. A new leader makes waiting calls retry at once.
+   * Default: calls retry only after their delay.
+   */
+  readonly onLeaderChanged?: (changed: () => void) => () => void;
+  /** How long to retry calls that changed nothing, while the leader changes. Default 5,000 ms. */
+  readonly retryForMs?: number;
+}
+
+/**
+ * Creates the control API that works on every manager: reads run here, writes on the leader. Calls that fail with
+ * `no-leader` or `unavailable` are retried until `retryForMs` is over. `unknown-outcome` is not retried, since the
+ * change may have happened. The result has the methods that `options.local` has.
+ */
+export function createForwardingControlApi(
+  options: ForwardingOptions & { readonly local: FullControlApi },
+): FullControlApi;
+export function createForwardingControlApi(options: ForwardingOptions): ControlApi;
+export function createForwardingControlApi(options: ForwardingOptions): ControlApi {
+  const local = options.local as unknown as Methods;
+  const isOffered = (name: string): boolean => local[name] !== undefined;
+  const api: Record<string, Methods[string]> = {};
+  for (const name of Object.keys(READ_METHODS).filter(isOffered))
+    api[name] = (...args) => retryWhileUndone(options, () => call(local, name, args));
+  for (const name of CONTROL_WRITES.filter(isOffered))
+    api[name] = (request) =>
+      retryWhileUndone(options, (deadlineMs) => {
+        if (options.isLeader()) return call(local, name, [request]);
+        const timeoutMs = timeoutOf(name, request);
+        const leftMs = timeoutMs ?? Math.max(0, deadlineMs - options.clock.now());
+        return withDeadline(options.clock, leftMs, (signal) =>
+          options.call(name, request, timeoutMs === undefined ? { signal } : { signal, timeoutMs }),
+        );
+      });
+  // The tables contain exactly the methods of FullControlApi.
+  return api as unknown as ControlApi;
+}
+
+type Methods = Readonly<Record<string, (...args: unknown[]) => Promise<unknown>>>;
+
+function call(api: Methods, name: string, args: unknown[]): Promise<unknown> {
+  const method = api[name];
+  if (method === undefined) throw new TypeError(`the control API has no method ${name}`);
+  return method.apply(api, args);
+}
+
+async function retryWhileUndone<T>(
+  { clock, isOver, onLeaderChanged, retryForMs = FORWARD_RETRY_FOR_MS }: ForwardingOptions,
+  attempt: (deadlineMs: number) => Promise<T>,
+): Promise<T> {
+  const deadlineMs = clock.now() + retryForMs;
+  let delayMs = FORWARD_RETRY_DELAY_MS_MIN;
+  for (;;) {
+    try {
+      return await attempt(deadlineMs);
+    } catch (error) {
+      if (!surelyUndone(error) || isOver?.() === true || clock.now() + delayMs > deadlineMs)
+        throw error;
+    }
+    await pause(clock, delayMs, onLeaderChanged);
+    delayMs = Math.min(delayMs * 2, FORWARD_RETRY_DELAY_MS_MAX);
+  }
+}
+
+function surelyUndone(error: unknown): error is ControlError {
+  return isControlError(error) && (error.code === "no-leader" || error.code === "unavailable");
+}
+
+function pause(
+  clock: Clock,
+  delayMs: number,
+  onLeaderChanged: ForwardingOptions["onLeaderChanged"],
+): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      cancel();
+      unsubscribe?.();
+      resolve();
+    };
+    const cancel = clock.setTimer(delayMs, end);
+    const unsubscribe = onLeaderChanged?.(end);
+  });
+}
+
+/** A call for a user takes as long as the method in it. */
+function timeoutOf(name: ControlWrite, request: unknown): number | undefined {
+  const { method = "" } = name === "writeAs" ? (request as Partial<CallerCall>) : {};
+  return WRITE_METHODS[Object.hasOwn(WRITE_METHODS, method) ? (method as ControlWrite) : name]
+    .timeoutMs;
+}

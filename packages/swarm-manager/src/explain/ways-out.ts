@@ -1,0 +1,53 @@
+import { pathOfPin, type View, type Volume } from "@waggle/swarm-state";
+import { namedNode, nodeArgument, quoted } from "./words.ts";
+
+/** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
+export function waysOut(view: View, volume: Volume): string[] {
+  const { name, nodeId, partialImportId, newerNodeId } = volume;
+  if (pathOfPin(name) !== undefined) return [waysOfPath(name)];
+  if (newerNodeId !== undefined) return choiceOfCopies(view, volume, newerNodeId);
+  if (partialImportId !== undefined)
+    return [
+      `Import it again: \`swarm-node volume import ${name} FILE --node NODE --replace\`.`,
+      `Use the data as they are: \`swarm-node volume move ${name} ${nodeArgument(view, nodeId)} --no-copy\`.`,
+    ];
+  const node = view.get("node", nodeId);
+  const move = `swarm-node volume move ${name} NODE`;
+  const first =
+    node === undefined
+      ? `If its machine has joined again, use the data there: \`${move} --no-copy\`.`
+      : node.status.state === "down"
+        ? `Start node ${nodeArgument(view, nodeId)} again. Then you can move the data: \`${move}\`.`
+        : `Move the data to another node: \`${move}\`.`;
+  return [
+    first,
+    `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
+    `Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`,
+  ];
+}
+
+/** What a user can do if another node may have newer data than the volume's own. */
+export function choiceOfCopies(view: View, { name, nodeId }: Volume, newerId: string): string[] {
+  const use = (id: string): string => {
+    const isRemoved = view.get("node", id) === undefined;
+    const command = `swarm-node volume move ${name} ${isRemoved ? "NODE" : nodeArgument(view, id)} --no-copy`;
+    return `of node ${namedNode(view, id).name}${isRemoved ? ", once it has joined again" : ""}: \`${command}\`.`;
+  };
+  return [`If the move had ended, use the data ${use(newerId)}`, `Or use the data ${use(nodeId)}`];
+}
+
+/** Waggle does not copy a path of the host. */
+export function waysOfPath(name: string): string {
+  return `To use another node, stop the service, copy the files, run \`swarm-node volume release ${quoted(name)}\`, and deploy with a constraint for that node.`;
+}
+
+/** `node b, which is drained` */
+export function placeOf(view: View, nodeId: string): string {
+  const node = view.get("node", nodeId);
+  const place = `node ${namedNode(view, nodeId).name}`;
+  if (node === undefined) return `${place}, which was removed`;
+  if (node.status.state === "down") return `${place}, which is down`;
+  const { availability } = node.spec;
+  if (availability === "active") return place;
+  return `${place}, which is ${availability === "drain" ? "drained" : "paused"}`;
+}

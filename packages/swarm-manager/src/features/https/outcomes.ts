@@ -1,0 +1,146 @@
+import type { Certificate, CertificateProblem, KeyedCertificate } from "@waggle/swarm-state";
+import type { AcmePort } from "../../ports/issuer.ts";
+import { heldUntilMs } from "./attempts.ts";
+import {
+  ASK_MS,
+  FAILURE_WINDOW_MS,
+  ORDER_AGE_MS_MAX,
+  ORDER_BACKOFF_MS,
+  RATE_LIMIT_MS,
+  RENEWAL_PAUSE_MS,
+  UNAVAILABLE_BACKOFF_MS,
+} from "./limits.ts";
+
+/** An error of {@link AcmePort}. */
+export interface AcmeFailure {
+  readonly message: string;
+  readonly code?: string;
+  readonly type?: string;
+  readonly retryAfterMs?: number | undefined;
+}
+
+/** The authority's types of problems with fetching a challenge. */
+const VALIDATION_CAUSES: ReadonlyMap<string | undefined, "dns" | "connection"> = new Map([
+  ["dns", "dns"],
+  ["connection", "connection"],
+  ["tls", "connection"],
+  ["unauthorized", "connection"],
+  ["incorrectResponse", "connection"],
+]);
+
+export function failureOf(error: unknown): AcmeFailure {
+  return error instanceof Error ? error : { message: String(error) };
+}
+
+/** The authority's text, as the end of a sentence. */
+export function detailOf({ message }: AcmeFailure): string {
+  return `${message.replace(/\.$/, "")}.`;
+}
+
+/** Renews after two thirds of the validity. */
+export function withRenewalTime(issued: Omit<KeyedCertificate, "renewAtMs">): KeyedCertificate {
+  return { ...issued, renewAtMs: afterShare(issued, 2 / 3) };
+}
+
+/** Takes a moment in the authority's window. The serial number chooses it, so that it stays the same. */
+export function withWindow(
+  issued: KeyedCertificate,
+  window: Awaited<ReturnType<AcmePort["renewalWindow"]>>,
+  nowMs: number,
+): KeyedCertificate {
+  if (window === undefined) return { ...issued, askAtMs: undefined };
+  const { startMs, endMs, retryAfterMs = ASK_MS.usual } = window;
+  const share = Number.parseInt(issued.serial.slice(-4), 16) / 0x10000;
+  const renewAtMs = Math.min(
+    Math.round(startMs + share * (endMs - startMs)),
+    afterShare(issued, 0.8),
+  );
+  return {
+    ...issued,
+    renewAtMs,
+    askAtMs: nowMs + Math.min(Math.max(retryAfterMs, ASK_MS.min), ASK_MS.max),
+  };
+}
+
+export function afterSuccess(
+  certificate: Certificate,
+  issued: KeyedCertificate,
+  nowMs: number,
+): Certificate {
+  const pauseMs = Math.min(RENEWAL_PAUSE_MS, (issued.notAfterMs - issued.notBeforeMs) / 4);
+  return {
+    ...certificate,
+    issued,
+    order: undefined,
+    problem: undefined,
+    isRequested: undefined,
+    failures: 0,
+    failedAtMs: certificate.failedAtMs?.filter((ms) => nowMs - ms < FAILURE_WINDOW_MS),
+    nextAttemptMs: issued.orderedAtMs + pauseMs,
+  };
+}
+
+/** Keeps the present certificate, and the order if it may still succeed. */
+export function afterFailure(
+  certificate: Certificate,
+  failure: AcmeFailure,
+  nowMs: number,
+): Certificate {
+  const { order, failures, failedAtMs = [] } = certificate;
+  const failed = {
+    ...certificate,
+    problem: problemOf(certificate, failure),
+    failures: failures + 1,
+    isRequested: undefined,
+  };
+  if (failure.code === "refused" || failure.code === "order-failed") {
+    const times = [...failedAtMs, nowMs].slice(-ORDER_BACKOFF_MS.length);
+    const nextAttemptMs = nowMs + (ORDER_BACKOFF_MS[times.length - 1] ?? 0);
+    const next = { ...failed, order: undefined, failedAtMs: times, nextAttemptMs };
+    return { ...next, nextAttemptMs: Math.max(nextAttemptMs, heldUntilMs(next)) };
+  }
+  const isLimited = failure.code === "rate-limited";
+  const { retryAfterMs = isLimited ? RATE_LIMIT_MS.unknown : 0 } = failure;
+  const { first, max } = UNAVAILABLE_BACKOFF_MS;
+  const askedMs = Math.min(retryAfterMs, isLimited ? RATE_LIMIT_MS.max : max);
+  const nextAttemptMs = nowMs + Math.max(Math.min(first * 2 ** failures, max), askedMs);
+  const mayContinue = order?.url !== undefined && nowMs - order.startedAtMs < ORDER_AGE_MS_MAX;
+  return { ...failed, order: mayContinue ? order : undefined, nextAttemptMs };
+}
+
+function problemOf({ problem: checked }: Certificate, failure: AcmeFailure): CertificateProblem {
+  const problem = (
+    cause: CertificateProblem["cause"],
+    start: string,
+    advice = "",
+  ): CertificateProblem => ({
+    cause,
+    message: `${start}: ${detailOf(failure)}${advice}`,
+    isCheckFailing: false,
+  });
+  const { code, type } = failure;
+  const cause = code === "order-failed" ? VALIDATION_CAUSES.get(type) : undefined;
+  if (cause !== undefined && checked?.isCheckFailing === true)
+    return {
+      ...checked,
+      message: `${checked.message} The authority reports: ${detailOf(failure)}`,
+    };
+  if (cause !== undefined)
+    return problem(cause, "The authority could not fetch the challenge from port 80");
+  if (code === "rate-limited") return problem("rate-limit", "A limit of the authority is reached");
+  if (type === "accountDoesNotExist" || type === "userActionRequired")
+    return problem("refused", "The authority refuses the account", " Set the authority again.");
+  if (code === "refused" || type === "caa")
+    return problem("refused", "The authority refuses the order");
+  return problem(
+    "authority",
+    code === "order-failed" ? "The order failed" : "The authority is unavailable",
+  );
+}
+
+function afterShare(
+  { notBeforeMs, notAfterMs }: Omit<KeyedCertificate, "renewAtMs">,
+  share: number,
+): number {
+  return Math.round(notBeforeMs + share * (notAfterMs - notBeforeMs));
+}

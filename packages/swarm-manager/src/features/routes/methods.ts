@@ -1,0 +1,19 @@
+import { createTurns } from "../../clock.ts";
+import type { RouteReads } from "./api.ts";
+import type { ReadMethods } from "../../control/method.ts";
+
+export const routeReads: ReadMethods<RouteReads> = {
+  listRoutes: async (view, _request, { clock }) => {
+    const services = [...view.listBy("service", "host", "*")];
+    if (services.length === 0) return [];
+    const { routeViews } = await import("./views.ts");
+    const { surveyServingNodes } = await import("./serving-nodes.ts");
+    const turns = clock && createTurns(clock);
+    const context = { view, nowMs: clock?.now() ?? Date.now(), pause: () => turns?.pause() };
+    try {
+      return await routeViews(context, services, await surveyServingNodes(context));
+    } finally {
+      turns?.stop();
+    }
+  },
+};

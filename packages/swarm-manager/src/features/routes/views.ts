@@ -1,0 +1,121 @@
+import { readRouteLabels, routesOf, type Service, type View } from "@waggle/swarm-state";
+import { describeCertificate, timeText } from "../https/describe.ts";
+import { type ExplainContext, info, problem } from "../../explain/context.ts";
+import type { Finding } from "../../explain/explanation.ts";
+import { OWN_CERTIFICATE_WARNING_MS } from "../../explain/limits.ts";
+import { counted } from "../../explain/words.ts";
+import type { RouteCertificate, RouteView } from "./api.ts";
+import { type ServingNodes, surveyServingNodes } from "./serving-nodes.ts";
+import { type OwnCertificate, ownCertificateOf, routesOfHost } from "../../rules/routes/sites.ts";
+
+const STANDARD_PORTS = { http: 80, https: 443 };
+
+/** The routes of these services that are in effect. */
+export async function routeViews(
+  context: ExplainContext,
+  services: readonly Service[],
+  nodes: ServingNodes,
+): Promise<RouteView[]> {
+  const { view } = context;
+  const ready = new Map(services.map((service) => [service.id, readyTasksOf(view, service)]));
+  const hosts = new Set(services.flatMap((service) => routesOf(service).map(({ host }) => host)));
+  const views: RouteView[] = [];
+  for (const host of [...hosts].sort()) {
+    await context.pause();
+    const held = routesOfHost(view, host).toSorted((a, b) =>
+      a.route.path < b.route.path ? -1 : 1,
+    );
+    const own = ownCertificateOf(view, host);
+    const certificate = own ? describeOwn(context, host, own) : describeAutomatic(context, host);
+    for (const { route, service } of held) {
+      const readyTasks = ready.get(service.id);
+      if (readyTasks === undefined) continue;
+      const scheme = route.tls ? "https" : "http";
+      const port = nodes.ports[scheme] ?? STANDARD_PORTS[scheme];
+      const origin = `${scheme}://${host}${port === STANDARD_PORTS[scheme] ? "" : `:${port}`}`;
+      views.push({
+        route,
+        service,
+        url: route.path === "/" ? origin : origin + route.path,
+        readyTasks,
+        isClosed: nodes.isClosed(scheme, port) || undefined,
+        certificate: route.tls ? certificate : undefined,
+        problems: nodes
+          .findings(route.tls)
+          .map(({ text, details }) => [text, ...details].join(" ")),
+      });
+    }
+  }
+  return views;
+}
+
+/** One finding for each route of these services, and what keeps nodes from serving them. */
+export async function explainRoutes(
+  context: ExplainContext,
+  services: readonly Service[],
+): Promise<readonly Finding[]> {
+  const findings = services.flatMap(unreadLabels);
+  const routed = services.filter((service) => routesOf(service).length > 0);
+  if (routed.length === 0) return findings;
+  const nodes = await surveyServingNodes(context);
+  const views = await routeViews(context, routed, nodes);
+  const hasTls = views.some(({ route }) => route.tls);
+  return [...findings, ...nodes.findings(hasTls), ...views.map(findingOf)];
+}
+
+function findingOf({ route, service, url, readyTasks, certificate }: RouteView): Finding {
+  const { name } = service.spec;
+  const text =
+    route.redirect === undefined
+      ? `${url} leads to port ${route.port} of ${name}, which has ${counted(readyTasks, "ready task")}.`
+      : `${url} redirects to ${route.redirect}.`;
+  const related = [{ kind: "service", id: service.id, name }] as const;
+  return certificate?.problem === undefined
+    ? info("route", text, { details: certificate ? [certificate.summary] : [], related })
+    : problem("route", certificate.problem, { details: [text], related });
+}
+
+/** Managers of an earlier release stored such labels like any other. */
+function unreadLabels(service: Service): Finding[] {
+  const { routes, problem: mistake } = readRouteLabels(service.spec.labels);
+  if (routesOf(service).length > 0 || (routes.length === 0 && mistake === undefined)) return [];
+  const text = `The routes of ${service.spec.name} are not in effect: an earlier release stored their labels.`;
+  const advice = [`Apply them: \`docker service update ${service.spec.name}\`.`];
+  return [problem("route-not-served", text, { advice })];
+}
+
+function readyTasksOf(view: View, { id }: Service): number {
+  let count = 0;
+  for (const { desiredState, nodeId } of view.listBy("task", "running", id))
+    if (desiredState === "running" && view.get("node", nodeId)?.status.state !== "down") count++;
+  return count;
+}
+
+function describeAutomatic({ view, nowMs }: ExplainContext, host: string): RouteCertificate {
+  const { state, issued, problem: cause, summary } = describeCertificate(view, host, nowMs);
+  return {
+    source: issued === undefined ? "none" : issued.directoryUrl === undefined ? "swarm" : "acme",
+    notAfterMs: issued?.notAfterMs,
+    summary,
+    isAwaited: cause === undefined && (state === "pending" || state === "temporary"),
+    problem: cause !== undefined || state === "expired" ? summary : undefined,
+  };
+}
+
+function describeOwn(
+  { nowMs }: ExplainContext,
+  host: string,
+  { secretName, notBeforeMs, notAfterMs }: OwnCertificate,
+): RouteCertificate {
+  const has = `${host} has the certificate in secret ${secretName}`;
+  const end = nowMs < notAfterMs ? "valid until" : "which expired at";
+  const summary =
+    nowMs < notBeforeMs
+      ? `${has}, which is not valid before ${timeText(notBeforeMs)}.`
+      : `${has}, ${end} ${timeText(notAfterMs)}.`;
+  const renewMs = Math.min(OWN_CERTIFICATE_WARNING_MS, (notAfterMs - notBeforeMs) / 4);
+  if (nowMs >= notBeforeMs && nowMs < notAfterMs - renewMs)
+    return { source: "own", notAfterMs, summary };
+  const text = `${summary} The swarm does not renew it: give the route a new one.`;
+  return { source: "own", notAfterMs, summary: text, problem: text };
+}

@@ -1,0 +1,49 @@
+import { isScaledToZero, openRunOf, type View } from "@waggle/swarm-state";
+import { SHOWN_ERROR_CHARS_MAX } from "../../explain/limits.ts";
+import { outcomeOf } from "./outcome.ts";
+import { endRun, skipTimes, startRun, withSchedule } from "../../rules/schedules/runs.ts";
+import type { Moment, ScheduledJob } from "../../rules/schedules/runs.ts";
+import {
+  needsTimes,
+  type NextTime,
+  type TakenTimes,
+  takeTimes,
+} from "../../rules/schedules/times.ts";
+
+/**
+ * Brings a job up to date: ends its run if that is over, and starts the one that is due. The new run and the following time
+ * are parts of one object, so every leader sees both or neither. Returns the same object if there is nothing to do.
+ */
+export function advanceJob(
+  view: View,
+  stored: ScheduledJob,
+  at: Moment,
+  nextTime: NextTime | undefined,
+): ScheduledJob {
+  let job = settleRun(view, stored, at);
+  if (!needsTimes(job.schedule, at.systemMs)) return job;
+  let taken: TakenTimes;
+  try {
+    if (nextTime === undefined) throw new Error("it does not support schedules");
+    taken = takeTimes(job.schedule, at.systemMs, nextTime);
+  } catch (error) {
+    // Such as a zone that only the Node of another manager knows.
+    const problem = (error as Error).message.slice(0, SHOWN_ERROR_CHARS_MAX);
+    return problem === job.schedule.problem ? job : withSchedule(job, { problem });
+  }
+  const { next, handled, missed, dueAtMs } = taken;
+  job = withSchedule(job, { next, handled, problem: undefined });
+  if (missed !== undefined) job = skipTimes(job, isScaledToZero(job) ? "paused" : "missed", missed);
+  if (dueAtMs === undefined) return job;
+  const due = { fromMs: dueAtMs, toMs: dueAtMs };
+  if (isScaledToZero(job)) return skipTimes(job, "paused", due);
+  if (openRunOf(job) !== undefined && job.schedule.spec.overlap === "skip")
+    return skipTimes(job, "overlap", due);
+  return startRun(job, at, dueAtMs);
+}
+
+/** Records the end of the run under way, if its tasks have ended or its time is over. */
+export function settleRun(view: View, job: ScheduledJob, at: Moment): ScheduledJob {
+  const end = openRunOf(job) && outcomeOf(view, job, at.nowMs);
+  return end === undefined ? job : endRun(job, at, end);
+}

@@ -1,0 +1,155 @@
+import type { ServiceProgress, Stack, StackService, Transaction } from "@waggle/swarm-state";
+import { transactionOf } from "../users/access/guard.ts";
+import { writeNewNetwork } from "../../control/methods/network.ts";
+import { controlErrorOf, isControlError } from "../../errors.ts";
+import { requireObject } from "../../require.ts";
+import { beginDeployment } from "./deployments.ts";
+import { cancelJobs } from "./earlier-jobs.ts";
+import { holdForJobs } from "./hold-for-jobs.ts";
+import {
+  FAILED_TASK_KEPT_MS,
+  REFUSED_WRITE_RETRY_MS,
+  STEP_CHARACTERS_MAX,
+  STEPS_PER_TRANSACTION_MAX,
+} from "./limits.ts";
+import { deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
+import { nextSteps, type Step } from "./next-steps.ts";
+import { about } from "./proposal.ts";
+import { removableNetworks } from "./remove.ts";
+import { Rollout } from "./rollout.ts";
+import { update, writeService, type Writing } from "./write-service.ts";
+
+type End = Extract<Step, { type: "end" }>;
+
+/**
+ * Takes the next steps of the stack's deployment, and records them in the same transaction. Returns when to call it
+ * again, unless the stack or what belongs to it changes before.
+ */
+export function advance(
+  tx: Transaction,
+  stack: Stack,
+  { newId, graceUntilMs }: { readonly newId: () => string; readonly graceUntilMs: number },
+): number {
+  const rollout = Rollout.of(tx, stack);
+  if (cancelJobs(tx, rollout)) {
+    tx.update({ ...stack, progress: [...rollout.progress.values()] });
+    return tx.nowMs;
+  }
+  const { timeoutMs, caller, createdAtMs: beganAtMs } = stack.deployment;
+  const writing = { tx: transactionOf(tx, caller), rollout, newId };
+  const times = { nowMs: tx.nowMs, beganAtMs, timeoutMs, graceUntilMs };
+  const { steps, wakeAtMs } = holdForJobs(rollout, times, nextSteps(rollout, times));
+  if (steps.length === 0) return wakeAtMs;
+  let ending: End | undefined;
+  for (const step of portionOf(steps)) ending ??= attempt(writing, step);
+  const advanced = { ...stack, progress: [...rollout.progress.values()] };
+  tx.update(ending === undefined ? advanced : end({ ...writing, tx }, advanced, ending));
+  return wakeAtMs;
+}
+
+/** As many steps as fit into one transaction. */
+function portionOf(steps: readonly Step[]): Step[] {
+  let writes = 0;
+  let characters = 0;
+  return steps.filter((step) => {
+    if (step.type === "record") return true;
+    if (++writes > STEPS_PER_TRANSACTION_MAX) return false;
+    characters += JSON.stringify(step).length;
+    return writes === 1 || characters <= STEP_CHARACTERS_MAX;
+  });
+}
+
+/** The spec was valid when it was submitted. But since then, somebody may have taken a port or removed a secret. */
+function attempt(writing: Writing, step: Step): End | undefined {
+  if (step.type === "end") return step;
+  try {
+    take(writing, step);
+    return undefined;
+  } catch (thrown) {
+    const error = controlErrorOf(thrown);
+    if (!isControlError(error)) throw error;
+    const { tx, rollout } = writing;
+    const failure = { service: subjectOf(step), message: error.message };
+    if (step.type === "create-network") return { type: "end", failure };
+    // Nothing comes after a rollback, so it gives the user time to remove the cause.
+    const change: Partial<ServiceProgress> =
+      step.type === "write" && rollout.isRollback
+        ? { obstacle: error.message, retryAtMs: tx.nowMs + REFUSED_WRITE_RETRY_MS }
+        : { state: "failed", failure };
+    record(writing, failure.service, change);
+    return undefined;
+  }
+}
+
+function subjectOf(step: Exclude<Step, End>): string {
+  if ("name" in step) return step.name;
+  if (step.type === "create-network") return step.spec.name;
+  return (step.type === "write" ? step.wanted : step.service).spec.name;
+}
+
+/** @throws the errors of the control API. */
+export function take(writing: Writing, step: Exclude<Step, End>): void {
+  const { tx, newId } = writing;
+  const name = subjectOf(step);
+  switch (step.type) {
+    case "create-network":
+      writeNewNetwork(tx, newId(), step.spec);
+      break;
+    case "write":
+      createNetworks(writing, step.wanted);
+      record(writing, name, { ...writeService(writing, step.wanted), state: "updating" });
+      break;
+    case "resume":
+      update(writing, step.service, { spec: step.service.spec });
+      break;
+    case "replace":
+      // Its replica is then without a task. The write of the service makes the orchestrator notice that.
+      tx.update({ ...step.task, desiredState: "remove", mayStay: undefined });
+      tx.update(requireObject(tx, "service", step.task.serviceId));
+      record(writing, name, { state: "updating" });
+      break;
+    case "record":
+      record(writing, name, step.change);
+      break;
+    case "remove":
+      // It may be in the way of several services.
+      if (tx.get("service", step.service.id) !== undefined) tx.delete("service", step.service.id);
+      record(writing, name, { serviceId: undefined });
+  }
+}
+
+/** Creates the service's networks that the revision has, and that do not exist. */
+function createNetworks({ tx, rollout, newId }: Writing, { networks }: StackService): void {
+  for (const { name } of networks) {
+    if (tx.byName("network", name) !== undefined) continue;
+    const spec = rollout.content.networks.find((network) => network.name === name);
+    if (spec !== undefined) about(`network ${name}`, () => writeNewNetwork(tx, newId(), spec));
+  }
+}
+
+function record({ tx, rollout }: Writing, name: string, change: Partial<ServiceProgress>): void {
+  const before = rollout.progress.get(name);
+  if (before === undefined) return;
+  const begins = change.state !== undefined || (change.obstacle && before.obstacle === undefined);
+  const reset = begins ? { sinceMs: tx.nowMs, obstacle: undefined, retryAtMs: undefined } : {};
+  rollout.progress.set(name, { ...before, ...reset, ...change });
+  const task = tx.get("task", change.failure?.taskId ?? "");
+  if (task !== undefined) tx.update({ ...task, keptUntilMs: tx.nowMs + FAILED_TASK_KEPT_MS });
+}
+
+/** A failed deployment and its rollback are written together, so that no leader finds only the first. */
+function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End): Stack {
+  const state = failure === undefined ? "deployed" : "failed";
+  const ended: Stack = { ...stack, deployment: { ...stack.deployment, state, failure } };
+  if (failure === undefined) {
+    for (const { id } of removableNetworks(rollout)) tx.delete("network", id);
+    return ended;
+  }
+  const { author, caller, onFailure, timeoutMs } = stack.deployment;
+  const good = lastGoodOf(stack.history);
+  if (isFinal === true || rollout.isRollback || onFailure === "stop" || good === undefined)
+    return ended;
+  const { revisionId, number: rollbackTo } = good;
+  const order = { revisionId, rollbackTo, author, caller, onFailure, timeoutMs };
+  return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, order) };
+}

@@ -1,0 +1,117 @@
+import type {
+  Deployment,
+  FileContent,
+  NetworkSpec,
+  ServiceProgress,
+  StackService,
+} from "@waggle/swarm-state";
+import type { Explanation, NamedObject } from "../../explain/explanation.ts";
+
+/** What a user wants a stack to be. Networks, secrets and configs that it names but does not list must exist. */
+export interface StackSpec {
+  /** Each with the tasks that complete one after the other before it gets new tasks. Only their task spec counts. */
+  readonly services: readonly (StackService & { readonly preStart: readonly StackService[] })[];
+  readonly networks: readonly NetworkSpec[];
+  readonly secrets: readonly FileContent[];
+  readonly configs: readonly FileContent[];
+}
+
+/** A spec to deploy, or a deployment to return to. Without both, the last good one with other content. */
+export interface DeployRequest {
+  readonly name: string;
+  readonly spec?: StackSpec | undefined;
+  /** The number of a kept deployment. */
+  readonly rollbackTo?: number | undefined;
+  /** `version` of the plan. The request is refused if another deployment began since. */
+  readonly version?: number | undefined;
+  /** Ignored for an authenticated user, whose name is stored. */
+  readonly author?: string | undefined;
+  /** Default: `rollback`. */
+  readonly onFailure?: Deployment["onFailure"] | undefined;
+  /** How long a service may be without progress. Default: ten minutes. */
+  readonly timeoutMs?: number | undefined;
+  /** Replaces a deployment in progress, and stops running jobs of earlier revisions. Default: both end first. */
+  readonly force?: boolean | undefined;
+}
+
+/** The change of one object. */
+export interface StackChange {
+  readonly kind: "network" | "secret" | "config" | "service" | "job";
+  readonly name: string;
+  readonly action: "create" | "update" | "remove" | "run";
+  /** What differs. Values that could be secret are left out. */
+  readonly details: readonly string[];
+  /** How many running tasks are replaced. */
+  readonly restarts: number;
+}
+
+/** A place in which a stack keeps data. */
+export interface StackData {
+  /** `image`: an anonymous volume, or a `VOLUME` of the image. */
+  readonly kind: "volume" | "image" | "path";
+  /** The name of the volume, or the path of the host. */
+  readonly name: string;
+  /** Only for `image`: where the container has it. */
+  readonly target?: string | undefined;
+  readonly services: readonly string[];
+  /** If not, each node that runs one of the services has its own data. */
+  readonly isPinned: boolean;
+  /** Where the data are, or would be. Absent without a pin, or if no task would be placed. */
+  readonly node?: NamedObject | undefined;
+  /** Whether nothing binds the data to `node` yet, so that the scheduler may choose another one. */
+  readonly isForecast?: boolean | undefined;
+  /** Further nodes that have a volume of this name. */
+  readonly otherNodes: readonly NamedObject[];
+  readonly startsEmpty: boolean;
+  readonly bytes?: number | undefined;
+}
+
+/** What a deployment would do. */
+export interface StackPlan {
+  /** The number of the latest deployment, or 0. */
+  readonly version: number;
+  readonly changes: readonly StackChange[];
+  readonly warnings: readonly string[];
+  readonly data?: readonly StackData[] | undefined;
+  /** The number of a deployment that must end before the request is accepted. */
+  readonly waitsFor?: number | undefined;
+}
+
+/** How far a service of a stack is. */
+export interface StackServiceStatus extends Pick<ServiceProgress, "name" | "serviceId" | "state"> {
+  readonly message: string;
+}
+
+/** A stack with the state of its services. */
+export interface StackView {
+  readonly id: string;
+  readonly name: string;
+  readonly updatedAtMs: number;
+  readonly deployment: Deployment;
+  /** The number of the last deployment that was completed. */
+  readonly lastGood: number | undefined;
+  readonly services: readonly StackServiceStatus[];
+}
+
+/** The reads of the control API for stacks. They take complete names. */
+export interface StackReads {
+  listStacks(): Promise<readonly StackView[]>;
+  getStack(name: string): Promise<StackView>;
+  /** Oldest first. */
+  listDeployments(name: string): Promise<readonly Deployment[]>;
+  /** Fails as `deployStack` would. Changes nothing. */
+  planStack(request: DeployRequest): Promise<StackPlan>;
+  /** What a deployment waits for, or why it failed. */
+  explainStack(name: string): Promise<Omit<Explanation, "kind">>;
+}
+
+/** The writes of the control API for stacks. */
+export interface StackWrites {
+  /**
+   * Begins a deployment, which the leader then carries out. If nothing would change, returns the latest one. While
+   * another one is in progress, a spec without `force` is refused as `unavailable`.
+   */
+  deployStack(request: DeployRequest): Promise<Deployment>;
+  /** Removes all that has the stack's label. Volumes stay. */
+  removeStack(request: { readonly name: string }): Promise<void>;
+}

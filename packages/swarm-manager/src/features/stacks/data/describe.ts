@@ -1,0 +1,151 @@
+import { pinNamesOf, type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
+import { namedNode, nodeNames } from "../../../explain/words.ts";
+import { meetsConstraints } from "../../../planner/placement.ts";
+import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
+import { ownVolumesOf } from "../../../planner/volumes/own-data.ts";
+import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
+import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
+import type { StackData } from "../api.ts";
+import { unknownNodesText } from "./locate.ts";
+import { type Place, placesOf } from "./places.ts";
+import { spreadReaderWarnings } from "./readers.ts";
+
+/** The section of a plan on data. */
+export interface DataSection {
+  readonly data: readonly StackData[];
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Says where each place of the revision is, and what it contains.
+ * @param views The state before the deployment, and after the planners have placed its tasks.
+ * @param located The pins that the deployment writes before it starts a task.
+ */
+export async function describeData(
+  asker: Asker,
+  { before, after }: { readonly before: View; readonly after: View },
+  content: RevisionSpec,
+  located: readonly Pin[],
+): Promise<DataSection> {
+  const [homesBefore, homes] = [new VolumePins(before), new VolumePins(after)];
+  const isBound = (name: string): boolean =>
+    homesBefore.homeOf(name).nodeIds.length > 0 || located.some((pin) => pin.name === name);
+  const places = placesOf(after, content).map((place) => {
+    const { nodeIds } = homes.homeOf(place.name);
+    const nodeId = place.getsPin && nodeIds.length === 1 ? nodeIds[0] : undefined;
+    return { ...place, nodeId };
+  });
+  const answers = await measure(
+    asker,
+    places.flatMap(({ name, path, nodeId = "" }) => {
+      const node = after.get("node", nodeId);
+      return node === undefined ? [] : [{ node, name, place: path?.path ?? name }];
+    }),
+  );
+  const byName = new Map(answers.map(({ name, answer }) => [name, answer]));
+  const warnings: string[] = [];
+  const data = places.map((place): StackData => {
+    const { name, kind, path, users, nodeId } = place;
+    const answer = byName.get(name) ?? "unknown";
+    const copies = copiesOf(before, name);
+    const wasCreated = homesBefore.homeOf(name).isCreated;
+    const isHere = copies.some(({ node }) => nodeId === undefined || node.id === nodeId);
+    const isNew = !wasCreated && !isHere && typeof answer !== "object";
+    const startsEmpty = path === undefined ? isNew : !wasCreated && isEmpty(answer);
+    const others =
+      mayDiffer(copies) || !isHere ? copies.filter(({ node }) => node.id !== nodeId) : [];
+    if (nodeId !== undefined)
+      warnings.push(...problemsOf(before, { ...place, nodeId }, { answer, wasCreated }));
+    if (startsEmpty) warnings.push(...replacedVolumes(before, place));
+    return {
+      kind,
+      name: path?.path ?? name,
+      target: users[0].keptVolumes?.find((kept) => kept.name === name)?.target,
+      services: users.map(({ service }) => service.name),
+      isPinned: place.getsPin,
+      node: nodeId === undefined ? undefined : namedNode(after, nodeId),
+      isForecast: nodeId !== undefined && !isBound(name) && hasChoice(after, place, isBound),
+      otherNodes: others.map(({ node }) => namedNode(after, node.id)),
+      startsEmpty,
+      bytes: bytesOf(answer),
+    };
+  });
+  const empty = data.filter(({ kind, startsEmpty }) => kind !== "path" && startsEmpty);
+  const unknown = empty.length > 0 && unknownNodesText(before);
+  if (unknown)
+    warnings.push(
+      `${unknown} If one of them has data of ${empty.map(({ name }) => name).join(" or ")}, do not apply this plan.`,
+    );
+  warnings.push(...partedPaths(after, places));
+  if (after.count("node") > 1) warnings.push(...spreadReaderWarnings(content.services));
+  return { data, warnings };
+}
+
+/** Whether the first task of the place could get more than one node. */
+function hasChoice(view: View, { users }: Place, isBound: (name: string) => boolean): boolean {
+  if (users.some((user) => pinNamesOf(user).some(isBound))) return false;
+  const suitable = [...view.list("node")].filter((node) =>
+    users.every(({ spec }) => meetsConstraints(node, spec)),
+  );
+  return suitable.length > 1;
+}
+
+function problemsOf(
+  view: View,
+  { name, path, nodeId }: Place & { readonly nodeId: string },
+  { answer, wasCreated }: { readonly answer: Answer; readonly wasCreated: boolean },
+): string[] {
+  const node = namedNode(view, nodeId).name;
+  if (answer !== "missing") return [];
+  if (path !== undefined)
+    return [`Node ${node} does not have ${path.path}, and does not create it.`];
+  const hasVanished = wasCreated && volumeNamed(view, name)?.move === undefined;
+  return hasVanished
+    ? [`Volume ${name} has vanished from node ${node}, so no task starts with it.`]
+    : [];
+}
+
+/** A user who gives a database its first named volume expects its data there. */
+function replacedVolumes(view: View, { name, path, users }: Place): string[] {
+  return users.flatMap(({ service, slot, spec }) => {
+    const mounts = spec.container.mounts?.filter(({ source }) => source === (path?.path ?? name));
+    return ownVolumesOf(view, service.name, slot)
+      .filter(
+        (own) => own.isCreated && mounts?.some(({ target }) => target === own.replica?.target),
+      )
+      .map(
+        (own) =>
+          `${service.name} has its data of ${own.replica?.target ?? ""} in volume ${own.name}, and would start without them.` +
+          ` \`swarm-node volume export ${own.name}\` gets them${path ? "" : `, and \`swarm-node volume import ${name}\` brings them here`}.`,
+      );
+  });
+}
+
+/** A service that gets another name does not take the volumes of its image along. */
+export function leftVolumeWarnings(view: View, removed: readonly string[]): string[] {
+  return removed
+    .flatMap((service) => ownVolumesOf(view, service, 1))
+    .filter(({ isCreated }) => isCreated)
+    .map(
+      ({ name, nodeId, replica }) =>
+        `No service gets the data that ${replica?.service ?? ""} has in ${replica?.target ?? ""}.` +
+        ` They stay in volume ${name} on ${namedNode(view, nodeId).name}.`,
+    );
+}
+
+/** Under Compose, these services would see the same files. */
+function partedPaths(
+  view: View,
+  places: readonly (Place & { readonly nodeId: string | undefined })[],
+): string[] {
+  const nodes = new Map<string, Set<string>>();
+  for (const { path, nodeId } of places)
+    if (path !== undefined && nodeId !== undefined)
+      nodes.set(path.path, (nodes.get(path.path) ?? new Set<string>()).add(nodeId));
+  return [...nodes]
+    .filter(([, ids]) => ids.size > 1)
+    .map(
+      ([path, ids]) =>
+        `Tasks use ${path} on ${nodeNames(view, [...ids])}. Unless that is shared storage, they see different files.`,
+    );
+}

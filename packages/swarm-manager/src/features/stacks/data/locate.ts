@@ -1,0 +1,171 @@
+import { pathsOverlap, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
+import type { HostPath, Node, RevisionSpec, View } from "@waggle/swarm-state";
+import { precondition } from "../../../errors.ts";
+import { bytesText, namedNode, nodeNames } from "../../../explain/words.ts";
+import { meetsConstraints } from "../../../planner/placement.ts";
+import { copiesOf, mayDiffer, whyUnknown } from "../../../planner/volumes/copies.ts";
+import { ownershipOf } from "../../../planner/volumes/ownership.ts";
+import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
+import { NAMED_NODES_MAX } from "../../../explain/limits.ts";
+import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
+import { type Place, placesOf } from "./places.ts";
+import { requireTogether } from "./together.ts";
+
+/** What the nodes said about data that has no pin yet. */
+export interface Located {
+  readonly pins: readonly Pin[];
+  readonly warnings: readonly string[];
+}
+
+interface Finding {
+  readonly node: Node;
+  readonly answer: Answer;
+}
+
+/**
+ * Finds the node of each place that the state leaves open: a volume with several copies, and a path of the host.
+ * @throws ControlError `failed-precondition` if an external volume is missing, several copies have data, or a replica's
+ * data are on several nodes.
+ */
+export async function locateData(
+  asker: Asker,
+  view: View,
+  content: RevisionSpec,
+): Promise<Located> {
+  const homes = new VolumePins(view);
+  const places = placesOf(view, content);
+  for (const place of places) if (place.isExternal) requireExternal(homes, place);
+  const questions = places.flatMap((place) =>
+    nodesToAsk(homes, place).map((node) => ({
+      node,
+      of: place,
+      place: place.path?.path ?? place.name,
+    })),
+  );
+  const answers = await measure(asker, questions);
+  const pins: Pin[] = [];
+  const warnings: string[] = [];
+  for (const place of new Set(questions.map(({ of }) => of))) {
+    const findings = answers.filter(({ of }) => of === place);
+    const node =
+      place.path === undefined
+        ? chooseCopy(view, place, findings)
+        : choosePath({ homes, places, warnings }, { ...place, path: place.path }, findings);
+    if (node === undefined) continue;
+    const { name, users } = place;
+    const pin = { name, nodeId: node.id, isCreated: true, ...ownershipOf(view, users[0], name) };
+    homes.plan(pin);
+    pins.push(pin);
+  }
+  requireTogether(homes, places);
+  return { pins, warnings };
+}
+
+function requireExternal(homes: VolumePins, { name, users }: Place): void {
+  const { view } = homes;
+  if (homes.homeOf(name).isCreated || copiesOf(view, name).length > 0) return;
+  const unknown = unknownNodesText(view);
+  const elsewhere = ` If one of them has it, say so: \`swarm-node volume move ${name} NODE --no-copy\`.`;
+  throw precondition(
+    `service ${users[0].service.name}: no node has the external volume ${name}. Nothing changed. Correct its name, or create it on a` +
+      ` node with \`docker volume create ${name}\`.${unknown && ` ${unknown}${elsewhere}`}`,
+  );
+}
+
+/** A sentence about the nodes whose volumes are not known for sure. Empty if there is none. */
+export function unknownNodesText(view: View): string {
+  const reasons = [...view.list("node")].flatMap((node) => {
+    const why = whyUnknown(node);
+    return why === undefined ? [] : [`${namedNode(view, node.id).name} ${why}`];
+  });
+  if (reasons.length === 0) return "";
+  const more = reasons.length - NAMED_NODES_MAX;
+  return `These nodes cannot be asked: ${reasons.slice(0, NAMED_NODES_MAX).join("; ")}${more > 0 ? `; and ${more} more` : ""}.`;
+}
+
+function nodesToAsk(homes: VolumePins, { name, path, getsPin, users }: Place): Node[] {
+  const { nodeIds, copies = [], move } = homes.homeOf(name);
+  if (!getsPin || nodeIds.length > 0 || move !== undefined) return [];
+  const suits = (node: Node): boolean => users.every(({ spec }) => meetsConstraints(node, spec));
+  if (path === undefined) {
+    const suitable = copies.filter(({ node }) => suits(node));
+    return mayDiffer(suitable) ? suitable.map(({ node }) => node) : [];
+  }
+  // After a release, the user chooses the node.
+  if (volumeNamed(homes.view, name)?.nodeId === "") return [];
+  return [...homes.view.list("node")].filter(
+    (node) => suits(node) && node.description?.engine.volumes !== undefined,
+  );
+}
+
+function chooseCopy(view: View, { name }: Place, findings: readonly Finding[]): Node | undefined {
+  const full = findings.filter(({ answer }) => !isEmpty(answer));
+  if (full.length <= 1)
+    return (full[0] ?? findings.find(({ answer }) => answer !== "missing"))?.node;
+  throw precondition(
+    `volume ${name} has several copies: ${sizesText(view, full)}. Nothing changed. Choose the one that counts:` +
+      ` \`swarm-node volume move ${name} NODE --no-copy\`.`,
+  );
+}
+
+/** The same path may be a folder of its own on each node, or shared storage. So several copies only get a warning. */
+function choosePath(
+  { homes, places, warnings }: { homes: VolumePins; places: readonly Place[]; warnings: string[] },
+  { path, users: [user] }: Place & { readonly path: HostPath },
+  findings: readonly Finding[],
+): Node | undefined {
+  const { view } = homes;
+  const { service, slot } = path.replica;
+  const present = findings.filter(({ answer }) => typeof answer === "object");
+  const full = present.filter(({ answer }) => !isEmpty(answer));
+  const silent = findings.filter(({ answer }) => answer === "unknown").map(({ node }) => node.id);
+  if (silent.length > 0)
+    warnings.push(`It is unknown whether ${path.path} has data on ${nodeNames(view, silent)}.`);
+  const nodesOf = (isMeant: (other: number) => boolean): string[] =>
+    places
+      .filter(({ users }) =>
+        users.some((each) => each.service.name === service && isMeant(each.slot)),
+      )
+      .flatMap(({ name }) => homes.homeOf(name).nodeIds);
+  const sharers =
+    slot === 1 ? homes.nodesSharing(path, user.service.labels[STACK_LABEL] ?? "") : [];
+  const isBound =
+    nodesOf((other) => other === slot).length > 0 ||
+    findings.some(({ node }) => sharers.includes(node.id));
+  if (
+    full.length > 1 ||
+    (isBound && full.length === 1 && !sharers.includes(full[0]?.node.id ?? ""))
+  )
+    warnings.push(
+      `${path.path} has files on ${sizesText(view, full)}. Check the node of ${service} in the plan.`,
+    );
+  const best = suitingSharers(places, path, full.length > 0 ? full : present);
+  if (isBound || (best.length === findings.length && best.length > 1)) return undefined;
+  const taken = nodesOf((other) => other !== slot);
+  return best.find(({ node }) => !taken.includes(node.id))?.node;
+}
+
+/** The nodes on which all services with this path can run, if there are any. */
+function suitingSharers(
+  places: readonly Place[],
+  { path, replica }: HostPath,
+  findings: readonly Finding[],
+): readonly Finding[] {
+  const sharers = places
+    .filter((other) => other.path !== undefined && pathsOverlap(path, other.path.path))
+    .flatMap(({ users }) => users);
+  const suiting = findings.filter(({ node }) =>
+    sharers.every(({ spec }) => meetsConstraints(node, spec)),
+  );
+  return replica.slot === 1 && suiting.length > 0 ? suiting : findings;
+}
+
+/** `a (41 MiB), b (size unknown)` */
+function sizesText(view: View, findings: readonly Finding[]): string {
+  const shown = findings.slice(0, NAMED_NODES_MAX).map(({ node, answer }) => {
+    const bytes = bytesOf(answer);
+    return `${namedNode(view, node.id).name} (${bytes === undefined ? "size unknown" : bytesText(bytes)})`;
+  });
+  const more = findings.length - shown.length;
+  return shown.join(", ") + (more > 0 ? ` and ${more} more` : "");
+}

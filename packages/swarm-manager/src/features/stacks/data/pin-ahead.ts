@@ -1,0 +1,38 @@
+import { STACK_LABEL, volumeId, volumeNamed } from "@waggle/swarm-state";
+import type { RevisionSpec, Transaction, Volume } from "@waggle/swarm-state";
+import { ownershipOf } from "../../../planner/volumes/ownership.ts";
+import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
+import { type Place, placesOf } from "./places.ts";
+
+/**
+ * Pins the existing data of services that are not written yet. The tasks that show where it is may be gone by then.
+ * @param located Pins of data whose node the state does not show.
+ */
+export function pinAhead(tx: Transaction, content: RevisionSpec, located: readonly Pin[]): void {
+  const homes = new VolumePins(tx);
+  for (const place of placesOf(tx, content)) {
+    const { name, getsPin, users } = place;
+    updateOwner(tx, place);
+    const { nodeIds, isCreated, isPinned, move } = homes.homeOf(name);
+    if (!getsPin || isPinned || move !== undefined || nodeIds.length > 1) continue;
+    const [nodeId] = nodeIds;
+    const pin =
+      nodeId === undefined
+        ? located.find((each) => each.name === name)
+        : { name, nodeId, isCreated, ...ownershipOf(tx, users[0], name) };
+    if (pin === undefined) continue;
+    const stored = volumeNamed(tx, name);
+    const placed = { ...pin, sinceMs: tx.nowMs };
+    if (stored === undefined) tx.create<Volume>({ kind: "volume", id: volumeId(name), ...placed });
+    else tx.update({ ...stored, ...placed, owner: stored.owner });
+  }
+}
+
+/** An import and earlier releases name no owner. A volume that its stack now calls external must outlive `stack rm --volumes`. */
+function updateOwner(tx: Transaction, { name, isExternal, users: [user] }: Place): void {
+  const stored = volumeNamed(tx, name);
+  if (stored === undefined) return;
+  const isGivenUp = isExternal && stored.owner === user.service.labels[STACK_LABEL];
+  const owner = isGivenUp ? undefined : (stored.owner ?? ownershipOf(tx, user, name).owner);
+  if (owner !== stored.owner) tx.update({ ...stored, owner });
+}

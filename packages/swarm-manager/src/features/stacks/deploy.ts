@@ -1,0 +1,129 @@
+import type {
+  Caller,
+  Deployment,
+  Revision,
+  RevisionSpec,
+  Stack,
+  Transaction,
+} from "@waggle/swarm-state";
+import type { ControlContext } from "../../control/method.ts";
+import { withFork } from "../../api/explain.ts";
+import { ControlError, precondition } from "../../errors.ts";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import type { Pin } from "../../planner/volumes/pins.ts";
+import { locateData } from "./data/locate.ts";
+import { pinAhead } from "./data/pin-ahead.ts";
+import { beginDeployment } from "./deployments.ts";
+import { writeFile } from "./files.ts";
+import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
+import { contentOf, deploymentsOf, findStack } from "../../rules/stack-members.ts";
+import { type Proposal, propose, runningContent } from "./proposal.ts";
+import { rehearse } from "./rehearse.ts";
+import type { DeployRequest } from "./api.ts";
+import { awaitedDeployment, notItsTurn } from "./turns.ts";
+
+/**
+ * Checks the whole request on a fork. Then writes each secret and config, since one can nearly fill a transaction, and
+ * last the revision. Only that write takes effect.
+ */
+export async function deployStack(
+  context: ControlContext,
+  request: DeployRequest,
+): Promise<Deployment> {
+  const { store, newId, caller } = context;
+  const { name } = request;
+  // Fails on a follower, and waits for writes in flight.
+  await store.update(() => undefined);
+  const checked = await withFork(context, async (work) => {
+    const view = work.fork.view();
+    const latest = findStack(view, name)?.deployment;
+    const proposal = await propose({ ...work, newId }, request);
+    const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
+    const addsForce = request.force === true && latest?.isForced !== true;
+    if (isSame && latest.state === "deploying" && !addsForce) return { latest };
+    const awaited = awaitedDeployment(view, request, proposal.content);
+    if (awaited !== undefined) {
+      requireVersion(name, awaited.number, request.version);
+      throw notItsTurn(name, awaited);
+    }
+    const changes = await rehearse({ ...work, newId }, name, proposal);
+    return isSame && latest.state === "deployed" && changes.length === 0
+      ? { latest }
+      : { latest, proposal };
+  });
+  const { latest, proposal } = checked;
+  if (proposal === undefined) return checked.latest;
+  const version = latest?.number ?? 0;
+  requireVersion(name, version, request.version);
+  const { pins } = await locateData(context, store.view(), proposal.content);
+  for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));
+  const written = await store.update((tx) => {
+    const present = findStack(tx, name)?.deployment.number ?? 0;
+    if (present !== version) return undefined;
+    return writeDeployment(tx, { request, proposal, newId, caller, pins });
+  });
+  // Not thrown in the transaction, which would answer before the other revision is committed and can be read.
+  if (written === undefined) throw changedMeanwhile(name);
+  return written;
+}
+
+function requireVersion(name: string, present: number, seen: number | undefined): void {
+  if (seen !== undefined && seen !== present) throw changedMeanwhile(name);
+}
+
+function changedMeanwhile(name: string): ControlError {
+  return precondition(
+    `stack ${name} was deployed or removed in the meantime. Nothing was changed. Look at the new plan, and try again.`,
+  );
+}
+
+interface Submission {
+  readonly request: DeployRequest;
+  readonly proposal: Proposal;
+  readonly pins: readonly Pin[];
+  readonly newId: () => string;
+  readonly caller: Caller | undefined;
+}
+
+function writeDeployment(tx: Transaction, submission: Submission): Deployment {
+  const { request, proposal, newId, caller } = submission;
+  const author = caller?.name ?? request.author ?? "";
+  const { name, onFailure = "rollback", timeoutMs = DEPLOYMENT_TIMEOUT_MS } = request;
+  if (proposal.files.some(({ kind, id }) => tx.get(kind, id) === undefined))
+    throw new ControlError("unavailable", "a secret or config was removed just now. Try again.");
+  const create = (spec: RevisionSpec): string => {
+    const id = newId();
+    tx.create<Revision>({ kind: "revision", id, spec });
+    return id;
+  };
+  const stack = findStack(tx, name);
+  const settings = { author, onFailure, timeoutMs };
+  const before = stack === undefined ? [] : [...deploymentsOf(stack)];
+  const running = stack === undefined ? runningContent(tx, name) : undefined;
+  if (running !== undefined) {
+    const found = { number: 1, createdAtMs: tx.nowMs, state: "deployed" } as const;
+    before.push({
+      ...settings,
+      ...found,
+      author: "docker stack deploy",
+      revisionId: create(running),
+    });
+  }
+  const { content, restores } = proposal;
+  pinAhead(tx, content, submission.pins);
+  const revisionId = restores?.revisionId ?? create(content);
+  const begun = beginDeployment(
+    tx,
+    { stack, before },
+    {
+      ...settings,
+      caller,
+      revisionId,
+      isForced: request.force === true || undefined,
+      rollbackTo: restores?.number,
+    },
+  );
+  if (stack === undefined) tx.create<Stack>({ kind: "stack", id: newId(), name, ...begun });
+  else tx.update({ ...stack, ...begun });
+  return begun.deployment;
+}

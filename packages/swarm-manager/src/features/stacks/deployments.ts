@@ -1,0 +1,64 @@
+import { STACK_LABEL, understoodVersion } from "@waggle/swarm-state";
+import type { Deployment, Stack, Transaction } from "@waggle/swarm-state";
+import { cancelJobs } from "./earlier-jobs.ts";
+import { firstProgress } from "./first-progress.ts";
+import { DEPLOYMENTS_KEPT } from "./limits.ts";
+import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
+import { Rollout } from "./rollout.ts";
+
+const FORCE_STATE_VERSION = 10;
+
+/** What the user, or a failure, decides about a deployment. */
+export type Order = Omit<Deployment, "number" | "createdAtMs" | "state" | "failure">;
+
+/** The fields of a stack in which the next deployment begins. Deletes the revisions that are no longer kept. */
+export function beginDeployment(
+  tx: Transaction,
+  { stack, before }: { readonly stack: Stack | undefined; readonly before: readonly Deployment[] },
+  order: Order,
+): Pick<Stack, "deployment" | "history" | "progress"> {
+  const number = (before.at(-1)?.number ?? 0) + 1;
+  const deployment: Deployment = { ...order, number, createdAtMs: tx.nowMs, state: "deploying" };
+  const good = lastGoodOf(before);
+  const history = before
+    .filter((each) => each === good || each.number > number - DEPLOYMENTS_KEPT)
+    .map((each): Deployment =>
+      each.state === "deploying" ? { ...each, state: "replaced" } : each,
+    );
+  deleteRevisions(tx, before, [...history, deployment]);
+  const progress = firstProgress(tx, contentOf(tx, deployment), { stack, nowMs: tx.nowMs });
+  if (stack === undefined) return { deployment, history, progress };
+  const rollout = Rollout.of(tx, { ...stack, deployment, progress });
+  // In this transaction, so that no job begins in between.
+  cancelJobs(tx, rollout);
+  // Earlier managers cannot store it. The jobs are stopped all the same.
+  const isForced = understoodVersion(tx) >= FORCE_STATE_VERSION ? order.isForced : undefined;
+  return {
+    deployment: { ...deployment, isForced },
+    history,
+    progress: [...rollout.progress.values()],
+  };
+}
+
+/** Deletes the stack and its revisions, but not what they describe. Its failed tasks are no longer kept. */
+export function deleteStack(tx: Transaction, stack: Stack): void {
+  // The history may no longer name such a task. Its container would keep its volumes from being removed.
+  for (const id of tx.servicesOfTasks({ label: `${STACK_LABEL}=${stack.name}` })) {
+    for (const task of tx.tasksOfService(id)) {
+      if (task.keptUntilMs !== undefined && task.service.labels[STACK_LABEL] === stack.name)
+        tx.update({ ...task, keptUntilMs: undefined });
+    }
+  }
+  deleteRevisions(tx, deploymentsOf(stack), []);
+  tx.delete("stack", stack.id);
+}
+
+function deleteRevisions(
+  tx: Transaction,
+  all: readonly Deployment[],
+  kept: readonly Deployment[],
+): void {
+  const ids = new Set(all.map(({ revisionId }) => revisionId));
+  for (const { revisionId } of kept) ids.delete(revisionId);
+  for (const id of ids) tx.delete("revision", id);
+}

@@ -1,0 +1,95 @@
+import { isRouteLabel, readRouteLabels } from "@waggle/swarm-state";
+import type { PortConfig, Route, ServiceMode, StackService, View } from "@waggle/swarm-state";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import { givenName } from "./files.ts";
+import { FILE_KINDS } from "../../rules/stack-members.ts";
+import { movedTag } from "./moved-tags.ts";
+
+/** Names for users where that of the field would be unclear. */
+const WORDS: Readonly<Record<string, string>> = {
+  args: "command",
+  bundle: "files of its folder",
+  command: "entrypoint",
+  dir: "working directory",
+  labels: "container labels",
+  registryAuth: "registry credentials",
+  restart: "restart policy",
+  update: "update settings",
+  rollback: "rollback settings",
+};
+
+/** What differs between two specs of a service. Variables, commands and labels can hold secrets, so only names are given. */
+export function differences(view: View, old: StackService, next: StackService): string[] {
+  const [a, b] = [shownOf(old), shownOf(next)];
+  const [left, right] = [namedOf(view, old), namedOf(view, next)];
+  const tag = movedTag(old.spec, next.spec);
+  return [
+    ...(tag === undefined ? [] : [`the tag ${tag} has moved to another image`]),
+    ...Object.keys(b)
+      .filter((key) => a[key] !== b[key])
+      .map((key) => `${key} ${a[key]} → ${b[key]}`),
+    ...routeDifferences(old, next),
+    ...new Set(
+      [...left.keys(), ...right.keys()].filter((key) => !deepEqual(left.get(key), right.get(key))),
+    ),
+  ];
+}
+
+export function routeName({ host, path }: Pick<Route, "host" | "path">): string {
+  return path === "/" ? host : host + path;
+}
+
+function routeDifferences(old: StackService, next: StackService): string[] {
+  const byName = ({ spec }: StackService) =>
+    new Map(readRouteLabels(spec.labels).routes.map((route) => [routeName(route), route]));
+  const [before, after] = [byName(old), byName(next)];
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) => {
+    const [a, b] = [before.get(name), after.get(name)];
+    if (a === undefined || b === undefined) return `route ${name} ${a ? "removed" : "added"}`;
+    const keys = (Object.keys(b) as (keyof typeof b)[]).filter((key) => a[key] !== b[key]);
+    const words = keys.map((key) => (key === "bodyBytesMax" ? "size limit" : key));
+    return keys.length === 0 ? [] : `route ${name} (${words.join(", ")})`;
+  });
+}
+
+function shownOf({ spec }: StackService): Readonly<Record<string, string>> {
+  const { ports = [] } = spec.endpoint ?? {};
+  return {
+    image: spec.task.container.image.replace(/(@sha256:.{12}).+/, "$1"),
+    mode: spec.mode.type,
+    replicas: replicasText(spec.mode),
+    ports: ports.map(portText).join(", ") || "none",
+  };
+}
+
+function replicasText(mode: ServiceMode): string {
+  if (mode.type === "replicated") return String(mode.replicas);
+  return mode.type === "replicated-job" ? String(mode.totalCompletions) : "one per node";
+}
+
+function portText({ publishedPort, targetPort, protocol, publishMode }: PortConfig): string {
+  const host = publishMode === "host" ? " (host)" : "";
+  return `${publishedPort || "any"}:${targetPort}/${protocol}${host}`;
+}
+
+/** The other parts of the spec, by the words that name them. */
+function namedOf(view: View, service: StackService): Map<string, unknown> {
+  const { labels, task, mode: _mode, endpoint, ...settings } = service.spec;
+  const { container, forceUpdate: _count, ...taskSettings } = task;
+  const { image: _image, templates: _derived, env, mounts = [], ...containerSettings } = container;
+  const parts = new Map<string, unknown>();
+  for (const entry of env) parts.set(`variable ${entry.split("=", 1)[0]}`, entry);
+  for (const kind of FILE_KINDS)
+    for (const reference of service[`${kind}s`]) {
+      const stored = view.byName(kind, reference.name);
+      parts.set(`${kind} ${stored ? givenName(stored.spec) : reference.name}`, reference);
+    }
+  for (const network of service.networks) parts.set(`network ${network.name}`, network);
+  for (const mount of mounts) parts.set(`mount ${mount.target}`, mount);
+  for (const [name, value] of Object.entries(labels))
+    if (!isRouteLabel(name)) parts.set(`label ${name}`, value);
+  parts.set("endpoint mode", endpoint?.mode ?? "vip");
+  for (const [key, value] of Object.entries({ ...containerSettings, ...taskSettings, ...settings }))
+    parts.set(WORDS[key] ?? key.replace(/Ms$/, "").replace(/[A-Z]/g, " $&").toLowerCase(), value);
+  return parts;
+}

@@ -1,0 +1,117 @@
+// Jobs that a deployment finds, and has not started. One that has begun ends first. One that has not begun is cancelled.
+import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
+import { isJob } from "../../control/methods/service.ts";
+import { isControlError } from "../../errors.ts";
+import { isLive, wasAssigned } from "../../planner/task-facts.ts";
+import { isScheduled } from "../../rules/schedules/labels.ts";
+import { givesUpVolume } from "./handover.ts";
+import { JOB_TASKS_CANCELLED_MAX, LOST_TASK_WAIT_MS } from "./limits.ts";
+import { membersOf } from "../../rules/stack-members.ts";
+import type { Rollout } from "./rollout.ts";
+import { getsNewTasks } from "./write-service.ts";
+
+/** The jobs that must end before the deployment changes a service. A migration may need any of them. */
+export function awaitedJobs(rollout: Rollout): Service[] {
+  if (rollout.isForced) return [];
+  return earlierJobs(rollout).filter(
+    (job) => (job.schedule === undefined || endsItsRun(rollout, job)) && isUnderWay(rollout, job),
+  );
+}
+
+/**
+ * Removes the jobs of an earlier revision that have not begun, or with force also those that run. A later deployment
+ * creates them again. Returns whether there were any.
+ */
+export function cancelJobs(tx: Transaction, rollout: Rollout): boolean {
+  const jobs = earlierJobs(rollout).filter((job) => mustBeCancelled(rollout, job, tx.nowMs));
+  // The orchestrator removes the other tasks a moment later. It starts none of a service that is gone.
+  const tasks = jobs.flatMap(({ id }) => [...tx.tasksOfService(id)].filter(isLive));
+  for (const task of tasks.slice(0, JOB_TASKS_CANCELLED_MAX))
+    tx.update({ ...task, desiredState: "remove", startAfterMs: undefined });
+  for (const { id, spec } of jobs) {
+    tx.delete("service", id);
+    const progress = rollout.progress.get(spec.name);
+    if (progress) rollout.progress.set(spec.name, { ...progress, serviceId: undefined });
+  }
+  return jobs.length > 0;
+}
+
+/** What the deployment does with such jobs, for its plan. */
+export function jobWarnings(rollout: Rollout, nowMs: number): string[] {
+  const cancelled = earlierJobs(rollout).filter((job) => mustBeCancelled(rollout, job, nowMs));
+  return [
+    ...awaitedJobs(rollout)
+      .filter((job) => !cancelled.includes(job))
+      .map(({ spec }) => `The job ${spec.name} is running. No service changes until it has ended.`),
+    ...cancelled.map((job) =>
+      isUnderWay(rollout, job)
+        ? `The job ${job.spec.name} is running, and is stopped half way.`
+        : `The job ${job.spec.name} of the earlier revision starts no further task.`,
+    ),
+  ];
+}
+
+function earlierJobs({ view, name, progress, isRollback }: Rollout): Service[] {
+  return membersOf(view, "service", name).filter(({ spec, schedule }) => {
+    const { state = "waiting" } = progress.get(spec.name) ?? {};
+    return isJob(spec) && (state === "waiting" || (isRollback && schedule === undefined));
+  });
+}
+
+/** Other changes of a scheduled job leave its run alone. */
+function endsItsRun({ services }: Rollout, { spec }: Service): boolean {
+  const wanted = services.get(spec.name)?.spec;
+  if (wanted?.mode.type !== spec.mode.type) return true;
+  return !isScheduled(wanted) || givesUpVolume(spec, wanted);
+}
+
+function isUnderWay(rollout: Rollout, job: Service): boolean {
+  const tasks = [...rollout.view.tasksOfService(job.id)];
+  if (tasks.some(mayBeRunning)) return true;
+  const survey = rollout.survey(job.spec.name);
+  if (survey === undefined || survey.completed >= survey.wanted) return false;
+  if (tasks.some(isLost)) return true;
+  // A job with many replicas is also under way between two of them, unless it is stuck.
+  const { completed, unplaced, failures, lost } = survey;
+  return completed > 0 && unplaced.length + failures.length + lost.length === 0;
+}
+
+/** When a job is given up that runs only on nodes that are down. Until then, they may only be cut off. */
+export function givenUpAtMs({ view }: Rollout, job: Service): number {
+  const tasks = [...view.tasksOfService(job.id)];
+  const lost = tasks.filter(isLost);
+  if (lost.length === 0 || tasks.some(mayBeRunning)) return Infinity;
+  return lost.reduce((time, task) => Math.max(time, task.updatedAtMs), 0) + LOST_TASK_WAIT_MS;
+}
+
+/** See `startsInTwoSteps`. */
+function mayBeRunning(task: Task): boolean {
+  return task.desiredState === "running" && wasAssigned(task) && !hasEnded(task);
+}
+
+function isLost(task: Task): boolean {
+  return task.mayStay === true && !hasEnded(task);
+}
+
+function mustBeCancelled(rollout: Rollout, job: Service, nowMs: number): boolean {
+  const survey = rollout.survey(job.spec.name);
+  if (job.schedule !== undefined || survey === undefined) return false;
+  if (!rollout.isForced && isUnderWay(rollout, job)) return givenUpAtMs(rollout, job) <= nowMs;
+  const { wanted, completed, running, starting, waiting, lost, lastAttempt } = survey;
+  const hasTasks = running.length + starting.length + waiting.length > 0;
+  const isOpen = hasTasks || (completed + lost.length < wanted && lastAttempt === undefined);
+  if (!rollout.isRollback) return isOpen && isReplaced(rollout, job);
+  // A global job would also run on each node that returns or joins.
+  return isOpen || (job.spec.mode.type === "global-job" && isReplaced(rollout, job));
+}
+
+function isReplaced(rollout: Rollout, { spec }: Service): boolean {
+  const wanted = rollout.services.get(spec.name);
+  try {
+    return wanted === undefined || getsNewTasks(rollout, wanted);
+  } catch (error) {
+    // It needs a network or a secret that does not exist yet.
+    if (isControlError(error)) return true;
+    throw error;
+  }
+}

@@ -1,0 +1,92 @@
+import { STACK_LABEL } from "@waggle/swarm-state";
+import type { Deployment, Service, Stack, View } from "@waggle/swarm-state";
+import { type ExplainContext, info, problem, ranked } from "../../explain/context.ts";
+import { explainService } from "../../explain/explain-service.ts";
+import type { Explanation, Finding } from "../../explain/explanation.ts";
+import { FINDINGS_MAX } from "../../explain/limits.ts";
+import { explainSchedule } from "../../explain/schedule.ts";
+import { counted, namedTask } from "../../explain/words.ts";
+import { explainRoutes } from "../routes/views.ts";
+import { isScheduledJob } from "../../rules/schedules/runs.ts";
+import { findStack, membersOf } from "../../rules/stack-members.ts";
+import { stackView } from "./status.ts";
+
+export async function explainStack(
+  context: ExplainContext,
+  stack: Stack,
+): Promise<Omit<Explanation, "kind">> {
+  const { view } = context;
+  const { id, name, deployment, services } = stackView(view, stack);
+  const findings = explainFailures(view, stack);
+  const open = services.filter(({ state }) => state !== "ready");
+  for (const status of open.slice(0, FINDINGS_MAX)) {
+    const service = view.get("service", status.serviceId ?? "");
+    const own =
+      service && status.state !== "waiting" ? await explainService(context, service) : undefined;
+    const causes = own?.findings ?? [];
+    const isProblem =
+      status.state === "failed" || causes.some(({ severity }) => severity === "problem");
+    findings.push(
+      (isProblem ? problem : info)("deploying", `${status.name}: ${status.message}.`, {
+        details: causes.flatMap(({ text, details }) => [text, ...details]),
+        advice: causes.flatMap(({ advice }) => advice),
+        related: service ? [{ kind: "service", id: service.id, name: status.name }] : [],
+      }),
+    );
+  }
+  findings.push(...(await explainRoutes(context, membersOf(view, "service", name))));
+  for (const job of membersOf(view, "service", name).filter(isScheduledJob))
+    for (const finding of explainSchedule(view, job))
+      findings.push({ ...finding, text: `${job.spec.name}: ${finding.text}` });
+  const ready = `${services.length - open.length} of ${counted(services.length, "service")}`;
+  return {
+    id,
+    name,
+    summary: `${stateText(deployment)} Ready: ${ready}.`,
+    findings: ranked(findings),
+  };
+}
+
+function stateText({ number, state, rollbackTo }: Deployment): string {
+  const subject = `Revision ${number}${rollbackTo === undefined ? "" : `, a rollback to ${rollbackTo},`}`;
+  if (state === "failed") return `${subject} has failed.`;
+  return `${subject} is ${state === "deploying" ? "being deployed" : state}.`;
+}
+
+/** The failure of the latest deployment, and of the one that it rolls back. */
+function explainFailures(view: View, { name, deployment, history }: Stack): Finding[] {
+  const isRollback = deployment.rollbackTo !== undefined;
+  return [...(isRollback ? history.slice(-1) : []), deployment].flatMap((each) => {
+    if (each.failure === undefined) return [];
+    const { service, message, taskId = "" } = each.failure;
+    const task = view.get("task", taskId);
+    const text = `Revision ${each.number} failed at ${service}: ${message}.`;
+    const related = task ? [namedTask(view, task)] : [];
+    const advice = task ? [`Read the task's output: \`docker service logs ${taskId}\`.`] : [];
+    if (each !== deployment) {
+      const details = ["A rollback runs no jobs and undoes none: data stay as they are."];
+      return info("rolled-back", text, { details, advice, related });
+    }
+    const details = [
+      `${isRollback ? "The rollback has stopped. " : ""}The services stay as they are now.`,
+    ];
+    advice.push(`Mend the cause and deploy again, or see \`swarm-node stack history ${name}\`.`);
+    return problem("deployment-failed", text, { details, advice, related });
+  });
+}
+
+/** What a deployment in progress has to do with the service. */
+export function explainDeployment(view: View, { spec }: Service): Finding[] {
+  const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
+  if (stack?.deployment.state !== "deploying") return [];
+  const status = stackView(view, stack).services.find(({ name }) => name === spec.name);
+  if (status === undefined || status.state === "ready") return [];
+  const { state, message } = status;
+  const atMs = stack.progress.find(({ name }) => name === spec.name)?.sinceMs;
+  const subject = `Revision ${stack.deployment.number} of stack ${stack.name}`;
+  const text =
+    state === "waiting"
+      ? `${subject} has not changed it yet: it ${message}.`
+      : `${subject} waits for it: ${message}.`;
+  return [info("deploying", text, { atMs })];
+}

@@ -1,0 +1,108 @@
+import { type Service, type ServiceSpec, STACK_LABEL, type TaskSpec } from "@waggle/swarm-state";
+import { isJob } from "../../control/methods/service.ts";
+import { mayStillRun } from "../../planner/task-facts.ts";
+import { membersOf } from "../../rules/stack-members.ts";
+import type { Rollout } from "./rollout.ts";
+
+/** What the tasks of earlier revisions still hold. */
+interface Held {
+  /** Of services that were removed. */
+  readonly names: ReadonlySet<string>;
+  /** Only those that their service gives up. */
+  readonly volumes: ReadonlySet<string>;
+}
+
+/**
+ * What must be gone before a service is written: itself in another mode, since a mode cannot change, and the services that
+ * leave it a volume. Otherwise a database could run twice on the same data. Reads the state once, when first asked.
+ */
+export class Handover {
+  readonly #rollout: Rollout;
+  #givers: ReadonlyMap<string, readonly Service[]> | undefined;
+  #held: Held | undefined;
+
+  constructor(rollout: Rollout) {
+    this.#rollout = rollout;
+  }
+
+  /** One that the revision has is created again in its turn. To wait for its update could take for ever: it may depend on this one. */
+  servicesToRemove(spec: ServiceSpec): Service[] {
+    const { view, name, progress } = this.#rollout;
+    const givers = this.#gained(spec)
+      .flatMap((volume) => (this.#givers ??= this.#findGivers()).get(volume) ?? [])
+      .filter((giver) => {
+        const state = progress.get(giver.spec.name)?.state;
+        return state === "waiting" || isSurplus(this.#rollout, giver);
+      });
+    const live = view.byName("service", spec.name);
+    const isReplaced =
+      live?.spec.labels[STACK_LABEL] === name && live.spec.mode.type !== spec.mode.type;
+    return isReplaced ? [live, ...givers] : givers;
+  }
+
+  /** Whether tasks of such services may still run. */
+  hasOldTasks(spec: ServiceSpec): boolean {
+    const { names, volumes } = (this.#held ??= this.#findHeld());
+    return names.has(spec.name) || this.#gained(spec).some((volume) => volumes.has(volume));
+  }
+
+  #gained({ name, task }: ServiceSpec): string[] {
+    return volumesOnlyIn(task, this.#rollout.view.byName("service", name)?.spec.task);
+  }
+
+  #givenUp(service: Service | undefined, task: TaskSpec): string[] {
+    const stays = service !== undefined && !isSurplus(this.#rollout, service);
+    const wanted = stays ? this.#rollout.services.get(service.spec.name) : undefined;
+    return volumesOnlyIn(task, wanted?.spec.task);
+  }
+
+  #findGivers(): Map<string, Service[]> {
+    const { view, name } = this.#rollout;
+    const givers = new Map<string, Service[]>();
+    for (const service of membersOf(view, "service", name))
+      for (const volume of this.#givenUp(service, service.spec.task))
+        givers.set(volume, [...(givers.get(volume) ?? []), service]);
+    return givers;
+  }
+
+  #findHeld(): Held {
+    const { view, name } = this.#rollout;
+    const held = { names: new Set<string>(), volumes: new Set<string>() };
+    for (const id of view.servicesOfTasks({ label: `${STACK_LABEL}=${name}` })) {
+      const service = view.get("service", id);
+      for (const task of view.tasksOfService(id)) {
+        if (!mayStillRun(view, task)) continue;
+        if (service === undefined) held.names.add(task.service.name);
+        for (const volume of this.#givenUp(service, task.spec)) held.volumes.add(volume);
+      }
+    }
+    return held;
+  }
+}
+
+/** The services of the stack that the revision does not have. */
+export function surplusServices(rollout: Rollout): Service[] {
+  const { view, name } = rollout;
+  return membersOf(view, "service", name).filter((service) => isSurplus(rollout, service));
+}
+
+/** A rollback writes no job, so none replaces a service. */
+function isSurplus({ services, isRollback }: Rollout, { spec }: Service): boolean {
+  const wanted = services.get(spec.name)?.spec;
+  return wanted === undefined || (isRollback && isJob(wanted) && !isJob(spec));
+}
+
+export function givesUpVolume(old: ServiceSpec, next: ServiceSpec): boolean {
+  return volumesOnlyIn(old.task, next.task).length > 0;
+}
+
+function volumesOnlyIn(task: TaskSpec, other: TaskSpec | undefined): string[] {
+  const others = other === undefined ? [] : volumesOf(other);
+  return volumesOf(task).filter((volume) => !others.includes(volume));
+}
+
+function volumesOf({ container: { mounts = [] } }: TaskSpec): string[] {
+  return mounts
+    .filter(({ type, source }) => type === "volume" && source)
+    .map(({ source }) => source);
+}

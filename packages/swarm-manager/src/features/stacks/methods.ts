@@ -1,0 +1,105 @@
+import {
+  deploymentSchema,
+  fileContentSchema,
+  flag,
+  integer,
+  list,
+  networkSpecSchema,
+  number,
+  oneOf,
+  optional,
+  record,
+  type Schema,
+  text,
+} from "@waggle/swarm-state/schema";
+import { requireStackAccess } from "../../rules/ownership.ts";
+import { nextTurn } from "../../clock.ts";
+import { checkParameters } from "../../requests.ts";
+import { deployStack } from "./deploy.ts";
+import {
+  DEPLOY_ANSWER_MS,
+  STACK_OBJECTS_MAX,
+  STACK_SERVICES_MAX,
+  STACK_TEXT_MAX,
+} from "./limits.ts";
+import { deploymentsOf, requireStack } from "../../rules/stack-members.ts";
+import { removeStack } from "./remove.ts";
+import type { DeployRequest, StackReads, StackSpec, StackView, StackWrites } from "./api.ts";
+import { stackView } from "./status.ts";
+import { DURATION_MS_MAX } from "../../control/limits.ts";
+import type { ReadMethods, WriteMethods } from "../../control/method.ts";
+import { withFork } from "../../api/explain.ts";
+
+type Wanted = StackSpec["services"][number];
+
+/** All services together would take too long. `propose` checks one after the other. */
+const checkedLater: Schema<Wanted> = { check: () => undefined, read: (value) => value as Wanted };
+
+const shortText = text(STACK_TEXT_MAX);
+
+const deployRequest = record<DeployRequest>({
+  name: shortText,
+  spec: optional(
+    record<StackSpec>({
+      services: list(checkedLater, STACK_SERVICES_MAX),
+      networks: list(networkSpecSchema, STACK_OBJECTS_MAX),
+      secrets: list(fileContentSchema, STACK_OBJECTS_MAX),
+      configs: list(fileContentSchema, STACK_OBJECTS_MAX),
+    }),
+  ),
+  rollbackTo: optional(integer(1)),
+  version: optional(integer(0)),
+  author: optional(shortText),
+  onFailure: optional(oneOf(["rollback", "stop"])),
+  timeoutMs: optional(number(1, DURATION_MS_MAX)),
+  force: optional(flag),
+});
+
+/** Plans and explanations are loaded on demand, as for other objects. */
+export const stackReads: ReadMethods<StackReads> = {
+  listStacks: async (view, _none, { store, clock }) => {
+    const views: StackView[] = [];
+    for (const { id } of [...view.list("stack")]) {
+      if (views.length > 0 && clock !== undefined) await nextTurn(clock);
+      const stack = store.view().get("stack", id);
+      if (stack !== undefined) views.push(stackView(store.view(), stack));
+    }
+    return views.sort((a, b) => (a.name < b.name ? -1 : 1));
+  },
+  getStack: (view, name) => stackView(view, requireStack(view, name)),
+  listDeployments: (view, name) => deploymentsOf(requireStack(view, name)),
+  planStack: (_view, request, context) =>
+    withFork(context, async (work) => {
+      checkParameters(deployRequest, "request", request);
+      const { planStack } = await import("./plan.ts");
+      return planStack(
+        { ...work, newId: context.newId, stored: () => context.store.view() },
+        request,
+      );
+    }),
+  explainStack: (_view, name, context) =>
+    withFork(context, async ({ fork, time, pause }) => {
+      const { explainStack } = await import("./explain.ts");
+      const view = fork.view();
+      return explainStack({ view, nowMs: time.nowMs, pause }, requireStack(view, name));
+    }),
+};
+
+export const stackWrites: WriteMethods<StackWrites> = {
+  deployStack: {
+    request: deployRequest,
+    answer: deploymentSchema,
+    timeoutMs: DEPLOY_ANSWER_MS,
+    run: (context, request) => {
+      checkParameters(deployRequest, "request", request);
+      return deployStack(context, request);
+    },
+  },
+  removeStack: {
+    request: record<{ readonly name: string }>({ name: shortText }),
+    run: ({ store, caller }, { name }) => {
+      requireStackAccess(caller, name);
+      return removeStack(store, name);
+    },
+  },
+};

@@ -1,0 +1,155 @@
+import type {
+  DeploymentFailure,
+  NetworkSpec,
+  Service,
+  ServiceProgress,
+  StackService,
+  Task,
+} from "@waggle/swarm-state";
+import { runsAtOnce } from "../../control/methods/service.ts";
+import { durationText } from "../../explain/words.ts";
+import { Handover, surplusServices } from "./handover.ts";
+import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX } from "./limits.ts";
+import type { Rollout } from "./rollout.ts";
+import { judge } from "./verdict.ts";
+
+/** One thing that a deployment can do now. */
+export type Step =
+  | { readonly type: "create-network"; readonly spec: NetworkSpec }
+  | { readonly type: "write"; readonly wanted: StackService }
+  | { readonly type: "resume"; readonly service: Service }
+  | { readonly type: "replace"; readonly name: string; readonly task: Task }
+  | { readonly type: "remove"; readonly service: Service }
+  | { readonly type: "record"; readonly name: string; readonly change: Partial<ServiceProgress> }
+  /** With `isFinal`, no rollback follows. */
+  | {
+      readonly type: "end";
+      readonly failure?: DeploymentFailure | undefined;
+      readonly isFinal?: true;
+    };
+
+/** By the leader's clock. */
+export interface Times {
+  readonly nowMs: number;
+  /** When the deployment began. */
+  readonly beganAtMs: number;
+  readonly timeoutMs: number;
+  /** No deadline ends before this time. */
+  readonly graceUntilMs: number;
+}
+
+/** What a deployment does next, and when time alone can change that. */
+export interface NextSteps {
+  readonly steps: readonly Step[];
+  readonly wakeAtMs: number;
+}
+
+/**
+ * Networks come first. Then each service is written when its dependencies allow it, and watched until it is ready. Last,
+ * services go that the revision does not have. It reads only the state, so any leader can continue.
+ */
+export function nextSteps(rollout: Rollout, times: Times): NextSteps {
+  const { view, content, progress } = rollout;
+  const entries = [...progress.values()];
+  const removed = entries.find(({ serviceId }) => serviceId && !view.get("service", serviceId));
+  // As by `docker stack rm`. A rollback would create again what the user has removed.
+  if (removed !== undefined) {
+    const failure = { service: removed.name, message: "it was removed during the deployment" };
+    return now([{ type: "end", failure, isFinal: true }]);
+  }
+  const failed = entries.find(({ name, failure }) => failure && !rollout.isOptional(name));
+  if (failed !== undefined && !rollout.isRollback)
+    return now([{ type: "end", failure: failed.failure }]);
+  const networks = content.networks
+    .filter(({ name }) => !view.byName("network", name))
+    .map((spec): Step => ({ type: "create-network", spec }));
+  // A rollback creates each network with its first service, so that a refused one delays no other.
+  if (networks.length > 0 && !rollout.isRollback) return now(networks);
+  const open = entries.filter(({ state }) => state === "waiting" || state === "updating");
+  if (open.length > 0) {
+    const handover = new Handover(rollout);
+    const all = open.map((entry) => stepsOfService(rollout, times, entry, handover));
+    const steps = all.flatMap((each) => each.steps);
+    // The other steps may be about a service that these remove.
+    const removals = steps.filter(({ type }) => type === "remove");
+    if (removals.length > 0) return now(removals);
+    return { steps, wakeAtMs: Math.min(...all.map(({ wakeAtMs }) => wakeAtMs)) };
+  }
+  const surplus = surplusServices(rollout);
+  if (surplus.length > 0) return remove(surplus);
+  if (networks.length > 0 && failed === undefined) return now(networks);
+  return now([{ type: "end", failure: failed?.failure }]);
+}
+
+const WAIT = now([]);
+
+function stepsOfService(
+  rollout: Rollout,
+  times: Times,
+  progress: ServiceProgress,
+  handover: Handover,
+): NextSteps {
+  const wanted = rollout.services.get(progress.name);
+  if (wanted === undefined) return WAIT;
+  if (progress.state === "updating") return watch(rollout, times, progress, wanted);
+  const { name, obstacle, retryAtMs = 0, sinceMs } = progress;
+  if (rollout.isRollback && runsAtOnce(wanted.spec)) return record(name, { state: "ready" });
+  if (rollout.awaitedBy(wanted) !== undefined) return WAIT;
+  const inTheWay = handover.servicesToRemove(wanted.spec);
+  if (inTheWay.length > 0) return remove(inTheWay);
+  const writeAtMs = handover.hasOldTasks(wanted.spec) ? Infinity : retryAtMs;
+  if (writeAtMs <= times.nowMs) return now([{ type: "write", wanted }]);
+  if (obstacle === undefined)
+    return record(name, { obstacle: "the tasks that it replaces still run" });
+  const lateAtMs = Math.max(sinceMs + times.timeoutMs, times.graceUntilMs);
+  if (lateAtMs > times.nowMs) return { steps: [], wakeAtMs: Math.min(writeAtMs, lateAtMs) };
+  const message = `it waited for ${durationText(times.timeoutMs)}: ${obstacle}`;
+  return record(name, { state: "failed", failure: { service: name, message } });
+}
+
+function watch(
+  rollout: Rollout,
+  times: Times,
+  progress: ServiceProgress,
+  { dependsOn }: StackService,
+): NextSteps {
+  const { view } = rollout;
+  const { name } = progress;
+  const service = view.byName("service", name);
+  const survey = rollout.survey(name);
+  if (service === undefined || survey === undefined) return WAIT;
+  const starting = dependsOn.filter(
+    (other) => other.condition === "started" && rollout.hasNewTasks(other.service),
+  );
+  // While they start, their own deadlines apply.
+  const patienceMs = starting.some((other) => !rollout.isMet(other.service, "healthy"))
+    ? Infinity
+    : starting.length > 0
+      ? FAILING_DEPENDENT_MS_MAX
+      : FAILING_MS_MAX;
+  const verdict = judge({ ...times, view, service, survey, progress, patienceMs });
+  if (verdict.type === "ready") return record(name, { state: "ready" });
+  if (verdict.type === "resume") return now([{ type: "resume", service }]);
+  if (verdict.type === "replace") return now([{ ...verdict, name }]);
+  if (verdict.type === "failed") {
+    const { message, taskId } = verdict;
+    return record(name, { state: "failed", failure: { service: name, message, taskId } });
+  }
+  const failingSinceMs =
+    patienceMs === Infinity ? survey.failures.at(-1)?.status.appliedAtMs : verdict.failingSinceMs;
+  const { steps } =
+    failingSinceMs === progress.failingSinceMs ? WAIT : record(name, { failingSinceMs });
+  return { steps, wakeAtMs: verdict.untilMs };
+}
+
+function record(name: string, change: Partial<ServiceProgress>): NextSteps {
+  return now([{ type: "record", name, change }]);
+}
+
+function remove(services: readonly Service[]): NextSteps {
+  return now(services.map((service) => ({ type: "remove", service })));
+}
+
+function now(steps: readonly Step[]): NextSteps {
+  return { steps, wakeAtMs: Infinity };
+}

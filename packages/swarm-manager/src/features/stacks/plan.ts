@@ -1,0 +1,141 @@
+import { artifactIdOf, artifactsOf, findArtifact } from "@waggle/swarm-state";
+import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/swarm-state";
+import type { ForkWork } from "../../api/explain.ts";
+import { hostnameWarnings } from "../../control/methods/hostname-warnings.ts";
+import { networkWarnings } from "../../control/methods/network-warnings.ts";
+import { templateWarnings } from "../../control/validate/templates.ts";
+import type { ExplainContext } from "../../explain/context.ts";
+import { FINDINGS_MAX } from "../../explain/limits.ts";
+import { explainMisfits, explainNoTask } from "../../explain/preview-change.ts";
+import { Simulation } from "../../explain/simulation.ts";
+import { wouldLeaveData } from "../../explain/volumes.ts";
+import { isLive, wasAssigned } from "../../planner/task-facts.ts";
+import { formerUsersOf } from "../../planner/volumes/filters.ts";
+import { isBetweenRuns, isScheduledJob, startRun } from "../../rules/schedules/runs.ts";
+import { jobWarnings } from "./earlier-jobs.ts";
+import { describeData, leftVolumeWarnings } from "./data/describe.ts";
+import { locateData } from "./data/locate.ts";
+import { pinAhead } from "./data/pin-ahead.ts";
+import { placesOf } from "./data/places.ts";
+import { findStack } from "../../rules/stack-members.ts";
+import { movedTagWarnings } from "./moved-tags.ts";
+import { propose } from "./proposal.ts";
+import { plannedRollout, rehearse } from "./rehearse.ts";
+import type { DeployRequest, StackPlan } from "./api.ts";
+import { awaitedDeployment } from "./turns.ts";
+
+/** Rehearses the deployment, and then runs the planners on the fork to see which tasks would not fit. */
+export async function planStack(
+  work: ForkWork & { readonly newId: () => string; readonly stored: () => View },
+  request: DeployRequest,
+): Promise<StackPlan> {
+  const { fork, time, pause } = work;
+  const view = fork.view();
+  const latest = findStack(view, request.name)?.deployment;
+  const proposal = await propose(work, request);
+  if (request.spec !== undefined)
+    fork.update((tx) => assumeUploaded(tx, proposal.content, work.caller?.stacks));
+  const waitsFor = awaitedDeployment(view, request, proposal.content)?.number;
+  const warnings = new Set(
+    waitsFor === undefined ? jobWarnings(plannedRollout(work, request, proposal), time.nowMs) : [],
+  );
+  if (request.spec !== undefined)
+    for (const text of movedTagWarnings(view, proposal.content)) warnings.add(text);
+  const simulation = new Simulation(work);
+  await simulation.prepare();
+  const changes = await rehearse(work, request.name, proposal);
+  // After the rehearsal, which refuses paths that the user may not mount.
+  const located = await locateData(work, work.stored(), proposal.content);
+  fork.update((tx) => {
+    pinAhead(tx, proposal.content, located.pins);
+    if (latest === undefined) assumeStack(tx, request.name, work.newId());
+  });
+  const written = changes
+    .filter(({ kind }) => kind === "service" || kind === "job")
+    .flatMap(({ name }) => view.byName("service", name) ?? []);
+  // A trial run shows whether the tasks of a scheduled job would fit.
+  for (const job of written.filter(isScheduledJob).filter(isBetweenRuns))
+    fork.update((tx) => tx.update(startRun(job, { nowMs: tx.nowMs, systemMs: tx.nowMs })));
+  // Tasks that still stop with the data only delay the new ones.
+  for (const { name } of placesOf(view, proposal.content))
+    for (const task of formerUsersOf(view, name)) simulation.include(task);
+  await simulation.run();
+  const views = { before: work.stored(), after: view };
+  const section = await describeData(work, views, proposal.content, located.pins);
+  const removed = changes.filter(({ kind, action }) => kind === "service" && action === "remove");
+  const left = leftVolumeWarnings(
+    view,
+    removed.map(({ name }) => name),
+  );
+  for (const text of [...located.warnings, ...section.warnings, ...left]) warnings.add(text);
+  if (latest?.state === "deploying" && changes.length > 0)
+    warnings.add(
+      `Revision ${latest.number} is still being deployed, and would ${waitsFor === undefined ? "be replaced" : "end first"}.`,
+    );
+  if (proposal.restores !== undefined)
+    warnings.add("A rollback runs no jobs and undoes none: data stay as they are.");
+  for (const service of written.flatMap(({ id }) => view.get("service", id) ?? []))
+    if (warnings.size < FINDINGS_MAX)
+      for (const text of await warningsOf({ view, nowMs: time.nowMs, pause }, service, simulation))
+        warnings.add(text);
+  return {
+    version: latest?.number ?? 0,
+    changes,
+    warnings: [...warnings],
+    waitsFor,
+    data: section.data,
+  };
+}
+
+/** The planners keep the data of a service only if its stack exists. */
+function assumeStack(tx: Transaction, name: string, id: string): void {
+  const settings = { author: "", onFailure: "stop", timeoutMs: 0 } as const;
+  const deployment = {
+    ...settings,
+    number: 1,
+    revisionId: id,
+    createdAtMs: tx.nowMs,
+    state: "deployed",
+  } as const;
+  tx.create<Stack>({ kind: "stack", id, name, deployment, history: [], progress: [] });
+}
+
+/** A dry run uploads nothing. */
+function assumeUploaded(
+  tx: Transaction,
+  { services }: RevisionSpec,
+  stacks: readonly string[] | undefined,
+): void {
+  for (const digest of services.flatMap(({ spec }) => artifactsOf(spec.task.container))) {
+    const id = artifactIdOf(digest);
+    const known = findArtifact(tx, digest);
+    if (known === undefined)
+      tx.create({ kind: "artifact", id, digest, blobs: [], holders: [], stacks });
+    else tx.update({ ...known, stacks });
+  }
+}
+
+async function warningsOf(
+  context: ExplainContext,
+  service: Service,
+  { before }: Simulation,
+): Promise<string[]> {
+  const { view } = context;
+  await context.pause();
+  const live = [...view.tasksOfService(service.id)].filter(isLive);
+  const pending = live.filter((task) => task.status.state === "pending");
+  const started = live.filter(
+    (task) => wasAssigned(task) && before.has(task.id) && before.get(task.id) === undefined,
+  );
+  const findings = [
+    ...(await explainNoTask(context, service)),
+    ...(await explainMisfits(context, pending)),
+    ...(await wouldLeaveData(context, started)),
+  ];
+  return [
+    ...findings.map(({ text, details }) => [text, ...details].join(" ")),
+    ...networkWarnings(view, service.spec),
+    ...hostnameWarnings(view, service.spec),
+    ...templateWarnings(service.spec),
+  ];
+}

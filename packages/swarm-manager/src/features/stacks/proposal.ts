@@ -1,0 +1,176 @@
+import { imageRepository, renameRouteSecrets, toStackService } from "@waggle/swarm-state";
+import type { Deployment, RevisionSpec, Service, StackService, View } from "@waggle/swarm-state";
+import { list, networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
+import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
+import type { ForkWork } from "../../api/explain.ts";
+import { routeSpecsOf, validateRoutesFit } from "../../rules/routes/resolve.ts";
+import { validateName } from "../../control/validate/name.ts";
+import { validateNetwork } from "../../control/validate/network.ts";
+import {
+  ControlError,
+  controlErrorOf,
+  invalid,
+  isControlError,
+  precondition,
+} from "../../errors.ts";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import { checkParameters, readParameters } from "../../requests.ts";
+import { validateTimes } from "../../rules/schedules/times.ts";
+import { withReadPaths } from "./data/readers.ts";
+import { fileFinder, type StackFile } from "./files.ts";
+import { STACK_SERVICES_MAX } from "./limits.ts";
+import {
+  contentOf,
+  deploymentsOf,
+  FILE_KINDS,
+  membersOf,
+  requireStack,
+} from "../../rules/stack-members.ts";
+import type { FileKind } from "../../rules/stack-members.ts";
+import { servicesInOrder, withStackLabel } from "./normalise.ts";
+import type { DeployRequest, StackSpec } from "./api.ts";
+
+/** The revision that a request asks for. */
+export interface Proposal {
+  readonly content: RevisionSpec;
+  /** Must be written before the revision. */
+  readonly files: readonly StackFile[];
+  /** Only in a rollback. */
+  readonly restores?: Deployment | undefined;
+}
+
+type Context = ForkWork & { readonly newId: () => string };
+
+const jobsSchema = list(stackServiceSchema, STACK_SERVICES_MAX);
+
+/** @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the store. */
+export async function propose(context: Context, request: DeployRequest): Promise<Proposal> {
+  const { fork, newId, pause } = context;
+  const { name, spec, rollbackTo } = request;
+  requireStackAccess(context.caller, name);
+  about(`stack ${name}`, () => validateName(name));
+  if (spec === undefined) {
+    const restores = rollbackTarget(fork.view(), request);
+    return { content: contentOf(fork.view(), restores), files: [], restores };
+  }
+  if (rollbackTo !== undefined)
+    throw invalid("a request has a spec or a revision to return to, not both");
+  const proposal = await fromSpec(context, name, spec);
+  await pause();
+  // The store refuses a revision that is too large, or too new for a manager.
+  fork.update((tx) => tx.create({ kind: "revision", id: newId(), spec: proposal.content }));
+  await pause();
+  return proposal;
+}
+
+/** Says in errors which part of the stack they are about. */
+export function about<T>(subject: string, run: () => T): T {
+  try {
+    return run();
+  } catch (thrown) {
+    const cause = controlErrorOf(thrown);
+    if (!isControlError(cause) || cause.code === "permission-denied") throw cause;
+    throw new ControlError(cause.code, `${subject}: ${cause.message}`, { cause: thrown });
+  }
+}
+
+async function fromSpec(context: Context, stack: string, spec: StackSpec): Promise<Proposal> {
+  const { fork, newId, pause } = context;
+  const view = fork.view();
+  for (const [at, service] of spec.services.entries()) {
+    await pause();
+    const path = `request.spec.services[${at}]`;
+    checkParameters(stackServiceSchema, path, service);
+    checkParameters(jobsSchema, `${path}.preStart`, service.preStart);
+  }
+  const ordered = withReadPaths(servicesInOrder(spec));
+  for (const { spec: each } of ordered) about(`service ${each.name}`, () => routeSpecsOf(each));
+  validateRoutesFit(ordered.map((service) => service.spec));
+  const files: StackFile[] = [];
+  const names = { secret: new Map<string, string>(), config: new Map<string, string>() };
+  for (const kind of FILE_KINDS) {
+    const find = fileFinder(view, { kind, stack, newId });
+    for (const given of spec[`${kind}s`]) {
+      await pause();
+      const file = about(`${kind} ${given.name}`, () => find(given));
+      names[kind].set(given.name, file.spec.name);
+      files.push(file);
+    }
+  }
+  const services: StackService[] = [];
+  for (const service of ordered) {
+    await pause();
+    about(`service ${service.spec.name}`, () => validateTimes(service.spec, context.nextTime));
+    const stored = (kind: FileKind): StackService["secrets"] =>
+      service[`${kind}s`].map(({ name, file }) => ({ name: names[kind].get(name) ?? name, file }));
+    const labels = renameRouteSecrets(
+      service.spec.labels,
+      (name) => names.secret.get(name) ?? name,
+    );
+    services.push(
+      readParameters(stackServiceSchema, service.spec.name, {
+        ...service,
+        spec: withStackLabel({ ...withCredentials(context, service), labels }, stack),
+        secrets: stored("secret"),
+        configs: stored("config"),
+      }),
+    );
+  }
+  const networks = spec.networks.map((network) => {
+    about(`network ${network.name}`, () => validateNetwork(network));
+    return readParameters(networkSpecSchema, network.name, withStackLabel(network, stack));
+  });
+  const [secrets, configs] = [[...names.secret.values()], [...names.config.values()]];
+  return { content: { services, networks, secrets, configs }, files };
+}
+
+/** A service keeps its credentials while its image comes from the same place. For the role `deploy`, that is the repository. */
+function withCredentials({ fork, caller }: Context, { spec }: StackService): StackService["spec"] {
+  const placeOf = isRestricted(caller) ? imageRepository : originOf;
+  const { container } = spec.task;
+  const live = fork.view().byName("service", spec.name)?.spec.task.container;
+  const isSamePlace = live !== undefined && placeOf(live.image) === placeOf(container.image);
+  if (container.registryAuth !== undefined || !isSamePlace) return spec;
+  const { registryAuth } = live;
+  return { ...spec, task: { ...spec.task, container: { ...container, registryAuth } } };
+}
+
+function originOf(image: string): string {
+  return image.slice(0, image.indexOf("/") + 1);
+}
+
+/** With `version`, the target is the same when the request is repeated. */
+function rollbackTarget(view: View, { name, rollbackTo, version }: DeployRequest): Deployment {
+  const all = deploymentsOf(requireStack(view, name));
+  if (rollbackTo !== undefined) {
+    const found = all.find(({ number }) => number === rollbackTo);
+    if (found !== undefined) return found;
+    const kept = all.map(({ number }) => number).join(", ");
+    throw new ControlError(
+      "not-found",
+      `stack ${name} has no revision ${rollbackTo}, only ${kept}`,
+    );
+  }
+  const known = all.filter(({ number }) => number <= (version ?? Infinity));
+  const present = known.pop();
+  const isLeft = (other: Deployment): boolean =>
+    present?.state === "deployed" && deepEqual(contentOf(view, other), contentOf(view, present));
+  const found = known.findLast((other) => other.state === "deployed" && !isLeft(other));
+  if (found !== undefined) return found;
+  throw precondition(`stack ${name} has no earlier good revision to return to`);
+}
+
+/** What runs under the label of a stack that has no revisions yet. A failed first deployment returns to it. */
+export function runningContent(view: View, stack: string): RevisionSpec | undefined {
+  const services = membersOf(view, "service", stack).map((service) =>
+    asStackService(view, service),
+  );
+  if (services.length === 0) return undefined;
+  const names = (kind: FileKind) => membersOf(view, kind, stack).map(({ spec }) => spec.name);
+  const networks = membersOf(view, "network", stack).map(({ spec }) => spec);
+  return { services, networks, secrets: names("secret"), configs: names("config") };
+}
+
+export function asStackService(view: View, { spec }: Service): StackService {
+  return toStackService(spec, (id) => view.get("network", id)?.spec.name ?? id);
+}

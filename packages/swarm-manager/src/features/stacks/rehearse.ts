@@ -1,0 +1,176 @@
+import { routesOf } from "@waggle/swarm-state";
+import type { NetworkSpec, Service, StackService, View } from "@waggle/swarm-state";
+import { transactionOf } from "../users/access/guard.ts";
+import type { ForkWork } from "../../api/explain.ts";
+import { isJob, runsAtOnce } from "../../control/methods/service.ts";
+import { precondition } from "../../errors.ts";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import { isTaskDirty } from "../../planner/task-dirt.ts";
+import { isLive } from "../../planner/task-facts.ts";
+import { requireObject } from "../../require.ts";
+import { take } from "./advance.ts";
+import { differences, routeName } from "./differences.ts";
+import { givenName, writeFile } from "./files.ts";
+import { firstProgress } from "./first-progress.ts";
+import { Handover, surplusServices } from "./handover.ts";
+import {
+  contentOf,
+  FILE_KINDS,
+  type FileKind,
+  findStack,
+  membersOf,
+} from "../../rules/stack-members.ts";
+import { about, asStackService, type Proposal } from "./proposal.ts";
+import { removableNetworks } from "./remove.ts";
+import { Rollout } from "./rollout.ts";
+import type { DeployRequest, StackChange } from "./api.ts";
+import { requireMember, restartReason } from "./write-service.ts";
+
+type Write = (step: Parameters<typeof take>[1]) => void;
+
+/**
+ * Takes all steps of a deployment on the fork, without waiting for tasks. Returns what they changed.
+ * @throws the first error of a step.
+ */
+export async function rehearse(
+  { fork, time, pause, newId, caller }: ForkWork & { readonly newId: () => string },
+  name: string,
+  { content, files, restores }: Proposal,
+): Promise<StackChange[]> {
+  await pause();
+  const view = fork.view();
+  const rollout = plannedRollout({ fork, time }, { name }, { content, files, restores });
+  const write: Write = (step) =>
+    fork.update((tx) => take({ tx: transactionOf(tx, caller), rollout, newId }, step));
+  const before = new Map(membersOf(view, "service", name).map((each) => [each.spec.name, each]));
+  const filesBefore = filesInUse(view, name);
+  const changes: StackChange[] = [];
+  for (const spec of content.networks) {
+    await pause();
+    if (hasNetwork(view, name, spec)) continue;
+    about(`network ${spec.name}`, () => write({ type: "create-network", spec }));
+    changes.push(change("network", spec.name, "create"));
+  }
+  for (const file of files) {
+    await pause();
+    fork.update((tx) => writeFile(transactionOf(tx, caller), file));
+  }
+  for (const kind of FILE_KINDS)
+    changes.push(
+      ...fileChanges(kind, filesBefore[kind], byGivenName(view, kind, content[`${kind}s`])),
+    );
+  const surplus = surplusServices(rollout);
+  const handover = new Handover(rollout);
+  for (const wanted of content.services) {
+    await pause();
+    if (rollout.isRollback && runsAtOnce(wanted.spec)) continue;
+    const old = before.get(wanted.spec.name);
+    const made = about(`service ${wanted.spec.name}`, () => {
+      for (const service of handover.servicesToRemove(wanted.spec))
+        write({ type: "remove", service });
+      return rehearseService(rollout, write, wanted, old);
+    });
+    if (made !== undefined) changes.push(made);
+  }
+  for (const service of surplus) {
+    await pause();
+    write({ type: "remove", service });
+    changes.push(change(isJob(service.spec) ? "job" : "service", service.spec.name, "remove"));
+  }
+  const networks = removableNetworks(rollout);
+  return [...changes, ...networks.map(({ spec }) => change("network", spec.name, "remove"))];
+}
+
+/** The deployment as it would begin. */
+export function plannedRollout(
+  { fork, time }: Pick<ForkWork, "fork" | "time">,
+  { name, force = false }: DeployRequest,
+  { content, restores }: Proposal,
+): Rollout {
+  const view = fork.view();
+  const setup = { name, content, isRollback: restores !== undefined, isForced: force };
+  const stack = findStack(view, name);
+  return new Rollout(view, setup, firstProgress(view, content, { stack, nowMs: time.nowMs }));
+}
+
+function change(
+  kind: StackChange["kind"],
+  name: string,
+  action: StackChange["action"],
+): StackChange {
+  return { kind, name, action, details: [], restarts: 0 };
+}
+
+/** Its labels are not compared, since they have no effect. */
+function hasNetwork(view: View, stack: string, wanted: NetworkSpec): boolean {
+  const live = view.byName("network", wanted.name)?.spec;
+  if (live === undefined) return false;
+  requireMember(stack, "network", live);
+  if (deepEqual({ ...live, labels: {} }, { ...wanted, labels: {} })) return true;
+  throw precondition(
+    `network ${wanted.name} exists with other options, and a network cannot be changed: give it a new name, so that its services move to a new one`,
+  );
+}
+
+function rehearseService(
+  rollout: Rollout,
+  write: Write,
+  wanted: StackService,
+  old: Service | undefined,
+): StackChange | undefined {
+  const { view } = rollout;
+  const { name } = wanted.spec;
+  const reason = old && restartReason(rollout, wanted);
+  write({ type: "write", wanted });
+  const next = requireObject(view, "service", rollout.progress.get(name)?.serviceId ?? "");
+  if (deepEqual(next.spec, old?.spec)) return undefined;
+  const runs = runsAtOnce(next.spec) && rollout.hasNewTasks(name);
+  const action = runs ? "run" : old === undefined ? "create" : "update";
+  const made = change(isJob(next.spec) ? "job" : "service", name, action);
+  if (old === undefined)
+    return { ...made, details: routesOf(next).map((route) => `route ${routeName(route)}`) };
+  const details = differences(view, asStackService(view, old), asStackService(view, next));
+  const replaced = [...view.listBy("task", "running", old.id)].filter(
+    (task) =>
+      isLive(task) &&
+      (old.id !== next.id ||
+        (next.schedule === undefined && isTaskDirty(next, task, view.get("node", task.nodeId)))),
+  );
+  // Tasks that a lower scale removes are not replaced.
+  const { mode } = next.spec;
+  const restarts = Math.min(replaced.length, mode.type === "replicated" ? mode.replicas : Infinity);
+  return {
+    ...made,
+    details: details.length > 0 ? details : [reason ?? "order of settings"],
+    restarts,
+  };
+}
+
+/** The stored name of each secret or config, by its name in the spec. */
+type FileNames = ReadonlyMap<string, string>;
+
+function byGivenName(view: View, kind: FileKind, names: readonly string[]): FileNames {
+  const files = names.flatMap((name) => view.byName(kind, name) ?? []);
+  return new Map(files.map(({ spec }) => [givenName(spec), spec.name]));
+}
+
+function filesInUse(view: View, name: string): Record<FileKind, FileNames> {
+  const stack = findStack(view, name);
+  const namesOf = (kind: FileKind): FileNames =>
+    byGivenName(
+      view,
+      kind,
+      stack === undefined
+        ? membersOf(view, kind, name).map(({ spec }) => spec.name)
+        : contentOf(view, stack.deployment)[`${kind}s`],
+    );
+  return { secret: namesOf("secret"), config: namesOf("config") };
+}
+
+function fileChanges(kind: FileKind, before: FileNames, after: FileNames): StackChange[] {
+  return [...new Set([...after.keys(), ...before.keys()])]
+    .filter((name) => before.get(name) !== after.get(name))
+    .map((name) =>
+      change(kind, name, after.has(name) ? (before.has(name) ? "update" : "create") : "remove"),
+    );
+}

@@ -1,0 +1,90 @@
+import type {
+  RevisionSpec,
+  ServiceProgress,
+  Stack,
+  StackDependency,
+  StackService,
+  View,
+} from "@waggle/swarm-state";
+import { contentOf } from "../../rules/stack-members.ts";
+import { hasReached, type Survey, surveyService } from "./survey.ts";
+
+/** A revision on its way into the state. */
+export class Rollout {
+  readonly view: View;
+  /** Of the stack. */
+  readonly name: string;
+  readonly content: RevisionSpec;
+  /** A rollback runs no jobs, and restores as much as it can. */
+  readonly isRollback: boolean;
+  /** It waits for no job of an earlier deployment. */
+  readonly isForced: boolean;
+  /** By the name of the service. */
+  readonly progress: Map<string, ServiceProgress>;
+  readonly services: ReadonlyMap<string, StackService>;
+  readonly #surveys = new Map<string, Survey | undefined>();
+
+  constructor(
+    view: View,
+    setup: Pick<Rollout, "name" | "content" | "isRollback" | "isForced">,
+    progress: readonly ServiceProgress[],
+  ) {
+    this.view = view;
+    this.name = setup.name;
+    this.content = setup.content;
+    this.isRollback = setup.isRollback;
+    this.isForced = setup.isForced;
+    this.progress = new Map(progress.map((entry) => [entry.name, entry]));
+    this.services = new Map(setup.content.services.map((entry) => [entry.spec.name, entry]));
+  }
+
+  /** The latest deployment of the stack. */
+  static of(view: View, { name, deployment, progress }: Stack): Rollout {
+    const isRollback = deployment.rollbackTo !== undefined;
+    const setup = { name, isRollback, isForced: deployment.isForced === true };
+    return new Rollout(view, { ...setup, content: contentOf(view, deployment) }, progress);
+  }
+
+  /** As the tasks were at the first call for this service. Undefined if it does not exist. */
+  survey(name: string): Survey | undefined {
+    if (!this.#surveys.has(name)) {
+      const service = this.view.byName("service", name);
+      this.#surveys.set(name, service && surveyService(this.view, service));
+    }
+    return this.#surveys.get(name);
+  }
+
+  /** The first dependency that keeps the service from being written. */
+  awaitedBy({ dependsOn }: StackService): StackDependency | undefined {
+    return dependsOn.find(({ service, condition }) => !this.isMet(service, condition));
+  }
+
+  /** A service that has failed or was refused delays no other. If the deployment needs it, that has ended. */
+  isMet(name: string, condition: StackDependency["condition"]): boolean {
+    const { state, retryAtMs } = this.progress.get(name) ?? {};
+    if (state !== "updating") return state !== "waiting" || retryAtMs !== undefined;
+    const survey = this.survey(name);
+    return survey !== undefined && hasReached(survey, condition);
+  }
+
+  /** Whether others depend on the service, but none requires it. */
+  isOptional(name: string): boolean {
+    const uses = this.content.services.flatMap(({ dependsOn }) =>
+      dependsOn.filter(({ service }) => service === name),
+    );
+    return uses.length > 0 && uses.every(({ isRequired }) => !isRequired);
+  }
+
+  /** The dependency whose new tasks cause new tasks of the service. */
+  restartCauseOf({ spec, dependsOn }: StackService): string | undefined {
+    const { restartsAfter } = this.progress.get(spec.name) ?? {};
+    return dependsOn.find(
+      ({ service, restarts }) =>
+        restarts && (service === restartsAfter || this.hasNewTasks(service)),
+    )?.service;
+  }
+
+  hasNewTasks(name: string): boolean {
+    return this.progress.get(name)?.hasNewTasks === true;
+  }
+}

@@ -1,0 +1,81 @@
+import type {
+  Deployment,
+  Service,
+  ServiceProgress,
+  Stack,
+  StackDependency,
+  View,
+} from "@waggle/swarm-state";
+import { isJob, runsAtOnce } from "../../control/methods/service.ts";
+import { durationText } from "../../explain/words.ts";
+import { awaitedJobs } from "./earlier-jobs.ts";
+import { deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
+import { Rollout } from "./rollout.ts";
+import type { StackServiceStatus, StackView } from "./api.ts";
+import { hasReached, progressText } from "./survey.ts";
+
+const CONDITIONS: Readonly<Record<StackDependency["condition"], string>> = {
+  started: "has started",
+  healthy: "is healthy",
+  completed: "has completed",
+};
+
+export function stackView(view: View, stack: Stack): StackView {
+  const { id, name, updatedAtMs, deployment, progress } = stack;
+  const rollout = Rollout.of(view, stack);
+  const jobs = deployment.state === "deploying" ? awaitedJobs(rollout) : [];
+  const services = [
+    ...progress.map((entry) => statusOf(rollout, stack, entry, jobs)),
+    ...jobs
+      .filter(({ spec }) => !rollout.progress.has(spec.name))
+      .map((job) => awaitedStatus(job, deployment)),
+  ];
+  const lastGood = lastGoodOf(deploymentsOf(stack))?.number;
+  return { id, name, updatedAtMs, deployment, lastGood, services };
+}
+
+function awaitedStatus({ id, spec }: Service, { timeoutMs }: Deployment): StackServiceStatus {
+  const message = `is still running, and gets ${durationText(timeoutMs)} to end. --force stops it half way`;
+  return { name: spec.name, serviceId: id, state: "updating", message };
+}
+
+/** During a deployment, how far that is with the service. After it, how the service is now. */
+function statusOf(
+  rollout: Rollout,
+  { deployment }: Stack,
+  progress: ServiceProgress,
+  jobs: readonly Service[],
+): StackServiceStatus {
+  const { name, state, obstacle, failure } = progress;
+  const service = rollout.view.byName("service", name);
+  const status = (now: typeof state, message: string): StackServiceStatus => ({
+    name,
+    serviceId: service?.id,
+    state: now,
+    message,
+  });
+  const wanted = rollout.services.get(name);
+  const isDeploying = deployment.state === "deploying";
+  if (failure !== undefined) return status("failed", failure.message);
+  if (service !== undefined && jobs.includes(service)) return awaitedStatus(service, deployment);
+  if (rollout.isRollback && wanted !== undefined && runsAtOnce(wanted.spec))
+    return status("ready", "is not run by a rollback: data stay as they are");
+  if (state === "waiting" && !isDeploying)
+    return status(state, "was not reached by the deployment");
+  if (state === "waiting") {
+    if (jobs[0]) return status(state, `waits until the job ${jobs[0].spec.name} has ended`);
+    const awaited = wanted && rollout.awaitedBy(wanted);
+    if (awaited)
+      return status(state, `waits until ${awaited.service} ${CONDITIONS[awaited.condition]}`);
+    return status(state, obstacle === undefined ? "is next" : `has to wait: ${obstacle}`);
+  }
+  const survey = rollout.survey(name);
+  if (service === undefined || survey === undefined) return status("failed", "was removed");
+  const text = progressText(service, survey);
+  if (isDeploying) return status(state, text);
+  if ((survey.lastAttempt ?? survey.lost[0]) !== undefined) return status("failed", text);
+  return status(
+    hasReached(survey, isJob(service.spec) ? "completed" : "healthy") ? "ready" : "updating",
+    text,
+  );
+}

@@ -1,0 +1,130 @@
+import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
+import { modeOf } from "../../planner/modes/mode-of.ts";
+import { groupReplicas, type Replica } from "../../planner/replicas.ts";
+import { endedByItself } from "../../planner/restart-policy.ts";
+import { isTaskDirty } from "../../planner/task-dirt.ts";
+import { isStopping, mayStillRun } from "../../planner/task-facts.ts";
+
+/** What the tasks of a service show of its present spec. */
+export interface Survey {
+  /** Replicas that it should have. */
+  readonly wanted: number;
+  /** Whether it is global, and no node can run it. It then wants one replica. */
+  readonly hasNoNode: boolean;
+  /** Replicas that have completed, and get no other task. */
+  readonly completed: number;
+  /** Tasks that should run now or soon, by how far they are. With a health check, a task runs once it is healthy. */
+  readonly running: readonly Task[];
+  readonly starting: readonly Task[];
+  readonly waiting: readonly Task[];
+  /** Tasks that fit on no node, although no other task of their replica is about to make room. */
+  readonly unplaced: readonly Task[];
+  /** Tasks that ended by themselves although they should not have, oldest first. */
+  readonly failures: readonly Task[];
+  /** A task that has not completed, and whose restart policy allows no other. */
+  readonly lastAttempt: Task | undefined;
+  /** Tasks that had to leave their node, and whose restart policy allows no other. */
+  readonly lost: readonly Task[];
+  /** Tasks of an earlier spec that should still run. */
+  readonly outdated: number;
+}
+
+type Tally = {
+  -readonly [K in keyof Survey]: Survey[K] extends readonly Task[] ? Task[] : Survey[K];
+};
+
+/** The runs of a scheduled job do not count: no deployment waits for them. */
+export function surveyService(view: View, service: Service): Survey {
+  const isScheduled = service.schedule !== undefined;
+  const tasks = (isScheduled ? [] : [...view.tasksOfService(service.id)]).filter(
+    ({ desiredState }) => desiredState !== "remove",
+  );
+  const replicas = groupReplicas(service, tasks);
+  const tally: Tally = {
+    wanted: isScheduled ? 0 : countWanted(view, service, replicas),
+    hasNoNode: false,
+    completed: 0,
+    running: [],
+    starting: [],
+    waiting: [],
+    unplaced: [],
+    failures: [],
+    lastAttempt: undefined,
+    lost: [],
+    outdated: 0,
+  };
+  for (const replica of replicas) addReplica(tally, view, service, replica);
+  if (!isScheduled && service.spec.mode.type.startsWith("global") && tally.wanted === 0) {
+    // A paused node gets no new task, but keeps the one that it has.
+    tally.hasNoNode = tally.running.length + tally.starting.length + tally.outdated === 0;
+    tally.wanted = 1;
+  }
+  tally.failures.sort((a, b) => a.status.appliedAtMs - b.status.appliedAtMs);
+  return tally;
+}
+
+function addReplica(tally: Tally, view: View, service: Service, replica: Replica): void {
+  const isCurrent = (task: Task): boolean =>
+    !isTaskDirty(service, task, view.get("node", task.nodeId));
+  const { finished, live, tasks } = replica;
+  if (finished !== undefined && isCurrent(finished)) {
+    if (finished.status.state === "complete") tally.completed++;
+    else if (finished.stopCause?.startsWith("node-") === true) tally.lost.push(finished);
+    else if (hasEnded(finished)) tally.lastAttempt = finished;
+  }
+  for (const task of tasks) if (isFailure(service, task)) tally.failures.push(task);
+  const current = live.filter(isCurrent);
+  tally.outdated += live.length - current.length;
+  const task = current.findLast((each) => !hasEnded(each));
+  if (task === undefined) return;
+  const state = mayStillRun(view, task) ? task.status.state : undefined;
+  tally[state === "running" || state === "starting" ? state : "waiting"].push(task);
+  const isTurnedAway = task.status.state === "pending" && task.status.error !== "";
+  if (isTurnedAway && !tasks.some((other) => isStopping(view, other))) tally.unplaced.push(task);
+}
+
+function isFailure({ specVersion }: Service, task: Task): boolean {
+  const wasStopped = task.stopCause !== undefined;
+  if (task.specVersion !== specVersion || wasStopped || !endedByItself(task)) return false;
+  return task.status.state !== "complete" || task.spec.restart.condition === "any";
+}
+
+function countWanted(view: View, service: Service, replicas: readonly Replica[]): number {
+  const { mode } = service.spec;
+  if (mode.type === "replicated") return mode.replicas;
+  if (mode.type === "replicated-job") return mode.maxConcurrent === 0 ? 0 : mode.totalCompletions;
+  return modeOf(service)
+    .decideAll(view, service, replicas)
+    .filter(
+      ([{ finished }, decision]) => decision === "run" || finished?.status.state === "complete",
+    ).length;
+}
+
+/** Whether all replicas have completed, or have a task of the present spec that is at least this far. */
+export function hasReached(survey: Survey, goal: "started" | "healthy" | "completed"): boolean {
+  const running = goal === "completed" ? 0 : survey.running.length;
+  const starting = goal === "started" ? survey.starting.length : 0;
+  const isReplaced = goal === "started" || survey.outdated === 0;
+  return isReplaced && survey.completed + running + starting >= survey.wanted;
+}
+
+/** Such as `2 of 3 tasks are running`. */
+export function progressText({ jobStatus, schedule }: Service, survey: Survey): string {
+  if (schedule !== undefined)
+    return `has the schedule ${schedule.spec.cron} (${schedule.spec.timeZone})`;
+  const { wanted, completed, running, unplaced, failures, outdated } = survey;
+  if (wanted === 0) return "has no tasks to run";
+  const isEnding = jobStatus !== undefined || completed >= wanted;
+  const count = `${isEnding ? completed : running.length} of ${wanted}`;
+  const kind = outdated > 0 ? "new tasks" : "tasks";
+  const text = `${count} ${kind} ${isEnding ? "have completed" : "are running"}`;
+  if (hasReached(survey, isEnding ? "completed" : "healthy")) return text;
+  if (survey.hasNoNode) return `${text}: no node can run it`;
+  if (survey.lost.length > 0) return `${text}, ${survey.lost.length} lost with a node`;
+  if (unplaced[0] !== undefined) return `${text}: ${unplaced[0].status.error}`;
+  if (failures.length > 0) return `${text}, ${failures.length} failed`;
+  const news =
+    survey.waiting.find(({ status }) => status.message.startsWith("waits for ")) ??
+    survey.starting.find(({ status }) => !["", "starting"].includes(status.message));
+  return news === undefined ? text : `${text}: ${news.status.message}`;
+}

@@ -1,0 +1,174 @@
+import { DEFAULT_UPDATE_CONFIG, hasEnded } from "@waggle/swarm-state";
+import type { Service, ServiceProgress, Task, TaskSpec, View } from "@waggle/swarm-state";
+import { durationText, errorText, namedNode, namedTask } from "../../explain/words.ts";
+import { meetsConstraints } from "../../planner/placement.ts";
+import { phaseOf } from "../../planner/updater/update-progress.ts";
+import { formerUsersOf } from "../../planner/volumes/filters.ts";
+import { pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";
+import { LOST_TASK_WAIT_MS, SCHEDULER_TURN_MS, UNPLACED_MS_MAX } from "./limits.ts";
+import { hasReached, progressText, type Survey } from "./survey.ts";
+
+/** A service that a deployment has written, and now watches. */
+export interface Watched {
+  readonly view: View;
+  readonly nowMs: number;
+  readonly service: Service;
+  readonly survey: Survey;
+  readonly progress: ServiceProgress;
+  readonly timeoutMs: number;
+  /** How long its tasks may keep failing. */
+  readonly patienceMs: number;
+  /** No deadline ends before this time. */
+  readonly graceUntilMs: number;
+}
+
+export type Verdict =
+  | { readonly type: "ready" }
+  | { readonly type: "failed"; readonly message: string; readonly taskId: string | undefined }
+  /** Its update was paused by a failed task, and gets another attempt. */
+  | { readonly type: "resume" }
+  /** The task was lost with its node, and has not reported a result. */
+  | { readonly type: "replace"; readonly task: Task }
+  | {
+      readonly type: "open";
+      readonly failingSinceMs: number | undefined;
+      readonly untilMs: number;
+    };
+
+/** Whether the service is ready or has failed. If neither, when that may change without a change of the state. */
+export function judge(watched: Watched): Verdict {
+  const { service, survey, nowMs } = watched;
+  const { monitorMs } = service.spec.update ?? DEFAULT_UPDATE_CONFIG;
+  const failing = failingOf(watched, monitorMs);
+  const certain = certainFailure(watched, failing);
+  if (certain !== undefined) return certain;
+  const [lost] = survey.lost;
+  const replaceAtMs = (lost?.updatedAtMs ?? Infinity) + LOST_TASK_WAIT_MS;
+  if (lost !== undefined && replaceAtMs <= nowMs) return { type: "replace", task: lost };
+  const isJob = service.jobStatus !== undefined;
+  const isUp = hasReached(survey, isJob ? "completed" : "healthy");
+  const stableAtMs = isJob ? 0 : latest(survey.running, startOf) + monitorMs;
+  const isPaused = phaseOf(service.updateStatus) === "paused";
+  const resumeAtMs = isPaused ? resumeTime(watched, stableAtMs) : Infinity;
+  if (resumeAtMs <= nowMs) return { type: "resume" };
+  if (isUp && isPaused)
+    return { type: "open", failingSinceMs: failing?.sinceMs, untilMs: resumeAtMs };
+  if (isUp && stableAtMs <= nowMs) return { type: "ready" };
+  const deadline = isUp ? undefined : deadlineOf(watched);
+  if (deadline !== undefined && deadline.atMs <= nowMs) return deadline.verdict();
+  const untilMs = Math.min(resumeAtMs, replaceAtMs, deadline?.atMs ?? stableAtMs);
+  return { type: "open", failingSinceMs: failing?.sinceMs, untilMs };
+}
+
+interface Failing {
+  readonly sinceMs: number;
+  readonly last: Task | undefined;
+}
+
+/** The failures since a new task last started that has kept running. */
+function failingOf({ survey, progress, nowMs }: Watched, monitorMs: number): Failing | undefined {
+  const stable = survey.running.filter((task) => startOf(task) + monitorMs <= nowMs);
+  const fromMs = Math.max(progress.sinceMs, latest(stable, startOf));
+  const failures = survey.failures.filter(({ status }) => status.appliedAtMs >= fromMs);
+  const { failingSinceMs = -Infinity } = progress;
+  const sinceMs = failingSinceMs >= fromMs ? failingSinceMs : failures[0]?.status.appliedAtMs;
+  return sinceMs === undefined ? undefined : { sinceMs, last: failures.at(-1) };
+}
+
+function certainFailure(watched: Watched, failing: Failing | undefined): Verdict | undefined {
+  const { view, service, survey, progress, patienceMs } = watched;
+  const { updateStatus: status, previousSpec } = service;
+  const hasReturned = status?.state.startsWith("rollback") === true && previousSpec === undefined;
+  if (hasReturned && status.startedAtMs >= progress.sinceMs) {
+    const { error = "", taskId } = status.failure ?? {};
+    const message = `its update was rolled back, because a new task ended${error && `: ${error}`}`;
+    return { type: "failed", message, taskId };
+  }
+  if (survey.lastAttempt !== undefined) return failedBy(view, survey.lastAttempt, "");
+  if (failing?.last === undefined) return undefined;
+  const isHopeless = failing.last.status.appliedAtMs - failing.sinceMs >= patienceMs;
+  return isHopeless ? failedBy(view, failing.last, " again") : undefined;
+}
+
+function failedBy(view: View, task: Task, again: string): Verdict {
+  const { state } = task.status;
+  const what = state === "rejected" ? "was rejected" : state === "failed" ? "failed" : "ended";
+  const where = `${namedTask(view, task).name} ${what}${again} on ${namedNode(view, task.nodeId).name}`;
+  return { type: "failed", message: `task ${where}: ${errorText(task)}`, taskId: task.id };
+}
+
+/** Further replicas are updated only when the new tasks have kept running, so that a broken version does not spread. */
+function resumeTime({ service, survey }: Watched, stableAtMs: number): number {
+  if (survey.starting.length + survey.waiting.length > 0) return Infinity;
+  const failedAtMs = latest(survey.failures, ({ status }) => status.appliedAtMs);
+  return Math.max(stableAtMs, failedAtMs + service.spec.task.restart.delayMs);
+}
+
+/** Each new task, and each one that begins to run, is progress. So the time does not depend on the number of replicas. */
+function deadlineOf(watched: Watched): { readonly atMs: number; verdict(): Verdict } {
+  const { view, service, survey, progress, timeoutMs, graceUntilMs } = watched;
+  const { running, starting, waiting, unplaced, failures } = survey;
+  const tasks = [...starting, ...waiting, ...running];
+  const progressAtMs = Math.max(
+    progress.sinceMs,
+    latest(survey.lost, ({ updatedAtMs }) => updatedAtMs + LOST_TASK_WAIT_MS),
+    latest(tasks, ({ runningSinceMs, createdAtMs }) => runningSinceMs ?? createdAtMs),
+  );
+  const lateAtMs = progressAtMs + timeoutMs + (service.spec.update?.delayMs ?? 0);
+  const [misfit] = unplaced;
+  const fitsNowhere = misfit
+    ? !mayGetRoom(view, misfit)
+    : survey.hasNoNode && !hasNodeAway(view, service.spec.task);
+  const misfitAtMs = fitsNowhere
+    ? Math.max(
+        Math.max(misfit?.status.appliedAtMs ?? 0, progress.sinceMs) + UNPLACED_MS_MAX,
+        lastChanceAtMs(view, misfit) + SCHEDULER_TURN_MS,
+      )
+    : Infinity;
+  return {
+    atMs: Math.max(graceUntilMs, Math.min(lateAtMs, misfitAtMs)),
+    verdict: () => {
+      const why =
+        misfitAtMs < lateAtMs
+          ? "a task fits on no node"
+          : `no progress for ${durationText(timeoutMs)}`;
+      const task = misfit ?? failures.at(-1) ?? tasks[0];
+      return {
+        type: "failed",
+        message: `${why}; ${progressText(service, survey)}`,
+        taskId: task?.id,
+      };
+    },
+  };
+}
+
+/** Whether the task waits for a move of its volume or for an earlier user of it, or a node is away that might run it. */
+function mayGetRoom(view: View, task: Task): boolean {
+  for (const { name, move } of pinnedVolumesOf(view, task))
+    if (move !== undefined || formerUsersOf(view, name).length > 0) return true;
+  return hasNodeAway(view, task.spec);
+}
+
+/** When a move may have ended, an earlier user of a volume stopped, or a node returned. */
+function lastChanceAtMs(view: View, task: Task | undefined): number {
+  const volumes = task === undefined ? [] : pinnedVolumesOf(view, task);
+  const users = volumes.flatMap(({ name }) => usersOf(view, name)).filter(hasEnded);
+  return [...volumes, ...users, ...view.list("node")].reduce(
+    (atMs, { updatedAtMs }) => Math.max(atMs, updatedAtMs),
+    0,
+  );
+}
+
+function hasNodeAway(view: View, spec: TaskSpec): boolean {
+  for (const node of view.list("node"))
+    if (node.status.state !== "ready" && meetsConstraints(node, spec)) return true;
+  return false;
+}
+
+function startOf({ runningSinceMs, status }: Task): number {
+  return runningSinceMs ?? status.appliedAtMs;
+}
+
+function latest(tasks: readonly Task[], timeOf: (task: Task) => number): number {
+  return tasks.reduce((time, task) => Math.max(time, timeOf(task)), -Infinity);
+}

@@ -1,0 +1,152 @@
+import { portKey, STACK_LABEL } from "@waggle/swarm-state";
+import type { Service, ServiceSpec, StackService, Transaction, View } from "@waggle/swarm-state";
+import {
+  needsSameTasks,
+  validSpec,
+  writeNewService,
+  writeServiceUpdate,
+} from "../../control/methods/service.ts";
+import { withValidTemplates } from "../../control/validate/templates.ts";
+import { ControlError } from "../../errors.ts";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import { isLive, isUnassigned } from "../../planner/task-facts.ts";
+import { requireObject } from "../../require.ts";
+import { isScheduled } from "../../rules/schedules/labels.ts";
+import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
+import type { MemberKind } from "../../rules/stack-members.ts";
+import type { Rollout } from "./rollout.ts";
+
+/** What the writes of a deployment need. `rollout` reads from `tx`. */
+export interface Writing {
+  readonly tx: Transaction;
+  readonly rollout: Rollout;
+  readonly newId: () => string;
+}
+
+/**
+ * Creates the service, or updates it if it differs. Returns what its progress has to record.
+ * @throws the errors of `createService` and `updateService`.
+ */
+export function writeService(
+  writing: Writing,
+  wanted: StackService,
+): { readonly serviceId: string; readonly hasNewTasks: boolean } {
+  const { tx, rollout, newId } = writing;
+  const live = tx.byName("service", wanted.spec.name);
+  if (live !== undefined) requireMember(rollout.name, "service", live.spec);
+  const spec = specFor(rollout, wanted, live);
+  takePorts(writing, spec);
+  if (live === undefined) {
+    const serviceId = newId();
+    writeNewService(tx, { id: serviceId, spec, newId, stack: rollout.name });
+    return { serviceId, hasNewTasks: true };
+  }
+  // The service's settings for rollbacks apply only to its previous spec.
+  const rollback =
+    rollout.isRollback && spec.rollback !== undefined && deepEqual(spec, live.previousSpec);
+  if (!deepEqual(spec, live.spec)) update(writing, live, { spec, rollback });
+  const { specVersion, jobStatus } = requireObject(tx, "service", live.id);
+  if (live.schedule !== undefined) dropOutdatedTasks(tx, live.id, specVersion);
+  const hasNewTasks =
+    jobStatus === undefined
+      ? specVersion !== live.specVersion
+      : jobStatus.iteration !== live.jobStatus?.iteration;
+  return { serviceId: live.id, hasNewTasks };
+}
+
+/** Tasks of a scheduled run that still wait for a node are created again, with the new spec. */
+function dropOutdatedTasks(tx: Transaction, serviceId: string, specVersion: number): void {
+  const outdated = [...tx.tasksOfService(serviceId)].filter(
+    (task) => isLive(task) && isUnassigned(task) && task.specVersion !== specVersion,
+  );
+  for (const task of outdated.slice(0, JOB_TASKS_CANCELLED_MAX))
+    tx.update({ ...task, desiredState: "remove" });
+}
+
+/** An update without a change continues a paused one. */
+export function update(
+  { tx, rollout, newId }: Writing,
+  { id }: Service,
+  change: { readonly spec: ServiceSpec; readonly rollback?: boolean },
+): void {
+  writeServiceUpdate(tx, { id, newId, stack: rollout.name, ...change });
+}
+
+/** @throws ControlError `already-exists` unless the object has the label of the stack. */
+export function requireMember(
+  stack: string,
+  kind: MemberKind,
+  { name, labels }: Pick<ServiceSpec, "name" | "labels">,
+): void {
+  const owner = labels[STACK_LABEL];
+  if (owner === stack) return;
+  const whose = owner === undefined ? "no stack" : `stack ${owner}`;
+  throw new ControlError(
+    "already-exists",
+    `a ${kind} ${name} exists, and belongs to ${whose}: remove it, or use another name`,
+  );
+}
+
+/** The spec as it would be stored. `forceUpdate` is not compared: it only counts the restarts without a change. */
+function specFor(rollout: Rollout, wanted: StackService, live: Service | undefined): ServiceSpec {
+  const spec = validSpec(resolve(rollout.view, wanted));
+  if (live === undefined) return spec;
+  const counting = (forceUpdate: number): ServiceSpec =>
+    withValidTemplates({ ...spec, task: { ...spec.task, forceUpdate } }, live.spec);
+  const same = counting(live.spec.task.forceUpdate);
+  const isForced = needsSameTasks(same, live.spec) && restartReason(rollout, wanted) !== undefined;
+  return isForced ? counting(live.spec.task.forceUpdate + 1) : same;
+}
+
+/** Why an existing service needs new tasks even if its spec is the same. */
+export function restartReason(rollout: Rollout, wanted: StackService): string | undefined {
+  const { spec, precedes } = wanted;
+  if (isScheduled(spec)) return undefined;
+  const survey = rollout.survey(spec.name);
+  if ((survey?.lastAttempt ?? survey?.lost[0]) !== undefined) return "its last run failed";
+  const cause = rollout.restartCauseOf(wanted);
+  if (cause !== undefined) return `${cause} gets new tasks`;
+  if (rollout.progress.get(spec.name)?.hasRunAhead === true) return undefined;
+  const next = precedes === undefined ? undefined : rollout.services.get(precedes);
+  return next !== undefined && getsNewTasks(rollout, next)
+    ? `${precedes} gets new tasks`
+    : undefined;
+}
+
+export function getsNewTasks(rollout: Rollout, wanted: StackService): boolean {
+  const live = rollout.view.byName("service", wanted.spec.name);
+  if (live?.spec.mode.type !== wanted.spec.mode.type) return true;
+  return !needsSameTasks(specFor(rollout, wanted, live), live.spec);
+}
+
+/** Puts the ids of networks, secrets and configs into the spec. @throws ControlError `not-found` */
+function resolve(view: View, { spec, networks, secrets, configs }: StackService): ServiceSpec {
+  const find = (kind: MemberKind, name: string): string => {
+    const object = view.byName(kind, name);
+    if (object !== undefined) return object.id;
+    throw new ControlError("not-found", `${kind} ${name} not found`);
+  };
+  const container = {
+    ...spec.task.container,
+    secrets: secrets.map((file) => ({ ...file, id: find("secret", file.name) })),
+    configs: configs.map((file) => ({ ...file, id: find("config", file.name) })),
+  };
+  const ids = networks.map(({ name, ...rest }) => ({ ...rest, networkId: find("network", name) }));
+  return { ...spec, task: { ...spec.task, container, networks: ids } };
+}
+
+/** A port can move within a stack, as when a service is renamed. Its holder is updated or removed later anyway. */
+function takePorts(writing: Writing, spec: ServiceSpec): void {
+  const { tx, rollout } = writing;
+  for (const port of spec.endpoint?.ports ?? []) {
+    const key = portKey(port);
+    for (const holder of [...tx.listBy("service", "port", key)]) {
+      const { name, labels, endpoint } = holder.spec;
+      const next = rollout.services.get(name)?.spec.endpoint?.ports ?? [];
+      const keepsIt = next.some((other) => portKey(other) === key);
+      if (labels[STACK_LABEL] !== rollout.name || keepsIt || endpoint === undefined) continue;
+      const ports = endpoint.ports.filter((other) => portKey(other) !== key);
+      update(writing, holder, { spec: { ...holder.spec, endpoint: { ...endpoint, ports } } });
+    }
+  }
+}

@@ -1,0 +1,79 @@
+import { mountedKey, uploadName, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { deepEqual } from "../../../internal/deep-equal.ts";
+import { copiesOf } from "../../../planner/volumes/copies.ts";
+import { VolumePins } from "../../../planner/volumes/pins.ts";
+import type { Rule } from "./field-rules.ts";
+import { owns, ownsStack, type Scope, whyForeignName } from "../../../rules/ownership.ts";
+
+/** A slot cannot change which stack has the name, if no `_` follows it. Other templates could give any name. */
+const VOLUME_NAME = /^([\w.-]+)(?:(\{\{ *\.Task\.Slot *\}\})([a-zA-Z\d.-]*))?$/;
+
+/** Engines know a volume only by its name. */
+export const volumeName: Rule<string> = (source, scope) => {
+  if (source === "") return undefined;
+  const [, start, slot, end = ""] = VOLUME_NAME.exec(source) ?? [];
+  if (start === undefined)
+    return "a template other than {{.Task.Slot}} at the end of a volume's name";
+  const why = whyForeignName(scope, source);
+  if (why !== undefined) return `the volume ${source}, which ${why}`;
+  const names = slot === undefined ? [source] : [source, ...namesWithSlot(scope, start, end)];
+  const users = [...scope.view.listBy("service", "volume", source)].map(({ spec }) => spec);
+  // An administrator may have given the stack a volume of another owner.
+  const isInStack = users.some((spec) => owns(scope.caller, spec));
+  if (!isInStack && users[0] !== undefined)
+    return `the volume ${source}, which service ${users[0].name} uses`;
+  for (const name of names) {
+    const reason =
+      whyMounted(scope, name) ?? (isInStack ? undefined : whyOwnedByOthers(scope, name));
+    if (reason !== undefined) return `the volume ${name}, which ${reason}`;
+  }
+  return undefined;
+};
+
+/** The existing volumes that a name with a slot can mean. */
+function namesWithSlot({ view }: Scope, start: string, end: string): Set<string> {
+  const names = new Set<string>();
+  const add = ({ name }: { readonly name: string }): void => {
+    if (!name.startsWith(start) || !name.endsWith(end)) return;
+    if (/^[\da-z]+$/.test(name.slice(start.length, name.length - end.length))) names.add(name);
+  };
+  for (const volume of view.list("volume")) add(volume);
+  for (const { description } of view.list("node")) description?.engine.volumes?.items.forEach(add);
+  return names;
+}
+
+/** An Engine keeps the options of a volume, so a mount without options gets them too. */
+function whyMounted({ view }: Scope, name: string): string | undefined {
+  const isMounted =
+    view.countBy("service", "volume", mountedKey(name)) > 0 ||
+    copiesOf(view, name).some((copy) => copy.isMounted);
+  return isMounted ? "has a driver or options" : undefined;
+}
+
+/** The owner outlives its stack: in the pin, and in a label of the volume. */
+function whyOwnedByOthers({ view, caller }: Scope, name: string): string | undefined {
+  const pinned = volumeNamed(view, name)?.owner;
+  const owners = pinned === undefined ? copiesOf(view, name).map(({ stack }) => stack) : [pinned];
+  const other = owners.find((owner) => owner !== undefined && !ownsStack(caller, owner));
+  if (other === undefined) return undefined;
+  return `belongs to ${other === "" ? "a service outside of stacks" : `stack ${other}`}`;
+}
+
+/** Whether a deployment of the user may write this pin: it gives a volume of the stack its node, its owner or its first data. */
+export function isOwnPin(scope: Scope, before: Volume | undefined, after: Volume): boolean {
+  if (whyForeignName(scope, after.replica?.service ?? after.name) !== undefined) return false;
+  if (after.move !== undefined && before?.move === undefined) return isFirstImport(scope, after);
+  if (before === undefined) return true;
+  if (before.owner !== undefined && !ownsStack(scope.caller, before.owner)) return false;
+  if (deepEqual({ ...before, owner: after.owner }, after)) return true;
+  return after.move === undefined && !new VolumePins(scope.view).homeOf(before.name).isPinned;
+}
+
+/** Whether the move imports a volume that the user may mount, and of which no node has data. */
+function isFirstImport(scope: Scope, { name, move }: Volume): boolean {
+  if (move === undefined || move.replaces || move.source?.name !== uploadName(move.id))
+    return false;
+  const { isCreated } = new VolumePins(scope.view).homeOf(name);
+  const isNew = !isCreated && copiesOf(scope.view, name).length === 0;
+  return isNew && volumeName(name, scope) === undefined;
+}

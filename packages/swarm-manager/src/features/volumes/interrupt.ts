@@ -1,0 +1,28 @@
+import { type Transaction, understoodVersion, VOLUME_GROUPS_SINCE } from "@waggle/swarm-state";
+import { namedNode } from "../../explain/words.ts";
+import { movingVolumes } from "./moving.ts";
+import { choiceOfCopies } from "../../explain/ways-out.ts";
+import { stopUsers } from "./writes.ts";
+
+/**
+ * Ends all moves of a state that may be outdated. Such a move may have ended, and tasks may have written to its target
+ * since. So no task starts until a user has chosen a copy.
+ */
+export function interruptMoves(tx: Transaction): void {
+  for (const volume of movingVolumes(tx)) {
+    const { name, nodeId, move } = volume;
+    const ended = { ...volume, move: undefined, failure: "the swarm was recovered or restored" };
+    if (nodeId === "" || nodeId === move.toNodeId) {
+      tx.update(ended);
+      continue;
+    }
+    stopUsers(tx, name);
+    const choice = choiceOfCopies(tx, volume, move.toNodeId).join(" ");
+    tx.update({
+      ...ended,
+      failure: `${ended.failure}, and node ${namedNode(tx, move.toNodeId).name} may have newer data. No task starts until you choose. ${choice}`,
+      partialImportId: move.id,
+      newerNodeId: understoodVersion(tx) < VOLUME_GROUPS_SINCE ? undefined : move.toNodeId,
+    });
+  }
+}

@@ -1,0 +1,57 @@
+import type { DataAccess, DataFacts, Node } from "@waggle/swarm-state";
+import { type Clock, withDeadline } from "../../clock.ts";
+import { ASK_MS_MAX, ASKING_MS_MAX, ASKS_AT_ONCE_MAX } from "./limits.ts";
+
+/** Reaches the data of a node. Aborting `signal` makes all calls fail. */
+export type OpenData = (node: Node, signal: AbortSignal) => DataAccess;
+
+/** How a manager asks nodes. Without both members, no node answers. */
+export interface Asker {
+  readonly openData?: OpenData | undefined;
+  readonly clock?: Clock | undefined;
+}
+
+/** A volume or an absolute path on one node. */
+export interface Question {
+  readonly node: Node;
+  readonly place: string;
+}
+
+export type Answer = DataFacts | "missing" | "unknown";
+
+/** Asks the nodes what these places contain. Takes a few seconds at most, and never rejects. */
+export async function measure<T extends Question>(
+  { openData, clock }: Asker,
+  questions: readonly T[],
+): Promise<(T & { answer: Answer })[]> {
+  const answers = new Map<string, Answer>();
+  const keyOf = ({ node, place }: Question): string => `${node.id}/${place}`;
+  const endMs = (clock?.now() ?? 0) + ASKING_MS_MAX;
+  const open = questions.values();
+  const ask = async (): Promise<void> => {
+    for (const { node, place } of open) {
+      if (openData === undefined || clock === undefined || clock.now() > endMs) return;
+      const key = keyOf({ node, place });
+      // The replicas of a service ask for the same path.
+      if (node.status.state !== "ready" || answers.has(key)) continue;
+      answers.set(key, "unknown");
+      await withDeadline(clock, ASK_MS_MAX, async (signal) => {
+        answers.set(key, (await openData(node, signal).measure(place)) ?? "missing");
+      }).catch(() => undefined);
+    }
+  };
+  await Promise.all(Array.from({ length: ASKS_AT_ONCE_MAX }, ask));
+  return questions.map((question) => ({
+    ...question,
+    answer: answers.get(keyOf(question)) ?? "unknown",
+  }));
+}
+
+/** Whether the place is known to have no files. */
+export function isEmpty(answer: Answer): boolean {
+  return answer === "missing" || (answer !== "unknown" && answer.isEmpty === true);
+}
+
+export function bytesOf(answer: Answer | undefined): number | undefined {
+  return typeof answer === "object" ? answer.bytes : undefined;
+}

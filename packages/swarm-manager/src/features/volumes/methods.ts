@@ -1,0 +1,79 @@
+import { isVolumeName, pathOfPin, volumeNamed } from "@waggle/swarm-state";
+import type { Transaction, View, Volume } from "@waggle/swarm-state";
+import { flag, optional, record, text, volumeSchema } from "@waggle/swarm-state/schema";
+import { precondition } from "../../errors.ts";
+import { mayStillRun } from "../../planner/task-facts.ts";
+import { usersOf } from "../../planner/volumes/pins.ts";
+import { requestId } from "../../requests.ts";
+import { REMOVAL_MS_MAX } from "./limits.ts";
+import { cancelCompanions } from "./moving.ts";
+import { removeVolume } from "./remove.ts";
+import { listVolumes, nodesWith, volumeView } from "./views.ts";
+import { setNode, stopUsers } from "./writes.ts";
+import type { ReadMethods, WriteMethods } from "../../control/method.ts";
+import { notPinned } from "./validate.ts";
+import type { VolumeMoveRequest, VolumeReads, VolumeRemovals, VolumeWrites } from "./api.ts";
+import { beginMove } from "./begin-move.ts";
+
+const anyName = text(Infinity);
+
+export const volumeReads: ReadMethods<VolumeReads> = {
+  listVolumes: (view, request, context) => listVolumes(context, view, request),
+  getVolume: (view, name) => volumeView(view, requireVolume(view, name)),
+};
+
+export const volumeWrites: WriteMethods<VolumeWrites> = {
+  moveVolume: {
+    request: record<VolumeMoveRequest>({
+      name: anyName,
+      nodeId: requestId,
+      replace: optional(flag),
+      withoutCopy: optional(flag),
+      uploadId: optional(requestId),
+    }),
+    answer: volumeSchema,
+    run: async ({ store, newId }, request) => {
+      await store.update((tx) => beginMove(tx, request, newId));
+      return requireVolume(store.view(), request.name);
+    },
+  },
+  releaseVolume: {
+    request: record({ name: anyName }),
+    run: async ({ store }, { name }) => {
+      await store.update((tx) => release(tx, requireVolume(tx, name)));
+    },
+  },
+};
+
+export const volumeRemovals: WriteMethods<VolumeRemovals> = {
+  removeVolume: {
+    request: record({ name: anyName, nodeId: optional(requestId) }),
+    timeoutMs: REMOVAL_MS_MAX,
+    run: removeVolume,
+  },
+};
+
+function requireVolume(view: View, name: string): Volume {
+  const isName = isVolumeName(name) || pathOfPin(name) !== undefined;
+  const volume = isName ? volumeNamed(view, name) : undefined;
+  if (volume === undefined) throw notPinned(name);
+  return volume;
+}
+
+/** While tasks or nodes name the volume, its object stays. Otherwise they would pin it again where it was. */
+function release(tx: Transaction, volume: Volume): void {
+  const { name } = volume;
+  const users = usersOf(tx, name);
+  const running = users.find(
+    (task) => ["starting", "running"].includes(task.status.state) && mayStillRun(tx, task),
+  );
+  if (running !== undefined)
+    throw precondition(
+      `a task of ${running.service.name} runs with volume ${name}. Nothing changed. To keep the data, use` +
+        ` \`swarm-node volume move ${name} NODE\`. To give them up, scale the service to 0 first.`,
+    );
+  stopUsers(tx, name);
+  cancelCompanions(tx, volume);
+  if (users.length + nodesWith(tx, name).length === 0) tx.delete("volume", volume.id);
+  else setNode(tx, volume, { nodeId: "", isCreated: false });
+}

@@ -1,0 +1,121 @@
+import { hasEnded, pathOfPin, TaskAccessError, volumeNamed } from "@waggle/swarm-state";
+import type { Node, Transaction, View } from "@waggle/swarm-state";
+import { isRestricted, refusal } from "../../rules/ownership.ts";
+import { withDeadline } from "../../clock.ts";
+import type { ControlContext } from "../../control/method.ts";
+import { ControlError, precondition } from "../../errors.ts";
+import { namedNode, nodeNames } from "../../explain/words.ts";
+import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
+import { wasAssigned } from "../../planner/task-facts.ts";
+import { requireObject } from "../../require.ts";
+import { REMOVAL_MS_MAX } from "./limits.ts";
+import { nodesWith, servicesOf } from "./views.ts";
+import { placeOf } from "../../explain/ways-out.ts";
+import { setNode } from "./writes.ts";
+
+/** The pin goes last. So a task that starts meanwhile is rejected, and does not get an empty volume. */
+export async function removeVolume(
+  context: ControlContext,
+  { name, nodeId }: { readonly name: string; readonly nodeId?: string | undefined },
+): Promise<void> {
+  const { store, caller } = context;
+  if (isRestricted(caller)) throw refusal(caller, "delete a volume");
+  const nodes = await store.update((tx) =>
+    nodeId === undefined ? allCopies(tx, name) : [oldCopy(tx, name, nodeId)],
+  );
+  for (const [at, node] of nodes.entries())
+    await removeCopy(context, { name, node }, nodes.slice(0, at));
+  await store.update((tx) => forget(tx, name, nodeId));
+}
+
+function allCopies(view: View, name: string): Node[] {
+  const nodes = pathOfPin(name) === undefined ? nodesWith(view, name) : [];
+  if (nodes.length === 0 && volumeNamed(view, name) === undefined)
+    throw new ControlError("not-found", `no node has a volume ${name}`);
+  const services = servicesOf(view, name).map(({ spec }) => spec.name);
+  if (services.length > 0)
+    throw precondition(
+      `volume ${name} is mounted by ${services.join(", ")}. Nothing changed. Remove it there first. To delete an old copy, add --node.`,
+    );
+  for (const node of nodes) requireIdle(view, name, node);
+  return nodes;
+}
+
+function oldCopy(view: View, name: string, nodeId: string): Node {
+  const node = requireObject(view, "node", nodeId);
+  const place = `node ${namedNode(view, nodeId).name}`;
+  if (pathOfPin(name) !== undefined || !nodesWith(view, name).some(({ id }) => id === nodeId))
+    throw new ControlError("not-found", `${place} has no volume ${name}`);
+  const pinnedId = volumeNamed(view, name)?.nodeId;
+  const both = copiesOf(view, name).filter((copy) => [nodeId, pinnedId].includes(copy.node.id));
+  // Two nodes can share an Engine.
+  if (pinnedId === nodeId || (both.length > 1 && !mayDiffer(both)))
+    throw precondition(
+      `${place} has the present data of volume ${name}, not an old copy. Nothing changed. To delete all copies, leave out --node.`,
+    );
+  requireIdle(view, name, node);
+  return node;
+}
+
+function requireIdle(view: View, name: string, node: Node): void {
+  if (volumeNamed(view, name)?.move !== undefined)
+    throw precondition(`volume ${name} is moving. Nothing changed. Wait until that has ended.`);
+  if (node.status.state !== "ready")
+    throw precondition(
+      `volume ${name} is on ${placeOf(view, node.id)}, and cannot be deleted there now. Nothing changed. Start that node, or remove it.`,
+    );
+  for (const task of view.listBy("task", "volume", name))
+    if (task.nodeId === node.id && wasAssigned(task) && !hasEnded(task))
+      throw new ControlError(
+        "unavailable",
+        `a task of ${task.service.name} still uses volume ${name}. Nothing changed. Try again when it has stopped.`,
+      );
+}
+
+async function removeCopy(
+  { store, clock, openData }: ControlContext,
+  { name, node }: { readonly name: string; readonly node: Node },
+  done: readonly Node[],
+): Promise<void> {
+  if (openData === undefined || clock === undefined)
+    throw new ControlError("unimplemented", "this manager cannot reach the volumes of nodes");
+  try {
+    await withDeadline(clock, REMOVAL_MS_MAX, async (signal) =>
+      openData(node, signal).remove(name),
+    );
+  } catch (cause) {
+    if (!(cause instanceof TaskAccessError)) throw cause;
+    const view = store.view();
+    const others =
+      done.length === 0
+        ? ""
+        : ` It was deleted on ${nodeNames(
+            view,
+            done.map(({ id }) => id),
+          )}.`;
+    throw new ControlError(
+      cause.code === "unavailable" ? "unavailable" : "failed-precondition",
+      `deleting volume ${name} failed on node ${namedNode(view, node.id).name}: ${cause.message}.${others}`,
+      { cause },
+    );
+  }
+}
+
+/** While tasks name the volume, its object stays. Otherwise they would pin it again where they last ran. */
+function forget(tx: Transaction, name: string, nodeId: string | undefined): void {
+  const volume = volumeNamed(tx, name);
+  if (volume === undefined) return;
+  if (nodeId !== undefined)
+    tx.update({ ...volume, formerNodeIds: volume.formerNodeIds?.filter((id) => id !== nodeId) });
+  else if (tx.countBy("task", "volume", name) === 0) tx.delete("volume", volume.id);
+  else {
+    const gone = {
+      ...volume,
+      isCreated: false,
+      formerNodeIds: [],
+      owner: undefined,
+      replica: undefined,
+    };
+    setNode(tx, gone, { nodeId: "", isCreated: false });
+  }
+}

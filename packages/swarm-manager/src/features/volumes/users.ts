@@ -1,0 +1,65 @@
+import { localSourcesOf, volumeNamed } from "@waggle/swarm-state";
+import type { Service, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { isLive } from "../../planner/task-facts.ts";
+import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
+import { followsPins, pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";
+import { comingServices } from "../../planner/volumes/sharers.ts";
+
+type Planned = Pick<Service, "id" | "spec">;
+
+/** The live tasks that mount the volume, and those that its services would create: later runs, and replicas after scaling up. */
+export function allUsersOf(view: View, name: string): VolumeUser[] {
+  const tasks = usersOf(view, name);
+  const owner = view.byName("service", volumeNamed(view, name)?.replica?.service ?? "");
+  const services = new Set<Planned>([
+    ...view.listBy("service", "volume", name),
+    ...tasks.flatMap(({ serviceId }) => view.get("service", serviceId) ?? []),
+    ...(owner === undefined ? [] : [owner]),
+    // No index has the names that a template gives.
+    ...[...view.list("service")].filter(({ spec }) =>
+      localSourcesOf(spec.task).some((source) => source.includes("{{")),
+    ),
+    ...unwrittenServices(view, name),
+  ]);
+  const coming = [...services].flatMap((service) => [...comingUsers(view, service, name)]);
+  return [...tasks.filter(isLive), ...coming];
+}
+
+/** The services that mount the volume in a revision that is being deployed. */
+function* unwrittenServices(view: View, name: string): Generator<Planned> {
+  for (const stack of view.list("stack"))
+    for (const spec of comingServices(view, stack).get(name) ?? [])
+      yield { id: view.byName("service", spec.name)?.id ?? "", spec };
+}
+
+/** Slots beyond the replicas count as long as they have volumes of their own. */
+function* comingUsers(view: View, service: Planned, name: string): Generator<VolumeUser> {
+  const { id: serviceId, spec } = service;
+  if (spec.mode.type.startsWith("global") || !followsPins(service)) return;
+  const replicas = spec.mode.type === "replicated" ? spec.mode.replicas : 1;
+  const known = new Set<string>();
+  for (let slot = 1; ; slot++) {
+    const keptVolumes = keptVolumesFor(view, service, { slot, nodeId: "", spec: spec.task });
+    const user = { serviceId, service: spec, spec: spec.task, slot, keptVolumes };
+    const names = pinnedVolumesOf(view, user).map((volume) => volume.name);
+    const isNew = names.some((each) => !known.has(each));
+    if (!isNew && slot > replicas) return;
+    for (const each of names) known.add(each);
+    if (isNew && names.includes(name)) yield user;
+  }
+}
+
+/** The other volumes that must come to the node, so that no user of this volume, or of those, has its volumes apart. */
+export function companionsOf(view: View, name: string, nodeId: string): Volume[] {
+  const found = new Map<string, Volume>();
+  // The set grows while it is read.
+  const names = new Set([name]);
+  for (const each of names)
+    for (const user of allUsersOf(view, each))
+      for (const volume of pinnedVolumesOf(view, user)) {
+        if (names.has(volume.name) || (volume.move?.toNodeId ?? volume.nodeId) === nodeId) continue;
+        names.add(volume.name);
+        found.set(volume.name, volume);
+      }
+  return [...found.values()];
+}

@@ -1,0 +1,85 @@
+import { PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
+import type { Node, View, Volume } from "@waggle/swarm-state";
+import { ControlError, precondition } from "../../errors.ts";
+import { namedNode } from "../../explain/words.ts";
+import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
+import { isLive, mayStillRun } from "../../planner/task-facts.ts";
+import { doubtOf, offersVolumes } from "../../planner/volumes/filters.ts";
+import { usersOf } from "../../planner/volumes/pins.ts";
+import { NAMED_VOLUMES_MAX } from "./limits.ts";
+import { allUsersOf } from "./users.ts";
+import { placeOf, waysOut } from "../../explain/ways-out.ts";
+
+export function notPinned(name: string): ControlError {
+  return new ControlError(
+    "not-found",
+    `no volume ${name} is pinned. A service pins its volumes with the label ${PIN_VOLUMES_LABEL}=true.` +
+      ` To pin the copy of a node yourself, run \`swarm-node volume move ${name} NODE --no-copy\`.`,
+  );
+}
+
+/** Checks that no volume loses its node. @throws ControlError `failed-precondition` */
+export function requireNoVolumes(view: View, node: Node): void {
+  const volumes = [...view.listBy("volume", "node", node.id)];
+  const [first] = volumes;
+  if (first === undefined) return;
+  const names = volumes.slice(0, NAMED_VOLUMES_MAX).map(({ name }) => `volume ${name}`);
+  const more = volumes.length > names.length ? ` and ${volumes.length - names.length} more` : "";
+  throw precondition(
+    `node ${namedNode(view, node.id).name} has the data of ${names.join(", ")}${more}. Nothing changed. The ways out: ` +
+      `${waysOut(view, first).join(" ")} Or remove the node with --force, and tasks wait for these data.`,
+  );
+}
+
+/** Checks that the volume's node can hand out the data. @throws ControlError `failed-precondition` */
+export function validateSource(view: View, volume: Volume): void {
+  const refusal = (reason: string): Error =>
+    precondition(
+      `volume ${volume.name} ${reason}. Nothing changed. The ways out: ${waysOut(view, volume).join(" ")}`,
+    );
+  const doubt = doubtOf(volume);
+  if (doubt !== undefined) throw refusal(doubt);
+  const node = view.get("node", volume.nodeId);
+  if (node === undefined || node.status.state === "down")
+    throw refusal(`is on ${placeOf(view, volume.nodeId)}`);
+  requireSupport(view, node);
+}
+
+/** Checks that all users of a volume can run on the target of its move. @throws ControlError `failed-precondition` */
+export function validateTarget(view: View, name: string, node: Node): void {
+  const place = placeOf(view, node.id);
+  const refusal = (reason: string, advice: string): Error =>
+    precondition(`volume ${name} cannot go to ${place}${reason}. Nothing changed. ${advice}`);
+  if (node.status.state === "down") throw refusal("", "Start it, or choose another node.");
+  requireSupport(view, node);
+  for (const task of usersOf(view, name)) {
+    if (!isLive(task) || !mayStillRun(view, task)) continue;
+    const { name: service } = task.service;
+    if (node.spec.availability !== "active")
+      throw refusal(`: ${service} could not start there`, "Make the node active first.");
+    if (task.jobIteration !== undefined)
+      throw refusal(` now: job ${service} would be stopped half way`, "Wait until it has ended.");
+    if (task.spec.restart.condition === "none")
+      throw refusal(
+        ` now: ${service} would be stopped, and its restart condition is none`,
+        "Wait until it has ended, or scale it to 0.",
+      );
+  }
+  if (volumeNamed(view, name)?.nodeId === node.id) return;
+  for (const { service, spec } of allUsersOf(view, name)) {
+    if (!meetsConstraints(node, spec))
+      throw refusal(`: it does not meet the constraints of ${service.name}`, "Change them first.");
+    if (!hasPlatform(node, spec))
+      throw refusal(
+        `: the image of ${service.name} is for other platforms`,
+        "Choose another node.",
+      );
+  }
+}
+
+function requireSupport(view: View, node: Node): void {
+  if (offersVolumes(node)) return;
+  throw precondition(
+    `node ${namedNode(view, node.id).name} cannot copy volumes. Nothing changed. It needs this release, and a running Docker Engine.`,
+  );
+}

@@ -1,0 +1,117 @@
+import { mountedKey, pathOfPin, volumeId, volumeNamed } from "@waggle/swarm-state";
+import type { Node, Service, View, Volume } from "@waggle/swarm-state";
+import type { VolumeListRequest, VolumeView } from "./api.ts";
+import type { ReplicaName } from "../../planner/replicas.ts";
+import { isLive } from "../../planner/task-facts.ts";
+import { copiesOf, wouldReport } from "../../planner/volumes/copies.ts";
+import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
+import { type Asker, bytesOf, measure } from "./measure.ts";
+import { waitingTasksOf } from "./waiting.ts";
+
+export async function listVolumes(
+  asker: Asker,
+  view: View,
+  { all = false, withSizes = false }: VolumeListRequest = {},
+): Promise<VolumeView[]> {
+  const views = [
+    ...Array.from(view.list("volume"), (volume) => volumeView(view, volume)).filter(isWorthListing),
+    ...(all ? unpinnedVolumes(view) : []),
+  ];
+  if (!withSizes) return views;
+  const questions = views.flatMap(({ volume: { name }, copies = [] }) =>
+    copies.flatMap(({ nodeId }) => {
+      const node = view.get("node", nodeId);
+      return node === undefined ? [] : [{ node, name, place: pathOfPin(name) ?? name }];
+    }),
+  );
+  const answers = new Map(
+    (await measure(asker, questions)).map(({ node, name, answer }) => [
+      `${node.id}/${name}`,
+      answer,
+    ]),
+  );
+  return views.map((each) => ({
+    ...each,
+    copies: each.copies?.map(({ nodeId }) => ({
+      nodeId,
+      bytes: bytesOf(answers.get(`${nodeId}/${each.volume.name}`)),
+    })),
+  }));
+}
+
+export function volumeView(view: View, volume: Volume): VolumeView {
+  const services = servicesOf(view, volume.name);
+  const mounts = services.flatMap(({ spec }) => spec.task.container.mounts ?? []);
+  return {
+    volume,
+    waiting: waitingTasksOf(view, volume),
+    labels: mounts.find(({ source }) => source === volume.name)?.volume?.labels,
+    services: services.map(({ spec }) => spec.name).sort(),
+    copies: nodesWith(view, volume.name).map(({ id }) => ({ nodeId: id })),
+  };
+}
+
+/** The services that mount the volume. */
+export function servicesOf(view: View, name: string): Service[] {
+  const services = new Set(
+    [name, mountedKey(name)].flatMap((key) => [...view.listBy("service", "volume", key)]),
+  );
+  // Only its tasks show that a template or an image gives this name.
+  for (const task of view.listBy("task", "volume", name)) {
+    const service = view.get("service", task.serviceId);
+    if (service !== undefined && (isLive(task) || service.jobStatus !== undefined))
+      services.add(service);
+  }
+  const keeper = keeperOf(view, name);
+  if (keeper !== undefined) services.add(keeper);
+  return [...services];
+}
+
+/** The service whose next task gets this volume of its image, if it is global or scaled to 0. No task is indexed for those. */
+function keeperOf(view: View, name: string): Service | undefined {
+  const { replica } = volumeNamed(view, name) ?? {};
+  const service = view.byName("service", replica?.service ?? name.split(".0.")[0] ?? "");
+  if (service === undefined || (replica?.slot ?? 1) > 1) return undefined;
+  const { task: spec, mode } = service.spec;
+  const replicas =
+    mode.type === "global" ? [...view.tasksOfService(service.id)] : [{ slot: 1, nodeId: "" }];
+  const keeps = ({ slot, nodeId }: ReplicaName): boolean =>
+    keptVolumesFor(view, service, { slot, nodeId, spec })?.some((each) => each.name === name) ===
+    true;
+  return replicas.some(keeps) ? service : undefined;
+}
+
+/** The nodes that report the volume. For those that cannot, the pin says whether they have it. */
+export function nodesWith(view: View, name: string): Node[] {
+  const { nodeId = "", isCreated = false, formerNodeIds = [] } = volumeNamed(view, name) ?? {};
+  const silent = [...(isCreated ? [nodeId] : []), ...formerNodeIds]
+    .flatMap((id) => view.get("node", id) ?? [])
+    .filter((node) => pathOfPin(name) !== undefined || !wouldReport(node, name));
+  return [...new Set([...copiesOf(view, name).map(({ node }) => node), ...silent])];
+}
+
+/** A removed volume keeps its object while ended tasks name it. */
+function isWorthListing({ volume, services, copies = [] }: VolumeView): boolean {
+  const { nodeId, move, failure } = volume;
+  return nodeId !== "" || (move ?? failure) !== undefined || services.length + copies.length > 0;
+}
+
+function unpinnedVolumes(view: View): VolumeView[] {
+  const names = new Set<string>();
+  for (const { description } of view.list("node"))
+    for (const { name } of description?.engine.volumes?.items ?? []) names.add(name);
+  const meta = { kind: "volume", version: 0, createdAtMs: 0, updatedAtMs: 0 } as const;
+  return [...names]
+    .filter((name) => volumeNamed(view, name) === undefined)
+    .map((name) => {
+      const volume = {
+        ...meta,
+        id: volumeId(name),
+        name,
+        nodeId: "",
+        sinceMs: 0,
+        isCreated: false,
+      };
+      return { ...volumeView(view, volume), isUnpinned: true };
+    });
+}

@@ -1,0 +1,46 @@
+import { hasEnded, type Transaction, type Volume } from "@waggle/swarm-state";
+import { causeToLeave, isLive, wasAssigned } from "../../planner/task-facts.ts";
+import { offersVolumes } from "../../planner/volumes/filters.ts";
+import { usersOf } from "../../planner/volumes/pins.ts";
+import { FORMER_NODES_MAX } from "./limits.ts";
+
+/** Stops the tasks that use the volume, also those that could stay when their node returns. The orchestrator replaces them. */
+export function stopUsers(tx: Transaction, name: string): void {
+  for (const task of usersOf(tx, name)) {
+    if (task.mayStay === true) tx.update({ ...task, mayStay: undefined });
+    if (!isLive(task) || !wasAssigned(task) || hasEnded(task)) continue;
+    // Agents of earlier releases refuse a cause that they do not know.
+    const stopCause = offersVolumes(tx.get("node", task.nodeId))
+      ? "volume"
+      : (causeToLeave(tx, task) ?? "node-unsuitable");
+    tx.update({ ...task, desiredState: "shutdown", startAfterMs: undefined, stopCause });
+  }
+}
+
+/** Gives the volume another node, or none. This ends its move. */
+export function setNode(
+  tx: Transaction,
+  volume: Volume,
+  home: Pick<Volume, "nodeId" | "isCreated">,
+): void {
+  const former = new Set([
+    ...(volume.formerNodeIds ?? []),
+    ...(volume.isCreated ? [volume.nodeId] : []),
+  ]);
+  former.delete(home.nodeId);
+  tx.update({
+    ...volume,
+    ...home,
+    sinceMs: tx.nowMs,
+    formerNodeIds: [...former].slice(-FORMER_NODES_MAX),
+    move: undefined,
+    partialImportId: undefined,
+    newerNodeId: undefined,
+    failure: undefined,
+  });
+}
+
+/** Whether an import overwrites the volume on its own node. There is no way back from that. */
+export function isInPlace({ nodeId, move }: Volume): boolean {
+  return move?.toNodeId === nodeId;
+}

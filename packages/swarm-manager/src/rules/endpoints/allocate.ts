@@ -1,0 +1,117 @@
+import { addressKey, portKey, readRouteLabels } from "@waggle/swarm-state";
+import type {
+  Network,
+  NetworkAddress,
+  PortConfig,
+  ServiceEndpoint,
+  ServiceSpec,
+  View,
+} from "@waggle/swarm-state";
+import { chooseAddress, isAddressTaken } from "../../addressing/choose-address.ts";
+import { precondition } from "../../errors.ts";
+import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "../../control/limits.ts";
+import { proxyProtocolOf } from "./proxy-protocol.ts";
+import { resolveRoutes } from "../routes/resolve.ts";
+import { requireObject } from "../../require.ts";
+
+/** What {@link allocateEndpoint} needs to know of the service. */
+export interface EndpointRequest {
+  readonly serviceId: string;
+  readonly spec: ServiceSpec;
+  /** The current endpoint. Addresses and ports that are still needed stay the same. */
+  readonly before: ServiceEndpoint | undefined;
+  /** Returns the ingress network. Called only if the service needs it. */
+  readonly ingress: () => Network;
+}
+
+/**
+ * Allocates virtual IPs and published ports for a service, and reads its routes. Returns undefined if it needs none. Call it in the
+ * transaction that writes the service, so that no other service gets the same ones.
+ * @throws ControlError `failed-precondition` if a network has no free address, or no port is free.
+ */
+export function allocateEndpoint(
+  view: View,
+  { serviceId, spec, before, ingress }: EndpointRequest,
+): ServiceEndpoint | undefined {
+  const networks = (spec.task.networks ?? []).map(({ networkId }) =>
+    requireObject(view, "network", networkId),
+  );
+  const published = spec.endpoint?.ports ?? [];
+  const proxyProtocol = proxyProtocolOf(view, spec);
+  const routes = resolveRoutes(view, spec);
+  if (networks.length + published.length + routes.length === 0) return undefined;
+  if (usesIngress(spec)) networks.unshift(ingress());
+  const isVirtual = spec.endpoint?.mode !== "dnsrr";
+  return {
+    virtualAddresses: isVirtual
+      ? networks.map((network) => virtualAddress(view, network, { serviceId, before }))
+      : [],
+    ports: choosePorts(view, published, before?.ports ?? []),
+    ...(proxyProtocol !== undefined && { proxyProtocol }),
+    ...(routes.length > 0 && { routes }),
+  };
+}
+
+/** Whether the tasks are connected to the ingress network. */
+export function usesIngress({ labels, endpoint }: ServiceSpec): boolean {
+  return (
+    endpoint?.ports.some((port) => port.publishMode === "ingress") === true ||
+    readRouteLabels(labels).routes.some(({ port }) => port !== undefined)
+  );
+}
+
+function virtualAddress(
+  view: View,
+  network: Network,
+  { serviceId, before }: Pick<EndpointRequest, "serviceId" | "before">,
+): NetworkAddress {
+  const networkId = network.id;
+  const kept = before?.virtualAddresses.find((address) => address.networkId === networkId);
+  if (kept !== undefined) return kept;
+  const address = chooseAddress(network, {
+    holderId: serviceId,
+    isTaken: (candidate) => isAddressTaken(view, addressKey({ networkId, address: candidate })),
+    isRecent: () => false,
+  });
+  if (address !== undefined) return { networkId, address };
+  throw precondition(
+    `network ${network.spec.name} (${network.subnet}) has no free address for the service`,
+  );
+}
+
+/** In mode `host`, the task's node chooses the port if none is given. */
+function choosePorts(
+  view: View,
+  published: readonly PortConfig[],
+  before: readonly PortConfig[],
+): readonly PortConfig[] {
+  const chosen = new Set<string>();
+  return published.map((port) => {
+    if (port.publishedPort !== 0 || port.publishMode === "host") return port;
+    const kept = before.find(
+      (other) =>
+        other.publishMode === "ingress" &&
+        other.protocol === port.protocol &&
+        other.targetPort === port.targetPort &&
+        !chosen.has(portKey(other)),
+    );
+    const result =
+      kept === undefined
+        ? freePort(view, port, chosen)
+        : { ...port, publishedPort: kept.publishedPort };
+    chosen.add(portKey(result));
+    return result;
+  });
+}
+
+function freePort(view: View, port: PortConfig, chosen: ReadonlySet<string>): PortConfig {
+  for (let publishedPort = CHOSEN_PORT_MIN; publishedPort <= CHOSEN_PORT_MAX; publishedPort++) {
+    const candidate = { ...port, publishedPort };
+    const key = portKey(candidate);
+    const [user] = view.listBy("service", "port", key);
+    if (user === undefined && !chosen.has(key)) return candidate;
+  }
+  throw precondition(
+    `no port from ${CHOSEN_PORT_MIN} to ${CHOSEN_PORT_MAX} is free: name the port to publish`,
+  );
+}

@@ -1,0 +1,81 @@
+import { type Annotations, type Caller, STACK_LABEL, type View } from "@waggle/swarm-state";
+import { ControlError } from "../errors.ts";
+import { hasMembers } from "./stack-members.ts";
+
+/** The state that a user's write is checked against. */
+export interface Scope {
+  readonly view: View;
+  readonly caller: Caller;
+}
+
+/** Whether the rules of this folder apply. A request without a caller is from an administrator. */
+export function isRestricted(caller: Caller | undefined): caller is Caller {
+  return caller !== undefined && caller.role !== "admin";
+}
+
+/** @param what - Completes "may not". @param instead - Something that the user can do, as a sentence. */
+export function refusal({ name }: Caller, what: string, instead?: string): ControlError {
+  const advice =
+    instead === undefined ? "An administrator can do this" : `${instead}, or ask an administrator`;
+  return new ControlError(
+    "permission-denied",
+    `user ${name} may not ${what}. Nothing changed. ${advice}`,
+  );
+}
+
+export function ownsStack({ role, stacks }: Caller, stack: string | undefined): boolean {
+  return role === "deploy" && stack !== undefined && stacks.includes(stack);
+}
+
+export function owns(caller: Caller, { labels }: Annotations): boolean {
+  return ownsStack(caller, labels[STACK_LABEL]);
+}
+
+/** Such as `stack shop`. */
+export function ownerText({ labels }: Annotations): string {
+  const stack = labels[STACK_LABEL];
+  return stack === undefined ? "no stack" : `stack ${stack}`;
+}
+
+/** @throws ControlError `permission-denied` */
+export function requireStackAccess(caller: Caller | undefined, stack: string): void {
+  if (!isRestricted(caller) || ownsStack(caller, stack)) return;
+  throw refusal(caller, `change stack ${stack}, only ${caller.stacks.join(", ") || "none"}`);
+}
+
+/** @param action - Such as `remove secret`. @throws ControlError `permission-denied` */
+export function requireOwner(caller: Caller | undefined, action: string, spec: Annotations): void {
+  if (!isRestricted(caller) || owns(caller, spec)) return;
+  throw refusal(caller, `${action} ${spec.name}, which belongs to ${ownerText(spec)}`);
+}
+
+/**
+ * A stack has the names that begin with its own and `_`. But `a_b_c` is a name of stack
+ * `a_b`, not of `a`, if that stack exists or a user has it.
+ */
+export function stackOfName({ view, caller }: Scope, name: string): string | undefined {
+  for (let at = name.lastIndexOf("_"); at > 0; at = name.lastIndexOf("_", at - 1)) {
+    const stack = name.slice(0, at);
+    if (ownsStack(caller, stack) || isKnownStack(view, stack)) return stack;
+  }
+  return undefined;
+}
+
+/** Why the user may not take a name. */
+export function whyForeignName(scope: Scope, name: string): string | undefined {
+  const stack = stackOfName(scope, name);
+  if (stack === undefined)
+    return `does not begin with ${scope.caller.stacks.map((own) => `${own}_`).join(" or ")}`;
+  return ownsStack(scope.caller, stack) ? undefined : `is a name of stack ${stack}`;
+}
+
+/** Names of objects are unique in any case. */
+function isKnownStack(view: View, name: string): boolean {
+  const lower = name.toLowerCase();
+  return (
+    view.byName("stack", name) !== undefined ||
+    hasMembers(view, name) ||
+    hasMembers(view, lower) ||
+    [...view.list("user")].some(({ stacks }) => stacks.some((each) => each.toLowerCase() === lower))
+  );
+}

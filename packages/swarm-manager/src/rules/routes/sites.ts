@@ -1,0 +1,119 @@
+import { certificateOf, issuersOf, routesOf } from "@waggle/swarm-state";
+import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import { ownCertificate, textOf } from "./secrets.ts";
+
+/** A route with its service. */
+export interface HeldRoute {
+  readonly route: Route;
+  readonly service: Service;
+}
+
+/** A service can have hundreds of routes, and each host name reads its own. */
+const grouped = new WeakMap<readonly Route[], ReadonlyMap<string, readonly Route[]>>();
+
+function byHost(routes: readonly Route[]): ReadonlyMap<string, readonly Route[]> {
+  const known = grouped.get(routes);
+  if (known !== undefined) return known;
+  const groups = new Map<string, readonly Route[]>();
+  for (const route of routes) groups.set(route.host, [...(groups.get(route.host) ?? []), route]);
+  grouped.set(routes, groups);
+  return groups;
+}
+
+export function hasRoutes(view: View): boolean {
+  return view.countBy("service", "host", "*") > 0;
+}
+
+/** All host names that have a route. */
+export function routedHosts(view: View): ReadonlySet<string> {
+  const services = [...view.listBy("service", "host", "*")];
+  return new Set(services.flatMap((service) => routesOf(service).map(({ host }) => host)));
+}
+
+/**
+ * The routes of a host name that are in effect. While a deployment moves a route, two services have it. The older one
+ * keeps it, so a renamed service gets requests only when it is ready.
+ */
+export function routesOfHost(view: View, host: string): readonly HeldRoute[] {
+  const services = [...view.listBy("service", "host", host)].sort(
+    (a, b) => a.createdAtMs - b.createdAtMs || (a.id < b.id ? -1 : 1),
+  );
+  const byPath = new Map<string, HeldRoute>();
+  for (const service of services)
+    for (const route of byHost(routesOf(service)).get(host) ?? [])
+      if (!byPath.has(route.path)) byPath.set(route.path, { route, service });
+  return [...byPath.values()];
+}
+
+/** The route whose own certificate the host name uses: the newest secret, so that any of its services can renew it. */
+function certifiedRoute(view: View, held: readonly HeldRoute[]): Route | undefined {
+  const ageOf = ({ certificate }: Route): number =>
+    view.get("secret", certificate?.id ?? "")?.createdAtMs ?? 0;
+  return held
+    .map(({ route }) => route)
+    .filter(({ certificate }) => certificate !== undefined)
+    .sort((a, b) => ageOf(b) - ageOf(a))[0];
+}
+
+/** A user's own certificate. Its times are in Unix milliseconds. */
+export interface OwnCertificate {
+  readonly secretName: string;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
+/** The certificate from a secret that nodes present for a host name, if it has one. */
+export function ownCertificateOf(view: View, host: string): OwnCertificate | undefined {
+  const secret = certifiedRoute(view, routesOfHost(view, host))?.certificate;
+  if (secret === undefined) return undefined;
+  const { validFrom = "", validTo = "" } = ownCertificate(view, secret) ?? {};
+  const [notBeforeMs, notAfterMs] = [Date.parse(validFrom) || 0, Date.parse(validTo) || 0];
+  return { secretName: secret.name, notBeforeMs, notAfterMs };
+}
+
+/** What nodes get for a host name. Deeply frozen, so that it is encoded once. Undefined if the name has no route. */
+export function describeSite(view: View, host: string): Site | undefined {
+  const held = routesOfHost(view, host);
+  if (held.length === 0) return undefined;
+  const routes = held.map(({ route, service }): SiteRoute => {
+    const { host: _host, certificate: _certificate, key: _key, password, ...rest } = route;
+    const htpasswd = password && textOf(view, password);
+    return Object.freeze({ ...rest, serviceId: service.id, htpasswd });
+  });
+  const own = certifiedRoute(view, held);
+  const pair =
+    own?.certificate && own.key
+      ? { chain: textOf(view, own.certificate), key: textOf(view, own.key) }
+      : certificateOf(view, host)?.issued;
+  return Object.freeze({
+    kind: "site",
+    id: host,
+    routes: Object.freeze(routes),
+    certificate:
+      pair && routes.some(({ tls }) => tls)
+        ? Object.freeze({ chain: pair.chain, key: pair.key })
+        : undefined,
+    isIssued: (pair !== undefined && own === undefined) || undefined,
+    thumbprint: issuersOf(view)?.acme?.thumbprint,
+  });
+}
+
+/** The host names whose sites a change may concern. Secrets never change their content. */
+export function hostsOfChange(view: View, change: Change): Iterable<string> {
+  const { object } = change;
+  const before = change.type === "update" ? change.previous : undefined;
+  if (object.kind === "certificate") return [object.name];
+  if (object.kind === "issuers") {
+    const isSame =
+      before?.kind === "issuers" && before.acme?.thumbprint === object.acme?.thumbprint;
+    return isSame ? [] : routedHosts(view);
+  }
+  if (object.kind !== "service") return [];
+  const [old, now] = [routesOf(before?.kind === "service" ? before : {}), routesOf(object)];
+  if (old === now) return [];
+  const [a, b] = [byHost(old), byHost(now)];
+  return [...new Set([...a.keys(), ...b.keys()])].filter(
+    (host) => !deepEqual(a.get(host), b.get(host)),
+  );
+}

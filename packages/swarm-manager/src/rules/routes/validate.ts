@@ -1,0 +1,37 @@
+import { routePortsOf, type ServiceSpec, type View } from "@waggle/swarm-state";
+import { addedRoutes, otherRouted, resolveRoutes, validateRoutesFree } from "./resolve.ts";
+import type { RouteHolder } from "./resolve.ts";
+import { precondition } from "../../errors.ts";
+import { validateRouteSecrets } from "./secrets.ts";
+
+/** Checks what a spec changes for routes. Call it in the transaction that writes the service. @throws ControlError */
+export function validateRoutes(view: View, spec: ServiceSpec, holder: RouteHolder): void {
+  const routes = resolveRoutes(view, spec);
+  validateRoutesFree(view, routes, holder);
+  for (const route of addedRoutes(view, routes, holder.serviceId))
+    validateRouteSecrets(view, route);
+  validateRoutePortsKept(view, spec, holder);
+}
+
+/** Nodes give a published port to its service. So publishing port 80 or 443 would end the routes of all others. */
+function validateRoutePortsKept(view: View, spec: ServiceSpec, holder: RouteHolder): void {
+  const before = publishedBy(view.get("service", holder.serviceId)?.spec);
+  const added = publishedBy(spec).filter((port) => !before.includes(port));
+  const [routed] = added.length === 0 ? [] : otherRouted(view, "*", holder);
+  if (routed === undefined) return;
+  for (const node of view.list("node")) {
+    const ports = routePortsOf(node);
+    const port = added.find((each) => each === ports?.http || each === ports?.https);
+    if (port !== undefined)
+      throw precondition(
+        `port ${port} serves routes, such as those of service ${routed.spec.name}: give this service a route, publish another port, or remove all routes first`,
+      );
+  }
+}
+
+function publishedBy(spec: ServiceSpec | undefined): readonly number[] {
+  return (spec?.endpoint?.ports ?? [])
+    .filter((port) => port.publishMode === "ingress" && port.protocol === "tcp")
+    .map(({ publishedPort }) => publishedPort)
+    .filter((port) => port !== 0);
+}

@@ -1,0 +1,100 @@
+import { decodeDispatcherMessage, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
+import type { Certificate, Issuers, Site } from "@waggle/swarm-state";
+import { expect, test } from "vitest";
+import { AssignmentSource } from "../../../src/dispatcher/assignments.ts";
+import { framesOf } from "../../../src/dispatcher/frames.ts";
+import { ownCertificateOf } from "../../../src/index.ts";
+import { follow, ModelAgent } from "../../support/model-agent.ts";
+import { idOf } from "../../support/samples.ts";
+import { createPair, createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";
+
+const HOST = "shop.example.com";
+
+async function start() {
+  const swarm = await startServing();
+  await swarm.join("old", serving({ routePorts: undefined }));
+  const source = new AssignmentSource(() => swarm.store.view());
+  follow(swarm.store, source);
+  const [a, b, old] = ["a", "b", "old"].map((name) => new ModelAgent(source, idOf(name)));
+  for (const agent of [a, b, old]) agent!.read();
+  const issue = (name: string, chain: string) =>
+    swarm.store.update((tx) => {
+      const times = { notBeforeMs: 0, notAfterMs: 1, renewAtMs: 1, orderedAtMs: 0 };
+      const issued = { ...times, chain, key: "key", issuerName: "", serial: "" };
+      tx.create<Certificate>({
+        kind: "certificate",
+        id: idOf(chain),
+        name,
+        issued,
+        failures: 0,
+        nextAttemptMs: 0,
+      });
+    });
+  return { swarm, issue, a: a!, b: b!, old: old! };
+}
+
+function sitesOf(agent: ModelAgent): Site[] {
+  agent.read();
+  return [...agent.dependencies.values()].filter((item) => item.kind === "site");
+}
+
+test("only serving nodes get a site, with its password, key and thumbprint", async () => {
+  const { swarm, issue, a, b, old } = await start();
+  await createSecret(swarm, "users", HTPASSWD);
+  const serviceId = await swarm.deploy(routed("web", { password: "users" }));
+  await issue(HOST, "chain");
+  const acme = { directoryUrl: "", url: "", key: "account", thumbprint: "print", ordersUntilMs: 0 };
+  await swarm.store.update((tx) =>
+    tx.create<Issuers>({ kind: "issuers", id: idOf("issuers"), acme }),
+  );
+  const site = {
+    kind: "site",
+    id: HOST,
+    routes: [{ serviceId, path: "/", port: 3000, tls: true, htpasswd: HTPASSWD }],
+    certificate: { chain: "chain", key: "key" },
+    isIssued: true,
+    thumbprint: "print",
+  };
+  expect([a, b, old].map(sitesOf)).toEqual([[site], [site], []]);
+
+  await swarm.updateNode("b", { labels: { [SERVE_ROUTES_LABEL]: "false" } });
+  expect(sitesOf(b)).toEqual([]);
+  b.reconnect();
+  a.reconnect();
+  expect([a, b].map(sitesOf)).toEqual([[site], []]);
+  expect(b.dependencies.get(`endpoint/${serviceId}`)).toMatchObject({ routedPorts: [3000] });
+
+  await swarm.api.removeService({ id: serviceId });
+  expect(sitesOf(a)).toEqual([]);
+});
+
+test("of 1,000 names, a change sends only its own, as one object for all nodes", async () => {
+  const { swarm, issue, a, b } = await start();
+  const routes = Array.from({ length: 1_000 }, (_, at) => ({ host: `n${at}.example.com` }));
+  await swarm.deploy(routed("web", ...routes));
+  const decoded = a
+    .read()
+    .flatMap((message) => Array.from(framesOf(message), decodeDispatcherMessage));
+  expect(JSON.stringify(decoded).match(/"kind":"site"/g)).toHaveLength(1_000);
+  b.read();
+  const sent = (agent: ModelAgent) => agent.read().flatMap(({ dependencies = [] }) => dependencies);
+
+  await issue("n7.example.com", "chain");
+  const [ofA, ofB] = [sent(a), sent(b)];
+  expect(ofA).toMatchObject([{ id: "n7.example.com" }]);
+  expect(ofA[0]).toBe(ofB[0]);
+  await swarm.deploy(routed("web", ...routes, { host: "n8.example.com", path: "/api" }));
+  expect(sent(a)).toMatchObject([{ id: "n8.example.com" }]);
+});
+
+test("a name has the newest of its own certificates", { tags: ["openssl"] }, async () => {
+  const { swarm, issue, a } = await start();
+  await issue(HOST, "automatic");
+  const first = await createPair(swarm, "first", HOST);
+  await swarm.deploy(routed("web", first.keys));
+  expect(sitesOf(a)[0]?.certificate).toEqual(first.pem);
+  const second = await createPair(swarm, "second", HOST);
+  await swarm.deploy(routed("api", { ...second.keys, path: "/api" }));
+  expect(sitesOf(a)[0]?.certificate).toEqual(second.pem);
+  expect(ownCertificateOf(swarm.store.view(), HOST)?.secretName).toBe("second.crt");
+});

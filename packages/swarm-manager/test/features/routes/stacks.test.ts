@@ -1,0 +1,73 @@
+import { expect, test } from "vitest";
+import { describeSite } from "../../../src/rules/routes/sites.ts";
+import { UNUSED_FILE_AGE_MS } from "../../../src/features/stacks/limits.ts";
+import { file, service, stack, StagedStack } from "../stacks/staged-stack.ts";
+import { HTPASSWD, routeLabels, serving } from "./support.ts";
+
+async function start() {
+  const run = await StagedStack.start();
+  for (const name of ["a", "b", "c"]) await run.swarm.connect(name, serving());
+  const routes = () => describeSite(run.swarm.store.view(), "shop.example.com")?.routes ?? [];
+  return { run, routes };
+}
+
+const routed = (name: string, version: string, ...routes: Record<string, string>[]) =>
+  service(name, version, { labels: routeLabels(...routes) });
+
+test("the plan shows routes, and a new password restarts nothing and can be rolled back", async () => {
+  const { run, routes } = await start();
+  const spec = (text: string, more: Record<string, string>) =>
+    stack([routed("web", "1", { password: "users" }, more)], { secrets: [file("users", text)] });
+  const first = spec(HTPASSWD, { path: "/old" });
+  expect(await run.plan(first)).toContain(
+    "create service web; route shop.example.com; route shop.example.com/old",
+  );
+  await run.deploy(first);
+  expect(await run.plan(first)).toEqual([]);
+  const second = spec(HTPASSWD.replace("ann", "bob"), { path: "/new" });
+  expect(await run.plan(second)).toEqual([
+    "update secret users",
+    "update service web; route shop.example.com (password); route shop.example.com/old removed; route shop.example.com/new added",
+  ]);
+  await run.deploy(second);
+  expect(routes()[0]?.htpasswd).toMatch(/^bob:/);
+  await run.pass(UNUSED_FILE_AGE_MS + 10_000);
+  await run.deploy();
+  expect(routes()).toMatchObject([{ htpasswd: HTPASSWD }, { path: "/old" }]);
+  expect(run.created).toEqual(["web:1"]);
+});
+
+test("a renamed service gets its route when it is ready", async () => {
+  const { run, routes } = await start();
+  await run.deploy(stack([routed("web", "1", {})]));
+  const before = run.service("web")?.id;
+  await run.submit(stack([routed("front", "slow", {})]));
+  await run.pass(5_000);
+  expect([run.names("service"), routes()[0]?.serviceId]).toEqual([["front", "web"], before]);
+  expect((await run.deploy(stack([routed("front", "1", {})]), { force: true })).at(-1)).toBe(
+    "3 deployed",
+  );
+  expect(routes()).toMatchObject([{ serviceId: run.service("front")?.id }]);
+});
+
+test("services change the TLS of their name together, but not apart", async () => {
+  const { run, routes } = await start();
+  const spec = (ofWeb: string, ofApi: string) =>
+    stack([routed("web", "1", { tls: ofWeb }), routed("api", "1", { path: "/api", tls: ofApi })]);
+  await run.deploy(spec("false", "false"));
+  await expect(run.submit(spec("true", "false"))).rejects.toThrow("need the same tls");
+  await run.deploy(spec("true", "true"));
+  expect(routes().map(({ tls }) => tls)).toEqual([true, true]);
+  await expect(run.submit(stack([routed("other", "1", {})]), { name: "other" })).rejects.toThrow(
+    "service other: service web already has the route",
+  );
+});
+
+test("a failed deployment returns to its routes", async () => {
+  const { run, routes } = await start();
+  await run.deploy(stack([routed("web", "1", {})]));
+  expect((await run.deploy(stack([routed("web", "crash", { path: "/new" })]))).at(-1)).toBe(
+    "3 deployed as 1",
+  );
+  expect(routes()).toMatchObject([{ path: "/" }]);
+});

@@ -1,0 +1,17 @@
+import { type Caller, STACK_LABEL } from "@waggle/swarm-state";
+import type { FullControlApi } from "../../../../src/index.ts";
+
+export const CI: Caller = { name: "ci", role: "deploy", stacks: ["shop"] };
+
+export const inStack = (name: string) => ({ labels: { [STACK_LABEL]: name } });
+
+/** Calls a method as the Engine API does for a user. */
+export function asUser<M extends keyof FullControlApi>(
+  api: FullControlApi,
+  method: M,
+  request: Parameters<Required<FullControlApi>[M]>[0],
+  caller = CI,
+): Promise<unknown> {
+  const isPlan = method === "planStack" || method === "previewChange";
+  return api[isPlan ? "readAs" : "writeAs"]({ caller, method, request });
+}

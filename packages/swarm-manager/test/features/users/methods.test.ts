@@ -1,0 +1,113 @@
+import { type Cluster, defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
+import { beforeEach, expect, test } from "vitest";
+import { beginRotation, completeRotation } from "../../../src/authority/root-rotation.ts";
+import { securedCluster } from "../../../src/authority/secured-cluster.ts";
+import { createControlApi, type CryptoPort, type FullControlApi } from "../../../src/index.ts";
+import { USER_KEYS_MAX } from "../../../src/features/users/limits.ts";
+import { refused } from "../../support/control.ts";
+import { openStore } from "../../support/open-store.ts";
+import { createIds, idOf } from "../../support/samples.ts";
+
+const newId = createIds();
+const createRoot = () => ({
+  root: { certificate: newId(), issuer: { subject: "", publicKey: "" } },
+  key: newId(),
+});
+const crypto = { createRoot, crossSign: () => "bridge" } as Partial<CryptoPort> as CryptoPort;
+const hash = (number: number): string => String(number).padStart(64, "0");
+const invitation = (number: number) => ({ secretHash: hash(number), validityMs: 1_000 });
+
+let nowMs: number;
+let store: ReturnType<typeof openStore>;
+let api: FullControlApi;
+
+beforeEach(async () => {
+  nowMs = 0;
+  store = openStore(() => nowMs);
+  api = createControlApi({
+    store,
+    crypto,
+    newId,
+    barrier: () => Promise.resolve(),
+    managers: () => new Map(),
+    membership: { canRemoveManager: () => true },
+  });
+  const { root, key } = createRoot();
+  const gossip = { keys: [{ id: 1, secret: "", createdAtMs: 0 }], primaryId: 1 };
+  await store.update((tx) =>
+    tx.create<Cluster>({
+      kind: "cluster",
+      id: idOf("cluster"),
+      spec: defaultClusterSpec(),
+      joinSecrets: { worker: "w", manager: "m" },
+      stateVersion: STATE_VERSION,
+      authority: { root, retired: [], revoked: [] },
+      keys: { root: key, gossip, isGossipExposed: false },
+    }),
+  );
+  await api.createUser({ name: "ci", role: "deploy", stacks: ["shop"], invitation: invitation(1) });
+});
+
+const accept = (secret: number, key = secret) =>
+  api.acceptInvitation({ secretHash: hash(secret), keyHash: hash(key) });
+const invite = (secret: number, revokesKeys = false) =>
+  api.inviteUser({ name: "ci", invitation: invitation(secret), revokesKeys });
+const keys = () =>
+  store
+    .view()
+    .byName("user", "ci")!
+    .keys.map(({ keyHash }) => Number(keyHash));
+
+test("an invitation adds one key, also if the request is repeated", async () => {
+  await accept(1);
+  await accept(1);
+  expect(await refused(accept(1, 2))).toContain("not-found");
+  expect(keys()).toEqual([1]);
+});
+
+test("an invitation ends when it is replaced, or expires", async () => {
+  await invite(2);
+  expect(await refused(accept(1))).toContain("not-found");
+  nowMs = 1_000;
+  expect(await refused(accept(2))).toContain("not-found");
+  expect(keys()).toEqual([]);
+});
+
+test("the keys of a user are limited, until they are revoked", async () => {
+  for (let key = 1; key <= USER_KEYS_MAX; key++) {
+    await invite(key);
+    await accept(key);
+  }
+  expect(await refused(invite(0))).toContain("--revoke");
+  await invite(0, true);
+  expect(keys()).toEqual([]);
+});
+
+test("only the role deploy has stacks, and a name is taken in any case", async () => {
+  expect(await api.updateUser({ name: "CI", role: "read" })).toMatchObject({ stacks: [] });
+  expect(await refused(api.updateUser({ name: "ci", role: "deploy" }))).toContain("--stack");
+  expect(await refused(api.updateUser({ name: "ci", stacks: ["shop"] }))).toContain(
+    "only the role",
+  );
+  const again = { name: "CI", role: "admin", stacks: [], invitation: invitation(2) } as const;
+  expect(await refused(api.createUser(again))).toContain("already-exists");
+});
+
+test("keys stay in a rotation of the root, unless it was compromised", async () => {
+  const cluster = () => securedCluster(store.view())!;
+  const rotate = (isCompromised: boolean) =>
+    store.update((tx) => {
+      const rotating = beginRotation(cluster(), { isCompromised }, crypto);
+      tx.update(completeRotation(rotating, { crypto, newId }));
+    });
+  const { userAuthority } = cluster().keys;
+  await accept(1);
+  await rotate(false);
+  await invite(2);
+  expect([cluster().keys.userAuthority, keys()]).toEqual([userAuthority, [1]]);
+  await rotate(true);
+  expect(cluster().keys.userAuthority).toBeUndefined();
+  await invite(3);
+  expect(cluster().keys.userAuthority?.key).not.toBe(userAuthority?.key);
+  expect(keys()).toEqual([]);
+});

@@ -1,0 +1,117 @@
+// Imports that overwrite a volume on its own node.
+import { Readable } from "node:stream";
+import {
+  defaultTaskSpec,
+  TaskAccessError,
+  volumeNamed,
+  VOLUMES_FEATURE,
+} from "@waggle/swarm-state";
+import type { VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
+import { expect, test } from "vitest";
+import { silentLogger } from "../../../src/logger.ts";
+import { MOVE_GIVE_UP_MS } from "../../../src/features/volumes/limits.ts";
+import { VolumeMover } from "../../../src/features/volumes/reconciler.ts";
+import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
+import { idOf } from "../../support/samples.ts";
+
+const engine = { version: "28", labels: {}, executors: ["docker"], features: [VOLUMES_FEATURE] };
+const mounts = [{ type: "volume", source: "data", target: "/data", readOnly: false }] as const;
+
+const away = () => Promise.reject(new TaskAccessError("unavailable", "the Engine is away"));
+const full = () => Promise.reject(new TaskAccessError("failed", "the disk is full"));
+
+const working: VolumeAccess = {
+  inspect: () => Promise.resolve({ identity: "", isLocal: true, labels: {}, users: [] }),
+  read: () => Readable.from([]),
+  write: () => Promise.resolve(),
+  checksums: () => Readable.from(["same"]),
+  discard: () => Promise.resolve(),
+};
+
+/** A database on node `a`. */
+async function start() {
+  const swarm = await StagedSwarm.start([]);
+  const { store, clock, api } = swarm;
+  for (const name of ["a", "b"]) await swarm.join(name, { engine });
+  const labels = { "waggle.pin-volumes": "true" };
+  await swarm.deploy(spec(1, defaultTaskSpec({ image: "postgres", mounts }), { labels }));
+  let access = working;
+  let serial = 0;
+  new VolumeMover({ store, clock, open: () => access, logger: silentLogger }).start();
+  /** Returns the error of the import, and how many tasks run after it. */
+  const importWith = async (faults: Partial<VolumeAccess>) => {
+    access = { ...working, ...faults };
+    const uploadId = idOf(`upload${++serial}`);
+    await api.moveVolume({ name: "data", nodeId: idOf("a"), replace: true, uploadId });
+    await swarm.pass();
+    await swarm.pass(MOVE_GIVE_UP_MS + 60_000);
+    const { move, failure } = volumeNamed(store.view(), "data")!;
+    expect(move).toBeUndefined();
+    return [failure, swarm.tasks().filter(({ status }) => status.state === "running").length];
+  };
+  return { swarm, importWith };
+}
+
+test("an import that cannot begin is given up, and the task keeps running", async () => {
+  const { importWith } = await start();
+  expect(await importWith({ inspect: away })).toEqual([
+    "the Engine is away. The old data are unchanged",
+    1,
+  ]);
+});
+
+test("the task starts again when the node has deleted what a failed import wrote", async () => {
+  const { importWith } = await start();
+  const discarded: string[] = [];
+  const discard = (name: string) => Promise.resolve(void discarded.push(name));
+  expect(await importWith({ write: full, discard })).toEqual([
+    expect.stringMatching(
+      /^the disk is full\. The old data may be gone\. Node a keeps volume waggle-import-/,
+    ),
+    1,
+  ]);
+  expect(discarded).toEqual(["data"]);
+});
+
+test.each([away, full])("no task starts with a part of an import (%#)", async (write) => {
+  const { swarm, importWith } = await start();
+  expect(await importWith({ write, discard: away })).toEqual([expect.any(String), 0]);
+  expect(await swarm.explain("service")).toMatch(/only a part of an import[^]*volume import data/);
+  await expect(swarm.api.moveVolume({ name: "data", nodeId: idOf("b") })).rejects.toThrow(
+    "only a part of an import",
+  );
+  // The node may refuse this one before it deletes the part of the first.
+  expect(await importWith({ write: full })).toEqual(["the disk is full", 0]);
+  expect(await importWith({})).toEqual([undefined, 1]);
+});
+
+test("a user can accept the data that a failed import has left", async () => {
+  const { swarm, importWith } = await start();
+  await importWith({ write: full, discard: away });
+  await swarm.api.moveVolume({ name: "data", nodeId: idOf("a"), withoutCopy: true });
+  await swarm.pass();
+  expect(swarm.tasks().at(-1)?.status.state).toBe("running");
+});
+
+const staged: VolumeFiles = {
+  obstacle: () => Promise.resolve(undefined),
+  pack: () => Readable.from([]),
+  stage: full,
+  stateOf: () => Promise.resolve("complete"),
+  digests: () => Readable.from(["same"]),
+  swap: () => Promise.resolve(),
+  leave: () => Promise.resolve(),
+};
+
+test("an upload that is staged is not copied again", async () => {
+  const { importWith } = await start();
+  expect(await importWith({ files: staged, write: full })).toEqual([undefined, 1]);
+});
+
+test("the task starts with its old data if the node refuses the swap", async () => {
+  const { importWith } = await start();
+  expect(await importWith({ files: { ...staged, swap: full }, discard: away })).toEqual([
+    "the disk is full. The old data are unchanged",
+    1,
+  ]);
+});

@@ -1,0 +1,151 @@
+// Which volumes a move takes along, which targets it refuses, and what a recovery does to it.
+import { Readable } from "node:stream";
+import { defaultTaskSpec, STATE_VERSION, TaskAccessError } from "@waggle/swarm-state";
+import { volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import type { ServiceSpec, VolumeAccess } from "@waggle/swarm-state";
+import { expect, test } from "vitest";
+import { recoverCluster } from "../../../src/index.ts";
+import { silentLogger } from "../../../src/logger.ts";
+import { VolumeMover } from "../../../src/features/volumes/reconciler.ts";
+import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
+import { idOf } from "../../support/samples.ts";
+
+const engine = { version: "28", labels: {}, executors: ["docker"], features: [VOLUMES_FEATURE] };
+
+function service(name: string, sources: string[], rest: Partial<ServiceSpec> = {}): ServiceSpec {
+  const mounts = sources.map(
+    (source, at) => ({ type: "volume", source, target: `/${at}`, readOnly: false }) as const,
+  );
+  const labels = { "waggle.pin-volumes": "true" };
+  return spec(1, defaultTaskSpec({ image: "postgres", mounts }), { name, labels, ...rest });
+}
+
+const stopped = (running: ServiceSpec): ServiceSpec => ({
+  ...running,
+  mode: { type: "replicated", replicas: 0 },
+});
+
+/** The services run on node `a`. Node `b` has no volumes. */
+async function start(services: ServiceSpec[], stateVersion = STATE_VERSION) {
+  const swarm = await StagedSwarm.start([], { stateVersion });
+  const { store, clock, api } = swarm;
+  await swarm.join("a", { engine });
+  for (const each of services) await swarm.deploy(each);
+  await swarm.join("b", { engine });
+  const target = { volumes: new Set<string>(), fullAt: "" };
+  const open = ({ id }: { id: string }): VolumeAccess => ({
+    inspect: (name) => {
+      const facts = { identity: "", isLocal: true, labels: {}, users: [] };
+      return Promise.resolve(id === idOf("a") || target.volumes.has(name) ? facts : undefined);
+    },
+    read: () => Readable.from([]),
+    write: (name) =>
+      name === target.fullAt
+        ? Promise.reject(new TaskAccessError("failed", "the disk is full"))
+        : Promise.resolve(void target.volumes.add(name)),
+    checksums: () => Readable.from(["same"]),
+    discard: (name) => Promise.resolve(void target.volumes.delete(name)),
+  });
+  const mover = new VolumeMover({ store, clock, open, logger: silentLogger });
+  mover.start();
+  const move = (name: string, node = "b", withoutCopy = false) =>
+    api.moveVolume({ name, nodeId: idOf(node), withoutCopy });
+  /** The volumes on `b`, and the nodes of the running tasks, a while later. */
+  const outcome = async () => {
+    await swarm.pass(12_000, 60);
+    const view = store.view();
+    const running = [...view.list("task")].filter(({ status }) => status.state === "running");
+    return {
+      moved: Array.from(view.listBy("volume", "node", idOf("b")), ({ name }) => name).sort(),
+      running: running.map((task) => `${task.service.name}@${task.nodeId[0] ?? ""}`).sort(),
+    };
+  };
+  return { swarm, mover, target, move, outcome };
+}
+
+test.each([9, STATE_VERSION])(
+  "a move takes along all volumes of all users, also of stopped ones (state version %i)",
+  async (version) => {
+    const backup = service("backup", ["log", "dumps"]);
+    const all = [service("db", ["data", "log"]), backup, stopped(backup), service("web", ["own"])];
+    const { move, outcome } = await start(all, version);
+    await move("data");
+    expect(await outcome()).toEqual({
+      moved: ["data", "dumps", "log"],
+      running: ["db@b", "web@a"],
+    });
+  },
+);
+
+test("a replica's volumes move together, and those of other replicas stay", async () => {
+  const sources = ["data-{{.Task.Slot}}", "log-{{.Task.Slot}}"];
+  const db = service("db", sources, { mode: { type: "replicated", replicas: 2 } });
+  const { move, outcome } = await start([db, stopped(db)]);
+  await move("data-2");
+  expect((await outcome()).moved).toEqual(["data-2", "log-2"]);
+});
+
+test("if one volume cannot arrive, or its move is cancelled, all stay", async () => {
+  const { swarm, target, move, outcome } = await start([service("db", ["data", "log"])]);
+  target.fullAt = "log";
+  await move("data");
+  expect(await outcome()).toEqual({ moved: [], running: ["db@a"] });
+  expect(volumeNamed(swarm.store.view(), "data")?.failure).toBe("the disk is full");
+  expect([...target.volumes]).toEqual([]);
+  target.fullAt = "";
+  await move("data");
+  await move("log", "a");
+  expect(await outcome()).toEqual({ moved: [], running: ["db@a"] });
+});
+
+test("a target is refused if a user of any of the volumes could not run there later", async () => {
+  const backup = service("backup", ["log"]);
+  const constraints = ["node.hostname==a"];
+  const task = { ...backup.task, placement: { ...backup.task.placement, constraints } };
+  const { move } = await start([service("db", ["data", "log"]), stopped({ ...backup, task })]);
+  await expect(move("data")).rejects.toThrow(/volume log cannot go .* constraints of backup/);
+});
+
+test("a move does not stop a running job", async () => {
+  const mode = { type: "replicated-job", maxConcurrent: 1, totalCompletions: 1 } as const;
+  const job = service("migrate", ["data"], { mode });
+  const restart = { ...job.task.restart, condition: "on-failure" } as const;
+  const { move } = await start([{ ...job, task: { ...job.task, restart } }]);
+  await expect(move("data")).rejects.toThrow("job migrate would be stopped half way");
+});
+
+test("a volume shows why its tasks do not run after a move", async () => {
+  const { swarm, move, outcome } = await start([service("db", ["data"])]);
+  await move("data");
+  swarm.behaviour = () => ({ state: "failed", error: "no such user" });
+  await outcome();
+  expect((await swarm.api.getVolume("data")).waiting).toMatchObject([
+    { service: "db", problem: "no such user" },
+  ]);
+  swarm.behaviour = () => ({ state: "running" });
+  await outcome();
+  expect((await swarm.api.getVolume("data")).waiting).toEqual([]);
+});
+
+test.each([
+  [9, "b"],
+  [STATE_VERSION, "a"],
+  [STATE_VERSION, "b"],
+])(
+  "a recovery ends a move, and the task waits for a choice (version %i, node %s)",
+  async (version, node) => {
+    const { swarm, mover, target, move, outcome } = await start([service("db", ["data"])], version);
+    await move("data");
+    target.volumes.add("data");
+    // A recovery works on a state that no mover follows.
+    mover.stop();
+    await recoverCluster(swarm.store, { nodeId: idOf("a"), raftId: 1, address: "10.0.0.1:1" });
+    mover.start();
+    expect(await outcome()).toEqual({ moved: [], running: [] });
+    expect(await swarm.explain("service", "db")).toMatch(
+      /node b may have newer data.*move data b --no-copy/,
+    );
+    await move("data", node, true);
+    expect((await outcome()).running).toEqual([`db@${node}`]);
+  },
+);
