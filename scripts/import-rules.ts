@@ -85,6 +85,8 @@ export const coreFolders: readonly string[] = [
   "packages/swarm-state/src/**/*.ts",
   "packages/swarm-manager/src/addressing/**/*.ts",
   "packages/swarm-manager/src/planner/**/*.ts",
+  "packages/swarm-manager/src/rules/*.ts",
+  "packages/swarm-manager/src/rules/{endpoints,schedules}/*.ts",
   "packages/host-network/src/core/**/*.ts",
   "packages/simkit/src/**/*.ts",
 ];

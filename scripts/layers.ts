@@ -49,9 +49,32 @@ const deploy: Layers = [
   ["index.ts", "internal.ts"],
 ];
 
+const manager: Layers = [
+  ["limits.ts", "logger.ts", "errors.ts", "internal", "addressing"],
+  ["clock.ts", "requests.ts", "require.ts"],
+  ["ports", "steady-clock.ts"],
+  "rules",
+  "planner",
+  "loop",
+  "authority",
+  "dispatcher",
+  "liveness",
+  "control",
+  ["membership", "explain"],
+  ["features/users", "features/schedules", "features/https", "features/volumes"],
+  ["features/artifacts", "features/routes"],
+  "features/stacks",
+  "features/index.ts",
+  ["api", "recovery"],
+  "manager",
+  ["internal.ts", "deprecated.ts"],
+  "index.ts",
+];
+
 /** The source folders whose layers lint checks. Every file in them must belong to a layer. */
 export const layers: Readonly<Record<string, Layers>> = {
   "packages/node/src": node,
   "packages/deploy/src": deploy,
   "apps/swarm-node/src": app,
+  "packages/swarm-manager/src": manager,
 };

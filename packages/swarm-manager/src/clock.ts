@@ -32,20 +32,3 @@ export function createTurns(clock: Clock, piecesMax?: number): Turns {
     piecesMax,
   );
 }
-
-/** Runs `work` with a signal that is aborted after `delayMs`, or with `parent`. */
-export function withDeadline<T>(
-  clock: Clock,
-  delayMs: number,
-  work: (signal: AbortSignal) => Promise<T>,
-  parent?: AbortSignal,
-): Promise<T> {
-  const abort = new AbortController();
-  const end = (): void => abort.abort();
-  const cancel = clock.setTimer(delayMs, end);
-  parent?.addEventListener("abort", end);
-  return work(abort.signal).finally(() => {
-    cancel();
-    parent?.removeEventListener("abort", end);
-  });
-}

@@ -5,12 +5,10 @@
  */
 import type { ChangedIds } from "./planner/planner.ts";
 
+export type { ControlApi, FullControlApi } from "./api/control-api.ts";
 export type {
   AttachmentRequest,
-  ControlApi,
-  FullControlApi,
   FullServiceView,
-  JoinRequest,
   ManagerView,
   NodeView,
   ReadOptions,
@@ -23,7 +21,8 @@ export type {
   Page,
   ServiceSelection,
   TaskSelection,
-} from "./api/control-api.ts";
+} from "./control/api.ts";
+export type { JoinRequest } from "./membership/joining.ts";
 export { createOrchestrator } from "./planner/orchestrator/orchestrator.ts";
 export type { OrchestratorOptions } from "./planner/orchestrator/orchestrator.ts";
 export { createUpdater, type UpdaterOptions } from "./planner/updater/updater.ts";
@@ -42,7 +41,7 @@ export {
   type PlannerStore,
 } from "./loop/planner-loop.ts";
 export type { CallerCall } from "./api/caller.ts";
-export type { ArtifactWrites } from "./features/artifacts/methods.ts";
+export type { ArtifactWrites } from "./features/artifacts/api.ts";
 export { type CertificateView, describeCertificate } from "./features/https/describe.ts";
 export type {
   AcmeRequest,
@@ -54,6 +53,7 @@ export type { AcmeAccess, AcmePort, IssuerPort } from "./ports/issuer.ts";
 export type { RouteCertificate, RouteReads, RouteView } from "./features/routes/api.ts";
 export { type OwnCertificate, ownCertificateOf } from "./rules/routes/sites.ts";
 export { createManager, type Manager } from "./manager/manager.ts";
+export type { FailingWork } from "./loop/reconcilers.ts";
 export type { ManagerOptions } from "./manager/options.ts";
 export type { Grant, Promotion } from "./membership/certificate-calls.ts";
 export type { CertificateService } from "./membership/certificate-service.ts";
@@ -138,11 +138,11 @@ export type {
   Explanation,
   Finding,
   FindingCause,
-  NamedObject,
   PreviewedTask,
   PreviewedTasks,
   ProposedChange,
 } from "./explain/explanation.ts";
+export type { NamedObject } from "./rules/words.ts";
 export { restoreCluster, type RestoreClusterOptions } from "./recovery/restore-cluster.ts";
 export type {
   DeployRequest,
@@ -167,5 +167,4 @@ export type {
   VolumeWrites,
 } from "./features/volumes/api.ts";
 export type { NewInvitation, UserReads, UserWrites } from "./features/users/api.ts";
-export type { OpenVolumes } from "./features/volumes/attempt.ts";
-export type { OpenData } from "./features/volumes/measure.ts";
+export type { OpenData, OpenVolumes } from "./ports/volumes.ts";

@@ -1,12 +1,13 @@
 import { isStoreError, type View } from "@waggle/swarm-state";
-import type { FullControlApi, ReadOptions } from "./control-api.ts";
-import { READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
-import { ControlError, controlErrorOf, isControlError } from "../errors.ts";
+import type { ReadOptions } from "../control/api.ts";
 import { managersTooOld } from "../control/managers-too-old.ts";
 import type { ControlContext } from "../control/method.ts";
+import { ControlError, controlErrorOf, isControlError } from "../errors.ts";
+import type { FullControlApi } from "./control-api.ts";
+import { READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
 
 /** Options of {@link createControlApi}. */
-export interface ControlApiOptions extends ControlContext {
+export interface ControlApiOptions extends Omit<ControlContext, "askFailingWork"> {
   /** Raft's read barrier: resolves when this manager has applied everything that was committed before the call. */
   readonly barrier: () => Promise<void>;
   /** Rejects with a ControlError if this manager must not accept writes now. Default: it always accepts them. */

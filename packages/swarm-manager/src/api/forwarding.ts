@@ -1,14 +1,15 @@
-import { type Clock, withDeadline } from "../clock.ts";
-import type { ControlApi, FullControlApi } from "./control-api.ts";
-import { CONTROL_WRITES, READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
-import type { ControlWrite } from "./control-methods.ts";
-import { isControlError, type ControlError } from "../errors.ts";
+import { Backoff, sleep, withDeadline } from "@waggle/swarm-state/internal";
+import type { Clock } from "../clock.ts";
 import {
   FORWARD_RETRY_DELAY_MS_MAX,
   FORWARD_RETRY_DELAY_MS_MIN,
   FORWARD_RETRY_FOR_MS,
 } from "../control/limits.ts";
+import { type ControlError, isControlError } from "../errors.ts";
 import type { CallerCall } from "./caller.ts";
+import type { ControlApi, FullControlApi } from "./control-api.ts";
+import { CONTROL_WRITES, READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
+import type { ControlWrite } from "./control-methods.ts";
 
 /** Options of {@link createForwardingControlApi}. */
 export interface ForwardingOptions {
@@ -79,37 +80,24 @@ async function retryWhileUndone<T>(
   attempt: (deadlineMs: number) => Promise<T>,
 ): Promise<T> {
   const deadlineMs = clock.now() + retryForMs;
-  let delayMs = FORWARD_RETRY_DELAY_MS_MIN;
+  const backoff = new Backoff(FORWARD_RETRY_DELAY_MS_MIN, FORWARD_RETRY_DELAY_MS_MAX);
   for (;;) {
+    const delayMs = backoff.next();
     try {
       return await attempt(deadlineMs);
     } catch (error) {
       if (!surelyUndone(error) || isOver?.() === true || clock.now() + delayMs > deadlineMs)
         throw error;
     }
-    await pause(clock, delayMs, onLeaderChanged);
-    delayMs = Math.min(delayMs * 2, FORWARD_RETRY_DELAY_MS_MAX);
+    const leaderChanged = new AbortController();
+    const unsubscribe = onLeaderChanged?.(() => leaderChanged.abort());
+    await sleep(clock, delayMs, leaderChanged.signal);
+    unsubscribe?.();
   }
 }
 
 function surelyUndone(error: unknown): error is ControlError {
   return isControlError(error) && (error.code === "no-leader" || error.code === "unavailable");
-}
-
-function pause(
-  clock: Clock,
-  delayMs: number,
-  onLeaderChanged: ForwardingOptions["onLeaderChanged"],
-): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      cancel();
-      unsubscribe?.();
-      resolve();
-    };
-    const cancel = clock.setTimer(delayMs, end);
-    const unsubscribe = onLeaderChanged?.(end);
-  });
 }
 
 /** A call for a user takes as long as the method in it. */

@@ -1,19 +1,11 @@
 import { clusterOf, signingRoot } from "@waggle/swarm-state";
-import type { ChangeEvent, Cluster, SwarmStore, View } from "@waggle/swarm-state";
-import { dropExposedIssuers } from "../features/https/writes.ts";
-import type { Clock } from "../clock.ts";
+import type { Change, Cluster, Transaction, View } from "@waggle/swarm-state";
 import { stateVersionOf } from "../internal/state-version-of.ts";
-import type { Logger } from "../logger.ts";
-import { AwaitedNodes } from "./awaited-nodes.ts";
+import type { LeaderContext, LeaderReconciler } from "../loop/reconcilers.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
+import { AwaitedNodes } from "./awaited-nodes.ts";
 import { gossipKeysDueMs, turnGossipKeys } from "./gossip-keys.ts";
-import {
-  AUTHORITY_RETRY_MS,
-  GOSSIP_KEY_LIFETIME_MS,
-  OVERDUE_GOSSIP_KEY_DELAY_MS,
-  PROPAGATION_MS,
-  SWITCH_MS_PER_NODE,
-} from "./limits.ts";
+import { OVERDUE_GOSSIP_KEY_DELAY_MS, PROPAGATION_MS, SWITCH_MS_PER_NODE } from "./limits.ts";
 import { completeRotation } from "./root-rotation.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
 import { swarmSizeOf } from "./trust-of.ts";
@@ -24,14 +16,14 @@ import {
   createAuthority,
 } from "./upgrade.ts";
 
-/** Options of {@link AuthorityReconciler}. */
-export interface AuthorityReconcilerOptions {
-  readonly store: SwarmStore;
+export interface AuthorityReconcilerOptions extends Pick<
+  LeaderContext,
+  "store" | "clock" | "newId"
+> {
   readonly crypto: CryptoPort;
   readonly sharedSecret?: string | undefined;
-  readonly newId: () => string;
-  readonly clock: Clock;
-  readonly logger: Logger;
+  /** Called in the transaction that shuts out the thief of a manager, to drop other keys that were stolen. */
+  readonly onTheftEnded: (tx: Transaction) => void;
 }
 
 /** A change of the cluster object, and when it is due. */
@@ -42,56 +34,52 @@ interface Step {
   readonly endsTheft?: boolean | undefined;
 }
 
-/**
- * Creates the authority, completes root rotations, advances the upgrade, and replaces gossip keys. Runs only on the leader. Each
- * step follows from the state, so the next leader can continue.
- */
-export class AuthorityReconciler {
+/** Creates the authority, completes root rotations, advances the upgrade, and replaces gossip keys. It has one key. */
+export class AuthorityReconciler implements LeaderReconciler {
+  readonly name = "authority";
   readonly #options: AuthorityReconcilerOptions;
+  readonly #gossipKeysRestUntilMs: number;
   #awaited: AwaitedNodes | undefined;
-  #unsubscribe: (() => void) | undefined;
-  #cancelTimer: () => void = () => undefined;
-  #isWriting = false;
-  #gossipKeysRestUntilMs = 0;
 
   constructor(options: AuthorityReconcilerOptions) {
     this.#options = options;
-  }
-
-  start(): void {
-    const nowMs = this.#options.clock.now();
-    const keys = securedCluster(this.#options.store.view())?.keys;
+    const nowMs = options.clock.now();
+    const keys = securedCluster(options.store.view())?.keys;
     const isOverdue = keys !== undefined && gossipKeysDueMs(keys) <= nowMs;
     this.#gossipKeysRestUntilMs = isOverdue ? nowMs + OVERDUE_GOSSIP_KEY_DELAY_MS : 0;
-    this.#unsubscribe ??= this.#options.store.subscribe((event) => this.#onEvent(event));
-    this.#findAwaited();
-    this.#schedule();
   }
 
-  stop(): void {
-    this.#unsubscribe?.();
-    this.#unsubscribe = undefined;
-    this.#awaited = undefined;
-    this.#cancelTimer();
+  describe(): string {
+    return "update the keys of the swarm";
   }
 
-  #onEvent({ changes }: ChangeEvent): void {
-    let isChanged = false;
-    for (const { type, object } of changes) {
-      if (object.kind === "cluster") this.#findAwaited();
-      else if (object.kind === "node" && this.#awaited !== undefined) {
-        const node = type === "delete" ? undefined : object;
-        this.#awaited.update(object.id, node, this.#options.clock.now());
-      } else continue;
-      isChanged = true;
-    }
-    if (isChanged) this.#schedule();
+  allKeys(view: View): string[] {
+    this.#findAwaited(view);
+    return ["keys"];
+  }
+
+  keysOf({ type, object }: Change, view: View): string[] {
+    if (object.kind === "cluster") return this.allKeys(view);
+    if (object.kind !== "node" || this.#awaited === undefined) return [];
+    const node = type === "delete" ? undefined : object;
+    this.#awaited.update(object.id, node, this.#options.clock.now());
+    return ["keys"];
+  }
+
+  async reconcile(): Promise<number> {
+    const { store, onTheftEnded } = this.#options;
+    await store.update((tx) => {
+      const step = this.#steps(tx).find(({ dueMs }) => dueMs <= tx.nowMs);
+      if (step === undefined) return;
+      tx.update(step.take(tx.nowMs));
+      if (step.endsTheft === true) onTheftEnded(tx);
+    });
+    return Math.min(...this.#steps(store.view()).map(({ dueMs }) => dueMs));
   }
 
   /** Reads all nodes once, when a rotation or the upgrade begins. */
-  #findAwaited(): void {
-    const { store, clock } = this.#options;
-    const authority = securedCluster(store.view())?.authority;
+  #findAwaited(view: View): void {
+    const authority = securedCluster(view)?.authority;
     const isUpgrade = authority?.upgrade?.stage === "issuing";
     if (authority === undefined || (!isUpgrade && authority.rotation === undefined)) {
       this.#awaited = undefined;
@@ -100,37 +88,8 @@ export class AuthorityReconciler {
     const { publicKey } = signingRoot(authority).issuer;
     if (this.#awaited?.issuerKey === publicKey) return;
     this.#awaited = new AwaitedNodes(publicKey, isUpgrade ? "upgrade" : "rotation");
-    for (const node of store.view().list("node")) this.#awaited.update(node.id, node, clock.now());
-  }
-
-  #schedule(delayMsMin = 0): void {
-    if (this.#isWriting || this.#unsubscribe === undefined) return;
-    const { store, clock } = this.#options;
-    this.#cancelTimer();
-    const dueMs = Math.min(...this.#steps(store.view()).map((step) => step.dueMs));
-    const delayMs = Math.min(Math.max(delayMsMin, dueMs - clock.now()), GOSSIP_KEY_LIFETIME_MS);
-    this.#cancelTimer = clock.setTimer(delayMs, () => void this.#takeStep());
-  }
-
-  async #takeStep(): Promise<void> {
-    const { store, logger } = this.#options;
-    let delayMs = 0;
-    this.#isWriting = true;
-    try {
-      await store.update((tx) => {
-        const step = this.#steps(tx).find(({ dueMs }) => dueMs <= tx.nowMs);
-        if (step === undefined) return;
-        tx.update(step.take(tx.nowMs));
-        if (step.endsTheft === true) dropExposedIssuers(tx);
-      });
-    } catch (error) {
-      delayMs = AUTHORITY_RETRY_MS;
-      if (this.#unsubscribe !== undefined) {
-        logger.warn({ error }, "could not update the swarm's keys; trying again");
-      }
-    }
-    this.#isWriting = false;
-    this.#schedule(delayMs);
+    const nowMs = this.#options.clock.now();
+    for (const node of view.list("node")) this.#awaited.update(node.id, node, nowMs);
   }
 
   #steps(view: View): Step[] {

@@ -25,9 +25,6 @@ export const SWITCH_MS_PER_NODE = 5;
 /** How long the change to certificates waits for a worker that is down, in milliseconds. It can get its certificate later. */
 export const DOWN_WORKER_WAIT_MS = 600_000;
 
-/** Delay before a failed change of the authority is tried again, in milliseconds. */
-export const AUTHORITY_RETRY_MS = 1_000;
-
 /** Characters of a certificate, key or certificate request in a call. */
 export const PEM_LENGTH_MAX = 65_536;
 

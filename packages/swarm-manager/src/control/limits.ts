@@ -68,10 +68,6 @@ export const NETWORK_MTU_MAX = 65_485;
 /** Prefix length of the last part of each subnet, which the nodes' Engines use for their own containers. */
 export const ENGINE_RANGE_BITS = 29;
 
-/** Ports for services that publish one without a number, as in Docker. */
-export const CHOSEN_PORT_MIN = 30_000;
-export const CHOSEN_PORT_MAX = 32_767;
-
 /** Tasks that one rebalance of a service moves. The rest needs another one. */
 export const MOVES_AT_ONCE_MAX = 200;
 
@@ -107,12 +103,3 @@ export const IMAGE_NAME_LENGTH_MAX = 255;
 
 /** Characters of the name of a node's label. Longer ones are refused. */
 export const NODE_LABEL_NAME_LENGTH_MAX = 1_024;
-
-/** Routes of a swarm. A service that would add more is refused. */
-export const ROUTES_MAX = 5_000;
-
-/** Routes of one host name. Nodes get them as one item. */
-export const ROUTES_PER_HOST_MAX = 100;
-
-/** Bytes of a secret that a route uses: about 200 passwords, or a chain of eight certificates. */
-export const ROUTE_SECRET_BYTES_MAX = 16_384;

@@ -1,14 +1,15 @@
 import type { Caller, SwarmStore, View } from "@waggle/swarm-state";
 import type { Check } from "@waggle/swarm-state/calls";
 import type { Schema } from "@waggle/swarm-state/schema";
-import type { CryptoPort } from "../ports/crypto.ts";
 import type { Clock } from "../clock.ts";
-import type { IssuerPort } from "../ports/issuer.ts";
+import type { FailingWork, WorkSelection } from "../loop/reconcilers.ts";
+import type { CryptoPort } from "../ports/crypto.ts";
 import type { GossipPort } from "../ports/gossip.ts";
-import type { NextTime } from "../rules/schedules/times.ts";
-import type { OpenData } from "../features/volumes/measure.ts";
-import type { ManagerView } from "../api/control-api.ts";
+import type { IssuerPort } from "../ports/issuer.ts";
 import type { MembershipPort } from "../ports/membership.ts";
+import type { OpenData } from "../ports/volumes.ts";
+import type { NextTime } from "../rules/schedules/times.ts";
+import type { ManagerView } from "./api.ts";
 
 /** What the methods of the control API need. */
 export interface ControlContext {
@@ -34,6 +35,8 @@ export interface ControlContext {
   readonly openData?: OpenData | undefined;
   /** For explanations. Default: they name only suspicions that are stored in the state. */
   readonly gossip?: Pick<GossipPort, "stateOf" | "suspicionOf"> | undefined;
+  /** For explanations: asks the leader. Never rejects. Default: explanations show no failing work. */
+  readonly askFailingWork?: (selection: WorkSelection) => Promise<readonly FailingWork[]>;
 }
 
 type RequestOf<M> = M extends (request: infer R) => unknown ? R : never;
@@ -61,3 +64,11 @@ export type WriteMethods<T> = {
     readonly timeoutMs?: number;
   };
 };
+
+/** Marks writes with the state version of the release that added them. */
+export function since<T extends object>(stateVersion: number, writes: T): T {
+  const entries = Object.entries<object>(writes as Record<string, object>);
+  return Object.fromEntries(
+    entries.map(([name, write]) => [name, { since: stateVersion, ...write }]),
+  ) as T;
+}

@@ -1,7 +1,7 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { isInCurrentRun, isResult } from "../planner/replicas.ts";
 import { isLive } from "../planner/task-facts.ts";
-import type { FullServiceView } from "../api/control-api.ts";
+import type { FullServiceView } from "./api.ts";
 
 /** Adds the task counts. Of a job, only tasks of its current run count. */
 export function serviceView(view: View, service: Service): FullServiceView {

@@ -1,3 +1,4 @@
+import { Backoff } from "@waggle/swarm-state/internal";
 import type { Clock } from "../clock.ts";
 import { type ControlErrorCode, isControlError } from "../errors.ts";
 import { REPORT_RETRY_DELAY_MS_MAX, REPORT_RETRY_DELAY_MS_MIN } from "./limits.ts";
@@ -22,7 +23,7 @@ export class Retries {
     finalCodes: readonly ControlErrorCode[],
     isStillNeeded: () => boolean = () => true,
   ): Promise<boolean> {
-    let delayMs = REPORT_RETRY_DELAY_MS_MIN;
+    const backoff = new Backoff(REPORT_RETRY_DELAY_MS_MIN, REPORT_RETRY_DELAY_MS_MAX);
     while (!this.#stopped) {
       try {
         await send();
@@ -30,9 +31,8 @@ export class Retries {
       } catch (error) {
         if (isControlError(error) && finalCodes.includes(error.code)) throw error;
       }
-      await this.#pause(delayMs);
+      await this.#pause(backoff.next());
       if (!isStillNeeded()) break;
-      delayMs = Math.min(delayMs * 2, REPORT_RETRY_DELAY_MS_MAX);
     }
     return false;
   }

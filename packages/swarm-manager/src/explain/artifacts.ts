@@ -1,10 +1,10 @@
 import { artifactsOf, findArtifact, holdersOf, storedImageDigest } from "@waggle/swarm-state";
 import type { Node, Service, View } from "@waggle/swarm-state";
 import { missingCopies } from "../rules/artifact-copies.ts";
-import { DEMOTION_WAIT_MS } from "../features/artifacts/limits.ts";
+import { DEMOTION_WAIT_MS } from "../rules/limits.ts";
+import { durationText } from "../rules/words.ts";
 import { problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { durationText } from "./words.ts";
 
 /** The stored image and the bundles of the service that no manager has any more. */
 export function lostArtifacts(view: View, { spec }: Service): readonly Finding[] {

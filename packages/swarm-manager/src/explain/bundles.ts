@@ -1,7 +1,7 @@
 import type { Service, View } from "@waggle/swarm-state";
+import { counted } from "../rules/words.ts";
 import { info } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { counted } from "./words.ts";
 
 /** A process with a bundle runs as an unprivileged user, except where its spec or its node rules that out. */
 export function readsNodeKeys(

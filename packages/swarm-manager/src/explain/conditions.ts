@@ -1,9 +1,9 @@
 import { conditionsOf } from "@waggle/swarm-state";
 import type { Node, NodeCondition, Service, View } from "@waggle/swarm-state";
+import { NAMED_NODES_MAX } from "../rules/limits.ts";
+import { counted, namedNode, nodeNames } from "../rules/words.ts";
 import { type ExplainContext, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { NAMED_NODES_MAX } from "./limits.ts";
-import { counted, namedNode, nodeNames } from "./words.ts";
 
 const NO_TASKS = "The node gets no new tasks";
 

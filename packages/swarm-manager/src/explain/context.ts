@@ -30,3 +30,10 @@ export function ranked(findings: readonly Finding[]): readonly Finding[] {
   const rank = ({ severity }: Finding): number => (severity === "problem" ? 0 : 1);
   return findings.toSorted((a, b) => rank(a) - rank(b)).slice(0, FINDINGS_MAX);
 }
+
+/** One thing to say about a task. */
+export interface Topic {
+  /** Tasks of a service with the same key get the same finding, so it is computed for only one of them. */
+  readonly key: string;
+  readonly explain: () => Finding | Promise<Finding>;
+}

@@ -1,21 +1,13 @@
 import { NO_RESOURCES } from "@waggle/swarm-state";
 import type { Node, NodeOutage, Task, View } from "@waggle/swarm-state";
-import type { ManagerView } from "../api/control-api.ts";
-import { DOWN_MESSAGES } from "../planner/causes.ts";
-import type { Suspicion } from "../ports/gossip.ts";
+import type { ManagerView } from "../control/api.ts";
 import { LIVENESS_DEFAULTS, withSwarmSettings } from "../liveness/options.ts";
 import { accusersOf } from "../liveness/outage.ts";
-import { EXPECT_RESTART_LABEL } from "../rules/node-restart.ts";
+import { DOWN_MESSAGES } from "../planner/causes.ts";
 import { countTask, emptyUsage } from "../planner/node-usage.ts";
 import { isHeld, isLive } from "../planner/task-facts.ts";
-import { waitingDemotion } from "./artifacts.ts";
-import { conditionFindings } from "./conditions.ts";
-import { type ExplainContext, info, problem, ranked } from "./context.ts";
-import type { Explanation, Finding } from "./explanation.ts";
-import { FINDINGS_MAX } from "./limits.ts";
-import { downText, heldFinding, outageDetails } from "./outage.ts";
-import { createTrial } from "./placement.ts";
-import { volumesOfNode } from "./volumes.ts";
+import type { Suspicion } from "../ports/gossip.ts";
+import { EXPECT_RESTART_LABEL } from "../rules/node-restart.ts";
 import {
   bytesText,
   counted,
@@ -24,7 +16,15 @@ import {
   namedNode,
   nodeArgument,
   serviceOf,
-} from "./words.ts";
+} from "../rules/words.ts";
+import { waitingDemotion } from "./artifacts.ts";
+import { conditionFindings } from "./conditions.ts";
+import { type ExplainContext, info, problem, ranked } from "./context.ts";
+import type { Explanation, Finding } from "./explanation.ts";
+import { FINDINGS_MAX } from "./limits.ts";
+import { downText, heldFinding, outageDetails } from "./outage.ts";
+import { createTrial } from "./placement.ts";
+import { volumesOfNode } from "./volumes.ts";
 
 /** What this manager knows of a node besides the state. */
 export interface LiveFacts {

@@ -4,17 +4,17 @@ import { hostPortsOf } from "../planner/host-ports.ts";
 import { isResult, readReplica, replicaOf } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
 import { isBetweenRuns, isScheduledJob } from "../rules/schedules/runs.ts";
+import { counted, namedTask } from "../rules/words.ts";
 import { lostArtifacts } from "./artifacts.ts";
 import { readsNodeKeys } from "./bundles.ts";
 import { closedPorts } from "./conditions.ts";
-import { type ExplainContext, info, problem, ranked } from "./context.ts";
+import { type ExplainContext, info, problem, ranked, type Topic } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 import { createTrial, TurnedAway } from "./placement.ts";
 import { explainSchedule, scheduleSummary } from "./schedule.ts";
-import { type Topic, topicsOf } from "./task-findings.ts";
+import { topicsOf } from "./task-findings.ts";
 import { explainUpdate, type UpdateCounts } from "./update.ts";
-import { counted, namedTask } from "./words.ts";
 
 /** Tasks for which the same is true. */
 interface Group {

@@ -1,9 +1,9 @@
 import type { Task } from "@waggle/swarm-state";
 import { byAge } from "../planner/replicas.ts";
+import { namedNode, namedTask } from "../rules/words.ts";
 import { type ExplainContext, ranked } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { topicsOf } from "./task-findings.ts";
-import { namedNode, namedTask } from "./words.ts";
 
 export async function explainTask(context: ExplainContext, task: Task): Promise<Explanation> {
   const { view } = context;

@@ -1,12 +1,5 @@
 import type { NodeSpec, ServiceSpec } from "@waggle/swarm-state";
-
-/** A service, task or node. It may have been deleted; its name is then its id. */
-export interface NamedObject {
-  readonly kind: "service" | "task" | "node";
-  readonly id: string;
-  /** For a task `SERVICE.SLOT`, or `SERVICE.HOSTNAME` in a global service. */
-  readonly name: string;
-}
+import type { NamedObject } from "../rules/words.ts";
 
 /** What a {@link Finding} is about. Later releases add codes. */
 export type FindingCause =
@@ -55,6 +48,7 @@ export type FindingCause =
   | "volume-not-pinned"
   | "waits-for-volume"
   | "left-data"
+  | "work-failing"
   | "manager-unreachable";
 
 /** One reason for the state of an object. Its texts are for people, and can contain names and errors of users. */

@@ -4,14 +4,8 @@ export const FINDINGS_MAX = 20;
 /** Objects that a finding refers to. */
 export const RELATED_OBJECTS_MAX = 10;
 
-/** Names of nodes in one sentence. The others are counted. */
-export const NAMED_NODES_MAX = 3;
-
 /** Different reasons for which nodes are listed in one finding. */
 export const OBSTACLES_MAX = 10;
-
-/** Characters of a task's error in a finding. */
-export const SHOWN_ERROR_CHARS_MAX = 500;
 
 /** A task that was restarted within this time is a problem of its service. */
 export const RECENT_RESTART_MS = 300_000;

@@ -1,13 +1,13 @@
 import { NO_RESOURCES, type Node, portKey, type View } from "@waggle/swarm-state";
 import { createConstraintMatcher, parseConstraint } from "../planner/constraints.ts";
-import { nodeFor } from "../planner/placement.ts";
 import { freeUnits, unitsOf } from "../planner/generic-resources.ts";
 import { hindranceOn } from "../planner/hindrance.ts";
-import type { FilteredTask, NodeFilter } from "../planner/node-filters.ts";
-import type { UsedNode } from "../planner/node-usage.ts";
+import type { FilteredTask } from "../planner/node-filters.ts";
+import type { NodeFilter, UsedNode } from "../planner/node-usage.ts";
+import { nodeFor } from "../planner/placement.ts";
 import { networksOf } from "../planner/task-networks.ts";
+import { bytesText, counted, cpusText, nodeArgument, quoted } from "../rules/words.ts";
 import { partOf } from "./conditions.ts";
-import { bytesText, counted, cpusText, nodeArgument, quoted } from "./words.ts";
 
 /** One reason why a node cannot run a task. */
 export interface Obstacle {

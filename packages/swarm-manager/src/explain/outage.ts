@@ -1,9 +1,9 @@
 import type { Node, NodeOutage, View } from "@waggle/swarm-state";
-import { DOWN_MESSAGES } from "../planner/causes.ts";
 import { HOLD_MS } from "../liveness/limits.ts";
+import { DOWN_MESSAGES } from "../planner/causes.ts";
+import { durationText, namedNode, nodeArgument, nodeNames } from "../rules/words.ts";
 import { problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { durationText, namedNode, nodeArgument, nodeNames } from "./words.ts";
 
 const CAUSES: Readonly<Record<keyof typeof DOWN_MESSAGES, string>> = {
   shutDown: "its agent was shut down",

@@ -1,15 +1,15 @@
 import type { Node, Service, Task } from "@waggle/swarm-state";
 import { AddressBook } from "../planner/address-book.ts";
-import { createNodeFilters, type FilteredTask, type NodeFilter } from "../planner/node-filters.ts";
-import { countTask, emptyUsage, type UsedNode } from "../planner/node-usage.ts";
+import { createNodeFilters, type FilteredTask } from "../planner/node-filters.ts";
+import { countTask, emptyUsage, type NodeFilter, type UsedNode } from "../planner/node-usage.ts";
 import { isLive } from "../planner/task-facts.ts";
 import { networksOf } from "../planner/task-networks.ts";
+import { counted, namedNode, nodeNames } from "../rules/words.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { OBSTACLES_MAX } from "./limits.ts";
 import { type Obstacle, obstaclesOf } from "./obstacles.ts";
 import { waitsForVolume } from "./volumes.ts";
-import { counted, namedNode, nodeNames } from "./words.ts";
 
 /** Returns a function that tries the scheduler's filters on a node. Its result is empty if the task fits there. */
 export function createTrial(

@@ -1,14 +1,14 @@
 import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
-import { transactionOf } from "../features/users/access/guard.ts";
 import type { ControlContext } from "../control/method.ts";
 import { writeNodeSpec } from "../control/methods/node.ts";
-import { requireObject } from "../require.ts";
-import { isBetweenRuns } from "../rules/schedules/runs.ts";
-import { validateTimes } from "../rules/schedules/times.ts";
 import { validSpec, writeNewService, writeServiceUpdate } from "../control/methods/service.ts";
 import { isResult } from "../planner/replicas.ts";
 import { isLive, isUnassigned, wasAssigned } from "../planner/task-facts.ts";
 import { phaseOf } from "../planner/updater/update-progress.ts";
+import { requireObject } from "../require.ts";
+import { isBetweenRuns } from "../rules/schedules/runs.ts";
+import { validateTimes } from "../rules/schedules/times.ts";
+import { counted, durationText, namedNode, namedTask, serviceOf } from "../rules/words.ts";
 import type { ExplainContext } from "./context.ts";
 import { nodesWithoutTask } from "./explain-service.ts";
 import type {
@@ -22,10 +22,12 @@ import { FINDINGS_MAX, PREVIEWED_TASKS_MAX } from "./limits.ts";
 import { explainPending } from "./placement.ts";
 import { Simulation, type SimulationOptions } from "./simulation.ts";
 import { wouldLeaveData } from "./volumes.ts";
-import { counted, durationText, namedNode, namedTask, serviceOf } from "./words.ts";
 
 type PreviewOptions = SimulationOptions &
-  Pick<ControlContext, "membership" | "caller" | "nextTime">;
+  Pick<ControlContext, "membership" | "nextTime"> & {
+    /** Adds the checks of the user's role to a transaction. */
+    readonly guard: (tx: Transaction) => Transaction;
+  };
 
 /** The tasks that a change affects, as they are after it. */
 interface Outcome {
@@ -49,7 +51,7 @@ export async function previewChange(
   const startMs = time.nowMs;
   if (change.type === "create" || change.type === "update")
     validateTimes(change.spec, options.nextTime);
-  const serviceId = fork.update((tx) => write(transactionOf(tx, options.caller), change, options));
+  const serviceId = fork.update((tx) => write(options.guard(tx), change, options));
   const tasks =
     change.type === "update-node"
       ? view.tasksOfNode(change.nodeId)

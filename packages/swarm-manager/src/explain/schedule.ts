@@ -2,9 +2,9 @@ import { isScaledToZero, SCHEDULE_LABEL } from "@waggle/swarm-state";
 import type { JobRun, SkippedTimes, View } from "@waggle/swarm-state";
 import { labelOf } from "../rules/schedules/labels.ts";
 import { type ScheduledJob, SKIP_REASONS } from "../rules/schedules/runs.ts";
+import { durationText, namedTask } from "../rules/words.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { durationText, namedTask } from "./words.ts";
 
 /** The last run and the next one, in two sentences. */
 export function scheduleSummary(job: ScheduledJob): string {

@@ -1,23 +1,11 @@
-import {
-  hasEnded,
-  STACK_LABEL,
-  type LocalRestarts,
-  type Task,
-  type View,
-} from "@waggle/swarm-state";
+import { hasEnded, STACK_LABEL } from "@waggle/swarm-state";
+import type { LocalRestarts, Task, View } from "@waggle/swarm-state";
 import { impairmentOf } from "../planner/hindrance.ts";
 import { isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
 import { isHeld, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
-import { LOST_TASK_WAIT_MS } from "../features/stacks/limits.ts";
+import { LOST_TASK_WAIT_MS, SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
 import { findStack } from "../rules/stack-members.ts";
-import { impairedFinding } from "./conditions.ts";
-import { type ExplainContext, info, problem } from "./context.ts";
-import type { Finding } from "./explanation.ts";
-import { RECENT_RESTART_MS, SHOWN_ERROR_CHARS_MAX, USUAL_WRITER_WAIT_MS } from "./limits.ts";
-import { heldFinding, outageAt } from "./outage.ts";
-import { explainPending } from "./placement.ts";
-import { volumeTopics } from "./volumes.ts";
 import {
   counted,
   durationText,
@@ -26,14 +14,14 @@ import {
   namedTask,
   nodeArgument,
   stopText,
-} from "./words.ts";
-
-/** One thing to say about a task. */
-export interface Topic {
-  /** Tasks of a service with the same key get the same finding, so it is computed for only one of them. */
-  readonly key: string;
-  readonly explain: () => Finding | Promise<Finding>;
-}
+} from "../rules/words.ts";
+import { impairedFinding } from "./conditions.ts";
+import { type ExplainContext, info, problem, type Topic } from "./context.ts";
+import type { Finding } from "./explanation.ts";
+import { RECENT_RESTART_MS, USUAL_WRITER_WAIT_MS } from "./limits.ts";
+import { heldFinding, outageAt } from "./outage.ts";
+import { explainPending } from "./placement.ts";
+import { volumeTopics } from "./volumes.ts";
 
 /** What there is to say about a task. `history` has the tasks of its replica, oldest first. */
 export function topicsOf(context: ExplainContext, task: Task, history: readonly Task[]): Topic[] {

@@ -1,9 +1,9 @@
 import type { Service, UpdateFailure, View } from "@waggle/swarm-state";
 import { prepareRollback } from "../planner/updater/rollback.ts";
 import { updateConfigOf } from "../planner/updater/update-progress.ts";
+import { counted, durationText, namedNode, namedTask } from "../rules/words.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { counted, durationText, namedNode, namedTask } from "./words.ts";
 
 /** The current tasks of a service. */
 export interface UpdateCounts {

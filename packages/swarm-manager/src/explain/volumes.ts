@@ -6,13 +6,12 @@ import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { mayDiffer } from "../planner/volumes/copies.ts";
 import { doubtOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
-import { placeOf, waysOut } from "./ways-out.ts";
-import { type ExplainContext, info, problem } from "./context.ts";
+import { placeOf, waysOut } from "../rules/volume-advice.ts";
+import { bytesText, namedNode, namedTask, nodeArgument, nodeNames } from "../rules/words.ts";
+import { type ExplainContext, info, problem, type Topic } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
 import type { Obstacle } from "./obstacles.ts";
-import type { Topic } from "./task-findings.ts";
-import { bytesText, namedNode, namedTask, nodeArgument, nodeNames } from "./words.ts";
 
 const UNPIN_ADVICE = `If the service can do without these files, deploy it with \`${PIN_VOLUMES_LABEL}: "false"\` in \`deploy.labels\`.`;
 

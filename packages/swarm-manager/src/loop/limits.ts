@@ -38,3 +38,6 @@ export const OVERTAKEN_RETRY_MS = 100;
  * of many changed nodes: a few milliseconds.
  */
 export const PORTION_OBJECTS_MAX = 1_000;
+
+/** Failing keys of one reconciler that `explain` and the metrics show. */
+export const FAILING_WORK_MAX = 20;

@@ -1,5 +1,6 @@
 import { type ManagerMembership, STATE_VERSION, type SwarmStore } from "@waggle/swarm-state";
-import { type Clock, withDeadline } from "../clock.ts";
+import { withDeadline } from "@waggle/swarm-state/internal";
+import type { Clock } from "../clock.ts";
 import { isControlError } from "../errors.ts";
 import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";

@@ -1,10 +1,16 @@
 import type { Client } from "@waggle/swarm-state/calls";
-import { flag, number, type Schema } from "@waggle/swarm-state/schema";
+import { withDeadline } from "@waggle/swarm-state/internal";
+import { flag, list, number, optional, record, text } from "@waggle/swarm-state/schema";
+import type { Schema } from "@waggle/swarm-state/schema";
 import { WRITE_METHODS } from "../api/control-methods.ts";
+import type { Clock } from "../clock.ts";
 import { DISPATCHER_CALLS } from "../dispatcher/leader-calls.ts";
+import type { FailingWork, WorkSelection } from "../loop/reconcilers.ts";
 import { CERTIFICATE_CALLS, type CertificateCalls } from "../membership/certificate-calls.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import { type CallOptions, managerClient } from "../requests.ts";
+import type { LeaderRoute } from "./leader-route.ts";
+import { FAILING_WORK_ANSWER_MS } from "./limits.ts";
 
 /** The calls that every manager answers, not only the leader. */
 interface PeerCalls {
@@ -12,11 +18,33 @@ interface PeerCalls {
   readonly getStateVersion: { readonly answer: Schema<number> };
   /** Answered once a leader and a quorum have confirmed a read there. */
   readonly confirmQuorum: { readonly answer: Schema<boolean> };
+  /** Empty unless the manager is the leader. Earlier releases do not know this call. */
+  readonly getFailingWork: {
+    readonly request: Schema<WorkSelection>;
+    readonly answer: Schema<readonly FailingWork[]>;
+  };
 }
+
+const anyText = text(Infinity);
 
 const PEER_CALLS: PeerCalls = {
   getStateVersion: { answer: number() },
   confirmQuorum: { answer: flag },
+  getFailingWork: {
+    request: record<WorkSelection>({ serviceId: optional(anyText), stack: optional(anyText) }),
+    answer: list(
+      record<FailingWork>({
+        reconciler: anyText,
+        key: anyText,
+        work: anyText,
+        code: anyText,
+        message: anyText,
+        count: number(),
+        atMs: number(),
+      }),
+      Infinity,
+    ),
+  },
 };
 
 /** All calls between managers. */
@@ -36,4 +64,16 @@ export function peerClient(
   raftId: number,
 ): Client<PeerCalls, CallOptions> {
   return managerClient(PEER_CALLS, (...call) => channels.call(raftId, ...call));
+}
+
+/** Returns nothing if the leader does not answer in time, or has an earlier release. */
+export function askFailingWork(
+  leader: Pick<LeaderRoute, "call">,
+  clock: Clock,
+  selection: WorkSelection,
+): Promise<readonly FailingWork[]> {
+  const client = managerClient(PEER_CALLS, (...call) => leader.call(...call));
+  return withDeadline(clock, FAILING_WORK_ANSWER_MS, (signal) =>
+    client.getFailingWork(selection, { signal }),
+  ).catch(() => []);
 }

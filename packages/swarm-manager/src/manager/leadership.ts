@@ -1,23 +1,27 @@
 import type { Availability, SwarmStore } from "@waggle/swarm-state";
-import { initialiseCluster } from "../membership/initialise-cluster.ts";
-import { setManagerMembership } from "../membership/joining.ts";
-import type { MembershipPort } from "../ports/membership.ts";
 import type { NewClusterSettings } from "../control/validate/cluster.ts";
-import { createRoleReconciler } from "../membership/role-reconciler.ts";
 import type { NodeMonitor } from "../liveness/node-monitor.ts";
 import type { Logger } from "../logger.ts";
 import { createPlannerLoop, type PlannerRun } from "../loop/planner-loop.ts";
+import {
+  type FailingWork,
+  type LeaderReconciler,
+  type RunningReconcilers,
+  startReconcilers,
+  type WorkSelection,
+} from "../loop/reconcilers.ts";
+import { initialiseCluster } from "../membership/initialise-cluster.ts";
+import { setManagerMembership } from "../membership/joining.ts";
+import type { KnownManager } from "../membership/peer-directory.ts";
 import { createPlanners } from "../planner/create-planners.ts";
 import type { SteadyClock } from "../steady-clock.ts";
-import type { KnownManager } from "../membership/peer-directory.ts";
 
 /** Options of {@link createLeadership}. */
 export interface LeadershipOptions {
   readonly store: SwarmStore;
   readonly monitor: NodeMonitor;
-  /** Further services of the leader. */
-  readonly reconcilers: readonly { start(): void; stop(): void }[];
-  readonly membership: MembershipPort;
+  /** Called at the beginning of each leadership. */
+  readonly createReconcilers: () => readonly LeaderReconciler[];
   /** This manager. If the swarm has no state yet, it becomes its first node. */
   readonly self: KnownManager;
   readonly asFirst: {
@@ -41,10 +45,12 @@ export interface LeadershipOptions {
 export interface Leadership {
   begin(): void;
   end(): void;
+  /** Empty unless this manager is the leader. */
+  failingWork(selection?: WorkSelection): readonly FailingWork[];
 }
 
 export function createLeadership(options: LeadershipOptions): Leadership {
-  const { store, monitor, reconcilers, membership, newId, clock, logger } = options;
+  const { store, monitor, createReconcilers, newId, clock, logger } = options;
   const planners = createPlannerLoop({
     store,
     planners: createPlanners({ newId }),
@@ -52,18 +58,15 @@ export function createLeadership(options: LeadershipOptions): Leadership {
     logger,
     onRun: options.onPlannerRun,
   });
-  const roles = createRoleReconciler({ store, membership, clock, logger });
-  let leading = false;
+  let reconcilers: RunningReconcilers | undefined;
   return {
     begin: () => {
-      if (leading) return;
-      leading = true;
+      if (reconcilers !== undefined) return;
       clock.advanceTo(store.latestMs ?? -Infinity);
       store.startLeading({ now: () => clock.now() });
       monitor.start();
       planners.start();
-      roles.start();
-      for (const reconciler of reconcilers) reconciler.start();
+      reconcilers = startReconcilers(createReconcilers(), options);
       completeState(options).catch((error: unknown) => {
         logger.warn(
           { error },
@@ -72,14 +75,14 @@ export function createLeadership(options: LeadershipOptions): Leadership {
       });
     },
     end: () => {
-      if (!leading) return;
-      leading = false;
-      for (const reconciler of reconcilers) reconciler.stop();
-      roles.stop();
+      if (reconcilers === undefined) return;
+      reconcilers.stop();
+      reconcilers = undefined;
       monitor.stop();
       store.stopLeading();
       void planners.stop();
     },
+    failingWork: (selection) => reconcilers?.failingWork(selection) ?? [],
   };
 }
 

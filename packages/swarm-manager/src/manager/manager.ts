@@ -1,23 +1,24 @@
 import type { SwarmStore } from "@waggle/swarm-state";
-import { WRITE_METHODS } from "../api/control-methods.ts";
-import type { CertificateService } from "../membership/certificate-service.ts";
-import type { FullControlApi } from "../api/control-api.ts";
-import { createForwardingControlApi, type ForwardingOptions } from "../api/forwarding.ts";
 import { contentTooNew } from "../api/content-too-new.ts";
+import type { FullControlApi } from "../api/control-api.ts";
+import { WRITE_METHODS } from "../api/control-methods.ts";
+import { createForwardingControlApi, type ForwardingOptions } from "../api/forwarding.ts";
 import { managersTooOld } from "../control/managers-too-old.ts";
 import type { SessionChannel, SessionPeer } from "../dispatcher/session-channel.ts";
 import { silentLogger } from "../logger.ts";
+import type { FailingWork } from "../loop/reconcilers.ts";
+import type { CertificateService } from "../membership/certificate-service.ts";
+import type { JoinService } from "../membership/join-service.ts";
+import { createPeerDirectory, type KnownManager } from "../membership/peer-directory.ts";
+import { isRaftMember } from "../membership/raft-membership.ts";
+import type { RaftPort, RaftPortEvent } from "../ports/raft.ts";
 import { managerClient } from "../requests.ts";
 import { createSteadyClock } from "../steady-clock.ts";
 import { type AskPeersOptions, askStateVersions, findQuorum } from "./ask-peers.ts";
 import { type EndReason, followRaft } from "./follow-raft.ts";
-import type { JoinService } from "../membership/join-service.ts";
 import type { LeaderRoute } from "./leader-route.ts";
 import { LogWatch } from "./log-watch.ts";
 import type { ManagerOptions } from "./options.ts";
-import { createPeerDirectory, type KnownManager } from "../membership/peer-directory.ts";
-import { isRaftMember } from "../membership/raft-membership.ts";
-import type { RaftPort, RaftPortEvent } from "../ports/raft.ts";
 import { createServices } from "./services.ts";
 
 /** A manager of a swarm, leader or follower. */
@@ -42,6 +43,8 @@ export interface Manager {
   isRemoved(): boolean;
   /** Number of agents that have their session with this manager. */
   sessions(): number;
+  /** The background work that fails, such as a deployment whose writes are refused. Empty unless this is the leader. */
+  failingWork(): readonly FailingWork[];
   /** The members of the Raft group with their nodes. */
   managers(): readonly KnownManager[];
   /**
@@ -89,6 +92,7 @@ export function createManager(options: ManagerOptions): Manager {
     isMember: () => isRaftMember(raft, self.raftId),
     isRemoved: () => end === "removed",
     sessions: () => dispatcher.nodes().length,
+    failingWork: () => leadership.failingWork(),
     managers: () => peers.all(),
     stop: async () => {
       logWatch.stop();

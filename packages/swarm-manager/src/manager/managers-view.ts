@@ -1,5 +1,5 @@
 import type { ManagerPeer, SwarmStore } from "@waggle/swarm-state";
-import type { ManagerView } from "../api/control-api.ts";
+import type { ManagerView } from "../control/api.ts";
 import type { GossipPort } from "../ports/gossip.ts";
 import type { RaftPort } from "../ports/raft.ts";
 

@@ -1,19 +1,18 @@
 import type { Availability, SwarmStore } from "@waggle/swarm-state";
-import type { CryptoPort } from "../ports/crypto.ts";
 import type { Clock } from "../clock.ts";
 import type { NewClusterSettings } from "../control/validate/cluster.ts";
 import type { DispatcherOptions } from "../dispatcher/dispatcher.ts";
-import type { GossipPort } from "../ports/gossip.ts";
-import type { IssuerPort } from "../ports/issuer.ts";
 import type { Logger } from "../logger.ts";
 import type { PlannerRun } from "../loop/planner-loop.ts";
-import type { EndReason } from "./follow-raft.ts";
-import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
+import type { CryptoPort } from "../ports/crypto.ts";
+import type { GossipPort } from "../ports/gossip.ts";
+import type { IssuerPort } from "../ports/issuer.ts";
+import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { RaftPort } from "../ports/raft.ts";
+import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { NextTime } from "../rules/schedules/times.ts";
-import type { OpenVolumes } from "../features/volumes/attempt.ts";
-import type { OpenData } from "../features/volumes/measure.ts";
+import type { EndReason } from "./follow-raft.ts";
 
 /** Options of {@link createManager}. */
 export interface ManagerOptions {

@@ -1,34 +1,33 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
-import { createArtifactCollector } from "../features/artifacts/reconciler.ts";
-import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
-import { createCertificateReconciler } from "../features/https/reconciler.ts";
-import { CERTIFICATE_CALLS } from "../membership/certificate-calls.ts";
-import { Certificates } from "../membership/certificate-service.ts";
 import type { FullControlApi } from "../api/control-api.ts";
 import { createControlApi } from "../api/create-control-api.ts";
-import { ControlError, noLeader } from "../errors.ts";
+import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
 import { createDispatcher, type Dispatcher } from "../dispatcher/dispatcher.ts";
 import { createLeaderService } from "../dispatcher/leader-service.ts";
+import { ControlError, noLeader } from "../errors.ts";
+import { dropExposedIssuers } from "../features/https/writes.ts";
+import { createFeatureReconcilers } from "../features/index.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";
-import { StateVersionReconciler } from "../membership/state-version-reconciler.ts";
-import { managerClient } from "../requests.ts";
-import { ScheduleReconciler } from "../features/schedules/reconciler.ts";
-import { StackReconciler } from "../features/stacks/reconciler.ts";
-import type { SteadyClock } from "../steady-clock.ts";
-import { MANAGER_CALLS } from "./calls.ts";
+import type { WorkSelection } from "../loop/reconcilers.ts";
+import { CERTIFICATE_CALLS } from "../membership/certificate-calls.ts";
+import { Certificates } from "../membership/certificate-service.ts";
 import { createJoinService, type JoinService } from "../membership/join-service.ts";
+import type { PeerDirectory } from "../membership/peer-directory.ts";
+import { createRaftMembership, isRaftMember } from "../membership/raft-membership.ts";
+import { retireMember } from "../membership/retire-member.ts";
+import { nodeRoleReconciler } from "../membership/role-reconciler.ts";
+import { StateVersionReconciler } from "../membership/state-version-reconciler.ts";
+import type { RaftPort } from "../ports/raft.ts";
+import { managerClient } from "../requests.ts";
+import type { SteadyClock } from "../steady-clock.ts";
+import { askFailingWork, MANAGER_CALLS } from "./calls.ts";
 import { createLeaderRoute, type LeaderRoute } from "./leader-route.ts";
 import { createLeadership, type Leadership } from "./leadership.ts";
 import { managerPeers, viewManagers } from "./managers-view.ts";
 import type { ManagerOptions } from "./options.ts";
-import type { PeerDirectory } from "../membership/peer-directory.ts";
-import { createRaftMembership, isRaftMember } from "../membership/raft-membership.ts";
-import type { RaftPort } from "../ports/raft.ts";
-import { retireMember } from "../membership/retire-member.ts";
-import { VolumeMover } from "../features/volumes/reconciler.ts";
 
 /** The parts of a manager. */
 export interface Services {
@@ -57,7 +56,7 @@ export function createServices(
     options.holdStateVersion === true ? stateVersionOf(store.view()) : STATE_VERSION;
   const membership = createRaftMembership(raft, peers);
   const monitor = createNodeMonitor({ ...shared, gossip });
-  const versions = new StateVersionReconciler({ ...shared, raft });
+  const versions = new StateVersionReconciler({ store, raft });
   const service = createLeaderService({
     store,
     sessions: monitor,
@@ -65,7 +64,16 @@ export function createServices(
     onAnnounced: (from) => versions.announced(from.managerId, from.stateVersion ?? 1),
   });
   const managers = () => viewManagers(store, raft, gossip);
-  const local = createControlApi({ ...shared, managers, membership, admitWrite, crypto, gossip });
+  const controlled = {
+    ...shared,
+    managers,
+    membership,
+    admitWrite,
+    crypto,
+    gossip,
+    askFailingWork: (selection: WorkSelection) => askFailingWork(leader, clock, selection),
+  };
+  const local = createControlApi(controlled);
   const answer: Server = (method, params) => server(method, params);
   const leader = createLeaderRoute({ raft, channels, here: service, answer });
   const joins = createJoinService({ ...options, clock, peers, versions, logger });
@@ -83,6 +91,7 @@ export function createServices(
     ...certificates.handlers,
     getStateVersion: stateVersion,
     confirmQuorum: () => barrier().then(() => true),
+    getFailingWork: (selection: WorkSelection) => leadership.failingWork(selection),
   };
   const server = createServer(MANAGER_CALLS, handlers, ControlError);
   const dispatcher = createDispatcher({
@@ -97,16 +106,21 @@ export function createServices(
     ...shared,
     self,
     monitor,
-    reconcilers: [
+    createReconcilers: () => [
+      nodeRoleReconciler({ store, clock, membership }),
       versions,
-      createArtifactCollector(shared),
-      new StackReconciler(shared),
-      new ScheduleReconciler(shared),
-      new VolumeMover({ ...shared, open: options.openVolumes }),
-      ...(crypto ? [new AuthorityReconciler({ ...shared, crypto, sharedSecret })] : []),
-      ...(issuer ? [createCertificateReconciler({ ...shared, issuer })] : []),
+      ...(crypto
+        ? [
+            new AuthorityReconciler({
+              ...shared,
+              crypto,
+              sharedSecret,
+              onTheftEnded: dropExposedIssuers,
+            }),
+          ]
+        : []),
+      ...createFeatureReconcilers({ ...shared, openVolumes: options.openVolumes }),
     ],
-    membership,
     asFirst: { availability: options.availability ?? "active", hostname: options.hostname },
     newCluster: options.newCluster ?? {},
     members: () => peers.all(),

@@ -1,14 +1,14 @@
 import type { ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
-import { type Clock, withDeadline } from "../clock.ts";
-import type { JoinRequest } from "../api/control-api.ts";
+import { withDeadline } from "@waggle/swarm-state/internal";
+import type { Clock } from "../clock.ts";
 import { ControlError, invalid, isControlError } from "../errors.ts";
-import { addNode, setManagerMembership, withdrawNode } from "./joining.ts";
 import type { Logger } from "../logger.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
+import type { RaftPort } from "../ports/raft.ts";
+import { addNode, type JoinRequest, setManagerMembership, withdrawNode } from "./joining.ts";
 import { JOIN_PROMOTION_TIMEOUT_MS } from "./limits.ts";
 import { encodeMemberContext, type PeerDirectory } from "./peer-directory.ts";
 import { isRaftMember } from "./raft-membership.ts";
-import type { RaftPort } from "../ports/raft.ts";
 import type { StateVersionReconciler } from "./state-version-reconciler.ts";
 
 /** A machine that was registered but has not completed its join. */

@@ -1,6 +1,6 @@
-import { clusterOf, type ManagerMembership, type Node, type SwarmStore } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state";
+import type { Availability, ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
 import { deleteNode, revokeManagerKeys } from "../authority/revoke.ts";
-import type { JoinRequest } from "../api/control-api.ts";
 import { precondition, throwAsControlError } from "../errors.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { requireObject } from "../require.ts";
@@ -73,4 +73,15 @@ export async function withdrawNode(store: SwarmStore, nodeId: string): Promise<v
       deleteNode(tx, node);
     })
     .catch(throwAsControlError);
+}
+
+/** A machine's request to join the swarm. It comes through the join protocol, not through {@link ControlApi}. */
+export interface JoinRequest {
+  readonly role: "worker" | "manager";
+  readonly availability: Availability;
+  readonly hostname: string;
+  /** Address of the joining node's transport: `host:port`. */
+  readonly address: string;
+  /** The `STATE_VERSION` of the joining machine's release. Default 1. */
+  readonly stateVersion?: number | undefined;
 }

@@ -1,13 +1,14 @@
-import type { Node, SwarmStore } from "@waggle/swarm-state";
-import { missingCopies } from "../rules/artifact-copies.ts";
-import { DEMOTION_WAIT_MS } from "../features/artifacts/limits.ts";
+import type { Node, SwarmStore, View } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import { type Logger, silentLogger } from "../logger.ts";
-import { setManagerMembership } from "./joining.ts";
+import { startReconcilers } from "../loop/reconcilers.ts";
+import type { LeaderReconciler, RunningReconcilers } from "../loop/reconcilers.ts";
 import type { MembershipPort } from "../ports/membership.ts";
-
-/** Delay before a failed role change is tried again. */
-const RETRY_DELAY_MS = 1_000;
+import { missingCopies } from "../rules/artifact-copies.ts";
+import { DEMOTION_WAIT_MS } from "../rules/limits.ts";
+import { namedNode } from "../rules/words.ts";
+import { setManagerMembership } from "./joining.ts";
+import { DEMOTION_CHECK_MS } from "./limits.ts";
 
 /** Options of {@link createRoleReconciler}. */
 export interface RoleReconcilerOptions {
@@ -32,129 +33,64 @@ export interface RoleReconciler {
  * pending work follows from the state, so a new leader can continue.
  */
 export function createRoleReconciler(options: RoleReconcilerOptions): RoleReconciler {
-  return new Reconciler(options);
+  let running: RunningReconcilers | undefined;
+  const context = { ...options, logger: options.logger ?? silentLogger };
+  return {
+    start: () => void (running ??= startReconcilers([nodeRoleReconciler(options)], context)),
+    stop: () => {
+      running?.stop();
+      running = undefined;
+    },
+  };
 }
 
 type Member = Node & { readonly manager: NonNullable<Node["manager"]> };
 
-class Reconciler implements RoleReconciler {
-  readonly #options: RoleReconcilerOptions;
-  #unsubscribe: (() => void) | undefined;
-  #cancelTimer: (() => void) | undefined;
-  #working = false;
-  readonly #promoting = new Set<number>();
+/** The work of {@link createRoleReconciler} for one leadership. A key is the id of a node. */
+export function nodeRoleReconciler({
+  store,
+  membership,
+  clock,
+}: RoleReconcilerOptions): LeaderReconciler {
   /** When this leader first saw each demotion, by the id of the node. */
-  #demotedAtMs = new Map<string, number>();
-
-  constructor(options: RoleReconcilerOptions) {
-    this.#options = options;
-  }
-
-  start(): void {
-    if (this.#unsubscribe !== undefined) return;
-    this.#unsubscribe = this.#options.store.subscribe(({ changes, restored }) => {
-      if (
-        restored ||
-        changes.some(({ object }) => object.kind === "node" && object.manager !== undefined)
-      ) {
-        void this.#work();
-      }
-    });
-    void this.#work();
-  }
-
-  stop(): void {
-    this.#unsubscribe?.();
-    this.#unsubscribe = undefined;
-    this.#demotedAtMs.clear();
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-  }
-
-  async #work(): Promise<void> {
-    this.#promoteLearners();
-    if (this.#working) return;
-    this.#working = true;
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-    try {
-      while (this.#unsubscribe !== undefined) {
-        const demoted = this.#findDemoted();
-        if (demoted.length === 0) break;
-        const node = demoted.find((each) => this.#mayLeave(each));
-        if (node === undefined || !(await this.#demote(node))) {
-          this.#retryLater();
-          break;
-        }
-      }
-    } finally {
-      this.#working = false;
-    }
-  }
-
-  #findDemoted(): Member[] {
-    const { store, clock } = this.#options;
-    const demoted = [...store.view().list("node")].filter(isDemoted);
-    this.#demotedAtMs = new Map(
-      demoted.map(({ id }) => [id, this.#demotedAtMs.get(id) ?? clock.now()]),
-    );
-    return demoted;
-  }
+  const demotedAtMs = new Map<string, number>();
+  const allKeys = (view: View): string[] =>
+    [...view.list("node")].filter(({ manager }) => manager !== undefined).map(({ id }) => id);
 
   /** No deadline deletes the last copy of an artifact. */
-  #mayLeave(node: Member): boolean {
-    const { membership, store, clock } = this.#options;
+  const mayLeave = (node: Member): boolean => {
+    const sinceMs = demotedAtMs.get(node.id) ?? clock.now();
+    demotedAtMs.set(node.id, sinceMs);
     if (!membership.canRemoveManager(node.manager.raftId)) return false;
     const { scarce, last } = missingCopies(store.view(), node);
-    const waitedMs = clock.now() - (this.#demotedAtMs.get(node.id) ?? Infinity);
-    return (waitedMs < DEMOTION_WAIT_MS ? scarce : last) === 0;
-  }
+    return (clock.now() - sinceMs < DEMOTION_WAIT_MS ? scarce : last) === 0;
+  };
 
-  /** Returns whether it succeeded. A failed demotion is tried again, here or by the next leader. */
-  async #demote(node: Member): Promise<boolean> {
-    const { membership, store } = this.#options;
-    try {
-      await membership.removeManager(node.manager.raftId);
-      await setManagerMembership(store, node.id, undefined);
-      return true;
-    } catch {
-      return false;
-    }
-  }
-
-  #promoteLearners(): void {
-    const { membership, store } = this.#options;
-    for (const { spec, manager } of store.view().list("node")) {
-      if (manager === undefined || spec.role !== "manager") continue;
-      if (!membership.isLearner(manager.raftId) || this.#promoting.has(manager.raftId)) continue;
-      void this.#promote(manager.raftId);
-    }
-  }
-
-  async #promote(raftId: number): Promise<void> {
-    const { membership, logger = silentLogger } = this.#options;
-    this.#promoting.add(raftId);
-    try {
-      await membership.promoteManager(raftId);
-    } catch (error) {
-      if (this.#unsubscribe === undefined) return;
-      const reason = error instanceof Error ? error.message : String(error);
-      logger.warn({ raftId, error: reason }, "could not make a learner a voter yet; trying again");
-      this.#retryLater();
-    } finally {
-      this.#promoting.delete(raftId);
-    }
-  }
-
-  #retryLater(): void {
-    if (this.#unsubscribe === undefined || this.#cancelTimer !== undefined) return;
-    this.#cancelTimer = this.#options.clock.setTimer(RETRY_DELAY_MS, () => {
-      this.#cancelTimer = undefined;
-      void this.#work();
-    });
-  }
+  return {
+    name: "node-roles",
+    describe: (id, view) =>
+      `${isDemoted(view.get("node", id)) ? "demote" : "promote"} node ${namedNode(view, id).name}`,
+    allKeys,
+    keysOf: ({ object }, view) =>
+      object.kind === "node" && object.manager !== undefined ? allKeys(view) : [],
+    // Demotions share a lane, so that each is checked against the quorum that the one before has left.
+    placeOf: (id, view) => ({ lane: isDemoted(view.get("node", id)) ? "demotions" : id, rank: 0 }),
+    parallelMax: 1,
+    async reconcile(id) {
+      const node = store.view().get("node", id);
+      if (isDemoted(node)) {
+        if (!mayLeave(node)) return clock.now() + DEMOTION_CHECK_MS;
+        await membership.removeManager(node.manager.raftId);
+        await setManagerMembership(store, id, undefined);
+      } else if (node?.manager !== undefined && membership.isLearner(node.manager.raftId)) {
+        await membership.promoteManager(node.manager.raftId);
+      }
+      demotedAtMs.delete(id);
+      return undefined;
+    },
+  };
 }
 
-function isDemoted(node: Node): node is Member {
-  return node.spec.role === "worker" && node.manager !== undefined;
+function isDemoted(node: Node | undefined): node is Member {
+  return node?.spec.role === "worker" && node.manager !== undefined;
 }

@@ -1,23 +1,16 @@
-import {
-  type ChangeEvent,
-  clusterOf,
-  type Node,
-  type SwarmStore,
-  type Transaction,
-} from "@waggle/swarm-state";
-import type { Clock } from "../clock.ts";
+import { clusterOf } from "@waggle/swarm-state";
+import type { Change, Node, SwarmStore, Transaction, View } from "@waggle/swarm-state";
 import { type ControlError, invalid } from "../errors.ts";
-import type { Logger } from "../logger.ts";
+import type { LeaderReconciler } from "../loop/reconcilers.ts";
 import type { RaftPort } from "../ports/raft.ts";
-import { STATE_VERSION_RETRY_MS } from "./limits.ts";
 
 /** Options of {@link StateVersionReconciler}. */
 export interface StateVersionReconcilerOptions {
   readonly store: SwarmStore;
   readonly raft: Pick<RaftPort, "status">;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
+
+const KEY = "managers";
 
 interface StoredManager {
   readonly raftId: number;
@@ -26,44 +19,60 @@ interface StoredManager {
 
 /**
  * Stores the state version of each manager, and raises the swarm's version once all managers understand a newer one.
- * Runs only on the leader.
+ * It has one key. Unlike other reconcilers, it outlives a leadership, because joins do.
  */
-export class StateVersionReconciler {
+export class StateVersionReconciler implements LeaderReconciler {
+  readonly name = "state-version";
   readonly #options: StateVersionReconcilerOptions;
   /** The managers in the state, by node id. */
   readonly #stored = new Map<string, StoredManager>();
   /** Versions announced to this leader, by node id. A manager may announce its version before it is in the state. */
   readonly #announced = new Map<string, number>();
   readonly #joining = new Set<{ readonly stateVersion: number }>();
-  #unsubscribe: (() => void) | undefined;
-  #cancelRetry: () => void = () => undefined;
-  #isWriting = false;
-  #written: Promise<void> = Promise.resolve();
+  /** Set while this manager is the leader. */
+  #add: ((key: string) => void) | undefined;
+  /** The write in flight. Never rejects. */
+  #write: Promise<unknown> | undefined;
 
   constructor(options: StateVersionReconcilerOptions) {
     this.#options = options;
   }
 
-  start(): void {
-    if (this.#unsubscribe !== undefined) return;
-    const { store } = this.#options;
-    this.#unsubscribe = store.subscribe((event) => this.#onEvent(event));
-    this.#readAll();
-    this.#work();
+  describe(): string {
+    return "store the state versions of the managers";
   }
 
-  stop(): void {
-    this.#unsubscribe?.();
-    this.#unsubscribe = undefined;
-    this.#cancelRetry();
-    this.#announced.clear();
+  watch(add: (key: string) => void): () => void {
+    this.#add = add;
+    return () => {
+      this.#add = undefined;
+      this.#announced.clear();
+    };
+  }
+
+  allKeys(view: View): string[] {
+    this.#stored.clear();
+    for (const node of view.list("node")) this.#read(node, false);
+    return [KEY];
+  }
+
+  keysOf({ type, object }: Change): string[] {
+    return object.kind === "node" && this.#read(object, type === "delete") ? [KEY] : [];
+  }
+
+  async reconcile(): Promise<undefined> {
+    const change = this.#nextChange();
+    if (change === undefined) return;
+    const written = this.#options.store.update(change);
+    this.#write = written.catch(() => undefined).finally(() => (this.#write = undefined));
+    await written;
   }
 
   /** A manager announced its version. Managers do this after every change of leader. */
   announced(managerId: string, stateVersion: number): void {
-    if (this.#unsubscribe === undefined) return;
+    if (this.#add === undefined) return;
     this.#announced.set(managerId, stateVersion);
-    this.#work();
+    this.#add(KEY);
   }
 
   /**
@@ -71,7 +80,7 @@ export class StateVersionReconciler {
    * @throws ControlError `invalid-argument` if the swarm's version is higher already; `join` is then not called.
    */
   async whileJoining<T>(stateVersion: number, join: () => Promise<T>): Promise<T> {
-    while (this.#isWriting) await this.#written;
+    while (this.#write !== undefined) await this.#write;
     const { stateVersion: needed = 1 } = clusterOf(this.#options.store.view()) ?? {};
     if (stateVersion < needed) throw joinerTooOld();
     const joiner = { stateVersion };
@@ -80,23 +89,8 @@ export class StateVersionReconciler {
       return await join();
     } finally {
       this.#joining.delete(joiner);
-      this.#work();
+      this.#add?.(KEY);
     }
-  }
-
-  #onEvent({ changes, restored }: ChangeEvent): void {
-    let isChanged = restored;
-    if (restored) this.#readAll();
-    for (const { type, object } of changes) {
-      if (object.kind !== "node") continue;
-      isChanged = this.#read(object, type === "delete") || isChanged;
-    }
-    if (isChanged) this.#work();
-  }
-
-  #readAll(): void {
-    this.#stored.clear();
-    for (const node of this.#options.store.view().list("node")) this.#read(node, false);
   }
 
   /** Returns whether the node is or was a manager. */
@@ -105,31 +99,6 @@ export class StateVersionReconciler {
     const { raftId, stateVersion = 1 } = manager;
     this.#stored.set(id, { raftId, stateVersion });
     return true;
-  }
-
-  #work(): void {
-    if (!this.#isWriting) this.#written = this.#writeChanges();
-  }
-
-  /** Never rejects. */
-  async #writeChanges(): Promise<void> {
-    const { store, clock, logger } = this.#options;
-    this.#isWriting = true;
-    this.#cancelRetry();
-    try {
-      while (this.#unsubscribe !== undefined) {
-        const change = this.#nextChange();
-        if (change === undefined) return;
-        await store.update(change);
-      }
-    } catch (error) {
-      // No longer the leader: the next leader does it.
-      if (this.#unsubscribe === undefined) return;
-      logger.warn({ error }, "could not store the managers' state versions; trying again");
-      this.#cancelRetry = clock.setTimer(STATE_VERSION_RETRY_MS, () => this.#work());
-    } finally {
-      this.#isWriting = false;
-    }
   }
 
   #nextChange(): ((tx: Transaction) => void) | undefined {

@@ -5,30 +5,17 @@ import {
   executorFor,
   HOST_ACCESS_FEATURE,
   needsHostAccess,
-  type Node,
-  type NodeDescription,
   offersOverlay,
-  type ProcessFeature,
   processFeaturesOf,
   ROUTES_FEATURE,
-  type Service,
   STORED_IMAGES_FEATURE,
   storedImageDigest,
-  type Task,
-  type TaskSpec,
   TEMPLATES_FEATURE,
-  type View,
 } from "@waggle/swarm-state";
-import { networkNeeds } from "./network-needs.ts";
+import type { Node, ProcessFeature, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
+import { type Capability, networkNeeds } from "./network-needs.ts";
 import { networksOf } from "./task-networks.ts";
 import { overlayOrRelay } from "./task-relay.ts";
-
-/** A feature of the node's software that a task needs. */
-export interface Capability {
-  readonly isOffered: (engine: NodeDescription["engine"]) => boolean;
-  /** For messages of the form `2 nodes have no NAME`. */
-  readonly name: string;
-}
 
 /** Log drivers of every Docker Engine. Others are plugins. */
 const BUILT_IN_LOG_DRIVERS: ReadonlySet<string> = new Set([

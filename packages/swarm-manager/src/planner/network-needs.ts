@@ -1,5 +1,4 @@
 import type { Network, NodeDescription } from "@waggle/swarm-state";
-import type { Capability } from "./capabilities.ts";
 
 const IPV4_ADDRESS: Capability = {
   isOffered: ({ networks = [] }) => !networks.includes("overlay-over-ipv6"),
@@ -34,4 +33,11 @@ export function canJoin(
 ): boolean {
   if (network === undefined) return true;
   return networkNeeds(network).every((need) => description && need.isOffered(description.engine));
+}
+
+/** A feature of the node's software that a task needs. */
+export interface Capability {
+  readonly isOffered: (engine: NodeDescription["engine"]) => boolean;
+  /** For messages of the form `2 nodes have no NAME`. */
+  readonly name: string;
 }

@@ -3,36 +3,11 @@ import type { AddressBook } from "./address-book.ts";
 import { capabilitiesFor, isCapable } from "./capabilities.ts";
 import { freeUnits, unitsOf } from "./generic-resources.ts";
 import { hindranceOn } from "./hindrance.ts";
-import { portsOnNode, type UsedNode } from "./node-usage.ts";
+import { type NodeFilter, portsOnNode, type UsedNode } from "./node-usage.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
 import { hasOverlay, networksOf } from "./task-networks.ts";
 import { volumeFilters } from "./volumes/filters.ts";
 import { VolumePins } from "./volumes/pins.ts";
-
-/** The kinds of conditions that a node must meet. */
-export type FilterName =
-  | "volume"
-  | "shared-volume"
-  | "availability"
-  | "conditions"
-  | "units"
-  | "resources"
-  | "capability"
-  | "constraints"
-  | "platform"
-  | "host-ports"
-  | "max-replicas"
-  | "addresses";
-
-/** A condition that a node must meet. */
-export interface NodeFilter {
-  readonly name: FilterName;
-  readonly passes: (usage: UsedNode) => boolean;
-  /** Docker's message for nodes that do not meet it. `nodes` is e.g. `2 nodes`. */
-  readonly explain: (nodes: string) => string;
-  /** What is true of these nodes, if Docker's message does not say it: the end of `2 nodes have …`. */
-  readonly details?: string;
-}
 
 /** The conditions for the tasks of one service version. */
 export interface NodeFilters {

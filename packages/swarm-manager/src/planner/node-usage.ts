@@ -105,3 +105,28 @@ export function countRecent(timesMs: readonly number[] = [], nowMs: number): num
   for (const atMs of timesMs) if (atMs > since) count++;
   return count;
 }
+
+/** The kinds of conditions that a node must meet. */
+export type FilterName =
+  | "volume"
+  | "shared-volume"
+  | "availability"
+  | "conditions"
+  | "units"
+  | "resources"
+  | "capability"
+  | "constraints"
+  | "platform"
+  | "host-ports"
+  | "max-replicas"
+  | "addresses";
+
+/** A condition that a node must meet. */
+export interface NodeFilter {
+  readonly name: FilterName;
+  readonly passes: (usage: UsedNode) => boolean;
+  /** Docker's message for nodes that do not meet it. `nodes` is e.g. `2 nodes`. */
+  readonly explain: (nodes: string) => string;
+  /** What is true of these nodes, if Docker's message does not say it: the end of `2 nodes have …`. */
+  readonly details?: string;
+}

@@ -1,7 +1,7 @@
 import { executorFor, offersOverlay, routesOf, targetPortsOf } from "@waggle/swarm-state";
 import type { Node, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
 import { stateVersionOf } from "../internal/state-version-of.ts";
-import type { Capability } from "./capabilities.ts";
+import type { Capability } from "./network-needs.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
 import { hasOverlay, networksOf } from "./task-networks.ts";
 

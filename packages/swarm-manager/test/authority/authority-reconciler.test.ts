@@ -1,9 +1,9 @@
-import { defaultClusterSpec } from "@waggle/swarm-state";
-import type { Cluster } from "@waggle/swarm-state";
+import { type Cluster, defaultClusterSpec } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { AuthorityReconciler } from "../../src/authority/authority-reconciler.ts";
 import type { CryptoPort } from "../../src/index.ts";
 import { silentLogger } from "../../src/logger.ts";
+import { startReconcilers } from "../../src/loop/reconcilers.ts";
 import { createManualClock } from "../support/manual-clock.ts";
 import { openStore } from "../support/open-store.ts";
 import { createIds, idOf } from "../support/samples.ts";
@@ -25,13 +25,11 @@ test("a leader that finds an exposed gossip key lets nodes connect before it rep
     }),
   );
   const crypto = { createSecret: () => "" } as CryptoPort;
-  new AuthorityReconciler({
-    store,
-    clock,
-    crypto,
-    newId: createIds(),
-    logger: silentLogger,
-  }).start();
+  const context = { store, clock, crypto, newId: createIds(), logger: silentLogger };
+  startReconcilers(
+    [new AuthorityReconciler({ ...context, onTheftEnded: () => undefined })],
+    context,
+  );
   const ring = () => store.view().get("cluster", idOf("cluster"))?.keys?.gossip;
   await clock.advance(29_999);
   expect(ring()).toEqual(gossip);

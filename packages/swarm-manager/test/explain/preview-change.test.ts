@@ -193,6 +193,7 @@ describe("a preview", () => {
       newId: createIds(),
       membership: { canRemoveManager: () => true },
       pause: () => undefined,
+      guard: <T>(tx: T) => tx,
       isLate: () => ++rounds > 10,
     };
     const change = { type: "update", serviceId, spec: spec(20, { forceUpdate: 1 }) } as const;

@@ -14,7 +14,11 @@ function setup() {
   followRaft({
     raft,
     peers,
-    leadership: { begin: () => done.push("begin"), end: () => done.push("end") },
+    leadership: {
+      failingWork: () => [],
+      begin: () => done.push("begin"),
+      end: () => done.push("end"),
+    },
     dispatcher: {
       announce: () => {
         done.push("announce");

@@ -1,12 +1,14 @@
 import { createLocalProposer, createSwarmStore, STATE_VERSION } from "@waggle/swarm-state";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import {
   CONTROL_WRITES,
   ControlError,
   createManager,
+  type Explanation,
   LEADER_CALLS,
   type ManagerChannels,
 } from "../../src/index.ts";
+import { service } from "../features/stacks/staged-stack.ts";
 import { createFakeGossip } from "../support/fake-gossip.ts";
 import { createFakeRaft } from "../support/fake-raft.ts";
 import { createManualClock, settle } from "../support/manual-clock.ts";
@@ -31,9 +33,9 @@ function setup() {
   const ended: unknown[] = [];
   /** Another manager; by default it answers everything with nothing. */
   const other: { answer: ManagerChannels["call"] } = { answer: () => Promise.resolve(null) };
-  const call: ManagerChannels["call"] = (raftId, method, params) => {
+  const call: ManagerChannels["call"] = (raftId, method, ...rest) => {
     called.push(`${raftId} ${method}`);
-    return other.answer(raftId, method, params);
+    return other.answer(raftId, method, ...rest);
   };
   const clock = createManualClock();
   const manager = createManager({
@@ -202,6 +204,84 @@ describe("a manager", () => {
     expect(raft.calls).toEqual([]);
     await stopped;
     expect(raft.calls).toEqual(["stop"]);
+  });
+});
+
+describe("background work that fails", () => {
+  const spec = (stack: string) => ({
+    services: [service(`${stack}_web`)],
+    networks: [],
+    secrets: [],
+    configs: [],
+  });
+
+  /** The writes of the leader for stack `bad` fail until `mend`. */
+  async function withFailingStack() {
+    const world = setup();
+    const { store, manager, lead, clock } = world;
+    await lead();
+    await clock.advance(0);
+    for (const name of ["bad", "good"])
+      await manager.control.deployStack({ name, spec: spec(name) });
+    const update = store.update.bind(store);
+    const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
+    const spy = vi.spyOn(store, "update").mockImplementation((write) =>
+      update((tx) => {
+        const result = write(tx);
+        if (tx.byName("service", "bad_web") !== undefined) throw full;
+        return result;
+      }),
+    );
+    await clock.advance(3_500);
+    return { ...world, mend: () => spy.mockRestore() };
+  }
+
+  const failingOf = ({ findings }: Pick<Explanation, "findings">) =>
+    findings
+      .filter(({ cause }) => cause === "work-failing")
+      .map(({ text, details }) => [text, ...details]);
+  const finding = [
+    "The leader cannot continue with stack bad: no space left on device",
+    "3 attempts in a row failed. The leader tries again.",
+  ];
+
+  it("delays no other work, and is explained until it succeeds", async () => {
+    const { store, manager, clock, mend } = await withFailingStack();
+    const { control } = manager;
+    const good = store.view().byName("service", "good_web")!;
+    expect(manager.failingWork()).toMatchObject([
+      { reconciler: "stacks", key: "bad", code: "ENOSPC", count: 3 },
+    ]);
+    expect(failingOf(await control.explainStack("bad"))).toEqual([finding]);
+    expect(failingOf(await control.explain({ kind: "node", id: idOf("m1") }))).toEqual([finding]);
+    expect(failingOf(await control.explainStack("good"))).toEqual([]);
+    expect(failingOf(await control.explain({ kind: "service", id: good.id }))).toEqual([]);
+    mend();
+    await clock.advance(4_000);
+    expect(store.view().byName("service", "bad_web")).toBeDefined();
+    expect(manager.failingWork()).toEqual([]);
+  });
+
+  it("is explained by a follower, which asks the leader", async () => {
+    const { manager, follow, other } = await withFailingStack();
+    const answer = await manager.answer("getFailingWork", { stack: "bad" });
+    follow(2);
+    expect(manager.failingWork()).toEqual([]);
+    other.answer = (_raftId, method) =>
+      Promise.resolve(method === "getFailingWork" ? answer : null);
+    expect(failingOf(await manager.control.explainStack("bad"))).toEqual([finding]);
+  });
+
+  it("is left out if the leader has an earlier release, or does not answer", async () => {
+    const { manager, follow, other, clock } = await withFailingStack();
+    follow(2);
+    other.answer = () => Promise.reject(new ControlError("unimplemented", "no such call"));
+    expect(failingOf(await manager.control.explainStack("bad"))).toEqual([]);
+    other.answer = (_raftId, _method, _params, options) =>
+      new Promise((_resolve, reject) => options?.signal?.addEventListener("abort", reject));
+    const explained = manager.control.explainStack("bad");
+    await clock.advance(2_000);
+    expect(failingOf(await explained)).toEqual([]);
   });
 });
 

@@ -1,7 +1,7 @@
 import { artifactIdOf } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { DEMOTION_WAIT_MS } from "../../src/features/artifacts/limits.ts";
 import { createRoleReconciler } from "../../src/index.ts";
+import { DEMOTION_WAIT_MS } from "../../src/rules/limits.ts";
 import { createManualClock, settle } from "../support/manual-clock.ts";
 import { change, create, openStore } from "../support/open-store.ts";
 import { idOf, node } from "../support/samples.ts";
@@ -69,7 +69,8 @@ test("waits for the quorum, and tries again after a failure", async () => {
   group.fails = true;
   await clock.advance(5_000);
   group.fails = false;
-  await clock.advance(1_000);
+  // The attempts came after 1, 2 and 4 s.
+  await clock.advance(3_000);
   expect(removed).toEqual([2]);
   expect(clock.timers).toBe(0);
   reconciler.stop();
@@ -94,7 +95,7 @@ test("promotes existing and new learners to voters", async () => {
   await settle();
   expect(promoted).toEqual([2]);
   await create(store, member("m3", 3));
-  await settle();
+  await clock.advance(0);
   expect(promoted).toEqual([2, 3]);
   expect(clock.timers).toBe(0);
   reconciler.stop();
@@ -108,9 +109,14 @@ test("reports and retries a failed promotion, and continues demotions meanwhile"
   reconciler.start();
   await clock.advance(1_000);
   expect(promoted).toEqual([2, 2]);
-  expect(warnings[0]).toEqual({ raftId: 2, error: "it takes nothing" });
+  expect(warnings[0]).toEqual({
+    reconciler: "node-roles",
+    key: idOf("m2"),
+    count: 1,
+    error: new Error("it takes nothing"),
+  });
   group.fails = false;
-  await clock.advance(1_000);
+  await clock.advance(2_000);
   expect(promoted).toEqual([2, 2, 2]);
   await clock.advance(5_000);
   expect(promoted).toHaveLength(3);

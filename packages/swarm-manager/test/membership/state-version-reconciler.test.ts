@@ -1,12 +1,12 @@
-import type { Cluster, SwarmStore } from "@waggle/swarm-state";
-import { defaultClusterSpec } from "@waggle/swarm-state";
+import { type Cluster, defaultClusterSpec, type SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, it } from "vitest";
-import { withResolvers } from "../support/with-resolvers.ts";
+import { type RunningReconcilers, startReconcilers } from "../../src/loop/reconcilers.ts";
 import { StateVersionReconciler } from "../../src/membership/state-version-reconciler.ts";
 import { createFakeRaft, type FakeRaft } from "../support/fake-raft.ts";
 import { createManualClock, type ManualClock, settle } from "../support/manual-clock.ts";
 import { change, create, openStore } from "../support/open-store.ts";
 import { idOf, managerNode } from "../support/samples.ts";
+import { withResolvers } from "../support/with-resolvers.ts";
 
 const CLUSTER = idOf("cluster");
 const MANAGERS = ["m1", "m2", "m3"] as const;
@@ -14,6 +14,8 @@ const MANAGERS = ["m1", "m2", "m3"] as const;
 let store: SwarmStore;
 let raft: FakeRaft;
 let clock: ManualClock;
+let beforeWrite: () => Promise<undefined> | undefined;
+let running: RunningReconcilers;
 let versions: StateVersionReconciler;
 /** Makes the next writes of the reconciler fail. */
 let failures: number;
@@ -33,8 +35,11 @@ beforeEach(async () => {
     }),
   );
   await create(store, ...MANAGERS.map((id, index) => managerNode(id, index + 1)));
-  const update: SwarmStore["update"] = (write) =>
-    failures-- > 0 ? Promise.reject(new Error("busy")) : store.update(write);
+  beforeWrite = () => undefined;
+  const update: SwarmStore["update"] = async (write) => {
+    await beforeWrite();
+    return failures-- > 0 ? Promise.reject(new Error("busy")) : store.update(write);
+  };
   versions = new StateVersionReconciler({
     store: {
       ...store,
@@ -43,10 +48,8 @@ beforeEach(async () => {
       subscribe: (call) => store.subscribe(call),
     },
     raft,
-    clock,
-    logger: { warn: () => undefined },
   });
-  versions.start();
+  running = startReconcilers([versions], { store, clock, logger: { warn: () => undefined } });
 });
 
 const swarmVersion = (): number | undefined => store.view().get("cluster", CLUSTER)?.stateVersion;
@@ -102,7 +105,7 @@ describe("the state version of a swarm", () => {
     expect(swarmVersion()).toBe(2);
     failures = 1;
     await announce(3, ...MANAGERS);
-    versions.stop();
+    running.stop();
     await clock.advance(1_000);
     expect([swarmVersion(), clock.timers]).toEqual([2, 0]);
   });
@@ -121,9 +124,13 @@ describe("the join of a manager", () => {
   });
 
   it("is refused when the swarm's version is newer, also while that is being written", async () => {
-    for (const id of MANAGERS) versions.announced(idOf(id), 2);
+    const written = withResolvers<undefined>();
+    beforeWrite = () => (versionOf("m1") === 2 ? written.promise : undefined);
+    await announce(2, ...MANAGERS);
     let isAsked = false;
     const joining = versions.whileJoining(1, () => Promise.resolve((isAsked = true)));
+    expect(swarmVersion()).toBeUndefined();
+    written.resolve(undefined);
     await expect(joining).rejects.toMatchObject({
       name: "ControlError",
       code: "invalid-argument",

@@ -31,7 +31,7 @@ export interface Reconciler {
   spacingMs?(): number;
   /** Keys of one lane that run at the same time. Default: any number. */
   readonly parallelMax?: number;
-  /** Default: all keys run only at the start. */
+  /** Interval in which all keys run. It rests from a time without keys until the next change that has one. Default: none. */
   readonly resyncMs?: number;
   /** The delays after failed runs of a key. Default: from 1 s to 10 s. */
   readonly retry?: BackoffRange;

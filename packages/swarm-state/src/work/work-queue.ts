@@ -56,7 +56,7 @@ export class WorkQueue {
   readonly #turns: Turns;
   readonly #subscriptions: (() => void)[];
   #cancelResync: (() => void) | undefined;
-  #cancelDispatch: (() => void) | undefined;
+  #dispatching: Promise<void> | undefined;
   #isStopped = false;
 
   constructor(reconciler: Reconciler, options: WorkQueueOptions) {
@@ -77,6 +77,7 @@ export class WorkQueue {
 
   /** Runs the key soon, but never during this call. A failing key still waits for the shortest delay of its backoff. */
   add(key: string): void {
+    this.#planResync();
     const running = this.#running.get(key);
     if (running !== undefined) running.isAddedAgain = true;
     else this.#plan(key, (this.#failures.get(key)?.atMs ?? -Infinity) + this.#retry.minMs);
@@ -89,7 +90,6 @@ export class WorkQueue {
     for (const { cancel } of this.#planned.values()) cancel();
     for (const { abort } of this.#running.values()) abort.abort();
     this.#cancelResync?.();
-    this.#cancelDispatch?.();
     this.#turns.stop();
     await Promise.all(this.#workers);
   }
@@ -106,13 +106,19 @@ export class WorkQueue {
   }
 
   #resync(): void {
-    const { resyncMs } = this.#reconciler;
     this.#cancelResync?.();
-    if (resyncMs !== undefined)
-      this.#cancelResync = startTimer(this.#options.clock, resyncMs, () => this.#resync());
-    // A failing key keeps its backoff.
-    for (const key of this.#reconciler.allKeys(this.#options.store.view()))
+    this.#cancelResync = undefined;
+    for (const key of this.#reconciler.allKeys(this.#options.store.view())) {
+      this.#planResync();
+      // A failing key keeps its backoff.
       if (!this.#failures.has(key)) this.add(key);
+    }
+  }
+
+  #planResync(): void {
+    const { resyncMs } = this.#reconciler;
+    if (resyncMs === undefined || this.#isStopped) return;
+    this.#cancelResync ??= startTimer(this.#options.clock, resyncMs, () => this.#resync());
   }
 
   /** The earliest of all wanted times counts. */
@@ -138,7 +144,7 @@ export class WorkQueue {
     this.#waiting.get(key)?.delete(key);
     this.#waiting.delete(key);
     this.#due.add(key);
-    this.#cancelDispatch ??= startTimer(this.#options.clock, 0, () => void this.#dispatch());
+    this.#dispatching ??= Promise.resolve().then(() => this.#dispatch());
   }
 
   /** Puts all due keys into their lanes before any of them runs, so that their ranks count. */
@@ -154,7 +160,7 @@ export class WorkQueue {
         this.#plan(key, this.#fail(key, error));
       }
     }
-    this.#cancelDispatch = undefined;
+    this.#dispatching = undefined;
     const { parallelMax = Infinity } = this.#reconciler;
     for (const [name, lane] of this.#lanes) {
       const waiting = lane.waiting.reduce((sum, keys) => sum + (keys?.size ?? 0), 0);

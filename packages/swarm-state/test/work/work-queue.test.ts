@@ -191,3 +191,15 @@ test("in any order of changes, no key runs twice at once, and a run starts after
   });
   await fc.assert(property);
 });
+
+test("the resync rests while there are no keys", async () => {
+  const keys: string[] = [];
+  const { clock, runs, change } = open(nothing, { allKeys: () => keys, resyncMs: 100 });
+  expect(clock.timers()).toBe(0);
+  keys.push("a");
+  change("a");
+  await clock.advance(100);
+  keys.pop();
+  await clock.advance(100);
+  expect([runs, clock.timers()]).toEqual([["a@0", "a@100"], 0]);
+});

@@ -10,20 +10,20 @@ import {
 } from "@waggle/swarm-state/schema";
 import { isAddressTaken, isReserved } from "../../addressing/choose-address.ts";
 import { contains, parseSubnet } from "../../addressing/ipv4.ts";
+import { ControlError, invalid, precondition } from "../../errors.ts";
 import { AddressBook } from "../../planner/address-book.ts";
 import { isCapable } from "../../planner/capabilities.ts";
 import { networkNeeds } from "../../planner/network-needs.ts";
 import { hasOverlay, isInNetwork } from "../../planner/task-networks.ts";
 import { readParameters, requestId } from "../../requests.ts";
-import type { AttachmentRequest, ControlWrites } from "../../api/control-api.ts";
-import { ControlError, invalid, precondition } from "../../errors.ts";
+import { requireObject } from "../../require.ts";
+import type { AttachmentRequest, CoreWrites } from "../api.ts";
 import { ALIASES_LENGTH_MAX, ATTACHMENTS_PER_NODE_MAX, CONTAINER_ALIASES_MAX } from "../limits.ts";
 import type { WriteMethods } from "../method.ts";
-import { requireObject } from "../../require.ts";
-import { selectObjects } from "./select-objects.ts";
 import { validateAliases } from "../validate/name.ts";
+import { selectObjects } from "./select-objects.ts";
 
-type Writes = Pick<ControlWrites, "createAttachment" | "updateAttachment" | "removeAttachment">;
+type Writes = Pick<CoreWrites, "createAttachment" | "updateAttachment" | "removeAttachment">;
 
 const name = text(ALIASES_LENGTH_MAX);
 const createRequest = record<AttachmentRequest>({

@@ -8,7 +8,6 @@ import {
   record,
   text,
 } from "@waggle/swarm-state/schema";
-import type { CertificateAndKey } from "../../ports/crypto.ts";
 import { PEM_LENGTH_MAX } from "../../authority/limits.ts";
 import { beginRotation, type RootRequest } from "../../authority/root-rotation.ts";
 import { requireCertificates, withoutKeys } from "../../authority/secured-cluster.ts";
@@ -17,13 +16,14 @@ import {
   finishUpgrade,
   lacksCertificate,
 } from "../../authority/upgrade.ts";
-import type { ControlReads, ControlWrites } from "../../api/control-api.ts";
 import { ControlError, precondition } from "../../errors.ts";
-import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
+import type { CertificateAndKey } from "../../ports/crypto.ts";
 import { requireSpecSeen } from "../../require.ts";
+import type { CoreReads, CoreWrites } from "../api.ts";
+import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { validateCluster } from "../validate/cluster.ts";
 
-type ClusterUpdate = Parameters<ControlWrites["updateCluster"]>[0];
+type ClusterUpdate = Parameters<CoreWrites["updateCluster"]>[0];
 
 /** Returns the cluster object. @throws ControlError `not-found` if the swarm is not initialised yet. */
 export function requireCluster(view: View): Cluster {
@@ -32,7 +32,7 @@ export function requireCluster(view: View): Cluster {
   throw new ControlError("not-found", "the swarm has no cluster object");
 }
 
-export const clusterReads: ReadMethods<Pick<ControlReads, "getCluster">> = {
+export const clusterReads: ReadMethods<Pick<CoreReads, "getCluster">> = {
   getCluster: (view) => withoutKeys(requireCluster(view)),
 };
 
@@ -43,7 +43,7 @@ const rootRequest = record<RootRequest>({
 });
 
 export const clusterWrites: WriteMethods<
-  Pick<ControlWrites, "updateCluster" | "finishClusterUpgrade">
+  Pick<CoreWrites, "updateCluster" | "finishClusterUpgrade">
 > = {
   updateCluster: {
     request: record<ClusterUpdate>({

@@ -6,15 +6,15 @@ import {
   record,
   secretSchema,
 } from "@waggle/swarm-state/schema";
-import { requireOwner } from "../../rules/ownership.ts";
+import { ControlError, invalid } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { readParameters, requestId } from "../../requests.ts";
-import type { ControlReads, ControlWrites } from "../../api/control-api.ts";
-import { ControlError, invalid } from "../../errors.ts";
-import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
-import { selectObjects } from "./select-objects.ts";
+import { requireOwner } from "../../rules/ownership.ts";
+import type { CoreReads, CoreWrites } from "../api.ts";
+import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { validateFileContent } from "../validate/file-content.ts";
+import { selectObjects } from "./select-objects.ts";
 
 type FileKind = "secret" | "config";
 
@@ -24,7 +24,7 @@ function withoutData(secret: Secret): Secret {
 }
 
 export const fileReads: ReadMethods<
-  Pick<ControlReads, "listSecrets" | "getSecret" | "listConfigs" | "getConfig">
+  Pick<CoreReads, "listSecrets" | "getSecret" | "listConfigs" | "getConfig">
 > = {
   listSecrets: (view, selection) => selectObjects(view, "secret", selection).map(withoutData),
   getSecret: (view, id) => withoutData(requireObject(view, "secret", id)),
@@ -41,7 +41,7 @@ const updateRequest = record<UpdateRequest>({
 });
 
 export const fileWrites: WriteMethods<
-  Pick<ControlWrites, `${"create" | "update" | "remove"}${"Secret" | "Config"}`>
+  Pick<CoreWrites, `${"create" | "update" | "remove"}${"Secret" | "Config"}`>
 > = {
   createSecret: {
     request: createRequest,

@@ -1,10 +1,10 @@
 import type { SwarmObject, View } from "@waggle/swarm-state";
-import type { ControlReads } from "../../api/control-api.ts";
+import type { CoreReads } from "../api.ts";
 import type { ReadMethods } from "../method.ts";
 import { withIdPrefix } from "./read-list.ts";
 import { nameOf } from "./select-objects.ts";
 
-export const findReads: ReadMethods<Pick<ControlReads, "findIds">> = {
+export const findReads: ReadMethods<Pick<CoreReads, "findIds">> = {
   findIds: (view, { kind, text }) => {
     if (text === "") return [];
     if (view.get(kind, text) !== undefined) return [text];

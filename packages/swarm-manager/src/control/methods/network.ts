@@ -2,22 +2,22 @@ import { hasEnded, textKeys } from "@waggle/swarm-state";
 import type { Network, NetworkSpec, Task, Transaction, View } from "@waggle/swarm-state";
 import { networkSchema, networkSpecSchema, record } from "@waggle/swarm-state/schema";
 import { formatSubnet } from "../../addressing/ipv4.ts";
+import { ControlError, precondition } from "../../errors.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { readParameters, requestId } from "../../requests.ts";
-import { refuseAttached } from "./attachment.ts";
-import type { ControlReads, ControlWrites } from "../../api/control-api.ts";
-import { ControlError, precondition } from "../../errors.ts";
+import { requireObject } from "../../require.ts";
+import type { CoreReads, CoreWrites } from "../api.ts";
 import { ENGINE_RANGE_BITS, VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
+import { validateNetwork } from "../validate/network.ts";
+import { refuseAttached } from "./attachment.ts";
 import { ipv6Fields } from "./network-ipv6.ts";
 import { subnetFor, subnetWarnings } from "./network-subnet.ts";
 import { byId, type Candidates } from "./read-list.ts";
-import { requireObject } from "../../require.ts";
 import { selectObjects } from "./select-objects.ts";
-import { validateNetwork } from "../validate/network.ts";
 
 export const networkReads: ReadMethods<
-  Pick<ControlReads, "listNetworks" | "getNetwork" | "getNetworkWarnings">
+  Pick<CoreReads, "listNetworks" | "getNetwork" | "getNetworkWarnings">
 > = {
   listNetworks: (view, selection = {}) => {
     const { idParts, nameParts } = selection;
@@ -52,9 +52,9 @@ function withAnyPart(
   return { size: found.size, lists: () => [[...found].sort(byId)] };
 }
 
-export const networkWrites: WriteMethods<Pick<ControlWrites, "createNetwork" | "removeNetwork">> = {
+export const networkWrites: WriteMethods<Pick<CoreWrites, "createNetwork" | "removeNetwork">> = {
   createNetwork: {
-    request: record<Parameters<ControlWrites["createNetwork"]>[0]>({ spec: networkSpecSchema }),
+    request: record<Parameters<CoreWrites["createNetwork"]>[0]>({ spec: networkSpecSchema }),
     answer: networkSchema,
     run: async ({ store, newId }, request) => {
       validateNetwork(request.spec);
@@ -65,7 +65,7 @@ export const networkWrites: WriteMethods<Pick<ControlWrites, "createNetwork" | "
     },
   },
   removeNetwork: {
-    request: record<Parameters<ControlWrites["removeNetwork"]>[0]>({ id: requestId }),
+    request: record<Parameters<CoreWrites["removeNetwork"]>[0]>({ id: requestId }),
     run: async ({ store }, { id }) => {
       await store.update((tx) => {
         refuseRemoval(tx, requireObject(tx, "network", id));

@@ -3,22 +3,22 @@ import { flag, integer, nodeSchema, nodeSpecSchema, record } from "@waggle/swarm
 import { deleteNode, revokeManagerKeys } from "../../authority/revoke.ts";
 import { roleOf } from "../../authority/trust-of.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
-import { requestId } from "../../requests.ts";
-import type { ControlReads, ControlWrites, ManagerView, NodeView } from "../../api/control-api.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
-import type { ReadMethods, WriteMethods } from "../method.ts";
-import { withAnyKey } from "./read-list.ts";
+import { requestId } from "../../requests.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
-import { hasLabels, selectObjects } from "./select-objects.ts";
+import type { CoreReads, CoreWrites, ManagerView, NodeView } from "../api.ts";
+import type { ReadMethods, WriteMethods } from "../method.ts";
 import {
+  requireNoVolumes,
   validateDemotion,
   validateNode,
   validateNodeRemoval,
   validatePromotion,
 } from "../validate/node.ts";
-import { requireNoVolumes } from "../../features/volumes/validate.ts";
+import { withAnyKey } from "./read-list.ts";
+import { hasLabels, selectObjects } from "./select-objects.ts";
 
-export const nodeReads: ReadMethods<Pick<ControlReads, "listNodes" | "countNodes" | "getNode">> = {
+export const nodeReads: ReadMethods<Pick<CoreReads, "listNodes" | "countNodes" | "getNode">> = {
   listNodes: (view, selection = {}, context) => {
     const { roles, engineLabels = [], networkId } = selection;
     const nodes = selectObjects(view, "node", selection, {
@@ -47,9 +47,9 @@ export const nodeReads: ReadMethods<Pick<ControlReads, "listNodes" | "countNodes
  * When a node is removed, the planners replace
  * its tasks and mark them as orphaned.
  */
-export const nodeWrites: WriteMethods<Pick<ControlWrites, "updateNode" | "removeNode">> = {
+export const nodeWrites: WriteMethods<Pick<CoreWrites, "updateNode" | "removeNode">> = {
   updateNode: {
-    request: record<Parameters<ControlWrites["updateNode"]>[0]>({
+    request: record<Parameters<CoreWrites["updateNode"]>[0]>({
       id: requestId,
       version: integer(),
       spec: nodeSpecSchema,
@@ -61,7 +61,7 @@ export const nodeWrites: WriteMethods<Pick<ControlWrites, "updateNode" | "remove
     },
   },
   removeNode: {
-    request: record<Parameters<ControlWrites["removeNode"]>[0]>({ id: requestId, force: flag }),
+    request: record<Parameters<CoreWrites["removeNode"]>[0]>({ id: requestId, force: flag }),
     run: async ({ store, membership }, { id, force }) => {
       await store.update((tx) => {
         const node = requireObject(tx, "node", id);

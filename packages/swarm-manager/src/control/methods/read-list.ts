@@ -1,5 +1,5 @@
 import type { IndexName, ObjectKind, ObjectOf, SwarmObject, View } from "@waggle/swarm-state";
-import type { Page } from "../../api/control-api.ts";
+import type { Page } from "../api.ts";
 
 /** All objects that may match one filter. */
 export interface Candidates<T> {

@@ -1,20 +1,20 @@
 import { localVolumesOf, type Service, type Transaction, type View } from "@waggle/swarm-state";
 import { flag, integer, list, record, text } from "@waggle/swarm-state/schema";
 import { createTurns } from "../../clock.ts";
+import { invalid, precondition } from "../../errors.ts";
 import { planMoves, type TaskMove } from "../../planner/rebalance.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { placeText } from "../../planner/volumes/filters.ts";
 import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import { requestId } from "../../requests.ts";
-import type { ControlWrites, Rebalance } from "../../api/control-api.ts";
-import { invalid, precondition } from "../../errors.ts";
+import { requireObject } from "../../require.ts";
+import type { CoreWrites, Rebalance } from "../api.ts";
 import { MOVES_AT_ONCE_MAX, PREVIEWED_MOVES_MAX, REBALANCED_SERVICES_MAX } from "../limits.ts";
 import type { ControlContext, WriteMethods } from "../method.ts";
 import { readUsage } from "./read-usage.ts";
-import { requireObject } from "../../require.ts";
 
-type Request = Parameters<ControlWrites["rebalanceService"]>[0];
+type Request = Parameters<CoreWrites["rebalanceService"]>[0];
 
 const anyText = text(Infinity);
 const moveSchema = record<Rebalance["moves"][number]>({
@@ -35,7 +35,7 @@ const rebalanceSchema = record<Rebalance>({
  * Finds tasks that would be better placed elsewhere, and marks them. The updater then replaces them like outdated ones,
  * with the update settings of the service. The scheduler chooses the nodes of the new tasks.
  */
-export const rebalanceWrites: WriteMethods<Pick<ControlWrites, "rebalanceService">> = {
+export const rebalanceWrites: WriteMethods<Pick<CoreWrites, "rebalanceService">> = {
   rebalanceService: {
     request: record<Request>({
       serviceIds: list(requestId, REBALANCED_SERVICES_MAX),

@@ -1,6 +1,6 @@
 import { hostnameOf, taskName } from "@waggle/swarm-state";
 import type { Labels, ObjectOf, SwarmObject, View } from "@waggle/swarm-state";
-import type { ObjectSelection } from "../../api/control-api.ts";
+import type { ObjectSelection } from "../api.ts";
 import { byId, readList, withAnyKey, withIdPrefix, withNamePrefix } from "./read-list.ts";
 import type { ListRequest } from "./read-list.ts";
 

@@ -15,35 +15,35 @@ import {
   serviceSchema,
   serviceSpecSchema,
 } from "@waggle/swarm-state/schema";
+import { ControlError, precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { stateVersionOf } from "../../internal/state-version-of.ts";
 import { hostPortsOf } from "../../planner/host-ports.ts";
 import { hasSameSpec } from "../../planner/task-dirt.ts";
 import { readParameters, requestId } from "../../requests.ts";
-import type { ControlReads, ControlWrites } from "../../api/control-api.ts";
-import { ControlError, precondition } from "../../errors.ts";
-import { hostnameWarnings } from "./hostname-warnings.ts";
-import type { ReadMethods, WriteMethods } from "../method.ts";
-import { networkWarnings } from "./network-warnings.ts";
-import { withAnyKey } from "./read-list.ts";
-import { requireIngress } from "./network.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
+import { allocateEndpoint, usesIngress } from "../../rules/endpoints/allocate.ts";
+import { validatePortsFree, validateProtocols } from "../../rules/endpoints/validate.ts";
+import { validateReferences } from "../../rules/references.ts";
 import { validateRoutes } from "../../rules/routes/validate.ts";
 import { changedJobFields, newJobFields } from "../../rules/schedules/job-fields.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
 import { validateTimes } from "../../rules/schedules/times.ts";
-import { selectObjects } from "./select-objects.ts";
-import { stateVersionOf } from "../../internal/state-version-of.ts";
-import { allocateEndpoint, usesIngress } from "../../rules/endpoints/allocate.ts";
+import type { CoreReads, CoreWrites } from "../api.ts";
+import type { ReadMethods, WriteMethods } from "../method.ts";
 import { serviceView, serviceViews } from "../service-view.ts";
 import { validateGracePeriod } from "../validate/duration.ts";
-import { validatePortsFree, validateProtocols } from "../../rules/endpoints/validate.ts";
-import { validateReferences } from "../../rules/references.ts";
 import { validateService } from "../validate/service.ts";
 import { validateStopSignal } from "../validate/stop-signal.ts";
 import { templateWarnings, withValidTemplates } from "../validate/templates.ts";
+import { hostnameWarnings } from "./hostname-warnings.ts";
+import { networkWarnings } from "./network-warnings.ts";
+import { requireIngress } from "./network.ts";
+import { withAnyKey } from "./read-list.ts";
+import { selectObjects } from "./select-objects.ts";
 
 export const serviceReads: ReadMethods<
-  Pick<ControlReads, "listServices" | "getService" | "getServiceWarnings">
+  Pick<CoreReads, "listServices" | "getService" | "getServiceWarnings">
 > = {
   listServices: (view, selection = {}) => {
     const { modes } = selection;
@@ -66,10 +66,10 @@ export const serviceReads: ReadMethods<
 
 /** Checks that depend on the state run in the transaction, so that the state cannot change in between. */
 export const serviceWrites: WriteMethods<
-  Pick<ControlWrites, "createService" | "updateService" | "removeService">
+  Pick<CoreWrites, "createService" | "updateService" | "removeService">
 > = {
   createService: {
-    request: record<Parameters<ControlWrites["createService"]>[0]>({ spec: serviceSpecSchema }),
+    request: record<Parameters<CoreWrites["createService"]>[0]>({ spec: serviceSpecSchema }),
     answer: serviceSchema,
     run: async ({ store, newId, nextTime }, request) => {
       const spec = validSpec(request.spec);
@@ -80,7 +80,7 @@ export const serviceWrites: WriteMethods<
     },
   },
   updateService: {
-    request: record<Parameters<ControlWrites["updateService"]>[0]>({
+    request: record<Parameters<CoreWrites["updateService"]>[0]>({
       id: requestId,
       version: integer(),
       spec: serviceSpecSchema,
@@ -96,7 +96,7 @@ export const serviceWrites: WriteMethods<
     },
   },
   removeService: {
-    request: record<Parameters<ControlWrites["removeService"]>[0]>({ id: requestId }),
+    request: record<Parameters<CoreWrites["removeService"]>[0]>({ id: requestId }),
     run: async ({ store }, { id }) => {
       await store.update((tx) => {
         requireObject(tx, "service", id);

@@ -4,14 +4,14 @@ import { type Clock, nextTurn } from "../../clock.ts";
 import { isInCurrentRun } from "../../planner/replicas.ts";
 import { isTaskDirty } from "../../planner/task-dirt.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
-import type { ControlReads, TaskSelection } from "../../api/control-api.ts";
+import { requireObject } from "../../require.ts";
+import type { CoreReads, TaskSelection } from "../api.ts";
 import { TASKS_PER_LIST_TURN_MAX } from "../limits.ts";
 import type { ReadMethods } from "../method.ts";
 import { fewestOf, type ListRequest, readList, withAnyKey, withIdPrefix } from "./read-list.ts";
-import { requireObject } from "../../require.ts";
 import { hasLabels, startsWithAny } from "./select-objects.ts";
 
-export const taskReads: ReadMethods<Pick<ControlReads, "listTasks" | "getTask">> = {
+export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = {
   listTasks: (view, selection = {}, { store, clock }) => {
     const { after = "", limit } = selection;
     const candidates = candidatesOf(view, selection);

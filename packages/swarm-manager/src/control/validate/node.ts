@@ -2,8 +2,11 @@ import type { Node, NodeSpec, View } from "@waggle/swarm-state";
 import { requireCertificates } from "../../authority/secured-cluster.ts";
 import { lacksCertificate } from "../../authority/upgrade.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
-import { NODE_LABEL_NAME_LENGTH_MAX } from "../limits.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
+import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
+import { waysOut } from "../../rules/volume-advice.ts";
+import { namedNode } from "../../rules/words.ts";
+import { NODE_LABEL_NAME_LENGTH_MAX } from "../limits.ts";
 
 /** Checks a node spec on its own. @throws ControlError `invalid-argument` */
 export function validateNode(spec: NodeSpec): void {
@@ -73,4 +76,17 @@ export function validateNodeRemoval(
   if (!force && node.status.state !== "down" && node.status.state !== "disconnected") {
     throw precondition(`node ${node.id} is not down and can't be removed`);
   }
+}
+
+/** Checks that no volume loses its node. @throws ControlError `failed-precondition` */
+export function requireNoVolumes(view: View, node: Node): void {
+  const volumes = [...view.listBy("volume", "node", node.id)];
+  const [first] = volumes;
+  if (first === undefined) return;
+  const names = volumes.slice(0, NAMED_VOLUMES_MAX).map(({ name }) => `volume ${name}`);
+  const more = volumes.length > names.length ? ` and ${volumes.length - names.length} more` : "";
+  throw precondition(
+    `node ${namedNode(view, node.id).name} has the data of ${names.join(", ")}${more}. Nothing changed. The ways out: ` +
+      `${waysOut(view, first).join(" ")} Or remove the node with --force, and tasks wait for these data.`,
+  );
 }

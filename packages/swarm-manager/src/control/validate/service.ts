@@ -1,12 +1,12 @@
 import type { ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
+import { validateRoutesFit } from "../../rules/endpoints/routes.ts";
+import { validateEndpoint } from "../../rules/endpoints/validate.ts";
 import { parseSchedule } from "../../rules/schedules/labels.ts";
 import { REPLICAS_MAX, SERVICE_SPEC_BYTES_MAX } from "../limits.ts";
-import { validateRoutesFit } from "../../rules/routes/resolve.ts";
 import { validateClientAddress } from "./client-address.ts";
-import { validateEndpoint } from "../../rules/endpoints/validate.ts";
-import { validateName } from "./name.ts";
 import { validateDuration } from "./duration.ts";
+import { validateName } from "./name.ts";
 import { validateTask } from "./task.ts";
 
 /**

@@ -13,5 +13,5 @@ export const ARTIFACTS_MAX = 10_000;
 /** Blobs of an artifact. An Engine accepts about 125 layers. */
 export const ARTIFACT_BLOBS_MAX = 256;
 
-/** How long a demotion waits until most other managers have an artifact. After that, one copy is enough. */
-export const DEMOTION_WAIT_MS = 600_000;
+/** Artifacts that the leader marks or deletes at the same time. */
+export const COLLECT_WRITES_MAX = 16;

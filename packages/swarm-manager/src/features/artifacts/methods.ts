@@ -1,31 +1,15 @@
 import { artifactIdOf, findArtifact, holdersOf, understoodVersion } from "@waggle/swarm-state";
-import type { BlobReference, Transaction } from "@waggle/swarm-state";
+import type { Transaction } from "@waggle/swarm-state";
 import { blobReferenceSchema, digestSchema, flag, list, record } from "@waggle/swarm-state/schema";
-import { isRestricted } from "../../rules/ownership.ts";
-import { mayUseArtifact } from "../users/access/service-rules.ts";
-import { isMajority } from "../../rules/artifact-copies.ts";
-import { ARTIFACT_BLOBS_MAX, ARTIFACT_RENEW_MS, ARTIFACTS_MAX } from "./limits.ts";
-import { invalid, precondition } from "../../errors.ts";
-import { requestId } from "../../requests.ts";
 import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { WriteMethods } from "../../control/method.ts";
-
-/** What managers record about the images and bundles in their files. All calls can be repeated. */
-export interface ArtifactWrites {
-  /** Records that these managers have the blobs, of which the first is the manifest. They must be a majority. */
-  createArtifact(request: {
-    readonly blobs: readonly BlobReference[];
-    readonly holders: readonly string[];
-  }): Promise<void>;
-  /** Records whether a manager has all blobs. Does nothing for an unknown artifact. */
-  updateArtifact(request: {
-    readonly digest: string;
-    readonly nodeId: string;
-    readonly hasBlobs: boolean;
-  }): Promise<void>;
-  /** Keeps the artifact for another day. Resolves to whether a majority of the managers has it, and the user may use it. */
-  keepArtifact(request: { readonly digest: string }): Promise<boolean>;
-}
+import { invalid, precondition } from "../../errors.ts";
+import { requestId } from "../../requests.ts";
+import { isMajority } from "../../rules/artifact-copies.ts";
+import { isRestricted } from "../../rules/ownership.ts";
+import { mayUseArtifact } from "../users/access/service-rules.ts";
+import type { ArtifactWrites } from "./api.ts";
+import { ARTIFACT_BLOBS_MAX, ARTIFACT_RENEW_MS, ARTIFACTS_MAX } from "./limits.ts";
 
 type Request<Name extends keyof ArtifactWrites> = Parameters<ArtifactWrites[Name]>[0];
 

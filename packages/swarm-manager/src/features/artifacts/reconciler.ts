@@ -1,55 +1,44 @@
-import type { Artifact, SwarmStore, Transaction, View } from "@waggle/swarm-state";
-import { type Clock, nextTurn } from "../../clock.ts";
-import type { Logger } from "../../logger.ts";
-import { ARTIFACT_KEEP_MS, COLLECT_INTERVAL_MS } from "./limits.ts";
+import type { Artifact, View } from "@waggle/swarm-state";
+import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
+import { ARTIFACT_KEEP_MS, COLLECT_INTERVAL_MS, COLLECT_WRITES_MAX } from "./limits.ts";
 
 /** The kinds of objects that name artifacts. */
 const USERS = ["revision", "service", "task"] as const;
 
-/** Artifacts in one transaction. */
-const PORTION = 100;
-
-interface CollectorOptions {
-  readonly store: SwarmStore;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
-
-/** Deletes artifacts that nothing has named for a day. Each manager then deletes their files. Runs only on the leader. */
-export function createArtifactCollector({ store, clock, logger }: CollectorOptions): {
-  start(): void;
-  stop(): void;
-} {
-  let cancel: (() => void) | undefined;
-  const collect = async (): Promise<void> => {
-    const ids = Array.from(store.view().list("artifact"), ({ id }) => id);
-    for (let at = 0; at < ids.length; at += PORTION) {
+/** Deletes artifacts that nothing has named for a day. Each manager then deletes their files. A key is the id of an artifact. */
+export function createArtifactReconciler({
+  store,
+  clock,
+}: Pick<LeaderContext, "store" | "clock">): LeaderReconciler {
+  return {
+    name: "artifacts",
+    describe: (id) => `delete the unused image or bundle ${id}`,
+    parallelMax: COLLECT_WRITES_MAX,
+    resyncMs: COLLECT_INTERVAL_MS,
+    allKeys: (view) => Array.from(view.list("artifact"), ({ id }) => id),
+    keysOf: ({ type, object }) =>
+      object.kind === "artifact" && type === "create" ? [object.id] : [],
+    async reconcile(id): Promise<undefined> {
+      const stored = store.view().get("artifact", id);
+      if (stored === undefined || aged(store.view(), stored, clock.now()) === stored) return;
       await store.update((tx) => {
-        for (const id of ids.slice(at, at + PORTION)) age(tx, tx.get("artifact", id));
+        const artifact = tx.get("artifact", id);
+        const next = artifact && aged(tx, artifact, tx.nowMs);
+        if (next === artifact) return;
+        if (next === undefined) tx.delete("artifact", id);
+        else tx.update(next);
       });
-      await nextTurn(clock);
-    }
+    },
   };
-  const start = (): void => {
-    cancel = clock.setTimer(COLLECT_INTERVAL_MS, () => {
-      start();
-      collect().catch((error: unknown) => {
-        logger.warn({ error }, "could not delete unused images and bundles; trying again later");
-      });
-    });
-  };
-  return { start, stop: () => cancel?.() };
 }
 
-function age(tx: Transaction, artifact: Artifact | undefined): void {
-  if (artifact === undefined) return;
-  const { unusedSinceMs } = artifact;
-  if (isUsed(tx, artifact)) {
-    if (unusedSinceMs !== undefined) tx.update({ ...artifact, unusedSinceMs: undefined });
-  } else if (unusedSinceMs === undefined) tx.update({ ...artifact, unusedSinceMs: tx.nowMs });
-  else if (tx.nowMs - unusedSinceMs >= ARTIFACT_KEEP_MS) tx.delete("artifact", artifact.id);
-}
-
-function isUsed(view: View, { digest }: Artifact): boolean {
-  return USERS.some((kind) => view.countBy(kind, "artifact", digest) > 0);
+/** Returns the same object if nothing is to change, and `undefined` if the artifact is to be deleted. */
+function aged(view: View, artifact: Artifact, nowMs: number): Artifact | undefined {
+  const { digest, createdAtMs, unusedSinceMs } = artifact;
+  if (USERS.some((kind) => view.countBy(kind, "artifact", digest) > 0))
+    return unusedSinceMs === undefined ? artifact : { ...artifact, unusedSinceMs: undefined };
+  // A deployment names a new artifact only after all of its uploads.
+  if (nowMs - createdAtMs < COLLECT_INTERVAL_MS) return artifact;
+  if (unusedSinceMs === undefined) return { ...artifact, unusedSinceMs: nowMs };
+  return nowMs - unusedSinceMs < ARTIFACT_KEEP_MS ? artifact : undefined;
 }

@@ -1,6 +1,7 @@
 import { certificateOf, issuersOf } from "@waggle/swarm-state";
 import type { AcmeAccount, Certificate, SwarmStore, Transaction } from "@waggle/swarm-state";
-import { type Clock, withDeadline } from "../../clock.ts";
+import { backoffMs, withDeadline } from "@waggle/swarm-state/internal";
+import type { Clock } from "../../clock.ts";
 import type { Logger } from "../../logger.ts";
 import type { AcmePort, IssuerPort } from "../../ports/issuer.ts";
 import { forAccount, kindOfOrder, orderAllowedAtMs, withOrder } from "./attempts.ts";
@@ -8,12 +9,13 @@ import { checkName } from "./check.ts";
 import {
   ACME_STEP_MS,
   ASK_MS,
+  CHECK_BACKOFF,
   CHECK_DELAY_MS,
   CHECK_MS,
+  POLL_BACKOFF,
   POLLS_MAX,
   QUIET_CHECKS_MAX,
   RATE_LIMIT_MS,
-  REPEAT_MS,
 } from "./limits.ts";
 import { afterFailure, afterSuccess, failureOf, withRenewalTime, withWindow } from "./outcomes.ts";
 import type { AcmeFailure } from "./outcomes.ts";
@@ -63,7 +65,7 @@ export async function beginOrder(step: AcmeStep): Promise<Pause> {
       const earlier = present.problem?.isCheckFailing === true ? undefined : present.problem;
       return { ...present, order, problem: problem ?? earlier, nextAttemptMs: 0 };
     }
-    pause = doubled(repeats, REPEAT_MS.check);
+    pause = backoffMs(repeats, CHECK_BACKOFF);
     // The stored text may go on with that of the authority.
     if (problem === undefined || present.problem?.message.startsWith(problem.message) === true)
       return undefined;
@@ -105,7 +107,7 @@ export async function advanceOrder(step: AcmeStep): Promise<Pause> {
   const { chain, retryAfterMs = 0 } = progress;
   if (chain === undefined)
     return Math.max(
-      doubled(repeats, REPEAT_MS.poll),
+      backoffMs(repeats, POLL_BACKOFF),
       Math.min(retryAfterMs, RATE_LIMIT_MS.unknown),
     );
   const fresh = {
@@ -130,10 +132,6 @@ export async function askForWindow(step: AcmeStep): Promise<Pause> {
   );
   await change(step, (present) => ({ ...present, issued: next }));
   return undefined;
-}
-
-export function doubled(repeats: number, maxMs: number): number {
-  return Math.min(REPEAT_MS.first * 2 ** repeats, maxMs);
 }
 
 /** Resolves to `undefined` after a failure, which it has stored. */

@@ -1,3 +1,5 @@
+import type { BackoffRange } from "@waggle/swarm-state/internal";
+
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
@@ -22,12 +24,11 @@ export const QUIET_CHECKS_MAX = 4;
 /** How long a failing check delays an order. Behind NAT, the leader may not reach the swarm's public address. */
 export const CHECK_DELAY_MS: number = 10 * MINUTE_MS;
 
-/** First and longest pause before a check or a poll is repeated. It doubles. */
-export const REPEAT_MS: Readonly<Record<"first" | "check" | "poll", number>> = {
-  first: 250,
-  check: 5 * MINUTE_MS,
-  poll: 10_000,
-};
+/** Pauses before the check of a name, or a failed write, is repeated. */
+export const CHECK_BACKOFF: BackoffRange = { minMs: 250, maxMs: 5 * MINUTE_MS };
+
+/** Pauses between the polls of an order. */
+export const POLL_BACKOFF: BackoffRange = { minMs: 250, maxMs: 10_000 };
 
 /** Polls of an order, about 5 minutes, before the attempt counts as failed. */
 export const POLLS_MAX = 35;
@@ -83,9 +84,6 @@ export const SURVEY_INTERVAL_MS: number = 10 * MINUTE_MS;
 
 /** Characters of an authority's roots as PEM. */
 export const TRUSTED_ROOTS_LENGTH_MAX = 65_536;
-
-/** Names whose next step the leader computes in one turn of the event loop. */
-export const NAMES_PER_TURN_MAX = 500;
 
 /** Characters of the URL of an authority's directory. */
 export const DIRECTORY_URL_LENGTH_MAX = 1_024;

@@ -1,5 +1,5 @@
 import { type AcmeAccount, issuersOf } from "@waggle/swarm-state";
-import { withDeadline } from "../../clock.ts";
+import { withDeadline } from "@waggle/swarm-state/internal";
 import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, invalid, isControlError, precondition } from "../../errors.ts";

@@ -3,9 +3,9 @@ import type { Node, RoutePorts, View } from "@waggle/swarm-state";
 import { hostOf } from "../../addressing/host-of.ts";
 import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
-import { NAMED_NODES_MAX } from "../../explain/limits.ts";
-import { counted, namedNode, nodeNames } from "../../explain/words.ts";
 import { addCount } from "../../internal/add-count.ts";
+import { NAMED_NODES_MAX } from "../../rules/limits.ts";
+import { counted, namedNode, nodeNames } from "../../rules/words.ts";
 
 type Scheme = keyof RoutePorts;
 

@@ -1,12 +1,12 @@
 import { readRouteLabels, routesOf, type Service, type View } from "@waggle/swarm-state";
-import { describeCertificate, timeText } from "../https/describe.ts";
 import { type ExplainContext, info, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { OWN_CERTIFICATE_WARNING_MS } from "../../explain/limits.ts";
-import { counted } from "../../explain/words.ts";
+import { type OwnCertificate, ownCertificateOf, routesOfHost } from "../../rules/routes/sites.ts";
+import { counted } from "../../rules/words.ts";
+import { describeCertificate, timeText } from "../https/describe.ts";
 import type { RouteCertificate, RouteView } from "./api.ts";
 import { type ServingNodes, surveyServingNodes } from "./serving-nodes.ts";
-import { type OwnCertificate, ownCertificateOf, routesOfHost } from "../../rules/routes/sites.ts";
 
 const STANDARD_PORTS = { http: 80, https: 443 };
 

@@ -1,14 +1,10 @@
 import { isScaledToZero, openRunOf, type View } from "@waggle/swarm-state";
-import { SHOWN_ERROR_CHARS_MAX } from "../../explain/limits.ts";
-import { outcomeOf } from "./outcome.ts";
+import { SHOWN_ERROR_CHARS_MAX } from "../../rules/limits.ts";
 import { endRun, skipTimes, startRun, withSchedule } from "../../rules/schedules/runs.ts";
 import type { Moment, ScheduledJob } from "../../rules/schedules/runs.ts";
-import {
-  needsTimes,
-  type NextTime,
-  type TakenTimes,
-  takeTimes,
-} from "../../rules/schedules/times.ts";
+import { needsTimes, takeTimes } from "../../rules/schedules/times.ts";
+import type { NextTime, TakenTimes } from "../../rules/schedules/times.ts";
+import { outcomeOf } from "./outcome.ts";
 
 /**
  * Brings a job up to date: ends its run if that is over, and starts the one that is due. The new run and the following time

@@ -1,9 +1,9 @@
 import { isScaledToZero, jobKey, type Task, type View } from "@waggle/swarm-state";
-import { durationText, errorText, namedNode, namedTask, stopText } from "../../explain/words.ts";
 import { modeOf } from "../../planner/modes/mode-of.ts";
 import { groupReplicas, isInCurrentRun, isPresent, isResult } from "../../planner/replicas.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
 import { type RunEnd, type ScheduledJob, timeLimitOf } from "../../rules/schedules/runs.ts";
+import { durationText, errorText, namedNode, namedTask, stopText } from "../../rules/words.ts";
 
 /** How the job's run under way has ended. `undefined` if it goes on. */
 export function outcomeOf(view: View, job: ScheduledJob, nowMs: number): RunEnd | undefined {

@@ -5,7 +5,8 @@ import type {
   ServiceProgress,
   StackService,
 } from "@waggle/swarm-state";
-import type { Explanation, NamedObject } from "../../explain/explanation.ts";
+import type { Explanation } from "../../explain/explanation.ts";
+import type { NamedObject } from "../../rules/words.ts";
 
 /** What a user wants a stack to be. Networks, secrets and configs that it names but does not list must exist. */
 export interface StackSpec {

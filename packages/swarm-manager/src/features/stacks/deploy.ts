@@ -7,19 +7,19 @@ import type {
   Transaction,
 } from "@waggle/swarm-state";
 import type { ControlContext } from "../../control/method.ts";
-import { withFork } from "../../api/explain.ts";
 import { ControlError, precondition } from "../../errors.ts";
+import { withFork } from "../../explain/fork.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import type { Pin } from "../../planner/volumes/pins.ts";
+import { contentOf, deploymentsOf, findStack } from "../../rules/stack-members.ts";
+import type { DeployRequest } from "./api.ts";
 import { locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
 import { beginDeployment } from "./deployments.ts";
 import { writeFile } from "./files.ts";
 import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
-import { contentOf, deploymentsOf, findStack } from "../../rules/stack-members.ts";
 import { type Proposal, propose, runningContent } from "./proposal.ts";
 import { rehearse } from "./rehearse.ts";
-import type { DeployRequest } from "./api.ts";
 import { awaitedDeployment, notItsTurn } from "./turns.ts";
 
 /**

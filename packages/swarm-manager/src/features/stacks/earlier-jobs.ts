@@ -3,10 +3,11 @@ import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swa
 import { isJob } from "../../control/methods/service.ts";
 import { isControlError } from "../../errors.ts";
 import { isLive, wasAssigned } from "../../planner/task-facts.ts";
+import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
-import { givesUpVolume } from "./handover.ts";
-import { JOB_TASKS_CANCELLED_MAX, LOST_TASK_WAIT_MS } from "./limits.ts";
 import { membersOf } from "../../rules/stack-members.ts";
+import { givesUpVolume } from "./handover.ts";
+import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
 import type { Rollout } from "./rollout.ts";
 import { getsNewTasks } from "./write-service.ts";
 

@@ -5,10 +5,10 @@ import { explainService } from "../../explain/explain-service.ts";
 import type { Explanation, Finding } from "../../explain/explanation.ts";
 import { FINDINGS_MAX } from "../../explain/limits.ts";
 import { explainSchedule } from "../../explain/schedule.ts";
-import { counted, namedTask } from "../../explain/words.ts";
-import { explainRoutes } from "../routes/views.ts";
 import { isScheduledJob } from "../../rules/schedules/runs.ts";
 import { findStack, membersOf } from "../../rules/stack-members.ts";
+import { counted, namedTask } from "../../rules/words.ts";
+import { explainRoutes } from "../routes/views.ts";
 import { stackView } from "./status.ts";
 
 export async function explainStack(

@@ -1,5 +1,5 @@
 import type { Service } from "@waggle/swarm-state";
-import { durationText } from "../../explain/words.ts";
+import { durationText } from "../../rules/words.ts";
 import { awaitedJobs, givenUpAtMs } from "./earlier-jobs.ts";
 import type { NextSteps, Step, Times } from "./next-steps.ts";
 import type { Rollout } from "./rollout.ts";

@@ -25,9 +25,6 @@ export const UNPLACED_MS_MAX = 20_000;
 /** Time for the scheduler to place a task that has waited longer, after what it waited for has changed. */
 export const SCHEDULER_TURN_MS = 3_000;
 
-/** How long a deployment waits for the node of a task that may run only once, before it starts another task. */
-export const LOST_TASK_WAIT_MS = 30_000;
-
 /** Tasks that are removed in the same transaction as their cancelled jobs. */
 export const JOB_TASKS_CANCELLED_MAX = 20;
 
@@ -49,14 +46,14 @@ export const STEPS_PER_TRANSACTION_MAX = 20;
 /** Characters of specs in such a transaction, unless it has only one. */
 export const STEP_CHARACTERS_MAX = 100_000;
 
-/** Minimum time between two looks at the stacks. One look then handles many changes. */
-export const RECONCILE_SPACING_MS = 10;
+/** Bounds of the delay before the leader looks at a changed stack. One look then handles many changes. */
+export const RECONCILE_SPACING_MS: Readonly<Record<"min" | "max", number>> = {
+  min: 10,
+  max: 1_000,
+};
 
-/** The next look also waits this many times as long as the last one took, so a large stack cannot occupy the leader. */
+/** That delay is this many times as long as the last look took, so a large stack cannot occupy the leader. */
 export const RECONCILE_REST_FACTOR = 4;
-
-/** Delay before the leader looks at a stack again after an error. */
-export const RECONCILE_RETRY_MS = 1_000;
 
 /** Time for the leader to accept a deployment. It may first ask nodes where the data is. */
 export const DEPLOY_ANSWER_MS = 20_000;

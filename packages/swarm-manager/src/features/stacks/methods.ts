@@ -12,9 +12,15 @@ import {
   type Schema,
   text,
 } from "@waggle/swarm-state/schema";
-import { requireStackAccess } from "../../rules/ownership.ts";
 import { nextTurn } from "../../clock.ts";
+import { DURATION_MS_MAX } from "../../control/limits.ts";
+import type { ReadMethods, WriteMethods } from "../../control/method.ts";
+import { withFailingWork } from "../../explain/failing-work.ts";
+import { withFork } from "../../explain/fork.ts";
 import { checkParameters } from "../../requests.ts";
+import { requireStackAccess } from "../../rules/ownership.ts";
+import { deploymentsOf, requireStack } from "../../rules/stack-members.ts";
+import type { DeployRequest, StackReads, StackSpec, StackView, StackWrites } from "./api.ts";
 import { deployStack } from "./deploy.ts";
 import {
   DEPLOY_ANSWER_MS,
@@ -22,13 +28,8 @@ import {
   STACK_SERVICES_MAX,
   STACK_TEXT_MAX,
 } from "./limits.ts";
-import { deploymentsOf, requireStack } from "../../rules/stack-members.ts";
 import { removeStack } from "./remove.ts";
-import type { DeployRequest, StackReads, StackSpec, StackView, StackWrites } from "./api.ts";
 import { stackView } from "./status.ts";
-import { DURATION_MS_MAX } from "../../control/limits.ts";
-import type { ReadMethods, WriteMethods } from "../../control/method.ts";
-import { withFork } from "../../api/explain.ts";
 
 type Wanted = StackSpec["services"][number];
 
@@ -77,12 +78,14 @@ export const stackReads: ReadMethods<StackReads> = {
         request,
       );
     }),
-  explainStack: (_view, name, context) =>
-    withFork(context, async ({ fork, time, pause }) => {
+  explainStack: async (_view, name, context) => {
+    const explanation = await withFork(context, async ({ fork, time, pause }) => {
       const { explainStack } = await import("./explain.ts");
       const view = fork.view();
       return explainStack({ view, nowMs: time.nowMs, pause }, requireStack(view, name));
-    }),
+    });
+    return withFailingWork(explanation, context, { stack: name });
+  },
 };
 
 export const stackWrites: WriteMethods<StackWrites> = {

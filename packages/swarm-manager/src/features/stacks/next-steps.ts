@@ -7,7 +7,7 @@ import type {
   Task,
 } from "@waggle/swarm-state";
 import { runsAtOnce } from "../../control/methods/service.ts";
-import { durationText } from "../../explain/words.ts";
+import { durationText } from "../../rules/words.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX } from "./limits.ts";
 import type { Rollout } from "./rollout.ts";

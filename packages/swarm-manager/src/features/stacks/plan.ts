@@ -1,10 +1,10 @@
 import { artifactIdOf, artifactsOf, findArtifact } from "@waggle/swarm-state";
 import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/swarm-state";
-import type { ForkWork } from "../../api/explain.ts";
 import { hostnameWarnings } from "../../control/methods/hostname-warnings.ts";
 import { networkWarnings } from "../../control/methods/network-warnings.ts";
 import { templateWarnings } from "../../control/validate/templates.ts";
 import type { ExplainContext } from "../../explain/context.ts";
+import type { ForkWork } from "../../explain/fork.ts";
 import { FINDINGS_MAX } from "../../explain/limits.ts";
 import { explainMisfits, explainNoTask } from "../../explain/preview-change.ts";
 import { Simulation } from "../../explain/simulation.ts";
@@ -12,16 +12,16 @@ import { wouldLeaveData } from "../../explain/volumes.ts";
 import { isLive, wasAssigned } from "../../planner/task-facts.ts";
 import { formerUsersOf } from "../../planner/volumes/filters.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../../rules/schedules/runs.ts";
-import { jobWarnings } from "./earlier-jobs.ts";
+import { findStack } from "../../rules/stack-members.ts";
+import type { DeployRequest, StackPlan } from "./api.ts";
 import { describeData, leftVolumeWarnings } from "./data/describe.ts";
 import { locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
 import { placesOf } from "./data/places.ts";
-import { findStack } from "../../rules/stack-members.ts";
+import { jobWarnings } from "./earlier-jobs.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { propose } from "./proposal.ts";
 import { plannedRollout, rehearse } from "./rehearse.ts";
-import type { DeployRequest, StackPlan } from "./api.ts";
 import { awaitedDeployment } from "./turns.ts";
 
 /** Rehearses the deployment, and then runs the planners on the fork to see which tasks would not fit. */

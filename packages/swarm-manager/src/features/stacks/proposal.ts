@@ -1,9 +1,6 @@
 import { imageRepository, renameRouteSecrets, toStackService } from "@waggle/swarm-state";
 import type { Deployment, RevisionSpec, Service, StackService, View } from "@waggle/swarm-state";
 import { list, networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
-import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
-import type { ForkWork } from "../../api/explain.ts";
-import { routeSpecsOf, validateRoutesFit } from "../../rules/routes/resolve.ts";
 import { validateName } from "../../control/validate/name.ts";
 import { validateNetwork } from "../../control/validate/network.ts";
 import {
@@ -13,22 +10,25 @@ import {
   isControlError,
   precondition,
 } from "../../errors.ts";
+import type { ForkWork } from "../../explain/fork.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { checkParameters, readParameters } from "../../requests.ts";
+import { routeSpecsOf, validateRoutesFit } from "../../rules/endpoints/routes.ts";
+import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
 import { validateTimes } from "../../rules/schedules/times.ts";
-import { withReadPaths } from "./data/readers.ts";
-import { fileFinder, type StackFile } from "./files.ts";
-import { STACK_SERVICES_MAX } from "./limits.ts";
 import {
   contentOf,
   deploymentsOf,
   FILE_KINDS,
+  type FileKind,
   membersOf,
   requireStack,
 } from "../../rules/stack-members.ts";
-import type { FileKind } from "../../rules/stack-members.ts";
-import { servicesInOrder, withStackLabel } from "./normalise.ts";
 import type { DeployRequest, StackSpec } from "./api.ts";
+import { withReadPaths } from "./data/readers.ts";
+import { fileFinder, type StackFile } from "./files.ts";
+import { STACK_SERVICES_MAX } from "./limits.ts";
+import { servicesInOrder, withStackLabel } from "./normalise.ts";
 
 /** The revision that a request asks for. */
 export interface Proposal {

@@ -1,29 +1,24 @@
 import { routesOf } from "@waggle/swarm-state";
 import type { NetworkSpec, Service, StackService, View } from "@waggle/swarm-state";
-import { transactionOf } from "../users/access/guard.ts";
-import type { ForkWork } from "../../api/explain.ts";
 import { isJob, runsAtOnce } from "../../control/methods/service.ts";
 import { precondition } from "../../errors.ts";
+import type { ForkWork } from "../../explain/fork.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { isTaskDirty } from "../../planner/task-dirt.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { requireObject } from "../../require.ts";
+import { contentOf, FILE_KINDS, findStack, membersOf } from "../../rules/stack-members.ts";
+import type { FileKind } from "../../rules/stack-members.ts";
+import { transactionOf } from "../users/access/guard.ts";
 import { take } from "./advance.ts";
+import type { DeployRequest, StackChange } from "./api.ts";
 import { differences, routeName } from "./differences.ts";
 import { givenName, writeFile } from "./files.ts";
 import { firstProgress } from "./first-progress.ts";
 import { Handover, surplusServices } from "./handover.ts";
-import {
-  contentOf,
-  FILE_KINDS,
-  type FileKind,
-  findStack,
-  membersOf,
-} from "../../rules/stack-members.ts";
 import { about, asStackService, type Proposal } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
-import type { DeployRequest, StackChange } from "./api.ts";
 import { requireMember, restartReason } from "./write-service.ts";
 
 type Write = (step: Parameters<typeof take>[1]) => void;

@@ -7,11 +7,11 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { isJob, runsAtOnce } from "../../control/methods/service.ts";
-import { durationText } from "../../explain/words.ts";
-import { awaitedJobs } from "./earlier-jobs.ts";
 import { deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
-import { Rollout } from "./rollout.ts";
+import { durationText } from "../../rules/words.ts";
 import type { StackServiceStatus, StackView } from "./api.ts";
+import { awaitedJobs } from "./earlier-jobs.ts";
+import { Rollout } from "./rollout.ts";
 import { hasReached, progressText } from "./survey.ts";
 
 const CONDITIONS: Readonly<Record<StackDependency["condition"], string>> = {

@@ -1,11 +1,12 @@
 import { DEFAULT_UPDATE_CONFIG, hasEnded } from "@waggle/swarm-state";
 import type { Service, ServiceProgress, Task, TaskSpec, View } from "@waggle/swarm-state";
-import { durationText, errorText, namedNode, namedTask } from "../../explain/words.ts";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { formerUsersOf } from "../../planner/volumes/filters.ts";
 import { pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";
-import { LOST_TASK_WAIT_MS, SCHEDULER_TURN_MS, UNPLACED_MS_MAX } from "./limits.ts";
+import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
+import { durationText, errorText, namedNode, namedTask } from "../../rules/words.ts";
+import { SCHEDULER_TURN_MS, UNPLACED_MS_MAX } from "./limits.ts";
 import { hasReached, progressText, type Survey } from "./survey.ts";
 
 /** A service that a deployment has written, and now watches. */

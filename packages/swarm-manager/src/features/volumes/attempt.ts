@@ -1,35 +1,21 @@
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { Node, SwarmStore, VolumeAccess, VolumeMove } from "@waggle/swarm-state";
+import type { SwarmStore, VolumeAccess, VolumeMove } from "@waggle/swarm-state";
+import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
-import { namedNode } from "../../explain/words.ts";
 import { mayStillRun } from "../../planner/task-facts.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
+import type { OpenVolumes } from "../../ports/volumes.ts";
+import { namedNode } from "../../rules/words.ts";
 import { MOVE_PROGRESS_MS, MOVE_SILENCE_MS, MOVE_STOP_CHECK_MS } from "./limits.ts";
 import { failed, type MovingVolume, updateMoves } from "./moving.ts";
 import { Transfer } from "./transfer.ts";
 import { isInPlace, setNode, stopUsers } from "./writes.ts";
-
-/** Reaches the volumes of a node. Aborting `signal` makes all calls fail. */
-export type OpenVolumes = (node: Node, signal: AbortSignal) => VolumeAccess;
 
 /** What a move needs. */
 export interface MoveContext {
   readonly store: SwarmStore;
   readonly clock: Clock;
   readonly open: OpenVolumes;
-}
-
-/** Resolves after the time, or when `signal` is aborted. */
-export function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      cancel();
-      signal.removeEventListener("abort", end);
-      resolve();
-    };
-    const cancel = clock.setTimer(signal.aborted ? 0 : delayMs, end);
-    signal.addEventListener("abort", end);
-  });
 }
 
 /**
@@ -53,9 +39,8 @@ export class Attempt {
 
   /** @throws TaskAccessError, or an error of the store. */
   async run(signal: AbortSignal): Promise<void> {
-    const abort = (): void => this.#ended.abort(signal.reason);
     signal.throwIfAborted();
-    signal.addEventListener("abort", abort);
+    const unlink = forwardAbort(signal, this.#ended);
     this.#watch().catch((error: unknown) => this.#ended.abort(error));
     try {
       await this.#move();
@@ -63,7 +48,7 @@ export class Attempt {
       this.#ended.signal.throwIfAborted();
       throw error;
     } finally {
-      signal.removeEventListener("abort", abort);
+      unlink();
       this.#ended.abort();
     }
   }

@@ -4,23 +4,25 @@ import {
   pathOfPin,
   understoodVersion,
   uploadName,
+  VOLUME_GROUPS_SINCE,
+  volumeId,
+  volumeNamed,
 } from "@waggle/swarm-state";
-import { VOLUME_GROUPS_SINCE, volumeId, volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state";
 import { invalid, precondition } from "../../errors.ts";
-import { namedNode } from "../../explain/words.ts";
 import { byAge } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { copiesOf } from "../../planner/volumes/copies.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { requireObject } from "../../require.ts";
+import { waysOfPath } from "../../rules/volume-advice.ts";
+import { namedNode } from "../../rules/words.ts";
+import type { VolumeMoveRequest } from "./api.ts";
 import { MOVES_MAX } from "./limits.ts";
 import { cancelCompanions } from "./moving.ts";
 import { companionsOf } from "./users.ts";
-import { waysOfPath } from "../../explain/ways-out.ts";
-import { isInPlace } from "./writes.ts";
 import { notPinned, validateSource, validateTarget } from "./validate.ts";
-import type { VolumeMoveRequest } from "./api.ts";
+import { isInPlace } from "./writes.ts";
 
 /** Stores the move of a volume, and of those that must come with it. @throws ControlError */
 export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: () => string): void {

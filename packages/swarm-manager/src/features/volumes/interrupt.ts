@@ -1,7 +1,7 @@
 import { type Transaction, understoodVersion, VOLUME_GROUPS_SINCE } from "@waggle/swarm-state";
-import { namedNode } from "../../explain/words.ts";
+import { choiceOfCopies } from "../../rules/volume-advice.ts";
+import { namedNode } from "../../rules/words.ts";
 import { movingVolumes } from "./moving.ts";
-import { choiceOfCopies } from "../../explain/ways-out.ts";
 import { stopUsers } from "./writes.ts";
 
 /**

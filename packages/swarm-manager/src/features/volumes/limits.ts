@@ -22,9 +22,6 @@ export const MOVE_ERROR_CHARS_MAX = 1_000;
 /** Nodes with an old copy that a volume remembers. */
 export const FORMER_NODES_MAX = 10;
 
-/** Volumes or waiting tasks that an answer names. */
-export const NAMED_VOLUMES_MAX = 10;
-
 /** A node that does not say within this time what a volume or path contains counts as one that cannot be asked. */
 export const ASK_MS_MAX = 4_000;
 

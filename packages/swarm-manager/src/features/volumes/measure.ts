@@ -1,9 +1,8 @@
-import type { DataAccess, DataFacts, Node } from "@waggle/swarm-state";
-import { type Clock, withDeadline } from "../../clock.ts";
+import type { DataFacts, Node } from "@waggle/swarm-state";
+import { withDeadline } from "@waggle/swarm-state/internal";
+import type { Clock } from "../../clock.ts";
+import type { OpenData } from "../../ports/volumes.ts";
 import { ASK_MS_MAX, ASKING_MS_MAX, ASKS_AT_ONCE_MAX } from "./limits.ts";
-
-/** Reaches the data of a node. Aborting `signal` makes all calls fail. */
-export type OpenData = (node: Node, signal: AbortSignal) => DataAccess;
 
 /** How a manager asks nodes. Without both members, no node answers. */
 export interface Asker {

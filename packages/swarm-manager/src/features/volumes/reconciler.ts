@@ -1,85 +1,91 @@
-import { TaskAccessError, uploadName, type View, volumeNamed } from "@waggle/swarm-state";
-import { withDeadline } from "../../clock.ts";
-import { namedNode, nodeArgument } from "../../explain/words.ts";
+import { TaskAccessError, uploadName, volumeNamed } from "@waggle/swarm-state";
+import type { Change, View } from "@waggle/swarm-state";
+import { forwardAbort, withDeadline } from "@waggle/swarm-state/internal";
 import type { Logger } from "../../logger.ts";
-import { Attempt, type MoveContext, type OpenVolumes, sleep } from "./attempt.ts";
+import type { LeaderContext, LeaderReconciler, Subject } from "../../loop/reconcilers.ts";
+import { usersOf } from "../../planner/volumes/pins.ts";
+import type { OpenVolumes } from "../../ports/volumes.ts";
+import { namedNode, nodeArgument } from "../../rules/words.ts";
+import { Attempt, type MoveContext } from "./attempt.ts";
 import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS, MOVE_SILENCE_MS } from "./limits.ts";
 import { groupIdOf, type MovingVolume, movingVolumes, updateMoves } from "./moving.ts";
 import { usableFiles } from "./transfer.ts";
 import { isInPlace } from "./writes.ts";
 
-export interface MoverOptions extends Omit<MoveContext, "open"> {
-  readonly open: OpenVolumes | undefined;
-  readonly logger: Logger;
-}
-
 const unsupported: OpenVolumes = () => {
   throw new TaskAccessError("unimplemented", "this manager cannot reach the volumes of nodes");
 };
 
-/** Carries out the moves of volumes. Runs only on the leader; the next one starts a new attempt. */
-export class VolumeMover {
+type Context = Pick<LeaderContext, "store" | "clock" | "logger" | "openVolumes">;
+
+/** Carries out the moves of volumes. A key is the id of a group that moves together. A new leader starts a new attempt. */
+export function createVolumeReconciler(context: Context): LeaderReconciler {
+  return new VolumeReconciler(context);
+}
+
+class VolumeReconciler implements LeaderReconciler {
+  readonly name = "volumes";
+  readonly retry = { minMs: MOVE_RETRY_MS, maxMs: MOVE_RETRY_MS };
   readonly #context: MoveContext;
   readonly #logger: Logger;
-  /** By the id of the group. */
-  readonly #running = new Map<
-    string,
-    { readonly volumes: readonly MovingVolume[]; readonly abort: AbortController }
-  >();
-  #unsubscribe: (() => void) | undefined;
+  /** `ended` is aborted when a move of the group has succeeded, failed or was cancelled. */
+  readonly #groups = new Map<string, { volumes: MovingVolume[]; ended: AbortController }>();
 
-  constructor({ store, clock, open = unsupported, logger }: MoverOptions) {
+  constructor({ store, clock, openVolumes: open = unsupported, logger }: Context) {
     this.#context = { store, clock, open };
     this.#logger = logger;
   }
 
-  start(): void {
-    this.#unsubscribe ??= this.#context.store.subscribe(({ changes, restored }) => {
-      if (restored || changes.some(({ object }) => object.kind === "volume")) this.#follow();
-    });
-    this.#follow();
+  describe(id: string): string {
+    const names = this.#groups.get(id)?.volumes.map(({ name }) => name);
+    return `move ${names === undefined ? "a volume" : `volume ${names.join(", ")}`}`;
   }
 
-  stop(): void {
-    this.#unsubscribe?.();
-    this.#unsubscribe = undefined;
-    for (const { abort } of this.#running.values()) abort.abort();
-    this.#running.clear();
+  concerns(id: string, { services }: Subject, view: View): boolean {
+    const users = this.#groups.get(id)?.volumes.flatMap((volume) => usersOf(view, volume.name));
+    return users?.some(({ serviceId }) => services.some(({ id }) => id === serviceId)) ?? false;
   }
 
-  #follow(): void {
-    const moving = movingVolumes(this.#context.store.view());
-    for (const [id, { volumes, abort }] of this.#running) {
-      const ended = volumes.filter(({ move }) => !moving.some((each) => each.move.id === move.id));
-      if (ended.length === 0) continue;
-      abort.abort();
-      this.#running.delete(id);
-      for (const volume of ended) {
+  keysOf({ object }: Change, view: View): string[] {
+    return object.kind === "volume" ? this.allKeys(view) : [];
+  }
+
+  /** Cleans up after the groups that have ended. Returns those and the new ones. */
+  allKeys(view: View): string[] {
+    const moving = movingVolumes(view);
+    const changed: string[] = [];
+    for (const [id, { volumes, ended }] of this.#groups) {
+      const gone = volumes.filter(({ move }) => !moving.some((each) => each.move.id === move.id));
+      if (gone.length === 0) continue;
+      ended.abort();
+      this.#groups.delete(id);
+      changed.push(id);
+      for (const volume of gone) {
         void this.#discard(volume);
         void this.#leave(volume);
       }
     }
     for (const id of moving.map(({ move }) => groupIdOf(move))) {
-      if (this.#running.has(id)) continue;
+      if (this.#groups.has(id)) continue;
       const volumes = moving.filter(({ move }) => groupIdOf(move) === id);
-      const abort = new AbortController();
-      this.#running.set(id, { volumes, abort });
-      void this.#carryOut(volumes, abort.signal);
+      this.#groups.set(id, { volumes, ended: new AbortController() });
+      changed.push(id);
     }
+    return changed;
   }
 
-  /** Never rejects. */
-  async #carryOut(volumes: readonly MovingVolume[], signal: AbortSignal): Promise<void> {
-    const { clock } = this.#context;
-    // A listener of the store must not write at once.
-    await sleep(clock, 0, signal);
-    while (!signal.aborted) {
-      try {
-        await new Attempt(this.#context, await this.#count(volumes)).run(signal);
-      } catch (error) {
-        await this.#note(volumes, error, signal).catch(() => undefined);
-      }
-      await sleep(clock, MOVE_RETRY_MS, signal);
+  async reconcile(id: string, signal: AbortSignal): Promise<undefined> {
+    const group = this.#groups.get(id);
+    if (group === undefined) return;
+    const { volumes, ended } = group;
+    const unlink = forwardAbort(signal, ended);
+    try {
+      await new Attempt(this.#context, await this.#count(volumes)).run(ended.signal);
+    } catch (error) {
+      if (!ended.signal.aborted) await this.#note(volumes, error).catch(() => undefined);
+      if (!ended.signal.aborted) throw error;
+    } finally {
+      unlink();
     }
   }
 
@@ -96,12 +102,7 @@ export class VolumeMover {
   }
 
   /** Stores the error, and ends the moves unless another attempt may help. */
-  async #note(
-    volumes: readonly MovingVolume[],
-    error: unknown,
-    signal: AbortSignal,
-  ): Promise<void> {
-    if (signal.aborted) return;
+  async #note(volumes: readonly MovingVolume[], error: unknown): Promise<void> {
     const message = (error instanceof Error ? error.message : String(error)).slice(
       0,
       MOVE_ERROR_CHARS_MAX,

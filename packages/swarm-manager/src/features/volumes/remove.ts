@@ -1,16 +1,16 @@
 import { hasEnded, pathOfPin, TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Transaction, View } from "@waggle/swarm-state";
-import { isRestricted, refusal } from "../../rules/ownership.ts";
-import { withDeadline } from "../../clock.ts";
+import { withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
-import { namedNode, nodeNames } from "../../explain/words.ts";
-import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
 import { wasAssigned } from "../../planner/task-facts.ts";
+import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
 import { requireObject } from "../../require.ts";
+import { isRestricted, refusal } from "../../rules/ownership.ts";
+import { placeOf } from "../../rules/volume-advice.ts";
+import { namedNode, nodeNames } from "../../rules/words.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
 import { nodesWith, servicesOf } from "./views.ts";
-import { placeOf } from "../../explain/ways-out.ts";
 import { setNode } from "./writes.ts";
 
 /** The pin goes last. So a task that starts meanwhile is rejected, and does not get an empty volume. */

@@ -1,33 +1,19 @@
 import { PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, View, Volume } from "@waggle/swarm-state";
 import { ControlError, precondition } from "../../errors.ts";
-import { namedNode } from "../../explain/words.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
 import { isLive, mayStillRun } from "../../planner/task-facts.ts";
 import { doubtOf, offersVolumes } from "../../planner/volumes/filters.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
-import { NAMED_VOLUMES_MAX } from "./limits.ts";
+import { placeOf, waysOut } from "../../rules/volume-advice.ts";
+import { namedNode } from "../../rules/words.ts";
 import { allUsersOf } from "./users.ts";
-import { placeOf, waysOut } from "../../explain/ways-out.ts";
 
 export function notPinned(name: string): ControlError {
   return new ControlError(
     "not-found",
     `no volume ${name} is pinned. A service pins its volumes with the label ${PIN_VOLUMES_LABEL}=true.` +
       ` To pin the copy of a node yourself, run \`swarm-node volume move ${name} NODE --no-copy\`.`,
-  );
-}
-
-/** Checks that no volume loses its node. @throws ControlError `failed-precondition` */
-export function requireNoVolumes(view: View, node: Node): void {
-  const volumes = [...view.listBy("volume", "node", node.id)];
-  const [first] = volumes;
-  if (first === undefined) return;
-  const names = volumes.slice(0, NAMED_VOLUMES_MAX).map(({ name }) => `volume ${name}`);
-  const more = volumes.length > names.length ? ` and ${volumes.length - names.length} more` : "";
-  throw precondition(
-    `node ${namedNode(view, node.id).name} has the data of ${names.join(", ")}${more}. Nothing changed. The ways out: ` +
-      `${waysOut(view, first).join(" ")} Or remove the node with --force, and tasks wait for these data.`,
   );
 }
 

@@ -1,9 +1,9 @@
 import { hasEnded, replicaKey, type Task, type View, type Volume } from "@waggle/swarm-state";
-import type { WaitingTask } from "./api.ts";
 import { byAge } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
-import { NAMED_VOLUMES_MAX } from "./limits.ts";
+import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
+import type { WaitingTask } from "./api.ts";
 
 /** Some of the volume's replicas that should run and do not. */
 export function waitingTasksOf(view: View, { name, sinceMs }: Volume): WaitingTask[] {

@@ -1,7 +1,7 @@
 import type { Service, ServiceEndpoint, ServiceSpec, View } from "@waggle/swarm-state";
-import { allocateEndpoint } from "../../rules/endpoints/allocate.ts";
-import { resolveRoutes, validateRoutesFree } from "../../rules/routes/resolve.ts";
 import { ControlError } from "../../errors.ts";
+import { allocateEndpoint } from "../../rules/endpoints/allocate.ts";
+import { resolveRoutes, validateRoutesFree } from "../../rules/endpoints/routes.ts";
 import { validatePortsFree } from "../../rules/endpoints/validate.ts";
 import { validateReferences } from "../../rules/references.ts";
 

@@ -7,7 +7,7 @@ import {
   VOLUMES_FEATURE,
 } from "@waggle/swarm-state";
 import type { Node, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import type { NodeFilter } from "../node-filters.ts";
+import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-facts.ts";
 import { copiesOf, mayDiffer, wouldReport } from "./copies.ts";

@@ -1,7 +1,7 @@
 import { localSourcesOf, NO_RESOURCES, STACK_LABEL } from "@waggle/swarm-state";
 import type { Revision, ServiceSpec, Stack, View, VolumeUser } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
-import type { NodeFilter } from "../node-filters.ts";
+import type { NodeFilter } from "../node-usage.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
 import { followsPins, type VolumePins } from "./pins.ts";
 

@@ -9,10 +9,10 @@ import type {
 } from "@waggle/swarm-state";
 import { chooseAddress, isAddressTaken } from "../../addressing/choose-address.ts";
 import { precondition } from "../../errors.ts";
-import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "../../control/limits.ts";
-import { proxyProtocolOf } from "./proxy-protocol.ts";
-import { resolveRoutes } from "../routes/resolve.ts";
 import { requireObject } from "../../require.ts";
+import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "../limits.ts";
+import { proxyProtocolOf } from "./proxy-protocol.ts";
+import { resolveRoutes } from "./routes.ts";
 
 /** What {@link allocateEndpoint} needs to know of the service. */
 export interface EndpointRequest {

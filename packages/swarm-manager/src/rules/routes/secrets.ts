@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { Route, RouteSecret, Secret, View } from "@waggle/swarm-state";
-import { ROUTE_SECRET_BYTES_MAX } from "../../control/limits.ts";
 import { invalid } from "../../errors.ts";
+import { ROUTE_SECRET_BYTES_MAX } from "../limits.ts";
 
 const HTPASSWD_LINE = /^[^:\s][^:]*:\$2[aby]\$(?:0[4-9]|1[0-4])\$[./A-Za-z\d]{53}$/;
 

@@ -1,7 +1,12 @@
 import { routePortsOf, type ServiceSpec, type View } from "@waggle/swarm-state";
-import { addedRoutes, otherRouted, resolveRoutes, validateRoutesFree } from "./resolve.ts";
-import type { RouteHolder } from "./resolve.ts";
 import { precondition } from "../../errors.ts";
+import {
+  addedRoutes,
+  otherRouted,
+  resolveRoutes,
+  type RouteHolder,
+  validateRoutesFree,
+} from "../endpoints/routes.ts";
 import { validateRouteSecrets } from "./secrets.ts";
 
 /** Checks what a spec changes for routes. Call it in the transaction that writes the service. @throws ControlError */

@@ -6,7 +6,7 @@ import {
   DEFAULT_DEADLINE_MS,
   SCHEDULE_DURATION_MS_MAX,
   SCHEDULE_TEXT_MAX,
-} from "../../features/schedules/limits.ts";
+} from "./limits.ts";
 
 const SETTINGS = ["timezone", "overlap", "on-lost", "timeout", "deadline"] as const;
 

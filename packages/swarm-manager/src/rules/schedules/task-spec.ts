@@ -1,5 +1,5 @@
 import { openRunOf, type Service, type TaskSpec } from "@waggle/swarm-state";
-import { RUN_RESTARTS_MAX } from "../../features/schedules/limits.ts";
+import { RUN_RESTARTS_MAX } from "./limits.ts";
 
 const TIME_VARIABLE = "WAGGLE_SCHEDULED_TIME";
 

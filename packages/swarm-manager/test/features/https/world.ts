@@ -1,12 +1,8 @@
-import {
-  certificateOf,
-  type Cluster,
-  defaultClusterSpec,
-  type Service,
-  STATE_VERSION,
-} from "@waggle/swarm-state";
-import { createCertificateReconciler } from "../../../src/features/https/reconciler.ts";
+import { certificateOf, defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
+import type { Cluster, Service } from "@waggle/swarm-state";
+import { createHttpsReconciler } from "../../../src/features/https/reconciler.ts";
 import { createControlApi, describeCertificate } from "../../../src/index.ts";
+import { startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { createSteadyClock } from "../../../src/steady-clock.ts";
 import { createManualClock } from "../../support/manual-clock.ts";
 import { create, openStore } from "../../support/open-store.ts";
@@ -47,9 +43,8 @@ export async function createWorld({ hasAuthority = true } = {}) {
     const steady = createSteadyClock(systemClock);
     steady.advanceTo(store.latestMs!);
     store.startLeading({ now: () => steady.now() });
-    const next = createCertificateReconciler({ ...shared, clock: steady });
-    next.start();
-    reconciler = next;
+    const context = { ...shared, clock: steady };
+    reconciler = startReconcilers([createHttpsReconciler(context)!], context);
   };
   const joinSecrets = { worker: "w", manager: "m" };
   const cluster = {

@@ -1,7 +1,8 @@
 import { defaultServiceSpec, defaultTaskSpec } from "@waggle/swarm-state";
 import type { ServiceSpec, Task, TaskSpec, TaskStatus } from "@waggle/swarm-state";
+import { createScheduleReconciler } from "../../../src/features/schedules/reconciler.ts";
 import type { NextTime } from "../../../src/index.ts";
-import { ScheduleReconciler } from "../../../src/features/schedules/reconciler.ts";
+import { type RunningReconcilers, startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { StagedSwarm } from "../../explain/staged-swarm.ts";
 import { everyMinutes, MINUTE_MS } from "../../support/every-minutes.ts";
 
@@ -33,7 +34,7 @@ export class StagedJob {
   /** What running tasks do next. */
   tasksWill: keyof typeof ENDS = "complete";
   nextTime: NextTime = everyMinutes;
-  #reconciler: ScheduleReconciler | undefined;
+  #reconciler: RunningReconcilers | undefined;
 
   constructor(swarm: StagedSwarm) {
     this.swarm = swarm;
@@ -59,14 +60,9 @@ export class StagedJob {
       throw error;
     };
     this.loseLeader();
-    this.#reconciler = new ScheduleReconciler({
-      store,
-      clock,
-      systemClock: clock,
-      nextTime: (...request) => this.nextTime(...request),
-      logger: { warn },
-    });
-    this.#reconciler.start();
+    const nextTime: NextTime = (...request) => this.nextTime(...request);
+    const reconciler = createScheduleReconciler({ store, clock, systemClock: clock, nextTime });
+    this.#reconciler = startReconcilers([reconciler], { store, clock, logger: { warn } });
   }
 
   get id(): string {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { LOST_TASK_WAIT_MS } from "../../../src/features/stacks/limits.ts";
+import { LOST_TASK_WAIT_MS } from "../../../src/rules/limits.ts";
 import { refused } from "../../support/control.ts";
 import {
   after,

@@ -12,8 +12,9 @@ import type {
   TaskStatus,
 } from "@waggle/swarm-state";
 import { vi } from "vitest";
+import { createStackReconciler } from "../../../src/features/stacks/reconciler.ts";
 import type { DeployRequest, StackSpec } from "../../../src/index.ts";
-import { StackReconciler } from "../../../src/features/stacks/reconciler.ts";
+import { type RunningReconcilers, startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { StagedSwarm } from "../../explain/staged-swarm.ts";
 import { description } from "../../support/samples.ts";
 
@@ -93,7 +94,7 @@ export class StagedStack {
   /** Whether jobs of the version `long` complete. */
   endsLongJobs = false;
   readonly #flaky = new Map<string, string>();
-  #reconciler: StackReconciler | undefined;
+  #reconciler: RunningReconcilers | undefined;
   #serial = 0;
 
   private constructor(swarm: StagedSwarm) {
@@ -126,8 +127,8 @@ export class StagedStack {
       },
     };
     this.#reconciler?.stop();
-    this.#reconciler = new StackReconciler({ store, clock, newId, logger });
-    this.#reconciler.start();
+    const context = { store, clock, newId, logger };
+    this.#reconciler = startReconcilers([createStackReconciler(context)], context);
   }
 
   submit(spec?: StackSpec, more: Partial<DeployRequest> = {}): Promise<Deployment> {

@@ -1,4 +1,3 @@
-// Imports that overwrite a volume on its own node.
 import { Readable } from "node:stream";
 import {
   defaultTaskSpec,
@@ -8,11 +7,13 @@ import {
 } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { silentLogger } from "../../../src/logger.ts";
 import { MOVE_GIVE_UP_MS } from "../../../src/features/volumes/limits.ts";
-import { VolumeMover } from "../../../src/features/volumes/reconciler.ts";
+import { createVolumeReconciler } from "../../../src/features/volumes/reconciler.ts";
+import { silentLogger } from "../../../src/logger.ts";
+import { startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
 import { idOf } from "../../support/samples.ts";
+// Imports that overwrite a volume on its own node.
 
 const engine = { version: "28", labels: {}, executors: ["docker"], features: [VOLUMES_FEATURE] };
 const mounts = [{ type: "volume", source: "data", target: "/data", readOnly: false }] as const;
@@ -37,7 +38,8 @@ async function start() {
   await swarm.deploy(spec(1, defaultTaskSpec({ image: "postgres", mounts }), { labels }));
   let access = working;
   let serial = 0;
-  new VolumeMover({ store, clock, open: () => access, logger: silentLogger }).start();
+  const context = { store, clock, openVolumes: () => access, logger: silentLogger };
+  startReconcilers([createVolumeReconciler(context)], context);
   /** Returns the error of the import, and how many tasks run after it. */
   const importWith = async (faults: Partial<VolumeAccess>) => {
     access = { ...working, ...faults };

@@ -1,14 +1,20 @@
-// Which volumes a move takes along, which targets it refuses, and what a recovery does to it.
 import { Readable } from "node:stream";
-import { defaultTaskSpec, STATE_VERSION, TaskAccessError } from "@waggle/swarm-state";
-import { volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import {
+  defaultTaskSpec,
+  STATE_VERSION,
+  TaskAccessError,
+  volumeNamed,
+  VOLUMES_FEATURE,
+} from "@waggle/swarm-state";
 import type { ServiceSpec, VolumeAccess } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
+import { createVolumeReconciler } from "../../../src/features/volumes/reconciler.ts";
 import { recoverCluster } from "../../../src/index.ts";
 import { silentLogger } from "../../../src/logger.ts";
-import { VolumeMover } from "../../../src/features/volumes/reconciler.ts";
+import { type RunningReconcilers, startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
 import { idOf } from "../../support/samples.ts";
+// Which volumes a move takes along, which targets it refuses, and what a recovery does to it.
 
 const engine = { version: "28", labels: {}, executors: ["docker"], features: [VOLUMES_FEATURE] };
 
@@ -46,7 +52,12 @@ async function start(services: ServiceSpec[], stateVersion = STATE_VERSION) {
     checksums: () => Readable.from(["same"]),
     discard: (name) => Promise.resolve(void target.volumes.delete(name)),
   });
-  const mover = new VolumeMover({ store, clock, open, logger: silentLogger });
+  const context = { store, clock, openVolumes: open, logger: silentLogger };
+  let running: RunningReconcilers;
+  const mover = {
+    start: () => void (running = startReconcilers([createVolumeReconciler(context)], context)),
+    stop: () => running.stop(),
+  };
   mover.start();
   const move = (name: string, node = "b", withoutCopy = false) =>
     api.moveVolume({ name, nodeId: idOf(node), withoutCopy });

@@ -1,9 +1,9 @@
 import { pinNamesOf, type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
-import { namedNode, nodeNames } from "../../../explain/words.ts";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
 import { ownVolumesOf } from "../../../planner/volumes/own-data.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
+import { namedNode, nodeNames } from "../../../rules/words.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
 import type { StackData } from "../api.ts";
 import { unknownNodesText } from "./locate.ts";

@@ -1,12 +1,12 @@
 import { pathsOverlap, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { HostPath, Node, RevisionSpec, View } from "@waggle/swarm-state";
 import { precondition } from "../../../errors.ts";
-import { bytesText, namedNode, nodeNames } from "../../../explain/words.ts";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer, whyUnknown } from "../../../planner/volumes/copies.ts";
 import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
-import { NAMED_NODES_MAX } from "../../../explain/limits.ts";
+import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
+import { bytesText, namedNode, nodeNames } from "../../../rules/words.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
 import { type Place, placesOf } from "./places.ts";
 import { requireTogether } from "./together.ts";

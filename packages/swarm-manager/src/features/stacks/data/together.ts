@@ -1,9 +1,9 @@
 import { pathOfPin } from "@waggle/swarm-state";
 import { precondition } from "../../../errors.ts";
-import { namedNode, nodeArgument } from "../../../explain/words.ts";
 import { placeText } from "../../../planner/volumes/filters.ts";
 import type { VolumePins } from "../../../planner/volumes/pins.ts";
-import { waysOfPath } from "../../../explain/ways-out.ts";
+import { waysOfPath } from "../../../rules/volume-advice.ts";
+import { namedNode, nodeArgument } from "../../../rules/words.ts";
 import { isPlacedByPins, type Place, type Replica } from "./places.ts";
 
 /**

@@ -1,6 +1,5 @@
 import { hostnameOf, replicaNumber } from "@waggle/swarm-state";
 import type { StopCause, Task, View } from "@waggle/swarm-state";
-import type { NamedObject } from "./explanation.ts";
 import { NAMED_NODES_MAX, SHOWN_ERROR_CHARS_MAX } from "./limits.ts";
 
 export function namedNode(view: View, id: string): NamedObject {
@@ -80,4 +79,12 @@ const STOP_CAUSES: Readonly<Record<StopCause, (node: string) => string>> = {
 /** The end of the sentence `It was stopped because …`. */
 export function stopText(view: View, cause: StopCause, nodeId: string): string {
   return STOP_CAUSES[cause](namedNode(view, nodeId).name);
+}
+
+/** A service, task or node. It may have been deleted; its name is then its id. */
+export interface NamedObject {
+  readonly kind: "service" | "task" | "node";
+  readonly id: string;
+  /** For a task `SERVICE.SLOT`, or `SERVICE.HOSTNAME` in a global service. */
+  readonly name: string;
 }

@@ -9,7 +9,7 @@ import type {
 } from "@waggle/swarm-state";
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { ROUTES_MAX, ROUTES_PER_HOST_MAX } from "../../control/limits.ts";
+import { ROUTES_MAX, ROUTES_PER_HOST_MAX } from "../limits.ts";
 
 /** The routes in the labels of a spec. @throws ControlError `invalid-argument` */
 export function routeSpecsOf({ labels, endpoint }: ServiceSpec): readonly RouteSpec[] {

@@ -1,0 +1,58 @@
+import type { Caller, StateFork } from "@waggle/swarm-state";
+import { createTurns } from "../clock.ts";
+import type { ControlContext } from "../control/method.ts";
+import { ControlError, controlErrorOf } from "../errors.ts";
+import { PREVIEW_MS_MAX } from "./limits.ts";
+
+export interface ForkWork extends Pick<ControlContext, "nextTime" | "clock" | "openData"> {
+  readonly fork: StateFork;
+  /** The user whose change is tried. */
+  readonly caller?: Caller | undefined;
+  /** The time of the fork's transactions. */
+  readonly time: { nowMs: number };
+  readonly pause: () => Promise<void> | undefined;
+  /** Whether the time for a preview is over. */
+  readonly isLate: () => boolean;
+}
+
+/** Runs `use` on a private copy of the state. */
+export async function withFork<T>(
+  context: ControlContext,
+  use: (work: ForkWork) => Promise<T>,
+): Promise<T> {
+  const { store, clock, caller, nextTime, openData } = context;
+  if (store.fork === undefined)
+    throw new ControlError("unimplemented", "explanations and plans need a store that can fork");
+  const time = { nowMs: Math.max(nowOf(context), (store.latestMs ?? -Infinity) + 1) };
+  let fork: StateFork;
+  try {
+    fork = store.fork({ now: () => time.nowMs });
+  } catch (cause) {
+    const message = "this manager is busy with other explanations and plans. Try again.";
+    throw new ControlError("unavailable", message, { cause });
+  }
+  const turns = clock && createTurns(clock);
+  const endMs = nowOf(context) + PREVIEW_MS_MAX;
+  const isLate = (): boolean => nowOf(context) > endMs;
+  try {
+    return await use({
+      fork,
+      caller,
+      time,
+      pause: () => turns?.pause(),
+      isLate,
+      nextTime,
+      clock,
+      openData,
+    });
+  } catch (error) {
+    throw controlErrorOf(error);
+  } finally {
+    turns?.stop();
+    fork.close();
+  }
+}
+
+function nowOf({ clock }: ControlContext): number {
+  return clock?.now() ?? Date.now();
+}

@@ -1,0 +1,18 @@
+import type { BlobReference } from "@waggle/swarm-state";
+
+/** What managers record about the images and bundles in their files. All calls can be repeated. */
+export interface ArtifactWrites {
+  /** Records that these managers have the blobs, of which the first is the manifest. They must be a majority. */
+  createArtifact(request: {
+    readonly blobs: readonly BlobReference[];
+    readonly holders: readonly string[];
+  }): Promise<void>;
+  /** Records whether a manager has all blobs. Does nothing for an unknown artifact. */
+  updateArtifact(request: {
+    readonly digest: string;
+    readonly nodeId: string;
+    readonly hasBlobs: boolean;
+  }): Promise<void>;
+  /** Keeps the artifact for another day. Resolves to whether a majority of the managers has it, and the user may use it. */
+  keepArtifact(request: { readonly digest: string }): Promise<boolean>;
+}

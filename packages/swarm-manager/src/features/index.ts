@@ -1,0 +1,72 @@
+// The list of features. docs/ARCHITECTURE.md says how to add one.
+import { type ReadMethods, since, type WriteMethods } from "../control/method.ts";
+import type { LeaderContext, LeaderReconciler } from "../loop/reconcilers.ts";
+import type { ArtifactWrites } from "./artifacts/api.ts";
+import { artifactWrites } from "./artifacts/methods.ts";
+import { createArtifactReconciler } from "./artifacts/reconciler.ts";
+import type { CertificateReads, CertificateWrites } from "./https/api.ts";
+import { certificateReads, certificateWrites } from "./https/methods.ts";
+import { createHttpsReconciler } from "./https/reconciler.ts";
+import type { RouteReads } from "./routes/api.ts";
+import { routeReads } from "./routes/methods.ts";
+import type { JobReads, JobWrites } from "./schedules/api.ts";
+import { jobReads, jobWrites } from "./schedules/methods.ts";
+import { createScheduleReconciler } from "./schedules/reconciler.ts";
+import type { StackReads, StackWrites } from "./stacks/api.ts";
+import { stackReads, stackWrites } from "./stacks/methods.ts";
+import { createStackReconciler } from "./stacks/reconciler.ts";
+import type { UserReads, UserWrites } from "./users/api.ts";
+import { userReads, userWrites } from "./users/methods.ts";
+import type { VolumeReads, VolumeRemovals, VolumeWrites } from "./volumes/api.ts";
+import { volumeReads, volumeRemovals, volumeWrites } from "./volumes/methods.ts";
+import { createVolumeReconciler } from "./volumes/reconciler.ts";
+
+/** The reads that the features add to the control API. */
+export interface FeatureReads
+  extends CertificateReads, JobReads, RouteReads, StackReads, UserReads, VolumeReads {}
+
+/** The writes that the features add to the control API. */
+export interface FeatureWrites
+  extends
+    ArtifactWrites,
+    CertificateWrites,
+    JobWrites,
+    StackWrites,
+    UserWrites,
+    VolumeRemovals,
+    VolumeWrites {}
+
+const FEATURES = [
+  { writes: since(8, artifactWrites), reconciler: createArtifactReconciler },
+  { reads: stackReads, writes: since(8, stackWrites), reconciler: createStackReconciler },
+  { reads: jobReads, writes: since(9, jobWrites), reconciler: createScheduleReconciler },
+  { reads: volumeReads, writes: since(8, volumeWrites), reconciler: createVolumeReconciler },
+  { writes: since(10, volumeRemovals) },
+  { reads: routeReads },
+  {
+    reads: certificateReads,
+    writes: since(9, certificateWrites),
+    reconciler: createHttpsReconciler,
+  },
+  { reads: userReads, writes: since(9, userWrites) },
+];
+
+/** The compiler checks that no method of the interfaces above is missing. */
+export const FEATURE_READS: ReadMethods<FeatureReads> = merged(FEATURES.map(({ reads }) => reads));
+export const FEATURE_WRITES: WriteMethods<FeatureWrites> = merged(
+  FEATURES.map(({ writes }) => writes),
+);
+
+/** Creates the reconcilers of all features, for one leadership. */
+export function createFeatureReconcilers(context: LeaderContext): LeaderReconciler[] {
+  return FEATURES.flatMap(({ reconciler }) => reconciler?.(context) ?? []);
+}
+
+/** Turns the union `A | B` into `A & B`. */
+type All<T> = (T extends object ? (part: T) => void : never) extends (all: infer A) => void
+  ? A
+  : never;
+
+function merged<T>(tables: readonly T[]): All<T> {
+  return Object.assign({}, ...tables) as All<T>;
+}

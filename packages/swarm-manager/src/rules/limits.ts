@@ -1,0 +1,28 @@
+/** How long a demotion waits until most other managers have an artifact. After that, one copy is enough. */
+export const DEMOTION_WAIT_MS = 600_000;
+
+/** How long a deployment waits for the node of a task that may run only once, before it starts another task. */
+export const LOST_TASK_WAIT_MS = 30_000;
+
+/** Ports for services that publish one without a number, as in Docker. */
+export const CHOSEN_PORT_MIN = 30_000;
+
+export const CHOSEN_PORT_MAX = 32_767;
+
+/** Routes of a swarm. A service that would add more is refused. */
+export const ROUTES_MAX = 5_000;
+
+/** Routes of one host name. Nodes get them as one item. */
+export const ROUTES_PER_HOST_MAX = 100;
+
+/** Bytes of a secret that a route uses: about 200 passwords, or a chain of eight certificates. */
+export const ROUTE_SECRET_BYTES_MAX = 16_384;
+
+/** Names of nodes in one sentence. The others are counted. */
+export const NAMED_NODES_MAX = 3;
+
+/** Characters of a task's error in a finding. */
+export const SHOWN_ERROR_CHARS_MAX = 500;
+
+/** Volumes or waiting tasks that an answer names. */
+export const NAMED_VOLUMES_MAX = 10;
