@@ -86,8 +86,11 @@ export { ControlError, isControlError } from "./errors.ts";
 export type { ControlErrorCode, ControlErrorData } from "./errors.ts";
 export type { MembershipPort } from "./ports/membership.ts";
 export { type ControlApiOptions, createControlApi } from "./api/create-control-api.ts";
-export { createForwardingControlApi, type ForwardingOptions } from "./api/forwarding.ts";
-export { dispatchControlCall } from "./api/dispatch-call.ts";
+export {
+  createForwardingControlApi,
+  dispatchControlCall,
+  type ForwardingOptions,
+} from "./api/forwarding.ts";
 export { CONTROL_WRITES, type ControlWrite } from "./api/control-methods.ts";
 export { initialiseCluster } from "./membership/initialise-cluster.ts";
 export type { InitialiseClusterOptions } from "./membership/initialise-cluster.ts";

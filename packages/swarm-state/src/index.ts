@@ -1,4 +1,5 @@
-export type { ObjectMeta, Labels, Annotations } from "./objects/meta.ts";
+export type { ObjectMeta, Annotations } from "./objects/meta.ts";
+export { isObjectId, type Labels } from "./objects/fields.ts";
 export {
   type GossipKey,
   type GossipKeyRing,
@@ -17,13 +18,23 @@ export { CAUSES_SINCE } from "./objects/causes.ts";
 export type { NodeOutage, StopCause, TaskOrigin, UpdateFailure } from "./objects/causes.ts";
 export {
   type Certificate,
-  certificateOf,
   type CertificateOrder,
   type CertificateProblem,
   type KeyedCertificate,
 } from "./objects/certificate.ts";
-export { type AcmeAccount, type Issuers, issuersOf } from "./objects/issuers.ts";
-export { type AddressPool, type Cluster, clusterOf, type ClusterSpec } from "./objects/cluster.ts";
+export {
+  certificateOf,
+  clusterOf,
+  findArtifact,
+  holdersOf,
+  invitedUser,
+  issuersOf,
+  understoodVersion,
+  userWithKey,
+  volumeNamed,
+} from "./lookups.ts";
+export { type AcmeAccount, type Issuers } from "./objects/issuers.ts";
+export { type AddressPool, type Cluster, type ClusterSpec } from "./objects/cluster.ts";
 export type {
   Availability,
   EnginePlugin,
@@ -82,7 +93,8 @@ export type { Site, SiteRoute } from "./session/site.ts";
 export { type TargetPort, targetPortsOf } from "./objects/target-ports.ts";
 export { HOST_ACCESS_FEATURE, needsHostAccess } from "./objects/host-access.ts";
 export { CLIENT_ADDRESS_LABEL, directNetworkOf } from "./objects/client-address.ts";
-export { isScaledToZero, openRunOf, SCHEDULE_LABEL, SCHEDULES_SINCE } from "./objects/schedule.ts";
+export { SCHEDULE_LABEL, SCHEDULES_SINCE } from "./objects/schedule.ts";
+export { isScaledToZero, openRunOf } from "./objects/service.ts";
 export type { JobRun, Schedule, ScheduleSpec, SkippedTimes, TimeSpan } from "./objects/schedule.ts";
 export { CREATE_SUBPATH_LABEL, type Mount } from "./objects/mount.ts";
 export { toStackService } from "./objects/revision.ts";
@@ -131,8 +143,6 @@ export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
 export {
   artifactIdOf,
   artifactsOf,
-  findArtifact,
-  holdersOf,
   isDigest,
   STORED_IMAGE_HOST,
   STORED_IMAGES_FEATURE,
@@ -167,7 +177,7 @@ export { executorFor, imageRepository, PROCESS_IMAGE } from "./objects/executors
 export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";
 export type { ProcessFeature } from "./objects/process-features.ts";
 export type { ExecutorName } from "./objects/executors.ts";
-export { STATE_VERSION, understoodVersion } from "./objects/state-version.ts";
+export { STATE_VERSION } from "./objects/state-version.ts";
 export {
   addressKey,
   type IndexName,
@@ -184,7 +194,7 @@ export {
   findNetworkIn,
   hasNodeAddressIn,
   type HostRouteSearch,
-} from "./tables/subnet-index.ts";
+} from "./tables/subnet-lookups.ts";
 export { indexedView } from "./indexed-view.ts";
 export { textKeys } from "./tables/text-index.ts";
 export type { HostRoute } from "./objects/node.ts";
@@ -218,7 +228,6 @@ export type { LocalProposer, LocalProposerOptions } from "./local-proposer.ts";
 export type { SwarmStoreOptions } from "./options.ts";
 export { isSessionCodecError, isStoreError, SessionCodecError, StoreError } from "./errors.ts";
 export type { SessionCodecErrorCode, StoreErrorCode, StoreErrorOptions } from "./errors.ts";
-export { isObjectId } from "./objects/fields.ts";
 export {
   DEFAULT_ADDRESS_POOL,
   DEFAULT_CLUSTER_NAME,
@@ -290,24 +299,19 @@ export {
 } from "./objects/host-paths.ts";
 export { isReportedVolume, type NodeVolume, type NodeVolumes } from "./objects/node-volumes.ts";
 export type { DataAccess, DataFacts } from "./data-access.ts";
-export { invitedUser, ROLES, userWithKey } from "./objects/user.ts";
+export { ROLES } from "./objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
-export {
-  OWN_DATA_SINCE,
-  volumeId,
-  volumeNamed,
-  VOLUME_GROUPS_SINCE,
-  VOLUMES_SINCE,
-} from "./objects/volume.ts";
+export { OWN_DATA_SINCE, volumeId, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./objects/volume.ts";
 export type { Volume, VolumeMove, VolumeReplica } from "./objects/volume.ts";
 export { TAR_BLOCK_BYTES, type TarEntry } from "./tar/header.ts";
 export { type TarVisitor, wholeArchive } from "./tar/scanner.ts";
 export {
   VOLUME_FILES_FEATURE,
+  type VolumeCopy,
   type VolumeDeparture,
   type VolumeFiles,
   type VolumeStageOptions,
 } from "./volume-files.ts";
 export { uploadName, VOLUMES_FEATURE } from "./volume-access.ts";
-export type { VolumeAccess, VolumeCopy, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
+export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
 export { type TaskUsage, USAGE_POINTS_MAX, USAGE_STEP_MS, type UsagePoint } from "./task-usage.ts";

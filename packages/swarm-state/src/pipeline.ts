@@ -5,7 +5,7 @@ import { StoreError } from "./errors.ts";
 import { Head } from "./head.ts";
 import { assert } from "./internal/assert.ts";
 import { equalBytes } from "./internal/bytes.ts";
-import { understoodVersion } from "./objects/state-version.ts";
+import { understoodVersion } from "./lookups.ts";
 import type { ResolvedOptions } from "./options.ts";
 import type { Change, Transaction } from "./store.ts";
 import type { TableReader } from "./tables/table.ts";

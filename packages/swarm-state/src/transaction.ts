@@ -2,16 +2,17 @@ import { ACTIONS_SINCE, actionSchema, type Attribution } from "./codec/entry.ts"
 import { StoreError } from "./errors.ts";
 import { jsonBytes, type PlainSize } from "./internal/plain.ts";
 import { OBJECT_BYTES_MAX } from "./limits.ts";
+import { understoodVersion } from "./lookups.ts";
+import { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
 import { isObjectKind, KINDS } from "./objects/object.ts";
 import type { ObjectDraft, ObjectKind, SwarmObject } from "./objects/object.ts";
-import { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
-import { newContentOf, STATE_VERSION, understoodVersion } from "./objects/state-version.ts";
+import { newContentOf, STATE_VERSION } from "./objects/state-version.ts";
 import { validateAndMeasure } from "./objects/validate-object.ts";
 import type { Change, Transaction, UserAction } from "./store.ts";
 import { addressKey } from "./tables/index-keys.ts";
 import { nameOf } from "./tables/name-index.ts";
-import { overlayTables, type TablesOf } from "./tables/tables.ts";
 import type { TableReader } from "./tables/table.ts";
+import { overlayTables, type TablesOf } from "./tables/tables.ts";
 import { TablesView } from "./view.ts";
 
 /** What a transaction starts with. */

@@ -1,13 +1,7 @@
-import type { VolumeFiles } from "./volume-files.ts";
+import type { VolumeCopy, VolumeFiles } from "./volume-files.ts";
 
 /** In `engine.features` of a node that offers {@link VolumeAccess} and checks `Task.requiredVolumes`. */
 export const VOLUMES_FEATURE = "volumes";
-
-/** One attempt to write a volume. The volume keeps it as a label. */
-export interface VolumeCopy {
-  readonly moveId: string;
-  readonly attempt: number;
-}
 
 /** A volume in the Docker Engine of a node. */
 export interface VolumeFacts {

@@ -1,7 +1,11 @@
-import type { VolumeCopy } from "./volume-access.ts";
-
 /** In `engine.features` of a node that answers the calls of {@link VolumeFiles}. */
 export const VOLUME_FILES_FEATURE = "volume-files";
+
+/** One attempt to write a volume. The volume keeps it as a label. */
+export interface VolumeCopy {
+  readonly moveId: string;
+  readonly attempt: number;
+}
 
 /** Options of {@link VolumeFiles.stage}. */
 export interface VolumeStageOptions extends VolumeCopy {

@@ -49,7 +49,7 @@ async function explainObject(
 ): Promise<Explanation> {
   const { view } = facts;
   if (kind === "task") {
-    const { explainTask } = await import("../explain/explain-task.ts");
+    const { explainTask } = await import("../explain/task-findings.ts");
     return explainTask(facts, requireObject(view, kind, id));
   }
   if (kind === "service") {

@@ -1,3 +1,4 @@
+import { createServer } from "@waggle/swarm-state/calls";
 import { Backoff, sleep, withDeadline } from "@waggle/swarm-state/internal";
 import type { Clock } from "../clock.ts";
 import {
@@ -5,7 +6,7 @@ import {
   FORWARD_RETRY_DELAY_MS_MIN,
   FORWARD_RETRY_FOR_MS,
 } from "../control/limits.ts";
-import { type ControlError, isControlError } from "../errors.ts";
+import { ControlError, isControlError } from "../errors.ts";
 import type { CallerCall } from "./caller.ts";
 import type { ControlApi, FullControlApi } from "./control-api.ts";
 import { CONTROL_WRITES, READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
@@ -105,4 +106,19 @@ function timeoutOf(name: ControlWrite, request: unknown): number | undefined {
   const { method = "" } = name === "writeAs" ? (request as Partial<CallerCall>) : {};
   return WRITE_METHODS[Object.hasOwn(WRITE_METHODS, method) ? (method as ControlWrite) : name]
     .timeoutMs;
+}
+
+/**
+ * Runs a forwarded call on the leader. Checks method name and parameters first. Pass the `api` from `createControlApi`,
+ * which never forwards a call again.
+ * @throws ControlError `unimplemented` for an unknown method, `invalid-argument` for invalid parameters, and errors of the
+ * method.
+ */
+export function dispatchControlCall(
+  api: ControlApi,
+  method: string,
+  params: unknown,
+): Promise<unknown> {
+  // The server refuses methods that `api` lacks.
+  return createServer(WRITE_METHODS, api as Required<FullControlApi>, ControlError)(method, params);
 }

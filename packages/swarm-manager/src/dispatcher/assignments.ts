@@ -1,6 +1,6 @@
 import { dependencyKey } from "@waggle/swarm-state";
 import type { NodeDescription, Change, ChangeEvent, View } from "@waggle/swarm-state";
-import { addTo, deleteFrom } from "../internal/map-of-sets.ts";
+import { addTo, deleteFrom } from "../internal/maps.ts";
 import { type AssignmentSet, TrackedAssignmentSet } from "./assignment-set.ts";
 import { hasRoutes } from "../rules/routes/sites.ts";
 import { NetworkDirectory } from "./networks/network-directory.ts";

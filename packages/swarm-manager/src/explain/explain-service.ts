@@ -1,12 +1,11 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { serviceView } from "../control/service-view.ts";
-import { hostPortsOf } from "../planner/host-ports.ts";
 import { isResult, readReplica, replicaOf } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
+import { hostPortsOf } from "../planner/task-facts.ts";
 import { isBetweenRuns, isScheduledJob } from "../rules/schedules/runs.ts";
 import { counted, namedTask } from "../rules/words.ts";
-import { lostArtifacts } from "./artifacts.ts";
-import { readsNodeKeys } from "./bundles.ts";
+import { lostArtifacts, readsNodeKeys } from "./artifacts.ts";
 import { closedPorts } from "./conditions.ts";
 import { type ExplainContext, info, problem, ranked, type Topic } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";

@@ -1,7 +1,7 @@
 import { hasEnded, STACK_LABEL } from "@waggle/swarm-state";
 import type { LocalRestarts, Task, View } from "@waggle/swarm-state";
 import { impairmentOf } from "../planner/hindrance.ts";
-import { isResult } from "../planner/replicas.ts";
+import { byAge, isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
 import { isHeld, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
 import { LOST_TASK_WAIT_MS, SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
@@ -16,8 +16,8 @@ import {
   stopText,
 } from "../rules/words.ts";
 import { impairedFinding } from "./conditions.ts";
-import { type ExplainContext, info, problem, type Topic } from "./context.ts";
-import type { Finding } from "./explanation.ts";
+import { type ExplainContext, info, problem, ranked, type Topic } from "./context.ts";
+import type { Explanation, Finding } from "./explanation.ts";
 import { RECENT_RESTART_MS, USUAL_WRITER_WAIT_MS } from "./limits.ts";
 import { heldFinding, outageAt } from "./outage.ts";
 import { explainPending } from "./placement.ts";
@@ -245,4 +245,17 @@ function restartedByNode(view: View, task: Task, restarts: LocalRestarts): Findi
     atMs: restarts.endedAtMs,
     related: [node],
   });
+}
+
+export async function explainTask(context: ExplainContext, task: Task): Promise<Explanation> {
+  const { view } = context;
+  const history = [...view.tasksOfReplica(task)].sort(byAge);
+  const findings: Finding[] = [];
+  for (const topic of topicsOf(context, task, history)) findings.push(await topic.explain());
+  const where = task.nodeId === "" ? "" : ` on ${namedNode(view, task.nodeId).name}`;
+  return {
+    ...namedTask(view, task),
+    summary: `State ${task.status.state}${where}, desired state ${task.desiredState}.`,
+    findings: ranked(findings),
+  };
 }

@@ -1,6 +1,6 @@
 import { clusterOf } from "@waggle/swarm-state";
 import type { Availability, ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
-import { deleteNode, revokeManagerKeys } from "../authority/revoke.ts";
+import { deleteNode, revokeManagerKeys } from "../authority/node-key.ts";
 import { precondition, throwAsControlError } from "../errors.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { requireObject } from "../require.ts";

@@ -1,9 +1,9 @@
 import type { SwarmStore } from "@waggle/swarm-state";
 import { requireMember } from "../authority/issue.ts";
-import { revokeManagerKeys } from "../authority/revoke.ts";
+import { revokeManagerKeys } from "../authority/node-key.ts";
 import { ControlError } from "../errors.ts";
-import type { PeerDirectory } from "./peer-directory.ts";
 import type { RaftPort } from "../ports/raft.ts";
+import type { PeerDirectory } from "./peer-directory.ts";
 
 /** What {@link retireMember} needs. */
 export interface RetireMemberOptions {

@@ -1,7 +1,5 @@
-import type { Node } from "@waggle/swarm-state";
+import { type Node, parseIpv4, parseIpv6 } from "@waggle/swarm-state";
 import { hostOf } from "../addressing/host-of.ts";
-import { commonArchitecture } from "./architecture.ts";
-import { createIpMatcher } from "./ip-range.ts";
 
 /** A placement constraint: a node attribute must, or must not, have a value. */
 export interface Constraint {
@@ -85,4 +83,46 @@ function labelOf(key: string, lowered: string): ((node: Node) => string) | undef
 
 function ownValue(labels: Readonly<Record<string, string>>, label: string): string {
   return Object.hasOwn(labels, label) ? (labels[label] ?? "") : "";
+}
+
+/** Docker, Go, Node and `uname` have different names for the same architecture. */
+const GO_NAMES: ReadonlyMap<string, string> = new Map([
+  ["x86_64", "amd64"],
+  ["x64", "amd64"],
+  ["aarch64", "arm64"],
+]);
+
+/** Returns one name for all names of the same architecture, in lower case. */
+export function commonArchitecture(name: string): string {
+  const lowered = name.toLowerCase();
+  return GO_NAMES.get(lowered) ?? lowered;
+}
+
+interface IpAddress {
+  readonly bits: 32 | 128;
+  readonly value: bigint;
+}
+
+/**
+ * Parses an IP address or CIDR range and returns a function that tells whether an address matches. `undefined` if
+ * malformed.
+ */
+export function createIpMatcher(text: string): ((address: string) => boolean) | undefined {
+  const [base, prefix, ...rest] = text.split("/");
+  const network = parseIp(base ?? "");
+  if (network === undefined || rest.length > 0) return undefined;
+  if (prefix !== undefined && !/^\d{1,3}$/.test(prefix)) return undefined;
+  const length = prefix === undefined ? network.bits : Number(prefix);
+  if (length > network.bits) return undefined;
+  const shift = BigInt(network.bits - length);
+  return (address) => {
+    const ip = parseIp(address);
+    return ip?.bits === network.bits && ip.value >> shift === network.value >> shift;
+  };
+}
+
+function parseIp(text: string): IpAddress | undefined {
+  const value = text.includes(":") ? parseIpv6(text) : parseIpv4(text);
+  if (value === undefined) return undefined;
+  return { bits: text.includes(":") ? 128 : 32, value: BigInt(value) };
 }

@@ -1,5 +1,5 @@
 import type { GenericResource, Node, Task, TaskSpec } from "@waggle/swarm-state";
-import { addCount } from "../internal/add-count.ts";
+import { addCount } from "../internal/maps.ts";
 
 /** Used units of generic resources on a node: in total by `KIND`, and of named units by `KIND=NAME`. */
 export type UsedUnits = Map<string, number>;

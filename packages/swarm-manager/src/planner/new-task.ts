@@ -9,9 +9,8 @@ import {
 } from "@waggle/swarm-state";
 import { taskSpecOf } from "../rules/schedules/task-spec.ts";
 import { ifStorable } from "./causes.ts";
-import { hostPortsForTask } from "./host-ports.ts";
-import { startsInTwoSteps } from "./job-start.ts";
 import type { ReplicaName } from "./replicas.ts";
+import { hostPortsForTask, startsInTwoSteps } from "./task-facts.ts";
 import { keptVolumesFor } from "./volumes/own-data.ts";
 
 /** Options of {@link newTask}. */

@@ -1,5 +1,5 @@
 import { hasEnded, type Node, portKey, type Task } from "@waggle/swarm-state";
-import { addCount } from "../internal/add-count.ts";
+import { addCount } from "../internal/maps.ts";
 import { countUnits, type UsedUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_WINDOW_MS } from "./limits.ts";
 import { isLive, wasAssigned } from "./task-facts.ts";

@@ -1,6 +1,5 @@
 import { type Node, platformFor, type TaskSpec } from "@waggle/swarm-state";
-import { commonArchitecture } from "./architecture.ts";
-import { createConstraintMatcher } from "./constraints.ts";
+import { commonArchitecture, createConstraintMatcher } from "./constraints.ts";
 
 /** Cache of parsed constraints. Specs are frozen, so the result cannot change. */
 const matchers = new WeakMap<readonly string[], (node: Node) => boolean>();

@@ -1,4 +1,4 @@
-import type { ObjectDraft, SwarmObject, Task, View, Volume } from "@waggle/swarm-state";
+import type { ObjectDraft, Service, SwarmObject, Task, View, Volume } from "@waggle/swarm-state";
 import { CHANGES_PER_PLAN_MAX, REASONS_PER_PLAN_MAX } from "./limits.ts";
 import type { Plan, PlannedChange, Reason, Wake } from "./planner.ts";
 
@@ -84,4 +84,13 @@ export function onlyIf(out: PlanBuilder, holds: (view: View) => boolean): PlanBu
       out.update(group, object, both(condition));
     },
   };
+}
+
+/** What planning the tasks of one service needs. */
+export interface ServiceContext {
+  readonly view: View;
+  readonly service: Service;
+  /** Returns a new object id. */
+  readonly newId: () => string;
+  readonly out: PlanBuilder;
 }

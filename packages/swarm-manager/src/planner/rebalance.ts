@@ -1,13 +1,12 @@
 import { hasEnded, type Node, type Service, type Task, type View } from "@waggle/swarm-state";
 import { AddressBook } from "./address-book.ts";
 import { claimUnits } from "./generic-resources.ts";
-import { hostPortsOf } from "./host-ports.ts";
 import { FAULTY_NODE_FAILURES_MIN } from "./limits.ts";
 import { createNodeFilters } from "./node-filters.ts";
 import { countTask, recentFailures, type UsedNode, versionKey } from "./node-usage.ts";
 import { byAge } from "./replicas.ts";
 import { ServiceSpread } from "./service-spread.ts";
-import { isLive, wasAssigned } from "./task-facts.ts";
+import { hostPortsOf, isLive, wasAssigned } from "./task-facts.ts";
 
 /** A task that should move to another node. */
 export interface TaskMove {

@@ -1,15 +1,20 @@
 import { hasEnded, type StopCause, type Task, type View } from "@waggle/swarm-state";
 import { hasReferences } from "../rules/references.ts";
 import { ifStorable, originOf } from "./causes.ts";
-import { isPrepared, startsInTwoSteps } from "./job-start.ts";
 import { STOP_WAIT_MS_MAX } from "./limits.ts";
 import { newTask } from "./new-task.ts";
-import type { PlanBuilder } from "./plan-builder.ts";
+import type { PlanBuilder, ServiceContext } from "./plan-builder.ts";
 import { describeReplica, type Replica, replicaGroup, replicaOf } from "./replicas.ts";
 import { isFinished, restartsAfter } from "./restart-policy.ts";
 import { mayStay } from "./returned-tasks.ts";
-import type { ServiceContext } from "./service-context.ts";
-import { causeToLeave, isStopping, mayStillRun, mustLeaveNode } from "./task-facts.ts";
+import {
+  causeToLeave,
+  isPrepared,
+  isStopping,
+  mayStillRun,
+  mustLeaveNode,
+  startsInTwoSteps,
+} from "./task-facts.ts";
 
 /** Creates a task for a replica without a live one. It waits if an earlier task is still stopping. */
 export function createFirstTask(

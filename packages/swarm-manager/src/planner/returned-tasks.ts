@@ -2,8 +2,8 @@ import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-stat
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { DOWN_MESSAGES } from "./causes.ts";
 import { RETURNED_REPORT_WAIT_MS } from "./limits.ts";
+import type { ServiceContext } from "./plan-builder.ts";
 import { isInCurrentRun, type Replica, replicaGroup } from "./replicas.ts";
-import type { ServiceContext } from "./service-context.ts";
 import { isTaskDirty } from "./task-dirt.ts";
 import { isLive, mustLeaveNode, wasAssigned } from "./task-facts.ts";
 

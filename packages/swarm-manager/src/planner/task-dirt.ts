@@ -1,7 +1,7 @@
 import type { Node, Service, Task, TaskSpec } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { hostPortsOf } from "./host-ports.ts";
 import { meetsConstraints } from "./placement.ts";
+import { hostPortsOf } from "./task-facts.ts";
 import { hasOverlay, isInNetwork, networksOf } from "./task-networks.ts";
 import { lacksPort } from "./task-relay.ts";
 

@@ -1,5 +1,13 @@
-import { hasEnded, taskStateRank } from "@waggle/swarm-state";
-import type { Node, StopCause, Task, View } from "@waggle/swarm-state";
+import { hasEnded, STACK_LABEL, taskStateRank, understoodVersion } from "@waggle/swarm-state";
+import type {
+  Node,
+  PortConfig,
+  Service,
+  ServiceSpec,
+  StopCause,
+  Task,
+  View,
+} from "@waggle/swarm-state";
 import { meetsConstraints } from "./placement.ts";
 
 const assignedRank = taskStateRank("assigned");
@@ -64,4 +72,30 @@ export function mayStillRun(view: View, task: Task): boolean {
 /** Whether the task has to stop but may still run. Its replacement waits for that. */
 export function isStopping(view: View, task: Task): boolean {
   return !isLive(task) && mayStillRun(view, task);
+}
+
+/** The service's ports in mode `host`, which the node of each task publishes. */
+export function hostPortsOf({ endpoint }: ServiceSpec): readonly PortConfig[] {
+  return (endpoint?.ports ?? []).filter((port) => port.publishMode === "host");
+}
+
+/** The value of `Task.hostPorts`. Absent while a manager's release does not know this field. */
+export function hostPortsForTask(view: View, service: Service): readonly PortConfig[] | undefined {
+  const ports = hostPortsOf(service.spec);
+  return ports.length === 0 || understoodVersion(view) < 2 ? undefined : ports;
+}
+
+/**
+ * Whether a node first prepares each task of the service, and starts it only when the leader then sets its desired state
+ * to `running`. This holds for the jobs that deployments run. So the state alone says whether such a job may have begun,
+ * even if its node is cut off.
+ */
+export function startsInTwoSteps(view: View, { jobStatus, schedule, spec }: Service): boolean {
+  if (jobStatus === undefined || schedule !== undefined) return false;
+  const stack = spec.labels[STACK_LABEL];
+  return stack !== undefined && view.byName("stack", stack) !== undefined;
+}
+
+export function isPrepared({ status }: Task): boolean {
+  return taskStateRank(status.state) >= taskStateRank("ready");
 }

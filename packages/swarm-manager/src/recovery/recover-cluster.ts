@@ -1,10 +1,10 @@
 import type { Node, SwarmStore, View } from "@waggle/swarm-state";
-import { deleteNode } from "../authority/revoke.ts";
+import { deleteNode } from "../authority/node-key.ts";
+import { precondition, throwAsControlError } from "../errors.ts";
+import { interruptMoves } from "../features/volumes/interrupt.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { KnownManager } from "../membership/peer-directory.ts";
-import { precondition, throwAsControlError } from "../errors.ts";
 import { requireObject } from "../require.ts";
-import { interruptMoves } from "../features/volumes/interrupt.ts";
 
 /**
  * The nodes that {@link recoverCluster} removes: all other managers, including those that are about to become one or a

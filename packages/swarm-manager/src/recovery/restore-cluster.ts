@@ -1,17 +1,12 @@
-import {
-  type Availability,
-  hasEnded,
-  type SwarmStore,
-  type Task,
-  type Transaction,
-} from "@waggle/swarm-state";
-import { deleteNode } from "../authority/revoke.ts";
+import { hasEnded } from "@waggle/swarm-state";
+import type { Availability, SwarmStore, Task, Transaction } from "@waggle/swarm-state";
+import { deleteNode } from "../authority/node-key.ts";
 import { writeHalved } from "../internal/write-halved.ts";
 import type { KnownManager } from "../membership/peer-directory.ts";
 import { ifStorable } from "../planner/causes.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
-import { recoverCluster } from "./recover-cluster.ts";
 import { requireObject } from "../require.ts";
+import { recoverCluster } from "./recover-cluster.ts";
 
 /** Options of {@link restoreCluster}. */
 export interface RestoreClusterOptions {

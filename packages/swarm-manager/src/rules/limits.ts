@@ -4,9 +4,10 @@ export const DEMOTION_WAIT_MS = 600_000;
 /** How long a deployment waits for the node of a task that may run only once, before it starts another task. */
 export const LOST_TASK_WAIT_MS = 30_000;
 
-/** Ports for services that publish one without a number, as in Docker. */
+/** The first port for services that publish one without a number, as in Docker. */
 export const CHOSEN_PORT_MIN = 30_000;
 
+/** The last such port. */
 export const CHOSEN_PORT_MAX = 32_767;
 
 /** Routes of a swarm. A service that would add more is refused. */

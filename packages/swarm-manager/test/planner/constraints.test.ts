@@ -1,7 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createConstraintMatcher, parseConstraint } from "../../src/planner/constraints.ts";
-import { createIpMatcher } from "../../src/planner/ip-range.ts";
+import {
+  createConstraintMatcher,
+  createIpMatcher,
+  parseConstraint,
+} from "../../src/planner/constraints.ts";
 import { makeNode } from "./fixtures.ts";
 
 const base = makeNode("n1");

@@ -1,8 +1,7 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { matching, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { LIST_ITEMS_MAX } from "../limits.ts";
-import type { View } from "../store.ts";
 import { bundlesOf } from "./bundle.ts";
 import type { ContainerSpec } from "./container-spec.ts";
 import { amount, count, objectId, requiredName } from "./fields.ts";
@@ -66,17 +65,6 @@ export function artifactsOf(container: ContainerSpec): readonly string[] {
 /** The id of the artifact with this digest. */
 export function artifactIdOf(digest: string): string {
   return digest.slice("sha256:".length).slice(0, 25);
-}
-
-/** The artifact with this digest. */
-export function findArtifact(view: Pick<View, "get">, digest: string): Artifact | undefined {
-  const artifact = view.get("artifact", artifactIdOf(digest));
-  return artifact?.digest === digest ? artifact : undefined;
-}
-
-/** The ids of the managers that have all blobs of the artifact. None: it is lost, until it is uploaded again. */
-export function holdersOf(view: Pick<View, "get">, { holders }: Artifact): readonly string[] {
-  return holders.filter((id) => view.get("node", id)?.manager !== undefined);
 }
 
 /** Schema of a digest. */

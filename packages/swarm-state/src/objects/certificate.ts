@@ -2,7 +2,6 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import type { View } from "../store.ts";
 import { count, longText, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
@@ -105,8 +104,3 @@ export const certificateSchema: Schema<Certificate> = record<Certificate>({
   nextAttemptMs: number(),
   isRequested: optional(flag),
 });
-
-/** The automatic certificate of a host name. */
-export function certificateOf(view: Pick<View, "byName">, host: string): Certificate | undefined {
-  return view.byName("certificate", host);
-}

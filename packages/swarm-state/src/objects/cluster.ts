@@ -1,12 +1,11 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag, integer, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { LIST_ITEMS_MAX } from "../limits.ts";
-import type { View } from "../store.ts";
 import { swarmAuthoritySchema, swarmKeysSchema } from "./authority.ts";
 import type { SwarmAuthority, SwarmKeys } from "./authority.ts";
-import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 import { amount, count, requiredName, shortText } from "./fields.ts";
+import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 
 /** Settings of the swarm. */
 export interface ClusterSpec extends Annotations {
@@ -85,9 +84,3 @@ export const clusterSchema: Schema<Cluster> = record<Cluster>({
   authority: optional(swarmAuthoritySchema, { since: 4 }),
   keys: optional(swarmKeysSchema, { since: 4 }),
 });
-
-/** The swarm's only cluster object. `undefined` until the swarm is initialised. */
-export function clusterOf(view: Pick<View, "list">): Cluster | undefined {
-  const [cluster] = view.list("cluster");
-  return cluster;
-}

@@ -1,11 +1,10 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag, integer, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { LIST_ITEMS_MAX } from "../limits.ts";
 import { amount, count, labels, longText, longTexts, objectId, shortText } from "./fields.ts";
-import type { Labels } from "./meta.ts";
+import type { Labels } from "./fields.ts";
 import { type Mount, mountSchema } from "./mount.ts";
-import { firstFieldWithFeature } from "./process-features.ts";
 
 /** How the Engine checks that a container works. */
 export interface HealthCheck {
@@ -172,7 +171,7 @@ const privilegesSchema = record<Privileges>({
   ),
 });
 
-const fieldsSchema = record<ContainerSpec>({
+export const containerFieldsSchema: Schema<ContainerSpec> = record<ContainerSpec>({
   image: shortText,
   labels,
   command: longTexts,
@@ -236,15 +235,3 @@ const fieldsSchema = record<ContainerSpec>({
   registryAuth: optional(longText, since2),
   templates: optional(longTexts, { since: 7 }),
 });
-
-export const containerSpecSchema: Schema<ContainerSpec> = {
-  ...fieldsSchema,
-  newest: (container) => {
-    // An earlier leader would assign such a process to a node that ignores the field.
-    const path = firstFieldWithFeature(container);
-    const newest = fieldsSchema.newest?.(container);
-    return path === undefined || (newest?.stateVersion ?? 1) > 5
-      ? newest
-      : { stateVersion: 5, path };
-  },
-};

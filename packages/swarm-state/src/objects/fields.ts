@@ -1,8 +1,7 @@
+import { LIST_ITEMS_MAX, LONG_TEXT_MAX, SHORT_TEXT_MAX } from "../limits.ts";
 import { list, textMap } from "../schema/composites.ts";
 import { integer, matching, number, text } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { LIST_ITEMS_MAX, LONG_TEXT_MAX, SHORT_TEXT_MAX } from "../limits.ts";
-import type { Labels } from "./meta.ts";
 
 const ID_PATTERN = /^[0-9a-z]{25}$/;
 
@@ -30,3 +29,6 @@ export const wireGuardKey: Schema<string> = matching(
   /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/,
   "32 bytes in base64",
 );
+
+/** User-defined metadata, as in Docker. */
+export type Labels = Readonly<Record<string, string>>;

@@ -1,7 +1,6 @@
 import { optional, record } from "../schema/composites.ts";
 import { number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import type { View } from "../store.ts";
 import { longText, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
@@ -53,9 +52,3 @@ export const issuersSchema: Schema<Issuers> = record<Issuers>({
   own: optional(record({ certificate: longText, key: longText })),
   exposedUntilMs: optional(number()),
 });
-
-/** The swarm's only object of the kind `issuers`, if it has one. */
-export function issuersOf(view: Pick<View, "list">): Issuers | undefined {
-  const [issuers] = view.list("issuers");
-  return issuers;
-}

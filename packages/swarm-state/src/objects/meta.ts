@@ -1,7 +1,7 @@
 import { optional } from "../schema/composites.ts";
 import { integer, number } from "../schema/scalars.ts";
 import type { Fields, Schema } from "../schema/schema.ts";
-import { labels, objectId, shortText } from "./fields.ts";
+import { labels, type Labels, objectId, shortText } from "./fields.ts";
 
 /** Fields of every object. Objects are frozen plain data. Ids have 25 characters `[0-9a-z]`. */
 export interface ObjectMeta {
@@ -28,9 +28,6 @@ export interface ObjectMeta {
  * member would do that too, but would break code that narrows with `"spec" in object`.
  */
 export interface ObjectWithoutSpec extends ObjectMeta, Readonly<Record<`${string}spec`, never>> {}
-
-/** User-defined metadata, as in Docker. */
-export type Labels = Readonly<Record<string, string>>;
 
 /** Name and labels, set by the user. */
 export interface Annotations {

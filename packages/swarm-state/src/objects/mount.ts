@@ -1,8 +1,7 @@
 import { optional, record } from "../schema/composites.ts";
 import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { count, labels, longText, longTexts, shortText } from "./fields.ts";
-import type { Labels } from "./meta.ts";
+import { count, labels, type Labels, longText, longTexts, shortText } from "./fields.ts";
 
 /** On the volume of a mount, `true` makes the node create the subpath as a folder if it is missing. */
 export const CREATE_SUBPATH_LABEL = "waggle.create-subpath";

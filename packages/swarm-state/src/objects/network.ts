@@ -1,9 +1,8 @@
 import { optional, record } from "../schema/composites.ts";
 import { flag, integer, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { labels, requiredName, shortText } from "./fields.ts";
-import { annotationFields, metaFields } from "./meta.ts";
-import type { Annotations, Labels, ObjectMeta } from "./meta.ts";
+import { labels, type Labels, requiredName, shortText } from "./fields.ts";
+import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 
 /** What a user sets for an overlay network. */
 export interface NetworkSpec extends Annotations {

@@ -1,7 +1,7 @@
+import { HOST_ROUTES_MAX, LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag, integer, matching, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { HOST_ROUTES_MAX, LIST_ITEMS_MAX } from "../limits.ts";
 import { type Attachment, attachmentSchema } from "./attachment.ts";
 import { issuedCertificateSchema, issuerSchema } from "./authority.ts";
 import type { IssuedCertificate, Issuer } from "./authority.ts";
@@ -9,6 +9,7 @@ import { cause, type NodeOutage, nodeOutageSchema } from "./causes.ts";
 import {
   amount,
   labels,
+  type Labels,
   longText,
   longTexts,
   portNumber,
@@ -16,8 +17,7 @@ import {
   wireGuardKey,
 } from "./fields.ts";
 import { type GenericResource, genericResources } from "./generic-resource.ts";
-import { annotationFields, metaFields } from "./meta.ts";
-import type { Annotations, Labels, ObjectMeta } from "./meta.ts";
+import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 import { type NetworkAddress, networkAddressSchema } from "./network-address.ts";
 import { type NodeCondition, nodeConditionsSchema } from "./node-condition.ts";
 import { type NodeVolumes, nodeVolumesSchema } from "./node-volumes.ts";

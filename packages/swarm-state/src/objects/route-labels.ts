@@ -1,4 +1,4 @@
-import type { Labels } from "./meta.ts";
+import type { Labels } from "./fields.ts";
 import { type Route, ROUTE_LABEL, ROUTE_SECRETS } from "./route.ts";
 
 type SecretKey = (typeof ROUTE_SECRETS)[number];

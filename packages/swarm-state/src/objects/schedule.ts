@@ -3,7 +3,6 @@ import { list, optional, record } from "../schema/composites.ts";
 import { integer, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { amount, count, longText, objectId, shortText } from "./fields.ts";
-import type { Service } from "./service.ts";
 
 /** The first state version with schedules. */
 export const SCHEDULES_SINCE = 9;
@@ -72,19 +71,6 @@ export interface Schedule {
   readonly skipped: readonly SkippedTimes[];
   /** When the last successful run ended. */
   readonly lastSuccessAtMs?: number | undefined;
-}
-
-/** The run under way, if the service is a scheduled job and has one. */
-export function openRunOf({ schedule }: Pick<Service, "schedule">): JobRun | undefined {
-  const run = schedule?.runs.at(-1);
-  return run?.state === "running" ? run : undefined;
-}
-
-/** Whether the job is scaled to 0. It then starts no runs. */
-export function isScaledToZero({ spec: { mode } }: Service): boolean {
-  return (
-    mode.type === "replicated-job" && Math.min(mode.maxConcurrent, mode.totalCompletions) === 0
-  );
 }
 
 const spanFields = { fromMs: number(), toMs: number() };

@@ -1,13 +1,13 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record, variants } from "../schema/composites.ts";
 import { flag, integer, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { LIST_ITEMS_MAX } from "../limits.ts";
 import { cause, type UpdateFailure, updateFailureSchema } from "./causes.ts";
 import { amount, count, longText, portNumber, requiredName, shortText } from "./fields.ts";
 import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 import { type NetworkAddress, networkAddressSchema } from "./network-address.ts";
 import { type Route, ROUTES_SINCE, routeSchema } from "./route.ts";
-import { type Schedule, SCHEDULES_SINCE, scheduleSchema } from "./schedule.ts";
+import { type JobRun, type Schedule, SCHEDULES_SINCE, scheduleSchema } from "./schedule.ts";
 import { type TaskSpec, taskSpecSchema } from "./task-spec.ts";
 
 /** Runs a fixed number of tasks. */
@@ -223,3 +223,16 @@ export const serviceSchema: Schema<Service> = record<Service>({
   jobStatus: optional(record<JobStatus>({ iteration: count, startedAtMs: number() }), { since: 3 }),
   schedule: optional(scheduleSchema, { since: SCHEDULES_SINCE }),
 });
+
+/** The run under way, if the service is a scheduled job and has one. */
+export function openRunOf({ schedule }: Pick<Service, "schedule">): JobRun | undefined {
+  const run = schedule?.runs.at(-1);
+  return run?.state === "running" ? run : undefined;
+}
+
+/** Whether the job is scaled to 0. It then starts no runs. */
+export function isScaledToZero({ spec: { mode } }: Service): boolean {
+  return (
+    mode.type === "replicated-job" && Math.min(mode.maxConcurrent, mode.totalCompletions) === 0
+  );
+}

@@ -1,6 +1,4 @@
 import type { NewContent, Schema } from "../schema/schema.ts";
-import type { View } from "../store.ts";
-import { clusterOf } from "./cluster.ts";
 import { KINDS, type SwarmObject } from "./object.ts";
 
 /**
@@ -15,10 +13,4 @@ export function newContentOf(object: SwarmObject): NewContent | undefined {
   const { since, schema } = KINDS[object.kind];
   if (since > 1) return { stateVersion: since, path: "" };
   return (schema as Schema<SwarmObject>).newest?.(object);
-}
-
-/** The state version that all managers of the swarm understand. Without a cluster object, that of this release. */
-export function understoodVersion(view: Pick<View, "list">): number {
-  const cluster = clusterOf(view);
-  return cluster === undefined ? STATE_VERSION : (cluster.stateVersion ?? 1);
 }

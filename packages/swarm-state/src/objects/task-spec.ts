@@ -1,11 +1,11 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { LIST_ITEMS_MAX } from "../limits.ts";
-import { type ContainerSpec, containerSpecSchema } from "./container-spec.ts";
-import { amount, count, labels, longTexts, objectId, shortText } from "./fields.ts";
+import { containerFieldsSchema, type ContainerSpec } from "./container-spec.ts";
+import { amount, count, labels, type Labels, longTexts, objectId, shortText } from "./fields.ts";
 import { type GenericResource, genericResources } from "./generic-resource.ts";
-import type { Labels } from "./meta.ts";
+import { firstFieldWithFeature } from "./process-features.ts";
 
 /** What a task reserves, or what it may use at most. */
 export interface ResourceAmounts {
@@ -73,6 +73,18 @@ const resourceAmounts = record<ResourceAmounts>({
   pids: optional(count, { since: 2 }),
   generic: optional(genericResources, { since: 3 }),
 });
+
+export const containerSpecSchema: Schema<ContainerSpec> = {
+  ...containerFieldsSchema,
+  newest: (container) => {
+    // An earlier leader would assign such a process to a node that ignores the field.
+    const path = firstFieldWithFeature(container);
+    const newest = containerFieldsSchema.newest?.(container);
+    return path === undefined || (newest?.stateVersion ?? 1) > 5
+      ? newest
+      : { stateVersion: 5, path };
+  },
+};
 
 export const taskSpecSchema: Schema<TaskSpec> = record<TaskSpec>({
   container: containerSpecSchema,

@@ -2,7 +2,6 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { matching, number, oneOf } from "../schema/scalars.ts";
 import type { Fields, Schema } from "../schema/schema.ts";
-import type { View } from "../store.ts";
 import { requiredName } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
@@ -61,13 +60,3 @@ export const userSchema: Schema<User> = record<User>({
   keys: list(record<UserKey>({ keyHash: hash, addedAtMs: number() }), LIST_ITEMS_MAX),
   invitation: optional(record<UserInvitation>({ secretHash: hash, expiresAtMs: number() })),
 });
-
-/** The user that has this key. */
-export function userWithKey(view: Pick<View, "list">, keyHash: string): User | undefined {
-  return [...view.list("user")].find(({ keys }) => keys.some((key) => key.keyHash === keyHash));
-}
-
-/** The user whose unused invitation has this secret. It may have expired. */
-export function invitedUser(view: Pick<View, "list">, secretHash: string): User | undefined {
-  return [...view.list("user")].find(({ invitation }) => invitation?.secretHash === secretHash);
-}

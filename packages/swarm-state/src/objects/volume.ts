@@ -1,8 +1,7 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { LIST_ITEMS_MAX } from "../limits.ts";
-import type { View } from "../store.ts";
 import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
@@ -110,9 +109,4 @@ export function volumeId(name: string): string {
   for (let at = 0; at < name.length; at++)
     hash = BigInt.asUintN(128, (hash ^ BigInt(name.charCodeAt(at))) * FNV_PRIME);
   return hash.toString(36).padStart(25, "0");
-}
-
-/** The volume with this name. Case matters, as in the Docker Engine. */
-export function volumeNamed(view: Pick<View, "get">, name: string): Volume | undefined {
-  return view.get("volume", volumeId(name));
 }

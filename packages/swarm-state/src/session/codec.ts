@@ -1,12 +1,41 @@
 import { SessionCodecError } from "../errors.ts";
-import { assertPlain } from "../internal/plain.ts";
-import { fail, type Schema, ShapeError } from "../schema/schema.ts";
+import { assertPlain, isFrozenPlain } from "../internal/plain.ts";
 import { decodeUtf8, encodeUtf8 } from "../internal/utf8.ts";
-import { SESSION_ITEMS_MAX, SESSION_MESSAGE_BYTES_MAX, SESSION_VALUES_MAX } from "../limits.ts";
+import {
+  KEPT_ENCODING_BYTES_MAX,
+  PLAIN_VALUES_MAX,
+  SESSION_ITEMS_MAX,
+  SESSION_MESSAGE_BYTES_MAX,
+  SESSION_VALUES_MAX,
+} from "../limits.ts";
+import { fail, type Schema, ShapeError } from "../schema/schema.ts";
 import type { Dependency } from "./dependencies.ts";
-import { encodeDependency } from "./encode-dependency.ts";
+import {
+  agentMessageSchema,
+  dependencySchema,
+  dispatcherMessageSchema,
+} from "./message-schemas.ts";
 import type { AgentMessage, DispatcherMessage } from "./messages.ts";
-import { agentMessageSchema, dispatcherMessageSchema } from "./message-schemas.ts";
+
+/**
+ * Encodings of frozen dependencies. They are cached because each member of a network is sent to every node of that
+ * network.
+ */
+const encodings = new WeakMap<Dependency, Uint8Array>();
+
+/**
+ * Encodes a dependency as JSON in UTF-8. A frozen one is checked and encoded only once. `at` is its position in the
+ * message, for the {@link ShapeError}.
+ */
+function encodeDependency(dependency: Dependency, at: number): Uint8Array {
+  const kept = encodings.get(dependency);
+  if (kept !== undefined) return kept;
+  const isFrozen = isFrozenPlain(dependency, PLAIN_VALUES_MAX);
+  dependencySchema.check(dependency, `dependencies[${at}]`);
+  const data = encodeUtf8(JSON.stringify(dependency));
+  if (isFrozen && data.length <= KEPT_ENCODING_BYTES_MAX) encodings.set(dependency, data);
+  return data;
+}
 
 /**
  * First byte of a message. Raised when the format changes, so that older releases refuse the message instead of

@@ -1,4 +1,4 @@
-import type { Labels } from "../objects/meta.ts";
+import type { Labels } from "../objects/fields.ts";
 import { fullNameOf, replicaNumber, type Task } from "../objects/task.ts";
 import { toBytes } from "./bytes.ts";
 import type { Group, Value } from "./values.ts";

@@ -20,7 +20,7 @@ import { requireObject } from "../../require.ts";
 import type { AttachmentRequest, CoreWrites } from "../api.ts";
 import { ALIASES_LENGTH_MAX, ATTACHMENTS_PER_NODE_MAX, CONTAINER_ALIASES_MAX } from "../limits.ts";
 import type { WriteMethods } from "../method.ts";
-import { validateAliases } from "../validate/name.ts";
+import { validateAliases } from "../validate/values.ts";
 import { selectObjects } from "./select-objects.ts";
 
 type Writes = Pick<CoreWrites, "createAttachment" | "updateAttachment" | "removeAttachment">;

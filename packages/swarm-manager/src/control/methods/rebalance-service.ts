@@ -1,8 +1,12 @@
-import { localVolumesOf, type Service, type Transaction, type View } from "@waggle/swarm-state";
+import { localVolumesOf } from "@waggle/swarm-state";
+import type { Service, SwarmStore, Transaction, View } from "@waggle/swarm-state";
 import { flag, integer, list, record, text } from "@waggle/swarm-state/schema";
 import { createTurns } from "../../clock.ts";
 import { invalid, precondition } from "../../errors.ts";
+import { Ids } from "../../loop/planner-queue.ts";
+import { Survey } from "../../loop/survey.ts";
 import { planMoves, type TaskMove } from "../../planner/rebalance.ts";
+import { UsageTable } from "../../planner/scheduler/usage-table.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { placeText } from "../../planner/volumes/filters.ts";
@@ -12,7 +16,6 @@ import { requireObject } from "../../require.ts";
 import type { CoreWrites, Rebalance } from "../api.ts";
 import { MOVES_AT_ONCE_MAX, PREVIEWED_MOVES_MAX, REBALANCED_SERVICES_MAX } from "../limits.ts";
 import type { ControlContext, WriteMethods } from "../method.ts";
-import { readUsage } from "./read-usage.ts";
 
 type Request = Parameters<CoreWrites["rebalanceService"]>[0];
 
@@ -144,4 +147,38 @@ function toRebalance({ moves, ...rest }: PlannedRebalance): Rebalance {
       ].join("; "),
     })),
   };
+}
+
+/**
+ * Reads the resources that tasks use on each node, in portions. `pause` is awaited between them, so that the event loop
+ * stays free. The result is that of the moment at which the promise resolves.
+ */
+export async function readUsage(
+  store: Pick<SwarmStore, "view" | "subscribe">,
+  pause: () => Promise<void> | undefined,
+): Promise<UsageTable> {
+  const table = new UsageTable();
+  const view = store.view();
+  const since = new Ids();
+  // After a snapshot was restored, the changes are unknown.
+  let isRestored = false as boolean;
+  const unsubscribe = store.subscribe(({ changes, restored }) => {
+    isRestored ||= restored;
+    for (const { object } of changes)
+      if (object.kind === "node" || object.kind === "task") since.add(object.kind, object.id);
+  });
+  try {
+    const survey = new Survey(["node", "task"]);
+    for (let isFirst = true; !survey.isDone; isFirst = false) {
+      const portion = new Ids();
+      survey.next(view, (kind, id) => portion.add(kind, id));
+      const { nodes, tasks, services } = portion;
+      table.update(view, { nodes, tasks, services, portion: { isFirst, isLast: survey.isDone } });
+      await pause();
+    }
+    table.update(view, isRestored ? undefined : since);
+    return table;
+  } finally {
+    unsubscribe();
+  }
 }

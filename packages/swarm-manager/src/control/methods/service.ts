@@ -18,8 +18,8 @@ import {
 import { ControlError, precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { stateVersionOf } from "../../internal/state-version-of.ts";
-import { hostPortsOf } from "../../planner/host-ports.ts";
 import { hasSameSpec } from "../../planner/task-dirt.ts";
+import { hostPortsOf } from "../../planner/task-facts.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
 import { allocateEndpoint, usesIngress } from "../../rules/endpoints/allocate.ts";
@@ -32,15 +32,13 @@ import { validateTimes } from "../../rules/schedules/times.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { serviceView, serviceViews } from "../service-view.ts";
-import { validateGracePeriod } from "../validate/duration.ts";
 import { validateService } from "../validate/service.ts";
-import { validateStopSignal } from "../validate/stop-signal.ts";
 import { templateWarnings, withValidTemplates } from "../validate/templates.ts";
-import { hostnameWarnings } from "./hostname-warnings.ts";
-import { networkWarnings } from "./network-warnings.ts";
+import { validateGracePeriod, validateStopSignal } from "../validate/values.ts";
 import { requireIngress } from "./network.ts";
 import { withAnyKey } from "./read-list.ts";
 import { selectObjects } from "./select-objects.ts";
+import { hostnameWarnings, networkWarnings } from "./service-warnings.ts";
 
 export const serviceReads: ReadMethods<
   Pick<CoreReads, "listServices" | "getService" | "getServiceWarnings">

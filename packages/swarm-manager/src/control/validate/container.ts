@@ -1,8 +1,7 @@
 import { bundlesOf, executorFor } from "@waggle/swarm-state";
 import type { ContainerSpec, Device, HealthCheck, Mount } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
-import { isImageReference } from "./image-reference.ts";
-import { validateDuration } from "./duration.ts";
+import { isImageReference, validateDuration } from "./values.ts";
 
 /** Checks a container spec on its own. @throws ControlError `invalid-argument` with Docker's text. */
 export function validateContainer(container: ContainerSpec): void {

@@ -8,7 +8,7 @@ import {
   SUBNET_PREFIX_MAX,
   SUBNET_PREFIX_MIN,
 } from "../limits.ts";
-import { validateName } from "./name.ts";
+import { validateName } from "./values.ts";
 
 /** Checks a network spec on its own. @throws ControlError `invalid-argument` */
 export function validateNetwork(spec: NetworkSpec): void {

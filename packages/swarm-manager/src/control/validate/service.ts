@@ -1,13 +1,12 @@
+import { CLIENT_ADDRESS_LABEL as LABEL } from "@waggle/swarm-state";
 import type { ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
-import { invalid } from "../../errors.ts";
+import { ControlError } from "../../errors.ts";
 import { validateRoutesFit } from "../../rules/endpoints/routes.ts";
 import { validateEndpoint } from "../../rules/endpoints/validate.ts";
 import { parseSchedule } from "../../rules/schedules/labels.ts";
 import { REPLICAS_MAX, SERVICE_SPEC_BYTES_MAX } from "../limits.ts";
-import { validateClientAddress } from "./client-address.ts";
-import { validateDuration } from "./duration.ts";
-import { validateName } from "./name.ts";
 import { validateTask } from "./task.ts";
+import { validateDuration, validateName } from "./values.ts";
 
 /**
  * Checks a service spec on its own, without the state of the swarm.
@@ -63,4 +62,21 @@ function validateUpdate(update: UpdateConfig | undefined): void {
   if (!(update.maxFailureRatio >= 0 && update.maxFailureRatio <= 1)) {
     throw invalid("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1");
   }
+}
+
+/** Checks the label that keeps the addresses of clients. @throws ControlError `invalid-argument` */
+export function validateClientAddress({ labels, endpoint }: ServiceSpec): void {
+  const value = labels[LABEL];
+  if (value === undefined) return;
+  if (value !== "keep") throw invalid("must have the value keep");
+  if (endpoint?.ports.some(({ publishMode }) => publishMode === "ingress") !== true)
+    throw invalid(
+      "needs a port that is published in mode ingress: publish one, or remove the label",
+    );
+  if (labels["waggle.proxy-protocol"] !== undefined)
+    throw invalid("cannot be combined with waggle.proxy-protocol: remove one of them");
+}
+
+function invalid(problem: string): ControlError {
+  return new ControlError("invalid-argument", `the label ${LABEL} ${problem}`);
 }

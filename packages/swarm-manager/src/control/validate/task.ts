@@ -5,11 +5,10 @@ import type {
   TaskSpec,
 } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
+import { parseConstraint } from "../../planner/constraints.ts";
 import { MEMORY_BYTES_MIN, NANO_CPUS_MIN, SERVICE_ALIASES_MAX } from "../limits.ts";
-import { validateConstraints } from "./constraints.ts";
 import { validateContainer } from "./container.ts";
-import { validateAliases } from "./name.ts";
-import { validateDuration } from "./duration.ts";
+import { validateAliases, validateDuration } from "./values.ts";
 
 /** @throws ControlError `invalid-argument` with Docker's text. */
 export function validateTask(task: TaskSpec): void {
@@ -58,4 +57,23 @@ function validateRestart(restart: RestartPolicy): void {
   validateDuration("restart-delay", restart.delayMs);
   validateDuration("restart-window", restart.windowMs);
   if (restart.maxAttempts < 0) throw invalid("TaskSpec: restart-max-attempts cannot be negative");
+}
+
+const key = /^[a-z_][a-z0-9\-_.]+$/i;
+
+/** Checks that the scheduler can parse all constraints. @throws ControlError `invalid-argument` with Docker's text. */
+export function validateConstraints(constraints: readonly string[]): void {
+  for (const text of constraints) {
+    if (parseConstraint(text) === undefined) {
+      throw invalid(explain(text));
+    }
+  }
+}
+
+function explain(text: string): string {
+  const at = text.search(/[=!]=/);
+  if (at < 0) return "constraint expected one operator from ==, !=";
+  const name = text.slice(0, at).trim();
+  if (!key.test(name)) return `key '${name}' is invalid`;
+  return `value '${text.slice(at + 2).trim()}' is invalid`;
 }

@@ -1,5 +1,5 @@
 import { holdsAddresses, type Node, type Task, type View } from "@waggle/swarm-state";
-import { addCount } from "../../internal/add-count.ts";
+import { addCount } from "../../internal/maps.ts";
 import { hasOverlay } from "../../planner/task-networks.ts";
 
 /** A node that has only a relay serves all published ports, so it is in the ingress network without an address. */

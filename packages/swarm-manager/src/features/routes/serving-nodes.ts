@@ -3,7 +3,7 @@ import type { Node, RoutePorts, View } from "@waggle/swarm-state";
 import { hostOf } from "../../addressing/host-of.ts";
 import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
-import { addCount } from "../../internal/add-count.ts";
+import { addCount } from "../../internal/maps.ts";
 import { NAMED_NODES_MAX } from "../../rules/limits.ts";
 import { counted, namedNode, nodeNames } from "../../rules/words.ts";
 

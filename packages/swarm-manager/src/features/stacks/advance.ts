@@ -1,19 +1,25 @@
-import type { ServiceProgress, Stack, StackService, Transaction } from "@waggle/swarm-state";
-import { transactionOf } from "../users/access/guard.ts";
+import type {
+  Service,
+  ServiceProgress,
+  Stack,
+  StackService,
+  Transaction,
+} from "@waggle/swarm-state";
 import { writeNewNetwork } from "../../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
+import { deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
+import { durationText } from "../../rules/words.ts";
+import { transactionOf } from "../users/access/guard.ts";
 import { beginDeployment } from "./deployments.ts";
-import { cancelJobs } from "./earlier-jobs.ts";
-import { holdForJobs } from "./hold-for-jobs.ts";
+import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
 import {
   FAILED_TASK_KEPT_MS,
   REFUSED_WRITE_RETRY_MS,
   STEP_CHARACTERS_MAX,
   STEPS_PER_TRANSACTION_MAX,
 } from "./limits.ts";
-import { deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
-import { nextSteps, type Step } from "./next-steps.ts";
+import { nextSteps, type NextSteps, type Step, type Times } from "./next-steps.ts";
 import { about } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
@@ -152,4 +158,41 @@ function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End):
   const { revisionId, number: rollbackTo } = good;
   const order = { revisionId, rollbackTo, author, caller, onFailure, timeoutMs };
   return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, order) };
+}
+
+/**
+ * Holds back the steps that change services while an earlier job runs. At the deadline, a deployment fails. A rollback
+ * first restores the other services. Neither stops the job.
+ */
+export function holdForJobs(rollout: Rollout, times: Times, next: NextSteps): NextSteps {
+  const jobs = awaitedJobs(rollout);
+  const [job] = jobs;
+  const hasFailed = next.steps.some((step) => step.type === "end" && step.failure !== undefined);
+  if (job === undefined || hasFailed) return next;
+  const lateAtMs = Math.max(
+    waitsSinceMs(rollout, job, times) + times.timeoutMs,
+    times.graceUntilMs,
+  );
+  if (times.nowMs < lateAtMs) {
+    const steps = next.steps.filter(({ type }) => !["write", "remove", "end"].includes(type));
+    const lostAtMs = jobs.flatMap((each) => (each.schedule ? [] : givenUpAtMs(rollout, each)));
+    return { steps, wakeAtMs: Math.min(lateAtMs, next.wakeAtMs, ...lostAtMs) };
+  }
+  const steps = next.steps.filter((step) => step.type !== "end" && !stopsOneOf(jobs, step));
+  if (rollout.isRollback && (steps.length > 0 || next.steps.length === 0))
+    return { ...next, steps };
+  const message = `it is still running after ${durationText(times.timeoutMs)}, and was not stopped. Try again when it has ended, or stop it with --force`;
+  const failure = { service: job.spec.name, message };
+  const isUntouched = [...rollout.progress.values()].every(({ state }) => state === "waiting");
+  return { ...next, steps: [{ type: "end", failure, ...(isUntouched && { isFinal: true }) }] };
+}
+
+/** A schedule can start a run in the middle of a deployment. Further runs do not move the deadline. */
+function waitsSinceMs({ progress }: Rollout, { jobStatus }: Service, { beganAtMs }: Times): number {
+  const lastStepAtMs = Math.max(...Array.from(progress.values(), ({ sinceMs }) => sinceMs));
+  return Math.max(beganAtMs, Math.min(jobStatus?.startedAtMs ?? 0, lastStepAtMs));
+}
+
+function stopsOneOf(jobs: readonly Service[], step: Step): boolean {
+  return step.type === "remove" && jobs.some(({ id }) => id === step.service.id);
 }

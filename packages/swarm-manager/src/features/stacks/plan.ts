@@ -1,7 +1,6 @@
 import { artifactIdOf, artifactsOf, findArtifact } from "@waggle/swarm-state";
 import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/swarm-state";
-import { hostnameWarnings } from "../../control/methods/hostname-warnings.ts";
-import { networkWarnings } from "../../control/methods/network-warnings.ts";
+import { hostnameWarnings, networkWarnings } from "../../control/methods/service-warnings.ts";
 import { templateWarnings } from "../../control/validate/templates.ts";
 import type { ExplainContext } from "../../explain/context.ts";
 import type { ForkWork } from "../../explain/fork.ts";

@@ -1,7 +1,7 @@
 import { imageRepository, renameRouteSecrets, toStackService } from "@waggle/swarm-state";
 import type { Deployment, RevisionSpec, Service, StackService, View } from "@waggle/swarm-state";
 import { list, networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
-import { validateName } from "../../control/validate/name.ts";
+import { validateName } from "../../control/validate/values.ts";
 import { validateNetwork } from "../../control/validate/network.ts";
 import {
   ControlError,

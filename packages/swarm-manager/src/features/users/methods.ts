@@ -13,7 +13,7 @@ import {
 import { requireCertificates } from "../../authority/secured-cluster.ts";
 import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../../control/method.ts";
-import { validateName } from "../../control/validate/name.ts";
+import { validateName } from "../../control/validate/values.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import { INVITATION_VALIDITY_MS_MAX, USER_KEYS_MAX, USER_STACKS_MAX, USERS_MAX } from "./limits.ts";
 import type { NewInvitation, UserReads, UserWrites } from "./api.ts";

@@ -1,12 +1,20 @@
-import { mountedKey, pathOfPin, volumeId, volumeNamed } from "@waggle/swarm-state";
-import type { Node, Service, View, Volume } from "@waggle/swarm-state";
-import type { VolumeListRequest, VolumeView } from "./api.ts";
-import type { ReplicaName } from "../../planner/replicas.ts";
+import {
+  hasEnded,
+  mountedKey,
+  pathOfPin,
+  replicaKey,
+  volumeId,
+  volumeNamed,
+} from "@waggle/swarm-state";
+import type { Node, Service, Task, View, Volume } from "@waggle/swarm-state";
+import { byAge, type ReplicaName } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { copiesOf, wouldReport } from "../../planner/volumes/copies.ts";
 import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
+import { usersOf } from "../../planner/volumes/pins.ts";
+import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
+import type { VolumeListRequest, VolumeView, WaitingTask } from "./api.ts";
 import { type Asker, bytesOf, measure } from "./measure.ts";
-import { waitingTasksOf } from "./waiting.ts";
 
 export async function listVolumes(
   asker: Asker,
@@ -114,4 +122,24 @@ function unpinnedVolumes(view: View): VolumeView[] {
       };
       return { ...volumeView(view, volume), isUnpinned: true };
     });
+}
+
+/** Some of the volume's replicas that should run and do not. */
+export function waitingTasksOf(view: View, { name, sinceMs }: Volume): WaitingTask[] {
+  const replicas = new Map<string, Task[]>();
+  for (const task of usersOf(view, name).toSorted(byAge))
+    if (task.desiredState !== "remove")
+      replicas.set(replicaKey(task), [...(replicas.get(replicaKey(task)) ?? []), task]);
+  const hasFailed = ({ status }: Task): boolean =>
+    ["failed", "rejected"].includes(status.state) && status.appliedAtMs >= sinceMs;
+  const waiting = [...replicas.values()].flatMap((tasks): WaitingTask[] => {
+    const last = tasks.at(-1);
+    if (last === undefined || last.status.state === "running") return [];
+    const isWanted = isLive(last) && !hasEnded(last);
+    if (!isWanted && (last.jobIteration !== undefined || !hasFailed(last))) return [];
+    const { state, error } = last.status;
+    const problem = error || tasks.findLast(hasFailed)?.status.error;
+    return [{ service: last.service.name, state, problem }];
+  });
+  return waiting.slice(0, NAMED_VOLUMES_MAX);
 }

@@ -1,13 +1,12 @@
 import type { Node, Service, View } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
-import { hostPortsOf } from "../host-ports.ts";
 import { hindranceOn } from "../hindrance.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
 import { type Replica, toReplica } from "../replicas.ts";
 import { isTaskDirty } from "../task-dirt.ts";
-import { isHeld } from "../task-facts.ts";
+import { hostPortsOf, isHeld } from "../task-facts.ts";
 import { networksOf } from "../task-networks.ts";
-import type { Decision, Mode } from "./mode.ts";
+import { decideInRun, type Decision, type Mode } from "./mode.ts";
 
 /** One replica on each node that can run it. */
 export const globalMode: Mode = {
@@ -57,4 +56,15 @@ export function decideOnNode(view: View, service: Service, replica: Replica): De
 /** A node's attributes are known only after its first session. */
 function isWanted(node: Node, { spec: { task } }: Service): boolean {
   return node.description !== undefined && meetsConstraints(node, task) && hasPlatform(node, task);
+}
+
+/** One replica on each node that can run it, which runs until it has completed. New nodes run it too. */
+export const globalJobMode: Mode = {
+  decideAll: (view, service, replicas) => decideOnAllNodes(view, service, replicas, decide),
+  decideOne: decide,
+};
+
+function decide(view: View, service: Service, replica: Replica): Decision {
+  const decision = decideOnNode(view, service, replica);
+  return decision === "run" ? decideInRun(service, replica) : decision;
 }

@@ -1,6 +1,5 @@
 import type { Service, ServiceMode } from "@waggle/swarm-state";
-import { globalJobMode } from "./global-job.ts";
-import { globalMode } from "./global.ts";
+import { globalJobMode, globalMode } from "./global.ts";
 import type { Mode } from "./mode.ts";
 import { replicatedJobMode } from "./replicated-job.ts";
 import { replicatedMode } from "./replicated.ts";

@@ -1,7 +1,6 @@
 import { jobKey, type ReplicatedJobMode, type Service, type View } from "@waggle/swarm-state";
 import { isInCurrentRun, isPresent, readReplica, type Replica, toReplica } from "../replicas.ts";
-import { decideInRun, staysActive } from "./job-run.ts";
-import type { Decision, Mode } from "./mode.ts";
+import { decideInRun, type Decision, type Mode, staysActive } from "./mode.ts";
 
 const NOTHING: ReplicatedJobMode = {
   type: "replicated-job",

@@ -1,5 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
-import { addCount } from "../../internal/add-count.ts";
+import { addCount } from "../../internal/maps.ts";
 import { isLive } from "../task-facts.ts";
 import { hasOwnData } from "../volumes/own-data.ts";
 

@@ -1,10 +1,11 @@
-import { hasEnded, replicaKey, indexedView } from "@waggle/swarm-state";
+import { hasEnded, indexedView, replicaKey } from "@waggle/swarm-state";
 import type { Service, StopCause, Task, View } from "@waggle/swarm-state";
 import { isBetweenRuns } from "../../rules/schedules/runs.ts";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Decision } from "../modes/mode.ts";
-import { createPlanBuilder } from "../plan-builder.ts";
+import { createPlanBuilder, type ServiceContext } from "../plan-builder.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
+import { continueReplica, createFirstTask, remove, shutDown } from "../replica-tasks.ts";
 import {
   groupReplicas,
   isInCurrentRun,
@@ -14,11 +15,9 @@ import {
   replicaOf,
 } from "../replicas.ts";
 import type { Replica, ReplicaName } from "../replicas.ts";
-import { continueReplica, createFirstTask, remove, shutDown } from "../replica-tasks.ts";
 import { hasReturned, settleReturned } from "../returned-tasks.ts";
-import type { ServiceContext } from "../service-context.ts";
-import { SteadyServices } from "./steady-services.ts";
 import { causeToLeave, isLive, mustLeaveNode } from "../task-facts.ts";
+import { SteadyServices } from "./steady-services.ts";
 
 /** Options of {@link createOrchestrator}. */
 export interface OrchestratorOptions {

@@ -1,7 +1,5 @@
-import { hasEnded, type Service, type Task, type View, indexedView } from "@waggle/swarm-state";
+import { hasEnded, indexedView, type Service, type Task, type View } from "@waggle/swarm-state";
 import { AddressBook } from "../address-book.ts";
-import { DueGroups } from "./due-groups.ts";
-import { evictTasks } from "./evict-tasks.ts";
 import { claimUnits } from "../generic-resources.ts";
 import {
   FAULTY_NODE_FAILURES_MIN,
@@ -10,19 +8,20 @@ import {
 } from "../limits.ts";
 import { createNodeFilters, type NodeFilters } from "../node-filters.ts";
 import { countRecent, recentFailures, type UsedNode, versionKey } from "../node-usage.ts";
-import { createPlacementTree, type NodeChooser } from "./placement-tree.ts";
 import { createPlanBuilder, type PlanBuilder } from "../plan-builder.ts";
-import { PlanRoom } from "./plan-room.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { RecentAddresses } from "../recent-addresses.ts";
-import { RecentFailures } from "./recent-failures.ts";
-import { countStaying, type TaskCount } from "./staying-tasks.ts";
 import { isLive, isUnassigned } from "../task-facts.ts";
 import { hasOverlay, isInNetwork, networksOf } from "../task-networks.ts";
 import { relayFieldsOf } from "../task-relay.ts";
+import { PinWriter, requiredFieldsOf } from "../volumes/pin-writer.ts";
 import { VolumePins } from "../volumes/pins.ts";
-import { requiredFieldsOf } from "../volumes/required.ts";
-import { PinWriter } from "../volumes/pin-writer.ts";
+import { DueGroups } from "./due-groups.ts";
+import { evictTasks } from "./evict-tasks.ts";
+import { createPlacementTree, type NodeChooser } from "./placement-tree.ts";
+import { PlanRoom } from "./plan-room.ts";
+import { RecentFailures } from "./recent-failures.ts";
+import { countStaying, type TaskCount } from "./staying-tasks.ts";
 import { UsageTable } from "./usage-table.ts";
 import type { WaitingGroup } from "./waiting-group.ts";
 import { WaitingTasks } from "./waiting-tasks.ts";

@@ -1,5 +1,5 @@
 import type { View } from "@waggle/swarm-state";
-import { addCount } from "../../internal/add-count.ts";
+import { addCount } from "../../internal/maps.ts";
 import type { UsedNode } from "../node-usage.ts";
 import { isLive, wasAssigned } from "../task-facts.ts";
 import { phaseOf } from "../updater/update-progress.ts";

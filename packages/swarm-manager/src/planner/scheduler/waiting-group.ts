@@ -1,5 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
-import { addTo, deleteFrom } from "../../internal/map-of-sets.ts";
+import { addTo, deleteFrom } from "../../internal/maps.ts";
 import { Heap } from "./heap.ts";
 
 /** The tasks of one service version that wait for any node. If one of them fits nowhere, none does. */

@@ -1,5 +1,5 @@
 import { hasEnded, localSourcesOf, type Task, type View } from "@waggle/swarm-state";
-import { addTo, deleteFrom } from "../../internal/map-of-sets.ts";
+import { addTo, deleteFrom } from "../../internal/maps.ts";
 import { NO_FREE_ADDRESS } from "../address-book.ts";
 import { versionKey } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";

@@ -1,11 +1,10 @@
 import { DEFAULT_UPDATE_CONFIG, taskStateRank } from "@waggle/swarm-state";
 import type { Service, Task, UpdateConfig, UpdateStatus, View } from "@waggle/swarm-state";
-import { hostPortsOf } from "../host-ports.ts";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Replica } from "../replicas.ts";
 import { endedByItself } from "../restart-policy.ts";
 import { isTaskDirty } from "../task-dirt.ts";
-import { isLive } from "../task-facts.ts";
+import { hostPortsOf, isLive } from "../task-facts.ts";
 
 /** The current activity. `paused`: an update or rollback waits for the user. */
 export type UpdatePhase = "idle" | "updating" | "rolling-back" | "paused";

@@ -1,4 +1,4 @@
-import { taskStateRank, indexedView } from "@waggle/swarm-state";
+import { indexedView, taskStateRank } from "@waggle/swarm-state";
 import type {
   Service,
   StopCause,
@@ -12,16 +12,15 @@ import { failureOf, ifStorable, originOf } from "../causes.ts";
 import { START_FIRST_WAIT_MS, UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { newTask } from "../new-task.ts";
 import { isCrowdedOut } from "../node-filters.ts";
-import { createPlanBuilder, onlyIf } from "../plan-builder.ts";
+import { createPlanBuilder, onlyIf, type ServiceContext } from "../plan-builder.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { shutDown } from "../replica-tasks.ts";
 import { describeReplica, replicaGroup, replicaOf } from "../replicas.ts";
 import { endedByItself } from "../restart-policy.ts";
-import { prepareRollback } from "./rollback.ts";
-import type { ServiceContext } from "../service-context.ts";
 import { hasSameSpec, isOutdated } from "../task-dirt.ts";
 import { isLive, mayStillRun } from "../task-facts.ts";
 import { mustStopFirst } from "../volumes/own-data.ts";
+import { prepareRollback } from "./rollback.ts";
 import { phaseOf, settledAtMs, verifiedAtMs } from "./update-progress.ts";
 import type { UpdatedReplica, UpdatePhase } from "./update-progress.ts";
 import { TURNS, UpdateTracker } from "./update-tracker.ts";

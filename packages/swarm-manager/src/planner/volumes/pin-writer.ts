@@ -4,6 +4,8 @@ import {
   isVolumeName,
   localSourcesOf,
   pinNamesOf,
+  understoodVersion,
+  VOLUME_GROUPS_SINCE,
   volumeId,
   volumeNamed,
 } from "@waggle/swarm-state";
@@ -147,4 +149,14 @@ function isNewest(view: View, task: Task): boolean {
   return [...view.tasksOfReplica(task)].every(
     ({ createdAtMs, status }) => createdAtMs <= task.createdAtMs || status.volumes === undefined,
   );
+}
+
+/** The fields with which an agent notices that one of these volumes has vanished, or is an old copy. */
+export function requiredFieldsOf(
+  view: View,
+  requiredVolumes: readonly string[],
+): Pick<Task, "requiredVolumes" | "pins"> {
+  if (understoodVersion(view) < VOLUME_GROUPS_SINCE) return { requiredVolumes };
+  const volumes = requiredVolumes.flatMap((name) => volumeNamed(view, name) ?? []);
+  return { requiredVolumes, pins: volumes.map(({ name, sinceMs }) => ({ name, sinceMs })) };
 }

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { isImageReference } from "../../../src/control/validate/image-reference.ts";
+import { isImageReference } from "../../../src/control/validate/values.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 

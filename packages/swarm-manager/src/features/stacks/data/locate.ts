@@ -1,15 +1,16 @@
-import { pathsOverlap, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
+import { pathOfPin, pathsOverlap, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { HostPath, Node, RevisionSpec, View } from "@waggle/swarm-state";
 import { precondition } from "../../../errors.ts";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer, whyUnknown } from "../../../planner/volumes/copies.ts";
+import { placeText } from "../../../planner/volumes/filters.ts";
 import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
-import { bytesText, namedNode, nodeNames } from "../../../rules/words.ts";
+import { waysOfPath } from "../../../rules/volume-advice.ts";
+import { bytesText, namedNode, nodeArgument, nodeNames } from "../../../rules/words.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
-import { type Place, placesOf } from "./places.ts";
-import { requireTogether } from "./together.ts";
+import { isPlacedByPins, type Place, placesOf, type Replica } from "./places.ts";
 
 /** What the nodes said about data that has no pin yet. */
 export interface Located {
@@ -168,4 +169,40 @@ function sizesText(view: View, findings: readonly Finding[]): string {
   });
   const more = findings.length - shown.length;
   return shown.join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+/**
+ * Volumes part if one is moved or imported while no service has both. A scheduled job would be deployed, and never run.
+ * @throws ControlError `failed-precondition` if a replica has data on several nodes.
+ */
+export function requireTogether(homes: VolumePins, places: readonly Place[]): void {
+  for (const user of new Set(places.flatMap(({ users }) => users))) {
+    const { name: service, mode } = user.service;
+    if (!isPlacedByPins(user.service) || (mode.type === "replicated" && mode.replicas === 0))
+      continue;
+    const placed = placedDataOf(homes, user);
+    // Only volumes can be moved.
+    const anchor = placed.find(({ name }) => pathOfPin(name) !== undefined) ?? placed[0];
+    const apart = placed.find(({ nodeId }) => nodeId !== anchor?.nodeId);
+    if (anchor === undefined || apart === undefined) continue;
+    const [here, there] = [anchor, apart].map(
+      ({ name, nodeId }) => `${placeText(name)} on ${namedNode(homes.view, nodeId).name}`,
+    );
+    const way =
+      pathOfPin(apart.name) === undefined
+        ? `Bring them to one node: \`swarm-node volume move ${apart.name} ${nodeArgument(homes.view, anchor.nodeId)}\`.`
+        : waysOfPath(apart.name);
+    throw precondition(
+      `service ${service} can run on no node: it needs ${here} and ${there}. Nothing changed. ${way}`,
+    );
+  }
+}
+
+/** A volume that is moving counts for its target. */
+function placedDataOf(homes: VolumePins, user: Replica): { name: string; nodeId: string }[] {
+  return homes.namesOf(user, { spec: user.service }).flatMap((name) => {
+    const { nodeIds, move } = homes.homeOf(name);
+    const nodeId = move?.toNodeId ?? nodeIds[0];
+    return nodeId === undefined ? [] : [{ name, nodeId }];
+  });
 }
